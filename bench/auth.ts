@@ -1,6 +1,6 @@
 /**
- * What auth costs: the same puts and ranges on one server, with auth off and on in turn (h2load, 100 connections with 10
- * calls each). With auth on they are made by a user who has the role for them among others, by a simple token.
+ * The cost of auth: the same puts and ranges on one server, with auth off and on in turn (h2load, 100 connections with
+ * 10 calls each). With auth on they are made by a user who has the role for them among others, by a simple token.
  *
  * usage: npm run bench:auth -- [--rounds 5] [--seconds 2] [--share-min 0.85] [--json FILE]
  *

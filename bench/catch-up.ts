@@ -1,5 +1,5 @@
 /**
- * What a follower that is far behind costs those who are not: of three members one is stopped, a gigabyte of log is
+ * The cost of a follower that is far behind to the others: of three members one is stopped, a gigabyte of log is
  * written, the member starts again and catches up by a snapshot, while the cluster takes 1,000 puts a second all along.
  * The puts' latencies before and during are what counts; real etcd and Quoin are measured one after the other.
  *
@@ -113,7 +113,7 @@ async function measure(program: Program): Promise<Figures> {
     const writeBeganMs = performance.now();
     await writeBulk(bulk, writtenBytes);
     const writeSeconds = (performance.now() - writeBeganMs) / 1000;
-    // What was put off by so many writes is not the follower's fault.
+    // Work that so many writes have put off is not the follower's fault.
     await sleep(3000);
     const writing = puts.take();
 

@@ -1,4 +1,4 @@
-/** What processes use, from Linux's /proc (proc(5)). */
+/** Resources of processes, from Linux's /proc (proc(5)). */
 import { readFileSync } from 'node:fs';
 
 /** USER_HZ: what Linux counts ticks in towards programs, on every architecture that Node.js runs on. */

@@ -1,4 +1,4 @@
-/** Reads ranges whole in a thread of its own, so that who measures beside it is not held up by the answers. */
+/** Reads ranges whole in a thread of its own, so that the answers do not hold up a measurement beside it. */
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { encodeRange, type LoadConnection, parseEndpoint, RANGE_PATH } from '../src/bench/index.js';
 import { connectForLoad } from '../src/cmd/bench-connect.js';

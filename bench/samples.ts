@@ -1,4 +1,6 @@
-/** What repeated paired runs say: medians of each side, and the ratio of the medians with the range of the pairs'. */
+/**
+ * The result of repeated paired runs: medians of each side, and the ratio of the medians with the range of the pairs'.
+ */
 
 export function median(values: readonly number[]): number {
   if (values.length === 0) return Number.NaN;

@@ -29,7 +29,7 @@ function frame(type: number, flags: number, streamId: number, payload: Uint8Arra
 }
 
 /**
- * What a client sends to begin a watch of the keys from `from` to `to`. Its windows are the protocol's 65,535 bytes, which
+ * A client's bytes to begin a watch of the keys from `from` to `to`. Its windows are the protocol's 65,535 bytes, which
  * are also those of grpc-go.
  */
 function openingBytes(from: string, to: string): Uint8Array {

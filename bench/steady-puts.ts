@@ -59,7 +59,7 @@ export class SteadyPuts {
     });
   }
 
-  /** What was answered since the last call. */
+  /** Answers since the last call. */
   take(): Latencies {
     const taken = this.#histogram;
     this.#histogram = new Histogram();

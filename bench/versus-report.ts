@@ -15,7 +15,7 @@ export interface LoadSamples {
 /** A contender's processes at one moment. */
 export interface ProcessFigures {
   readonly label: string;
-  /** What happened before, e.g. `after the loads`. */
+  /** The circumstances, e.g. `after the loads`. */
   readonly when: string;
   readonly version: string;
   readonly residentBytes: number;

@@ -146,7 +146,7 @@ async function preload(contender: Contender): Promise<void> {
   await verify(contender);
 }
 
-/** Reads the key both ways and compares the value: what the load is told to read is really there. */
+/** Reads the key both ways and compares the value: the load reads a key that is really there. */
 async function verify(contender: Contender): Promise<void> {
   const connection = await contender.connect();
   for (const serializable of [false, true]) {

@@ -1,4 +1,4 @@
-/** The bench of watchers in small: nobody misses anything, nobody is lost, and the puts go through. */
+/** The bench of watchers in small: no event is missed, no watcher is lost, and the puts go through. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';

@@ -1,7 +1,8 @@
 /**
- * What watchers cost those who write: 1,000 that read a byte a second, and one that reads a million revisions from the
+ * The cost of watchers to writers: 1,000 that read a byte a second, and one that reads a million revisions from the
  * first on. Puts arrive at a steady rate all along; their latencies without watchers, while the watchers' buffers fill
- * and the history is read, and afterwards are what counts. The one who reads misses nothing and sees nothing twice.
+ * and the history is read, and afterwards are what counts. The reader of the history misses nothing and sees nothing
+ * twice.
  *
  * usage: npm run bench:watchers -- [--watchers 1000] [--revisions 1000000] [--rate 1000] [--seconds 10]
  *   [--rounds 1] [--program etcd|quoin] [--ratio-max 2] [--json FILE]
@@ -38,7 +39,7 @@ const { values: flags } = parseArgs({
 });
 
 setFlagsFromString('--expose-gc');
-/** What this process leaves behind while it prepares must not make it late with a put, which would look like a slow one. */
+/** Garbage of the preparation must not make this process late with a put, which would look like a slow one. */
 const collectGarbage = runInNewContext('gc') as () => void;
 
 const WARM_UP_WATCHERS = 100;

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { readlinkSync } from 'node:fs';
 
 /**
- * Lets the calling worker thread run only when nobody else wants the processor (`SCHED_IDLE`, by `chrt` of util-linux). For
- * clients that take the place of other machines: their work must not hold up the server or the clients that are measured.
- * Where that cannot be had the thread keeps its place, and says so: figures are worse then.
+ * Lets the calling worker thread run only when the processor is idle otherwise (`SCHED_IDLE`, by `chrt` of util-linux).
+ * For clients that take the place of other machines: their work must not hold up the server or the clients that are
+ * measured. Where that cannot be had the thread keeps its place, and says so: figures are worse then.
  */
 export function yieldProcessor(): void {
   if (process.platform === 'linux') {

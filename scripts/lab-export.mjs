@@ -12,7 +12,7 @@ In another page:
 <iframe src="ADDRESS/?embed#lesson=write" width="740" height="360" style="border:0"></iframe>
 `;
 
-/** What an earlier export left may be replaced; other people's files may not. */
+/** Files of an earlier export may be replaced; other people's may not. */
 const OWN = new Set(['README.txt', 'assets', 'index.html', 'mark.svg']);
 
 ensureInstalled();

@@ -1,5 +1,5 @@
-// What `npm start`, `npm test` and `npm run check` need on a fresh clone: installed packages and a current build.
-// Plain JavaScript, because it runs before anything is built.
+// The preparation of `npm start`, `npm test` and `npm run check` on a fresh clone: installed packages and a current
+// build. Plain JavaScript, because it runs before anything is built.
 import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -48,7 +48,7 @@ export function ensureInstalled() {
     ['ci', '--no-audit', '--no-fund', '--loglevel=error'],
     {
       stdio: ['ignore', 'ignore', 'inherit'],
-      // Whoever installs here builds what is needed, when it is.
+      // The scripts that need a build make it.
       env: { ...process.env, QUOIN_PREPARE: 'no' },
     },
   );

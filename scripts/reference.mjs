@@ -47,7 +47,7 @@ function proseOf(comment) {
     .trim();
 }
 
-/** What is no business of callers: private members, and words that only declaration files need. */
+/** Parts that callers do not see: private members, and words that only declaration files need. */
 function shownCode(code) {
   return code
     .map((text) =>

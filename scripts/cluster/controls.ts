@@ -13,7 +13,7 @@ export interface ControlledMember extends Pick<LocalMember, 'name' | 'state' | '
 
 export interface ControlsEnvironment {
   say(text: string): void;
-  /** What is known of a member's part, as `leader`. */
+  /** A member's part as far as it is known, as `leader`. */
   roleOf(name: string): string;
   quit(): void;
 }

@@ -3,7 +3,7 @@
 export interface LogLine {
   readonly text: string;
   readonly level: string;
-  /** What the line says of the member's part in the cluster: its new role, or that it serves. */
+  /** The member's part in the cluster according to the line: its new role, or that it serves. */
   readonly role: string | undefined;
   readonly serves: boolean;
 }

@@ -60,7 +60,7 @@ class LocalCluster {
 
   start(): void {
     for (const member of this.#members) member.start();
-    // Whatever ends this program: nobody else would end them.
+    // However this program ends, the members end with it.
     process.on('exit', () => {
       for (const member of this.#members) member.kill();
     });
@@ -97,7 +97,7 @@ class LocalCluster {
     this.#roles.delete(name);
     say(`${name} ended: ${how}`);
     const isOver = this.#members.every((member) => member.state === 'stopped');
-    // With keys, somebody can start them again.
+    // With keys, the user can start them again.
     if (isOver && process.stdin.isTTY !== true) void this.quit(1);
   }
 

@@ -1,4 +1,4 @@
-/** What `npm run cluster` takes, and where the members of one data directory listen. */
+/** The options of `npm run cluster`, and where the members of one data directory listen. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
@@ -21,7 +21,7 @@ Starts members m1, m2, ... as processes on 127.0.0.1, on durable data: stopped a
 
 const SIZE_MAX = 9;
 const PORT_STEP = 10;
-/** What a data directory was begun with: members know one another by their ports. */
+/** The settings that a data directory was begun with: members know one another by their ports. */
 const SHAPE_FILE = 'cluster.json';
 
 interface Given {

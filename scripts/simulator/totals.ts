@@ -1,4 +1,4 @@
-/** What many seeds have contained, summed up. */
+/** The sums over many seeds. */
 import type { SimulationResult } from '../../src/sim/index.js';
 
 const SUMMED = [

@@ -16,7 +16,7 @@ export interface FlagSpec {
 
 export interface CommandSpec {
   readonly name: string;
-  /** What follows the name in the usage line, e.g. `KEY [END]`. */
+  /** The rest of the usage line behind the name, e.g. `KEY [END]`. */
   readonly operands: string;
   readonly operandsMin: number;
   readonly operandsMax: number;

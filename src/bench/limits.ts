@@ -7,10 +7,10 @@ export const CALL_TIMEOUT_MS = 60_000;
 /** Distinct error texts kept: a server that puts a number into each text must not fill the memory. */
 export const ERROR_TEXTS_MAX = 64;
 
-/** What a rate limit may make up for after a pause, in milliseconds' worth of requests. */
+/** The arrears that a rate limit may make up for after a pause, in milliseconds' worth of requests. */
 export const RATE_BURST_MS = 10;
 
-/** How often waiting clients are let go under a rate limit: the finest a timer gives. */
+/** Interval at which waiting clients are let go under a rate limit: the finest a timer gives. */
 export const RATE_TICK_MS = 1;
 
 /** Progress is redrawn at this interval: often enough to look alive, too seldom to cost anything. */

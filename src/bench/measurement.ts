@@ -1,4 +1,7 @@
-/** What one run measured: latencies of the calls that succeeded, texts of those that did not, and how long it took. */
+/**
+ * The measurements of one run: latencies of the calls that succeeded, texts of those that did not, and how long it
+ * took.
+ */
 
 import { Histogram } from './histogram.js';
 import { ERROR_TEXTS_MAX } from './limits.js';
@@ -10,7 +13,7 @@ export class Measurement {
   readonly latencies = new Histogram();
   /** Error text to number of calls that ended with it. */
   readonly errors = new Map<string, number>();
-  /** Set before the run if seconds are to be told apart. */
+  /** Set before the run if each second has figures of its own. */
   samples: SecondSamples | undefined;
   #startMs = 0;
   #endMs = 0;

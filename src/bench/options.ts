@@ -151,7 +151,7 @@ export class Options {
   }
 }
 
-/** What is wrong with the values together, as a sentence for the user; undefined if nothing is. */
+/** The objection to the values together, as a sentence for the user; undefined if there is none. */
 export function optionsProblem(parsed: ParsedCommand): string | undefined {
   const options = new Options(parsed);
   const has = (name: string): boolean => parsed.flags.has(name);

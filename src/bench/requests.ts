@@ -83,7 +83,7 @@ export function txnPutTemplate(ops: number, keySize: number, value: Uint8Array):
   return templateOf(out.finish(), keyOffsets, keySize);
 }
 
-/** What is wrong with keys of `keySize` bytes for numbers below `space`, as a sentence; undefined if nothing is. */
+/** The objection to keys of `keySize` bytes for numbers below `space`, as a sentence; undefined if there is none. */
 export function keySizeProblem(keySize: number, space: number): string | undefined {
   const need = keyNumberBytes(space - 1);
   return keySize >= need ? undefined : `--key-size ${keySize} is too small: ${space} keys need ${need} bytes`;
@@ -116,7 +116,7 @@ export function decodeToken(answer: Uint8Array): string {
   return token;
 }
 
-/** What the watch workload needs of one WatchResponse; reused for the next. */
+/** The part of a WatchResponse that the watch workload needs; reused for the next. */
 export class WatchAnswer {
   created = false;
   canceled = false;

@@ -1,6 +1,6 @@
 /**
- * What a load generator asks of a gRPC connection; the transport's client half has this shape. Request bytes are
- * copied before a call returns, so that one buffer serves all of them; answers are passed as (buffer, start, end).
+ * A gRPC connection as a load generator needs it; the transport's client half has this shape. Request bytes are copied
+ * before a call returns, so that one buffer serves all of them; answers are passed as (buffer, start, end).
  */
 import { Status } from '../transport/index.js';
 import { CALL_TIMEOUT_MS } from './limits.js';

@@ -12,7 +12,7 @@ interface Second {
 
 export class SecondSamples {
   readonly #seconds = new Map<number, Second>();
-  /** What turns the run's clock into Unix time. */
+  /** The difference between the run's clock and Unix time. */
   readonly #offsetMs: number;
 
   constructor(nowMs: number, unixMs: number) {

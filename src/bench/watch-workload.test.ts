@@ -5,7 +5,7 @@ import { Event, KeyValue, PutRequest, WatchRequest, WatchResponse } from '../wir
 import type { LoadConnection, LoadStream, UnaryDone } from './rpc.js';
 import { runBench } from './run.js';
 
-/** What goes wrong on purpose. */
+/** Faults on purpose. */
 interface Faults {
   /** Refuses every watch with this reason. */
   readonly refuse?: string;
@@ -13,7 +13,7 @@ interface Faults {
   readonly endStreamsAfter?: number;
 }
 
-/** A store that only knows who watches which key; each put is answered and delivered in a later turn. */
+/** A store that knows nothing but keys and their watchers; each put is answered and delivered in a later turn. */
 class WatchServer {
   readonly watchers: { readonly key: string; readonly watchId: number; readonly stream: LoadStream }[] = [];
   puts = 0;

@@ -25,7 +25,7 @@ import type { Session } from './session.js';
 
 const SEED = 1;
 
-/** What both phases of a run share: the watched keys, and when each put was sent. */
+/** The part that both phases of a run share: the watched keys, and when each put was sent. */
 export class WatchLoad {
   readonly creation = new Measurement();
   readonly events = new Measurement();

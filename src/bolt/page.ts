@@ -4,7 +4,7 @@ import { CorruptBoltError } from './errors.js';
 import { ELEMENT_BYTES, PAGE_HEADER_BYTES, PageFlag, readUint16, readUint64 } from './format.js';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.js';
 
-/** What a page is read from: the file, or a bucket's inline image in a page of it. */
+/** The source of a page: the file, or a bucket's inline image in a page of it. */
 export interface PagePlace {
   /** For messages: the page that the bytes are in. */
   readonly page: number;

@@ -1,10 +1,10 @@
 /**
- * Where a file's bytes come from. Reading is synchronous: whoever reads much pulls in slices, and a page of the system's
- * cache comes faster than a promise.
+ * The source of a file's bytes. Reading is synchronous: long reads pull in slices, and a page of the system's cache
+ * comes faster than a promise.
  */
 export interface BoltSource {
   readonly sizeBytes: number;
-  /** The bytes `[offset, offset + length)`, all within the file; not changed by anybody while the file is read. */
+  /** The bytes `[offset, offset + length)`, all within the file; they do not change while the file is read. */
   read(offset: number, length: number): Uint8Array;
 }
 

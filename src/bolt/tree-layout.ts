@@ -5,7 +5,7 @@
 import { assert, ByteWriter } from '../stdx/index.js';
 import { BUCKET_HEADER_BYTES, ELEMENT_BYTES, PAGE_HEADER_BYTES } from './format.js';
 
-/** What a page's header can count; small records in large pages would exceed it otherwise. */
+/** The greatest count in a page's header; small records in large pages would exceed it otherwise. */
 const ELEMENTS_MAX = 0xfff0;
 
 /** One level of the tree: how many elements each page has, and over how many pages it stretches. */

@@ -29,7 +29,7 @@ export class Client extends Keyspace<string> {
   readonly members: Members;
   readonly users: Users;
   readonly roles: Roles;
-  /** Whether the cluster asks who one is. */
+  /** True if the cluster wants users to log in. */
   readonly auth: Auth;
   readonly maintenance: Maintenance;
 
@@ -85,7 +85,7 @@ export class Client extends Keyspace<string> {
     return this.#locks.lock(name, options);
   }
 
-  /** The lock if nobody holds it, else undefined. */
+  /** The lock if it is free, else undefined. */
   tryLock(name: Key, options?: HoldOptions): Promise<Lock | undefined> {
     return this.#locks.tryLock(name, options);
   }

@@ -3,7 +3,7 @@ import { Status } from '../stdx/index.js';
 import { type ErrorReason, reasonOf } from './reasons.js';
 
 export interface ErrorDetails {
-  /** Default: told by the message. */
+  /** Default: according to the message. */
   readonly reason?: ErrorReason;
   readonly mayHaveBeenDone?: boolean;
   readonly endpoint?: string | undefined;
@@ -18,7 +18,7 @@ export class EtcdError extends Error {
   override readonly name: string = 'EtcdError';
   /** gRPC status code. */
   readonly code: number;
-  /** What went wrong, as a word that does not change between versions. */
+  /** The kind of error, as a word that does not change between versions. */
   readonly reason: ErrorReason;
   /**
    * True if a write was sent and its fate is unknown: it may have been done, or may be done yet. Such writes are not
@@ -101,7 +101,7 @@ export function invalidArgument(message: string): EtcdError {
   return new EtcdError(Status.INVALID_ARGUMENT, message, { reason: 'INVALID_ARGUMENT' });
 }
 
-/** Whether an error is the client's, with this reason. */
+/** True if an error is the client's, with this reason. */
 export function hasReason(error: unknown, reason: ErrorReason): error is EtcdError {
   return error instanceof EtcdError && error.reason === reason;
 }

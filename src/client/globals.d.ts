@@ -1,6 +1,6 @@
 /**
- * What Node.js, browsers and workers have in common and pure code may use: neither tells the time nor does anything by
- * itself. Callers see the types of their own platform.
+ * Globals that Node.js, browsers and workers have in common and pure code may use: neither tells the time nor does
+ * anything by itself. Callers see the types of their own platform.
  */
 
 interface AbortSignal {

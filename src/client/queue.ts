@@ -1,4 +1,4 @@
-/** What was produced and not yet taken, for one reader or several that take turns. */
+/** Values that were produced and not yet taken, for one reader or several that take turns. */
 interface Taker<T> {
   readonly resolve: (result: IteratorResult<T, undefined>) => void;
   readonly reject: (error: unknown) => void;
@@ -23,7 +23,7 @@ export class Queue<T> {
     else taker.resolve({ done: false, value: item });
   }
 
-  /** What waits can still be taken; then readers get the error, once, or the end. */
+  /** Waiting values can still be taken; then readers get the error, once, or the end. */
   end(error?: unknown): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
@@ -31,7 +31,7 @@ export class Queue<T> {
     for (const taker of this.#takers.splice(0)) this.#finish(taker);
   }
 
-  /** What waits, which nobody else gets then. */
+  /** Takes all waiting values from the readers. */
   takeAll(): T[] {
     const items = this.#items.slice(this.#head);
     this.clear();

@@ -1,4 +1,4 @@
-/** Stable words for what etcd says in texts: its clients tell errors apart by text, and so does this one, in one place. */
+/** Stable words for etcd's texts: its clients distinguish errors by text, and so does this one, in one place. */
 import { Status } from '../stdx/index.js';
 import { Reason } from '../wire/index.js';
 

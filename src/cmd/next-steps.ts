@@ -1,4 +1,4 @@
-/** What a newcomer types next, after `npm start`. */
+/** A newcomer's next commands after `npm start`. */
 import type { ServerConfig } from '../embed/config/server-config.js';
 
 export function printNextSteps(config: ServerConfig, dataDir: string): void {
@@ -7,7 +7,7 @@ export function printNextSteps(config: ServerConfig, dataDir: string): void {
   const endpoint = url.scheme === 'https' ? `https://${address}` : address;
   // The tool looks there by itself.
   const named = endpoint === '127.0.0.1:2379' ? '' : ` --endpoints=${endpoint}`;
-  // What was made here nobody vouches for; whoever gave a certificate knows who does.
+  // No authority vouches for certificates that were made here; given ones have one that their owner knows.
   const isOwn = config.autoTls.clients && config.clientTls.certFile === '';
   const trust = url.scheme !== 'https' ? '' : isOwn ? ' --insecure-skip-tls-verify' : ' --cacert=FILE';
   const curlTrust = trust === '' ? '' : isOwn ? '-k ' : '--cacert FILE ';

@@ -1,8 +1,8 @@
 import type { LogSink } from '../platform/index.js';
 
 /**
- * SIGTERM and SIGINT end the server in order; then the signal is raised again, so that whoever started it sees by what
- * it ended (exit code 143 or 130), as with etcd. Signals during the shutdown change nothing.
+ * SIGTERM and SIGINT end the server in order; then the signal is raised again, so that the parent process sees the
+ * cause (exit code 143 or 130), as with etcd. Signals during the shutdown change nothing.
  */
 export function onShutdownSignal(log: LogSink, shutDown: () => Promise<void>): void {
   let stopping = false;

@@ -1,4 +1,4 @@
-/** What `--help` prints. */
+/** The text of `--help`. */
 import { flagLines } from '../flags/flag-lines.js';
 import type { Command } from './command.js';
 import type { Listed } from './find-command.js';

@@ -1,6 +1,6 @@
 import { badArguments, type Call } from './command.js';
 
-/** Asks twice, or takes the first word of standard input if nobody is there to ask. */
+/** Asks twice; with `--interactive=false` takes the first word of standard input. */
 export async function newPassword(call: Call, name: string): Promise<string> {
   const { terminal } = call;
   if (!call.is('interactive')) return ((await terminal.readLine()) ?? '').trim().split(/\s/)[0]!;

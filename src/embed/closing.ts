@@ -3,7 +3,7 @@ export class Closing {
   readonly #steps: (() => void | Promise<void>)[] = [];
   #running: Promise<void> | undefined;
 
-  /** Whether the end has begun: nothing may be opened any more. */
+  /** True once the end has begun: nothing may be opened any more. */
   get hasBegun(): boolean {
     return this.#running !== undefined;
   }

@@ -10,7 +10,7 @@ export const STAGED_NAME = 'member.quoin';
 /** In a log directory of its own, which keeps its name: where the new log waits. */
 export const STAGED_LOG_NAME = 'quoin.new';
 
-/** Whether there is anything to take over, or to finish of a takeover that was cut off. */
+/** True if there is anything to take over, or to finish of a takeover that was cut off. */
 export function wasLeftByEtcd(dataDir: string, walDir: string | undefined): boolean {
   if (walDir !== undefined && existsSync(join(walDir, STAGED_LOG_NAME))) return true;
   return [join('member', 'snap'), LEAVING_NAME, STAGED_NAME].some((name) => existsSync(join(dataDir, name)));

@@ -175,7 +175,7 @@ class LogReader {
     return undefined;
   }
 
-  /** What a later leader has in the same place counts, and ends what was behind it. */
+  /** The entry of a later leader in the same place counts, and ends the log that was behind it. */
   #takeEntry(entry: Entry): string | undefined {
     const { index } = entry;
     const entries = this.#entries;

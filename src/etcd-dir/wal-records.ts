@@ -1,7 +1,7 @@
 /**
- * Records of etcd's write-ahead log: a length of eight bytes, little-endian, whose top byte tells of padding; a message
- * {1 type, 2 crc, 3 data}; zeros up to a multiple of eight. Each crc goes on from the one before, over all files: a file
- * begins with a record that has the last one's.
+ * Records of etcd's write-ahead log: a length of eight bytes, little-endian, whose top byte gives the padding; a
+ * message {1 type, 2 crc, 3 data}; zeros up to a multiple of eight. Each crc goes on from the one before, over all
+ * files: a file begins with a record that has the last one's.
  */
 import { ByteReader, ByteWriter, crc32c, EMPTY_BYTES, MalformedError } from '../stdx/index.js';
 
@@ -15,7 +15,7 @@ export interface WalRecord {
 
 const LENGTH_BYTES = 8;
 const PADDING_MARK = 0x80;
-/** What a disk writes whole: of a write that was cut off, a sector is still zeros. */
+/** The unit that a disk writes whole: of a write that was cut off, a sector is still zeros. */
 const SECTOR_BYTES = 512;
 
 export interface Frame {
@@ -36,7 +36,7 @@ export function frameAt(bytes: Uint8Array, at: number): Frame | undefined {
   return { start, end: start + length, next: start + Math.ceil(length / 8) * 8 };
 }
 
-/** Whether a write was cut off within the frame, rather than its bytes changed. */
+/** True if a write was cut off within the frame, rather than its bytes changed. */
 export function isTorn(bytes: Uint8Array, { start, end }: Frame): boolean {
   if (end > bytes.length) return true;
   for (let at = start; at < end; ) {
@@ -64,8 +64,8 @@ export function decodeWalRecord(bytes: Uint8Array, { start, end }: Frame): WalRe
 }
 
 /**
- * Whether records that belong together follow somewhere behind `at`: then what is wrong there is damage, and not the end of the
- * log. etcd would cut them off.
+ * True if records that belong together follow somewhere behind `at`: then the error there is damage, and not the end of
+ * the log. etcd would cut them off.
  */
 export function hasRecordsBehind(bytes: Uint8Array, at: number): boolean {
   let end = bytes.length;

@@ -1,4 +1,4 @@
-/** Errors by class, as callers tell them apart. */
+/** Errors by class, so that callers can distinguish them. */
 import { hasReason, EtcdError as RequestError } from '../client/index.js';
 import { Status } from '../stdx/index.js';
 

@@ -1,4 +1,4 @@
-/** What a client is made with. */
+/** Options of a client. */
 import type { EngineOptions } from '../client/index.js';
 import type { CallOptionsFactory } from './call-options.js';
 

@@ -61,7 +61,7 @@ export class Range {
   }
 }
 
-/** Whether the key is before the end of the range. */
+/** True if the key is before the end of the range. */
 function endsAfter({ start, end }: Range, key: Buffer): boolean {
   if (end.length === 0) return key.compare(start) <= 0;
   return end.equals(ZERO_KEY) || key.compare(end) < 0;

@@ -1,4 +1,4 @@
-/** What everything in a namespace works with. */
+/** The parts that everything in a namespace works with. */
 import type { Renewals, WatchHub } from '../client/index.js';
 import { KeyPrefix } from './key-prefix.js';
 import type { Connections } from './rpc/connections.js';

@@ -30,16 +30,16 @@ export interface ServerOptions {
   /** Default: `default`. */
   readonly name?: string;
   /**
-   * URLs to serve clients on; port 0 takes a free one, which `endpoints` then tells. Default: `http://127.0.0.1:2379`,
+   * URLs to serve clients on; port 0 takes a free one, which `endpoints` then has. Default: `http://127.0.0.1:2379`,
    * and in memory a free port.
    */
   readonly listen?: string | readonly string[];
   /**
-   * All else that the program's command line takes, by etcd's names: `{ 'quota-backend-bytes': 8 * 2 ** 30 }`. A member
-   * of a cluster needs `listen-peer-urls`; without it nobody can join.
+   * All other flags of the command line, by etcd's names: `{ 'quota-backend-bytes': 8 * 2 ** 30 }`. A member of a
+   * cluster needs `listen-peer-urls`; without it no other can join.
    */
   readonly flags?: Readonly<Record<string, FlagOption>>;
-  /** Takes the lines of the log. Default: nobody does. */
+  /** Takes the lines of the log. Default: they are dropped. */
   readonly log?: (level: LogLevel, message: string, fields: Readonly<Record<string, unknown>>) => void;
 }
 

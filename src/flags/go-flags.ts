@@ -12,8 +12,8 @@ export interface FlagSpec {
   readonly default: string;
   readonly usage: string;
   /**
-   * Whether Quoin acts on it; accepts it with a warning, which tells the usage as the reason; or accepts it silently as
-   * etcd does, with any value or none (legacy); or knows it from older releases only (retired).
+   * Quoin acts on it; or accepts it with a warning, which has the usage as the reason; or accepts it silently as etcd does,
+   * with any value or none (legacy); or knows it from older releases only (retired).
    */
   readonly status: 'works' | 'accepted' | 'legacy' | 'retired';
   readonly oneOf?: readonly string[];
@@ -22,7 +22,7 @@ export interface FlagSpec {
 /** A parsed value: text for string, a boolean, a number (duration: milliseconds), or the items of a comma list. */
 export type FlagValue = string | boolean | number | readonly string[];
 
-/** What was wrong, in Go's words. */
+/** The error, in Go's words. */
 export class FlagError extends Error {
   override readonly name = 'FlagError';
 }
@@ -116,7 +116,7 @@ export function parseFlagValue(spec: FlagSpec, text: string, variable?: string):
 export interface ParsedFlags {
   /** Flags that were given, by name. */
   readonly given: ReadonlyMap<string, FlagValue>;
-  /** What follows the flags. */
+  /** Arguments behind the flags. */
   readonly rest: readonly string[];
   readonly help: boolean;
 }
@@ -138,7 +138,7 @@ export function parseFlags(specs: ReadonlyMap<string, FlagSpec>, argv: readonly 
     const spec = specs.get(name);
     if (spec === undefined) {
       if (name === 'h' || name === 'help') {
-        // What stands behind it is not looked at any more.
+        // Arguments behind it are not looked at any more.
         return { given, rest: [], help: true };
       }
       throw new FlagError(`flag provided but not defined: -${name}`);

@@ -21,12 +21,12 @@ export interface ParsedCommand {
   readonly args: readonly string[];
   /** The flags that the command line has, as opposed to those at their defaults. */
   readonly given: ReadonlySet<string>;
-  /** How many arguments stand before `--`, if there is one. */
+  /** The number of arguments before `--`, if there is one. */
   readonly separatorAt: number | undefined;
   readonly help: boolean;
 }
 
-/** What was wrong, in Go's words. */
+/** The error, in Go's words. */
 export class ToolFlagError extends Error {
   override readonly name = 'ToolFlagError';
 }

@@ -12,7 +12,7 @@ export const EVENTS_FORGOTTEN_AT_ONCE = 20_000;
 /** Messages whose way is kept, as above. */
 export const TRACKS_KEPT_MAX = 300_000;
 export const TRACKS_FORGOTTEN_AT_ONCE = 30_000;
-/** Violations that are told: one breeds many. */
+/** Violations that are shown: one breeds many. */
 export const VIOLATIONS_MAX = 20;
 /** Machines, those included that joined later. */
 export const MEMBERS_MAX = 9;

@@ -14,7 +14,7 @@ class Fixture {
     assert.equal(this.lessor.grant(id, ttl), 'ok');
   }
 
-  /** Ids of what has ended, and `id:seconds` of what is to be told. */
+  /** Ids of leases that have ended, and `id:seconds` of checkpoints that are due. */
   due(leasesMax = 100, itemsMax = 100): string[] {
     const { ended, toCheckpoint } = this.deadlines.takeDue(leasesMax, itemsMax);
     const told = toCheckpoint.map((lease) => `${lease.id}:${this.deadlines.remainingMs(lease) / 1000}`);

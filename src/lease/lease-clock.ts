@@ -1,6 +1,7 @@
 /**
- * The time by which leases run, in milliseconds. It stands still while nobody could have renewed one: while no leader
- * is known, and while the process itself stood still (a gap between two readings). Leases may end late, never early.
+ * The time by which leases run, in milliseconds. It stands still while no lease could have been renewed: without a
+ * known leader, and while the process itself stood still (a gap between two readings). Leases may end late, never
+ * early.
  */
 export class LeaseClock {
   readonly #gapMs: number;

@@ -54,7 +54,7 @@ class Cluster {
   leader = 0;
   readonly log: Entry[] = [];
   readonly nodes: Node[];
-  /** What is on its way into the log. */
+  /** Entries on their way into the log. */
   proposals: { readonly body: Body; readonly at: number }[] = [];
   /** Per lease: until when its client may rely on it. */
   readonly promised = new Map<bigint, number>();
@@ -114,7 +114,7 @@ class Cluster {
     const before = new Set([...node.lessor.all()].map(({ id }) => id));
     node.apply(entry);
     const { body } = entry;
-    // The client hears of its grant from whoever applies it first, or from the leader.
+    // The client learns of its grant from the first member that applies it, or from the leader.
     if (body.kind === 'grant' && (node === this.leading || !this.promised.has(body.id))) {
       this.promised.set(body.id, this.nowMs + body.ttl * 1000);
       this.ttls.set(body.id, body.ttl);
@@ -169,7 +169,7 @@ function run(seed: number): { expiries: number; checkpoints: number } {
     }
     cluster.step();
   }
-  // Nobody renews any more, and the leader stays: all end.
+  // No lease is renewed any more, and the leader stays: all end.
   for (let step = 0; step < 1500; step++) cluster.step();
   assert.deepEqual([...cluster.leading.lessor.all()], [], `seed ${seed}`);
   return cluster;

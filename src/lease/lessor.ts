@@ -1,6 +1,6 @@
 /**
- * Leases (Gray and Cheriton, 1989): a promise with an end. Keys that are attached to a lease vanish with it, unless
- * somebody keeps it alive.
+ * Leases (Gray and Cheriton, 1989): a promise with an end. Keys that are attached to a lease vanish with it, unless it
+ * is kept alive.
  *
  * This is the replicated half: which leases there are and what is attached to them, a function of the log alone. It
  * knows no time. When a lease ends is decided by the leader, with {@link LeaseDeadlines}, and comes back through the
@@ -67,7 +67,7 @@ export class Lessor {
     return 'ok';
   }
 
-  /** Forgets a lease. Whoever revokes deletes the keys that are attached first. */
+  /** Forgets a lease. The caller deletes the attached keys first. */
   revoke(id: bigint): void {
     const lease = this.#leases.get(id);
     assert(lease !== undefined, 'what is revoked was granted');

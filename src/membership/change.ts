@@ -21,7 +21,7 @@ export type MembershipProblem =
   | 'peer-url-exists'
   | 'not-a-learner'
   | 'too-many-learners'
-  /** Without it nobody could ever agree on anything again. */
+  /** Without it the members could never agree on anything again. */
   | 'last-voter';
 
 /** Why the change cannot be made to this list; undefined if it can. The order of the tests is etcd's. */

@@ -1,5 +1,5 @@
 /**
- * Who belongs to the cluster. Changed only by committed entries, so that it is the same on every member at the same
+ * The members of the cluster. Changed only by committed entries, so that they are the same on every member at the same
  * index; kept in the backend with them.
  */
 import { assert, must } from '../stdx/index.js';
@@ -16,7 +16,7 @@ export class Cluster {
     this.#members.set(member.id, member);
   }
 
-  /** Forgets everybody, to be filled from another state. */
+  /** Forgets all members, to be filled from another state. */
   clear(): void {
     this.#members.clear();
     this.#removed.clear();
@@ -51,12 +51,12 @@ export class Cluster {
     return [...this.#members.values()].sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));
   }
 
-  /** Those who vote, by ascending id. */
+  /** Voters, by ascending id. */
   voters(): Member[] {
     return this.list().filter((member) => !member.isLearner);
   }
 
-  /** Those who get the log but do not vote, by ascending id. */
+  /** Learners, which get the log but do not vote, by ascending id. */
   learners(): Member[] {
     return this.list().filter((member) => member.isLearner);
   }

@@ -1,7 +1,7 @@
 /**
- * What `--strict-reconfig-check` refuses: changes after which the cluster could not commit any more, because the members
- * that run would be no quorum (thesis 4.4). Unlike `change.ts` this is the judgement of one member, of what it sees now,
- * before it proposes anything; the rules are those of etcd 3.7.
+ * The rules of `--strict-reconfig-check`: it refuses changes after which the cluster could not commit any more, because
+ * the members that run would be no quorum (thesis 4.4). Unlike `change.ts` this is the judgement of one member, of what
+ * it sees now, before it proposes anything; the rules are those of etcd 3.7.
  */
 import type { Cluster } from './cluster.js';
 import { isStarted, type Member } from './member.js';

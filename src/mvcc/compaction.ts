@@ -77,7 +77,7 @@ export class Compaction {
     this.finished = finished;
   }
 
-  /** Whether the next {@link step} begins a pass, if there is one to begin. */
+  /** True if the next {@link step} begins a pass, if there is one to begin. */
   get isBetweenPasses(): boolean {
     return this.#phase === 'idle';
   }

@@ -54,7 +54,7 @@ export class Interval {
     else this.open(from.buf, 0, from.len, rangeEndBuf, rangeEndStart, rangeEndEnd);
   }
 
-  /** Whether the walk takes in the whole leaf. */
+  /** True if the walk takes in the whole leaf. */
   get isWholeLeaf(): boolean {
     return this.slot === 0 && this.slotEnd === this.#tree.entries(this.page);
   }

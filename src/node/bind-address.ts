@@ -1,4 +1,7 @@
-/** What an address to listen on means, as Go has it; Node.js would take the resolver's first answer, and IPv4 alone for `0.0.0.0`. */
+/**
+ * Reads an address to listen on as Go does; Node.js would take the resolver's first answer, and IPv4 alone for
+ * `0.0.0.0`.
+ */
 import { rmSync, statSync } from 'node:fs';
 import { connect, type ListenOptions, type Server } from 'node:net';
 import { resolveHost } from './host-resolver.js';
@@ -45,7 +48,9 @@ export async function bind(server: Server, target: ListenTarget): Promise<void> 
   }
 }
 
-/** One that was killed leaves its socket behind, at which nobody can listen then. One at which somebody listens stays. */
+/**
+ * A killed process leaves its socket behind, which keeps others from listening there. One with a live listener stays.
+ */
 async function removeDeadSocket(path: string): Promise<void> {
   if (statSync(path, { throwIfNoEntry: false })?.isSocket() !== true) return;
   const isDead = await new Promise<boolean>((resolve) => {

@@ -1,4 +1,4 @@
-/** Whose certificate a socket's other side has shown, remembered at the socket, which is all that HTTP/1.1 is given. */
+/** The name in the certificate of a socket's other side, kept at the socket, which is all that HTTP/1.1 is given. */
 import type { Socket } from 'node:net';
 
 const CERTIFIED_NAME = Symbol('certified name');

@@ -12,7 +12,7 @@ export type { ConnectTarget } from './dial.js';
 export interface TlsTarget {
   /** Where to connect to. */
   readonly address: ConnectTarget;
-  /** Whose certificate the other side must have. */
+  /** The name that the other side's certificate must have. */
   readonly serverName: string;
 }
 
@@ -25,8 +25,8 @@ export function connect(target: ConnectTarget): ByteStream {
 }
 
 /**
- * {@link connect} to a member by TLS: what is written waits until the other side has shown who it is, too. One that is not
- * believed is told why, for its log.
+ * {@link connect} to a member by TLS: writes wait until the other side's certificate has been checked, too. A side that
+ * is refused gets the reason, for its log.
  */
 export function connectByTls(target: TlsTarget, files: TlsSource): ByteStream {
   const farewell = (error: string): Uint8Array => refusalFrames('client', error);

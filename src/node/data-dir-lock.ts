@@ -14,7 +14,7 @@ import { tryLockFile } from './file-lock.js';
 /** Another process uses the directory. `message` is for the operator. */
 export class DataDirInUseError extends Error {
   override readonly name = 'DataDirInUseError';
-  /** The other process, if it could be told. */
+  /** The other process, if it is known. */
   readonly pid: number | undefined;
 
   constructor({ kind, path }: Folder, holder: Holder | undefined) {
@@ -31,7 +31,7 @@ export interface DataDirLockOptions {
   /** How long to wait for a process that is about to end. Default: not at all. */
   readonly patienceMs?: number;
   readonly log?: LogSink;
-  /** For who only reads: no file is made or written. Default: no. */
+  /** For readers only: no file is made or written. Default: no. */
   readonly isReader?: boolean;
 }
 
@@ -40,7 +40,7 @@ interface Folder {
   readonly path: string;
 }
 
-/** What the file says of its process; containers number theirs anew, so the host counts. */
+/** The process as the file has it; containers number theirs anew, so the host counts. */
 interface Holder {
   readonly pid: number;
   readonly host: string | undefined;
@@ -159,7 +159,7 @@ function openLocked(folder: Folder, path: string, log: LogSink | undefined): num
           'this system has no locks of files; only processes that share its network are kept out';
         log?.log('warn', 'the directory cannot be locked', { path: folder.path, reason });
       }
-      // Whoever removed the file meanwhile may have made a new one, on which others have their lock.
+      // Another process that removed the file meanwhile may have made a new one, on which others have their lock.
       isHeld = fs.statSync(path, { throwIfNoEntry: false })?.ino === fs.fstatSync(fd).ino;
       if (isHeld) return fd;
     } catch (error) {
@@ -231,7 +231,7 @@ function signature(): string {
   return `${process.pid}\n${hostname()}\n`;
 }
 
-/** Says in the file who has it. */
+/** Writes the owner into the file. */
 function sign(fd: number): void {
   try {
     fs.ftruncateSync(fd);

@@ -14,7 +14,7 @@ export function defaultInterface(routes: string): string | undefined {
   return undefined;
 }
 
-/** Undefined if it cannot be told. */
+/** Undefined if it is unknown. */
 export function defaultHost(
   routes: () => string = () => readFileSync(ROUTES, 'utf8'),
   interfaces: () => NodeJS.Dict<NetworkInterfaceInfo[]> = networkInterfaces,

@@ -26,7 +26,7 @@ export async function resolveHost(host: string): Promise<string> {
   return found.find((address) => isIP(address) === 4) ?? found[0]!;
 }
 
-/** All names of an address, without a dot at their end; none if it has none, or nobody knows. */
+/** All names of an address, without a dot at their end; none if it has none, or the resolver fails. */
 export async function namesOf(address: string): Promise<readonly string[]> {
   const resolver = new Resolver({ timeout: REVERSE_TIMEOUT_MS, tries: 2 });
   const names: string[] = await resolver.reverse(address).catch(() => []);

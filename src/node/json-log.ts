@@ -92,7 +92,7 @@ export class JsonLog implements LogSink {
     logger?: string,
   ): void {
     if (SEVERITY[level] < this.#threshold) return;
-    // What a part with a name says is made up each time.
+    // The content of a part with a name is made up each time.
     const known = this.#callers.of(logger ?? message, this.log);
     if (logger === undefined && !mayRepeat(known, Date.now())) return;
     const { caller } = known;

@@ -71,7 +71,7 @@ export function openJwtSigner(options: JwtOptions): TokenSigner {
         if (typeof user !== 'string' || typeof authRevision !== 'number') return undefined;
         return { user, authRevision, expiresAt: exp === undefined ? Number.POSITIVE_INFINITY : exp * 1000 };
       } catch {
-        // Malformed, expired, signed by somebody else: all the same to the caller.
+        // Malformed, expired, signed with another key: all the same to the caller.
         return undefined;
       }
     },

@@ -6,7 +6,7 @@
 import { TABLES, type Table } from '../mvcc/index.js';
 import { compareBytes, EMPTY_BYTES } from '../stdx/index.js';
 
-/** What is needed of a table to find its last key. */
+/** The part of a table that is needed to find its last key. */
 export interface KeyedStore {
   getKeys(options: { readonly reverse: true; readonly limit: 1 }): Iterable<Uint8Array>;
 }
@@ -21,7 +21,7 @@ export class LastKeys {
     }
   }
 
-  /** Whether `key` comes after all that there were; it is then the last one. */
+  /** True if `key` comes after all present ones; it is then the last one. */
   follows(table: Table, key: Uint8Array): boolean {
     if (compareBytes(key, this.#keys.get(table)!) <= 0) return false;
     this.#keys.set(table, key);

@@ -5,7 +5,7 @@ import { type ConnectionHandlers, chooseProtocol, chooseSecurity } from './proto
 import { hostPort } from './socket-address.js';
 import { TlsAcceptor, type TlsAcceptorOptions } from './tls/acceptor.js';
 
-/** Whether this Node.js can share a port with other processes. */
+/** True if this Node.js can share a port with other processes. */
 export const CAN_REUSE_PORT = canReusePort(process.versions.node);
 
 /** `net` has had the option since 22.12 and 23.1. */
@@ -28,14 +28,14 @@ export interface SecureHandlers extends ConnectionHandlers {
 }
 
 /**
- * TCP asks who is silent whether it is still there, as at etcd's listeners: gRPC pings, but nobody else would notice that
- * the reader of a watch by HTTP/1.1 or by a WebSocket has vanished.
+ * TCP probes silent connections, as at etcd's listeners: gRPC pings, but without this a vanished reader of a watch by
+ * HTTP/1.1 or by a WebSocket would go unnoticed.
  */
 const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 30_000 };
 
 /**
- * Plain text, TLS, or both: then the first byte tells. `admit` is asked first, and closes those that it refuses. Rejects if
- * the address cannot be had.
+ * Plain text, TLS, or both: then the first byte decides. `admit` is asked first, and closes those that it refuses.
+ * Rejects if the address cannot be had.
  */
 export async function listenClient(
   target: ListenTarget,

@@ -1,6 +1,6 @@
 /**
- * Damaged database files. A process of its own opens and reads hundreds of them: it may be told of the damage, or read
- * on if only values changed, but it must not crash.
+ * Damaged database files. A process of its own opens and reads hundreds of them: it may report the damage, or read on
+ * if only values changed, but it must not crash.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

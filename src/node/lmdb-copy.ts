@@ -10,7 +10,7 @@ import type { LmdbEnvironment } from './lmdb-environment.js';
 /** Of one slice: some milliseconds of this thread's time. */
 const SLICE_BYTES = 1024 * 1024;
 const SLICE_RECORDS = 2000;
-/** What may be noted while the view is copied; there is no use in a copy that never catches up. */
+/** Bytes that may be noted while the view is copied; there is no use in a copy that never catches up. */
 const NOTED_BYTES_MAX = 256 * 1024 * 1024;
 /** Noted changes are written without holding commits back as long as there are more than these, so often. */
 const ROUNDS_MAX = 20;
@@ -90,14 +90,14 @@ export class LmdbCopy {
     try {
       takeOver();
     } catch (error) {
-      // Nobody knows which of the two files a start would find: nothing may be promised any more.
+      // A start could find either of the two files: nothing may be promised any more.
       this.#settleHeld(({ reject }) => reject(error));
       throw error;
     }
     this.#release(this.#to);
   }
 
-  /** The original's content has been replaced: what is held back concerns nobody any more. */
+  /** The original's content has been replaced: held-back commits do not matter any more. */
   dropHeld(): void {
     this.#settleHeld(({ resolve }) => resolve());
   }

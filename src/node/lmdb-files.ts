@@ -12,7 +12,7 @@ export const LOCK_SUFFIX = '-lock';
 const LOCK_FILE_BYTES = 18 * 4096;
 /** Freeing less takes no time worth a descriptor. */
 const LARGE_FILE_BYTES = 16 * 1024 * 1024;
-/** What `stat` counts blocks in. */
+/** The unit in which `stat` counts blocks. */
 const STAT_BLOCK_BYTES = 512;
 /** lmdb writes its two meta pages at once, before anything else: where a full disk cut that short there was never anything. */
 const FIRST_PAGES_BYTES = 2 * 4096;
@@ -25,8 +25,9 @@ export function removeLmdbFiles(path: string): void {
 }
 
 /**
- * Keeps the blocks of a large file that is about to lose its name and its users: whoever is the last to let go of it waits
- * until the system has freed them, half a second for half a gigabyte. What is returned lets go in a thread of the pool.
+ * Keeps the blocks of a large file that is about to lose its name and its users: the last one to let go of it waits
+ * until the system has freed them, half a second for half a gigabyte. The returned function lets go in a thread of the
+ * pool.
  */
 export function holdLargeFile(path: string): () => void {
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
@@ -41,13 +42,13 @@ export function holdLargeFile(path: string): () => void {
   return () => close(fd, () => {});
 }
 
-/** Whether the file was made, and nothing but whole blocks of its first pages could be written. */
+/** True if the file was made, and nothing but whole blocks of its first pages could be written. */
 export function isUnbegun(path: string): boolean {
   const size = statSync(path, { throwIfNoEntry: false })?.size;
   return size !== undefined && size < FIRST_PAGES_BYTES && size % STAT_BLOCK_BYTES === 0;
 }
 
-/** Nobody has the environment open. Throws {@link DiskError} if there is no room. */
+/** The environment is not open. Throws {@link DiskError} if there is no room. */
 export function prepareLmdbFiles(path: string): void {
   if (isUnbegun(path)) rmSync(path);
   const lockPath = path + LOCK_SUFFIX;

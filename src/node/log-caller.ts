@@ -16,15 +16,15 @@ const REPEATS_MAX = 100;
 const REPEATS_EACH = 100;
 const SECOND_MS = 1000;
 
-/** What is known of a message. */
+/** Statistics of a message. */
 export interface KnownMessage {
   readonly caller: string;
   second: number;
-  /** How often it came in that second. */
+  /** Its lines in that second. */
   count: number;
 }
 
-/** Whether one more is written: what floods the log, or an attacker can repeat, must not fill the disk. */
+/** True if one more line is written: repetitions, which an attacker may cause, must not fill the disk. */
 export function mayRepeat(message: KnownMessage, now: number): boolean {
   const second = Math.floor(now / SECOND_MS);
   if (message.second !== second) {
@@ -51,7 +51,7 @@ function framesAbove(below: (...args: never[]) => unknown): readonly NodeJS.Call
 export class LogCallers {
   readonly #known = new Map<string, KnownMessage>();
 
-  /** The message, with who has called `log` with it first. */
+  /** The message, with the first caller of `log` that had it. */
   of(message: string, log: (...args: never[]) => unknown): KnownMessage {
     const known = this.#known.get(message);
     if (known !== undefined) return known;

@@ -3,7 +3,7 @@ import { Socket } from 'node:net';
 import { test } from 'node:test';
 import { OpenConnections } from './open-connections.js';
 
-/** How many sockets are admitted until one is refused; they stay open. */
+/** Opens sockets until one is refused, and returns their number; they stay open. */
 function fill(connections: OpenConnections, side: 'client' | 'peer'): Socket[] {
   const open: Socket[] = [];
   for (;;) {

@@ -1,7 +1,7 @@
 /**
- * Connections that were accepted at all ports together, so that they leave descriptors for the log, the database and the
- * connections to other members. etcd takes clients up to the limit of open files less 150, and so do we; the other members
- * may have some of those 150. Whoever comes above that is hung up on, and may try again.
+ * Connections that were accepted at all ports together, so that they leave descriptors for the log, the database and
+ * the connections to other members. etcd takes clients up to the limit of open files less 150, and so do we; the other
+ * members may have some of those 150. Connections above that are closed, and may try again.
  */
 import type { Socket } from 'node:net';
 import type { LogSink } from '../platform/index.js';

@@ -1,12 +1,13 @@
 /**
- * bcrypt in the thread pool: a hash takes some 60 ms, which the main thread must not. The log's writes need the pool, too, so
- * that no more than half of it hashes, nor more threads than there are processors; who comes later waits for a turn.
+ * bcrypt in the thread pool: a hash takes some 60 ms, which the main thread must not. The log's writes need the pool,
+ * too, so that no more than half of it hashes, nor more threads than there are processors; later hashes wait for a
+ * turn.
  */
 import { availableParallelism } from 'node:os';
 import { compare, hash } from 'bcrypt';
 import type { PasswordHasher } from '../platform/index.js';
 
-/** What libuv makes without the variable. */
+/** libuv's threads without the variable. */
 const POOL_THREADS_DEFAULT = 4;
 
 export function bcryptHasher(cost: number): PasswordHasher {

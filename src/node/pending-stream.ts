@@ -15,7 +15,7 @@ export class PendingStream implements ByteStream {
   #isPaused = false;
   #isEnded = false;
 
-  /** `connect` rejects with the reason if there is no way, or once its signal says that nobody wants it any more. */
+  /** `connect` rejects with the reason if there is no way, or once its signal aborts. */
   constructor(connect: (signal: AbortSignal) => Promise<ByteStream>) {
     connect(this.#giveUp.signal).then(
       (stream) => this.#begin(stream),
@@ -85,7 +85,7 @@ export class PendingStream implements ByteStream {
     const hasRoom = stream.writeAll(this.#waiting);
     this.#waiting = [];
     if (this.#isEnded) stream.end();
-    // If it has none, the stream tells when it has.
+    // If it has none, the stream calls back when it has.
     else if (hasRoom) this.#handlers.onDrain();
   }
 }

@@ -14,7 +14,7 @@ export interface ConnectionHandlers {
   onHttp1(socket: Socket): void;
 }
 
-/** Enough to tell: no HTTP/1.1 request line begins with `PRI * `. */
+/** Enough to decide: no HTTP/1.1 request line begins with `PRI * `. */
 const PREFACE_START = Buffer.from('PRI * HTTP/2.0');
 
 /** A connection that says nothing for so long is dropped. */
@@ -49,7 +49,7 @@ export function chooseSecurity(
 
 /**
  * Waits for the first bytes and hands the socket over. `onDecided` is called once: it is one or the other, or gone.
- * `certifiedName` is whose certificate the other side has shown, if that counts.
+ * `certifiedName` is the name in the other side's certificate, if that counts.
  */
 export function chooseProtocol(
   socket: Socket,
@@ -77,12 +77,12 @@ export function chooseProtocol(
     } else {
       if (certifiedName !== undefined) rememberCertifiedName(socket, certifiedName);
       socket.unshift(head);
-      // Left paused: who takes it resumes it.
+      // Left paused: its new owner resumes it.
       handlers.onHttp1(socket);
     }
   };
   socket.setTimeout(FIRST_BYTES_TIMEOUT_MS, giveUp);
-  // Stays: an error of a socket that nobody listens to would end the process.
+  // Stays: an unhandled error of a socket would end the process.
   socket.on('error', giveUp);
   socket.on('end', giveUp);
   socket.once('close', onDecided);

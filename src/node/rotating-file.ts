@@ -15,7 +15,7 @@ export interface LogRotation {
   readonly daysMax: number;
   /** Files that are kept beside the one in use; 0: all. */
   readonly backupsMax: number;
-  /** Whether names tell the local time, or UTC. */
+  /** Names have the local time instead of UTC. */
   readonly isLocalTime: boolean;
   readonly isCompressed: boolean;
 }
@@ -104,7 +104,7 @@ export class RotatingFile {
   }
 
   #tend(): void {
-    // What cannot be removed or compressed now is tried again after the next rotation.
+    // Files that cannot be removed or compressed now are tried again after the next rotation.
     this.#tending = this.#tending.then(() => this.#tendBackups()).catch(() => {});
   }
 

@@ -1,6 +1,7 @@
 /**
- * The process and Node.js itself, as Prometheus metrics: memory, descriptors, event loop, garbage collection. `prom-client`
- * knows how to ask the runtime; what Go's library tells besides is read from `/proc`, where there is one.
+ * The process and Node.js itself, as Prometheus metrics: memory, descriptors, event loop, garbage collection.
+ * `prom-client` knows how to ask the runtime; the other metrics of Go's library are read from `/proc`, where there is
+ * one.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
@@ -28,7 +29,7 @@ function fileDescriptorsInUse(): number {
   }
 }
 
-/** In bytes; unlimited is the greatest 64-bit number, as Go's library tells it. */
+/** In bytes; unlimited is the greatest 64-bit number, as in Go's library. */
 function addressSpaceLimit(): number {
   const limit = /^Max address space\s+(\d+)/m.exec(readProc('/proc/self/limits'))?.[1];
   return limit === undefined ? 2 ** 64 : Number(limit);

@@ -54,7 +54,10 @@ async function sendDatagram(address: Buffer, message: Buffer): Promise<void> {
   }
 }
 
-/** `READY=1` or the like, if somebody wants to hear of it. A message that cannot be delivered is a matter for the log alone. */
+/**
+ * Sends `READY=1` or the like, if a service manager listens. A message that cannot be delivered is a matter for the log
+ * alone.
+ */
 export async function notifyServiceManager(state: string, log: LogSink): Promise<void> {
   const name = process.env['NOTIFY_SOCKET'] ?? '';
   if (process.platform !== 'linux' || name === '') return;

@@ -51,7 +51,7 @@ function decodeUtf8(bytes: Uint8Array): string {
 function decode(bytes: Uint8Array): string {
   if (startsWith(bytes, 0xff, 0xfe)) return decodeUtf16(bytes.subarray(2), false);
   if (startsWith(bytes, 0xfe, 0xff)) return decodeUtf16(bytes.subarray(2), true);
-  // Without a mark the zero half of the first character tells it.
+  // Without a mark the zero half of the first character decides.
   if (bytes.length > 1 && bytes[0] === 0 && bytes[1] !== 0) return decodeUtf16(bytes, true);
   if (bytes.length > 1 && bytes[0] !== 0 && bytes[1] === 0) return decodeUtf16(bytes, false);
   return decodeUtf8(bytes);
@@ -73,7 +73,7 @@ export function pemBytes(bytes: Buffer): Buffer {
   try {
     return Buffer.from(decodeText(bytes).replaceAll(/^[^\S\n]+|[^\S\n]+$/gm, ''), 'utf8');
   } catch {
-    // Remarks in an old code page between the blocks, which nobody reads.
+    // Remarks in an old code page between the blocks, which are not read.
     return bytes;
   }
 }

@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
 
-/** Left unsent, below which who waits may go on. */
+/** Left unsent, below which waiting writers may go on. */
 const DRAINED_BYTES = 32_768;
 
 /** The sub-protocol by which browsers send a token. */
@@ -23,7 +23,7 @@ export class NodeWebSocket {
       this.onMessage?.(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
     });
     socket.on('close', () => this.onClose?.());
-    // What is wrong with a frame ends the connection, which is told.
+    // An error in a frame ends the connection, with the reason.
     socket.on('error', () => {});
   }
 
@@ -54,7 +54,7 @@ export class NodeWebSocket {
 export class WebSocketAcceptor {
   readonly #server: WebSocketServer;
 
-  /** `messageBytesMax`: who sends more in one message is sent away. */
+  /** `messageBytesMax`: a longer message ends the connection. */
   constructor(messageBytesMax: number) {
     this.#server = new WebSocketServer({
       noServer: true,

@@ -19,8 +19,8 @@ export function youngHalfBytes(): number {
 }
 
 /**
- * Lets each half grow to `bytes` and no further, but for growth between two turns of the event loop. If whoever started the
- * process has chosen a size, that is left to V8.
+ * Lets each half grow to `bytes` and no further, but for growth between two turns of the event loop. A size chosen at
+ * the start of the process is left to V8.
  */
 export function boundYoungGeneration(bytes = YOUNG_HALF_BYTES): void {
   setFlagsFromString(GROW);

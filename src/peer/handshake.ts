@@ -1,7 +1,7 @@
 /**
- * How a stream between members begins: its metadata say who speaks to whom. The receiver compares them with itself and
- * answers with one message (its version), or ends the stream with a status that says what does not fit. etcd's streams
- * carry the same in HTTP headers (X-Etcd-Cluster-ID, X-Server-From, X-Raft-To, X-PeerURLs).
+ * The beginning of a stream between members: its metadata name sender and receiver. The receiver compares them with
+ * itself and answers with one message (its version), or ends the stream with a status that says what does not fit.
+ * etcd's streams carry the same in HTTP headers (X-Etcd-Cluster-ID, X-Server-From, X-Raft-To, X-PeerURLs).
  */
 import { NOBODY } from '../raft/index.js';
 import type { Metadata, ServerCall } from '../transport/index.js';
@@ -27,13 +27,13 @@ export interface Self {
   readonly clusterId: bigint;
   readonly memberId: bigint;
   readonly version: string;
-  /** Where this member wants to be reached by the others. */
+  /** This member's URLs, as advertised. */
   readonly peerUrls: readonly string[];
 }
 
 /**
- * Which of a sender's streams this is. Of one life of the sender a later stream has a higher number; of two lives nobody
- * can tell but by who comes last.
+ * The number of this stream among its sender's. Of one life of the sender a later stream has a higher number; of two
+ * lives only the order of arrival decides.
  */
 export interface StreamNumber {
   readonly life: string;
@@ -48,7 +48,7 @@ export interface Greeting {
   readonly peerUrls: readonly string[];
 }
 
-/** Why a stream is not taken. The texts are etcd's where it has one. */
+/** Refusals of a stream. The texts are etcd's where it has one. */
 export interface Refusal {
   readonly code: number;
   readonly text: string;
@@ -115,14 +115,14 @@ export function isRefusal(greeting: Greeting | Refusal): greeting is Refusal {
 }
 
 /**
- * Whether a status says that this member was removed. The code alone does not: proxies deny with it, and an HTTP status 403
- * becomes it. The text comes in the trailers of a gRPC answer, or not at all.
+ * True if a status says that this member was removed. The code alone does not: proxies deny with it, and an HTTP status
+ * 403 becomes it. The text comes in the trailers of a gRPC answer, or not at all.
  */
 export function isRemoved(code: number, text: string): boolean {
   return code === REMOVED.code && text === REMOVED.text;
 }
 
-/** Whether a status is a refusal for good, and not a connection that broke. */
+/** True if a status is a refusal for good, and not a connection that broke. */
 export function isRefusedFor(code: number): boolean {
   return (
     code === Status.FAILED_PRECONDITION ||

@@ -66,15 +66,15 @@ export function admit(
   return undefined;
 }
 
-/** Between whom a stream was agreed to be. */
+/** The sender and the receiver of a stream. */
 export interface Ends {
   readonly from: bigint;
   readonly to: bigint;
 }
 
 /**
- * Reads one message of a stream, which must be between the ends of that stream: the greeting decides whether a sender is
- * heard, and whether it was removed, so nobody may vote or answer in another's name afterwards.
+ * Reads one message of a stream, which must be between the ends of that stream: the greeting decides whether a sender
+ * is heard, and whether it was removed, so no member may vote or answer in another's name afterwards.
  *
  * Entries stay in raft's log for long and are views of what they were read from. Where the message is the lesser part
  * of that memory it is copied first, so that a small entry never keeps a large buffer.
@@ -141,7 +141,7 @@ export class InboundStreams {
     this.#owner.onHeardOf(from, greeting.peerUrls);
   }
 
-  /** Whether a stream is not one that its sender has given up for a later one: after a cut, old bytes may come late. */
+  /** True unless its sender has given the stream up for a later one: after a cut, old bytes may come late. */
   #isNews(key: string, stream: StreamNumber): boolean {
     const last = this.#last.get(key);
     if (last !== undefined && last.life === stream.life && last.ordinal >= stream.ordinal) return false;
@@ -156,7 +156,7 @@ export class InboundStreams {
     return true;
   }
 
-  /** Ends the streams of those who were removed since. */
+  /** Ends the streams of members that were removed since. */
   endRemoved(): void {
     for (const [key, { from, call }] of this.#streams) {
       if (!this.#owner.isRemoved(from)) continue;

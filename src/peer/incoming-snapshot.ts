@@ -40,7 +40,7 @@ export class IncomingSnapshot {
     call.onCancel = () => this.end(Status.CANCELLED, 'the sender is gone');
   }
 
-  /** Ends it without success; the sender is told if it still listens. */
+  /** Ends it without success; the sender learns it if it still listens. */
   end(code: number, reason: string): void {
     if (this.#isOver) return;
     this.#isOver = true;

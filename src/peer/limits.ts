@@ -55,15 +55,15 @@ export const ROUND_TRIPS_AVERAGED = 8;
 /** A lane with entries is given this many election time-outs to show a sign of life: its pings wait behind what it sends. */
 export const BULK_SILENCE_FACTOR = 10;
 
-/** A guest's connection nobody has used for so long is closed, or not made anew. */
+/** A guest's connection that was unused for so long is closed, or not made anew. */
 export const GUEST_IDLE_MS = 30_000;
 
 /** Members that have connected, or are said to exist, and are in no configuration applied here. Clusters have up to 7. */
 export const GUESTS_MAX = 64;
 
 /**
- * Members that are counted one by one: all that a cluster has had in the life of a process, many times over. Whoever has
- * connected may have made its id up, so there is a bound.
+ * Members that are counted one by one: all that a cluster has had in the life of a process, many times over. A client
+ * that connects may have made its id up, so there is a bound.
  */
 export const PEERS_COUNTED_MAX = 1024;
 
@@ -86,9 +86,9 @@ export const REFUSALS_REMEMBERED = 256;
 export const SNAPSHOT_CHUNK_BYTES = 65_536;
 
 /**
- * A snapshot of which the receiver has taken nothing for so many election time-outs is given up: its disk hangs, though it
- * still answers pings, and others wait for their turn. Longer than the lanes' silence, as Node.js tells of progress only
- * when up to a mebibyte has left.
+ * A snapshot of which the receiver has taken nothing for so many election time-outs is given up: its disk hangs, though
+ * it still answers pings, and others wait for their turn. Longer than the lanes' silence, as Node.js reports progress
+ * only when up to a mebibyte has left.
  */
 export const SNAPSHOT_STALL_FACTOR = 20;
 
@@ -104,5 +104,5 @@ export const RENEWALS_PER_CALL_MAX = 4096;
 /** The longest answer to a call: a lease may have a million keys. */
 export const CALL_ANSWER_BYTES_MAX = 67_108_864;
 
-/** A call that is not answered within so many election time-outs is asked again of whoever leads then. */
+/** A call that is not answered within so many election time-outs is asked again of the leader of that time. */
 export const CALL_TIMEOUT_FACTOR = 2;

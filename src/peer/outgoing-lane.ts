@@ -2,8 +2,8 @@
  * One connection to a peer with one stream on it, in one direction: what we say. Made anew whenever it is lost, trying
  * the peer's URLs in turn.
  *
- * Messages written while the connection is being made wait in it. Once it is lost nobody knows which messages arrived,
- * so every loss is reported. Nothing is kept for the next connection: raft repeats what still matters.
+ * Messages written while the connection is being made wait in it. Once it is lost there is no telling which messages
+ * arrived, so every loss is reported. Nothing is kept for the next connection: raft repeats what still matters.
  */
 import type { ByteStream, Timer } from '../platform/index.js';
 import type { ClientStream, KeepaliveOptions } from '../transport/index.js';
@@ -26,7 +26,7 @@ import type { PeerCounters } from './peer-counters.js';
 const ANSWER_BYTES_MAX = 1024;
 
 export interface LaneOwner {
-  /** Where the peer may be, best first; may change. */
+  /** The peer's URLs, best first; may change. */
   urls(): readonly string[];
   onOpen(lane: OutgoingLane, url: string): void;
   /** The connection is gone. False if it shall not be made again. */
@@ -52,14 +52,14 @@ export class OutgoingLane {
   #openSince: number | undefined;
   #wire: ByteStream | undefined;
   #connection: ClientConnection | undefined;
-  /** The attempt or connection of now; callbacks of an earlier one are told by it. */
+  /** The present attempt or connection; callbacks of an earlier one are recognized by it. */
   #stream: ClientStream | undefined;
   #timer: Timer | undefined;
   /** Of the messages on the stream of now. */
   #largestBytes = 0;
   #urlIndex = 0;
   #begunAt = 0;
-  /** How long answers to pings take, on average. */
+  /** The average time to an answer to a ping. */
   #roundTripMs = 0;
   #stopped = false;
   /** Waiting after trouble with the connection, not after a refusal: news of the peer end the wait. */
@@ -103,9 +103,9 @@ export class OutgoingLane {
   }
 
   /**
-   * The peer has been heard of: it is there. An attempt that nobody has answered for long is begun anew: its first packet
-   * was lost on a way that is open again, and the system would repeat it only after a second. Once it is answered, the
-   * handshake takes the round trips that it takes.
+   * The peer has been heard of: it is there. An attempt that has stayed unanswered for long is begun anew: its first
+   * packet was lost on a way that is open again, and the system would repeat it only after a second. Once it is
+   * answered, the handshake takes the round trips that it takes.
    */
   wake(): void {
     const attempt = this.#stream;
@@ -172,7 +172,7 @@ export class OutgoingLane {
     this.#limitAttempt(stream, this.#env.electionMs);
   }
 
-  /** How soon silence means that nobody is there. */
+  /** Silence after which the peer counts as gone. */
   #keepalive(): KeepaliveOptions {
     const { electionMs } = this.#env;
     if (this.kind === 'bulk') return { intervalMs: electionMs, timeoutMs: BULK_SILENCE_FACTOR * electionMs };
@@ -198,7 +198,7 @@ export class OutgoingLane {
     this.#timer = this.#env.clock.setTimer(ms, () => {
       const leftMs = GREETING_FACTOR * this.#env.electionMs - this.#attemptMs;
       if (this.#wire?.connecting !== true && leftMs > 0) return this.#limitAttempt(stream, leftMs);
-      // It has been waited for long enough: nobody is hurried by another attempt.
+      // It has been waited for long enough: another attempt would not be faster.
       this.#backOff.reset();
       this.#lost(stream, false, 'no answer in time');
     });
@@ -226,7 +226,7 @@ export class OutgoingLane {
     if (isRemoved(code, text)) this.#owner.onRemoved(url);
   }
 
-  /** Raft sends it again and again, in vain: whoever operates the members must learn which bounds do not fit. */
+  /** Raft sends it again and again, in vain: the operator must learn which bounds do not fit. */
   #noteTooLarge(text: string): void {
     this.#env.log.warn(`too large for ${this.#peer}`, 'a peer does not take messages that are so large', {
       'local-member-id': this.#env.self.memberId,

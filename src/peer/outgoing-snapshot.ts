@@ -33,7 +33,7 @@ export class OutgoingSnapshot {
   /** Until the peer has answered, of that; afterwards, of the next look at how far it is. */
   #timer: Timer;
   #sentBytes = 0;
-  /** How much of that had left when it was last seen to be more than before, and when that was. */
+  /** Bytes of them that have left, and when the last ones did. */
   #leftBytes = 0;
   #leftAt = 0;
   #isTaken = false;

@@ -1,7 +1,7 @@
 /**
- * Questions to one peer that want an answer, as unary calls. They have a connection of their own, made when the first one
- * is asked: an answer may be long, and the lanes have other work. A call that fails, or is answered by somebody who is not
- * the peer, ends the connection: the next one tries another of the peer's URLs.
+ * Questions to one peer that want an answer, as unary calls. They have a connection of their own, made when the first
+ * one is asked: an answer may be long, and the lanes have other work. A call that fails, or is answered by another
+ * server, ends the connection: the next one tries another of the peer's URLs.
  */
 import type { ByteStream } from '../platform/index.js';
 import { ClientConnection, Status } from '../transport/index.js';
@@ -45,7 +45,7 @@ export class PeerCalls {
       message,
       metadata,
       (status, _text, answer, start, end) => {
-        // That it does not lead is an answer. Whatever else fails may be the fault of who is at this URL.
+        // That it does not lead is an answer. Other failures may be the fault of the server at this URL.
         if (status === Status.OK || status === Status.ABORTED) this.#attempts.delete(peer);
         else this.#drop(peer, connected);
         if (status === Status.OK) done(answer, start, end);

@@ -22,11 +22,11 @@ export function isBulk(message: Message): boolean {
 }
 
 export interface LinkOwner {
-  /** Where the peer may be, best first. */
+  /** The peer's URLs, best first. */
   urlsOf(peer: bigint): readonly string[];
   /** Members of the configuration, as opposed to guests. */
   isPeer(id: bigint): boolean;
-  /** Whether the cluster says that the peer is at the URL. */
+  /** True if the cluster says that the peer is at the URL. */
   isVouchedFor(id: bigint, url: string): boolean;
   onUnreachable(peer: bigint): void;
   onIdle(link: PeerLink): void;
@@ -127,7 +127,7 @@ export class PeerLink implements LaneOwner {
     return false;
   }
 
-  /** A member that was removed ends for good, so not everybody is believed. */
+  /** A member that was removed ends for good, so not every peer is believed. */
   onRemoved(url: string): void {
     if (this.#owner.isVouchedFor(this.peer, url)) this.#owner.onRemoved();
   }

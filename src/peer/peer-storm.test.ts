@@ -15,7 +15,7 @@ const COUNT = Number(
 const STEPS = 150;
 const MEMBERS = [1n, 2n, 3n];
 
-/** What tells messages apart, whatever their kind. */
+/** Identifies a message, whatever its kind. */
 function numberOf(message: Message): number {
   if (message.kind === 'heartbeat') return message.commit;
   if (message.kind === 'append') return message.prevIndex;
@@ -27,7 +27,7 @@ class Storm {
   readonly web = new MemoryWeb(new ManualClock());
   readonly prng: Prng;
   readonly members = new Map<bigint, TestMember>();
-  /** Who does not exist now. */
+  /** Members that do not exist now. */
   readonly down = new Set<bigint>();
   /** Directions `from>to` in which new connections stand still. */
   readonly cut = new Set<string>();

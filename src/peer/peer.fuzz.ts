@@ -4,7 +4,7 @@
  *
  *   node dist/src/peer/peer.fuzz.js --count 100000 --seed 1
  *
- * What must hold: nothing is thrown; what is delivered is for this member and of a kind that streams carry; every
+ * Invariants: nothing is thrown; delivered messages are for this member and of a kind that streams carry; every
  * snapshot begun ends, and is finished only if its content is what was sent; a member beside is heard all the time; and
  * at the end nothing is left.
  */

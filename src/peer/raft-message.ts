@@ -1,5 +1,5 @@
 /**
- * Raft's messages as bytes between members: a format of our own, since members are of one kind.
+ * Raft's messages as bytes between members: a format of our own, for clusters that Quoin began.
  *
  *     kind, 1 byte · from, to: 8 bytes each, little-endian · the kind's fields as varints, in the order of the types
  *

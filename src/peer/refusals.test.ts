@@ -119,7 +119,7 @@ test('a removed member is told so, on the streams it has and on new ones', () =>
   assert.deepEqual(b.received, []);
 });
 
-/** Somebody who answers every request in the same way, by gRPC. */
+/** A server that answers every request in the same way, by gRPC. */
 function listenAndRefuse(w: MemoryWeb, url: string, code: number, text: string): void {
   w.listen(url, (stream) => {
     new ServerConnection(stream, {
@@ -133,7 +133,7 @@ function listenAndRefuse(w: MemoryWeb, url: string, code: number, text: string):
   });
 }
 
-/** Somebody who answers the first request with an HTTP status and no gRPC, like a proxy. */
+/** A server that answers the first request with an HTTP status and no gRPC, like a proxy. */
 function listenAndForbid(w: MemoryWeb, url: string): void {
   const settings = [0, 0, 0, 4, 0, 0, 0, 0, 0];
   // HEADERS with END_STREAM and END_HEADERS of stream 1: `:status: 403`, as a literal with a name of the static table.

@@ -19,13 +19,12 @@ export interface ByteStream {
   /** Closes at once; what is queued is lost. */
   destroy(): void;
   handlers: ByteStreamHandlers;
-  /** The connection was asked for, and nobody has answered yet. */
+  /** The connection was asked for, and not answered yet. */
   readonly connecting?: boolean;
   /** Where the other side is, for logs: `127.0.0.1:40312`. */
   readonly remoteAddress: string;
   /**
-   * The common name ('' if it has none) of the certificate by which the other side has shown who it is; undefined if it
-   * was not asked to.
+   * The common name in the other side's certificate, '' if it has none; undefined if no certificate was asked for.
    */
   readonly certifiedName?: string | undefined;
 }

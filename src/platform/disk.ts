@@ -1,7 +1,7 @@
 /**
  * Durable files as the member sees them: real ones in a server, `storage/memory-disk.ts` in a simulation or a browser.
  *
- * What a crash may do is part of the contract. A write on a `durable` file has reached the medium when `done` is
+ * The effects of a crash are part of the contract. A write on a `durable` file has reached the medium when `done` is
  * called; any other write only after a later `sync` of that file. Until then a crash keeps it wholly, partly (sector by
  * sector) or not at all. A name (created, renamed, removed) is certain only after `syncDir` of its directory.
  */

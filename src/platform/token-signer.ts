@@ -2,9 +2,9 @@
 export interface TokenSigner {
   /** False if there is only a key to verify with. */
   readonly canSign: boolean;
-  /** A token that says who logged in, at which revision of users and roles. */
+  /** A token with the user that logged in, and the revision of users and roles. */
   sign(user: string, authRevision: number): Promise<string>;
-  /** What a token says; undefined if it is expired or not ours. */
+  /** The login in a token; undefined if it is expired or not ours. */
   verify(token: string): Promise<SignedLogin | undefined>;
 }
 

@@ -34,7 +34,7 @@ export interface ConfChange {
 export const isLeaveJoint = (change: ConfChange): boolean =>
   change.transition === 'auto' && change.changes.length === 0;
 
-/** Whether the change passes through a joint configuration, and whether that is left automatically. */
+/** Chooses a joint configuration, and whether that is left automatically. */
 export function jointMode(change: ConfChange): 'none' | 'auto-leave' | 'explicit-leave' {
   if (change.transition === 'auto' && change.changes.length <= 1) return 'none';
   return change.transition === 'explicit' ? 'explicit-leave' : 'auto-leave';

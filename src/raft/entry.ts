@@ -1,4 +1,4 @@
-/** Kinds of entries that raft tells apart. Their data is the state machine's business. */
+/** Kinds of entries that differ for raft. Their data is the state machine's business. */
 export const EntryKind = { NORMAL: 0, CONF_CHANGE: 1, CONF_CHANGE_V2: 2 } as const;
 export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind];
 
@@ -10,14 +10,14 @@ export interface Entry {
   readonly data: Uint8Array;
 }
 
-/** A raft participant: the member's 64-bit id; 0n is nobody. */
+/** A raft participant: the member's 64-bit id; 0n is none. */
 export type NodeId = bigint;
 export const NOBODY: NodeId = 0n;
 
 /** Durable before any message that depends on it leaves (thesis 3.8). */
 export interface HardState {
   readonly term: number;
-  /** For whom this node voted in `term`, or {@link NOBODY}. */
+  /** The candidate that got this node's vote in `term`, or {@link NOBODY}. */
   readonly vote: NodeId;
   /** Known committed index; may lag behind the truth after a restart. */
   readonly commit: number;

@@ -39,7 +39,7 @@ export type RaftEvent =
 
 /**
  * The outcome of an event. All but `ok` mean that it had no effect:
- * - `no-leader`: a proposal or read was dropped, nobody is known to lead;
+ * - `no-leader`: a proposal or read was dropped, no leader is known;
  * - `not-member`: this leader has been removed from the configuration;
  * - `transferring`: proposals are refused while the leadership is being handed over (thesis 3.10);
  * - `uncommitted-full`: {@link RaftConfig.uncommittedBytesMax} is reached;

@@ -1,6 +1,6 @@
 /**
- * The whole protocol on one page: who reacts to what. Terms have been compared before (see `terms.ts`), so a message that
- * belongs to a term belongs to ours.
+ * The whole protocol on one page: the handlers of each role and message. Terms have been compared before (see
+ * `terms.ts`), so a message that belongs to a term belongs to ours.
  */
 import { AssertionError } from '../stdx/index.js';
 import type { RaftCore } from './core.js';
@@ -18,7 +18,7 @@ import { receiveVoteResponse } from './receive/vote-response.js';
 import { becomeFollower, setLeader } from './roles/transition.js';
 import type { Role } from './update.js';
 
-/** Proposals, the one message with a result, are the same for everybody: see `receive/propose.ts`. */
+/** Proposals, the one message with a result, are the same for every role: see `receive/propose.ts`. */
 type HandledKind = Exclude<MessageKind, 'propose'>;
 type Row = { readonly [K in HandledKind]: Receive<MessageOf<K>> };
 type FromLeader = MessageOf<'append' | 'heartbeat' | 'snapshot'>;

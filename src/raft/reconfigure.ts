@@ -43,7 +43,7 @@ export function switchConfiguration(raft: RaftCore, to: Configuration): void {
   const own = tracker.get(raft.id);
   const isVoter = own !== null && !own.learner;
   if (!raft.isLeader) {
-    // The votes that are on their way must not make a leader of who has none himself.
+    // The votes that are on their way must not make a leader of a node without a vote.
     if (raft.role !== 'follower' && !isVoter) becomeFollower(raft, raft.term, NOBODY, 'removed');
     return;
   }

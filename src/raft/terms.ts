@@ -50,7 +50,7 @@ function receiveHigher(raft: RaftCore, message: TermMessage): boolean {
 
 /**
  * A message of a term that is over has no effect, but sometimes an answer: a deposed leader must learn of our term, for
- * with pre-vote or check-quorum nobody else would tell it, and we could not follow it either.
+ * with pre-vote or check-quorum no other message would carry it, and we could not follow it either.
  */
 function receiveLower(raft: RaftCore, message: TermMessage): void {
   const { id, term, config } = raft;

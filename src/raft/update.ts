@@ -37,7 +37,7 @@ export interface ReadState {
 
 /**
  * Says up to where the log was written. Carries the last entry's term as well as its index, so that an ack which comes
- * after that entry was overwritten is told from one for its successor (the ABA case).
+ * after that entry was overwritten is distinct from one for its successor (the ABA case).
  */
 export interface AppendAck {
   /** The node's term when the write was ordered. */
@@ -73,6 +73,6 @@ export interface Update {
   /** To be sent now. */
   readonly messages: readonly Message[];
   readonly append: AppendWork | null;
-  /** Whether the write must be durable before anything that depends on it happens. */
+  /** True if the write must be durable before anything that depends on it happens. */
   readonly mustSync: boolean;
 }

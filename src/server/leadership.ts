@@ -1,7 +1,8 @@
 /**
  * The leader and since when it leads, as this member knows it, and transfers of leadership (thesis 3.10).
  *
- * A request that ran out of time is told why, as in etcd: a leader that changed meanwhile, or that cannot be reached.
+ * The reason for a request that ran out of time, as in etcd: a leader that changed meanwhile, or that cannot be
+ * reached.
  */
 import { durationText, type LogSink } from '../platform/index.js';
 import { NOBODY, type NodeId, type RaftNode } from '../raft/index.js';
@@ -70,7 +71,7 @@ export class Leadership {
     return true;
   }
 
-  /** The lines by which etcd's operators and tests follow who leads. */
+  /** Lines for each change of the leader, by which etcd's operators and tests follow it. */
   #log(before: NodeId, leader: NodeId): void {
     const { id, term } = this.#node;
     const [self, from, to] = [id, before, leader].map((each) => each.toString(16));
@@ -181,8 +182,8 @@ export class Leadership {
   }
 
   /**
-   * A leader whose log hangs, or has no room for a segment, goes on with its heartbeats and holds its clients up. In etcd others
-   * miss a leader that waits for its disk, and take over; here one of them is asked to.
+   * A leader whose log hangs, or has no room for a segment, goes on with its heartbeats and holds its clients up. In etcd
+   * the others miss a leader that waits for its disk, and take over; here one of them is asked to.
    */
   #giveWay(now: number, stalledMs: number): void {
     const { electionMs } = this.#options;

@@ -6,17 +6,17 @@ import { ApplyCounters } from './apply-counters.js';
 const DISK_SECONDS = exponentialBounds(0.001, 2, 14);
 
 export class MemberCounters {
-  /** How often a new leader was seen. */
+  /** Changes of the leader that were seen. */
   leaderChanges = 0;
   /** Heartbeats that a leader sent late: it, or its disk, is overloaded. */
   lateHeartbeats = 0;
-  /** Proposals that are not applied yet; whoever keeps them says how many there are. */
+  /** Proposals that are not applied yet; their keeper gives the number. */
   pendingProposals: () => number = () => 0;
   /** Proposals that ran out of time or were given up. */
   failedProposals = 0;
   /** Read indexes that took long enough to be asked for again, and reads that ran out of time. */
   slowReadIndexes = 0;
-  /** Read indexes that nobody could confirm. */
+  /** Read indexes that were never confirmed. */
   failedReadIndexes = 0;
   /** Batches of entries that took longer to apply than is expected of one. */
   slowApplies = 0;

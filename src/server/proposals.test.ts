@@ -71,7 +71,7 @@ test('a long queue leaves in batches of bounded length, none lost, none twice', 
     const batch = proposals.takeBatch();
     sizes.push(batch.length);
     ids.push(...batch.map((entry) => decoded(entry.data).id));
-    // What comes meanwhile stands behind.
+    // Proposals that come meanwhile stand behind.
     if (sizes.length === 1) add(proposals, 'late', undefined);
   }
   assert.deepEqual(sizes, [BATCH_ENTRIES_MAX, BATCH_ENTRIES_MAX, 6]);

@@ -2,7 +2,7 @@
 import { type Credentials, etcdRequestBytes, type RequestKind } from '../wire/index.js';
 import { REQUEST_ENVELOPE_BYTES } from './limits.js';
 
-/** Whether a request of `requestBytes` bytes is larger than `bytesMax` allows. */
+/** True if a request of `requestBytes` bytes is larger than `bytesMax` allows. */
 export function isTooLarge(
   kind: RequestKind,
   requestBytes: number,

@@ -2,7 +2,7 @@
 import type { RaftNode } from '../raft/index.js';
 import type { StateMachine } from '../state-machine/index.js';
 
-/** Whether the configuration as applied here has this member as its one voter. */
+/** True if the configuration as applied here has this member as its one voter. */
 export function isSoleVoter(machine: StateMachine, memberId: bigint): boolean {
   const { voters, votersOutgoing } = machine.confState;
   return voters.length === 1 && votersOutgoing.length === 0 && voters[0] === memberId;

@@ -19,7 +19,7 @@ export class EventHash {
 
   bytes(bytes: Uint8Array): void {
     this.number(bytes.length);
-    // Long values are mostly padding: a part of their bytes tells them apart.
+    // Long values are mostly padding: a part of their bytes distinguishes them.
     const stride = bytes.length < LONG_BYTES ? 1 : 16;
     for (let i = 0; i < bytes.length; i += stride) this.#a = Math.imul(this.#a ^ bytes[i]!, 0x01000193);
   }

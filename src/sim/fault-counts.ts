@@ -1,4 +1,4 @@
-/** What really happened in a run: a simulation that injects nothing proves nothing. */
+/** Faults that were really injected in a run: a simulation without any proves nothing. */
 export interface FaultCounts {
   powerFailures: number;
   kills: number;

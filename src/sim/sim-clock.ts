@@ -7,7 +7,10 @@ export interface TimeSource {
   later(ms: number, label: string, fn: () => void): void;
 }
 
-/** As in Node.js. Whoever asks again and again until something has happened would otherwise keep it from happening. */
+/**
+ * As in Node.js. A caller that asks again and again until something has happened would otherwise keep it from
+ * happening.
+ */
 const TIMER_MS_MIN = 1;
 
 export class SimClock implements Clock {

@@ -19,7 +19,7 @@ export type SafetyRule =
   | 'kept-promises'
   | 'linearizability';
 
-/** What a violation is about, as far as its check knows. */
+/** The subject of a violation, as far as its check knows. */
 export interface ViolationSubject {
   readonly rule?: SafetyRule;
   /** Raft ids, or names. */

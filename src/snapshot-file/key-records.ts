@@ -39,14 +39,14 @@ export function compactionMark(main: number): Uint8Array {
 
 export class KeyRecords {
   readonly #reader = new ByteReader();
-  /** Lengths of the keys that are all zeros: another one is used by nobody. */
+  /** Lengths of the keys that are all zeros: another one is not in use. */
   readonly #zeroKeyBytes = new Set<number>();
   /** Revisions whose record is empty. */
   readonly #emptyRevisions: number[] = [];
   /** Main revision of the newest record; 1, an empty store's, if there is none. */
   revision = 1;
 
-  /** Whether the store takes the record. Throws SnapshotError if it is none of etcd's. */
+  /** True if the store takes the record. Throws SnapshotError if it is none of etcd's. */
   accept(key: Uint8Array, value: Uint8Array): boolean {
     const main = mainRevisionOf(key);
     if (main === undefined) throw new SnapshotError(`bucket key: ${toHex(key)} is no revision`);

@@ -1,4 +1,4 @@
-/** What `snapshot status` tells of a file, computed as etcdutl does. */
+/** The figures of `snapshot status` for a file, computed as etcdutl does. */
 import { type BoltCursor, type BoltFile, isBucket } from '../bolt/index.js';
 import { copyOf, crc32c, decodeUtf8 } from '../stdx/index.js';
 import { mainRevisionOf } from './key-records.js';

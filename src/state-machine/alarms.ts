@@ -1,7 +1,7 @@
 /**
  * Alarms: what is wrong with which member, agreed upon through the log like everything else, so that all members refuse
- * the same requests until somebody has looked after it. While one of lacking space is raised by anybody, nothing may be
- * added; after one of states that differ, nothing may be changed. Reads go on.
+ * the same requests until an operator has looked after it. While one of lacking space is raised by any member, nothing
+ * may be added; after one of states that differ, nothing may be changed. Reads go on.
  */
 import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
 import { EMPTY_BYTES } from '../stdx/index.js';

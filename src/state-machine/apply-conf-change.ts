@@ -16,7 +16,7 @@ import { MemberChange, MemberChangeVerdict, Reason, type Refusal } from '../wire
 
 /** The outcome of a conf change. */
 export interface ConfChangeOutcome {
-  /** 0 if nobody waits for it anywhere. */
+  /** 0 if no caller waits for it anywhere. */
   readonly requestId: number;
   readonly refusal: Refusal | undefined;
 }

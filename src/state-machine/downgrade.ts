@@ -1,6 +1,6 @@
 /**
- * Whether the cluster is on its way to an older version: agreed upon through the log, and told by Status. Nothing else
- * follows from it, since what Quoin stores does not depend on the version whose API it speaks.
+ * The cluster's way to an older version: agreed upon through the log, and shown by Status. Nothing else follows from
+ * it, since what Quoin stores does not depend on the version whose API it speaks.
  */
 import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
 import { encodeUtf8 } from '../stdx/index.js';

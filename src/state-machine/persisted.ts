@@ -58,7 +58,7 @@ export interface Identity {
   readonly memberId: bigint;
 }
 
-/** Whether entries have been applied to this backend. */
+/** True if entries have been applied to this backend. */
 export function holdsState(backend: BackendReader): boolean {
   return backend.get('meta', APPLIED_KEY) !== undefined;
 }
@@ -100,7 +100,7 @@ export function isAppliedRecord(table: Table, key: Uint8Array): boolean {
   return table === 'meta' && equalBytes(key, APPLIED_KEY);
 }
 
-/** The record that says whose backend it is: the only one that is not the same on every member. */
+/** The record of the backend's cluster and member: the only one that is not the same on every member. */
 export function isIdentityRecord(table: Table, key: Uint8Array): boolean {
   return table === 'meta' && equalBytes(key, IDENTITY_KEY);
 }

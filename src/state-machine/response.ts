@@ -2,7 +2,7 @@
 import type { ByteWriter } from '../stdx/index.js';
 import { beginLength, endLength } from '../wire/index.js';
 
-/** Writes field 1 of an answer: who answers, at which revision and term. Its owner knows this member's ids. */
+/** Writes field 1 of an answer: cluster and member, revision and term. Its owner knows this member's ids. */
 export interface HeaderWriter {
   write(out: ByteWriter, revision: number, raftTerm: number): void;
 }

@@ -1,4 +1,4 @@
-/** How often values fell into buckets with upper bounds, as monitoring systems count them: fixed memory, no sorting. */
+/** Counts of values in buckets with upper bounds, as monitoring systems have them: fixed memory, no sorting. */
 export class BucketHistogram {
   /** Ascending; the last bucket has none. */
   readonly bounds: Float64Array;

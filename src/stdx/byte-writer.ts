@@ -132,7 +132,7 @@ export class ByteWriter {
     return out;
   }
 
-  /** What was written, valid until the next write. */
+  /** The written bytes, valid until the next write. */
   view(): Uint8Array {
     return this.buf.subarray(0, this.len);
   }

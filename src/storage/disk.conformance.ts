@@ -1,4 +1,4 @@
-/** What every implementation of the disk port must do; each runs this suite from its own test file. */
+/** The contract of the disk port; each implementation runs this suite from its own test file. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Disk, DiskError, type DiskErrorCode, type DiskFile } from '../platform/index.js';

@@ -19,9 +19,9 @@ export interface DiskFault {
   readonly code: DiskErrorCode;
   /** Only paths that contain this. */
   readonly path?: string;
-  /** How many matching operations succeed first; 0 by default. */
+  /** Number of matching operations that succeed first; 0 by default. */
   readonly skip?: number;
-  /** How many fail then; all by default. */
+  /** Number of those that fail then; all by default. */
   readonly times?: number;
 }
 
@@ -39,7 +39,7 @@ type NameChange =
 export interface MemoryDiskOptions {
   /** Delivers a completion later; as a microtask by default. A simulator adds its latency here. */
   readonly schedule?: (operation: DiskOperation, bytes: number, complete: () => void) => void;
-  /** What all files together may take; unlimited by default. */
+  /** Room for all files together; unlimited by default. */
   readonly capacityBytes?: number;
 }
 
@@ -72,12 +72,12 @@ export class MemoryDisk implements Disk {
     this.#faults = [];
   }
 
-  /** From now on nothing completes: whoever used this disk is dead. */
+  /** From now on nothing completes: the process that used this disk is dead. */
   halt(): void {
     this.#halted = true;
   }
 
-  /** What a power failure at this moment leaves behind. This disk stays as it is. */
+  /** The disk after a power failure at this moment. This disk stays as it is. */
   crashClone(prng: Prng): MemoryDisk {
     const clone = new MemoryDisk({ ...this.#options, capacityBytes: this.capacityBytes });
     for (const dir of this.#dirs) clone.#dirs.add(dir);
@@ -89,7 +89,7 @@ export class MemoryDisk implements Disk {
     return clone;
   }
 
-  /** What a killed process leaves behind: the page cache survives, so every write that was issued is there. */
+  /** The disk after the process was killed: the page cache survives, so every write that was issued is there. */
   killClone(): MemoryDisk {
     const clone = new MemoryDisk({ ...this.#options, capacityBytes: this.capacityBytes });
     for (const dir of this.#dirs) clone.#dirs.add(dir);

@@ -3,7 +3,7 @@ import type { Prng } from '../stdx/index.js';
 import { copyOf } from '../stdx/index.js';
 import { PagedBytes } from './paged-bytes.js';
 
-/** What a disk writes atomically. */
+/** The unit that a disk writes atomically. */
 const SECTOR_BYTES = 512;
 
 export interface PendingWrite {
@@ -49,7 +49,7 @@ export class Inode {
     this.#pending.push({ kind: 'truncate', sequence: ++this.#sequence, size });
   }
 
-  /** What was issued before now: a sync covers no more. */
+  /** Writes issued before now: a sync covers no more. */
   pendingMark(): number {
     return this.#sequence;
   }

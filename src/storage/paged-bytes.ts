@@ -1,13 +1,13 @@
 /**
- * A file's bytes in pages that copies share until one of them writes. Files are mostly zeros that nobody has written
- * yet, and a simulator copies them at every crash.
+ * A file's bytes in pages that copies share until one of them writes. Files are mostly zeros that were never written,
+ * and a simulator copies them at every crash.
  */
 const PAGE_BYTES = 16 * 1024;
 
 export class PagedBytes {
   /** Undefined: all zeros. Beyond the size a page holds zeros. */
   #pages: (Uint8Array | undefined)[] = [];
-  /** Whether nobody else has the page. */
+  /** True if the page is not shared. */
   #isOwn: boolean[] = [];
   #size = 0;
 

@@ -6,13 +6,13 @@ import { SimStream, type SimStreamEnd } from './sim-stream.js';
 
 const MESSAGE_BYTES_MAX = 2 * 1024 * 1024;
 const STREAMS_MAX = 100_000;
-/** Pings are for networks that lose connections without a word; here both ends are told. */
+/** Pings are for networks that lose connections silently; here both ends learn of it. */
 const NO_PINGS = { minTimeMs: 0, permitWithoutStream: true, intervalMs: 0, timeoutMs: 0 };
 
 export interface FrontDoorParts {
   /** A handler threw: a bug. */
   readonly fail: (error: Error) => void;
-  /** What a machine serves. */
+  /** The services of a machine. */
   readonly services: (host: SimHost, services: ServiceTable) => ServiceTable;
 }
 
@@ -72,7 +72,7 @@ export class FrontDoor {
     this.#streams.delete(host);
   }
 
-  /** Whether clients reach the machine; those that are connected lose it. */
+  /** Opens or closes the machine to clients; those that are connected lose it. */
   setOpen(host: SimHost, isOpen: boolean): void {
     if (isOpen) {
       this.#closed.delete(host);

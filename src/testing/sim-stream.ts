@@ -59,7 +59,7 @@ export class SimStream implements ByteStream {
     return this.bufferedBytes < HIGH_WATER_BYTES;
   }
 
-  /** What this turn writes arrives together. All pieces take equally long, so none overtakes another. */
+  /** The writes of a turn arrive together. All pieces take equally long, so none overtakes another. */
   #send(): void {
     this.#peer.#later(this.#transitMs(), () => {
       const bytes = concatBytes(this.#outgoing);

@@ -33,7 +33,7 @@ export interface EnumType {
   readonly values: Readonly<Record<string, number>>;
 }
 
-/** What a field needs of the message type it holds. */
+/** The part of a message type that a field needs. */
 export interface MessageCodec {
   readonly protoName: string;
   /** A fresh record with every property at its default. */

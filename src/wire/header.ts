@@ -2,7 +2,7 @@
 import { int64, uint64, uint64Id } from './field.js';
 import { MessageType } from './message.js';
 
-/** Who answered, and how far its store was. */
+/** The member that answered, and how far its store was. */
 export interface ResponseHeader {
   readonly clusterId: bigint;
   /** The member that answered, not the leader. */

@@ -2,7 +2,7 @@
 import { bytes, type EnumType, enumeration, int64, int64Id, message } from './field.js';
 import { MessageType } from './message.js';
 
-/** One key at one revision. A deletion is told by `key` and `modRevision` alone. */
+/** One key at one revision. A deletion has `key` and `modRevision` alone. */
 export interface KeyValue {
   readonly key: Uint8Array;
   /** Revision of the put that began the key's present life. */
@@ -24,7 +24,7 @@ export const KeyValue: MessageType<KeyValue> = new MessageType('mvccpb.KeyValue'
   lease: int64Id(6),
 });
 
-/** What happened to a key. */
+/** A change of a key. */
 export const EventType = { PUT: 0, DELETE: 1 } as const;
 export type EventType = (typeof EventType)[keyof typeof EventType];
 const EVENT_TYPE: EnumType = { protoName: 'mvccpb.Event.EventType', values: EventType };

@@ -1,4 +1,4 @@
-/** What members store and replicate of leases and no client sends. The field numbers are fixed forever. */
+/** Messages about leases that members store and replicate and no client sends. The field numbers are fixed forever. */
 import { bool, int64, int64Id, message, repeated } from './field.js';
 import { MessageType } from './message.js';
 import { LeaseCheckpoint } from './rpc-lease.js';
@@ -8,7 +8,7 @@ export interface LeaseRecord {
   readonly id: bigint;
   /** Seconds granted. */
   readonly ttl: number;
-  /** Seconds left when the leader last told; 0: all. */
+  /** Seconds left at the leader's last checkpoint; 0: all. */
   readonly remainingTtl: number;
   /** The leader renews it without telling. */
   readonly keptAlive: boolean;

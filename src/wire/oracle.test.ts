@@ -196,7 +196,7 @@ describe(`noise is refused as malformed or read (seed ${SEED})`, () => {
         const noise = damage(prng, body);
         try {
           const value = type.decode(noise);
-          // What was read can be written, and then reads the same.
+          // Decoded messages can be encoded, and then read the same.
           if (round % 16 === 0) assert.deepEqual(type.decode(type.toBytes(value)), value);
         } catch (error) {
           if (error instanceof MalformedError) continue;

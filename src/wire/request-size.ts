@@ -1,7 +1,7 @@
 /**
- * What etcd would have measured: `--max-request-bytes` limits the size of etcd's own replicated message, and clients
- * near the limit must meet the same boundary here. That message is the request as one field, beside a header with the
- * request's id and the caller's name.
+ * The size that etcd would have measured: `--max-request-bytes` limits the size of etcd's own replicated message, and
+ * clients near the limit must meet the same boundary here. That message is the request as one field, beside a header
+ * with the request's id and the caller's name.
  */
 import { varintLength } from '../stdx/index.js';
 import type { Credentials } from './replicated-request.js';

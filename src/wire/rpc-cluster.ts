@@ -1,4 +1,4 @@
-/** etcdserverpb.Cluster: who is a member. */
+/** etcdserverpb.Cluster: the members. */
 import { bool, message, repeated, string, uint64Id } from './field.js';
 import { ResponseHeader } from './header.js';
 import { MessageType } from './message.js';

@@ -4,7 +4,7 @@ import { ResponseHeader } from './header.js';
 import { KeyValue } from './kv.js';
 import { MessageType } from './message.js';
 
-/** What a leader shows to prove that it leads. */
+/** A leader's proof that it leads. */
 export interface LeaderKey {
   /** The election. */
   readonly name: Uint8Array;

@@ -19,7 +19,7 @@ export const SortOrder = { NONE: 0, ASCEND: 1, DESCEND: 2 } as const;
 export type SortOrder = (typeof SortOrder)[keyof typeof SortOrder];
 const SORT_ORDER: EnumType = { protoName: 'etcdserverpb.RangeRequest.SortOrder', values: SortOrder };
 
-/** What a range is sorted by. Not numbered like {@link CompareTarget}. */
+/** The field that a range is sorted by. Not numbered like {@link CompareTarget}. */
 export const SortTarget = { KEY: 0, VERSION: 1, CREATE: 2, MOD: 3, VALUE: 4 } as const;
 export type SortTarget = (typeof SortTarget)[keyof typeof SortTarget];
 const SORT_TARGET: EnumType = { protoName: 'etcdserverpb.RangeRequest.SortTarget', values: SortTarget };
@@ -199,7 +199,7 @@ export const CompareResult = { EQUAL: 0, GREATER: 1, LESS: 2, NOT_EQUAL: 3 } as 
 export type CompareResult = (typeof CompareResult)[keyof typeof CompareResult];
 const COMPARE_RESULT: EnumType = { protoName: 'etcdserverpb.Compare.CompareResult', values: CompareResult };
 
-/** What of a key is compared. Not numbered like {@link SortTarget}. */
+/** The field of a key that is compared. Not numbered like {@link SortTarget}. */
 export const CompareTarget = { VERSION: 0, CREATE: 1, MOD: 2, VALUE: 3, LEASE: 4 } as const;
 export type CompareTarget = (typeof CompareTarget)[keyof typeof CompareTarget];
 const COMPARE_TARGET: EnumType = { protoName: 'etcdserverpb.Compare.CompareTarget', values: CompareTarget };

@@ -1,4 +1,4 @@
-/** What the client does when servers, connections and time fail it. */
+/** The client when servers, connections and time fail it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ClientOptions, connect } from '../../src/exports/client.js';

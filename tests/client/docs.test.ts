@@ -15,7 +15,7 @@ import {
 interface Example {
   readonly heading: string;
   readonly code: string;
-  /** What the comments after `console.log` say, joined. */
+  /** The comments after `console.log`, joined. */
   readonly prints: string;
 }
 

@@ -11,7 +11,7 @@ import {
 } from '../../src/transport/index.js';
 import { PutResponse, RangeResponse } from '../../src/wire/index.js';
 
-/** What happens to one request. */
+/** The treatment of one request. */
 export type Act =
   | 'answer'
   /** The connection breaks with the request in the server's hands. */

@@ -25,7 +25,7 @@ function isLong(kind: Kind): boolean {
   return kind >= Kind.INT64 && kind <= Kind.UINT64_ID;
 }
 
-/** What the library's encoder takes: protocol names, 64-bit integers as text. */
+/** Input of the library's encoder: protocol names, 64-bit integers as text. */
 export function toPlain(type: MessageType<unknown>, init: unknown): Plain {
   const out: Plain = {};
   for (const field of type.fields) {

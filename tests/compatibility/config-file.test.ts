@@ -47,7 +47,7 @@ async function nameOf(member: MemberProcess): Promise<string> {
   return members[0]!.name;
 }
 
-/** What a start with this file alone ends with. */
+/** The end of a start with this file alone. */
 async function endOf(text: string, path = fileOf(text)): Promise<{ code: number | null; output: string }> {
   const { code, stdout, stderr } = await runCommand(findServer(program)!, [`--config-file=${path}`], {
     cwd: tempDir('cwd'),
@@ -114,7 +114,7 @@ describe('configuration file', { skip: skipWithoutServer(program) }, () => {
 
 const hasTls = SERVER_FLAGS.get('peer-auto-tls')?.status === 'works';
 
-/** GET over TLS, whoever signed the certificate. */
+/** GET over TLS, with any certificate. */
 function secureGet(url: string): Promise<number | undefined> {
   return new Promise((resolve) => {
     const request = get(url, { rejectUnauthorized: false, agent: false, timeout: 3000 }, (answer) => {

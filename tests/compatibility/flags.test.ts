@@ -1,4 +1,4 @@
-/** What server flags do, seen from outside. Run with QUOIN_TEST_PROGRAM=etcd, the suite shows that etcd does the same. */
+/** Server flags, seen from outside. Run with QUOIN_TEST_PROGRAM=etcd, the suite shows that etcd does the same. */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';

@@ -1,6 +1,6 @@
 /**
- * What the first release has written opens whole: a member of commit 773cf6a, killed under way. See testdata/README.md for what
- * it holds.
+ * Data of the first release opens whole: a member of commit 773cf6a, killed under way. testdata/README.md has its
+ * content.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

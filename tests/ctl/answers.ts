@@ -1,4 +1,4 @@
-/** What etcdctl 3.5 answers to the lines, masked: kept, so that quoinctl is compared without an installation of etcd. */
+/** Masked answers of etcdctl 3.5 to the lines: kept, so that quoinctl is compared without an installation of etcd. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { REPOSITORY_ROOT } from '../harness/index.js';

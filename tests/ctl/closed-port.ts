@@ -1,4 +1,4 @@
-/** Ports at which nobody listens, and nobody else can while they are held: connections to them are refused. */
+/** Ports without a listener, which no other process can take while they are held: connections to them are refused. */
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
 export class ClosedPort {

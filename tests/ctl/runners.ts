@@ -12,7 +12,7 @@ import { until } from './until.js';
 export interface Typed {
   readonly input: string;
   readonly env: Readonly<Record<string, string>>;
-  /** Whether the command has done enough, by its output so far; then it is interrupted. Default: it ends by itself. */
+  /** True when the output so far is enough: the command is interrupted then. Default: it ends by itself. */
   readonly isEnough?: ((stdout: string) => boolean | Promise<boolean>) | undefined;
 }
 

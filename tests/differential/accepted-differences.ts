@@ -89,7 +89,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   },
 ];
 
-/** Whether some range of the request, nested ones included, wants no values. */
+/** True if some range of the request, nested ones included, wants no values. */
 function asksForKeysOnly(request: Message): boolean {
   return /"?keys_only"?: ?true/.test(render(request, true));
 }
@@ -150,7 +150,7 @@ function rangesSameButForTies(request: Message, a: Message, b: Message): boolean
   if (render({ ...a, kvs: [] }, true) !== render({ ...b, kvs: [] }, true)) return false;
   const target = SORT_FIELDS[Number(request['sort_target'] ?? 0)];
   if (target === undefined || target === 'key') return false;
-  // The value is dropped from a keys_only answer, so its groups cannot be told: the set of keys must do.
+  // The value is dropped from a keys_only answer, so its groups cannot be recognized: the set of keys must do.
   const hidden = target === 'value' && request['keys_only'] === true;
   const groupsA = groupsOf(a, hidden ? undefined : target);
   const groupsB = groupsOf(b, hidden ? undefined : target);

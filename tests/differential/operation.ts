@@ -5,7 +5,7 @@ import type { Message } from '../harness/index.js';
 
 export interface UnaryOperation {
   readonly kind: 'unary';
-  /** What the step is, for the coverage table. */
+  /** The step's kind, for the coverage table. */
   readonly label: string;
   /** gRPC path. */
   readonly path: string;
@@ -60,7 +60,7 @@ export type Operation =
   | WatchSilentOperation
   | WatchProgressOperation;
 
-/** What the generator knows of the store: learned from the first endpoint's answers. */
+/** The generator's knowledge of the store: learned from the first endpoint's answers. */
 export interface StoreState {
   revision: number;
   /** Last compacted revision; -1 when never compacted. */

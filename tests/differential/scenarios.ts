@@ -126,7 +126,7 @@ async function catchUpInBatches(run: Run): Promise<void> {
   await run.fleet.settle();
 }
 
-/** A revision whose events are above the message limit is split for those who asked, and whole for the others. */
+/** A revision whose events are above the message limit is split for watches with `fragment`, and whole for the others. */
 async function fragments(run: Run): Promise<void> {
   const pair = (fill: string): Message => ({
     success: ['0', '1'].map((i) => ({ request_put: put(`fragment/${i}`, Buffer.alloc(700_000, fill)) })),

@@ -1,6 +1,6 @@
 /**
- * What a watcher must receive, told from the log of all events. The log comes from a watcher over everything that lives from
- * revision 1 to the end of the run.
+ * The events that a watcher must receive, from the log of all events. The log comes from a watcher over everything that
+ * lives from revision 1 to the end of the run.
  */
 import type { Message } from '../harness/index.js';
 import type { ReceivedEvent } from './watch-side.js';
@@ -20,12 +20,12 @@ export interface WatcherModel {
   /** It starts with a part of history that is there. */
   readonly readsHistory: boolean;
   readonly createdAtMs: number;
-  /** A difference was told already: what follows is its consequence. */
+  /** A difference was reported already: the rest is its consequence. */
   isReported: boolean;
   /** Position in the log up to which `expected` counts. */
   logAt: number;
   expected: number;
-  /** How many events were compared already. */
+  /** The number of events that were compared already. */
   compared: number;
 }
 

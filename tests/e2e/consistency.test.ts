@@ -1,4 +1,4 @@
-/** What clients of a store may take for granted while many write at once: no lost update, no stale linearizable read. */
+/** Promises of a store to clients while many write at once: no lost update, no stale linearizable read. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import {

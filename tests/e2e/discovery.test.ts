@@ -73,7 +73,7 @@ describe(
         assert.equal((await fourth.waitExit(PATIENCE_MS)).code, 1);
         assert.match(fourth.log, /discovery: cluster is full/);
 
-        // Afterwards nobody asks any more: the registry could be gone.
+        // Afterwards no member asks any more: the registry could be gone.
         await members[1]!.kill9();
         await members[1]!.start();
         const again = connect(members[1]!.endpoint);

@@ -10,7 +10,7 @@ import { sleep } from '../harness/index.js';
 const ROOT = { name: 'root', password: 'secret' };
 const USER = { name: 'u', password: 'password' };
 const PATIENCE_MS = 15_000;
-/** What a call that waits gets before it is given up. */
+/** Messages to a waiting call before it is given up. */
 const DEADLINE_MS = 400;
 
 interface Failure {
@@ -282,7 +282,7 @@ export class LocksScenario {
       await this.#note('proclaim', election.proclaim({ leader: shown, value: 'x' }), revisionOf);
       await this.#note('resign', election.resign({ leader: shown }), revisionOf);
       const stream = election.observe({ name });
-      // Who may observe is told nothing as long as nobody leads.
+      // An observer receives nothing as long as there is no leader.
       if (who !== 'u' || name === 'theirs') {
         await this.#note(`observe ${name}`, stream.next(), (answer) => answer ?? 'the end');
       }

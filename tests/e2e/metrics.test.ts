@@ -1,4 +1,4 @@
-/** What etcd's dashboards and alerts look at is there on every member of a cluster, and moves when it should. */
+/** The metrics of etcd's dashboards and alerts are there on every member of a cluster, and move when they should. */
 import assert from 'node:assert/strict';
 import { get as httpsGet } from 'node:https';
 import { after, before, describe, test } from 'node:test';

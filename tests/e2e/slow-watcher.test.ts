@@ -1,4 +1,4 @@
-/** A watcher that stops reading holds up nobody, and misses nothing when it reads again. */
+/** A watcher that stops reading holds up no other, and misses nothing when it reads again. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

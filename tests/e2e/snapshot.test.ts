@@ -18,7 +18,7 @@ import {
 
 const program = programUnderTest();
 const isEtcd = program === 'etcd';
-/** So that few small writes leave a follower behind the log; etcd keeps 5000 entries whatever it is told. */
+/** So that few small writes leave a follower behind the log; etcd keeps 5000 entries regardless of the flag. */
 const FLAGS = ['--snapshot-count=500', ...(isEtcd ? [] : ['--snapshot-catchup-entries=100'])];
 const LAG = isEtcd ? 7000 : 1500;
 
@@ -70,7 +70,7 @@ async function compact(member: MemberProcess, revision: number): Promise<void> {
 /** Two election time-outs and some: until then a leader keeps its log for a member that it has heard from. */
 const FORGOTTEN_MS = 2500;
 
-/** What a member says when a snapshot begins to come, and when it is in place. */
+/** A member's log lines when a snapshot begins to come, and when it is in place. */
 const RECEIVING = 'receiving database snapshot';
 const INSTALLED = 'applied snapshot';
 

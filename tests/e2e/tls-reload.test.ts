@@ -1,6 +1,6 @@
 /**
- * Certificates, authorities and revocation lists are changed in their files while a watch runs: whoever connects from then
- * on meets the new ones, and the watch goes on. etcd never reads authorities again, so this is Quoin's alone.
+ * Certificates, authorities and revocation lists are changed in their files while a watch runs: new connections meet
+ * the new ones, and the watch goes on. etcd never reads authorities again, so this is Quoin's alone.
  */
 import assert from 'node:assert/strict';
 import { copyFileSync, renameSync, writeFileSync } from 'node:fs';
@@ -26,7 +26,7 @@ import {
 const PATIENCE_MS = 30_000;
 const REFUSED_MS = 2000;
 
-/** In one step, as those who rotate certificates do. */
+/** In one step, as tools that rotate certificates do. */
 function replace(path: string, by: string): void {
   copyFileSync(by, `${path}.new`);
   renameSync(`${path}.new`, path);
@@ -80,7 +80,7 @@ describe('files that change', { skip: skipWithoutServer('quoin') }, () => {
     if (member?.isRunning) await member.kill9();
   });
 
-  /** Whether a new connection is let in. One that is writes, which the watch must see. */
+  /** True if a new connection is let in. One that is writes, which the watch must see. */
   async function isLetIn(access: TlsAccess): Promise<boolean> {
     const client = connect(member.endpoint, { credentials: channelCredentials(access) });
     try {

@@ -52,7 +52,7 @@ async function reach(member: MemberProcess, access: TlsAccess): Promise<string> 
   }
 }
 
-/** A handshake; rejects if it fails. The server may still think otherwise: TLS 1.3 clients are told later. */
+/** A handshake; rejects if it fails. The server may still think otherwise: TLS 1.3 clients learn it later. */
 function shakeHands(member: MemberProcess, options: ConnectionOptions): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
     const socket = connectByTls({ host: '127.0.0.1', port: member.clientPort, ...options });
@@ -315,7 +315,7 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     const folder = join(member.dataDir, 'fixtures', 'client');
     const made = readFileSync(join(folder, 'cert.pem'), 'utf8');
     assert.equal(statSync(join(folder, 'key.pem')).mode & 0o777, 0o600);
-    // Whoever is given the certificate can check it.
+    // Clients that get the certificate can check it.
     assert.equal(await reach(member, { ca: join(folder, 'cert.pem') }), 'ok');
     await member.stop();
     await member.start();

@@ -1,4 +1,4 @@
-/** What {@link UpkeepScenario} must write down: etcd's answers. */
+/** The record that {@link UpkeepScenario} must make: etcd's answers. */
 export const UPKEEP_EXPECTED: readonly string[] = [
   'none yet: OK [1,[]]',
   'end one that is not: OK [1,[]]',

@@ -15,7 +15,7 @@ const FACES: Readonly<Record<string, string>> = {
 const page = readFileSync(join(REPOSITORY_ROOT, 'docs/EMBEDDING.md'), 'utf8');
 const examples = [...page.matchAll(/```js\n([\s\S]*?)```/g)].map((match) => match[1]!);
 
-/** What the package would resolve, and ports that are free on this machine. */
+/** The package's own resolution, and ports that are free on this machine. */
 async function runnable(example: string): Promise<string> {
   const [clients, peers] = [await freePort(), await freePort()];
   return example

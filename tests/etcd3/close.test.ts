@@ -1,4 +1,4 @@
-/** What is under way when a client is closed ends with an error, and so does what is called later. */
+/** Calls under way when a client is closed end with an error, and so do later ones. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ClientClosedError, Etcd3 } from '../../src/exports/etcd3.js';

@@ -1,6 +1,6 @@
 /**
- * What users of npm's etcd3 do, as functions of the package: each gives values that must be the same whichever package it
- * is run with. Keys are the scenario's own; what differs from run to run (ids, revisions, times) is left out.
+ * Uses of npm's etcd3, as functions of the package: each gives values that must be the same whichever package it is run
+ * with. Keys are the scenario's own; values that differ from run to run (ids, revisions, times) are left out.
  */
 import type * as Original from 'etcd3';
 

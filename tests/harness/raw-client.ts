@@ -1,6 +1,6 @@
 /**
  * A gRPC client that knows no messages: it sends any bytes to any path and gives back bytes, code and message. Built on
- * @grpc/grpc-js, so that the wire below the messages is somebody else's implementation.
+ * @grpc/grpc-js, so that the wire below the messages is an independent implementation.
  */
 import * as grpc from '@grpc/grpc-js';
 import { channelCredentials, type TlsAccess } from './tls.js';

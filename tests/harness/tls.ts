@@ -4,13 +4,13 @@ import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
 
 /** Paths of PEM files. */
 export interface TlsAccess {
-  /** Whom to trust; whoever answers is trusted without it. */
+  /** The trusted authority; without it any certificate will do. */
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;
 }
 
-/** What `node:tls` and `node:https` take. */
+/** Options of `node:tls` and `node:https`. */
 export function tlsOptions({ ca, cert, key }: TlsAccess): {
   ca?: Buffer;
   cert?: Buffer;

@@ -23,7 +23,7 @@ describe('the members of a cluster', { skip: needs }, () => {
     ]);
   });
 
-  /** What came of one question. */
+  /** The result of one question. */
   const outcome = (question: string): string => {
     const found = transcript.find((entry) => entry.startsWith(`${question}: `));
     assert.ok(found !== undefined, question);

@@ -1,6 +1,6 @@
 /**
- * What an operator asks a cluster of three through etcdctl, with every answer written down in a form that is the same for
- * every program: ids, ports, versions, sizes, indexes and times are replaced by names.
+ * An operator's questions to a cluster of three through etcdctl, with every answer written down in a form that is the
+ * same for every program: ids, ports, versions, sizes, indexes and times are replaced by names.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { connect } from '../clients/client.js';
@@ -18,7 +18,7 @@ const ENVIRONMENT = { ETCDCTL_API: '3' };
 const UNKNOWN_ID = 'badbadbad';
 
 export class ClusterScenario {
-  /** What was asked, and what came of it. */
+  /** A question and its result. */
   readonly transcript: string[] = [];
   readonly #etcdctl: string;
   readonly #cluster: ClusterProcess;
@@ -74,7 +74,7 @@ export class ClusterScenario {
     await this.#ctl(member, 'alarm', 'list');
   }
 
-  /** What the missing one costs is two seconds each time. */
+  /** A missing member costs two seconds each time. */
   async #overviewOfTwo(member: MemberProcess): Promise<void> {
     const ask = (...args: string[]): Promise<void> => this.#ctl(member, '--command-timeout=2s', ...args);
     await ask('endpoint', 'status', '--cluster', '-w', 'table');
@@ -184,7 +184,7 @@ export class ClusterScenario {
     this.transcript.push(`${member.name}: etcdctl ${this.#normal(args.join(' '))}: ${result.code}\n${shown}`);
   }
 
-  /** What is of this run alone, replaced; lines in order of their text, since members are listed by id. */
+  /** Values of this run alone are replaced; lines in order of their text, since members are listed by id. */
   #normal(text: string): string {
     let result = text;
     for (const [name, id] of this.#ids) {

@@ -23,7 +23,7 @@ describe('etcdctl and a cluster of three', { skip: needs }, () => {
     ]);
   });
 
-  /** What came of a question, each time it was asked. */
+  /** The results of a question, each time it was asked. */
   const answers = (question: string): string[] => {
     const found = transcript.filter((entry) => entry.startsWith(`${question}: `));
     assert.ok(found.length > 0, question);

@@ -129,7 +129,7 @@ const UPKEEP: readonly Line[] = [
   ['nonsense'],
 ];
 
-/** What differs between two runs of anything: addresses, times, ids of members, and etcd's own log lines. */
+/** Parts that differ between any two runs: addresses, times, ids of members, and etcd's own log lines. */
 function normalized(text: string, member: MemberProcess): string {
   return text
     .split('\n')

@@ -332,7 +332,7 @@ export class GatewayScenario {
       ['user/get', { name: 'u' }],
       ['user/list', {}],
       ['status', {}],
-      // Once auth is on, 3.5 tells its status to root only; 3.7 and Quoin to everybody.
+      // Once auth is on, 3.5 shows its status to root only; 3.7 and Quoin to every caller.
       ['enable', {}],
       ['authenticate', { name: 'root', password: 'bad' }],
     ] as const) {

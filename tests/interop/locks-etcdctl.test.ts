@@ -29,7 +29,7 @@ test('etcdctl is there', { skip: skipUnless(etcdctls.length > 0, 'no etcdctl ins
   assert.ok(etcdctls.length > 0);
 });
 
-/** A command that goes on until it is told to end. */
+/** A command that goes on until it is stopped. */
 class Running {
   text = '';
   readonly ended: Promise<number | null>;

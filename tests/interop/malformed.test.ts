@@ -1,6 +1,6 @@
 /**
  * Requests that are no messages: whatever is wrong with the bytes, the answer is the status and the text of etcd, and
- * nobody else notices. Run with QUOIN_TEST_PROGRAM=etcd, the suite shows that the texts expected are etcd's.
+ * no other caller notices. Run with QUOIN_TEST_PROGRAM=etcd, the suite shows that the texts expected are etcd's.
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';

@@ -19,7 +19,7 @@ const PATIENCE_MS = 20_000;
 const UNKNOWN_ID = 0xbadn;
 
 export class MembershipScenario {
-  /** What was asked, and what came of it. */
+  /** A question and its result. */
   readonly transcript: string[] = [];
   readonly #etcdctl: string;
   readonly #cluster: ClusterProcess;
@@ -221,7 +221,7 @@ export class MembershipScenario {
     this.#ports.set(member.peerPort, `${member.name}-peer`);
   }
 
-  /** Whose ids are whose, by the ports of their peer URLs. */
+  /** The members' ids, by the ports of their peer URLs. */
   async #learnIds(): Promise<void> {
     const client = connect(this.#cluster.running[0]!.endpoint);
     try {
@@ -240,7 +240,7 @@ export class MembershipScenario {
     return this.#ids.get(name)!.toString(16);
   }
 
-  /** What is of this run alone, replaced. */
+  /** Values of this run alone are replaced. */
   #normal(text: string): string {
     let result = text;
     for (const [name, id] of [...this.#ids, ['cluster', this.#clusterId] as const]) {

@@ -18,14 +18,14 @@ import {
   skipWithoutServer,
 } from '../harness/index.js';
 
-/** What etcd shows and Quoin does not. */
+/** Metrics of etcd that Quoin does not have. */
 const MISSING: readonly [RegExp, string][] = [
   [/^go_/, 'there is no Go runtime; nodejs_* tells of what there is'],
   [/^etcd_server_go_version$/, 'nodejs_version_info in its place'],
   [/^etcd_debugging_store_(reads|writes)_total$/, 'there is no v2 store'],
 ];
 
-/** What Quoin shows besides. */
+/** Quoin's own metrics. */
 const ADDED: readonly [RegExp, string][] = [
   [/^nodejs_/, 'the runtime there is'],
   [/^process_(cpu_system|cpu_user)_seconds_total$/, 'parts of process_cpu_seconds_total'],

@@ -10,7 +10,7 @@ import { ClusterProcess, programUnderTest, skipWithoutServer, waitUntil } from '
 const program = programUnderTest();
 const PATIENCE_MS = 30_000;
 
-/** What a watcher has seen, as `+key=value` and `-key`. */
+/** A watcher's events, as `+key=value` and `-key`. */
 function record(watcher: Watcher): string[] {
   const seen: string[] = [];
   watcher.on('put', (kv: IKeyValue) => void seen.push(`+${kv.key}=${kv.value}`));
@@ -206,7 +206,7 @@ describe('npm etcd3', { skip: skipWithoutServer(program) }, () => {
     const disconnected = new Promise((resolve) => void watcher.on('disconnected', resolve));
     await first!.kill9();
     await disconnected;
-    // Not seen by anybody who watches there: the watch has to catch up.
+    // Not seen by any watcher there: the watch has to catch up.
     const others = connect(cluster.running.map((member) => member.endpoint));
     await eventually(() => others.put('restart/b').value('2').exec());
     await eventually(() => others.delete().key('restart/a').exec());

@@ -17,7 +17,7 @@ const program = programUnderTest();
 const etcdctl = findEtcdProgram('etcdctl');
 const isKnown = etcdctl !== undefined && versionOf(etcdctl, ['version']).includes(' 3.5.');
 
-/** Lines about the program itself, and about addresses where nobody is. */
+/** Lines about the program itself, and about addresses without a listener. */
 const OTHER_SUBJECTS = ['connection', 'program'];
 /** A lease of two seconds, and a table with the length of the log: what comes of them depends on how fast the lines come. */
 const TIMED_LINES: readonly Line[] = ['lease grant -- -5', 'endpoint status -w table'];

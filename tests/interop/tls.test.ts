@@ -26,7 +26,7 @@ const etcdctls = [...new Set(paths.map((path) => realpathSync(path)))];
 const curl = findInPath('curl');
 const PYTHON = '/usr/bin/python3';
 
-/** A command as somebody, in order. */
+/** Commands as one user, in order. */
 type Step = readonly [who: 'root' | 'alice' | 'nobody' | 'anonymous' | 'foreign', command: string];
 
 /** From certificates that open the door, through users that they name, to what those may do. */
@@ -58,10 +58,10 @@ const STEPS: readonly Step[] = [
   ['nobody', 'get a'],
 ];
 
-/** What differs from run to run: times, addresses, how the connection broke. */
+/** Parts that differ from run to run: times, addresses, how the connection broke. */
 function stable(text: string): string {
   const lines = text.split('\n').filter((line) => line !== '' && !line.startsWith('{"level"'));
-  // A refused certificate is told by an alert of TLS by etcd, and by the end of the connection by Quoin.
+  // etcd refuses a certificate by an alert of TLS, Quoin by the end of the connection.
   const isRefused = lines.some((line) =>
     /context deadline exceeded|connection error|last connection error/.test(line),
   );

@@ -8,7 +8,7 @@ import { LabBrowser, type LabPage, labObstacle } from './page.js';
 const RUNS = Number(process.env['QUOIN_LAB_RUNS'] ?? 200);
 const FIRST_SEED = Number(process.env['QUOIN_LAB_SEED'] ?? 1);
 const SHARED_MS = 3000;
-/** What readers write stays text. */
+/** Readers' input stays text. */
 const TITLE = 'Two writes <b>at one index</b> & "one" 条目';
 const obstacle = labObstacle();
 const skip = skipUnless(obstacle === undefined, obstacle ?? '');

@@ -1,8 +1,8 @@
-/** What the page must show behind each card of the guided steps: roles, terms, commit indexes and the style of boxes. */
+/** The page's content behind each card of the guided steps: roles, terms, commit indexes and the style of boxes. */
 import assert from 'node:assert/strict';
 import type { BoxSeen, LabPage, MemberSeen } from './page.js';
 
-/** What earlier cards showed and later ones are compared with. */
+/** Values of earlier cards with which later ones are compared. */
 export interface Memory {
   leader: number;
   term: number;
@@ -35,7 +35,7 @@ function boxOf({ boxes }: Seen, member: number, index: number): BoxSeen | undefi
   return boxes.find((box) => box.member === member && box.index === index);
 }
 
-/** How many members show the entry in one of these styles. */
+/** Number of members that show the entry in one of these styles. */
 const count = ({ boxes }: Seen, index: number, ...styles: string[]): number =>
   boxes.filter((box) => box.index === index && styles.includes(box.box)).length;
 

@@ -12,9 +12,9 @@ import { REPOSITORY_ROOT } from '../harness/index.js';
 import { LabBrowser, type LabPage, labObstacle } from './page.js';
 
 const BUNDLE_BYTES_MAX = 300_000;
-/** What is asked is 17 ms on a quiet machine; this is for one that runs other tests as well. */
+/** The goal is 17 ms on a quiet machine; this is for one that runs other tests as well. */
 const FRAME_MS_MAX = 250;
-/** What is asked is 100 ms. */
+/** The goal is 100 ms. */
 const JUMP_MS_MAX = 1_000;
 const JUMPS = 20;
 const LONG_RUN_EVENTS = 100_000;
@@ -286,7 +286,7 @@ test('the first message flies soon after the page is there', { skip, timeout: 12
   const ms = (await lab.page.evaluate(
     `performance.now() - performance.getEntriesByType('navigation')[0].domInteractive`,
   )) as number;
-  // What is asked is 1.5 s on a quiet machine.
+  // The goal is 1.5 s on a quiet machine.
   console.log(`first message in flight at most ${ms.toFixed(0)} ms after the page was there`);
   assert.ok(ms < FIRST_MESSAGE_MS_MAX, `${ms} ms`);
   await lab.click('next');

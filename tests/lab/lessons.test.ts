@@ -19,7 +19,7 @@ before(async () => {
 });
 after(() => browser?.stop());
 
-/** Whether a text with placeholders may have become this one. */
+/** True if a text with placeholders may have become this one. */
 function isTold(shown: string, text: string): boolean {
   const pattern = text.replace(/[.*+?^$()|[\]\\]/g, '\\$&').replace(/\{\w+\}/g, '\\S+');
   return new RegExp(`^${pattern}$`, 'su').test(shown.trim());

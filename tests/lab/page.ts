@@ -45,7 +45,7 @@ export function labObstacle(): string | undefined {
 
 export interface LabOptions {
   readonly language?: Language;
-  /** What follows the page's address, with its `#` or `?`. */
+  /** The end of the page's address, with its `#` or `?`. */
   readonly hash?: string;
   readonly width?: number;
   readonly height?: number;
@@ -148,7 +148,7 @@ export interface OperationSeen {
   readonly stale: boolean;
 }
 
-/** What tests read from the page and click on it. */
+/** The page as tests read and click it. */
 export class LabPage {
   readonly page: Page;
   readonly #context: BrowserContext;
@@ -181,16 +181,14 @@ export class LabPage {
     await this.page.evaluate('__lab.session.load(__lab.labScript(1, 5))');
   }
 
-  /** Until the run stands still with a caption that is told. */
+  /** Until the run stands still with a caption. */
   async settled(): Promise<void> {
     await this.page
       .locator('[data-testid="caption-bar"]:not([data-phase="running"], [data-phase="loading"])')
       .waitFor({ timeout: 120_000 });
   }
 
-  /**
-   * What is to be seen, without what moves all the time: members, boxes, clients and kinds of messages, as they are drawn.
-   */
+  /** The picture without what moves all the time: members, boxes, clients and kinds of messages, as they are drawn. */
   picture(): Promise<unknown> {
     return this.page.evaluate(`(() => {
       const all = (selector) => [...document.querySelectorAll(selector)];
@@ -268,7 +266,7 @@ export class LabPage {
     return { event: Number(data?.['event']), hash: data?.['hash'] ?? '' };
   }
 
-  /** What clients have asked, oldest first. */
+  /** Requests of clients, oldest first. */
   async operations(): Promise<OperationSeen[]> {
     return (await this.page.evaluate(
       `__lab.session.view().operations.map(({ id, kind, status, result, stale }) => ({ id, kind, status, result, stale }))`,

@@ -95,7 +95,7 @@ export class Network {
     }
   }
 
-  /** What `from` sends does not reach `to` any more. */
+  /** Cuts the way from `from` to `to`. */
   cut(from: number, to: number): void {
     const key = `${from}>${to}`;
     if (this.#cuts.has(key)) return;

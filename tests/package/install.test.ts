@@ -20,7 +20,7 @@ import {
 } from '../harness/index.js';
 
 const MINUTES = 60_000;
-/** Whoever owns the checkout, git shall read it. */
+/** Has git read the checkout of any owner. */
 const GIT = { GIT_CONFIG_COUNT: '1', GIT_CONFIG_KEY_0: 'safe.directory', GIT_CONFIG_VALUE_0: '*' };
 
 let folder = '';

@@ -81,7 +81,7 @@ describe('quoin grpc-proxy', { skip: skipWithoutServer(program) }, () => {
     const own = { name, key: leading.key, rev: leading.createRevision, lease: leading.lease };
     assert.equal(Buffer.from(leading.value).toString(), 'first');
     await client.rpc.election.proclaim({ leader: own, value: Buffer.from('second') });
-    // The present one is told by each member that is asked, and not again by the proxy.
+    // The present leader comes from each member that is asked, and not again from the proxy.
     assert.equal(Buffer.from((await observer.next()).value!.kv!.value).toString(), 'second');
     observer.cancel();
     assert.equal(lease.isAlive, true);
@@ -170,7 +170,7 @@ describe('quoin grpc-proxy', { skip: skipWithoutServer(program) }, () => {
 });
 
 describe("quoin grpc-proxy's command line", () => {
-  /** Nobody is at the members' address. */
+  /** Nothing listens at the members' address. */
   async function run(...words: string[]): Promise<CommandResult> {
     const addresses = [
       `--endpoints=127.0.0.1:${await freePort()}`,

@@ -18,7 +18,7 @@ export class ProxyProcess {
   readonly #flags: readonly string[];
   #child: ChildProcess | undefined;
   #ended: Promise<string> | undefined;
-  /** What it wrote since its last start. */
+  /** Its output since the last start. */
   log = '';
 
   private constructor(kind: ProxyKind, port: number, flags: readonly string[]) {

@@ -1,5 +1,5 @@
 /**
- * The verdict on a chaos run. One watch over all keys told the order of all changes; by that every answer, every other
+ * The verdict on a chaos run. One watch over all keys gave the order of all changes; by that every answer, every other
  * watch and every member's final state is judged: strict serializability in the order of revisions, nothing acknowledged
  * lost, nothing done twice, and etcd's promises for watches.
  */
@@ -43,7 +43,7 @@ function matters({ request, outcome }: Operation): boolean {
   return isAnswered || (request.kind !== 'range' && request.kind !== 'compact');
 }
 
-/** Whether all members took their checksums above the same compaction. */
+/** True if all members took their checksums above the same compaction. */
 export function standOnOne(hashes: readonly string[]): boolean {
   return new Set(hashes.map((text) => text.split(' above ')[1])).size === 1;
 }

@@ -1,11 +1,11 @@
-/** What a chaos run says at its end. */
+/** The report at the end of a chaos run. */
 import type { ChaosResult } from './chaos-run.js';
 
 const ELECTION_TIMEOUT_MS = 1000;
 /** Fewer leaders killed say nothing about a median. */
 const HEALS_MIN = 3;
 
-/** Whether the first write after the death of a leader came within twice the election time-out, in the median. */
+/** True if the first write after the death of a leader came within twice the election time-out, in the median. */
 export function isHealedInTime({ healMs }: ChaosResult): boolean {
   return healMs.length < HEALS_MIN || medianOf(healMs) <= 2 * ELECTION_TIMEOUT_MS;
 }

@@ -42,7 +42,7 @@ export interface WatchWish {
 
 export class ChaosWatcher {
   readonly record: WatchRecord;
-  /** How often a new stream was begun. */
+  /** The number of new streams. */
   streams = 0;
   readonly #parts: ChaosWatcherParts;
   /** All events up to here have been delivered. */
@@ -58,7 +58,7 @@ export class ChaosWatcher {
     return this.#reached;
   }
 
-  /** What it wants may have been compacted: no member can serve it any more. */
+  /** The next revision may have been compacted: no member can serve it any more. */
   get isOver(): boolean {
     return this.record.compactRevision !== undefined;
   }
@@ -118,7 +118,7 @@ export class ChaosWatcher {
     return WatchCreateRequest.create({ key, rangeEnd, prevKv, filters, startRevision: next });
   }
 
-  /** Whether the stream goes on. */
+  /** True while the stream goes on. */
   #take(response: WatchResponse): boolean {
     const { events, header, canceled, compactRevision, created } = response;
     const { record } = this;

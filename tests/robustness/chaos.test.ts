@@ -87,7 +87,7 @@ class Clients {
   readonly session = new Session();
   readonly #truth = new Truth(watchOf(CHANGES));
 
-  /** The request was answered from, or made, the revision; `seen`: what anybody knew when it began. */
+  /** The request was answered from, or made, the revision; `seen`: the newest that any client knew when it began. */
   answered(request: KvRequest, revision: number, seen: number): Operation {
     this.session.seenRevision = seen;
     const operation = this.session.begin(request);

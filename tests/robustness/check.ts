@@ -1,4 +1,4 @@
-/** What must hold after a crash: compares the history of the store with what the writers know. */
+/** Invariants after a crash: compares the history of the store with the writers' records. */
 import type { Revision } from './history.js';
 import type { Change, Write } from './writer.js';
 
@@ -38,7 +38,7 @@ export function checkRound(
   return faults;
 }
 
-/** Deletions carry no unique value: they are told apart by their revision, or are the one that was not acknowledged. */
+/** Deletions carry no unique value: their revision identifies them, or they are the one that was not acknowledged. */
 function findDelete(
   writes: readonly Write[],
   revision: number,
@@ -54,7 +54,7 @@ function findDelete(
   );
 }
 
-/** Whether the call can be told by its text alone: values are unique, deletions are not. */
+/** True if the call's text identifies it: values are unique, deletions are not. */
 function hasValue(changes: readonly Change[]): boolean {
   return changes.some((change) => change.value !== undefined);
 }

@@ -113,7 +113,7 @@ class ExhaustionRun {
     }
   }
 
-  /** Whether the member has ended by itself; it must have said why. */
+  /** True if the member has ended by itself; it must have said why. */
   #hasEnded(): boolean {
     const { exited, log } = this.#member;
     if (exited === undefined) return false;
@@ -129,7 +129,7 @@ class ExhaustionRun {
     return true;
   }
 
-  /** Whoever supervises the member starts it again before anybody has made room. */
+  /** A supervisor starts the member again before there is room. */
   async #startScarce(): Promise<void> {
     this.#ends++;
     await this.#member.start().catch(() => undefined);
@@ -163,7 +163,7 @@ class ExhaustionRun {
     try {
       const { revisions, faults } = await this.#ledger.check(client);
       for (const fault of faults) this.fault(fault);
-      // What was checked may go: the history of a hundred rounds would be a scarcity of its own.
+      // Checked history may go: that of a hundred rounds would be a scarcity of its own.
       const compaction = encode('CompactionRequest', { revision: this.#ledger.revision, physical: true });
       const { code, message } = await client.unary(
         '/etcdserverpb.KV/Compact',

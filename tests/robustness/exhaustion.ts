@@ -22,7 +22,7 @@ if (!Object.hasOwn(SCARCITIES, resource)) {
   process.exit(2);
 }
 if (resource === 'disk' && process.env['QUOIN_OWN_MOUNTS'] !== '1') {
-  // What is mounted from here on goes with the last process that sees it.
+  // Mounts from here on go with the last process that sees them.
   const env = { ...process.env, QUOIN_OWN_MOUNTS: '1' };
   const command = ['--mount', process.execPath, ...process.argv.slice(1)];
   process.exit(spawnSync('unshare', command, { stdio: 'inherit', env }).status ?? 1);

@@ -1,10 +1,10 @@
 /**
  * Rounds of kill -9 under load.
  *
- * Each round: many writers, SIGKILL at a moment nobody chose, restart on the same data, and then the complete history since
+ * Each round: many writers, SIGKILL at a random moment, restart on the same data, and then the complete history since
  * the last check is read and must be exactly what was acknowledged, plus at most each writer's unanswered call. In some
- * rounds what was checked is compacted under the load, and in some the member is killed again while it starts. At the end the whole history that is left is read once more and
- * must be the one that was seen piece by piece.
+ * rounds the checked history is compacted under the load, and in some the member is killed again while it starts. At
+ * the end the whole history that is left is read once more and must be the one that was seen piece by piece.
  */
 import { Prng } from '../../src/stdx/index.js';
 import {
@@ -52,7 +52,7 @@ const FAULTS_MAX = 20;
 const VALUE_BYTES_MAX = 4000;
 const KILL_WHILE_STARTING = 0.25;
 const COMPACT = 0.25;
-/** What a member must not say when it starts after a crash. */
+/** Log lines that a member must not write when it starts after a crash. */
 const BAD_LOG = /"level":"(error|dpanic|panic|fatal)"|^panic:|AssertionError|unhandled|uncaught/i;
 
 export async function killRounds(options: KillOptions): Promise<KillResult> {

@@ -1,4 +1,7 @@
-/** What a store must hold, learned piece by piece: after each piece the history has to be what the writers were told. */
+/**
+ * The content that a store must have, learned piece by piece: after each piece the history has to agree with the
+ * writers' answers.
+ */
 import type { RawClient } from '../harness/index.js';
 import { checkRound, compareKeys, replay } from './check.js';
 import { currentRevision, type Revision, readAll, readHistory } from './history.js';
@@ -21,7 +24,7 @@ export class Ledger {
     this.#writers = writers;
   }
 
-  /** Reads what is new and all keys; nobody writes meanwhile. The writers may go on afterwards. */
+  /** Reads new revisions and all keys while there are no writes. The writers may go on afterwards. */
   async check(client: RawClient): Promise<LedgerCheck> {
     const faults: string[] = [];
     const revision = await currentRevision(client);

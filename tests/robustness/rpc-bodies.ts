@@ -45,7 +45,7 @@ export interface BodiesResult {
   readonly bystander: number;
 }
 
-/** What noise might do if it happens to be valid: lose the quorum, end all writes, or take history away. */
+/** Requests that noise must not make by chance: they would lose the quorum, end all writes, or take history away. */
 const HARMFUL = /Member(Add|Remove|Update|Promote)$|MoveLeader$|\/Alarm$|AuthEnable$|Downgrade$|Compact$/;
 
 const CALLS_AT_ONCE = 32;

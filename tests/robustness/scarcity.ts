@@ -1,4 +1,4 @@
-/** What a member can run out of, and how it is brought there: by its clients, or by others on the machine. */
+/** Resources that a member can run out of, and the way there: by its clients, or by others on the machine. */
 import { spawnSync } from 'node:child_process';
 import {
   closeSync,
@@ -190,7 +190,7 @@ function memory(): Scarcity {
     async exhaust(member) {
       const value = Buffer.alloc(1024 * 1024, 'x');
       const clients = Array.from({ length: LARGE_CLIENTS }, () => new RawClient(member.endpoint));
-      // Replicated whole, but its condition does not hold: the history does not tell of it.
+      // Replicated whole, but its condition does not hold: the history does not show it.
       const compare = [{ key: Buffer.from('never'), target: 0, version: 1 }];
       const success = [{ request_put: { key: Buffer.from('large'), value } }];
       const body = encode('TxnRequest', { compare, success });

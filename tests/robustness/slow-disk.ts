@@ -1,7 +1,7 @@
 /**
  * A slow disk for one process: the kernel lets it write a few times a second only, through a control group of its own
  * (version 1: `blkio.throttle`, version 2: `io.max`). Needs root and a data directory on a block device. Where that is
- * not to be had, the process is stopped for most of the time instead, which is told apart in {@link SlowDisk.means}.
+ * not to be had, the process is stopped for most of the time instead, which {@link SlowDisk.means} says.
  */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -118,7 +118,7 @@ class UpgradeRun {
     }
   }
 
-  /** What the services wrote, and took away again, was no writer's. */
+  /** The services' own keys, written and taken away again. */
   async #skip(member: MemberProcess): Promise<void> {
     const client = new RawClient(member.endpoint);
     this.#ledger.revision = await currentRevision(client);

@@ -44,7 +44,7 @@ export class Writer {
     this.#prng = new Prng(seed * 1000 + id);
   }
 
-  /** Writes until the first call fails, which is when the member is gone, or until told to stop. */
+  /** Writes until the first call fails, which is when the member is gone, or until it is stopped. */
   async run(client: RawClient, isStopped: () => boolean): Promise<void> {
     while (!isStopped()) {
       const { path, body, responseType, write } = this.#next();

@@ -85,7 +85,7 @@ export async function runLine(program: string, cwd: string, line: string): Promi
 const pathOf = (version: Version): string =>
   join(REPOSITORY_ROOT, `tests/utl/testdata/etcdutl-${version}.json`);
 
-/** What etcdutl answers, in the order of the lines. */
+/** etcdutl's answers, in the order of the lines. */
 export function readAnswers(version: Version): readonly Outcome[] {
   return JSON.parse(readFileSync(pathOf(version), 'utf8')) as Outcome[];
 }

@@ -77,7 +77,7 @@ for (const [order, hosts] of Object.entries(HOSTS)) {
       await withMembers(
         [optionsOf('a', ports[0], ports[1]), optionsOf('b', ports[2], ports[3])],
         async (a, b) => {
-          // Ready is who answers at 127.0.0.1, once there is a leader.
+          // A member is ready when it answers at 127.0.0.1, once there is a leader.
           await Promise.all([a!.start(), b!.start()]);
         },
       );

@@ -69,7 +69,7 @@ async function withChain(
   return files;
 }
 
-/** What counts for servers and clients alike. `usage` is that of the side that shows it. */
+/** The common settings of servers and clients. `usage` is that of the side that shows it. */
 async function casesOf(
   { issuing, old, renewed, department, branch, stranger, top }: Company,
   usage: 'serverAuth' | 'clientAuth',
@@ -165,7 +165,7 @@ describe('certificates', { skip: skipWithoutServer(program) }, () => {
         key: readFileSync(files.key),
         ALPNProtocols: ['h2', 'http/1.1'],
       };
-      // Whoever does not trust it says nothing there.
+      // A client that does not trust it says nothing there.
       const server = createServer(options, (socket: TLSSocket) => {
         socket.on('error', () => {}).once('data', () => spoken.add(what));
       });

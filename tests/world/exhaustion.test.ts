@@ -1,4 +1,4 @@
-/** What clients can use up is not what the log needs: threads, descriptors, memory. */
+/** The resources that clients can use up are not the log's: threads, descriptors, memory. */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';

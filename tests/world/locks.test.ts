@@ -91,7 +91,7 @@ test('a member that takes the place of a killed one starts at once', { skip }, a
   client.close();
   const { dataDir, clientPort, peerPort } = member;
   const killed = member.stop('SIGKILL');
-  // Nobody waits for the end of the first.
+  // The next process does not wait for the end of the first.
   const next = await MemberProcess.launch('quoin', { dataDir, clientPort, peerPort });
   await killed;
   const again = new RawClient(next.endpoint);

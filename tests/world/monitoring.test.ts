@@ -1,4 +1,4 @@
-/** What probes and scrapers see of a member whose others have not come yet, as a StatefulSet starts them one by one. */
+/** Probes and scrapers of a member whose others have not come yet, as a StatefulSet starts them one by one. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

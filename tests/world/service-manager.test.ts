@@ -19,7 +19,7 @@ const AF_UNIX = 1;
 const SOCK_DGRAM = 2;
 const MSG_DONTWAIT = 0x40;
 
-/** What systemd has at the other end; Node.js has no datagrams by Unix sockets. */
+/** The other end of systemd's socket; Node.js has no datagrams by Unix sockets. */
 class NotifySocket {
   readonly #descriptor: number;
   readonly #library = koffi.load(null);
@@ -33,7 +33,7 @@ class NotifySocket {
     assert.equal(bind(this.#descriptor, address, address.length), 0, `bind: errno ${koffi.errno()}`);
   }
 
-  /** What has come and was not read yet. */
+  /** Messages that have come and were not read yet. */
   read(): string[] {
     const messages: string[] = [];
     const bytes = Buffer.alloc(4096);

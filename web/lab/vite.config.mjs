@@ -9,7 +9,7 @@ const here = dirname(fileURLToPath(import.meta.url));
 export default defineConfig({
   root: here,
   base: './',
-  // What holds no components needs no compiler for them: the engine is large.
+  // Modules without components need no compiler for them: the engine is large.
   plugins: [solid({ include: /\.tsx$/ })],
   build: {
     outDir: join(here, '../../dist/lab'),

@@ -84,7 +84,7 @@ export class JsonScanner {
   #word = '';
   #wordAt = 0;
 
-  /** Whether anything but white space has come. */
+  /** True once anything but white space has come. */
   get hasBegun(): boolean {
     return this.#hasBegun;
   }

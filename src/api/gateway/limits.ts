@@ -18,7 +18,7 @@ export const JSON_BYTES_PER_MESSAGE_BYTE = 6;
 /** Digits of an integer: 64 bits have twenty. */
 export const INTEGER_DIGITS_MAX = 20;
 
-/** How much of a WebSocket's answers may wait in memory before who writes them is told to wait. */
+/** Bytes of a WebSocket's answers that may wait in memory before their writer is held back. */
 export const SOCKET_BYTES_HIGH = 131_072;
 
 /** Time-outs below a microsecond have passed by the time the request is read, as over gRPC. */

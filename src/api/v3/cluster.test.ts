@@ -37,7 +37,7 @@ const HEADER = { clusterId: CLUSTER_ID, memberId: MEMBER_ID, revision: 0, raftTe
 
 type Done = (refusal: Refusal | undefined, member?: Member) => void;
 
-/** What was asked of the member, and how to answer it. */
+/** Requests to the member, and how to answer them. */
 const asked: { readonly what: readonly unknown[]; readonly done: Done }[] = [];
 
 let fixture: ServiceFixture;

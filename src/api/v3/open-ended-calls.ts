@@ -1,7 +1,7 @@
 /**
- * Calls that last as long as their clients like: watches, keep-alives, whoever waits for a lock or an election. A
- * shutdown cannot wait for their end, so it brings it about; etcd lets them run for its grace time of 7 s and hangs up
- * then. Clients go on at another member either way: they are told UNAVAILABLE.
+ * Calls that last as long as their clients like: watches, keep-alives, waiting for a lock or an election. A shutdown
+ * cannot wait for their end, so it brings it about; etcd lets them run for its grace time of 7 s and hangs up then.
+ * Clients go on at another member either way: they get UNAVAILABLE.
  */
 
 import { must } from '../../stdx/index.js';
@@ -47,7 +47,7 @@ export class OpenEndedCalls {
     this.#calls.clear();
     for (const call of calls) {
       if (call.finished) continue;
-      // Of a call that its service ends, the service is not told; this one it did not end itself.
+      // A service is not notified of a call that it ends; this one it did not end itself.
       const { onCancel } = call;
       call.onCancel = undefined;
       refuse(call, Reason.STOPPED);

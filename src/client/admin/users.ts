@@ -116,7 +116,7 @@ function permissionOf({ permType, key, rangeEnd }: Permission): RolePermission {
   };
 }
 
-/** Whether users must log in. */
+/** True if users must log in. */
 export class Auth {
   readonly #rpc: Rpcs;
 

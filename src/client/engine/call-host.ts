@@ -1,4 +1,4 @@
-/** What a call needs of the engine that makes it. */
+/** The engine as the calls that it makes see it. */
 import type { EtcdError } from '../errors.js';
 import type { CallOptions, MethodTraits } from './call-options.js';
 import type { Link } from './link.js';

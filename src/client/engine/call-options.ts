@@ -1,4 +1,4 @@
-/** What every request of the client takes. */
+/** Options of every request. */
 import type { Metadata } from '../../transport/index.js';
 
 export interface CallOptions {
@@ -9,15 +9,15 @@ export interface CallOptions {
   /** Sent with the request. */
   readonly metadata?: Metadata | undefined;
   /**
-   * Whether a member that has no leader refuses the request at once, so that another one is asked. By default all
-   * requests ask for it that a member cannot answer alone.
+   * Has a member without a leader refuse the request at once, so that another one is asked. By default all requests ask
+   * for it that a member cannot answer alone.
    */
   readonly requireLeader?: boolean | undefined;
   /** This endpoint alone, listed or not. */
   readonly endpoint?: string | undefined;
 }
 
-/** What the client must know of a method to call it. */
+/** A method as the client needs it for a call. */
 export interface MethodTraits {
   /** `/package.Service/Method`. */
   readonly path: string;

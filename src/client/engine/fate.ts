@@ -1,4 +1,4 @@
-/** What a failed attempt means: whether the request may be made again, and whether it may have been done. */
+/** The meaning of a failed attempt: whether the request may be made again, and whether it may have been done. */
 import { Status } from '../../stdx/index.js';
 import type { ErrorReason } from '../reasons.js';
 

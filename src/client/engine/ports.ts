@@ -1,4 +1,4 @@
-/** What the client needs of the world around it. */
+/** The client's ports: its platform. */
 import type { ByteStream, Clock, Random } from '../../platform/index.js';
 import type { Metadata } from '../../transport/index.js';
 import type { Endpoint } from './endpoint.js';

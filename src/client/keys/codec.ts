@@ -37,7 +37,7 @@ function encodeJson(value: unknown): string {
   return encoded;
 }
 
-/** What Zod, Valibot, ArkType and others have in common (standardschema.dev). */
+/** The common interface of Zod, Valibot, ArkType and others (standardschema.dev). */
 export interface StandardSchema<In, Out> {
   readonly '~standard': {
     readonly version: 1;
@@ -99,7 +99,7 @@ export function encodeValue<In>(codec: Codec<unknown, In>, value: In): Uint8Arra
   return isPromise(encoded) ? encoded.then(bytesOf) : bytesOf(encoded);
 }
 
-/** What a codec has given, as bytes. */
+/** A codec's output, as bytes. */
 export function bytesOf(encoded: Uint8Array | string): Uint8Array {
   const checked = checkedValue(encoded);
   return typeof checked === 'string' ? encodeText(checked) : checked;

@@ -1,4 +1,4 @@
-/** What everything above the engine shares. */
+/** The parts that everything above the engine shares. */
 import type { Engine } from '../engine/engine.js';
 import type { Rpcs } from '../rpc/rpc.js';
 import type { WatchHub } from '../watch/watch-hub.js';

@@ -19,7 +19,7 @@ export interface Entry<V> {
   readonly lease: bigint;
 }
 
-/** One bad value harms nobody but its reader: it throws when it is looked at, and not when it comes by. */
+/** One bad value harms only its reader: it throws when it is looked at, and not when it comes by. */
 class InvalidEntry<V> implements Entry<V> {
   readonly key: string;
   readonly createRevision: number;

@@ -8,7 +8,7 @@ import { encodeKey, type Key } from './key.js';
 import { encodeText, isAscii } from './text.js';
 
 const SLAB_BYTES = 65_536;
-/** What is larger gets memory of its own. */
+/** Longer ones get memory of their own. */
 const SHARED_BYTES_MAX = 8192;
 
 export interface PutFields {
@@ -130,7 +130,7 @@ function isShortAscii(text: string): boolean {
   return text.length <= 128 && isAscii(text);
 }
 
-/** What an answer says of the one key that was asked for, or of the one before a put. */
+/** The one key in an answer: the one asked for, or the one before a put. */
 export interface KeyAnswer {
   readonly revision: number;
   readonly kv: KeyValue | undefined;

@@ -43,7 +43,7 @@ import { transact } from './transaction.js';
 import { type KeyspaceFormat, TransactionKeys } from './transaction-keys.js';
 import { KeyConditions } from './txn.js';
 
-/** What a put says. */
+/** The answer to a put. */
 export interface PutResult<V> {
   readonly revision: number;
   /** The entry before this one, if it was asked for and there was one. */
@@ -173,8 +173,8 @@ export class Keyspace<Out, In = Out> {
   }
 
   /**
-   * Sets a key to what `change` makes of its present value (undefined if there is none), and tries again if somebody else
-   * was faster. If `change` gives undefined, the key stays as it is.
+   * Sets a key to what `change` makes of its present value (undefined if there is none), and tries again if the key has
+   * changed meanwhile. If `change` gives undefined, the key stays as it is.
    */
   async update(
     key: Key,
@@ -239,7 +239,7 @@ export class Keyspace<Out, In = Out> {
     return keys;
   }
 
-  /** How many keys there are below the prefix. */
+  /** The number of keys below the prefix. */
   async count(options: ListOptions = {}): Promise<number> {
     const { key, rangeEnd } = this.#queryOf(options);
     const request = { key, rangeEnd, revision: options.revision ?? 0, countOnly: true };
@@ -311,7 +311,7 @@ export class Keyspace<Out, In = Out> {
     return new KeyConditions(this.#keyOf(key), (value) => encodeNow(this.#codec, value));
   }
 
-  /** What can be done to these keys by `txn`. */
+  /** Operations on these keys for `txn`. */
   get ops(): Operations<Out, In> {
     return new Operations(this.format);
   }

@@ -30,7 +30,7 @@ export interface Page {
   readonly kvs: readonly KeyValue[];
 }
 
-/** What a client has learnt about its servers. */
+/** Knowledge about the client's servers. */
 export class ServerAbilities {
   /** Until one says that it does not. */
   knowsRangeStream = true;
@@ -48,7 +48,7 @@ export async function* pagesOf(
   let request = requestOf(query);
   let left = limit;
   for (;;) {
-    // What is sorted by something else comes whole: there is no next key to go on from.
+    // Lists in another order come whole: there is no next key to go on from.
     const pageKeys = byKey ? Math.min(left, PAGE_KEYS) : left;
     const answer = await rpc.kv.range(
       { ...request, limit: Number.isFinite(pageKeys) ? pageKeys : 0 },

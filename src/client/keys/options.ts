@@ -1,4 +1,4 @@
-/** What operations on keys take beside what every request does. */
+/** Options of operations on keys, beside those of every request. */
 import type { CallOptions } from '../engine/call-options.js';
 import type { Key } from './key.js';
 

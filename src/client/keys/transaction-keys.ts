@@ -13,7 +13,7 @@ export interface KeyspaceFormat<Out, In> {
   keyOf(key: Key): Uint8Array;
 }
 
-/** Has its format, and nobody else's business. */
+/** Private to this file. */
 export interface HasFormat<Out, In> {
   readonly format: KeyspaceFormat<Out, In>;
 }

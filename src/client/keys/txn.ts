@@ -22,7 +22,7 @@ const RESULTS: Readonly<Record<Operator, CompareResult>> = {
   '>': CompareResult.GREATER,
 };
 
-/** What must hold for `do` to be done. */
+/** Conditions under which `do` is done. */
 export type Condition = Draft<Compare>;
 
 /** Conditions on one key. */

@@ -9,7 +9,7 @@ import type { Renewals } from './renewals.js';
 const RENEW_AFTER = 1 / 3;
 /** A member that has not answered after a further part is given up. */
 const PATIENCE = 1 / 6;
-/** So much before the end the lease counts as lost: clocks run differently, and who holds something must let go of it. */
+/** So much before the end the lease counts as lost: clocks run differently, and a holder must let go of its work. */
 const MARGIN = 1 / 10;
 
 /**
@@ -43,7 +43,7 @@ export class Lease {
     return this.#ending.signal;
   }
 
-  /** Whether nobody else can have yet what this lease holds. */
+  /** True as long as another client cannot have yet what this lease holds. */
   get isAlive(): boolean {
     if (!this.signal.aborted && this.#leftMs() <= 0) this.#lose('was not renewed in time');
     return !this.signal.aborted;

@@ -64,7 +64,7 @@ export class Renewals {
     const pauseMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** this.#failures++) * (0.5 + random.float());
     this.#reopening = clock.setTimer(pauseMs, () => {
       this.#reopening = undefined;
-      // What is asked again now is answered for now: counting from the first question errs on the safe side.
+      // Questions that are repeated now are answered for now: counting from the first one errs on the safe side.
       for (const id of this.#open.keys()) this.#send(id);
     });
   }

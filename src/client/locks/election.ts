@@ -15,9 +15,9 @@ import { Holding } from './holding.js';
 import { type HoldOptions, hold } from './locks.js';
 import { type Place, WaitingLine } from './waiting-line.js';
 
-/** Who leads, as others see it. */
+/** The leader, as others see it. */
 export interface Leader {
-  /** What it shows of itself. */
+  /** The value that it shows of itself. */
   readonly value: string;
   readonly key: string;
   /** The leader's fence. */
@@ -34,7 +34,7 @@ export class Leadership extends Holding {
     this.#context = context;
   }
 
-  /** Shows another value. Rejects with a `LeaseLostError` if somebody else leads. */
+  /** Shows another value. Rejects with a `LeaseLostError` if another candidate leads. */
   async proclaim(value: string, options?: CallOptions): Promise<void> {
     const put = { key: this.place.key, value: encodeUtf8(value), lease: this.lease.id };
     const request = { compare: [this.condition], success: [{ requestPut: put }] };
@@ -70,13 +70,13 @@ export class Election {
     return (await hold(this.#context, this.#leases, this.#line, encodeUtf8(value), options, make))!;
   }
 
-  /** Who leads now, if anybody. */
+  /** The present leader, if there is one. */
   async leader(options?: CallOptions): Promise<Leader | undefined> {
     const kv = await this.#line.first(options);
     return kv === undefined ? undefined : leaderOf(kv);
   }
 
-  /** Who leads, now and after each change; undefined while nobody does. Short reigns may be passed over. */
+  /** The leader, now and after each change; undefined while there is none. Short reigns may be passed over. */
   async *observe(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<Leader | undefined, void> {
     const candidates = await this.#candidates.follow(options);
     const changes = candidates.changes();

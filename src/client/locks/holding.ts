@@ -10,7 +10,7 @@ import type { Place, WaitingLine } from './waiting-line.js';
 export class Holding {
   /**
    * Greater than that of every earlier holder. Hand it on with each request to what the lock protects, and have that refuse
-   * numbers below the greatest it has seen: then a holder who does not know yet that it is none can do no harm.
+   * numbers below the greatest it has seen: then a holder that has lost the lock without noticing can do no harm.
    */
   readonly fence: number;
   /** The key that stands for the holder in etcd. */
@@ -37,12 +37,14 @@ export class Holding {
     if (lease.signal.aborted) onLeaseEnd();
   }
 
-  /** Aborted before somebody else can be the holder, unless the key is deleted by hand: then as soon as that is known. */
+  /**
+   * Aborted before another client can be the holder, unless the key is deleted by hand: then as soon as that is known.
+   */
   get signal(): AbortSignal {
     return this.#ending.signal;
   }
 
-  /** Whether it is held. Right also in a process that was stopped for a while, before `signal` can fire. */
+  /** True while it is held. Right also in a process that was stopped for a while, before `signal` can fire. */
   get isHeld(): boolean {
     return this.lease.isAlive && !this.signal.aborted;
   }

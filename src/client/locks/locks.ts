@@ -19,7 +19,7 @@ export interface HoldOptions extends CallOptions {
 /** A lock that is held. */
 export class Lock extends Holding {}
 
-/** Stands in line and gives what `hold` makes of the first place. Who gives up leaves the line. */
+/** Stands in line and gives what `hold` makes of the first place. A caller that gives up leaves the line. */
 export async function hold<H>(
   context: ClientContext,
   leases: Leases,

@@ -1,6 +1,6 @@
 /**
  * The recipe behind locks and elections, the same that etcd's own clients and its lock service use, so that all of them
- * exclude one another: who wants to be next puts a key that ends with its lease; the oldest key is first.
+ * exclude one another: each candidate puts a key that ends with its lease; the oldest key is first.
  */
 import { concatBytes } from '../../stdx/index.js';
 import {
@@ -23,7 +23,7 @@ const ATTEMPTS_MAX = 5;
 /** A key in a line. */
 export interface Place {
   readonly key: Uint8Array;
-  /** Revision of the put that took the place: greater than that of all who were there before. */
+  /** Revision of the put that took the place: greater than that of all places before it. */
   readonly createRevision: number;
 }
 
@@ -123,14 +123,14 @@ export class WaitingLine {
     });
   }
 
-  /** Calls `onLost` when the place's key is deleted by somebody, until the function that this gives is called. */
+  /** Calls `onLost` when the place's key is deleted by another client, until the function that this gives is called. */
   guard(place: Place, onLost: () => void): () => void {
     const { watches } = this.#context;
     const spec = { key: place.key, rangeEnd: new Uint8Array(0), filters: [FilterType.NOPUT] };
     const watcher = watches.watch(spec, place.createRevision + 1, {
       onStart: () => {},
       onEvents: onLost,
-      // The lease tells then.
+      // The lease decides then.
       onError: () => {},
     });
     return () => watches.cancel(watcher);

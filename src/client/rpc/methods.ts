@@ -210,7 +210,7 @@ export const ELECTION_METHODS = {
 } as const;
 
 export const LOCK_METHODS = {
-  /** A lock is held by its lease: who asks twice holds it once. */
+  /** A lock is held by its lease: a client that asks twice holds it once. */
   lock: waiting('/v3lockpb.Lock/Lock', LockRequest, LockResponse),
   unlock: write('/v3lockpb.Lock/Unlock', UnlockRequest, UnlockResponse),
 } as const;

@@ -270,8 +270,8 @@ export class WatchHub {
   }
 
   /**
-   * A cluster that was set back to a backup takes a watch for revisions that it has yet to reach, and would be silent until
-   * then. Only an answer of the whole cluster tells: a member may lag behind.
+   * A cluster that was set back to a backup takes a watch for revisions that it has yet to reach, and would be silent
+   * until then. Only an answer of the whole cluster shows it: a member may lag behind.
    */
   async #checkHistory(): Promise<void> {
     let latest: Watcher | undefined;

@@ -13,7 +13,7 @@ export interface PutChange<V> {
   readonly key: string;
   readonly revision: number;
   readonly entry: Entry<V>;
-  /** What was there before, if the watch asked and it is not compacted. */
+  /** The entry before the change, if the watch asked for it and it is not compacted. */
   readonly previous: Entry<V> | undefined;
 }
 
@@ -68,7 +68,7 @@ export class Watch<V> implements AsyncIterableIterator<Change<V>, undefined> {
       onStart = resolve;
       onFailure = reject;
     });
-    // Whoever iterates gets the error there.
+    // The iterator gets the error.
     this.started.catch(() => {});
     this.#watcher = context.watches.watch(spec, from, {
       onStart,

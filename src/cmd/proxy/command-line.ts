@@ -42,7 +42,7 @@ export class Settings {
   }
 }
 
-/** A command line that cannot be run; `message` is for whoever wrote it. */
+/** A command line that cannot be run; `message` is for the user. */
 export class CommandLineError extends Error {
   override readonly name = 'CommandLineError';
 }
@@ -57,7 +57,9 @@ export function flag(
   return { name, kind, short: '', default: fallback, usage, example };
 }
 
-/** What follows the command's name; a text if that is all there is to answer. Throws {@link CommandLineError}. */
+/**
+ * The arguments behind the command's name; a text if that is all there is to answer. Throws {@link CommandLineError}.
+ */
 export function readCommandLine(command: ProxyCommand, argv: readonly string[]): Settings | string {
   const [verb, ...rest] = argv;
   if (verb !== 'start') {

@@ -58,7 +58,7 @@ export class ProxiedMembers {
     return this.#files();
   }
 
-  /** Asks the members, now and then, who they are. */
+  /** Asks the members for their list, now and then. */
   #sync(everyMs: number): void {
     if (everyMs === 0) return;
     this.#syncing = setInterval(async () => {

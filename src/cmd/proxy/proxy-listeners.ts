@@ -1,4 +1,4 @@
-/** Where callers of the gRPC proxy come in, and those who watch over it. */
+/** The ports for callers of the gRPC proxy, and for its monitoring. */
 import { type MemberUrl, parseMemberUrl } from '../../embed/config/urls.js';
 import { HeldListeners, type Serving } from '../../embed/listeners/held-listeners.js';
 import { OpenConnections } from '../../node/open-connections.js';
@@ -61,7 +61,7 @@ export class ProxyListeners {
     this.#watchers?.serve({ ...serving, options: { ...serving.options, services: new Map() } });
   }
 
-  /** `onGoodbye` is called once callers have been told to go elsewhere. */
+  /** `onGoodbye` is called once callers have been asked to go elsewhere. */
   async close(onGoodbye: () => void): Promise<void> {
     await this.#callers.close(GRACE_MS, onGoodbye);
     await this.#watchers?.close(0);

@@ -90,7 +90,7 @@ function servingOf(
       maxRecvMessageBytes: Math.max(RECEIVE_BYTES, sendBytesMax + RECEIVE_OVERHEAD_BYTES),
       intake: { heldBytes: 0, bytesMax: requestBytesMax(), refusal: Reason.TOO_MANY_REQUESTS },
       gunzip,
-      // What a handler throws is a bug in this process: go on from a known state or not at all.
+      // An error in a handler is a bug in this process: go on from a known state or not at all.
       onHandlerError: (error: unknown) => {
         log.log('fatal', 'the proxy cannot go on', { error: String((error as Error).stack) });
         process.exit(1);

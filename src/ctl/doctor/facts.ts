@@ -1,14 +1,14 @@
-/** What is known of a cluster when it is judged. The checks are functions of it. */
+/** The facts about a cluster. The checks are functions of them. */
 import type { StatusResponse } from '../../wire/index.js';
 import type { Metrics } from '../metrics/metrics.js';
 
 export interface Facts {
   readonly nowMs: number;
-  /** What `--endpoints` named, in its order. */
+  /** In the order of `--endpoints`. */
   readonly endpoints: readonly EndpointFacts[];
   /** As the cluster lists them. */
   readonly members: readonly MemberFacts[];
-  /** Undefined if nobody could tell. */
+  /** Undefined without an answer. */
   readonly isAuthEnabled: boolean | undefined;
   /** The files that this program was given. */
   readonly ownCertificates: readonly CertificateFacts[];
@@ -19,7 +19,7 @@ export interface EndpointFacts {
   readonly endpoint: string;
   /**
    * `closed`: nothing listens, or nothing can be reached. `refused`: something listens, but no connection comes about.
-   * `silent`: it takes connections, and does not answer. `denied`: it wants to know who asks.
+   * `silent`: it takes connections, and does not answer. `denied`: it demands a login.
    */
   readonly state: 'answers' | 'closed' | 'refused' | 'silent' | 'denied';
   /** Why there is no status. */
@@ -57,7 +57,7 @@ export interface HashFacts {
 }
 
 export interface CertificateFacts {
-  /** Whose it is: an endpoint, or a file. */
+  /** An endpoint, or a file. */
   readonly source: string;
   readonly fromMs: number;
   readonly untilMs: number;

@@ -6,11 +6,11 @@ import type { Probe } from './probe.js';
 
 export interface GatherOptions {
   readonly endpoints: readonly string[];
-  /** Whether to compare the members' data, which each of them reads for it. */
+  /** Compares the members' data, which each of them reads for it. */
   readonly hashes: boolean;
 }
 
-/** The member list, the state of each, and last what must be told of all at one time. */
+/** The member list, the state of each, and last the facts that must be of one moment for all. */
 export async function gather(probe: Probe, { endpoints, hashes }: GatherOptions): Promise<Facts> {
   const given = await Promise.all(endpoints.map((endpoint) => probe.look(endpoint)));
   const answering = given.filter(({ status }) => status !== undefined);
@@ -81,7 +81,7 @@ async function lookFor(
   return { id, name, isLearner, peerUrls, clientUrls, endpoints, status };
 }
 
-/** What was committed at the first question, and is not applied at the second. */
+/** Entries that were committed at the first question, and are not applied at the second. */
 function lagOf(leaderIndex: number, later: StatusResponse | undefined): number | undefined {
   return later === undefined ? undefined : Math.max(0, leaderIndex - later.raftAppliedIndex);
 }

@@ -1,4 +1,4 @@
-/** What the host of an address says about who can reach it. */
+/** The reach of an address by its host: this machine, a private network, or the internet. */
 import { BlockList, isIP } from 'node:net';
 
 const LOOPBACK = new BlockList();
@@ -31,7 +31,7 @@ export function isLoopback(url: string): boolean {
   return host === 'localhost' || isIn(LOOPBACK, host);
 }
 
-/** An address of the internet. Of a name nobody can tell. */
+/** True for an address of the internet; false for a name, which may stand for any address. */
 export function isPublic(url: string): boolean {
   const host = hostOf(url);
   return isIP(host) !== 0 && !isIn(LOOPBACK, host) && !isIn(PRIVATE, host);

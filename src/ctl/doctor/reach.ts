@@ -1,6 +1,6 @@
 /**
- * Whether anybody is at home at an address, and with which certificate. It is asked below gRPC, whose client says no more
- * than that it did not get through, and takes a request's whole time for it.
+ * A connection to an address, and the certificate there. It is made below gRPC, whose client says no more than that it
+ * did not get through, and takes a request's whole time for it.
  */
 import type { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
@@ -13,7 +13,7 @@ export type Reached = Pick<EndpointFacts, 'state' | 'problem' | 'certificate'>;
 
 /** The client's half of the greeting (RFC 9113, section 3.4), with no settings. */
 const GREETING = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0', 'latin1');
-/** What the other half begins with, behind a length that has no third byte. */
+/** Type of the server's first frame, behind a length that has no third byte. */
 const SETTINGS_TYPE = 4;
 
 export async function reach(endpoint: Endpoint, timeoutMs: number): Promise<Reached> {

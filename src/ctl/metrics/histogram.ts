@@ -22,7 +22,7 @@ export class Histogram {
     return lower + ((bound - lower) * (rank - below)) / (upTo - below);
   }
 
-  /** What has come since an earlier reading of the same counters. */
+  /** The samples since an earlier reading of the same counters. */
   since(earlier: Histogram): Histogram {
     const before = new Map(earlier.#buckets);
     return new Histogram(

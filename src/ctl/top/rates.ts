@@ -1,4 +1,4 @@
-/** What happened between two samples. */
+/** Rates between two samples. */
 import type { Histogram } from '../metrics/histogram.js';
 import type { Labels, Metrics } from '../metrics/metrics.js';
 import type { MemberSample, Sample } from './sample.js';
@@ -72,7 +72,7 @@ function memberRates(sample: MemberSample, pair: Pair | undefined, seconds: numb
   };
 }
 
-/** What this command asks itself between two samples: the first of each member, the others of one. */
+/** This command's own requests between two samples: the first of each member, the others of one. */
 const OWN_REQUESTS: Readonly<Record<string, (members: number) => number>> = {
   Status: (members) => members,
   MemberList: () => 1,
@@ -85,7 +85,7 @@ function requestRates(pairs: readonly Pair[], seconds: number): RequestRates[] {
     const count = (labels: Labels): number =>
       pairs.reduce((sum, pair) => sum + grown(pair, HANDLED, { grpc_method: kind, ...labels }), 0);
     const handled = Math.max(0, count({}) - (OWN_REQUESTS[kind]?.(pairs.length) ?? 0));
-    // What its caller gave up has not failed; streams end so.
+    // A call that its caller gave up has not failed; streams end so.
     const fine = count({ grpc_code: 'OK' }) + count({ grpc_code: 'Canceled' });
     const times = pairs.map((pair) => newer(pair, 'etcd_server_request_duration_seconds', { type: kind }));
     const slowest = times.flatMap((each) => each.quantile(SLOW_PART) ?? []);

@@ -1,4 +1,4 @@
-/** What the members tell at one moment. */
+/** The state and counters of all members at one moment. */
 
 import type { StatusResponse } from '../../wire/index.js';
 import type { Probe } from '../doctor/probe.js';

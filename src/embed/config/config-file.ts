@@ -38,7 +38,7 @@ export interface ConfigFile {
 /** Keys that have nothing to say in a file. */
 const NOT_IN_FILE: ReadonlySet<string> = new Set(['config-file', 'version']);
 
-/** Of these etcd's structure has a text beside the parsed form, and its messages tell so. */
+/** Of these etcd's structure has a text beside the parsed form, as its messages show. */
 const JSON_FIELDS: ReadonlySet<string> = new Set([
   'listen-peer-urls',
   'listen-client-urls',

@@ -18,7 +18,7 @@ export interface RegistryDiscovery {
   readonly endpoints: readonly string[];
   readonly dialTimeoutMs: number;
   readonly requestTimeoutMs: number;
-  /** '' for nobody. */
+  /** '' for none. */
   readonly user: string;
   readonly password: string;
   /** For endpoints with https. */

@@ -1,4 +1,4 @@
-/** Where a member listens, what it tells others of that, and which members its cluster begins with. */
+/** The addresses at which a member listens, those that it announces, and the members with which its cluster begins. */
 import { defaultHost } from '../../node/default-host.js';
 import { ConfigError } from './config-error.js';
 import type { ResolvedFlags } from './resolved-flags.js';
@@ -16,7 +16,7 @@ export interface Endpoints {
   readonly listenClientUrls: readonly MemberUrl[];
   /** For HTTP alone; if there are any, the others are for gRPC alone. */
   readonly listenClientHttpUrls: readonly MemberUrl[];
-  /** For those who watch over the member; none by default. */
+  /** For monitoring; none by default. */
   readonly listenMetricsUrls: readonly MemberUrl[];
   readonly advertiseClientUrls: readonly string[];
   readonly advertisePeerUrls: readonly string[];
@@ -96,7 +96,7 @@ function textsOf(urls: readonly MemberUrl[]): string[] {
 
 /**
  * A member that listens on all addresses and advertises none is found at the address of the default route:
- * `localhost`, the default, would be somebody else's (as etcd does it).
+ * `localhost`, the default, would lead clients to their own machines (as etcd does it).
  */
 class AdvertisedHost {
   readonly #flags: ResolvedFlags;
@@ -160,8 +160,8 @@ export function readEndpoints(
 }
 
 /**
- * A member that listens elsewhere must advertise an address: the default would point to somebody else. In a file etcd lets
- * it pass.
+ * A member that listens elsewhere must advertise an address: the default would point to another machine. In a file etcd
+ * lets it pass.
  */
 export function checkClientsFindIt(flags: ResolvedFlags): void {
   if (!flags.isFromFile && flags.isSet('listen-client-urls') && !flags.isSet('advertise-client-urls')) {

@@ -1,6 +1,6 @@
 /**
- * `--feature-gates`: etcd's switches for what is not settled yet. Quoin's own behaviour is settled, so a gate switches
- * nothing here; what it asks for is compared with what Quoin does, and a difference is told at start.
+ * `--feature-gates`: etcd's switches for features that are not settled yet. Quoin's own behaviour is settled, so a gate
+ * switches nothing here; its value is compared with that behaviour, and a difference is logged at start.
  */
 import { ConfigError } from './config-error.js';
 import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';
@@ -8,7 +8,7 @@ import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';
 interface Gate {
   readonly stage: 'ALPHA' | 'BETA';
   readonly isOnByDefault: boolean;
-  /** Whether Quoin does it, or undefined if there is nothing to switch; and how it comes. */
+  /** True if Quoin does it, or undefined if there is nothing to switch; and how it comes. */
   readonly isDone: boolean | undefined;
   readonly why: string;
 }

@@ -30,7 +30,7 @@ export interface ResolvedFlags {
   value(name: string): FlagValue;
   /** Given by flag or environment, or in the file. */
   isSet(name: string): boolean;
-  /** Whether a configuration file said it all. */
+  /** True if a configuration file gave all settings. */
   readonly isFromFile: boolean;
   readonly notes: readonly ConfigNote[];
 }

@@ -1,4 +1,4 @@
-/** Flags whose values are for nobody's eyes: they are kept out of the log and of `/debug/vars`. */
+/** Flags whose values are secret: they are kept out of the log and of `/debug/vars`. */
 
 const SECRET_FLAGS: ReadonlySet<string> = new Set(['discovery-password', 'discovery-user']);
 

@@ -10,7 +10,7 @@ export type ShownSettings = Readonly<Record<string, unknown>>;
 /** Flags that are no settings, or have one value only; `logger` means something else in a line of the log. */
 const LEFT_OUT: ReadonlySet<string> = new Set(['version', 'config-file', 'logger']);
 
-/** Flags that are numbers of milliseconds, and times to whoever reads them. */
+/** Flags that are numbers of milliseconds, and shown as times. */
 const MILLISECONDS: ReadonlySet<string> = new Set(['heartbeat-interval', 'election-timeout']);
 
 function shown({ name, kind }: FlagSpec, value: FlagValue): unknown {

@@ -11,7 +11,7 @@ export interface TextMistake {
 /** Quoted text and comments, where anything may stand. */
 const FREE_TEXT = /"(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|(?<=^|\s)#.*$/g;
 
-/** Spaces that are none to YAML, and characters that nobody sees. */
+/** Spaces that are none to YAML, and invisible characters. */
 const FALSE_SPACE = /[\u00a0\u1680\u2000-\u200b\u202f\u205f\u2060\u3000\ufeff]/;
 
 const CONTROL = /(?![\t\u0085])\p{Cc}/u;

@@ -11,7 +11,7 @@ const SILENT: LogSink = { log: () => {} };
 class World implements Registry {
   readonly keys: RegistryKey[] = [];
   revision = 1;
-  /** What happens while somebody waits. */
+  /** Events while a caller waits. */
   readonly later: (() => void)[] = [];
 
   put(key: string, value: string): void {
@@ -19,7 +19,7 @@ class World implements Registry {
   }
 
   async read(key: string, isPrefix: boolean): Promise<readonly RegistryKey[]> {
-    // In an order of its own: who reads has to sort.
+    // In an order of its own: readers have to sort.
     return this.keys.filter((each) => (isPrefix ? each.key.startsWith(key) : each.key === key)).reverse();
   }
 

@@ -11,7 +11,7 @@ import { isSecure, parseMemberUrl } from '../config/urls.js';
 import type { Registry, RegistryKey } from './discover-by-registry.js';
 import { DiscoveryError } from './discover-cluster.js';
 
-/** Between two looks at who has registered. */
+/** Between two looks at the registrations. */
 const POLL_MS = 500;
 /** etcd's: the pause doubles with each failure, eight times. */
 const BACK_OFF_MS = 1000;

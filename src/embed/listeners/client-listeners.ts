@@ -1,6 +1,6 @@
 /**
  * The client ports. With `--listen-client-http-urls` those are for HTTP alone, and the others for gRPC alone, so that
- * neither need be told from the other.
+ * neither need be recognized.
  */
 import type { OpenConnections } from '../../node/open-connections.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';

@@ -1,4 +1,4 @@
-/** The ports of `--listen-metrics-urls`: health and metrics, for those who shall not reach the client port. */
+/** The ports of `--listen-metrics-urls`: health and metrics, for monitoring without access to the client port. */
 import type { Server } from 'node:http';
 import type { OpenConnections } from '../../node/open-connections.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';

@@ -1,6 +1,6 @@
 /**
- * Requests by HTTP/1.1 that are being answered. A shutdown waits for answers that are owed; who is told things without
- * an end (a watch) is hung up on, as is a connection that rests.
+ * Requests by HTTP/1.1 that are being answered. A shutdown waits for answers that are owed; connections with an endless
+ * answer (a watch) are closed, as are those that rest.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -27,7 +27,7 @@ export class OpenAnswers {
     });
   }
 
-  /** Hangs up on those to whom nothing is owed, now or as soon as they have their answer; resolves when that is all. */
+  /** Closes connections without an owed answer, now or as soon as it has left; resolves when none is owed. */
   settled(sockets: Iterable<Socket>): Promise<void> {
     return new Promise((resolve) => {
       this.#onSettled = resolve;

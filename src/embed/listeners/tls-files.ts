@@ -8,7 +8,7 @@ import type { ServerConfig } from '../config/server-config.js';
 import { isSecure, type MemberUrl, serverNameOf } from '../config/urls.js';
 
 export interface MemberTls {
-  /** Undefined if nobody but peers is served by TLS. */
+  /** Undefined if only peers are served by TLS. */
   readonly clients: ReloadingFiles | undefined;
   readonly peers: ReloadingFiles;
 }
@@ -58,7 +58,7 @@ function withoutAuthority(settings: TlsSettings, log: LogSink): TlsSettings {
   return { ...settings, ...checks };
 }
 
-/** A certificate does not help where nobody is served by TLS, and who set one may not know. */
+/** A certificate does not help where no client is served by TLS, and its owner may not know. */
 function noteIgnored(side: Side, log: LogSink): void {
   const scheme = side.name === 'client' ? 'http or unix' : 'HTTP';
   const flag = side.name === 'client' ? '--client-cert-auth' : '--peer-client-cert-auth';

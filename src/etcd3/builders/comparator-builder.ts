@@ -83,7 +83,7 @@ export class ComparatorBuilder {
   mapOperations(ops: (IRequestOp | IOperation)[]): Promise<IRequestOp>[] {
     return ops.map((op) => {
       const made = 'op' in op ? op.op() : Promise.resolve(op);
-      // Whoever commits gets the error.
+      // The commit gets the error.
       made.catch(() => {});
       return made;
     });

@@ -45,7 +45,7 @@ export class MultiRangeBuilder extends RangeBuilder<{ [key: string]: string }> {
     return this;
   }
 
-  /** How many keys there are, whatever the limit. */
+  /** The number of keys, whatever the limit. */
   async count(): Promise<number> {
     return Number((await this.run({ count_only: true })).count);
   }

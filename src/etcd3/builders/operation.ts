@@ -1,6 +1,6 @@
 import type { IRequestOp } from '../messages/kv.js';
 
-/** What can be part of a transaction. */
+/** A part of a transaction. */
 export interface IOperation {
   op(): Promise<IRequestOp>;
 }

@@ -1,4 +1,4 @@
-/** What reads of one key and of many have in common. */
+/** The common part of reads of one key and of many. */
 import type { CallOptions } from '../call-options.js';
 import type { KeyPrefix } from '../key-prefix.js';
 import type { IRangeRequest, IRangeResponse, IRequestOp } from '../messages/kv.js';
@@ -24,7 +24,7 @@ export abstract class RangeBuilder<T> extends Thenable<T> implements IOperation 
     return this;
   }
 
-  /** Whether the member that is asked may answer alone; it may be behind the others. */
+  /** Lets the member that is asked answer alone; it may be behind the others. */
   serializable(serializable: boolean): this {
     this.request.serializable = serializable;
     return this;

@@ -1,4 +1,4 @@
-/** Who leads an election, as it changes. */
+/** The leader of an election, as it changes. */
 import { EventEmitter } from 'node:events';
 import { MultiRangeBuilder } from '../builders/multi-range-builder.js';
 import { WatchBuilder } from '../builders/watch-builder.js';
@@ -8,7 +8,7 @@ import type { Scope } from '../scope.js';
 import type { Watcher } from './watcher.js';
 
 interface ObserverEvents {
-  /** The leader proclaims something else, or another one leads; undefined: nobody. */
+  /** The leader proclaims something else, or another one leads; undefined: there is none. */
   change: [value: string | undefined];
   /** The observer connects again by itself. */
   disconnected: [error: Error];
@@ -31,7 +31,7 @@ export class ElectionObserver extends EventEmitter<ObserverEvents> {
     return this.#leader !== undefined;
   }
 
-  /** What the leader proclaims; undefined if nobody leads. */
+  /** The leader's value; undefined without one. */
   leader(encoding?: BufferEncoding): string | undefined;
   leader(encoding: 'buffer'): Buffer | undefined;
   leader(encoding: BufferEncoding | 'buffer' = 'utf8'): string | Buffer | undefined {
@@ -39,7 +39,7 @@ export class ElectionObserver extends EventEmitter<ObserverEvents> {
     return encoding === 'buffer' ? value : value?.toString(encoding);
   }
 
-  /** Reads who stands now, and watches from there on. Called once by whoever makes the observer. */
+  /** Reads the present leader, and watches from there on. Called once, by the observer's maker. */
   async start(): Promise<this> {
     const { kv, prefix } = this.#scope;
     const { header, kvs } = await new MultiRangeBuilder(kv, prefix).exec();

@@ -1,4 +1,4 @@
-/** Elections: of all who campaign, one leads. */
+/** Elections: one of the candidates leads. */
 import { MultiRangeBuilder } from '../builders/multi-range-builder.js';
 import { inside, type Scope } from '../scope.js';
 import { Campaign } from './campaign.js';
@@ -24,7 +24,7 @@ export class Election {
     return new Campaign(this.#scope, value, this.#ttl);
   }
 
-  /** What the leader proclaims; undefined if nobody leads. */
+  /** The leader's value; undefined without one. */
   leader(encoding?: BufferEncoding): Promise<string | undefined>;
   leader(encoding: 'buffer'): Promise<Buffer | undefined>;
   async leader(encoding: BufferEncoding | 'buffer' = 'utf8'): Promise<string | Buffer | undefined> {
@@ -34,7 +34,7 @@ export class Election {
     return encoding === 'buffer' ? value : value?.toString(encoding);
   }
 
-  /** Resolves when the observer knows who leads. */
+  /** Resolves when the observer knows the leader. */
   observe(): Promise<ElectionObserver> {
     return new ElectionObserver(this.#scope).start();
   }

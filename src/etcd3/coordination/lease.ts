@@ -55,7 +55,7 @@ export class Lease extends EventEmitter<LeaseEvents> {
     this.#ttlMs = ttl * 1000;
     this.#callOptions = callOptions;
     this.#granted = this.#grant(ttl, autoKeepAlive);
-    // Whoever uses the lease gets the error, and `lost` tells it.
+    // Users of the lease get the error, and `lost` reports it.
     this.#granted.catch((error: Error) => this.#lose(error));
   }
 
@@ -63,7 +63,7 @@ export class Lease extends EventEmitter<LeaseEvents> {
     return this.#state;
   }
 
-  /** Whether the lease is over, as far as is known. */
+  /** True once the lease is over, as far as is known. */
   revoked(): boolean {
     return this.#state === LeaseState.Revoked;
   }
@@ -159,7 +159,7 @@ export class Lease extends EventEmitter<LeaseEvents> {
     );
   }
 
-  /** One renewal at a time serves all who ask for one. */
+  /** One renewal at a time serves all callers. */
   #renew(): Promise<ILeaseKeepAliveResponse> {
     this.#renewing ??= this.#askForRenewal().finally(() => {
       this.#renewing = undefined;

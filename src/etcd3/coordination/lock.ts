@@ -32,7 +32,7 @@ export class Lock {
     return this;
   }
 
-  /** Rejects with {@link EtcdLockFailedError} if somebody holds the lock. */
+  /** Rejects with {@link EtcdLockFailedError} if another client holds the lock. */
   async acquire(): Promise<this> {
     const { kv, prefix } = this.#scope;
     const lease = new Lease(this.#scope, this.#ttl, this.#callOptions);
@@ -44,7 +44,7 @@ export class Lock {
         .commit();
       if (!succeeded) throw new EtcdLockFailedError(`Failed to acquire a lock on ${this.#key}`);
     } catch (error) {
-      // Whatever became of the request, nobody holds the lock by this lease.
+      // Whatever became of the request, the lock is not held by this lease.
       await lease.revoke().catch(() => {});
       this.#lease ??= lease;
       throw error;

@@ -85,8 +85,8 @@ export class Watcher extends EventEmitter<WatcherEvents> {
   }
 
   /**
-   * After what is under way: who awaits the watcher has time to listen, and a listener that throws does not stop the
-   * connection it would be called from.
+   * Emits in a later turn: a caller that awaits the watcher has time to listen, and a listener that throws does not stop
+   * the connection it would be called from.
    */
   #emitLater(emit: () => void): void {
     this.#scope.connections.engine.ports.clock.defer(() => {

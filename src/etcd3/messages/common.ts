@@ -1,4 +1,4 @@
-/** What several answers carry. Fields are named as in the protocol; 64-bit numbers are text in answers. */
+/** The common parts of answers. Fields are named as in the protocol; 64-bit numbers are text in answers. */
 
 export interface IResponseHeader {
   cluster_id: string;

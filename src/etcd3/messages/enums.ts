@@ -37,11 +37,11 @@ export type DowngradeAction = Members<typeof DowngradeAction>;
 export const Permission = enumeration({ Read: 0, Write: 1, Readwrite: 2 });
 export type Permission = Members<typeof Permission>;
 
-/** What a lease is at the moment. */
+/** The present state of a lease. */
 export const LeaseState = enumeration({ Pending: 0, Alive: 1, Revoked: 2 });
 export type LeaseState = Members<typeof LeaseState>;
 
-/** What a software transaction may see of others. */
+/** The isolation of a software transaction. */
 export const Isolation = enumeration({
   /** All reads are of one revision, and nothing that was read or is written has changed since. */
   SerializableSnapshot: 0,

@@ -8,7 +8,7 @@ import { type IDuplexStream, MessageChannel } from './message-channel.js';
 import { methodOf } from './methods.js';
 import { plainOf, recordOf } from './plain-messages.js';
 
-/** What makes calls: a client, or a mock. */
+/** Makes calls: a client, or a mock. */
 export interface ICallable<_T = unknown> {
   exec<R>(service: ServiceName, method: string, params: unknown, options?: CallOptions): Promise<R>;
   stream?(service: ServiceName, method: string, options?: CallOptions): IDuplexStream<unknown, unknown>;
@@ -70,7 +70,7 @@ export class Connections implements ICallable {
     return new MessageChannel(this.engine, service, methodOf(service, method), timeoutMs);
   }
 
-  /** What is left until the deadline. */
+  /** The time until the deadline. */
   #timeoutOf({ deadline }: CallOptions): number | undefined {
     if (deadline === undefined) return undefined;
     const leftMs = Number(deadline) - this.engine.ports.clock.wallTime();

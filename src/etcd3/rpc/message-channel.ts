@@ -33,7 +33,7 @@ export class MessageChannel extends EventEmitter implements IDuplexStream<unknow
     super();
     this.#method = method;
     const { answer } = method;
-    // Who awaits the stream has time to listen, and a listener that throws does not stop the connection.
+    // A caller that awaits the stream has time to listen, and a listener that throws does not stop the connection.
     const emit = (event: string, ...values: unknown[]) =>
       engine.ports.clock.defer(() => this.emit(event, ...values));
     this.#call = engine.stream(

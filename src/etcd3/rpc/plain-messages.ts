@@ -10,7 +10,7 @@ function fieldsOf(codec: MessageCodec): readonly MessageField[] {
   return (codec as MessageType<unknown>).fields;
 }
 
-/** What the codec takes, of what the caller gives. Fields that are null or undefined are at their defaults. */
+/** The codec's input, made of the caller's. Fields that are null or undefined are at their defaults. */
 export function recordOf(type: MessageCodec, plain: unknown): Rec {
   const record: Rec = {};
   for (const field of fieldsOf(type)) {
@@ -61,7 +61,7 @@ function enumNumber(field: MessageField, value: unknown): number {
   return number;
 }
 
-/** What the caller gets, of what the codec has read. */
+/** The caller's output, made of the codec's. */
 export function plainOf(type: MessageCodec, record: unknown): Rec {
   const plain: Rec = {};
   for (const field of fieldsOf(type)) {

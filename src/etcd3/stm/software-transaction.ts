@@ -11,7 +11,7 @@ import { KVClient } from '../rpc/kv-client.js';
 import { Attempt } from './attempt.js';
 
 export interface ISTMOptions {
-  /** How often the function is run again after a conflict. Default: 3. */
+  /** Repetitions of the function after conflicts. Default: 3. */
   retries: number;
   /** Keys that will be read anyway: they are read at once, before the function runs. */
   prefetch: string[];

@@ -1,4 +1,4 @@
-/** What a software transaction is about to write, in a form that etcd takes: no key is touched twice. */
+/** The writes of a software transaction, in a form that etcd takes: no key is touched twice. */
 import type { IDeleteRangeRequest, IPutRequest, IRequestOp } from '../messages/kv.js';
 import { Range, ZERO_KEY } from '../range.js';
 
@@ -18,7 +18,7 @@ export class WriteSet {
     this.#deletions.push(range);
   }
 
-  /** What was put there, null if the key was deleted, undefined if it was not touched. */
+  /** The value that was put there, null if the key was deleted, undefined if it was not touched. */
   find(key: Buffer): IPutRequest | null | undefined {
     const written = this.#puts.get(key.toString('latin1'));
     if (written !== undefined) return written;
@@ -38,7 +38,7 @@ export class WriteSet {
   }
 }
 
-/** What is left of a range without one of its keys. */
+/** The rest of a range without one of its keys. */
 function without(range: Range, key: Buffer): Range[] {
   if (!range.includes(key)) return [range];
   if (range.end.length === 0) return [];

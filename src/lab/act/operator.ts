@@ -1,4 +1,4 @@
-/** Whoever runs the cluster: founds it, and adds, promotes and removes machines through the API of a member. */
+/** The cluster's operator: founds it, and adds, promotes and removes machines through the API of a member. */
 import type { ConfChange } from '../../raft/index.js';
 import { foundingStart, joiningStart, type SimHost } from '../../sim/index.js';
 import {
@@ -42,7 +42,7 @@ export class Operator {
     }
   }
 
-  /** Whether the machine's member was removed. */
+  /** True once the machine's member was removed. */
   isRetired(host: SimHost): boolean {
     return this.#retired.has(host);
   }
@@ -62,7 +62,7 @@ export class Operator {
     this.#startWhenListed(host, START_ATTEMPTS);
   }
 
-  /** A learner that lacks too much of the log is refused; whoever wants it asks again for a while. */
+  /** A learner that lacks too much of the log is refused; the operator asks again for a while. */
   promote(via: SimHost, host: SimHost, attempts = PROMOTION_ATTEMPTS): void {
     const request = MemberPromoteRequest.toBytes({ id: this.#idOf(host) });
     const again = (): void =>
@@ -102,7 +102,7 @@ export class Operator {
     this.#world.leader?.process?.node.step({ kind: 'propose-conf-change', change, v1: false });
   }
 
-  /** Without the machine, a cluster that counts on it may not be able to tell that it does: it starts once it is listed. */
+  /** Without the machine, a cluster that counts on it may not be able to answer: it starts once it is listed. */
   #startWhenListed(host: SimHost, attempts: number): void {
     this.#world.queue.after(START_RETRY_MS, 'join', () => {
       if (host.isAbsent || host.state !== 'down') return;

@@ -264,7 +264,7 @@ describe('members', () => {
     const run = await led();
     await run.act({ kind: 'crash', member: 3, losesUnsynced: false });
     await run.act({ kind: 'cut-log', member: 1 });
-    // Whoever was heard from lately is waited for.
+    // A follower that was heard from lately is waited for.
     await run.runUntil({ ms: run.timeMs + 3000 });
     for (const value of ['1', '2', '3']) await put(run, 1, 'x', value);
     await until(run, ({ members }) => members[0]!.firstIndex > members[2]!.lastIndex + 1, 'the log is cut');

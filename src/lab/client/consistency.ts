@@ -1,7 +1,7 @@
 /**
- * Whether what clients were answered fits together, as far as a few operations tell: a linearizable answer comes from a
- * state at least as new as any that was acknowledged before the question, and what was acknowledged is still there.
- * (The simulator checks whole histories against a model; this check is for looking at.)
+ * A small check of answers: a linearizable one comes from a state at least as new as any that was acknowledged before
+ * the question, and acknowledged writes are still there. (The simulator checks whole histories against a model; this
+ * check is for looking at.)
  */
 import { Violation } from '../../sim/index.js';
 
@@ -11,7 +11,7 @@ interface Acknowledged {
   readonly isDelete: boolean;
 }
 
-/** What was acknowledged when an operation began. */
+/** The acknowledged state when an operation began. */
 export interface Floor {
   readonly revision: number;
   readonly key: Acknowledged | undefined;

@@ -42,7 +42,6 @@ export interface LabClientParts {
   readonly fail: (error: Error) => void;
 }
 
-/** What an answer says. */
 interface Reading {
   readonly header: ResponseHeader | undefined;
   readonly text: string;

@@ -58,7 +58,7 @@ export class OpenOperation {
   requestId = 0;
   /** Of a linearizable read under way; 0n: none. */
   context = 0n;
-  /** The round of heartbeats that confirms it, and who leads it; 0: unknown. */
+  /** The round of heartbeats that confirms it, and its leader; 0: unknown. */
   round = 0;
   roundLeader = 0;
   index = 0;

@@ -16,7 +16,7 @@ interface Scenario {
   readonly options?: Partial<LabOptions>;
   readonly actions: readonly TimedAction[];
   readonly ms: number;
-  /** What is found broken. */
+  /** The invariant that breaks. */
   readonly invariant: InvariantName;
 }
 
@@ -36,7 +36,7 @@ const slowDisk = (member: number, writeMs: number): LabAction => ({ kind: 'slow-
 const normalDisk = (member: number): LabAction => ({ kind: 'normal-disk', member });
 const HEAL: LabAction = { kind: 'heal-all' };
 const ALL = [1, 2, 3];
-/** Nobody campaigns by himself, and everybody answers who does. */
+/** No member campaigns by itself, and each answers a candidate. */
 const BY_HAND: Partial<LabOptions> = { preVote: false, checkQuorum: false, electionMs: 60_000 };
 
 const SCENARIOS: readonly Scenario[] = [
@@ -120,7 +120,7 @@ const SCENARIOS: readonly Scenario[] = [
       ...at(3000, partition([1, 2], [3], [4], [5]), put(1, 'x', 'a')),
       ...at(3500, partition([3, 4, 5], [1, 2]), campaign(5)),
       ...at(4000, partition([1, 2], [3], [4], [5]), put(5, 'x', 'b')),
-      // Whoever leads hears of newer terms by the campaigns of others.
+      // A leader hears of newer terms by the campaigns of others.
       ...at(4500, partition([1, 2, 3], [4], [5]), campaign(2)),
       ...at(5000, campaign(1)),
       ...at(6000, partition([2, 3, 4, 5], [1]), campaign(4)),

@@ -1,4 +1,4 @@
-/** All views of a run, and what can be told of it as a whole. Unchanged parts of views are shared, so each costs little. */
+/** All views of a run, and marks on its time line. Unchanged parts of views are shared, so each costs little. */
 import type { TraceEvent } from '../../raft/index.js';
 import { assert } from '../../stdx/index.js';
 import { EVENTS_FORGOTTEN_AT_ONCE, EVENTS_KEPT_MAX } from '../limits.js';
@@ -18,7 +18,7 @@ export interface EventRecord {
   readonly message: number;
   readonly action: string;
   readonly traces: readonly TracedEvent[];
-  /** What there was on the way to the event's view, where a client's change took several steps at once. */
+  /** States on the way to the event's view, where a client's change took several steps at once. */
   readonly moments: readonly LabView[];
 }
 

@@ -1,4 +1,4 @@
-/** What was found wrong in a run, each kind of message once. */
+/** Violations of a run, each kind of message once. */
 import type { RaftCore } from '../../raft/index.js';
 import { type AppliedLog, Violation } from '../../sim/index.js';
 import { VIOLATIONS_MAX } from '../limits.js';
@@ -31,7 +31,7 @@ export class Violations {
     this.#add(about.rule ?? 'member-state', members, about.index ?? 0, error.message);
   }
 
-  /** Leader completeness (thesis figure 3.2): whoever is elected holds all that anybody has applied. */
+  /** Leader completeness (thesis figure 3.2): an elected leader holds all entries that any member has applied. */
   checkElected(member: number, { log, term }: RaftCore, applied: AppliedLog): void {
     const last = applied.last;
     const first = Math.max(log.firstIndex(), last - COMPARED_MAX);

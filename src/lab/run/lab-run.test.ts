@@ -8,7 +8,7 @@ function leaderOf(view: LabView): number {
   return view.members.find(({ role, state }) => role === 'leader' && state === 'up')?.id ?? 0;
 }
 
-/** A run in which somebody leads and serves. */
+/** A run with a leader that serves. */
 async function ledRun(seed: number, size = 3): Promise<{ run: LabRun; leader: number }> {
   const run = await LabRun.create(labScript(seed, size));
   const isReady = (view: LabView): boolean => view.members.every(({ state }) => state === 'up');

@@ -1,4 +1,4 @@
-/** What can be read of any run that a recorder follows. */
+/** The part that all runs with a recorder share. */
 import type { Recorder } from '../record/recorder.js';
 import type { LabEvent } from '../view/event-view.js';
 import type { LabView } from '../view/view.js';

@@ -44,7 +44,7 @@ export class SimRun extends RecordedRun {
   /** Lets the simulation go on, which waits between two events. */
   #resume: (() => void) | undefined;
   #result: SimulationResult | undefined;
-  /** What set off the event that is not over yet. */
+  /** The label of the event that is not over yet. */
   #label = '';
   #isOver = false;
 
@@ -69,7 +69,7 @@ export class SimRun extends RecordedRun {
     return this.#world.hash.hex;
   }
 
-  /** What the simulator says of it; undefined until it is over. */
+  /** The simulator's own result; undefined until it is over. */
   get result(): SimulationResult | undefined {
     return this.#result;
   }

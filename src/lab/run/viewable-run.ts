@@ -1,4 +1,4 @@
-/** What can be looked at and wound back and forth, whether a script or a simulation makes it. */
+/** A run that can be looked at and wound back and forth, made by a script or by a simulation. */
 import type { LabEvent, LabMark, MemberSpan, MessageTrack } from '../view/event-view.js';
 import type { OperationView } from '../view/operation-view.js';
 import type { LabView } from '../view/view.js';
@@ -27,9 +27,8 @@ export interface RunHistory {
 }
 
 export interface ViewableRun {
-  /** Whether things can be done to it. */
+  /** True if it takes actions. */
   readonly canAct: boolean;
-  /** How many events there were. */
   readonly eventCount: number;
   /** The oldest event whose view is still there. */
   readonly firstEvent: number;
@@ -40,8 +39,8 @@ export interface ViewableRun {
   view(): LabView;
   viewAt(event: number): LabView;
   /**
-   * What there was within an event, before its own view: a member commits, applies and answers a client's change at the
-   * same time, and counts the vote that makes it leader; each of these is a moment. Of most events there is none.
+   * Moments within an event, before its own view: a member commits, applies and answers a client's change at the same
+   * time, and counts the vote that makes it leader; each of these is one. Most events have none.
    */
   momentsOf(event: number): readonly LabView[];
   event(event: number): LabEvent;

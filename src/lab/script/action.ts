@@ -1,4 +1,4 @@
-/** What can be done to a running cluster. Members are numbered from 1; those that join later get the next numbers. */
+/** Actions on a running cluster. Members are numbered from 1; those that join later get the next numbers. */
 export type LabAction =
   /** The process dies; with `losesUnsynced` the machine does, and what was not synced goes with the page cache. */
   | { readonly kind: 'crash'; readonly member: number; readonly losesUnsynced: boolean }
@@ -46,7 +46,7 @@ export type LabAction =
   | { readonly kind: 'transfer-leader'; readonly to: number }
   /** Forgets revisions below the newest one. */
   | { readonly kind: 'compact'; readonly via: number }
-  /** The member cuts its log down to what it has applied, so that who lags behind needs a snapshot. */
+  /** The member cuts its log down to what it has applied, so that a follower that lags behind needs a snapshot. */
   | { readonly kind: 'cut-log'; readonly member: number }
   /** The election time-out fires now. */
   | { readonly kind: 'campaign'; readonly member: number }

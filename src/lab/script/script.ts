@@ -26,7 +26,7 @@ export interface LabOptions {
   readonly smallAppends: boolean;
   /** So many applied entries until the log is cut and lagging members get a snapshot. */
   readonly snapshotCount: number;
-  /** So many entries stay when it is cut, for those who lag a little. */
+  /** So many entries stay when it is cut, for followers that lag a little. */
   readonly keptEntries: number;
   readonly mutants: readonly MutantName[];
 }

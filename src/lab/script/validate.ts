@@ -1,4 +1,4 @@
-/** Whether a script is one: it may come out of a link that somebody has mistyped. */
+/** Validates a script: it may come out of a mistyped link. */
 import { ACTIONS_MAX, MEMBERS_MAX, SIZE_MAX, SIZE_MIN, TEXT_CHARS_MAX } from '../limits.js';
 import type { LabAction } from './action.js';
 import { ACTION_FIELDS, type FieldType } from './action-fields.js';

@@ -1,7 +1,7 @@
 /** Which number a raft id belongs to: the Lab numbers machines from 1, raft knows members by hashes. */
 import type { SimNetwork } from '../../sim/index.js';
 
-/** What a member list says. */
+/** Learns from a member list. */
 interface ListedMember {
   readonly id: bigint;
   readonly peerUrls: readonly string[];
@@ -25,7 +25,7 @@ export class Directory {
     }
   }
 
-  /** 0 for nobody, and for who is not known. */
+  /** 0 for none, and for a member that is not known. */
   numberOf(raftId: bigint): number {
     return this.#numbers.get(raftId) ?? 0;
   }

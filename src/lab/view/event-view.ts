@@ -1,6 +1,5 @@
 import type { TraceEvent } from '../../raft/index.js';
 
-/** What set an event off. */
 export type LabEventCause =
   | 'start'
   | 'message'
@@ -33,12 +32,12 @@ export interface LabEvent {
   readonly member: number;
   /** Of a delivery; 0: none. */
   readonly message: number;
-  /** What was done, of an action. */
+  /** The description of an action. */
   readonly action: string;
   readonly lines: readonly TraceLine[];
 }
 
-/** What is worth a mark on the time line. */
+/** Events that get a mark on the time line. */
 export type MarkKind =
   | 'election'
   | 'leader'

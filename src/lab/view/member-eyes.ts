@@ -89,7 +89,7 @@ export class MemberEyes {
     return this.#view;
   }
 
-  /** What there is in the middle of an event. The next look is compared with the last one all the same. */
+  /** A look in the middle of an event. The next one is compared with the last one before it all the same. */
   peek(probe: NodeProbe): MemberView {
     return this.#lookAtLife(probe);
   }
@@ -251,7 +251,7 @@ function shown(progress: Progress, member: number): ProgressView {
   return { member, match, next, state, paused, active, inflight: inflights.count };
 }
 
-/** Whether a view still says what is so: views are made for few of the many looks. */
+/** True if a view is still up to date: views are made for few of the many looks. */
 function isShownBy(progress: Progress, view: ProgressView): boolean {
   return (
     view.match === progress.match &&

@@ -23,7 +23,7 @@ export interface EntryView {
   readonly operation: number;
 }
 
-/** What a leader knows of a follower. */
+/** A leader's knowledge of a follower. */
 export interface ProgressView {
   readonly member: number;
   readonly match: number;
@@ -65,14 +65,14 @@ export interface MemberView {
   readonly learner: boolean;
   readonly role: Role;
   readonly term: number;
-  /** Whom it voted for in `term`; 0: nobody. */
+  /** Its vote in `term`; 0: none. */
   readonly vote: number;
   /** 0: unknown. */
   readonly leader: number;
   /** Of its present campaign, itself included. */
   readonly votesGranted: readonly number[];
   readonly votesRefused: readonly number[];
-  /** Of who could campaign. */
+  /** Null for a member that cannot campaign. */
   readonly electionTimer: TimerView | null;
   /** A leader's. */
   readonly heartbeatTimer: TimerView | null;
@@ -83,7 +83,7 @@ export interface MemberView {
   readonly durableIndex: number;
   /** The newest entries, ascending; at most `LOG_ENTRIES_SHOWN`. */
   readonly log: readonly EntryView[];
-  /** Of everybody, if it leads. */
+  /** Of all followers, if it leads. */
   readonly progress: readonly ProgressView[];
   readonly configuration: ConfigurationView;
   readonly revision: number;
@@ -96,6 +96,5 @@ export interface MemberView {
   readonly diskMs: number;
   readonly diskSlow: boolean;
   readonly clockRate: number;
-  /** How many times it was started. */
   readonly lives: number;
 }

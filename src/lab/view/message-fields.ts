@@ -1,4 +1,4 @@
-/** What a message says, in the order of the protocol, for people. */
+/** A message's fields as text, in the order of the protocol. */
 import type { Entry, Message } from '../../raft/index.js';
 import type { Directory } from './directory.js';
 import type { MessageField } from './message-view.js';

@@ -1,4 +1,4 @@
-/** What a client asked for, and how far it has come. */
+/** A client's operation and its progress. */
 export type OperationKind = 'put' | 'delete' | 'compare-and-put' | 'read' | 'serializable-read' | 'compact';
 
 /**
@@ -52,7 +52,7 @@ export interface OperationView {
   /** The members that hold the entry durably, and how many voters there are; of a read: that answered its round. */
   readonly copies: readonly number[];
   readonly voters: number;
-  /** What a linearizable read waits for; 0: unknown yet. */
+  /** The index that a linearizable read waits for; 0: unknown yet. */
   readonly readIndex: number;
   readonly steps: readonly OperationStepView[];
 }

@@ -1,6 +1,6 @@
 /** Keeps what did not change the same object, so that views are compared by reference. */
 
-/** Whether two objects of a type have the same values, each compared by reference. */
+/** Compares the values of two objects of a type, each by reference. */
 export function sameFields<T extends object>(a: T, b: T): boolean {
   for (const name in b) if (a[name] !== b[name]) return false;
   return true;

@@ -1,4 +1,4 @@
-/** What the core's trace says, as a flat list of values that texts can name. */
+/** The core's trace as a flat list of values that texts can name. */
 import type { TraceEvent } from '../../raft/index.js';
 import type { Directory } from './directory.js';
 import type { TraceValues } from './event-view.js';

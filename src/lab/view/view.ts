@@ -1,6 +1,6 @@
 /**
- * What can be seen of a cluster behind an event. Views never change, and what did not change from one to the next is the
- * same object, so that whoever draws them compares by reference.
+ * A cluster as it is behind an event. Views never change, and unchanged parts are the same objects from one view to the
+ * next, so that drawing code compares by reference.
  */
 import type { MemberView } from './member-view.js';
 import type { MessageView } from './message-view.js';
@@ -38,7 +38,7 @@ export const INVARIANT_NAMES = [
 export type InvariantName = (typeof INVARIANT_NAMES)[number];
 
 export interface LabView {
-  /** How many events there were; 0 before the first. */
+  /** The event's number; 0 before the first. */
   readonly event: number;
   /** Simulated. */
   readonly timeMs: number;

@@ -33,7 +33,7 @@ export class LinkCuts {
     this.#view = [...this.#cut.values()];
   }
 
-  /** Who is in no group is cut off from everybody. */
+  /** A member in no group is cut off from all others. */
   partition(groups: readonly (readonly number[])[]): void {
     const members = Array.from({ length: this.#members() }, (_, i) => i + 1);
     for (const from of members) {

@@ -30,8 +30,8 @@ export class PageHeads {
   }
 
   /**
-   * How many of the `count` ids at `words[at...]` have keys below `buf[start, end)`, or not above it if `inclusive`.
-   * The page begins at `base`.
+   * Counts those of the `count` ids at `words[at...]` whose keys are below `buf[start, end)`, or not above it if
+   * `inclusive`. The page begins at `base`.
    */
   rank(
     words: Uint32Array,
@@ -119,7 +119,7 @@ export class PageHeads {
     heads[base] = left;
   }
 
-  /** How many of the first `limit` bytes of a stored key another key begins with. */
+  /** Length of the common beginning of a stored key and another one, up to `limit` bytes. */
   #sharedWith(id: number, limit: number, buf: Uint8Array, start: number, length: number): number {
     const address = this.#table.address(id);
     const segment = this.#arena.segmentOf(address);

@@ -18,7 +18,7 @@ export class RangePage {
   appended = 0;
   /** Keys of the piece that live at the revision. */
   count = 0;
-  /** Whether the interval ends with this piece. */
+  /** True if the interval ends with this piece. */
   isLast = false;
   readonly nextKey = new ByteWriter(64);
 

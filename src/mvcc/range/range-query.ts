@@ -58,7 +58,7 @@ export class RangeQuery {
   status: RangeStatus = 'ok';
   /** Keys of the interval at that revision, whatever limit and filters say. */
   count = 0;
-  /** Whether the limit cut off results. */
+  /** True if the limit cut off results. */
   more = false;
 
   /** KeyValues that the answer may have, as far as that is known before it is read. */
@@ -103,7 +103,7 @@ export class RangeQuery {
   }
 }
 
-/** Whether there are bounds of revisions. */
+/** True if there are bounds of revisions. */
 export function hasFilter(query: RangeQuery): boolean {
   return (
     query.minModRevision !== 0 ||
@@ -123,7 +123,7 @@ export function passesFilter(query: RangeQuery, fields: KeyValueFields): boolean
   );
 }
 
-/** Whether the answer is not just the interval's KeyValues in key order. A count looks at neither filters nor order. */
+/** True if the answer is not just the interval's KeyValues in key order. A count looks at neither filters nor order. */
 export function needsSelection(query: RangeQuery): boolean {
   if (query.countOnly) return false;
   return query.sortTarget !== SORT_BY_KEY || query.sortOrder === SORT_DESCEND || hasFilter(query);

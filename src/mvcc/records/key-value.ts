@@ -71,7 +71,7 @@ export interface Span {
   end: number;
 }
 
-/** Writes a framed KeyValue somewhere behind `at`, within {@link framedBytesMax}, and tells where in `out`. */
+/** Writes a framed KeyValue somewhere behind `at`, within {@link framedBytesMax}, and says where in `out`. */
 export function writeKeyValue(
   buf: Uint8Array,
   at: number,

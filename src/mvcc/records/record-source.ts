@@ -14,7 +14,7 @@ export class RecordSource {
   buf: Uint8Array;
   start = 0;
   end = 0;
-  /** Whether frame bytes precede `start`. */
+  /** True if frame bytes precede `start`. */
   isFramed = false;
 
   constructor(ring: SlabRing, backend: Backend) {

@@ -37,7 +37,7 @@ export function isTombstoneKey(key: Uint8Array): boolean {
   return key.length === TOMBSTONE_KEY_BYTES && key[17] === TOMBSTONE_MARK;
 }
 
-/** Whether the bytes have the shape of a revision key at all. */
+/** True if the bytes have the shape of a revision key at all. */
 export function isRevisionKey(key: Uint8Array): boolean {
   if (key[8] !== SEPARATOR) return false;
   return key.length === REVISION_KEY_BYTES || isTombstoneKey(key);

@@ -1,6 +1,5 @@
 /**
- * What watching needs of the multi-version store: where it stands, its past, and what a key held before a change,
- * and to hear of every commit.
+ * The multi-version store as watchers see it: its revision, its past, a key's value before a change, and its commits.
  */
 import type { Store } from '../store.js';
 

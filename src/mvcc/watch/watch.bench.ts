@@ -1,5 +1,5 @@
 /**
- * What watching costs, without a network: microseconds per commit or per event. Usage: node watch.bench.js [revisions]
+ * The cost of watching without a network: microseconds per commit or per event. Usage: node watch.bench.js [revisions]
  */
 
 import { MapBackend } from '../../../tests/support/mvcc/map-backend.js';

@@ -1,4 +1,4 @@
-/** Whether the names in a certificate are somebody's, by Go's rules: the common name is nobody's host. */
+/** Judges the names in a certificate by Go's rules: the common name counts for no host. */
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { addressText, canonicalAddress } from './general-names.js';
@@ -44,7 +44,7 @@ function isSameHost(pattern: string, host: string): boolean {
   );
 }
 
-/** Whether the certificate is one of the host, which may be an address. */
+/** True if the certificate is one of the host, which may be an address. */
 export function isForHost(certificate: ParsedCertificate, host: string): boolean {
   const { ips, hosts } = alternativeNames(certificate);
   if (isAddress(host)) return ips.includes(canonicalAddress(host));
@@ -57,7 +57,7 @@ export function commonNameOf(certificate: X509Certificate): string {
   return (Array.isArray(name) ? name.at(-1) : name) ?? '';
 }
 
-/** What is wrong if a certificate is not of a host, in Go's words. */
+/** The objection to a certificate that is not of a host, in Go's words. */
 export function hostMismatchText(certificate: ParsedCertificate, host: string): string {
   const { ips, hosts } = alternativeNames(certificate);
   if (certificate.names === undefined && isSameHost(commonNameOf(certificate.source), host)) {

@@ -1,8 +1,10 @@
 /**
- * Whether a certificate leads to an authority that is trusted, by the rules of Go's `crypto/x509` and in its words.
+ * Judges whether a certificate leads to an authority that is trusted, by the rules of Go's `crypto/x509` and in its
+ * words.
  *
- * OpenSSL, whose verdict Node.js tells, has others: it wants a root at the end, takes a certificate that is named like its
- * authority for self-signed, and looks at the key usage of who is shown. `docs/decisions` says why we judge ourselves.
+ * OpenSSL, whose verdict Node.js passes on, has other rules: it wants a root at the end, takes a certificate that is
+ * named like its authority for self-signed, and looks at the key usage of the certificate that is shown.
+ * `docs/decisions` says why we judge ourselves.
  */
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { AuthorityPool } from './authority-pool.js';
@@ -11,7 +13,7 @@ import { SIGNATURE_CHECKS_MAX } from './limits.js';
 import { constraintProblem } from './name-constraints.js';
 import type { ParsedCertificate } from './parsed-certificate.js';
 
-/** What a certificate is shown as. */
+/** The purpose for which a certificate is shown. */
 export type Purpose = 'client' | 'server';
 
 /** Object identifiers of extended key usages, in hexadecimal. */
@@ -178,7 +180,7 @@ function chainProblem(chain: Chain, purpose: Purpose): string | undefined {
 
 export interface Expectation {
   readonly purpose: Purpose;
-  /** Whose certificate it must be; default: anybody's. */
+  /** The host whose certificate it must be; default: any. */
   readonly host?: string;
 }
 
@@ -197,7 +199,7 @@ export function verificationProblem(
   const invalid = builder.validityProblem(leaf, [], false);
   if (invalid !== undefined) return invalid;
   if (host !== undefined && !isForHost(leaf, host)) return hostMismatchText(leaf, host);
-  // Trusted itself, whoever has signed it.
+  // Trusted itself, regardless of its signature.
   if (authorities.has(leaf)) return chainProblem([leaf], purpose);
   let problem: string | undefined;
   for (const chain of builder.build([leaf])) {

@@ -1,6 +1,6 @@
 /**
- * What a certificate must stand up to beyond its chain, as in etcd: it is not revoked, it is somebody's who may come in, and
- * (for members) it comes from where it says.
+ * Checks of a client's certificate beyond its chain, as in etcd: it is not revoked, its name is allowed, and (for
+ * members) it comes from where it says.
  */
 import { addressesOf, namesOf } from '../host-resolver.js';
 import { alternativeNames, commonNameOf, hostMismatchText, isForHost } from './certificate-names.js';

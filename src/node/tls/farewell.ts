@@ -3,7 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import { REFUSAL_LINGER_MS } from './limits.js';
 
 export function closeWith(socket: TLSSocket, bytes: Uint8Array): void {
-  // What it has sent must be read, or the system would throw away what it is told.
+  // Its data must be read, or the system would throw away the answer.
   socket.resume();
   socket.end(bytes);
   setTimeout(() => socket.destroy(), REFUSAL_LINGER_MS).unref();

@@ -1,4 +1,4 @@
-/** The names in a certificate that say whose it is (subject alternative names, RFC 5280, section 4.2.1.6). */
+/** The names of a certificate's owner (subject alternative names, RFC 5280, section 4.2.1.6). */
 import { isIPv4 } from 'node:net';
 import { DerReader, DerTag, implicitTag } from './der-reader.js';
 

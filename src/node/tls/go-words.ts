@@ -13,7 +13,7 @@ export function fileErrorText(path: string, error: unknown): string {
   return `open ${path}: ${ERRNO_TEXTS[code ?? ''] ?? message}`;
 }
 
-/** OpenSSL's codes of errors. What is not here is told as OpenSSL tells it. */
+/** OpenSSL's codes of errors. Others keep OpenSSL's words. */
 const HANDSHAKE_TEXTS: Readonly<Record<string, string>> = {
   ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: "tls: client didn't provide a certificate",
   ERR_SSL_HTTP_REQUEST: 'tls: first record does not look like a TLS handshake',

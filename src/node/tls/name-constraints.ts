@@ -1,6 +1,6 @@
 /**
- * What an authority may sign for (RFC 5280, section 4.2.1.10), as Go reads it: hosts and the hosts of URIs by their last
- * labels, addresses by networks, mailboxes by their domain or as a whole.
+ * The names an authority may sign for (RFC 5280, section 4.2.1.10), as Go reads them: hosts and the hosts of URIs by
+ * their last labels, addresses by networks, mailboxes by their domain or as a whole.
  */
 import { isIP } from 'node:net';
 import { DerReader, DerTag, explicitTag } from './der-reader.js';
@@ -71,7 +71,7 @@ function isDomain(text: string): boolean {
   return text === '' || /^[!-\-/-~]+(?:\.[!-\-/-~]+)*$/.test(text);
 }
 
-/** The domain in lower case. Quoted local parts, which Go reads, nobody uses: they are refused. */
+/** The domain in lower case. Quoted local parts, which Go reads, are out of use: they are refused. */
 function mailboxOf(email: string): { domain: string; text: string } {
   const match = /^([A-Za-z0-9!#$%&'*+/=?^_`{|}~-]+(?:\.[A-Za-z0-9!#$%&'*+/=?^_`{|}~-]+)*)@(.+)$/.exec(email);
   if (match === null || !isDomain(match[2]!))

@@ -1,6 +1,6 @@
 /**
- * What a chain is judged by and `node:crypto` does not tell of a certificate (RFC 5280, section 4). What Go's parser
- * refuses is refused here, too: a certificate that one side cannot read is none.
+ * The fields of a certificate by which a chain is judged and which `node:crypto` leaves out (RFC 5280, section 4).
+ * Certificates that Go's parser refuses are refused here, too: one that one side cannot read is none.
  */
 import type { X509Certificate } from 'node:crypto';
 import { DerReader, DerTag, explicitTag } from './der-reader.js';
@@ -44,7 +44,7 @@ const MAY_SIGN_CERTIFICATES = 0x04;
 
 export interface BasicConstraints {
   readonly isAuthority: boolean;
-  /** How many authorities may come between this one and the certificate that is shown. */
+  /** The greatest number of authorities between this one and the certificate that is shown. */
   readonly pathLength: number | undefined;
 }
 
@@ -70,7 +70,7 @@ export interface ParsedCertificate extends Readonly<Extensions> {
   readonly publicKeyInfo: string;
   readonly validFromMs: number;
   readonly validToMs: number;
-  /** Why nobody may rely on the signature; undefined if its algorithm is a good one. */
+  /** The reason not to rely on the signature; undefined if its algorithm is a good one. */
   readonly signatureProblem: string | undefined;
 }
 

@@ -1,8 +1,7 @@
 /**
- * The certificate, key, authorities and revocation list of one side, as they are in the files now. Whoever begins a
- * handshake asks; what has changed is read then, so that nothing has to be restarted and no connection is lost. (etcd
- * does so for certificates and revocation lists, and never for authorities.) A change that cannot be used is told once,
- * and what was there before goes on.
+ * The certificate, key, authorities and revocation list of one side, as they are in the files now. Each handshake asks;
+ * changes are read then, so that nothing has to be restarted and no connection is lost. (etcd does so for certificates
+ * and revocation lists, and never for authorities.) An unusable change is reported once, and the former state goes on.
  */
 import { constants } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
@@ -22,13 +21,13 @@ export class TlsFileError extends Error {
   override readonly name = 'TlsFileError';
 }
 
-/** What was made of the files at one time. */
+/** The files' content at one time. */
 export interface TlsMaterial {
   /** Undefined if there is no certificate to serve with. */
   readonly server: SecureContext | undefined;
   /** Made when it is first asked for: many members never connect by TLS. */
   client(): SecureContext;
-  /** Who vouches for the other side: those of the file, or those of the system. */
+  /** Authorities for the other side: those of the file, or those of the system. */
   authorities(): AuthorityPool;
   readonly revoked: RevocationList | undefined;
 }
@@ -54,7 +53,7 @@ export class ReloadingFiles implements TlsSource {
   readonly #log: LogSink;
   readonly #paths: readonly string[];
   #material: TlsMaterial;
-  /** What the files looked like when they were read last. */
+  /** The files' state when they were read last. */
   #seen: string;
 
   /** Throws {@link TlsFileError} if the files cannot be used. */
@@ -157,7 +156,7 @@ function readPair(certFile: string, keyFile: string): Pair {
   };
 }
 
-/** A file of which a part is passed over would trust nobody, without a word. */
+/** A file of which a part is passed over would trust no certificate, without a word. */
 function readAuthorities(path: string): { blocks: string[]; pool: AuthorityPool } {
   const blocks = [...certificateBlocks(readFile(path))];
   if (blocks.length === 0) throw new TlsFileError(`${path}: no certificate found`);

@@ -37,7 +37,7 @@ export class RevocationList {
     this.#serials = new Set(lists.flatMap(serialsOf));
   }
 
-  /** @param serial in hexadecimal, as Node.js tells it. */
+  /** @param serial in hexadecimal, as in Node.js. */
   has(serial: string): boolean {
     return this.#serials.has(BigInt(`0x${serial}`));
   }

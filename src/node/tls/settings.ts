@@ -1,4 +1,4 @@
-/** What TLS is made of on one side of a member, the clients' or the peers'. */
+/** TLS settings of one side of a member, the clients' or the peers'. */
 
 export interface TlsSettings {
   /** PEM files; '' for none. */
@@ -7,16 +7,16 @@ export interface TlsSettings {
   /** Shown when this member connects itself; '' for {@link certFile}. */
   readonly clientCertFile: string;
   readonly clientKeyFile: string;
-  /** Whoever connects must show a certificate that these authorities vouch for; '' for those of the system. */
+  /** Clients must show a certificate that these authorities vouch for; '' for those of the system. */
   readonly trustedCaFile: string;
   readonly clientCertAuth: boolean;
   readonly crlFile: string;
   /** Only certificates with one of these common names, or (never both) for one of these hosts; empty for any. */
   readonly allowedNames: readonly string[];
   readonly allowedHostnames: readonly string[];
-  /** Whether a certificate may come from an address that it does not name. */
+  /** Lets a certificate come from an address that it does not name. */
   readonly skipClientSanVerification: boolean;
-  /** Whoever connects does not ask who the other side is: nobody can vouch for what members made themselves. */
+  /** Clients do not check the server's certificate: no authority vouches for those that members made themselves. */
   readonly isSelfSigned: boolean;
   readonly versions: TlsVersions;
 }
@@ -58,7 +58,7 @@ export function hasCertificate(settings: TlsSettings): boolean {
   return settings.certFile !== '' || settings.keyFile !== '';
 }
 
-/** Whoever connects must show a certificate. */
+/** Clients must show a certificate. */
 export function asksForCertificate(settings: TlsSettings): boolean {
   return settings.clientCertAuth || settings.trustedCaFile !== '';
 }

@@ -1,4 +1,4 @@
-/** What the other side of a connection has shown, and whether it is to be believed. */
+/** The certificates that the other side of a connection has shown, and the verdict on them. */
 import type { TLSSocket } from 'node:tls';
 import type { AuthorityPool } from './authority-pool.js';
 import { type Expectation, keyProblem, verificationProblem } from './chain.js';
@@ -8,7 +8,7 @@ import { type ParsedCertificate, parseCertificate } from './parsed-certificate.j
 /** The one that speaks for the other side first; empty if it has shown none. */
 export type ShownCertificates = readonly ParsedCertificate[];
 
-/** To be asked once for each connection: Node.js forgets the others as it tells them. Throws for what cannot be read. */
+/** To be called once for each connection: Node.js forgets the others as it returns them. Throws for unreadable ones. */
 export function shownCertificates(socket: TLSSocket): ShownCertificates {
   const shown: ParsedCertificate[] = [];
   let each = socket.getPeerX509Certificate();
@@ -27,7 +27,7 @@ export function shownCertificates(socket: TLSSocket): ShownCertificates {
   return shown;
 }
 
-/** Why the other side is not who it says, in Go's words; undefined if it is. */
+/** Why the other side's certificate is refused, in Go's words; undefined if it is good. */
 export function distrustOf(
   shown: ShownCertificates,
   authorities: AuthorityPool,

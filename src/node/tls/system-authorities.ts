@@ -70,7 +70,7 @@ export function readSystemAuthorities(
     try {
       pool.add(parseCertificate(new X509Certificate(block)));
     } catch {
-      // One of many, which vouches for nobody then, as in Go.
+      // One of many, which vouches for nothing then, as in Go.
     }
   }
   return pool;

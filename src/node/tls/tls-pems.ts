@@ -1,4 +1,4 @@
-/** What a client needs for TLS, from memory. */
+/** A client's TLS files, from memory. */
 import { createSecureContext } from 'node:tls';
 import { poolOf } from './authority-pool.js';
 import { certificateBlocks } from './pem.js';

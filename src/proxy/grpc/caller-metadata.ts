@@ -1,4 +1,4 @@
-/** What of a caller's metadata goes on to the members: who it is, what it demands, and the trace that it is part of. */
+/** The part of a caller's metadata that goes on to the members: its token, its demands, and its trace. */
 import type { Metadata, ServerCall } from '../../transport/index.js';
 import { METADATA_REMEMBERED_MAX } from './limits.js';
 

@@ -21,7 +21,7 @@ export interface GrpcProxyOptions {
   readonly namespace: Uint8Array;
   /** Larger requests are refused. */
   readonly sendBytesMax: number;
-  /** Whether no serializable range may be older than an answer before. */
+  /** No serializable range may be older than an answer before. */
   readonly ordersReads: boolean;
 }
 
@@ -141,7 +141,7 @@ export class GrpcProxy {
   }
 }
 
-/** What is wrong with a request that cannot be read, a member says best. */
+/** False also for a request that cannot be read: a member has the right error for it. */
 function isShareable(request: Uint8Array): boolean {
   if (request.length > JOINED_RANGE_BYTES_MAX) return false;
   const reader = new ByteReader(request);

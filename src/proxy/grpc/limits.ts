@@ -1,7 +1,7 @@
 /** Bounds of the gRPC proxy, each with its reason. */
 
 /**
- * How long a call that a member could not take is tried elsewhere. An election takes one or two seconds; whoever asked with
+ * How long a call that a member could not take is tried elsewhere. An election takes one or two seconds; a caller with
  * `hasleader` wants to know soon.
  */
 export const PATIENCE_MS = 5000;

@@ -1,4 +1,4 @@
-/** What a proxy counts, as plain numbers. */
+/** A proxy's counters, as plain numbers. */
 export class ProxyCounters {
   /** Watches that need none of their own at a member, since others watch the same. */
   watchersCoalesced = 0;

@@ -1,4 +1,4 @@
-/** The members behind a proxy: who is asked, for how long, and what a failure means. */
+/** The members behind a proxy: the choice of one for a call, the time that it has, and the meaning of its failures. */
 import { type Engine, isMemberUnfit, type Link, nextStep, reasonOf } from '../../client/index.js';
 import type { Clock, LogSink } from '../../platform/index.js';
 import { Status } from '../../stdx/index.js';
@@ -77,18 +77,18 @@ export class Upstream {
     return links.pick();
   }
 
-  /** What a caller is told whom no member could be found for. */
+  /** The outcome of a call for which no member was found. */
   get unreachable(): Outcome {
     const { code, message } = this.isClosed ? this.#engine.closedError() : this.#engine.unreachableError();
     return { code, message, untouched: true };
   }
 
-  /** Whether a call that ended so may be made again, at another member if possible. */
+  /** True if a call that ended so may be made again, at another member if possible. */
   mayRetry(outcome: Outcome, isRepeatable: boolean, link: Link | undefined): boolean {
     const reason = reasonOf(outcome.code, outcome.message);
     if (link !== undefined && isMemberUnfit(reason)) this.#engine.links.rest(link);
     if (this.isClosed || outcome.code === Status.OK) return false;
-    // It stays one for a while, and there is nobody else.
+    // It stays one for a while, and there is no other member.
     if (reason === 'NOT_FOR_LEARNER' && this.memberCount === 1) return false;
     const isRetried = nextStep({ ...outcome, reason }, isRepeatable, false) === 'retry';
     const fields = { endpoint: link?.endpoint.name, code: outcome.code, error: outcome.message };

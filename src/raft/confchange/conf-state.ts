@@ -23,8 +23,8 @@ export function sameConfState(a: ConfState, b: ConfState): boolean {
 }
 
 /**
- * Rules for every configuration: learners vote in neither half; who becomes a learner at the end of a joint
- * configuration is still a voter of its outgoing half; and only a joint configuration has a way to be left.
+ * Rules for every configuration: learners vote in neither half; a voter that becomes a learner at the end of a joint
+ * configuration still votes in its outgoing half; and only a joint configuration has a way to be left.
  */
 export function assertConfState(conf: ConfState): void {
   for (const id of conf.learners) {

@@ -68,7 +68,7 @@ function maybeSendSnapshot(raft: RaftCore, to: Progress): boolean {
   return true;
 }
 
-/** One append to everybody who is not paused, even if it has nothing but the commit index. */
+/** One append to each follower that is not paused, even if it has nothing but the commit index. */
 export function broadcastAppend(raft: RaftCore): void {
   for (const progress of raft.tracker.members) {
     if (progress.id !== raft.id) maybeSendAppend(raft, progress, true);
@@ -83,7 +83,7 @@ export function tickHeartbeat(raft: RaftCore): void {
   broadcastHeartbeat(raft);
 }
 
-/** Heartbeats to everybody, which also begin the round that reads are waiting for. */
+/** Heartbeats to all followers, which also begin the round that reads are waiting for. */
 export function broadcastHeartbeat(raft: RaftCore): void {
   const reads = raft.reads;
   reads.beginRound();

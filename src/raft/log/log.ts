@@ -74,7 +74,7 @@ export class RaftLog {
     return this.term(position.index) === position.term;
   }
 
-  /** Whether a log that ends at `candidate` may win votes against this one (thesis 3.6.1). */
+  /** True if a log that ends at `candidate` may win votes against this one (thesis 3.6.1). */
   isUpToDate(candidate: LogPosition): boolean {
     const last = this.lastPosition();
     return candidate.term > last.term || (candidate.term === last.term && candidate.index >= last.index);

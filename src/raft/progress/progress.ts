@@ -28,7 +28,7 @@ export class Progress {
   recentActive = false;
   /** No append until an ack or heartbeat response: the probe is under way, or the window is full. */
   flowPaused = false;
-  /** The highest commit index this node was told; saves appends that only repeat it. */
+  /** The highest commit index that this node was sent; saves appends that only repeat it. */
   sentCommit = 0;
   learner = false;
   /** The latest read-confirmation round this node has answered, see `reads.ts`. */
@@ -82,7 +82,7 @@ export class Progress {
     return this.state === 'snapshot' || this.flowPaused;
   }
 
-  /** Whether telling the follower `commit` would let it commit something new of what it was sent. */
+  /** True if the follower, once it knows `commit`, can commit something new. */
   canBumpCommit(commit: number): boolean {
     return commit > this.sentCommit && this.sentCommit < this.next - 1;
   }

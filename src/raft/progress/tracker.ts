@@ -66,7 +66,7 @@ export class Tracker {
     this.#outgoing = this.#half(confState.votersOutgoing);
   }
 
-  /** Starts everybody afresh, as a node does whenever its role or term changes. */
+  /** Starts all progress afresh, as a node does whenever its role or term changes. */
   resetProgress(self: NodeId, lastIndex: number): void {
     const nodes = new Map<NodeId, Progress>();
     for (const { id } of this.members) {
@@ -98,7 +98,7 @@ export class Tracker {
     return voters.includes(id) || votersOutgoing.includes(id);
   }
 
-  /** Whether `id` alone decides. */
+  /** True if `id` alone decides. */
   isOnlyVoter(id: NodeId): boolean {
     return this.#incoming.length === 1 && this.#outgoing.length === 0 && this.#incoming[0]!.id === id;
   }
@@ -129,7 +129,7 @@ export class Tracker {
     );
   }
 
-  /** Whether the members heard from since the last check are a quorum (check-quorum, thesis 6.2). */
+  /** True if the members heard from since the last check are a quorum (check-quorum, thesis 6.2). */
   quorumActive(): boolean {
     const half = (members: readonly Progress[]): VoteResult => {
       let active = 0;

@@ -108,12 +108,12 @@ export class ReadQueue {
     this.#forwarded.add(context);
   }
 
-  /** Whether an answer to a forwarded read is still waited for; each counts once. */
+  /** True if an answer to a forwarded read is still waited for; each counts once. */
   takeForwarded(context: bigint): boolean {
     return this.#forwarded.delete(context) || this.#forwardedBefore.delete(context);
   }
 
-  /** The leader changed: nobody may answer the forwarded reads any more. */
+  /** The leader changed: the forwarded reads cannot be answered any more. */
   dropForwarded(): void {
     this.dropped.push(...this.#forwardedBefore, ...this.#forwarded);
     this.#forwardedBefore.clear();

@@ -2,7 +2,7 @@ import type { RaftCore } from '../core.js';
 import { NOBODY } from '../entry.js';
 import { setLeader } from '../roles/transition.js';
 
-/** A follower that is told its leader is gone may grant votes at once, without waiting for its time-out. */
+/** A follower that learns that its leader is gone may grant votes at once, without waiting for its time-out. */
 export function forgetLeader(raft: RaftCore): void {
   if (raft.role !== 'follower' || raft.leader === NOBODY) return;
   const { id, term, leader } = raft;

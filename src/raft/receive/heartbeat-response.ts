@@ -11,7 +11,7 @@ export function receiveHeartbeatResponse(raft: RaftCore, message: HeartbeatRespo
   if (from.probesDue > 0) {
     from.probesDue--;
     from.flowPaused = false;
-    // With a full window this sends an empty append, whose ack or refusal tells what became of the window.
+    // With a full window this sends an empty append, whose ack or refusal shows what became of the window.
     if (from.match < raft.log.lastIndex() || from.state === 'probe') maybeSendAppend(raft, from, true);
   }
   if (message.readRound <= from.readRound || message.readRound > raft.reads.round) return;

@@ -10,8 +10,8 @@ function drop(raft: RaftCore, reason: 'no-leader' | 'forwarding-disabled'): Step
 }
 
 /**
- * Takes proposals of this node or of a follower to the leader. What is forwarded may be lost on the way: whoever proposed
- * it must have a time-out of its own.
+ * Takes proposals of this node or of a follower to the leader. A forwarded one may be lost on the way: its proposer
+ * must have a time-out of its own.
  */
 export function propose(raft: RaftCore, entries: readonly ProposedEntry[]): StepResult {
   if (entries.length === 0) return 'ok';

@@ -19,7 +19,7 @@ export function requestReadIndex(raft: RaftCore, context: bigint): StepResult {
   return 'ok';
 }
 
-/** A follower asks. Whoever does not lead says so, instead of passing it on in circles. */
+/** A follower asks. A node that does not lead says so, instead of passing it on in circles. */
 export function receiveReadIndex(raft: RaftCore, message: ReadIndexMessage): void {
   if (!raft.isLeader || raft.reads.full) refuseRead(raft, message.from, message.context);
   else readAsLeader(raft, message.from, message.context);

@@ -24,9 +24,9 @@ export function learnCommit(raft: RaftCore, message: VoteResponseMessage): void 
 }
 
 /**
- * A node that is no voter in its own configuration may have the longer log and be the only one who can win, by a
- * promotion that it does not know to be committed. Tells it by an answer, which is all that nodes of any version take
- * from a candidate.
+ * A node that is no voter in its own configuration may have the longer log and be the only one that can win, by a
+ * promotion that it does not know to be committed. An answer brings it that commit index, since nodes of any version
+ * take nothing else from a candidate.
  */
 function shareCommit(raft: RaftCore, { from, reject, commitIndex }: VoteResponseMessage): void {
   if (!reject || commitIndex === 0) return;

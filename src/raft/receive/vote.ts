@@ -20,7 +20,8 @@ export function rejectVote(raft: RaftCore, message: VoteMessage): void {
 
 /**
  * A request for a vote or pre-vote; its term is not below ours (thesis 3.4, 3.6.1, 9.6). Learners answer, too: one may
- * have become a voter by a change that it has not applied yet, and its vote may be needed to elect who could tell it.
+ * have become a voter by a change that it has not applied yet, and its vote may be needed to elect the leader from
+ * which it would learn that.
  */
 export function receiveVote(raft: RaftCore, message: VoteMessage): void {
   const { id, term, vote, log } = raft;

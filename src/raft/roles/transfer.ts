@@ -1,4 +1,4 @@
-/** Handing over the leadership (thesis 3.10): catch the target up, then tell it to campaign at once. */
+/** Handing over the leadership (thesis 3.10): catch the target up, then ask it to campaign at once. */
 import type { RaftCore } from '../core.js';
 import type { NodeId } from '../entry.js';
 import { NOBODY } from '../entry.js';

@@ -11,7 +11,7 @@ import type { RoleReason } from '../trace.js';
 import type { Role } from '../update.js';
 import { abortTransfer } from './transfer.js';
 
-/** Notes who leads. Reads forwarded to another leader are reported as dropped. */
+/** Notes the leader. Reads forwarded to another one are reported as dropped. */
 export function setLeader(raft: RaftCore, leader: NodeId): void {
   if (raft.leader === leader) return;
   raft.reads.dropForwarded();

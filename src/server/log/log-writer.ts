@@ -53,7 +53,7 @@ export class LogWriter {
     this.#parts = parts;
   }
 
-  /** Whether anything that was ordered is not durable yet. */
+  /** True if an order is not durable yet. */
   get busy(): boolean {
     return this.#busy || this.#waiting.length > 0;
   }
@@ -74,8 +74,9 @@ export class LogWriter {
   write(order: WriteOrder): void {
     const lazy = this.#lazyHardState;
     this.#lazyHardState = undefined;
-    // What was lazy is older than a hard state of the order's own. Without one it must come with the order: a log that holds
-    // a conf change knows of the commit of the change before it, or who starts again would campaign among voters of old.
+    // A lazy hard state is older than the order's own. Without one it must come with the order: a log that holds a conf
+    // change knows of the commit of the change before it, or the member would campaign among voters of old after a
+    // restart.
     const isCarrier = order.hardState === null && lazy !== undefined;
     this.#waiting.push(isCarrier ? { ...order, hardState: lazy } : order);
     if (!this.#busy) this.#start();
@@ -95,8 +96,8 @@ export class LogWriter {
     const isIdle = !this.#busy && !this.#wrote && !this.#stopped;
     const lazy = this.#lazyHardState;
     if (isIdle && lazy !== undefined) {
-      // Who makes a cluster of one out of this log (`--force-new-cluster`) keeps only what it says is committed. It protects
-      // what is before it, and needs no protection itself.
+      // A cluster of one that is made out of this log (`--force-new-cluster`) keeps only what it says is committed. It
+      // protects what is before it, and needs no protection itself.
       this.write({ hardState: lazy, entries: [], snapshot: null, append: null });
       this.#isProtected = true;
     } else if (isIdle && !this.#isProtected) {

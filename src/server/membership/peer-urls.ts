@@ -1,5 +1,5 @@
 /**
- * Whether two lists of peer URLs mean the same: equal as text, or equal once their hosts are replaced by addresses. A
+ * Compares two lists of peer URLs by meaning: equal as text, or equal once their hosts are replaced by addresses. A
  * host whose name cannot be resolved yet (a pod that is not registered) is asked for again for a while, as etcd does.
  */
 import type { Clock } from '../../platform/index.js';
@@ -12,7 +12,7 @@ const RETRY_MS = 1000;
 const HOST = /^(https?:\/\/)(\[[^\]]*\]|[^:/]*)(:\d+)$/;
 const ADDRESS = /^(?:\d{1,3}\.){3}\d{1,3}$|^\[/;
 
-/** Where hosts are looked up, and until when on the clock; undefined if URLs are texts and no more. */
+/** The lookup of hosts, and its end on the clock; undefined if URLs are texts and no more. */
 export interface HostLookup {
   readonly resolve: HostResolver;
   readonly clock: Clock;

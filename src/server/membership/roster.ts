@@ -1,7 +1,7 @@
 /**
- * The membership's consequences for this member: its peers, whether it votes, and its end when it was
- * removed. It learns that by applying the change itself, and then stays for a moment: the others may still need to hear
- * from it that the change is committed. Or a peer refuses it: then somebody else knows, and nobody needs it any more.
+ * The membership's consequences for this member: its peers, whether it votes, and its end when it was removed. It
+ * learns that by applying the change itself, and then stays for a moment: the others may still need to hear from it
+ * that the change is committed. Or a peer refuses it: then another member knows, and it is not needed any more.
  */
 import type { Cluster } from '../../membership/index.js';
 import type { Clock, Timer } from '../../platform/index.js';

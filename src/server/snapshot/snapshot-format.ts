@@ -1,5 +1,5 @@
 /**
- * A state as bytes between members: a format of our own, since members are of one kind.
+ * A state as bytes between members: a format of our own, for clusters that Quoin began.
  *
  *     stream = frame*      frame = length u32 · checksum u32 · payload (both little-endian)
  *     payload = 1 · version · cluster id · index · term                                    the first frame

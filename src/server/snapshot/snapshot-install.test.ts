@@ -6,7 +6,7 @@ import { readIdentity } from '../../state-machine/index.js';
 import { ByteWriter, encodeUtf8, Prng, toHex } from '../../stdx/index.js';
 import { SNAPSHOT_REST_MS } from '../limits.js';
 
-/** What the follower has, and what the leader's state has. */
+/** The follower's content, and that of the leader's state. */
 const OLD = 30;
 const NEW = 400;
 

@@ -7,7 +7,7 @@ import { bytesText, type LogSink } from '../../platform/index.js';
 import { QUOTA_BYTES_DEFAULT, QUOTA_BYTES_RECOMMENDED_MAX } from '../limits.js';
 
 export class Quota {
-  /** As Status tells it; negative: there is none. */
+  /** As in Status; negative: there is none. */
   readonly bytes: number;
   readonly #backend: Pick<Backend, 'size'>;
   #usedBytes = 0;
@@ -35,7 +35,7 @@ export class Quota {
     }
   }
 
-  /** Whether a request of this cost fits. What costs nothing always does. */
+  /** True if a request of this cost fits. One without cost always does. */
   hasRoomFor(costBytes: number): boolean {
     if (costBytes === 0 || this.bytes < 0) return true;
     if (!this.#isUsedKnown) {

@@ -1,7 +1,7 @@
 /** Disks that break their word, put between a sound member and its machine, to see what comes of it. */
 import type { Disk, DiskFile } from '../../platform/index.js';
 
-/** What stands in a file's place. */
+/** Wraps a file. */
 export type FileWrapper = (file: DiskFile) => DiskFile;
 
 /** A disk whose files go through `wrap`. */

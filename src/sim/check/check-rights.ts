@@ -1,10 +1,13 @@
-/** Whether rights counted when a request was carried out, and not when it was made: what was taken away was gone at once. */
+/**
+ * Checks that rights counted when a request was carried out, not when it was made: a right that was taken away was gone
+ * at once.
+ */
 import { decodeLatin1 } from '../../stdx/index.js';
 import { demand } from '../violation.js';
 import { GUARDED_KEYS } from './guarded-keys.js';
 import type { Truth } from './truth.js';
 
-/** Revisions in which nobody had the right. */
+/** Revisions in which no user had the right. */
 export class Forbidden {
   readonly after: number;
   /** The last of them. */
@@ -19,7 +22,7 @@ export class Forbidden {
   }
 }
 
-/** What the guest was told. */
+/** The guest's answer. */
 export interface GuestAnswer {
   readonly kind: 'read' | 'denied';
   readonly calledMs: number;
@@ -55,7 +58,7 @@ export class RightsRecord {
     this.#gaps.push({ fromMs: ms, toMs: Number.POSITIVE_INFINITY });
   }
 
-  /** A grant is sent, when `revision` is the newest that anybody has seen. */
+  /** A grant is sent while `revision` is the newest that any client has seen. */
   release(revision: number, ms: number): void {
     this.forbidden.at(-1)?.endAt(revision);
     const gap = this.#gaps.at(-1);

@@ -1,7 +1,7 @@
 /** Of longer byte strings every sixteenth byte counts: they are mostly padding, and unique at their beginning. */
 const LONG_BYTES = 256;
 
-/** A 32-bit fingerprint (FNV-1a) to tell byte strings apart; not cryptographic. */
+/** A 32-bit fingerprint (FNV-1a) of byte strings; not cryptographic. */
 export function digest(bytes: Uint8Array): number {
   let hash = 0x811c9dc5 ^ bytes.length;
   const head = Math.min(bytes.length, LONG_BYTES);

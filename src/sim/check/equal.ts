@@ -1,4 +1,4 @@
-/** Whether two accounts of a key or a change say the same. */
+/** Compares two accounts of a key or a change. */
 import { equalBytes } from '../../stdx/index.js';
 import type { KeyValue } from '../../wire/index.js';
 import type { ModelEvent } from './model.js';

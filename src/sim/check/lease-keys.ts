@@ -1,4 +1,4 @@
-/** Keys under leases begin like this: no other client touches them, and they may be deleted without anybody's request. */
+/** Keys under leases begin like this: no other client touches them, and they may be deleted without a request. */
 import { decodeLatin1 } from '../../stdx/index.js';
 
 export const LEASE_KEYS = '!lease/';

@@ -1,4 +1,4 @@
-/** What must hold of one member between any two events, and of whoever is elected. */
+/** Invariants of one member between any two events, and of an elected leader. */
 import { assertStep, type RaftStatus } from '../../raft/index.js';
 import { demand } from '../violation.js';
 import type { AppliedLog } from './applied-log.js';
@@ -51,9 +51,9 @@ export class MemberCheck {
       if (commit > before.commit) this.#traffic.checkCommitted(id, term, commit);
       return;
     }
-    // An election may be over, and nobody has noticed.
+    // An election may be over without a message that says so.
     if (term < this.#traffic.newestTerm) return;
-    // Leader completeness: whoever is elected has all that anybody has applied.
+    // Leader completeness: an elected leader has all entries that any member has applied.
     demand(
       lastIndex >= this.#applied.last,
       () =>

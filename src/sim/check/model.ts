@@ -1,6 +1,6 @@
 /**
  * The store's semantics once more, as naively as possible: a sorted map per revision and requests as functions of it.
- * Answers are given without headers; who compares looks at those himself.
+ * Answers are given without headers, which the checks compare themselves.
  */
 import { compareBytes, decodeLatin1, EMPTY_BYTES } from '../../stdx/index.js';
 import {
@@ -32,7 +32,7 @@ export type KvRequest =
   | { readonly kind: 'txn'; readonly txn: TxnRequest }
   | { readonly kind: 'compact'; readonly compaction: CompactionRequest };
 
-/** Whether a request may be answered from a state that is not the newest: it reads, and says so. */
+/** True if a request may be answered from a state that is not the newest: it reads, and says so. */
 export function isSerializable(request: KvRequest): boolean {
   if (request.kind === 'range') return request.range.serializable;
   if (request.kind !== 'txn') return false;
@@ -59,7 +59,7 @@ export interface Execution {
   readonly events: readonly ModelEvent[];
 }
 
-/** Whether a key lies in an interval of the API. */
+/** True if a key lies in an interval of the API. */
 export function interval(key: Uint8Array, rangeEnd: Uint8Array): (name: string) => boolean {
   const from = decodeLatin1(key);
   if (rangeEnd.length === 0) return (name) => name === from;

@@ -1,26 +1,28 @@
-/** What clients saw, for the checks: operations with what was known before and after, and watches with their events. */
+/**
+ * Records of clients, for the checks: operations with the state known before and after, and watches with their events.
+ */
 import type { Event } from '../../wire/index.js';
 import type { KvRequest } from './model.js';
 
 export type Outcome =
   | { readonly kind: 'answered'; readonly bytes: Uint8Array }
   | { readonly kind: 'refused'; readonly code: number; readonly message: string }
-  /** Nobody knows whether it was carried out. */
+  /** It may have been carried out, or will be. */
   | { readonly kind: 'lost' };
 
 export interface Operation {
   readonly id: number;
   readonly request: KvRequest;
-  /** The newest revision that anybody had seen when it began. */
+  /** The newest revision that any client had seen when it began. */
   readonly floor: number;
   /** The newest compaction that was acknowledged when it began. */
   readonly compactedFloor: number;
   outcome: Outcome | undefined;
   /** The answering member's revision at the end. */
   ceiling: number;
-  /** The newest compaction that anybody had asked for at the end. */
+  /** The newest compaction that any client had asked for at the end. */
   compactedCeiling: number;
-  /** Whether it may have been refused because rights changed while it was under way. */
+  /** True if it may have been refused because rights changed while it was under way. */
   readonly rightsChange: boolean;
 }
 
@@ -29,7 +31,7 @@ export interface WatchDelivery {
   readonly events: readonly Event[];
   /** Of the response's header. */
   readonly revision: number;
-  /** The newest compaction that anybody had asked for. */
+  /** The newest compaction that any client had asked for. */
   readonly compactedCeiling: number;
 }
 
@@ -40,7 +42,7 @@ export interface WatchRecord {
   readonly wantsPuts: boolean;
   readonly wantsDeletes: boolean;
   readonly prevKv: boolean;
-  /** The first revision that is wanted; 0 until the member has told it. */
+  /** The first revision that is wanted; 0 until the member has sent it. */
   start: number;
   /** Responses without events are progress: nothing older than their revision is to come. */
   readonly deliveries: WatchDelivery[];

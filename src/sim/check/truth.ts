@@ -1,6 +1,6 @@
 /**
- * What happened, revision by revision, as one watch over all keys told it. Everything else that clients saw is compared
- * with this, so a watch that lies, a read that is stale and a write that is lost all end in a contradiction.
+ * The history, revision by revision, from one watch over all keys. All other records of clients are compared with it,
+ * so a watch that lies, a read that is stale and a write that is lost all end in a contradiction.
  */
 import { decodeLatin1 } from '../../stdx/index.js';
 import { EventType, type KeyValue } from '../../wire/index.js';

@@ -18,7 +18,7 @@ const DISK_OPERATIONS: readonly DiskOperation[] = [
 ];
 const START_OPERATIONS: readonly DiskOperation[] = ['open', 'read', 'write', 'list', 'sync', 'sync-dir'];
 const START_ERROR_CHANCE = 0.1;
-/** Once faults are over, nobody stays down for longer. */
+/** Once faults are over, no machine stays down for longer. */
 const LAST_RESTART_MS_MAX = 500;
 
 export interface NemesisParts {
@@ -74,7 +74,7 @@ export class HostNemesis {
     if (this.#host.state === 'down') this.restartSoon();
   }
 
-  /** Somebody starts a member that is down, and sometimes its disk fails on the way up. */
+  /** An operator starts a member that is down, and sometimes its disk fails on the way up. */
   restartSoon(): void {
     const msMax = this.#active ? this.#rates.downMsMax : LAST_RESTART_MS_MAX;
     this.#queue.after(this.#prng.between(1, msMax), 'restart', () => {

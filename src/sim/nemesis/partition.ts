@@ -21,7 +21,7 @@ function split(prng: Prng, addresses: number[]): Cut[] {
   return between(addresses.slice(0, cut), addresses.slice(cut), prng.chance(0.6));
 }
 
-/** One alone: it hears nobody, or nobody hears it, or both. */
+/** One alone: it receives nothing, or sends nothing, or both. */
 function isolate(prng: Prng, addresses: readonly number[], alone: number): Cut[] {
   const others = addresses.filter((each) => each !== alone);
   const direction = prng.below(4);
@@ -44,7 +44,7 @@ function chain(prng: Prng, addresses: number[]): Cut[] {
   return addresses.flatMap((one, i) => between([one], addresses.slice(i + 2), true));
 }
 
-/** Draws the shape of a partition. `leader` is an address, or undefined if nobody leads. */
+/** Draws the shape of a partition. `leader` is an address, or undefined without a leader. */
 export function drawPartition(prng: Prng, addresses: readonly number[], leader: number | undefined): Cut[] {
   const shape = prng.below(6);
   if (shape <= 1) return isolate(prng, addresses, leader ?? prng.pick(addresses));

@@ -1,4 +1,4 @@
-/** How a seed's network treats messages when nobody disturbs it further. */
+/** A network's treatment of messages as drawn from the seed, without further disturbance. */
 import type { Prng } from '../../stdx/index.js';
 
 export interface NetworkOptions {
@@ -11,15 +11,15 @@ export interface NetworkOptions {
   readonly duplicationChance: number;
   /** How much later than the first the second copy of a message may come, where messages overtake one another. */
   readonly lateCopyMsMax: number;
-  /** Whether a message may overtake an earlier one of its kind on the same link. */
+  /** Lets a message overtake an earlier one of its kind on the same link. */
   readonly reorders: boolean;
   readonly bytesPerMs: number;
-  /** How often the stream of a snapshot breaks before its end. */
+  /** Chance that the stream of a snapshot breaks before its end. */
   readonly snapshotBreakChance: number;
-  /** How often a chunk of a snapshot comes to a halt for up to `snapshotStallMsMax`, while other messages pass. */
+  /** Chance that a chunk of a snapshot comes to a halt for up to `snapshotStallMsMax`, while other messages pass. */
   readonly snapshotStallChance: number;
   readonly snapshotStallMsMax: number;
-  /** How often the loss of a message is noticed and reported. */
+  /** Chance that the loss of a message is noticed and reported. */
   readonly reportChance: number;
 }
 

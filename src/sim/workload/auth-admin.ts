@@ -1,6 +1,6 @@
 /**
- * Whoever administers users: switches auth on, and then gives one user the right to some keys and takes it away, again and
- * again, with a write behind each revocation that says by its revision when the right was gone.
+ * The administrator of users: switches auth on, and then gives one user the right to some keys and takes it away, again
+ * and again, with a write behind each revocation that says by its revision when the right was gone.
  */
 import { encodeUtf8 } from '../../stdx/index.js';
 import { Status } from '../../transport/index.js';
@@ -91,7 +91,7 @@ export class AuthAdmin {
 
   #grant(): void {
     const { session, prng, queue } = this.#parts;
-    // Whatever is at or below this was done before anybody could be given the right again.
+    // All revisions up to this one were made before the right could be given again.
     this.#record.release(session.seenRevision, queue.now);
     this.#insist(GRANT, () => {
       this.#record.allow(queue.now);

@@ -1,4 +1,4 @@
-/** What an operator says when a machine is started for the first time. */
+/** An operator's settings for a machine's first start. */
 import type { FirstStart, SimHost } from '../sim-host.js';
 
 /** A new cluster of machines with these names and URLs. */
@@ -7,7 +7,7 @@ export function foundingStart(machines: readonly (readonly [name: string, url: s
   return { initialCluster, initialClusterState: 'new' };
 }
 
-/** A machine that joins: what a running member tells, once that lists it; undefined until then. */
+/** A machine that joins, by the answer of a running member, once that lists it; undefined until then. */
 export function joiningStart(host: SimHost, url: string, hosts: readonly SimHost[]): FirstStart | undefined {
   for (const other of hosts) {
     const members = other.process?.member.machine.cluster.list() ?? [];

@@ -1,4 +1,4 @@
-/** Random requests over few keys, so that they meet; every value is unique, so that each can be told from all others. */
+/** Random requests over few keys, so that they meet; every value is unique, so that each can be recognized. */
 import { compareBytes, EMPTY_BYTES, encodeUtf8, type Prng } from '../../stdx/index.js';
 import {
   CompactionRequest,
@@ -25,9 +25,9 @@ const PADDING = '-'.charCodeAt(0);
 /** Longer than what pages of the key index compare at once, short enough to be cheap. */
 const KEY_TAIL_BYTES_MAX = 900;
 
-/** What a request may refer to. */
+/** Revisions that a request may refer to. */
 export interface Known {
-  /** The newest revision that anybody has seen. */
+  /** The newest revision that any client has seen. */
   readonly revision: number;
   /** Compactions beyond this would overtake the watch over all keys. */
   readonly compactionMax: number;

@@ -22,7 +22,7 @@ const RETRY_MS = 100;
 const TTLS_SECONDS = [2, 2, 3, 5] as const;
 const RENEWALS_MAX = 12;
 
-/** What the clients of a run did. */
+/** Counts over all clients of a run. */
 export interface LeaseCounts {
   granted: number;
   renewed: number;
@@ -121,12 +121,12 @@ export class LeaseClient {
     });
   }
 
-  /** Nobody keeps it alive: until it is gone. */
+  /** It gets no keep-alives: until it is gone. */
   #watch(held: Held): void {
     this.#later(held.ttlMs / 2, () => this.#look(held, () => this.#watch(held)));
   }
 
-  /** Whether the key is there; goes on with `then` if it is. */
+  /** Looks for the key; goes on with `then` if it is there. */
   #look(held: Held, then: () => void): void {
     const host = pickServing(this.#parts);
     if (host === undefined) return this.#later(RETRY_MS, () => this.#look(held, then));

@@ -1,6 +1,6 @@
 /**
- * Whoever runs the cluster: now and then a machine is added as a learner or a voter, promoted, removed, or the leadership
- * moved, through the API of any member. What a request that got lost has done is found out from the member list.
+ * The cluster's operator: now and then a machine is added as a learner or a voter, promoted, removed, or the leadership
+ * moved, through the API of any member. The member list shows the effect of a request that got lost.
  */
 import {
   type Member,
@@ -46,7 +46,10 @@ export interface OperatorParts {
 
 export class Operator {
   readonly #parts: OperatorParts;
-  /** By machine: its present URL. A machine that joins again gets a new one, so that nobody takes it for its former self. */
+  /**
+   * By machine: its present URL. A machine that joins again gets a new one, so that it is not taken for its former
+   * self.
+   */
   readonly #urls = new Map<SimHost, string>();
   readonly #retiring = new Set<SimHost>();
   /** Machines whose addition was asked for, until it is certain that nothing more comes of it. */
@@ -146,7 +149,7 @@ export class Operator {
     return this.#parts.hosts.find((host) => member.peerUrls.includes(this.#urls.get(host) ?? ''));
   }
 
-  /** Retires who is not listed. Returns whether that was so already. */
+  /** Retires members that are not listed. Returns true if that was so already. */
   #reconcile(members: readonly Member[]): boolean {
     const listed = new Set(members.map((member) => this.#hostOf(member)));
     let wasSo = true;
@@ -179,7 +182,7 @@ export class Operator {
   #add(host: SimHost, isLearner: boolean): void {
     const url = this.#name(host);
     const request = MemberAddRequest.toBytes({ peerUrls: [url], isLearner });
-    // Whatever comes of it: without the machine, a cluster that counts on it may not be able to tell.
+    // Whatever comes of it: without the machine, a cluster that counts on it may not be able to answer.
     this.#join(host);
     this.#call(PATHS.add, request, (answer) => {
       if (answer !== undefined && MemberAddResponse.decode(answer).member !== undefined) {

@@ -1,4 +1,4 @@
-/** What every implementation of the backend port must do; each runs this suite from its own test file. */
+/** The contract of the backend port; each implementation runs this suite from its own test file. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type BackendReader, type ReplaceableBackend, TABLES, type Table } from '../../mvcc/index.js';

@@ -3,7 +3,7 @@ import { type BackendReader, type BackendTransaction, TABLES, type Table } from 
 import type { Prng } from '../../stdx/index.js';
 import { assert, compareBytes, copyOf } from '../../stdx/index.js';
 
-/** What lmdb spends on a record beyond its bytes, roughly: node header, page pointer, padding, free space. */
+/** lmdb's room for a record beyond its bytes, roughly: node header, page pointer, padding, free space. */
 const RECORD_OVERHEAD_BYTES = 24;
 
 interface Operation {
@@ -32,7 +32,7 @@ export class MemoryContent {
     return this.#outstanding.length > 0;
   }
 
-  /** What a power failure at this moment leaves: whole transactions, those acknowledged among them. */
+  /** The content after a power failure at this moment: whole transactions, those acknowledged among them. */
   crashClone(prng: Prng): MemoryContent {
     const clone = new MemoryContent();
     for (const table of TABLES) {

@@ -79,7 +79,7 @@ export class OverlayBackend implements Backend {
     return Promise.resolve();
   }
 
-  /** What is committed later shows in it, too: there is one reader. */
+  /** Later commits show in it, too: there is one reader. */
   snapshot(): BackendSnapshot {
     return { get: (...args) => this.get(...args), scan: (...args) => this.scan(...args), close: () => {} };
   }

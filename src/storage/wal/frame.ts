@@ -70,7 +70,7 @@ export function readFrameHeader(bytes: Uint8Array, at: number, end: number): Fra
   };
 }
 
-/** Whether the frame that begins at `at` is whole and unchanged, wherever it belongs. */
+/** True if the frame that begins at `at` is whole and unchanged, wherever it belongs. */
 export function isIntactFrame(
   bytes: Uint8Array,
   at: number,

@@ -34,7 +34,7 @@ export interface Recovery {
   readonly endOffset: number;
   readonly chain: number;
   readonly nextSequence: number;
-  /** Bytes of an unfinished write that were dropped, as far as they can be told. */
+  /** Bytes of an unfinished write that were dropped, as far as they are known. */
   readonly bytesCut: number;
 }
 
@@ -141,7 +141,7 @@ class LogReader {
     return isIntactFrame(reader.bytes, at - reader.base, reader.filled, header, this.#checksum);
   }
 
-  /** Whether the segment begins with a frame of its own, not of a former life and not an unfinished one. */
+  /** True if the segment begins with a frame of its own, not of a former life and not an unfinished one. */
   async #isFirstFrame(reader: SegmentReader, segment: Segment, header: FrameHeader): Promise<boolean> {
     if (header.tag !== FIRST_FRAME_TAG || header.segment !== segment.number) return false;
     if (header.checksumId !== this.#checksum.id) {
@@ -219,7 +219,7 @@ class LogReader {
     return (await this.#isIntact(reader, at, header)) ? header : undefined;
   }
 
-  /** Whether a header is that of the next frame, by all it says of its place. */
+  /** True if a header is that of the next frame, by all it says of its place. */
   #follows(segment: Segment, header: FrameHeader): boolean {
     if (header.tag !== this.#replay.salt || header.segment !== segment.number) return false;
     return header.sequence === this.#nextSequence && header.chain === this.#chain;

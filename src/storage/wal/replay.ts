@@ -1,6 +1,6 @@
 /**
- * What the records of a log, read in order, amount to: the last hard state and snapshot marker, and the entries after
- * it. An entry whose index is already there replaces it and all that follow (thesis 3.5: a new leader's log wins).
+ * The result of a log's records, read in order: the last hard state and snapshot marker, and the entries after it. An
+ * entry whose index is already there replaces it and all that follow (thesis 3.5: a new leader's log wins).
  */
 import type { Entry, HardState } from '../../raft/index.js';
 import type { Records, SnapshotMarker, WalMetadata } from './record.js';

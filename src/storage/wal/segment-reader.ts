@@ -19,7 +19,7 @@ export class SegmentReader {
     this.bytes = buffer ?? new Uint8Array(Math.min(READ_WINDOW_BYTES, size));
   }
 
-  /** Whether the file's bytes from `offset` on, `length` of them or as many as there are, are in the window. */
+  /** True if the file's bytes from `offset` on, `length` of them or as many as there are, are in the window. */
   has(offset: number, length: number): boolean {
     return offset >= this.base && Math.min(offset + length, this.size) <= this.base + this.filled;
   }

@@ -87,7 +87,7 @@ class Life {
   readonly #prng: Prng;
   readonly #wal: Wal;
   acked: State;
-  /** What the append under way would make of it. */
+  /** The log as the append under way would make it. */
   next: State | undefined;
   readonly markersIssued: SnapshotMarker[];
 

@@ -143,7 +143,7 @@ test('a flipped bit anywhere in a sealed log is found, or hits nothing', async (
   assert.ok(found > 2000, `${found} flips were found`);
 });
 
-/** Whether `at` lies behind the last frame of a full segment. */
+/** True if `at` lies behind the last frame of a full segment. */
 function isPastFrames(content: Uint8Array, at: number): boolean {
   const view = new DataView(content.buffer, content.byteOffset);
   let end = 0;

@@ -1,5 +1,5 @@
 /**
- * What an append costs on the real disk: batches of 1, 10, 100 and 1000 records of 350 bytes, wall and CPU time per
+ * The cost of an append on the real disk: batches of 1, 10, 100 and 1000 records of 350 bytes, wall and CPU time per
  * batch, and the time to make a log and to read it back. `node dist/src/storage/wal/wal.bench.js [directory] [batches]`
  */
 import { mkdtempSync, rmSync } from 'node:fs';

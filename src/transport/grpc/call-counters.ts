@@ -1,6 +1,6 @@
 /**
  * A server's counters of its calls: one object for each method, reached from the parsed request head, so that a call
- * costs a few increments and no look-up. Who shows them reads them.
+ * costs a few increments and no look-up. The metrics read them.
  */
 import { BucketHistogram } from '../../stdx/index.js';
 import { CallTimes } from './call-times.js';
@@ -22,7 +22,7 @@ export class MethodCounters {
   /** Ended calls by status code. */
   readonly handled = new Float64Array(STATUS_CODES);
   readonly times: CallTimes;
-  /** How long calls took; undefined if nobody wants to know. */
+  /** Durations of calls; undefined if they are not wanted. */
   readonly handlingSeconds: BucketHistogram | undefined;
 
   constructor(isTimed: boolean, path = '') {

@@ -42,7 +42,7 @@ export class OutcomeTimes {
 }
 
 export class CallTimes {
-  /** Whether slow ones are told as slow reads. */
+  /** Slow ones are logged as slow reads. */
   readonly isRange: boolean;
   readonly answered = new OutcomeTimes();
   readonly refused = new OutcomeTimes();

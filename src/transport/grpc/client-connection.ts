@@ -36,7 +36,7 @@ export class ClientConnection {
     let pingedAt = 0;
     const host = this.#host;
     this.#host.pong = () => options.onRoundTrip?.(options.clock.now() - pingedAt);
-    // Handshakes below take as long as they take; who waits for them knows how long.
+    // Handshakes below take as long as they take; callers have time-outs of their own.
     this.#connection.onHeard = () => {
       const alive = new Keepalive(options.clock, keepaliveOptions, {
         get isIdle() {

@@ -70,7 +70,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     return this.#connection.streamCount + this.#waiting.length - this.#waitingHead;
   }
 
-  /** Whether new calls are taken. */
+  /** True while new calls are taken. */
   get usable(): boolean {
     return this.#refusal === undefined && !this.#connection.closed;
   }
@@ -199,7 +199,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     this.#abort(call, Status.CANCELLED, 'context canceled');
   }
 
-  /** Our own end of a call: the server is told, the caller as well. */
+  /** Our own end of a call, of which server and caller are informed. */
   #abort(call: GrpcClientCall, status: number, message: string): void {
     if (call.id === 0) this.#connection.sender.drop(call);
     else this.#connection.reset(call, ErrorCode.CANCEL);

@@ -13,7 +13,7 @@ export interface ClientOptions {
   readonly maxRecvMessageBytes?: number;
   /** Detects that a server is dead which was heard once; without it there are no pings. */
   readonly keepalive?: KeepaliveOptions;
-  /** Told how long the answer to each ping of the keepalive took. */
+  /** Takes the time that the answer to each ping of the keepalive took. */
   readonly onRoundTrip?: (ms: number) => void;
   /**
    * Deadlines are kept here and not sent: a call that is too late is reset, which says the same, and one header less is

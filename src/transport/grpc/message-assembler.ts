@@ -21,7 +21,7 @@ export class MessageAssembler {
   #input: Uint8Array = EMPTY_BYTES;
   #at = 0;
   #inputEnd = 0;
-  /** Owns the input while nobody takes messages and more comes. */
+  /** Owns the input while no messages are taken and more comes. */
   #backlog: ByteWriter | undefined;
   readonly #prefix = new Uint8Array(MESSAGE_PREFIX_BYTES);
   #prefixFill = 0;
@@ -42,12 +42,12 @@ export class MessageAssembler {
     return this.#inputEnd - this.#at;
   }
 
-  /** Whether the prefix of the message begun has come whole. */
+  /** True once the prefix of the message begun has come whole. */
   get prefixRead(): boolean {
     return this.#partial !== undefined;
   }
 
-  /** Whether a message has begun and not ended. */
+  /** True if a message has begun and not ended. */
   get midMessage(): boolean {
     return this.#prefixFill > 0 || this.#partial !== undefined || this.#at < this.#inputEnd;
   }

@@ -41,7 +41,7 @@ function whyMalformed(bytes: Uint8Array): string {
   return 'grpc: failed to read decompressed data: unexpected EOF';
 }
 
-/** Whether the bytes are exactly one uncompressed message within the size limit. */
+/** True if the bytes are exactly one uncompressed message within the size limit. */
 export function isOneMessage(buf: Uint8Array, start: number, end: number, bytesMax: number): boolean {
   const length = end - start - MESSAGE_PREFIX_BYTES;
   return length >= 0 && length <= bytesMax && buf[start] === 0 && readUint32BE(buf, start + 1) === length;

@@ -13,7 +13,7 @@ interface PathBlock {
   readonly generation: number;
 }
 
-/** Never put in a table: whoever can add guesses to a table could find them out by the length of blocks. */
+/** Never put in a table: an attacker who can add guesses to a table could find them out by the length of blocks. */
 const SECRETS: ReadonlySet<string> = new Set(['token', 'authorization']);
 
 export interface RequestOrigin {

@@ -73,7 +73,7 @@ test('a caller that never ends its side is answered, then told to stop', () => {
   const frames = f.send(f.peer.request(1), f.peer.data(1, grpcMessage(HELLO), false));
   assert.deepEqual(lines(frames, 1), [...OK, '3 00000000']);
   assert.equal(f.server.streamCount, 0);
-  // What was on its way is ignored.
+  // Frames on their way are ignored.
   assert.deepEqual(f.send(f.peer.data(1, HELLO), frame(FrameType.RST_STREAM, 0, 1, uint32(8))), []);
 });
 

@@ -12,7 +12,7 @@ import type { GrpcServerCall } from './server-call.js';
 import { ServerHost } from './server-host.js';
 import { type ServerOptions, streamWindowBytesOf } from './server-options.js';
 
-/** Marks the ping whose answer tells that the client has seen our GOAWAY. */
+/** Marks the ping whose answer shows that the client has seen our GOAWAY. */
 const GOAWAY_PING = 0x676f6177;
 const KEEPALIVE_PING = 0x6b656570;
 

@@ -10,7 +10,7 @@ import type { SlowCalls } from './slow-calls.js';
 export interface ServerKeepaliveOptions {
   /** A client that pings more often is sent away. */
   readonly minTimeMs: number;
-  /** Whether a client may ping without a call. */
+  /** Lets a client ping without a call. */
   readonly permitWithoutStream: boolean;
   /** Silence after which we ping, and then wait `timeoutMs`; 0 for never. */
   readonly intervalMs: number;
@@ -31,19 +31,19 @@ export interface ServerOptions {
   readonly maxRecvMessageBytes: number;
   readonly maxConcurrentStreams: number;
   readonly keepalive: ServerKeepaliveOptions;
-  /** Whether it is other members that connect: they may have more under way. */
+  /** True if other members connect: they may have more under way. */
   readonly servesMembers?: boolean;
   /** Decompresses; undefined if the bytes are no gzip, 'too large' if the content would exceed `maxBytes`. */
   readonly gunzip: (bytes: Uint8Array, maxBytes: number) => Uint8Array | undefined | 'too large';
   /** One for all connections of a server; without it the connection has its own. */
   readonly flushQueue?: FlushQueue;
-  /** See `ByteStream`: whom the connection's certificate names. */
+  /** See `ByteStream`. */
   readonly certifiedName?: string | undefined;
   /** One for all connections of a server; without it each is bounded by itself. */
   readonly intake?: Intake;
-  /** One for all connections of a server; without it nobody reads what is counted. */
+  /** One for all connections of a server; without it nothing is counted. */
   readonly counters?: CallCounters;
-  /** Told of unary calls; without it nobody looks how long they take. */
+  /** Takes unary calls; without it they are not timed. */
   readonly slowCalls?: SlowCalls;
   /** Answers requests that are no gRPC; without it they are refused (415). */
   readonly onHttpCall?: HttpCallHandler | undefined;

@@ -28,7 +28,7 @@ export class HpackEncoder {
   #bytesMax = HEADER_TABLE_BYTES;
   #bytes = 0;
   #inserted = 0;
-  /** How many entries had been inserted when the field was, that one included. */
+  /** The number of entries that had been inserted with the field, that one included. */
   readonly #positions = new Map<string, number>();
   #clearPending = false;
 

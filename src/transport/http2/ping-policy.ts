@@ -1,5 +1,6 @@
 /**
- * How often a client may ping (gRFC A8; the rules are those of grpc-go's server, so clients tuned for etcd fit).
+ * The rate at which a client may ping (gRFC A8; the rules are those of grpc-go's server, so clients tuned for etcd
+ * fit).
  *
  * A ping that comes sooner than `minTimeMs` after the last one is a strike; with no stream open (and no permission to
  * ping then) two hours are the limit instead. Sending anything of a call clears the strikes. The third strike ends the

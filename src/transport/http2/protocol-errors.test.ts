@@ -12,7 +12,7 @@ const { PROTOCOL_ERROR, FLOW_CONTROL_ERROR, FRAME_SIZE_ERROR, COMPRESSION_ERROR,
 
 type Bytes = Uint8Array | Uint8Array[];
 
-/** What a peer may send after its preface, and the code of the GOAWAY that answers it. */
+/** Frames after a peer's preface, and the code of the GOAWAY that answers them. */
 const CONNECTION_ERRORS: readonly [string, number, (f: ServerFixture) => Bytes][] = [
   ['DATA on stream 0', PROTOCOL_ERROR, () => frame(FrameType.DATA, 0, 0, NONE)],
   ['DATA on an idle stream', PROTOCOL_ERROR, () => frame(FrameType.DATA, 0, 1, NONE)],
@@ -130,7 +130,7 @@ test('the preface and the first SETTINGS', () => {
   }
 });
 
-/** What a peer may send, and the resets that answer it; the connection goes on. */
+/** Frames of a peer, and the resets that answer them; the connection goes on. */
 const STREAM_ERRORS: readonly [string, string[], (f: ServerFixture) => Uint8Array[]][] = [
   [
     'DATA after END_STREAM',

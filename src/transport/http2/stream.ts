@@ -21,7 +21,7 @@ export abstract class Http2Stream {
   queue: SendQueue | undefined = undefined;
   /** Once the queue is empty, `writeEnd` is due. */
   endPending = false;
-  /** Bytes in the queue from which on whoever sends many messages is told to wait. */
+  /** Bytes in the queue from which on a sender of many messages has to wait. */
   queueBytesHigh = STREAM_QUEUE_BYTES_HIGH;
   /** `drained` is due when the queue is short. */
   wantsDrain = false;

@@ -1,4 +1,4 @@
-/** What is wrong with a member's data, and where. */
+/** A damage in a member's data, and its place. */
 export interface Damage {
   readonly part: 'log' | 'database' | 'index';
   readonly file: string;

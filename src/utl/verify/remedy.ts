@@ -1,4 +1,4 @@
-/** What an operator does about a damage: it depends on what else there is. */
+/** The remedy for a damage: it depends on what else there is. */
 import type { Damage } from './damage.js';
 
 export interface Situation {

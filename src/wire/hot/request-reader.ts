@@ -1,6 +1,6 @@
 /**
- * What the hot decoders share: one reader for all of them (they never nest and never keep it), and the strict field
- * checks of the table codec.
+ * The common part of the hot decoders: one reader for all of them (they never nest and never keep it), and the strict
+ * field checks of the table codec.
  */
 import { ByteReader } from '../../stdx/index.js';
 import { readEnum, readKey, readLength, skipValue, WIRE_LENGTH, WIRE_VARINT, wrongWireType } from '../tag.js';

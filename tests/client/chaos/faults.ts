@@ -1,4 +1,4 @@
-/** What goes wrong in a round. Each fault ends with everything as it was, though not yet recovered. */
+/** The fault of a round. Each ends with everything as it was, though not yet recovered. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../../src/exports/client.js';
 import type { Prng } from '../../../src/stdx/index.js';

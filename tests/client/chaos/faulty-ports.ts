@@ -6,7 +6,7 @@ import { connected } from '../../../src/node/connector.js';
 import { systemRandom } from '../../../src/node/random.js';
 import type { ByteStream, ByteStreamHandlers } from '../../../src/platform/index.js';
 
-/** `silent`: nothing arrives in either direction, and nobody is told, as with a broken cable. */
+/** `silent`: nothing arrives in either direction, and neither end notices, as with a broken cable. */
 export type Mode = 'open' | 'silent' | 'refused';
 
 const UNSET: ByteStreamHandlers = { onData: () => {}, onDrain: () => {}, onClose: () => {} };
@@ -16,7 +16,7 @@ class FaultyStream implements ByteStream {
   readonly #inner: ByteStream;
   readonly #faults: FaultyPorts;
   #handlers = UNSET;
-  /** What came in, and went out, while the cable was broken: TCP would send it again. */
+  /** Bytes that came in, and went out, while the cable was broken: TCP would send them again. */
   #held: (() => void)[] = [];
 
   constructor(inner: ByteStream, faults: FaultyPorts) {

@@ -1,4 +1,6 @@
-/** What really happened, as a healthy connection tells it before anything is compacted; everybody else is held against it. */
+/**
+ * The history as a healthy connection reports it before anything is compacted; all other clients are held against it.
+ */
 import assert from 'node:assert/strict';
 import type { Client } from '../../../src/exports/client.js';
 import { decodeUtf8 } from '../../../src/stdx/index.js';

@@ -34,7 +34,7 @@ const ADDRESSES = '10.213.78';
 const CATCH_UP_MS = 60_000;
 const PREFIX = 'chaos/';
 
-/** Puts, deletes and transactions on a few keys, as fast as they are answered, until it is told to end. */
+/** Puts, deletes and transactions on a few keys, as fast as they are answered, until it is stopped. */
 async function write(client: Client, prng: Prng, signal: AbortSignal): Promise<void> {
   const keys = client.prefix(PREFIX);
   for (let count = 0; !signal.aborted; count++) {
@@ -46,7 +46,7 @@ async function write(client: Client, prng: Prng, signal: AbortSignal): Promise<v
       : prng.chance(0.3)
         ? client.txn({ do: [keys.ops.put(key, `${count}`), keys.ops.put(other, `${count}`)] }, options)
         : keys.put(key, `${count}`, options);
-    // What became of it, the history will tell.
+    // The history will show the outcome.
     await done.catch(() => {});
     await new Promise((resolve) => setTimeout(resolve, prng.below(4)));
   }

@@ -7,7 +7,7 @@ export const NOW_MS = Date.parse('2030-06-01T12:00:00Z');
 const DAY_SECONDS = 86_400;
 export const CLUSTER_ID = 0xcafen;
 
-/** What a member counts after ten quiet days. */
+/** A member's counters after ten quiet days. */
 const COUNTERS: Readonly<Record<string, number | string>> = {
   process_start_time_seconds: NOW_MS / 1000 - 10 * DAY_SECONDS,
   process_open_fds: 60,

@@ -1,6 +1,6 @@
 import type { Script } from '../script.js';
 
-/** What etcdctl 3.5 still does with files. */
+/** Commands on files that etcdctl 3.5 still has. */
 export const FILES: Script = {
   commands: {
     files: [

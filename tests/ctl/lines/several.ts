@@ -1,6 +1,6 @@
 import type { Script } from '../script.js';
 
-/** What takes more than one member. */
+/** Commands that take more than one member. */
 export const SEVERAL: Script = {
   members: 3,
   commands: {

@@ -18,7 +18,7 @@ export interface Outcome {
   readonly answer?: Fields;
 }
 
-/** What comes next on a stream. */
+/** The next message of a stream. */
 export type Arrival = { readonly answer: Fields } | { readonly end: Outcome } | 'silence';
 
 export interface ChannelStream {

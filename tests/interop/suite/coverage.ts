@@ -1,4 +1,4 @@
-/** What the cases touched: methods, fields of requests that were not left at their defaults, and failures. */
+/** The coverage of the cases: methods, fields of requests that were not left at their defaults, and failures. */
 import { Kind, type MessageType, RPC_METHODS, type RpcMethod } from '../../../src/wire/index.js';
 import type { ErrorRow } from './error-rows.js';
 import { type Fields, messageOf, shortName } from './rpc.js';

@@ -1,7 +1,7 @@
 /**
- * Every failure that a client can be told, numbered by table and row (1 KV and lease, 2 cluster and maintenance,
- * 3 availability, 4 auth, 5 election and lock), and the case that provokes it. A run checks that real etcd said so in that
- * case; the few that cannot be provoked on purpose say why.
+ * Every failure that a client can get, numbered by table and row (1 KV and lease, 2 cluster and maintenance, 3
+ * availability, 4 auth, 5 election and lock), and the case that provokes it. A run checks that real etcd said so in
+ * that case; the few that cannot be provoked on purpose say why.
  */
 
 export interface ErrorRow {

@@ -1,4 +1,4 @@
-/** What is of one run alone goes; nothing else does. */
+/** Values of one run alone go; nothing else does. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { NormalForm } from './normal-form.js';

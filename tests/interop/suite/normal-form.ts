@@ -15,7 +15,7 @@ const REVISION_FIELDS: ReadonlySet<string> = new Set([
   'hash_revision',
   'rev',
 ]);
-/** Numbers that every run has others of; that there is one is told. */
+/** Numbers that differ from run to run; only their presence is kept. */
 const COUNTERS: ReadonlySet<string> = new Set([
   'raft_term',
   'raftTerm',
@@ -39,7 +39,7 @@ export class NormalForm {
   authRevision = 0;
   readonly #names = new Map<string, string>();
 
-  /** What is shown in place of a number or a text of this run alone. */
+  /** The placeholder of a number or a text of this run alone. */
   name(text: string, shown: string): void {
     this.#names.set(text, shown);
   }
@@ -120,7 +120,7 @@ export class NormalForm {
     return value.toString();
   }
 
-  /** A message, with the names of what it tells of. */
+  /** A message, with names for its numbers. */
   text(value: string): string {
     let out = value;
     for (const [text, shown] of this.#names) if (text.length > 8) out = out.replaceAll(text, shown);
@@ -138,7 +138,7 @@ function enumName(field: MessageField, value: unknown): unknown {
   return Object.entries(field.enumType!.values).find(([, each]) => each === number)?.[0] ?? value;
 }
 
-/** What stands in a list for an element that is a default. */
+/** An element of a list that is a default. */
 function zeroOf(field: MessageField): unknown {
   return field.kind === Kind.BYTES || field.kind === Kind.STRING ? '' : 0;
 }

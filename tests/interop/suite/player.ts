@@ -89,7 +89,7 @@ async function begin(conversation: Conversation): Promise<void> {
 
 const ROLES = ['leader', 'follower', 'other'] as const;
 
-/** Whether the members hold the same state, as far as the revision tells. */
+/** True if the members hold the same state, as far as the revision shows. */
 async function agree(conversation: Conversation): Promise<boolean> {
   const revisions = new Set<unknown>();
   for (const at of ROLES) {
@@ -99,7 +99,7 @@ async function agree(conversation: Conversation): Promise<boolean> {
   return revisions.size === 1;
 }
 
-/** What cannot be wiped (a member may have died) is written down, and the next case gets a new cluster. */
+/** A cluster that cannot be wiped (a member may have died) is written down, and the next case gets a new one. */
 async function isWiped(conversation: Conversation): Promise<boolean> {
   try {
     await wipe(conversation);

@@ -1,4 +1,4 @@
-/** What many cases begin with. */
+/** The common beginning of many cases. */
 import type { Conversation } from './conversation.js';
 import type { Fields } from './rpc.js';
 
@@ -36,7 +36,7 @@ export interface Users {
   >;
 }
 
-/** Makes root, and whoever else is asked for, and switches auth on. Gives back root's token. */
+/** Makes root and the given users, and switches auth on. Returns root's token. */
 export async function enableAuth(t: Conversation, { users = {}, roles = {} }: Users = {}): Promise<string> {
   await t.do('Auth/UserAdd', { name: 'root', password: ROOT_PASSWORD });
   await t.do('Auth/UserGrantRole', { user: 'root', role: 'root' });

@@ -1,4 +1,4 @@
-/** What a case is played against: how many members, how they are reached, and in which protocol. */
+/** The cluster for a case: how many members, how they are reached, and in which protocol. */
 
 export type Members = 1 | 3;
 export type Security = 'plain' | 'tls';

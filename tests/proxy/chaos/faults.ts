@@ -1,4 +1,4 @@
-/** What goes wrong in a round. Each fault ends with all processes up again, though not yet at work. */
+/** The faults of a round. Each ends with all processes up again, though not yet at work. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Prng } from '../../../src/stdx/index.js';
 import type { ClusterProcess, MemberProcess } from '../../harness/index.js';

@@ -20,7 +20,7 @@ const { values: flags } = parseArgs({
   options: {
     rounds: { type: 'string', default: '100' },
     seed: { type: 'string', default: String(Date.now() % 1_000_000) },
-    /** Whose members: quoin or etcd. */
+    /** The members' program: quoin or etcd. */
     program: { type: 'string', default: 'quoin' },
     /** Plain streams to each proxy. */
     streams: { type: 'string', default: '5' },
@@ -35,7 +35,7 @@ const PROXIES = 2;
 const CATCH_UP_MS = 30_000;
 const MEMBER_FLAGS = ['--heartbeat-interval=50', '--election-timeout=500'];
 
-/** Puts, deletes and transactions on a few keys until it is told to end; what became of them the history tells. */
+/** Puts, deletes and transactions on a few keys until the signal; their outcome is in the history. */
 async function write(client: Client, prng: Prng, signal: AbortSignal): Promise<void> {
   const keys = client.prefix(PREFIX);
   for (let count = 0; !signal.aborted; count++) {

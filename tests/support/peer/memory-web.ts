@@ -14,17 +14,17 @@ interface Pipe {
 
 export interface WebLink {
   readonly url: string;
-  /** How many connections were made to the URL before this one. */
+  /** The number of earlier connections to the URL. */
   readonly ordinal: number;
   readonly ends: readonly [MemoryStream, MemoryStream];
-  /** Nothing moves, and neither end is told. */
+  /** Nothing moves, and neither end notices. */
   isFrozen: boolean;
   /** Bytes a millisecond each way; undefined for no bound. */
   rate: number | undefined;
   readonly pipes: readonly [Pipe, Pipe];
 }
 
-/** What a slow connection takes from its sender beyond what it has delivered. */
+/** Bytes that a slow connection takes from its sender beyond what it has delivered. */
 const PIPE_BYTES_MAX = 4_194_304;
 
 const TICK_MS = 5;
@@ -38,7 +38,7 @@ function pipe(from: MemoryStream, to: MemoryStream): Pipe {
 export class MemoryWeb {
   readonly clock: ManualClock;
   readonly links: WebLink[] = [];
-  /** How often a host has begun to listen: no two of them draw the same numbers. */
+  /** The number of hosts that have begun to listen: no two of them draw the same numbers. */
   lives = 0;
   /** Called with each new connection, to make it slow or frozen. */
   onConnect: ((link: WebLink) => void) | undefined;

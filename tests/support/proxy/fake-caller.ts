@@ -1,4 +1,4 @@
-/** A caller's Watch stream, which holds what it is told against what has happened. */
+/** A caller's Watch stream, which compares its events with the real history. */
 import assert from 'node:assert/strict';
 import { decodeUtf8, type Prng } from '../../../src/stdx/index.js';
 import type { StreamCall } from '../../../src/transport/index.js';
@@ -6,7 +6,7 @@ import { type WatchCreateRequest, WatchRequest, WatchResponse } from '../../../s
 import { type Change, type Interval, isWithin } from './fake-members.js';
 
 interface SeenWatch extends Interval {
-  /** The first revision that it shall be told of; 0 before it knows what "now" is. */
+  /** The revision from which on it gets events; 0 before it knows what "now" is. */
   from: number;
   readonly seen: Change[];
   isCanceled: boolean;
@@ -94,7 +94,7 @@ export class FakeCaller {
     return !this.#isSlow;
   }
 
-  /** Whether a watch has been told exactly what has happened up to a revision, and perhaps more. */
+  /** Asserts that a watch has got every event up to a revision, and perhaps more. */
   #checkUpTo(watch: SeenWatch, revision: number): void {
     const expected = this.#changes.filter(
       (change) => change.revision >= watch.from && change.revision <= revision && isWithin(watch, change.key),

@@ -1,5 +1,5 @@
 /**
- * Members that know nothing but Watch, over a history in memory: each is as far as it likes, delivers when it is told to,
+ * Members that know nothing but Watch, over a history in memory: the test decides how far each is and when it delivers,
  * and may break its streams with answers still on their way.
  */
 import type { Engine } from '../../../src/client/index.js';

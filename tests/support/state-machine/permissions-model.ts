@@ -32,7 +32,7 @@ interface Touch {
 class World {
   readonly auth = new AuthStore();
   readonly leases = new Map<bigint, Uint8Array[]>();
-  /** What each user was granted, flat. */
+  /** Each user's grants, flat. */
   readonly grants = new Map<string, readonly Permission[]>();
 
   constructor(prng: Prng) {
@@ -110,7 +110,7 @@ function drawEnd(prng: Prng): Uint8Array {
   return prng.chance(0.2) ? OPEN : prng.pick(KEYS);
 }
 
-/** An interval that holds a key: what an empty one needs is nobody's concern. */
+/** An interval that holds a key: the needs of an empty one do not matter. */
 function drawInterval(prng: Prng): { key: Uint8Array; rangeEnd: Uint8Array } {
   for (;;) {
     const interval = { key: prng.pick(KEYS), rangeEnd: drawEnd(prng) };

@@ -6,7 +6,7 @@ import { RECV_MESSAGE_BYTES_DEFAULT } from '../../../src/transport/grpc/limits.j
 import type { ServerOptions } from '../../../src/transport/grpc/server-options.js';
 import type { ManualClock } from '../manual-clock.js';
 
-/** What happened on the server's side, for the test to look at. */
+/** Events on the server's side, for the test. */
 export interface EchoLog {
   readonly events: string[];
   /** Calls of `/test.Echo/Later`, answered by the test. */

@@ -64,7 +64,7 @@ function control(prng: Prng, id: number): Uint8Array {
   }
 }
 
-/** What a client sends: the preface, SETTINGS, calls, and control frames between them. */
+/** A client's frames: the preface, SETTINGS, calls, and control frames between them. */
 export function clientConversation(prng: Prng): Uint8Array[] {
   const peer = new RawPeer();
   const frames = [peer.opening(settings(prng))];
@@ -91,7 +91,7 @@ export function clientConversation(prng: Prng): Uint8Array[] {
   return frames;
 }
 
-/** What a server sends a client that has made calls 1, 3, 5 ... */
+/** A server's frames for a client that has made calls 1, 3, 5 ... */
 export function serverConversation(prng: Prng, calls: number): Uint8Array[] {
   const peer = new RawPeer();
   const frames = [frame(FrameType.SETTINGS, 0, 0, settings(prng))];

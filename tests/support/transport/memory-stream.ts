@@ -31,7 +31,7 @@ export class MemoryStream implements ByteStream {
 
   write(bytes: Uint8Array): boolean {
     if (this.closed || this.#ending) return false;
-    // By reference: who changes them too early is found out.
+    // By reference: a writer that changes them too early fails its test.
     this.#outgoing.push(bytes);
     this.bufferedBytes += bytes.length;
     if (this.bufferedBytes < HIGH_WATER_BYTES) return true;
@@ -64,7 +64,7 @@ export class MemoryStream implements ByteStream {
     if (this.#peer !== undefined) this.#peer.#close();
   }
 
-  /** What was written and not delivered yet, taken away. */
+  /** Takes away what was written and not delivered yet. */
   take(): Uint8Array {
     const bytes = concatBytes(this.#outgoing);
     this.#outgoing = [];

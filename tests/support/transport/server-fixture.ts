@@ -33,7 +33,7 @@ export class ServerFixture {
     return this.frames();
   }
 
-  /** What the server has sent since. */
+  /** The server's bytes since the last look. */
   frames(): RawFrame[] {
     while (this.clock.runDeferred());
     return this.peer.read(this.serverEnd.take());

@@ -19,7 +19,7 @@ export function CaptionBar(props: {
   const telling = createMemo(() => tellingOf(story(), props.session));
   const auto = createAutoPlay(story(), telling);
   let next!: HTMLButtonElement;
-  // Who has chosen something goes on with the space bar, and does not choose it again.
+  // After a choice the reader goes on with the space bar, and does not choose it again.
   const told = () => story().scenario()?.scenario.id ?? telling().kind;
   createEffect(
     on(told, () =>
@@ -92,7 +92,7 @@ function CaptionText(props: { readonly telling: Telling }): JSX.Element {
   );
 }
 
-/** What stays back: playing by itself, breaking a rule, and more to read. */
+/** Controls in the background: playing by itself, breaking a rule, and more to read. */
 function Side(props: {
   readonly session: Session;
   readonly isLesson: boolean;

@@ -1,4 +1,7 @@
-/** What is behind "more": why it happens, where that is written, what can be done beside the lesson; then the inspector. */
+/**
+ * The panel behind "more": why it happens, where that is written, what can be done beside the lesson; then the
+ * inspector.
+ */
 import { type JSX, Match, Show, Switch } from 'solid-js';
 import { ScenarioCard } from '../gallery/ScenarioCard.js';
 import { t } from '../i18n/index.js';

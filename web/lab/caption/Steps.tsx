@@ -1,4 +1,4 @@
-/** The guided steps by number; the one that is told has its name. */
+/** The guided steps by number; the present one has its name. */
 import { For, type JSX, Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import { LESSON_IDS } from '../lessons/courses.js';

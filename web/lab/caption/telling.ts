@@ -1,6 +1,6 @@
 /**
- * What stands under the stage, whatever is told: one sentence, and what one press of a key does. It is derived from the
- * story, so that lessons, scenarios, shared runs and the first minute are read and handled alike.
+ * The text under the stage, for lessons, scenarios, shared runs and the first minute alike: one sentence, and what one
+ * press of a key does. It is derived from the story.
  */
 
 import { scenarioText } from '../gallery/text-of.js';
@@ -12,10 +12,10 @@ import type { Session } from '../session/session.js';
 
 export interface Telling {
   readonly kind: 'first-minute' | 'lesson' | 'free' | 'scenario' | 'shared' | 'none';
-  /** What it is part of, in small letters; may be empty. */
+  /** The larger whole, in small letters; may be empty. */
   readonly topic: string;
   readonly caption: string;
-  /** What a press does, in a word or two. */
+  /** The effect of a press, in a word or two. */
   readonly next: string;
   readonly forward: () => void;
   /** Undefined: there is nothing to go back to. */
@@ -121,7 +121,7 @@ function sharedTelling(story: Story, session: Session): Telling {
   };
 }
 
-/** Somebody closed what was told and did not open anything else. */
+/** The reader closed the story and did not open anything else. */
 function plainTelling(story: Story, session: Session): Telling {
   return {
     kind: 'none',

@@ -9,7 +9,7 @@ import { serving } from './compose.js';
 export function ActBar(props: { readonly session: Session }): JSX.Element {
   const [key, setKey] = createSignal('x');
   const [value, setValue] = createSignal('1');
-  /** 0: whoever leads. */
+  /** 0: the leader. */
   const [chosen, setChosen] = createSignal(0);
   const members = () => props.session.view().members.filter((member) => member.state !== 'absent');
   const via = () => chosen() || serving(members());
@@ -20,7 +20,7 @@ export function ActBar(props: { readonly session: Session }): JSX.Element {
   const { session } = props;
   const put = () => {
     session.act({ kind: 'put', via: via(), key: key(), value: value() });
-    // The next put is told from this one.
+    // The next put continues from this one.
     if (/^\d{1,8}$/.test(value())) setValue(String(Number(value()) + 1));
   };
   const remove = () => session.act({ kind: 'delete', via: via(), key: key() });
@@ -86,7 +86,7 @@ function ShortField(props: {
   );
 }
 
-/** What is rarely wanted, and concerns the cluster as a whole. */
+/** Rare controls, and those of the cluster as a whole. */
 function ClusterMenu(props: { readonly session: Session; readonly via: number }): JSX.Element {
   let menu!: HTMLDetailsElement;
   const choose = (action: LabAction) => {

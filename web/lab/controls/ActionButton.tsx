@@ -6,7 +6,7 @@ export function ActionButton(props: {
   readonly name: string;
   readonly text: TextKey;
   readonly onAct: () => void;
-  /** Path data of a sign that stands for the text, which is then told by the tooltip. */
+  /** Path data of a sign in place of the text, which is in the tooltip then. */
   readonly icon?: string;
   readonly primary?: boolean;
   readonly disabled?: boolean;

@@ -1,4 +1,4 @@
-/** What can be done to a member, as far as its state allows it. */
+/** Actions on a member, as far as its state allows them. */
 import { For, type JSX } from 'solid-js';
 import type { LabAction, MemberView } from '../../../src/lab/index.js';
 import { type TextKey, t } from '../i18n/index.js';

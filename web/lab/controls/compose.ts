@@ -2,7 +2,10 @@
 import type { LabAction, MemberView } from '../../../src/lab/index.js';
 import { presentLeader } from '../log/box.js';
 
-/** The member that should be asked: the leader, or whoever serves clients; not `except` if it can be helped; 0: none. */
+/**
+ * The member that should be asked: the leader, or another one that serves clients; not `except` if it can be helped; 0:
+ * none.
+ */
 export function serving(members: readonly MemberView[], except = 0): number {
   const leader = presentLeader(members);
   if (leader !== undefined && leader.state === 'up' && leader.id !== except) return leader.id;

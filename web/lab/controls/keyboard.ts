@@ -5,12 +5,12 @@ import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';
 import { isolate } from './compose.js';
 
-/** What a key may press by itself. */
+/** Elements that a key may press by themselves. */
 const CONTROLS = 'button, a, summary';
 
 /** Takes the keys of the page until the returned function is called. */
 export function followKeys(session: Session, openHelp: () => void): () => void {
-  /** What was clicked last keeps the focus, but nobody means to press it again with the space bar. */
+  /** The last clicked button keeps the focus, but the space bar is not meant for it. */
   let clicked: Element | null = null;
   const onPointer = ({ target }: PointerEvent) => {
     clicked = target instanceof Element ? target.closest(CONTROLS) : null;
@@ -37,7 +37,7 @@ function isTyping(event: KeyboardEvent, clicked: Element | null): boolean {
   return event.key === ' ' && control !== null && control !== clicked;
 }
 
-/** While something is told, the keys of a presenter's clicker go on and back. */
+/** During a story the keys of a presenter's clicker go on and back. */
 function tell(session: Session, { key, repeat }: KeyboardEvent): boolean {
   const telling = tellingOf(storyOf(session), session);
   if (key === ' ' || key === 'ArrowRight' || key === 'PageDown') {
@@ -49,7 +49,7 @@ function tell(session: Session, { key, repeat }: KeyboardEvent): boolean {
   return true;
 }
 
-/** Whether the key meant something. */
+/** True if the key meant something. */
 function press(session: Session, event: KeyboardEvent, openHelp: () => void): boolean {
   if (!storyOf(session).isLabOpen() && tell(session, event)) return true;
   switch (event.key) {

@@ -1,4 +1,4 @@
-/** Scenarios about who leads (thesis 3.4, 3.6, 6.2, 9.6). */
+/** Scenarios about elections (thesis 3.4, 3.6, 6.2, 9.6). */
 import { valueIn } from '../lessons/observe.js';
 import type { Scenario } from './scenario.js';
 import {

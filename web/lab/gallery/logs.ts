@@ -21,13 +21,13 @@ const campaign = (atMs: number, member: number): Cue => [atMs, { kind: 'campaign
 const split = (atMs: number, ...groups: number[][]): Cue => [atMs, { kind: 'partition', groups }];
 
 /**
- * A message takes 100 ms, so whoever campaigns at t leads from t + 205 on, and what it sends then would arrive at t + 305.
- * Cuts at t + 250 leave it alone with entries of its own term. A term in which somebody else got the votes has to be
+ * A message takes 100 ms, so a candidate of t leads from t + 205 on, and its messages then would arrive at t + 305.
+ * Cuts at t + 250 leave it alone with entries of its own term. A term in which another member got the votes has to be
  * passed over: then a first campaign fails and a second one follows.
  */
 const SIX_LOGS: readonly Cue[] = [
   put(0, 1, 'a', '1'),
-  // f: entries of an early term that nobody else has.
+  // f: entries of an early term that no other member has.
   campaign(500, 7),
   split(750, [7], [1, 2, 3, 4, 5, 6]),
   put(800, 7, 'f', '1'),

@@ -1,4 +1,4 @@
-/** Scenarios about who belongs to the cluster and how many of them it needs (thesis 4). */
+/** Scenarios about the cluster's members, and the number of them that it needs (thesis 4). */
 import { agree, running, valueIn } from '../lessons/observe.js';
 import type { Scenario } from './scenario.js';
 import { FIRST_CAMPAIGN, leads, missing, operation, PLAIN, script } from './staging.js';

@@ -1,11 +1,11 @@
-/** What an entry of the gallery is: a script that gives the same run to everybody, and what is seen in it. */
+/** An entry of the gallery: a script that gives the same run to every reader, and what is seen in it. */
 import type { InvariantName, LabScript, LabView, RunHistory } from '../../../src/lab/index.js';
 
 /** A run at its end. */
 export interface Outcome {
   readonly view: LabView;
   readonly history: RunHistory;
-  /** What was at a time on the way. */
+  /** The view at a time on the way. */
   readonly at: (ms: number) => LabView;
 }
 
@@ -29,7 +29,7 @@ export interface Scenario {
   readonly speed: number;
   /** The member to look at; 0: none in particular. */
   readonly look: number;
-  /** What did not come out as the text says; nothing if all did. */
+  /** The differences between the run and the text; none if all came out. */
   readonly missing: (outcome: Outcome) => readonly string[];
   /** Invariants that fail without any rule being switched off, by an option that is unsafe. */
   readonly fails?: readonly InvariantName[];

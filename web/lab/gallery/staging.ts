@@ -12,8 +12,8 @@ import type { Outcome } from './scenario.js';
 export type Cue = readonly [atMs: number, action: LabAction];
 
 /**
- * Member 1 campaigns when all members have read their disks and before any timer ends, so that everybody knows who leads
- * at first.
+ * Member 1 campaigns when all members have read their disks and before any timer ends, so that the first leader is
+ * known.
  */
 export const FIRST_CAMPAIGN: Cue = [800, { kind: 'campaign', member: 1 }];
 /** By then all members have published themselves and serve clients. */
@@ -64,17 +64,17 @@ export function directed(
   ]);
 }
 
-/** A list of what does not hold, in words for whoever maintains the scenario. */
+/** A list of expectations that do not hold, in words for the scenario's maintainer. */
 export function missing(...facts: readonly (readonly [holds: boolean, what: string])[]): readonly string[] {
   return facts.filter(([holds]) => !holds).map(([, what]) => what);
 }
 
-/** Terms in which somebody led. */
+/** Terms that had a leader. */
 export function ledTerms({ history }: Outcome): readonly number[] {
   return [...new Set(history.spans.filter(({ role }) => role === 'leader').map(({ term }) => term))];
 }
 
-/** Whether a member was in a role at some time behind `fromMs`. */
+/** True if a member was in a role at some time behind `fromMs`. */
 export function wasIn({ history }: Outcome, member: number, role: string, fromMs = 0): boolean {
   return history.spans.some((span) => span.member === member && span.role === role && span.fromMs >= fromMs);
 }

@@ -47,7 +47,7 @@ export function setLanguage(next: Language): void {
   }
 }
 
-/** What the address asks for counts for this page only. */
+/** The address's choice counts for this page only. */
 export function setLanguageOnce(asked: string | null): void {
   if (asked === 'en' || asked === 'zh-CN') setLanguageSignal(asked);
 }

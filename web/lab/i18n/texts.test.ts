@@ -41,7 +41,7 @@ test('no key is in two dictionaries', () => {
   assert.deepEqual(keys.length, new Set(keys).size);
 });
 
-/** What stands under the stage is read from the last row, the rest behind "more". */
+/** The text under the stage is read from the last row, the rest behind "more". */
 const LIMITS: readonly (readonly [suffix: string, words: number, ideographs: number])[] = [
   ['.caption', 15, 30],
   ['.intro', 15, 30],

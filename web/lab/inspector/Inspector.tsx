@@ -1,4 +1,4 @@
-/** What is selected, in words and numbers; with nothing selected, the requests of clients so far. */
+/** The selection in words and numbers; without one, the requests of clients so far. */
 import { createMemo, type JSX, Match, Show, Switch } from 'solid-js';
 import type { MessageView } from '../../../src/lab/index.js';
 import { t } from '../i18n/index.js';

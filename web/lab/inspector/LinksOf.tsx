@@ -1,4 +1,4 @@
-/** The links of a member as buttons, for those who do not click on lines. */
+/** The links of a member as buttons: lines are hard to click, and out of reach for the keyboard. */
 import { For, type JSX } from 'solid-js';
 import type { MemberView } from '../../../src/lab/index.js';
 import { t } from '../i18n/index.js';

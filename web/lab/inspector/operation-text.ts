@@ -15,7 +15,7 @@ export function operationText(operation: OperationView): string {
   return t(NAMES[operation.kind], { key: operation.key, value: operation.value });
 }
 
-/** What is behind a step, with the numbers that are known. */
+/** The explanation of a step, with the numbers that are known. */
 export function stepText(operation: OperationView, step: OperationStepName): string {
   const values = {
     via: operation.via,

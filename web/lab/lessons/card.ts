@@ -1,11 +1,11 @@
 /**
- * What a lesson is made of. A card has a caption, lets something happen in the real run, and waits for it: it looks at
- * the view behind each event and never says what comes out. So a lesson is told by the server's own code, and goes
- * another way if that code does.
+ * The parts of a lesson. A card has a caption, lets something happen in the real run, and waits for it: it looks at the
+ * view behind each event and never says what comes out. So a lesson is played by the server's own code, and goes another
+ * way if that code does.
  */
 import type { LabAction, LabScript, LabView } from '../../../src/lab/index.js';
 
-/** What cards found out and later ones and the texts speak of, such as `leader` or `term`. */
+/** Findings of cards for later ones and the texts, such as `leader` or `term`. */
 export type Notes = Readonly<Record<string, number | string>>;
 
 export interface Card {
@@ -19,11 +19,11 @@ export interface Card {
   readonly limitMs: number;
   /** Which of the two phases of a write it belongs to. */
   readonly phase?: 'copy' | 'commit';
-  /** Whom and what the caption speaks of. */
+  /** The members and values that the caption names. */
   readonly enter: (view: LabView, notes: Notes) => Notes;
-  /** What is done to the cluster; nothing: time only passes. */
+  /** Actions on the cluster; none: time only passes. */
   readonly actions: (view: LabView, notes: Notes) => readonly LabAction[];
-  /** What the explanation speaks of, once it has happened. What holds at one step of an event holds behind it, too. */
+  /** The condition for the explanation. If it holds at one step of an event, it holds behind it, too. */
   readonly reached: (view: LabView, notes: Notes) => Notes | null;
   /** The member to look at; 0: none. */
   readonly look: (notes: Notes) => number;

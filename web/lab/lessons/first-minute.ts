@@ -1,5 +1,5 @@
 /**
- * What a newcomer sees first: a cluster that has its leader and is beating, and one thing to do to it. What the page says
+ * A newcomer's first view: a cluster that has its leader and is beating, and one thing to do to it. The page's text
  * follows from the run.
  */
 import { type Accessor, createSignal, type Setter } from 'solid-js';
@@ -7,7 +7,9 @@ import { type LabScript, type LabView, labScript } from '../../../src/lab/index.
 import type { Session } from '../session/session.js';
 import { candidateOf, leaderOf } from './observe.js';
 
-/** `steady`: a leader is at work; `silent`: it was killed; `voting`: somebody campaigns; `recovered`: another one leads. */
+/**
+ * `steady`: a leader is at work; `silent`: it was killed; `voting`: a member campaigns; `recovered`: another one leads.
+ */
 export type FirstMinutePhase = 'off' | 'steady' | 'silent' | 'voting' | 'recovered';
 
 /** Raft as the paper has it, with a leader and a write behind it, so that there is something that could be lost. */

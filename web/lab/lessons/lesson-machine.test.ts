@@ -13,7 +13,7 @@ import {
 } from './lesson-machine.js';
 import { rehearse } from './rehearse.js';
 
-/** A session without a screen. `settle` plays as long as somebody wants it played. */
+/** A session without a screen. `settle` plays as long as a lesson wants it played. */
 class Player implements LessonPort {
   run!: LabRun;
   shown!: LabView;

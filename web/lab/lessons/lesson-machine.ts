@@ -36,13 +36,13 @@ export interface Bookmark {
   readonly event: number;
 }
 
-/** Where the run stood still, and what was told there. */
+/** A place where the run stood still, and its text. */
 interface Stop {
   readonly place: Place;
   readonly state: LessonState;
 }
 
-/** What lessons need of whoever shows the run. */
+/** The player as lessons need it. */
 export interface LessonPort {
   view(): LabView;
   act(action: LabAction): Promise<void>;
@@ -99,7 +99,7 @@ export class LessonMachine {
     return this.lesson?.cards[this.#state.card];
   }
 
-  /** Whether there is a stop to go back to. */
+  /** True if there is a stop to go back to. */
   get canGoBack(): boolean {
     return this.#at > 0 || this.#state.phase === 'running';
   }
@@ -178,7 +178,7 @@ export class LessonMachine {
     this.#resume(card);
   }
 
-  /** What has happened once is shown again as it was. */
+  /** Past events are shown again as they were. */
   #repeat(stop: Stop): void {
     const { place, state } = stop;
     this.#become({ ...state, phase: 'running' });
@@ -219,7 +219,7 @@ export class LessonMachine {
     const { phase } = this.#state;
     if (phase === 'loading' || phase === 'free') return;
     this.#port.setPauseWhen(null);
-    // What was in the middle of happening begins again afterwards.
+    // Events under way begin again afterwards.
     const stop = this.#trail[this.#at]!;
     this.#left = { bookmark: { script: this.#port.script(), event: stop.place.event }, stop };
     this.#become({ ...this.#state, phase: 'free' });
@@ -266,7 +266,7 @@ export class LessonMachine {
     this.#port.play();
   }
 
-  /** Whether the run shall stand still behind this view. */
+  /** True if the run shall stand still behind this view. */
   #observe(card: Card, view: LabView): boolean {
     if (this.#state.phase !== 'running') return false;
     const reached = card.reached(view, this.#state.notes);

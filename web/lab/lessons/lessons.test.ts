@@ -10,7 +10,7 @@ import { COURSES, LESSON_IDS } from './courses.js';
 import { entryOf, leaderOf, leadersOf, memberOf, operationOf } from './observe.js';
 import { rehearse, rehearseCard } from './rehearse.js';
 
-/** Other seeds elect others, after other times: the lessons must be told of those as well. */
+/** Other seeds elect others, after other times: the lessons must cope with those as well. */
 const SEEDS = [1, 2, 3, 4];
 const WORDS_A_MINUTE = 200;
 /** Read and played through. */
@@ -66,7 +66,7 @@ for (const course of COURSES) {
   }
 }
 
-/** What a reader sees of a run, without what moves all the time: timers, and where messages are. */
+/** A reader's picture of a run, without what moves all the time: timers, and where messages are. */
 function picture(view: LabView): unknown {
   return {
     members: view.members.map(({ id, state, role, term, vote, log, commit, applied, durableIndex, kv }) => {

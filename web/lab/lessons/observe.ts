@@ -1,4 +1,4 @@
-/** What lessons and scenarios ask of a view. */
+/** Questions of lessons and scenarios to a view. */
 import type { EntryView, LabView, MemberView, OperationView } from '../../../src/lab/index.js';
 
 export function memberOf(view: LabView, id: number): MemberView | undefined {
@@ -23,7 +23,7 @@ export function leadersOf(view: LabView): readonly MemberView[] {
   return running(view).filter(({ role }) => role === 'leader');
 }
 
-/** Someone who campaigns in a term of its own. */
+/** A candidate in a term of its own. */
 export function candidateOf(view: LabView): MemberView | undefined {
   return running(view).find(({ role }) => role === 'candidate');
 }
@@ -45,7 +45,7 @@ export function entryOf(member: MemberView, index: number): EntryView | undefine
   return first === undefined ? undefined : member.log[index - first.index];
 }
 
-/** Whether the member has the entry on its disk. */
+/** True if the member has the entry on its disk. */
 export function holdsDurably(member: MemberView, index: number, term: number): boolean {
   return entryOf(member, index)?.term === term && member.durableIndex >= index;
 }
@@ -55,7 +55,7 @@ export function valueIn(member: MemberView, key: string): string | undefined {
   return member.kv.find((pair) => pair.key === key)?.value;
 }
 
-/** Whether the logs end alike and everybody knows it and has applied it. */
+/** True if the logs end alike and all members know it and have applied it. */
 export function agree(members: readonly MemberView[]): boolean {
   const [first] = members;
   if (first === undefined) return false;

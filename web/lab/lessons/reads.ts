@@ -76,7 +76,7 @@ export const SERIALIZABLE: Lesson = {
   ],
 };
 
-/** What the slow member has applied meanwhile. */
+/** The slow member's applied state meanwhile. */
 function appliedNow(view: LabView, notes: Notes): Notes {
   return { applied: memberOf(view, slowIn(notes))?.applied ?? 0 };
 }

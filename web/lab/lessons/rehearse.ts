@@ -1,4 +1,4 @@
-/** Plays cards without anybody watching: to begin a course in its middle, and to test that what they wait for comes. */
+/** Plays cards without a reader: to begin a course in its middle, and to test that the awaited events come. */
 import { LabRun } from '../../../src/lab/index.js';
 import type { Card, Course, Notes } from './card.js';
 import type { Bookmark } from './lesson-machine.js';

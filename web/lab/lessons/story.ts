@@ -1,7 +1,6 @@
 /**
- * What the page tells: the first minute, a lesson, a scenario of the gallery, a shared run, or nothing in particular.
- * While it tells, the stage has the page to itself; the laboratory with all its panels opens when it is wanted. One for
- * each session.
+ * The page's story: the first minute, a lesson, a scenario of the gallery, a shared run, or nothing in particular.
+ * Meanwhile the stage has the page to itself; the laboratory with all its panels opens on demand. One for each session.
  */
 import { type Accessor, batch, createSignal, type Setter } from 'solid-js';
 import type { RunEnd } from '../../../src/lab/index.js';
@@ -23,7 +22,7 @@ export interface OpenScenario {
   readonly ended: boolean;
 }
 
-/** A run that somebody sent, from a chosen moment to where it was shared. */
+/** A shared run, from a chosen moment to where it was shared. */
 export interface SharedRun {
   readonly title: string;
   readonly fromEvent: number;
@@ -64,13 +63,13 @@ export class Story {
   readonly lesson: Accessor<LessonState>;
   readonly scenario: Accessor<OpenScenario | null>;
   readonly shared: Accessor<SharedRun | null>;
-  /** What went wrong with a link; empty if nothing did. */
+  /** The error in a link; empty if there is none. */
   readonly notice: Accessor<string>;
   readonly setNotice: Setter<string>;
   /** How fast lessons go: 1 is the usual pace. */
   readonly pace: Accessor<number>;
   readonly setPace: Setter<number>;
-  /** Whether all panels are open. */
+  /** True while all panels are open. */
   readonly isLabOpen: Accessor<boolean>;
   readonly machine: LessonMachine;
   readonly firstMinute: FirstMinute;
@@ -90,7 +89,7 @@ export class Story {
     [this.isLabOpen, this.#setLabOpen] = createSignal(false);
     this.machine = new LessonMachine(portOf(session, this.pace), (state) => setLesson(state));
     this.firstMinute = new FirstMinute(session);
-    // Whoever takes a hand in a lesson plays freely; the lesson waits.
+    // A reader who acts in a lesson plays freely; the lesson waits.
     session.onReaderActs = () => this.machine.freePlay();
   }
 
@@ -185,7 +184,7 @@ export class Story {
     return true;
   }
 
-  /** Whether the run stands still here; the stops that were passed are taken from the list. */
+  /** True if the run stands still here; the stops that were passed are taken from the list. */
   #stops(timeMs: number, stopsMs: number[]): boolean {
     const open = this.scenario();
     if (open === null) return false;

@@ -2,7 +2,7 @@
 import { type TextKey, t } from '../i18n/index.js';
 import type { Notes } from './card.js';
 
-/** `caption`: what is read while it happens; `why`: the explanation for who wants more. */
+/** `caption`: read while it happens; `why`: the explanation behind "more". */
 export type CardPart = 'caption' | 'why';
 
 export function lessonTitle(lesson: string): string {

@@ -28,7 +28,7 @@ export function LogGrid(props: { readonly session: Session }): JSX.Element {
   let track!: HTMLDivElement;
   /** Of the place for boxes, in letters. */
   const [room, setRoom] = createSignal(40);
-  /** How many columns end behind the last one shown, if the reader went back; null follows the newest entry. */
+  /** Columns behind the last one shown, if the reader went back; null follows the newest entry. */
   const [pinned, setPinned] = createSignal<number | null>(null);
   onMount(() => {
     const observer = new ResizeObserver(() => {

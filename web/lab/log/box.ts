@@ -18,7 +18,7 @@ export function entryAt(member: MemberView, index: number): EntryView | undefine
   return first === undefined ? undefined : member.log[index - first.index];
 }
 
-/** Who leads as far as a spectator can tell: the running leader of the highest term. */
+/** The leader as far as a spectator can tell: the running one of the highest term. */
 export function presentLeader(members: readonly MemberView[]): MemberView | undefined {
   let leader: MemberView | undefined;
   for (const member of members) {
@@ -38,7 +38,7 @@ export function boxOf(member: MemberView, entry: EntryView, leader: MemberView |
   };
 }
 
-/** Whether the leader's log cannot hold this very entry. */
+/** True if the leader's log cannot hold this very entry. */
 function isContradicted(entry: EntryView, leader: MemberView): boolean {
   if (entry.index > leader.lastIndex) return entry.term < leader.term;
   const theirs = entryAt(leader, entry.index);

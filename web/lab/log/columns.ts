@@ -18,12 +18,12 @@ export interface Column {
 const LETTERS_MAX = 16;
 const LETTERS_SMALL = 2;
 
-/** Whether an entry tells something of what clients want. */
+/** True if an entry belongs to a client. */
 export function isWrite({ kind }: EntryView): boolean {
   return kind === 'put' || kind === 'delete' || kind === 'txn' || kind === 'compact';
 }
 
-/** What is written in a box. */
+/** The text of a box. */
 export function entryText(entry: EntryView): string {
   // The empty entry of a new leader opens its term.
   if (entry.kind === 'empty') return t('stage.term', { term: entry.term });
@@ -41,7 +41,10 @@ export function lettersOf(text: string): number {
   return letters;
 }
 
-/** How many entries from the beginning are no client's, on any member; the last empty entries of new leaders included. */
+/**
+ * The number of entries from the beginning that are no client's, on any member; the last empty entries of new leaders
+ * included.
+ */
 function setupLength(members: readonly MemberView[], last: number): number {
   for (let index = 1; index <= last; index++) {
     if (members.some((member) => isWriteAt(member, index))) return index - 1;

@@ -1,6 +1,6 @@
 /**
- * The one screen. While something is told, the stage and the logs have it to themselves, with one sentence under them;
- * the open laboratory has all panels. On a phone inspector and time are sheets.
+ * The one screen. During a story the stage and the logs have it to themselves, with one sentence under them; the open
+ * laboratory has all panels. On a phone inspector and time are sheets.
  */
 import { createEffect, createSignal, type JSX, Match, onCleanup, onMount, Show, Switch } from 'solid-js';
 import { CaptionBar } from '../caption/CaptionBar.js';
@@ -118,7 +118,7 @@ function OpenSheet(props: {
   );
 }
 
-/** What opens the inspector; a link does not, because a click has cut it already. */
+/** Selections that open the inspector; a link does not, because a click has cut it already. */
 const LOOKED_AT = '.member, .message, .client, .log-member, .log-box';
 
 function StagePlace(props: {

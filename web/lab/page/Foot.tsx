@@ -1,4 +1,4 @@
-/** What proves that this is a run of the server's code and can be had again: seed, event, hash. */
+/** The proof that this is a run of the server's code and can be had again: seed, event, hash. */
 import { type JSX, Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';

@@ -1,4 +1,4 @@
-/** What the keys do and what the signs mean. */
+/** The meaning of keys and signs. */
 import { For, type JSX } from 'solid-js';
 import { type TextKey, t } from '../i18n/index.js';
 import { Dialog } from './Dialog.js';

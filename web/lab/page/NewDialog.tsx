@@ -93,7 +93,7 @@ export function NewDialog(props: { readonly session: Session; readonly onClose: 
   );
 }
 
-/** What the form asks for. */
+/** The values of the form. */
 function scriptOf(form: FormData): LabScript {
   const number = (name: string) => Number(form.get(name));
   const options: LabOptions = {

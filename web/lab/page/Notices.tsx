@@ -1,4 +1,4 @@
-/** What has to be said above the stage: a broken rule, a refused action, a link that cannot be opened, work under way. */
+/** Notices above the stage: a broken rule, a refused action, a link that cannot be opened, work under way. */
 import { type JSX, Show } from 'solid-js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';

@@ -1,4 +1,4 @@
-/** Red across the stage once a rule is broken: which, between whom, which write was lost, and the way to the event before. */
+/** Red across the stage once a rule is broken: the rule, the members, the lost write, and a way to the event before. */
 import { type JSX, Show } from 'solid-js';
 import type { EntryView, LabView, ViolationView } from '../../../src/lab/index.js';
 import { t } from '../i18n/index.js';
@@ -6,7 +6,7 @@ import { entryAt } from '../log/box.js';
 import { isWrite } from '../log/columns.js';
 import type { Session } from '../session/session.js';
 
-/** What is shown of all that is broken: the first violation that concerns a client's write, else the first one. */
+/** The one violation that is shown: the first that concerns a client's write, else the first one. */
 export interface Broken {
   readonly violation: ViolationView;
   /** The write that was lost or overwritten; undefined: the violation concerns none. */

@@ -5,7 +5,7 @@ import { Painter } from './painter.js';
 const FRAMES_A_SECOND = 25;
 const BITS_A_SECOND = 4_000_000;
 const TYPES: readonly string[] = ['video/webm;codecs=vp9', 'video/webm;codecs=vp8', 'video/webm'];
-/** What is in the picture. */
+/** The picture's content. */
 const PARTS = '.stage-place, .caption-text';
 
 interface Recording {

@@ -1,4 +1,4 @@
-/** What there is to see of an event: the moments on the way, if it has any, and its own view at last. */
+/** The views of an event: the moments on the way, if it has any, and its own view at last. */
 import type { LabView, ViewableRun } from '../../../src/lab/index.js';
 
 /** An event, and which of its views; the last one is the event's own. */
@@ -24,7 +24,7 @@ export function viewAtPlace(run: ViewableRun, { event, step }: Place): LabView {
   return views[Math.min(step, views.length - 1)]!;
 }
 
-/** What is seen next of the same event; undefined: the view is the event's own. */
+/** The next view of the same event; undefined: the view is the event's own. */
 export function nextWithin(run: ViewableRun, view: LabView): LabView | undefined {
   if (run.momentsOf(view.event).length === 0) return undefined;
   const views = viewsOf(run, view.event);

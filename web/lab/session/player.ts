@@ -8,7 +8,7 @@ import { nextWithin, viewsOf } from './places.js';
 
 export type PauseWhen = (view: LabView) => boolean;
 
-/** What the player needs of whoever shows the run. */
+/** The page as the player needs it. */
 export interface PlayerPort {
   run(): ViewableRun;
   view(): LabView;
@@ -105,7 +105,7 @@ export class Player {
     if (isMoment && !stops && port.speed() <= HELD_SPEED_MAX) this.#heldUntil = performance.now() + HELD_MS;
   }
 
-  /** Whether the steps of an event are looked at one by one. */
+  /** Shows the steps of an event one by one. */
   #isStepped(run: ViewableRun, event: number): boolean {
     const isSeen = this.#pauseWhen !== null || this.#port.speed() <= HELD_SPEED_MAX;
     return isSeen && run.momentsOf(event).length > 0;

@@ -1,4 +1,4 @@
-/** What the inspector shows. */
+/** The inspector's subject. */
 export type Selection =
   | { readonly kind: 'member'; readonly id: number }
   | { readonly kind: 'message'; readonly id: number }

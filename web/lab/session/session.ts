@@ -1,7 +1,7 @@
 /**
- * What the page shows and plays: a run of the engine, a place in it, and the branches that acting in the past left
- * behind. The engine is asynchronous, although it uses nothing but microtasks; all that changes a run goes through one
- * queue, so that a key pressed in the middle of a frame waits for the frame's events.
+ * The page's session: a run of the engine, a place in it, and the branches that acting in the past left behind. The
+ * engine is asynchronous, although it uses nothing but microtasks; all that changes a run goes through one queue, so
+ * that a key pressed in the middle of a frame waits for the frame's events.
  *
  * The place is an event and a simulated time: messages and timers move between events, so the time may be behind the
  * event's own, up to the next one.
@@ -46,7 +46,7 @@ export interface LoadOptions {
 
 export const SPEEDS: readonly number[] = [0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 20];
 const DEFAULT_SPEED = 0.2;
-/** What summarises a whole history is not drawn anew at every frame. */
+/** Summaries of a whole history are not drawn anew at every frame. */
 const GROWN_EVERY_MS = 100;
 /** A long replay works so long before the page is drawn. */
 const SLICE_MS = 200;
@@ -68,7 +68,7 @@ export class Session {
   readonly error: Accessor<string>;
   /** A fork or a load is under way. */
   readonly busy: Accessor<boolean>;
-  /** Changes some times a second while the run grows, for those who read its history. */
+  /** Changes some times a second while the run grows, for readers of its history. */
   readonly grown: Accessor<number>;
 
   readonly #setRun: Setter<ViewableRun>;
@@ -82,7 +82,7 @@ export class Session {
   readonly #setError: Setter<string>;
   readonly #setBusy: Setter<boolean>;
   readonly #setGrown: Setter<number>;
-  /** What clients had been answered by then is told, and not shown any more. */
+  /** Answers that clients had by then are not shown any more. */
   readonly chapter: Accessor<LabView | null>;
   readonly #setChapter: Setter<LabView | null>;
   /** An entry that must be in sight; 0: the newest ones. */
@@ -127,7 +127,7 @@ export class Session {
     return new Session(await LabRun.create(script));
   }
 
-  /** Whether the newest event is shown, so that acting needs no fork. */
+  /** True if the newest event is shown, so that acting needs no fork. */
   isLive(): boolean {
     return this.view().event >= this.run().eventCount;
   }
@@ -233,7 +233,7 @@ export class Session {
     });
   }
 
-  /** What the reader does to the cluster at the time shown. In the past that begins a branch. */
+  /** Acts on the cluster at the time shown. In the past that begins a branch. */
   act(action: LabAction): Promise<void> {
     this.onReaderActs();
     return this.direct(action);
@@ -288,7 +288,7 @@ export class Session {
     return placeOf(this.run(), this.view());
   }
 
-  /** Something new is told from this place on. */
+  /** A new story begins at this place. */
   beginChapter(place: Place): void {
     this.#setChapter(viewAtPlace(this.run(), place));
   }

@@ -1,4 +1,4 @@
-/** What can be taken away: a link with a title that plays from a chosen moment, code for another page, and a video. */
+/** Things to take away: a link with a title that plays from a chosen moment, code for another page, and a video. */
 import { createMemo, createResource, createSignal, For, type JSX, Show } from 'solid-js';
 import { type LabMark, TITLE_CHARS_MAX } from '../../../src/lab/index.js';
 import { t } from '../i18n/index.js';

@@ -10,7 +10,7 @@ export type Shared = 'told' | 'run';
 export const EMBED_WIDTH = 740;
 export const EMBED_HEIGHT = 360;
 
-/** The fragment of the lesson or scenario that is told; empty: none is. */
+/** The fragment of the present lesson or scenario; empty: there is none. */
 export function toldFragment(story: Story): string {
   const open = story.scenario();
   if (open !== null) return `gallery=${open.scenario.id}${open.broken ? '!' : ''}`;
@@ -47,7 +47,7 @@ export function embedCode(fragment: string, title: string): string {
 const escaped = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
-/** Whether the server of this page lets others frame it; a member of a cluster does not. */
+/** True if the server of this page lets others frame it; a member of a cluster does not. */
 export async function mayBeFramed(): Promise<boolean> {
   try {
     const { headers } = await fetch(location.pathname, { method: 'HEAD' });

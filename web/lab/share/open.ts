@@ -11,7 +11,7 @@ const NAMED = /^(gallery|lesson)=([A-Za-z0-9]+)(!?)$/;
 /** A link that does not say from where it is played shows so much of its end, simulated. */
 const SHOWN_MS = 2000;
 
-/** Whether there was anything to open; why something cannot be opened is said on the page, and the run stays as it is. */
+/** Returns false without anything to open; an error is shown on the page, and the run stays as it is. */
 export async function openFragment(session: Session, hash: string): Promise<boolean> {
   const fragment = hash.startsWith('#') ? hash.slice(1) : hash;
   if (fragment === '') return false;

@@ -122,7 +122,7 @@ function Client(props: Bubble & { readonly session: Session }): JSX.Element {
   );
 }
 
-/** What the client wants: `hello=world`, `read hello`. */
+/** The client's request: `hello=world`, `read hello`. */
 function askedText({ kind, key, value }: OperationView): string {
   switch (kind) {
     case 'put':

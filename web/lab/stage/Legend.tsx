@@ -21,7 +21,7 @@ const BOXES: readonly Sign[] = ['dashed', 'solid', 'filled', 'struck'];
 const COLOURS = 3;
 
 interface Explained {
-  /** What is told, and of which run; each new sentence, and each picture that stands, begins with what it shows. */
+  /** The story and its run; each new sentence, and each picture that stands, begins with what it shows. */
   readonly topic: string;
   readonly run: unknown;
   readonly signs: readonly Sign[];

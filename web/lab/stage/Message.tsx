@@ -29,7 +29,7 @@ export function Message(props: {
   readonly to: Point;
   /** Where the network is cut between them, as a place on the drawing's width. */
   readonly border: number | undefined;
-  /** What is drawn under members hides texts, too. */
+  /** Drawings under members hide texts, too. */
   readonly heightBelow: number;
 }): JSX.Element {
   const ends = createMemo(() => lane(props.from, props.to, ASIDE));
@@ -42,7 +42,7 @@ export function Message(props: {
   const point = () => between(ends()[0], ends()[1], flight().part);
   const place = () => `translate(${point().x.toFixed(1)} ${point().y.toFixed(1)})`;
   const angle = () => (Math.atan2(props.to.y - props.from.y, props.to.x - props.from.x) * 180) / Math.PI;
-  // Nobody reads what flies by.
+  // Moving texts cannot be read.
   const label = () =>
     props.session.playing() && props.session.speed() > READABLE_SPEED
       ? ''
@@ -73,7 +73,7 @@ function partBefore([from, to]: readonly [Point, Point], border: number | undefi
   return Math.min(1, Math.max(0, (stop - from.x) / (to.x - from.x)));
 }
 
-/** Whether a member hides a part of a message's text. */
+/** True if a member hides a part of a message's text. */
 function isCovered(text: string, y: number, message: Point, member: Point, heightBelow: number): boolean {
   const aside = Math.max(0, Math.abs(message.x - member.x) - (lettersOf(text) * LETTER_WIDTH) / 2);
   const under = message.y + y - LETTER_WIDTH / 2 - member.y;

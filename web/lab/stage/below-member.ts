@@ -1,4 +1,4 @@
-/** What is written under a member, and how much room it takes there. */
+/** The text under a member, and its room. */
 import type { MemberView } from '../../../src/lab/index.js';
 import { t } from '../i18n/index.js';
 
@@ -6,7 +6,7 @@ const NOTE_HEIGHT = 30;
 /** Of the newest write, where the stage shows the logs itself. */
 export const WRITE_HEIGHT = 36;
 
-/** What its disk keeps while it is down, and what is unusual about its disk or clock. */
+/** The content of its disk while it is down, and anything unusual about its disk or clock. */
 export function noteOf(member: MemberView): string {
   const notes: string[] = [];
   if (member.state === 'down' && member.lastIndex > 0) {

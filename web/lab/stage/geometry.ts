@@ -99,7 +99,7 @@ export function clientPoint(
   );
 }
 
-/** What a bubble must not cover. */
+/** Areas that a bubble must not cover. */
 export interface Surroundings {
   /** Other members. */
   readonly others: readonly Point[];
@@ -114,7 +114,7 @@ function overlap(a: Point & Size, b: Point & Size): boolean {
   return !isBeside && Math.abs(a.y - b.y) < (a.height + b.height) / 2;
 }
 
-/** Whether a bubble lies over a part of a member. */
+/** True if a bubble lies over a part of a member. */
 function isCovered(member: Point, place: Point, { width, height }: Size): boolean {
   const [x, y] = [Math.abs(member.x - place.x) - width / 2, Math.abs(member.y - place.y) - height / 2];
   return Math.hypot(Math.max(0, x), Math.max(0, y)) < TIMER_RADIUS;
@@ -144,7 +144,7 @@ export function lane(from: Point, to: Point, aside: number): readonly [Point, Po
   ];
 }
 
-/** Whether a point lies inside a polygon: a ray to the right crosses its edges an odd number of times. */
+/** True if a point lies inside a polygon: a ray to the right crosses its edges an odd number of times. */
 export function isInside(point: Point, polygon: readonly Point[]): boolean {
   let inside = false;
   for (let i = 0, j = polygon.length - 1; i < polygon.length; j = i++) {

@@ -1,4 +1,4 @@
-/** A network that is cut into groups, where the members of each hear one another and nobody else. */
+/** A network that is cut into groups, where members hear only those of their own. */
 import type { CutView, MemberView } from '../../../src/lab/index.js';
 import { stateOf } from './member-look.js';
 
@@ -32,7 +32,7 @@ export function groupsOf(cuts: readonly CutView[], ids: readonly number[]): read
   return groups.sort((a, b) => a[0]! - b[0]!);
 }
 
-/** Whether a group could commit: a majority of the voters runs in it, of both configurations while there are two. */
+/** True if a group could commit: a majority of the voters runs in it, of both configurations while there are two. */
 export function describeGroup(ids: readonly number[], members: readonly MemberView[]): Group {
   const newest = members.reduce((a, b) => (b.configuration.voters.length > 0 && b.commit > a.commit ? b : a));
   const { voters, votersOutgoing } = newest.configuration;

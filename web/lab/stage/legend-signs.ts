@@ -16,7 +16,7 @@ export type Sign =
   | MessageShape
   | 'answer';
 
-/** What is nearly always there comes first, so that it keeps its place from card to card. */
+/** Signs that are nearly always there come first, so that they keep their place from card to card. */
 const ORDER: readonly Sign[] = [
   'term',
   'ring',
@@ -64,7 +64,7 @@ function signsOfMember(member: MemberView, leader: MemberView | undefined): read
   return seen.filter(([, isSeen]) => isSeen).map(([sign]) => sign);
 }
 
-/** What was explained stays where it is, and what is new follows it: nothing jumps while messages come and go. */
+/** Explained signs stay where they are, and new ones follow: nothing jumps while messages come and go. */
 export function extended(known: readonly Sign[], seen: readonly Sign[]): readonly Sign[] {
   const added = seen.filter((sign) => !known.includes(sign));
   return added.length === 0 ? known : [...known, ...added];

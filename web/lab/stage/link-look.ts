@@ -1,11 +1,11 @@
-/** What a link lets pass, and how that is told. */
+/** The traffic that a link lets pass, and how that is shown. */
 import type { CutView } from '../../../src/lab/index.js';
 import { t } from '../i18n/index.js';
 
 /** `forward`: nothing passes from the first to the second. */
 export type LinkCut = 'none' | 'both' | 'forward' | 'backward';
 
-/** Whether a direction of a link lets nothing pass. */
+/** True if a direction of a link lets nothing pass. */
 export function isCut(cuts: readonly CutView[], from: number, to: number): boolean {
   return cuts.some((cut) => cut.from === from && cut.to === to);
 }

@@ -53,9 +53,9 @@ export function fieldOf(message: MessageView, name: string): string | number | b
   return message.fields.find((field) => field.name === name)?.value;
 }
 
-/** What a message says in a word or two; empty for those whose shape says it all. */
+/** A message in a word or two; empty for those whose shape says it all. */
 export function labelOf(message: MessageView, members: readonly MemberView[]): string {
-  // What is lost in a heap need not be read.
+  // Lost messages in a heap need not be read.
   if (message.lost) return '';
   switch (message.kind) {
     case 'vote':
@@ -103,8 +103,8 @@ function writeIn(message: MessageView, members: readonly MemberView[]): string {
 const FOLLOWED_MS = 500;
 
 /**
- * Whether a message has to do with what a client waits for, or hears at this very moment. While a write is being copied, what carries or confirms it is
- * the point, and all else is only what a living cluster does.
+ * True if a message has to do with a client's present operation or answer. While a write is being copied, the messages
+ * that carry or confirm it are the point, and all others are only what a living cluster does.
  */
 export function isAside(message: MessageView, { operations, timeMs }: LabView): boolean {
   const waiting = operations.findLast(

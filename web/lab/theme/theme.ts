@@ -26,7 +26,7 @@ export function setTheme(next: Theme): void {
   }
 }
 
-/** Whether the page is dark now, whoever decided it. */
+/** True if the page is dark now, by choice or by the system. */
 export function isDark(): boolean {
   return theme() === 'system' ? systemDark() : theme() === 'dark';
 }

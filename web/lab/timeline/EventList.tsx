@@ -12,7 +12,7 @@ const KNOWN_MAX = 10_000;
 
 export function EventList(props: { readonly session: Session }): JSX.Element {
   const [everything, setEverything] = createSignal(false);
-  /** While playing the list follows some times a second; nobody reads faster. */
+  /** While playing the list follows some times a second; readers are no faster. */
   const place = createMemo(() => {
     if (!props.session.playing()) return props.session.view().event;
     return Math.min(props.session.grown(), props.session.run().eventCount);

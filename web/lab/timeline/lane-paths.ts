@@ -1,6 +1,6 @@
 /**
- * What the three time lanes draw, as path data and rectangles. Abscissas are relative to an anchor time, so that the
- * drawing is moved by a transform from frame to frame and rebuilt only when history has grown or the window left it.
+ * The three time lanes as path data and rectangles. Abscissas are relative to an anchor time, so that the drawing is
+ * moved by a transform from frame to frame and rebuilt only when history has grown or the window left it.
  */
 import type { MemberSpan, MessageTrack, OperationView } from '../../../src/lab/index.js';
 

@@ -1,7 +1,7 @@
 /**
- * Locks and elections are one thing: keys under a common prefix, each bound to the lease of whoever made it, and in order
- * of their create revisions. The owner of the oldest key holds the lock, or leads. Every other one waits for the deletion of
- * the youngest key before its own, so that one deletion wakes one waiter and no herd, and the order is that of arrival.
+ * Locks and elections are one thing: keys under a common prefix, each bound to its maker's lease, and in order of their
+ * create revisions. The owner of the oldest key holds the lock, or leads. Every other one waits for the deletion of the
+ * youngest key before its own, so that one deletion wakes one waiter and no herd, and the order is that of arrival.
  *
  * The key is the prefix and the lease's id in hex, as etcd has it, so that Go clients with sessions of their own and the
  * callers of these services stand in one queue.
@@ -41,9 +41,9 @@ export class Candidacy {
   }
 
   /**
-   * Takes a place in the queue, or finds the one that the lease has there already. The first operation of the answer that
-   * did not succeed is a range of the key as it was found; those of `also` follow. Whoever gives up the call from now on
-   * gives up the place.
+   * Takes a place in the queue, or finds the one that the lease has there already. The first operation of the answer
+   * that did not succeed is a range of the key as it was found; those of `also` follow. A caller that gives up the call
+   * from now on gives up the place.
    */
   enter(value: Uint8Array, also: readonly RequestOp[], done: (answer: TxnResponse) => void): void {
     const { call } = this.#kv;
@@ -65,7 +65,7 @@ export class Candidacy {
     });
   }
 
-  /** Calls back once there is no older key, and tells whether the own one is there still. */
+  /** Calls back once there is no older key, with whether the own one is there still. */
   awaitTurn(done: (isThere: boolean, answer: TxnResponse) => void): void {
     this.#wait = new PredecessorWait(this.#kv, this.#store, this.#keys, this, (answer) => {
       if (this.#kv.call.finished) return;

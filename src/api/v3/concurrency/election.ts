@@ -1,4 +1,4 @@
-/** v3electionpb.Election: clients choose one of them, who says something to all. */
+/** v3electionpb.Election: clients elect a leader among them, which proclaims a value to all. */
 import type { WatchableStore } from '../../../mvcc/index.js';
 import { copyOf, equalBytes } from '../../../stdx/index.js';
 import { type MethodHandler, type ServerCall, Status } from '../../../transport/index.js';

@@ -1,6 +1,6 @@
 /**
- * Tells a stream who leads an election and what the leader says, from now on. A caller that reads slowly misses leaders and
- * words in between at most when the leader changes; the latest always comes.
+ * Sends a stream the leader of an election and its value, from now on. A caller that reads slowly misses leaders and
+ * values in between at most when the leader changes; the latest always comes.
  */
 import {
   EVENT_DELETE,
@@ -142,7 +142,7 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
     if (!this.#call.send(message, 0, message.length)) this.#ready = false;
   }
 
-  /** etcd ends the stream without a word; but whoever could go on elsewhere, or later, should know. */
+  /** etcd ends the stream without a word; but a client that could go on elsewhere, or later, should know. */
   #refused({ code, message }: Refusal): void {
     this.#end();
     if (code === Status.UNAVAILABLE) this.#call.finish(code, message);

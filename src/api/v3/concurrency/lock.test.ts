@@ -56,7 +56,7 @@ test('a place is given up with its call, whenever that ends', () => {
   cancel(early);
   fixture.settle();
   assert.deepEqual(fixture.keys(), ['n/1']);
-  // What was there already is another call's.
+  // A key that was there already is another call's.
   const again = fixture.begin(LOCK, LockRequest, { name: NAME, lease: 1n });
   cancel(again);
   fixture.settle();

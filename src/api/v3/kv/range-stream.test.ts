@@ -38,7 +38,7 @@ function piecesOf(call: FakeCall): RangeResponse[] {
   return call.messages.map((message) => RangeStreamResponse.decode(message).rangeResponse!);
 }
 
-/** What protobuf's merging makes of the pieces: lists are joined, of the rest the last one that is set counts. */
+/** The pieces as protobuf merges them: lists are joined, of the rest the last one that is set counts. */
 function merged(call: FakeCall): RangeResponse {
   assert.equal(call.status, '0');
   return piecesOf(call).reduce((sum, piece) => ({

@@ -60,7 +60,7 @@ class RangeStream {
   readonly #context: ApiContext;
   readonly #call: StreamCall;
   readonly #request: RangeRequest;
-  /** The store's at the first piece: what the header tells. */
+  /** The store's at the first piece, for the header. */
   readonly #storeRevision: number;
   /** The permission was given at it. */
   readonly #authRevision: number;

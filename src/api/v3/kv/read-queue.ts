@@ -26,7 +26,7 @@ export class ReadQueue {
     this.#clock = clock;
   }
 
-  /** Whether a read has to wait for another turn. */
+  /** True if a read has to wait for another turn. */
   get isTurnOver(): boolean {
     return this.#cost >= TURN_COST_MAX || this.#postponed.length > 0;
   }

@@ -4,7 +4,10 @@ import type { ServerCall } from '../../../transport/index.js';
 import { Reason } from '../../../wire/index.js';
 import { type ApiContext, refuse } from '../context.js';
 
-/** Whether the request fits. If not, the call is refused, once the alarm is raised: who asks for alarms then, sees it. */
+/**
+ * Checks the request's room. If it does not fit, the call is refused once the alarm is raised, so that a caller that
+ * asks for alarms then sees it.
+ */
 export function withinQuota(context: ApiContext, call: ServerCall, costBytes: number): boolean {
   const { guard } = context.member;
   if (guard.quota.hasRoomFor(costBytes)) return true;

@@ -1,4 +1,4 @@
-/** Clusters that anybody can read and write. */
+/** Clusters that are open to every client. */
 import { type Facts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { isPublic } from '../hosts.js';

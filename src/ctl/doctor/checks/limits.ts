@@ -1,4 +1,4 @@
-/** What a member's process is about to run out of. */
+/** Resources that a member's process is about to run out of. */
 import { type Facts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 

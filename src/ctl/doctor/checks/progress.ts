@@ -2,7 +2,7 @@
 import { type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 
-/** What a member may be behind what the leader had a moment ago: a burst is more than a few entries. */
+/** Entries that a member may be behind the leader's commit index of a moment ago: a burst is more than a few. */
 export const LAG_ENTRIES_MAX = 1000;
 
 export function checkProgress({ members }: Facts): Finding[] {

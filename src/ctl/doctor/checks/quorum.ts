@@ -1,4 +1,4 @@
-/** Whether a majority is there, who leads it, and what it can still lose. */
+/** The majority, its leader, and the failures that it can still bear. */
 import { saveSnapshot } from '../commands.js';
 import { type Facts, isAlive, leaderOf, nameOf, quorumOf, votersOf } from '../facts.js';
 import type { Finding } from '../finding.js';

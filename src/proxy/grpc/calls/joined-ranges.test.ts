@@ -31,7 +31,7 @@ test('equal ranges share a question that is asked after all of them', () => {
   ask('other', 2);
   assert.equal(calls.length, 2);
   calls[0]!.answer(Uint8Array.of(1));
-  // What the first one was told may be older than the others' questions.
+  // The first one's answer may be older than the others' questions.
   assert.deepEqual(answers, ['a 1']);
   assert.equal(calls.length, 3);
   calls[2]!.answer(Uint8Array.of(2));

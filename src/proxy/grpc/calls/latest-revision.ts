@@ -1,4 +1,4 @@
-/** The newest revision that callers have seen, whichever member has told it. */
+/** The newest revision that callers have seen, from whichever member. */
 import { ByteReader } from '../../../stdx/index.js';
 
 /** `header` of every answer, and its `revision`. */

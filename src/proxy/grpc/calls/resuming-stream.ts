@@ -1,6 +1,6 @@
 /**
- * A stream to a member that is opened again, elsewhere, when it breaks. What had been said on it is for its owner to say
- * anew. One that has stood outlives every outage, unless its callers have asked to be told when there is no leader.
+ * A stream to a member that is opened again, elsewhere, when it breaks. Its owner then sends its requests anew. One
+ * that has stood outlives every outage, unless its callers demand a leader (`hasleader`).
  */
 import type { Link } from '../../../client/index.js';
 import { Status } from '../../../stdx/index.js';

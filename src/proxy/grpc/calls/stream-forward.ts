@@ -1,7 +1,7 @@
 /**
  * A call whose answer is a stream. Until the first message has come another member can be asked; after that only if the
- * answer is a state and its changes, the leaders of an election say, of which the present one is told first. Whoever reads a
- * range in pieces, or a snapshot, has to begin anew.
+ * answer is a state and its changes, the leaders of an election say, of which the present one comes first. A range in
+ * pieces, or a snapshot, has to begin anew.
  */
 import type { Link } from '../../../client/index.js';
 import { equalBytes, Status } from '../../../stdx/index.js';
@@ -17,7 +17,7 @@ export interface ForwardedStream {
   readonly metadata: Metadata;
   readonly rewriteRequest?: Rewrite | undefined;
   readonly rewriteAnswer?: Rewrite | undefined;
-  /** What of a message says the state; undefined if the answer is not of that kind. */
+  /** The part of a message that is the state; undefined if the answer is not of that kind. */
   readonly stateIn: ((message: Uint8Array) => Uint8Array) | undefined;
 }
 
@@ -46,7 +46,7 @@ export class StreamForward {
       this.#request = options.rewriteRequest?.(request) ?? request;
       this.#open();
     };
-    // What to answer to a caller that has asked nothing, a member knows.
+    // A caller that closes its side without a request gets the member's answer to that.
     caller.onHalfClose = () => {
       if (this.#request === undefined) this.#open();
     };

@@ -98,7 +98,7 @@ export class UnaryForward {
   }
 }
 
-/** Long answers are not copied: nobody changes what came from a member. */
+/** Long answers are not copied: a member's message does not change any more. */
 export function replyWith(call: ServerCall, message: Uint8Array, start: number, end: number): void {
   if (end - start < LONG_ANSWER_BYTES) call.reply(message, start, end);
   else call.replyPieces([{ bytes: message.subarray(start, end), block: undefined }]);

@@ -1,4 +1,4 @@
-/** LeaseKeepAlive through the proxy: callers' streams, answered from one pool for all who say the same of themselves. */
+/** LeaseKeepAlive through the proxy: callers' streams, answered from one pool for all with equal metadata. */
 import { MalformedError, Status } from '../../../stdx/index.js';
 import type { Metadata, StreamCall } from '../../../transport/index.js';
 import { LeaseKeepAliveRequest } from '../../../wire/index.js';

@@ -1,6 +1,7 @@
 /**
- * Renewals of leases for all callers with equal metadata, over one stream to a member. Of a lease one renewal is under way at
- * a time; whoever asks meanwhile shares the next one, which begins after they have asked, so that its time counts for them.
+ * Renewals of leases for all callers with equal metadata, over one stream to a member. Of a lease one renewal is under way
+ * at a time; callers that ask meanwhile share the next one, which begins after they have asked, so that its time counts
+ * for them.
  */
 import { MalformedError } from '../../../stdx/index.js';
 import type { Metadata } from '../../../transport/index.js';
@@ -16,7 +17,7 @@ export interface RenewalSink {
 }
 
 interface Question {
-  /** Those whom the renewal under way is for, and those who share the next one. */
+  /** Callers of the renewal under way, and those that share the next one. */
   asked: RenewalSink[];
   waiting: RenewalSink[];
 }
@@ -52,7 +53,7 @@ export class RenewalPool implements ResumingStreamOwner {
     for (const id of this.#questions.keys()) this.#ask(id);
   }
 
-  /** What was asked is asked again when the stream stands. */
+  /** Open questions are asked again when the stream stands. */
   onBreak(): void {}
 
   onMessage(message: Uint8Array, start: number, end: number): void {

@@ -9,7 +9,7 @@ export interface Interval {
 
 export class Namespace {
   readonly prefix: Uint8Array;
-  /** What "no upper bound" means within it. */
+  /** Its end, which stands for "no upper bound" within it. */
   readonly #end: Uint8Array;
 
   constructor(prefix: Uint8Array) {

@@ -1,4 +1,4 @@
-/** What callers are told when they ask who the members are: the proxies, lest they go past them. */
+/** The member list for callers: it names the proxies, so that clients do not go past them. */
 import type { Client, Follow } from '../../../client/index.js';
 import type { Clock, LogSink } from '../../../platform/index.js';
 import type { MethodHandler } from '../../../transport/index.js';

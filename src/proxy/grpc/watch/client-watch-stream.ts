@@ -34,7 +34,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
     this.#pool = pool;
     this.#progress = new StreamProgress(this, pool);
     call.onMessage = (message, start, end) => this.#onMessage(message, start, end);
-    // As members have it: who asks no more still wants its events.
+    // As members have it: a caller that has closed its side still wants its events.
     call.onHalfClose = undefined;
     call.onDrain = () => this.#onDrain();
     call.onCancel = () => this.#close();
@@ -156,7 +156,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
     if (this.#call.bufferedBytes > SHARED_BACKLOG_BYTES) this.#leaveShared();
   }
 
-  /** What others watch, too, goes on without this caller, who comes back to it when it can. */
+  /** Shared watches go on without this caller, which comes back to them when it can. */
   #leaveShared(): void {
     for (const watch of this.#watches.values()) {
       if (watch.shared === undefined) continue;

@@ -8,12 +8,12 @@ import { type WatchMessage, watchIdField, writeControl } from './watch-message.j
 import type { SourceWatch, WatchSink } from './watch-source.js';
 import type { WatchSpec } from './watch-spec.js';
 
-/** What a token that is good no more is called; clients get themselves another one, and go on. */
+/** Errors for an expired token; clients get themselves another one, and go on. */
 const OLD_TOKEN = /etcdserver: (invalid auth token|revision of auth store is old)/;
 
 /** The stream that the watch was asked for on. */
 export interface WatchOwner {
-  /** Gives a new watch its id; undefined if it is refused, which the caller has been told then. */
+  /** Gives a new watch its id; undefined if it is refused, which the caller has been answered then. */
   admit(watch: ClientWatch, message: WatchMessage): bigint | undefined;
   /** The watch is up to date, and could be shared. */
   offer(watch: ClientWatch): void;

@@ -1,6 +1,6 @@
 /**
- * One watch at a member for all callers that watch the same. Whoever joins has been given everything before a certain
- * revision, and gets from here what comes after it; so nobody misses or repeats an event by joining or leaving.
+ * One watch at a member for all callers that watch the same. A caller that joins has been given everything before a
+ * certain revision, and gets from here what comes after it; so no event is missed or repeated by joining or leaving.
  */
 import type { ProxyCounters } from '../proxy-counters.js';
 import type { ClientWatch, SharedPlace } from './client-watch.js';

@@ -19,11 +19,11 @@ export interface ProgressSubject {
 interface Question {
   /** How often watches had come or moved when it was asked. */
   readonly moves: number;
-  /** What the shared ones have answered. */
+  /** The answer of the shared watches. */
   readonly shared: WatchMessage | undefined;
 }
 
-/** Members do not answer all; who asks this often without an answer is answered late, if at all. */
+/** Members do not answer all; beyond so many open questions the oldest is given up. */
 const QUESTIONS_MAX = 100;
 
 export class StreamProgress {

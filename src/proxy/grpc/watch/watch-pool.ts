@@ -1,4 +1,4 @@
-/** The Watch streams of callers with equal metadata, who may see the same and therefore share watches. */
+/** The Watch streams of callers with equal metadata: they have the same permissions, and therefore share watches. */
 import type { Timer } from '../../../platform/index.js';
 import type { Metadata } from '../../../transport/index.js';
 import type { WatchCreateRequest } from '../../../wire/index.js';
@@ -13,7 +13,7 @@ import type { WatchMessage } from './watch-message.js';
 import { WatchSource, type WatchSourceOwner } from './watch-source.js';
 import { specOf, type WatchSpec } from './watch-spec.js';
 
-/** What an empty key stands for. */
+/** Members take an empty key for this one. */
 const FIRST_KEY = new Uint8Array(1);
 
 type OnProgress = (message: WatchMessage) => void;
@@ -22,7 +22,7 @@ type OnProgress = (message: WatchMessage) => void;
 interface Group {
   readonly waiting: Set<ClientWatch>;
   shared: SharedWatch | undefined;
-  /** The member has refused to watch it anew: whoever watches goes on alone. */
+  /** The member has refused to watch it anew: each watch goes on alone. */
   isRefused: boolean;
 }
 
@@ -43,7 +43,7 @@ export class WatchPool implements WatchSourceOwner {
   readonly #onEmpty: () => void;
   readonly #groups = new Map<string, Group>();
   #source: WatchSource | undefined;
-  /** Asked for progress: those whom the next answer is for, and those who came after the question. */
+  /** Callers that wait for progress: those that came after the question, and those of the next answer. */
   #asking: OnProgress[] = [];
   #asked: OnProgress[] = [];
   #askingAgain: Timer | undefined;
@@ -58,7 +58,7 @@ export class WatchPool implements WatchSourceOwner {
     return this.#source?.header ?? new Uint8Array(0);
   }
 
-  /** What the caller watches, as a member knows it. */
+  /** The caller's watch, as a member knows it. */
   specOf(request: WatchCreateRequest): WatchSpec {
     const { space } = this.#parts;
     if (space === undefined) return specOf(request);
@@ -103,7 +103,7 @@ export class WatchPool implements WatchSourceOwner {
     this.#settle(watch.spec.name, group);
   }
 
-  /** Ends what nobody shares any more. */
+  /** Ends a shared watch without receivers. */
   #settle(name: string, group: Group): void {
     const { waiting, shared } = group;
     if (shared !== undefined && shared.receivers.size === 0 && waiting.size < 2) {

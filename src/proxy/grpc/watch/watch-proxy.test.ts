@@ -1,6 +1,6 @@
 /**
- * Merged watches against what has really happened: callers come, go, read slowly and ask for the past, members lag and lose
- * their streams, and each watch must have been told everything once and in order.
+ * Merged watches against the real history: callers come, go, read slowly and ask for the past, members lag and lose their
+ * streams, and each watch must have got every event once and in order.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -57,7 +57,7 @@ class Scene {
     this.clock.advance(20);
   }
 
-  /** Everybody reads, and nothing new happens, until all have been told everything. */
+  /** All callers read, and nothing new happens, until each has every event. */
   settle(): void {
     for (const caller of this.callers) caller.setSlow(false);
     for (let i = 0; i < STEPS_TO_SETTLE; i++) this.turn();

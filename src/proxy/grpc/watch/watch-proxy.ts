@@ -1,4 +1,4 @@
-/** Watch through the proxy: one pool for all callers who say the same of themselves. */
+/** Watch through the proxy: one pool for all callers with equal metadata. */
 import type { Metadata, StreamCall } from '../../../transport/index.js';
 import { ClientWatchStream } from './client-watch-stream.js';
 import { WatchPool, type WatchPoolParts } from './watch-pool.js';

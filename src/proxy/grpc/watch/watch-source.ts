@@ -36,7 +36,7 @@ interface Entry extends SourceWatch {
   isCreated: boolean;
   /** The member has ended it, and knows its id until it is cancelled. */
   isOver: boolean;
-  /** It was cancelled, and somebody waits for the confirmation. */
+  /** It was cancelled, and its caller waits for the confirmation. */
   isLeaving: boolean;
   /** Of a revision that comes in several messages, those that have come. */
   parts: WatchMessage[];
@@ -52,7 +52,7 @@ export interface WatchSourceOwner {
 export class WatchSource implements ResumingStreamOwner {
   readonly #owner: WatchSourceOwner;
   readonly #stream: ResumingStream;
-  /** What a message of a member looks like to callers: without the namespace, if there is one. */
+  /** Turns a member's message into one for callers: without the namespace, if there is one. */
   readonly #rewrite: ((message: Uint8Array) => Uint8Array) | undefined;
   readonly #entries = new Set<Entry>();
   #byId = new Map<bigint, Entry>();
@@ -87,8 +87,8 @@ export class WatchSource implements ResumingStreamOwner {
   }
 
   /**
-   * Ends a watch, of which nothing is handed out any more. False if there is nobody to confirm it; else the member does, by
-   * `onCanceled`, if `isConfirmed` asks for that.
+   * Ends a watch, of which nothing is handed out any more. False if there is no member to confirm it; else the member
+   * does, by `onCanceled`, if `isConfirmed` asks for that.
    */
   remove(watch: SourceWatch, isConfirmed: boolean): boolean {
     const entry = watch as Entry;

@@ -1,4 +1,4 @@
-/** What is watched, and how it is told. Watches that are equal in that can be one. */
+/** The range, filters and form of a watch. Watches that are equal in that can be one. */
 import { decodeLatin1 } from '../../../stdx/index.js';
 import type { WatchCreateRequest } from '../../../wire/index.js';
 

@@ -9,8 +9,8 @@ export const LEASE_CASES = list.cases;
 const MAX_TTL = 9_000_000_000;
 
 /**
- * Whoever answers a grant has applied it, which may be before the leader has: two followers are a majority. A list of leases
- * does not wait for what is committed, a linearizable read does.
+ * The member that answers a grant has applied it, which may be before the leader has: two followers are a majority. A
+ * list of leases does not wait for what is committed, a linearizable read does.
  */
 const leaderCatchesUp = (t: Conversation): Promise<unknown> =>
   t.do('KV/Range', { key: 'a' }, { at: 'leader' });

@@ -1,4 +1,4 @@
-/** Who may do what once auth is on: every RPC by nobody, with a bad token, and by a user with few rights. */
+/** Permissions once auth is on: every RPC without a user, with a bad token, and by a user with few rights. */
 import { CaseList } from '../case.js';
 import type { Conversation } from '../conversation.js';
 import type { Fields } from '../rpc.js';
@@ -124,7 +124,7 @@ for (const [name, request] of [
   });
 }
 
-/** What u does, one call each. */
+/** u's calls, one each. */
 function u(what: string, name: string, request: Fields): void {
   keys.add(`u ${what}`, async (t) => {
     await prepare(t);
@@ -200,7 +200,7 @@ u('puts twice in a transaction', 'KV/Txn', {
   success: [{ request_put: { key: 'd' } }, { request_put: { key: 'd' } }],
 });
 
-/** What u watches. */
+/** u's watches. */
 function watches(what: string, request: Fields): void {
   keys.add(`u watches ${what}`, async (t) => {
     await prepare(t);

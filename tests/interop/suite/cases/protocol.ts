@@ -1,4 +1,4 @@
-/** What is around the messages: metadata, malformed bytes, and what only the gateway has. */
+/** The surroundings of messages: metadata, malformed bytes, and the gateway's own features. */
 import { PutResponse, RangeResponse, TxnResponse } from '../../../../src/wire/index.js';
 import { encode, lengthDelimited } from '../../../harness/index.js';
 import { CaseList } from '../case.js';

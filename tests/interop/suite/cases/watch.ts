@@ -1,4 +1,4 @@
-/** Watch/Watch: every option of a watcher, what it is told, and how a stream answers what it is asked. */
+/** Watch/Watch: every option of a watcher, its responses, and a stream's answers to requests. */
 import { CaseList } from '../case.js';
 import type { Conversation, Stream } from '../conversation.js';
 import type { Fields } from '../rpc.js';
@@ -17,7 +17,7 @@ async function watch(t: Conversation, request: Fields): Promise<Stream> {
   return stream;
 }
 
-/** What is written after the watcher is there, one message each. */
+/** Writes after the watcher is there, one message each. */
 async function live(
   t: Conversation,
   request: Fields,

@@ -51,7 +51,7 @@ export function describeHardState(state: HardState): string {
   return `HardState Term:${state.term}${vote} Commit:${state.commit}`;
 }
 
-/** What a message line is made of, whoever the sender is. */
+/** A message line's parts, for any sender. */
 export interface MessageParts {
   readonly from: string;
   readonly to: string;

@@ -1,4 +1,4 @@
-/** What a script acts on: nodes, one queue of messages on their way, and the text it prints. */
+/** The world of a script: nodes, one queue of messages on their way, and the text it prints. */
 
 import type { NodeId } from '../../../../src/raft/entry.js';
 import type { LogLevel } from '../../../../src/raft/etcd-log.js';
@@ -15,7 +15,7 @@ import { queuedMessage } from './script-node.js';
 /** Expectations do not depend on the election jitter, which stays the same from run to run all the same. */
 const JITTER_SEED = 1;
 
-/** What etcd-io/raft says for a refused event. */
+/** etcd-io/raft's words for a refused event. */
 export function errorText(result: StepResult): string | null {
   if (result === 'ok') return null;
   return result === 'unknown-peer' ? 'raft: cannot step as peer not found' : 'raft proposal dropped';

@@ -8,7 +8,7 @@ import { rewriteCases, runCases } from './datadriven.js';
 import { interactionHandler } from './interaction-file.js';
 import { quorumHandler } from './quorum-file.js';
 
-/** What a script is about; the name of the folder it lies in. */
+/** A script's subject; the name of the folder it lies in. */
 export const SCRIPT_KINDS = ['interaction', 'confchange', 'quorum'] as const;
 export type ScriptKind = (typeof SCRIPT_KINDS)[number];
 

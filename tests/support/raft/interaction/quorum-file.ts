@@ -27,7 +27,7 @@ function parseQuorum(testCase: Case): Quorum {
   return { incoming, outgoing, ids: unique([...incoming, ...(outgoing ?? [])]) };
 }
 
-/** What the command says of each voter; `_` is nothing. */
+/** The command's value for each voter; `_` is nothing. */
 function known<T>(
   testCase: Case,
   key: string,

@@ -1,6 +1,6 @@
 import type { Prng } from '../../../../src/stdx/index.js';
 
-/** What differs from run to run; drawn from the seed. */
+/** Options that differ from run to run; drawn from the seed. */
 export interface SimulationOptions {
   /** Nodes 1 to `voters` are the first configuration; up to `nodes` may be added later. */
   readonly nodes: number;

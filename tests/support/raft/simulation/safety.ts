@@ -1,5 +1,5 @@
 /**
- * The properties of the whole cluster (thesis figure 3.2), checked as things happen by one who sees all nodes: one leader a
+ * The properties of the whole cluster (thesis figure 3.2), checked at each event with a view of all nodes: one leader a
  * term, one vote a term and node, logs that match, nothing committed is lost or changed, the same entries applied
  * everywhere, no read before what was committed when it was asked.
  */
@@ -14,7 +14,7 @@ import type { RaftStatus } from '../../../../src/raft/status.js';
 import type { ReadState } from '../../../../src/raft/update.js';
 import { assert } from '../../../../src/stdx/index.js';
 
-/** What the checker looks at. */
+/** The checker's view of a node. */
 export interface ObservedNode {
   readonly id: NodeId;
   readonly raft: RaftNode | null;

@@ -44,7 +44,7 @@ export class SimNode {
   #image: Image;
   /** Index of the last snapshot that raft has handed out: its configuration is in force since then. */
   #replacedTo = 0;
-  /** What a restart finds of the state machine. */
+  /** The state machine as a restart finds it. */
   #savedImage: Image;
   readonly #config: RaftConfig;
   readonly #checker: SafetyChecker;
@@ -105,7 +105,7 @@ export class SimNode {
     this.#checker.started(this);
   }
 
-  /** `survivors` ordered writes reach the disk after all; nobody will hear of that. */
+  /** `survivors` ordered writes reach the disk after all, without an acknowledgement. */
   crash(survivors: number): void {
     for (const write of this.writes.slice(0, survivors)) this.#write(write);
     this.writes = [];

@@ -1,6 +1,6 @@
 /**
- * What the event list says: what was done (`action`), and of each member what the core decided (`trace`) and for which
- * reason. Who it was stands in front of the line.
+ * Texts of the event list: what was done (`action`), and of each member what the core decided (`trace`) and for which
+ * reason. The member's name stands in front of the line.
  */
 export const eventTexts = {
   'trace.started': 'starts with a log up to {lastIndex}, committed up to {commit}',
