@@ -74,6 +74,13 @@ export class Contender {
     return connectForLoad({ host: '127.0.0.1', port: this.#leader!.clientPort });
   }
 
+  /** A connection to each member. */
+  connectToAll(): Promise<LoadConnection[]> {
+    return Promise.all(
+      this.#members.map(({ clientPort }) => connectForLoad({ host: '127.0.0.1', port: clientPort })),
+    );
+  }
+
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     await Promise.all(
       this.#members.map(({ child }) => {

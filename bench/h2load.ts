@@ -1,9 +1,12 @@
 /**
  * Runs h2load (nghttp2) on one gRPC method. h2load sees HTTP only: an error of the server travels in trailers under
- * HTTP status 200. What it can tell is the bytes of the answers, so the caller compares those with a checked answer.
+ * HTTP status 200. It does count the bytes of the answers, so the caller compares those with a checked answer.
  */
 import { execFile } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { tempDir } from '../tests/harness/index.js';
 
 export interface H2loadRun {
   /** `http://host:port/package.Service/Method`. */
@@ -36,6 +39,21 @@ export async function runH2load(run: H2loadRun): Promise<H2loadResult> {
   args.push('-d', run.bodyPath, '-H', 'content-type: application/grpc', '-H', 'te: trailers', run.url);
   const { stdout } = await promisify(execFile)('h2load', args, { maxBuffer: 1 << 24 });
   return parseH2load(stdout);
+}
+
+/** Message bytes behind gRPC's 5-byte prefix (not compressed, length). */
+export function grpcFrame(message: Uint8Array): Uint8Array {
+  const frame = new Uint8Array(5 + message.length);
+  new DataView(frame.buffer).setUint32(1, message.length);
+  frame.set(message, 5);
+  return frame;
+}
+
+/** Long answers, one after the other, to a reader that drops them: one in Node.js takes more time than the server. */
+export function drainAnswers(url: string, request: Uint8Array, requests: number): Promise<H2loadResult> {
+  const bodyPath = join(tempDir('h2load'), 'request.bin');
+  writeFileSync(bodyPath, grpcFrame(request));
+  return runH2load({ url, bodyPath, connections: 1, streams: 1, requests });
 }
 
 export function parseH2load(output: string): H2loadResult {

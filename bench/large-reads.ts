@@ -1,6 +1,6 @@
 /**
- * Reads of megabytes, real etcd and Quoin in turn, round by round: what each costs the server, and how long those wait who
- * write meanwhile.
+ * Reads of megabytes, real etcd and Quoin in turn, round by round: what each costs the server, and how long writers wait
+ * meanwhile.
  *
  * usage: npm run bench:large-reads -- [--etcd PATH] [--quoin PATH] [--rounds 5] [--keys 1000000] [--only WORD] [--json FILE]
  *
@@ -8,11 +8,12 @@
  * pause behind it. A first round warms up and is not counted.
  */
 import { parseArgs } from 'node:util';
-import { call, encodeRange, type LoadConnection, TXN } from '../src/bench/index.js';
+import { call, encodeRange, type LoadConnection, RANGE, TXN } from '../src/bench/index.js';
 import { encodeUtf8 } from '../src/stdx/index.js';
 import { PutRequest, RequestOp, WatchCreateRequest, WatchRequest } from '../src/wire/index.js';
 import { sleep } from '../tests/harness/index.js';
 import type { Contender } from './contender.js';
+import { drainAnswers } from './h2load.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';
 import { cpuSeconds } from './process-usage.js';
 import { type RangeTask, readRange, readRanges } from './range-reader.js';
@@ -33,7 +34,11 @@ const { values: flags } = parseArgs({
 const ANSWER_BYTES = 5_000_000;
 const TXN_PUTS = 100;
 const TXN_BYTES = 1_000_000;
+const MANY_VALUE_BYTES = 256;
+const LIST_BYTES = 50_000_000;
 const SETTLE_MS = 300;
+/** How long puts are measured without reads beside them. */
+const ALONE_MS = 3000;
 /** Later than this an event is late: several turns of a lock's or a lease's keeper. */
 const LATE_MS = 250;
 
@@ -84,6 +89,35 @@ function stallOf(name: string, more: Partial<RangeTask>): Load {
     },
   };
 }
+
+/** What a constant stream of lists costs those who write. */
+const putsBesideLists: Load = {
+  name: `1,000 puts/s beside lists of ${LIST_BYTES / 1e6} MB`,
+  async run(contender) {
+    const connection = await contender.connect();
+    const puts = new SteadyPuts(connection, 1000);
+    puts.start();
+    await sleep(SETTLE_MS);
+    puts.take();
+    await sleep(ALONE_MS);
+    const alone = puts.take();
+    const limit = Math.ceil(LIST_BYTES / MANY_VALUE_BYTES);
+    const request = RANGE.request.create({ key: encodeUtf8('many/'), rangeEnd: encodeUtf8('many0'), limit });
+    const url = `http://${contender.leaderEndpoint}${RANGE.path}`;
+    const { answerBytes, done, perSecond } = await drainAnswers(url, RANGE.request.toBytes(request), 10);
+    const bytes = answerBytes / done;
+    const beside = puts.take();
+    await puts.stop();
+    connection.close();
+    if (bytes < LIST_BYTES) throw new Error(`${contender.label}: a list of ${bytes} bytes only`);
+    return {
+      'lists/s': perSecond,
+      'put p99 ms without them': alone.p99Ms,
+      'put p99 ms': beside.p99Ms,
+      'times as long': beside.p99Ms / alone.p99Ms,
+    };
+  },
+};
 
 /** Ten reads in a loop, a put every 100 ms and its watch, all on one connection, as an API server has it. */
 const besideReads: Load = {
@@ -164,6 +198,7 @@ function loadsFor(keys: number): readonly Load[] {
     costOf('answers of 5 MB in values of 1 kB', 'small', ANSWER_BYTES / 1000),
     costOf('ranges of 10,000 keys', 'many', 10_000, tenThousand),
     besideReads,
+    putsBesideLists,
     stallOf(`puts beside a range of ${keys} keys`, {}),
     stallOf(`puts beside a count of ${keys} keys`, { countOnly: true }),
   ].filter(({ name }) => name.includes(flags.only));
@@ -175,7 +210,7 @@ async function main(): Promise<void> {
     for (const contender of pair) {
       await fill(contender, 'large', ANSWER_BYTES / 50_000, 50_000);
       await fill(contender, 'small', ANSWER_BYTES / 1000, 1000);
-      await fill(contender, 'many', keys, 256);
+      await fill(contender, 'many', keys, MANY_VALUE_BYTES);
     }
     report(await measure(pair, loadsFor(keys), Number(flags.rounds)), flags.json);
   });

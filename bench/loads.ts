@@ -10,17 +10,29 @@ import {
   type JsonReport,
   PUT_PATH,
   RANGE_PATH,
+  TXN_PATH,
 } from '../src/bench/index.js';
 import { EMPTY_BYTES } from '../src/stdx/index.js';
+import {
+  Compare,
+  CompareResult,
+  CompareTarget,
+  PutRequest,
+  RequestOp,
+  TxnRequest,
+} from '../src/wire/index.js';
 import { sleep } from '../tests/harness/index.js';
 import type { Contender } from './contender.js';
-import { type H2loadRun, runH2load } from './h2load.js';
+import { grpcFrame, type H2loadRun, runH2load } from './h2load.js';
 import { cpuSeconds } from './process-usage.js';
 
+/** A server under load. */
+export type LoadTarget = Pick<Contender, 'label' | 'leaderEndpoint' | 'pids' | 'connect'>;
+
 export interface LoadContext {
-  readonly contender: Contender;
+  readonly contender: LoadTarget;
   readonly key: Uint8Array;
-  /** What `key` holds, and what puts write to it. */
+  /** The value of `key`, and of puts. */
   readonly value: Uint8Array;
   /** A folder for files of the load. */
   readonly work: string;
@@ -55,11 +67,13 @@ const ONE_CLIENT_PER_SECOND = 1_500;
 
 const BENCH_PROGRAM = fileURLToPath(new URL('../src/cmd/quoin-bench.js', import.meta.url));
 
-type RequestKind = 'serializable range' | 'linearizable range' | 'put';
+type RequestKind = 'serializable range' | 'linearizable range' | 'put' | 'compare and put';
+
+const isWrite = (kind: RequestKind): boolean => kind === 'put' || kind === 'compare and put';
 
 /** Runs a load; `charge` is the servers' processor time for it, in microseconds. */
 async function charged<R>(
-  { pids }: Contender,
+  { pids }: LoadTarget,
   run: () => Promise<R>,
 ): Promise<{ readonly result: R; readonly charge: number }> {
   await sleep(SETTLE_MS);
@@ -73,7 +87,9 @@ function requestOf(
   kind: RequestKind,
   context: LoadContext,
 ): { readonly path: string; readonly bytes: Uint8Array } {
-  if (kind === 'put') return { path: PUT_PATH, bytes: encodePut(context.key, context.value) };
+  const { key, value } = context;
+  if (kind === 'put') return { path: PUT_PATH, bytes: encodePut(key, value) };
+  if (kind === 'compare and put') return { path: TXN_PATH, bytes: compareAndPut(key, value) };
   const bytes = encodeRange({
     key: context.key,
     rangeEnd: EMPTY_BYTES,
@@ -85,12 +101,14 @@ function requestOf(
   return { path: RANGE_PATH, bytes };
 }
 
-/** Message bytes behind gRPC's 5-byte prefix (not compressed, length). */
-function grpcFrame(message: Uint8Array): Uint8Array {
-  const frame = new Uint8Array(5 + message.length);
-  new DataView(frame.buffer).setUint32(1, message.length);
-  frame.set(message, 5);
-  return frame;
+/** Kubernetes' own write. The condition always holds, so that all calls can be the same bytes. */
+function compareAndPut(key: Uint8Array, value: Uint8Array): Uint8Array {
+  const { GREATER } = CompareResult;
+  const exists = Compare.create({ key, target: CompareTarget.VERSION, result: GREATER, version: 0 });
+  const requestPut = PutRequest.create({ key, value });
+  return TxnRequest.toBytes(
+    TxnRequest.create({ compare: [exists], success: [RequestOp.create({ requestPut })] }),
+  );
 }
 
 function h2loadOf(kind: RequestKind): Load {
@@ -100,10 +118,9 @@ function h2loadOf(kind: RequestKind): Load {
       const { path, bytes } = requestOf(kind, context);
       const bodyPath = join(context.work, `${kind.replace(' ', '-')}.bin`);
       writeFileSync(bodyPath, grpcFrame(bytes));
-      const amount: Pick<H2loadRun, 'requests' | 'seconds'> =
-        kind === 'put'
-          ? { requests: Math.ceil(PUTS_PER_SECOND * context.seconds) }
-          : { seconds: Math.ceil(context.seconds) };
+      const amount: Pick<H2loadRun, 'requests' | 'seconds'> = isWrite(kind)
+        ? { requests: Math.ceil(PUTS_PER_SECOND * context.seconds) }
+        : { seconds: Math.ceil(context.seconds) };
       const url = `http://${context.contender.leaderEndpoint}${path}`;
       const lengthBefore = await answerLength(context.contender, path, bytes);
       const { result, charge } = await charged(context.contender, () =>
@@ -126,7 +143,7 @@ function h2loadOf(kind: RequestKind): Load {
 }
 
 /** Bytes of the framed answer to one call, which must end with status OK. */
-async function answerLength(contender: Contender, path: string, request: Uint8Array): Promise<number> {
+async function answerLength(contender: LoadTarget, path: string, request: Uint8Array): Promise<number> {
   const connection = await contender.connect();
   try {
     return 5 + (await callUnary(connection, path, request)).length;
@@ -170,7 +187,7 @@ function quoinBenchOf(kind: RequestKind, clients: number, conns: number): Load {
   };
 }
 
-/** Its report. Failed calls make it exit with 1 and are told in the report; without one its last words are thrown. */
+/** Its report. Failed calls make it exit with 1 and are in the report; without one its last words are thrown. */
 function runQuoinBench(args: readonly string[]): Promise<JsonReport> {
   return new Promise((resolve, reject) => {
     execFile(process.execPath, [BENCH_PROGRAM, ...args], (_, stdout, stderr) => {
@@ -184,6 +201,7 @@ export const LOADS: readonly Load[] = [
   h2loadOf('serializable range'),
   h2loadOf('linearizable range'),
   h2loadOf('put'),
+  h2loadOf('compare and put'),
   quoinBenchOf('linearizable range', 1, 1),
   quoinBenchOf('serializable range', 1, 1),
   quoinBenchOf('put', 1, 1),

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** What has native code, or is the user's own choice; all else goes into the bundle. */
+/** Packages with native code, or that are the user's own choice; all else goes into the bundle. */
 const EXTERNAL = ['lmdb', 'bcrypt', 'fs-native-extensions', 'koffi', '@opentelemetry/api'];
 
 /** prom-client wants an OpenTelemetry of its own, whether the user has one or not. */
@@ -24,22 +24,25 @@ const PROGRAMS = {
 /** Started by `quoin`, and bundled apart from it: a piece that both share would be one more file for a member to load. */
 const PROXIES = { 'quoin-proxy': 'cmd/quoin-proxy' };
 /** People wait for it to start, again and again. */
-const TOOL = { quoinctl: 'cmd/quoinctl' };
-/** What a short command needs is one file, without blanks; names stay, for traces. */
+const TOOL = { quoinctl: 'cmd/quoinctl', 'compiled-file': 'node/compiled-file' };
+/** A short command is one file, without blanks, which is compiled here; names stay, for traces. */
+const TOOL_START = 'tool-start';
 const TOOL_OUTPUT = {
-  format: 'esm',
-  chunkFileNames: 'shared/tool-[name]-[hash].js',
+  format: 'cjs',
+  entryFileNames: '[name].cjs',
+  chunkFileNames: ({ name }) => (name === TOOL_START ? 'shared/[name].cjs' : 'shared/tool-[name]-[hash].cjs'),
+  dynamicImportInCjs: false,
   minify: { mangle: false, compress: false, codegen: { removeWhitespace: true } },
   codeSplitting: {
     groups: [
       {
-        name: 'start',
-        test: /[\\/]src[\\/](?:ctl[\\/](?:run-ctl|commands[\\/]get)|exports[\\/]client)\.js$/,
+        name: TOOL_START,
+        test: /[\\/]src[\\/](?:ctl[\\/](?:run-ctl|commands[\\/]get)|exports[\\/]rpc-client)\.js$/,
       },
     ],
   },
 };
-/** What can be imported, by the name behind `quoin/`. */
+/** Modules that can be imported, by the name behind `quoin/`. */
 export const FACES = {
   index: 'exports/server',
   client: 'exports/client',
@@ -61,13 +64,21 @@ export async function bundlePrograms(root) {
     const input = { ...inputsOf(root, PROGRAMS, 'js'), ...inputsOf(root, FACES, 'js') };
     await build(root, fresh, input, { format: 'esm', chunkFileNames: 'shared/[name]-[hash].js' });
     await bundleProxies(root, fresh);
-    await build(root, fresh, inputsOf(root, TOOL, 'js'), TOOL_OUTPUT);
+    await bundleTool(root, fresh);
   });
 }
 
 function bundleProxies(root, folder) {
   const output = { format: 'esm', chunkFileNames: 'shared/proxy-[name]-[hash].js' };
   return build(root, folder, inputsOf(root, PROXIES, 'js'), output);
+}
+
+/** Modules of which nothing is used are left out, whatever they do when they are loaded: here that is to fill tables. */
+async function bundleTool(root, folder) {
+  await build(root, folder, inputsOf(root, TOOL, 'js'), TOOL_OUTPUT, [], { moduleSideEffects: false });
+  const start = join(folder, 'shared', `${TOOL_START}.cjs`);
+  const { compileFile } = await import(join(root, 'dist/src/node/compiled-file.js'));
+  await compileFile(start);
 }
 
 /** All that is published: besides, the library for CommonJS, its types, and what the licences of others ask for. */
@@ -77,7 +88,7 @@ export async function bundlePackage(root) {
     const esm = { format: 'esm', chunkFileNames: 'shared/[name]-[hash].js' };
     const modules = await build(root, fresh, { ...inputsOf(root, PROGRAMS, 'js'), ...faces }, esm);
     await bundleProxies(root, fresh);
-    await build(root, fresh, inputsOf(root, TOOL, 'js'), TOOL_OUTPUT);
+    await bundleTool(root, fresh);
     const chunkFileNames = 'shared/[name]-[hash].cjs';
     await build(root, fresh, faces, { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames });
     await bundleTypes(root, fresh, FACES);
@@ -94,18 +105,29 @@ export async function bundleTypes(root, folder, faces) {
 }
 
 /** Resolves with the files that went into it. */
-async function build(root, dir, input, output, plugins = []) {
+async function build(root, dir, input, output, plugins = [], treeshake = true) {
   const { rolldown } = await import('rolldown');
   const common = { cwd: root, external: isExternal, platform: 'node', logLevel: 'warn' };
   const built = await rolldown({
     ...common,
     input,
     plugins,
+    treeshake,
     checks: { pluginTimings: false, ineffectiveDynamicImport: false },
   });
   const { output: pieces } = await built.write({ dir, ...output });
   await built.close();
+  for (const { type, fileName } of pieces) if (type === 'chunk') escapeText(join(dir, fileName));
   return pieces.flatMap((piece) => piece.moduleIds ?? []);
+}
+
+/** V8 reads text faster that has no characters beyond Latin-1, and keeps it in half the memory for as long as the program runs. */
+function escapeText(file) {
+  if (!/\.c?js$/.test(file)) return;
+  const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  const text = readFileSync(file, 'utf8');
+  const plain = text.replace(/[^\0-\x7f]/g, escaped);
+  if (plain !== text) writeFileSync(file, plain);
 }
 
 /** Fills a new folder and puts it in the old one's place, so that a program that starts meanwhile finds one of them whole. */

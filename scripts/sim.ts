@@ -1,6 +1,8 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients N]
- * [--guests N] [--twice] [--regressions]`.
+ * [--guests N] [--slice-keys N] [--twice] [--etcd] [--protocol-change] [--regressions]`.
+ * With `--etcd` members speak as etcd's do, with `--protocol-change` from somewhere on, with
+ * `--slice-keys` a request that looks at more keys takes several slices, between which things happen.
  *
  * Without `--seed` it begins at a seed from the clock. `--twice` runs each seed a second time and compares the
  * fingerprints of all that happened. `--regressions` runs the recorded seeds. Ends with 1 at the first violation, with
@@ -10,7 +12,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { encodeSimLink } from '../src/lab/index.js';
 import { type SimulationResult, simulate } from '../src/sim/index.js';
-import { environment } from '../tests/sim/environment.js';
+import { environment, etcdEnvironment } from '../tests/sim/environment.js';
 import { REGRESSION_SEEDS } from '../tests/sim/regression-seeds.js';
 import { parseSimOptions } from './simulator/options.js';
 import { count, noTotals, printTotals } from './simulator/totals.js';
@@ -22,6 +24,9 @@ interface Job {
   readonly minutes: number;
   readonly leaseClients?: number;
   readonly guests?: number;
+  readonly sliceKeys?: number;
+  readonly isEtcds?: boolean;
+  readonly changesProtocol?: boolean;
 }
 
 /** Which sources a seed belongs to: with others it may be another run. */
@@ -33,10 +38,17 @@ function sourceVersion(): string {
   }
 }
 
-function printReplay({ seed, minutes, leaseClients = 0, guests = 0 }: Job): void {
+function printReplay(job: Job): void {
+  const { seed, minutes, leaseClients = 0, guests = 0, sliceKeys = 0, isEtcds = false } = job;
+  const { changesProtocol = false } = job;
   const leases = leaseClients > 0 ? ` --lease-clients ${leaseClients}` : '';
   const users = guests > 0 ? ` --guests ${guests}` : '';
-  console.log(`replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}`);
+  const slices = sliceKeys > 0 ? ` --slice-keys ${sliceKeys}` : '';
+  const protocol = changesProtocol ? ' --protocol-change' : isEtcds ? ' --etcd' : '';
+  console.log(
+    `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${protocol}`,
+  );
+  if (protocol !== '' || sliceKeys > 0) return;
   const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests });
   console.log(`in the Raft Lab: npm run lab, then open its address with #${link}`);
 }
@@ -51,7 +63,7 @@ function printFailure(job: Job, result: SimulationResult): void {
 async function main(): Promise<number> {
   const started = Date.now();
   const options = parseSimOptions(process.argv, started);
-  const { first, seeds, minutes, leaseClients, guests } = options;
+  const { first, seeds, minutes, leaseClients, guests, sliceKeys, isEtcds, changesProtocol } = options;
   if (options.workers > 1) {
     const totals = await runWorkers(fileURLToPath(import.meta.url), options);
     if (totals === undefined) return 1;
@@ -60,7 +72,15 @@ async function main(): Promise<number> {
   }
   const jobs: readonly Job[] = options.regressions
     ? REGRESSION_SEEDS
-    : Array.from({ length: seeds }, (_, i) => ({ seed: first + i, minutes, leaseClients, guests }));
+    : Array.from({ length: seeds }, (_, i) => ({
+        seed: first + i,
+        minutes,
+        leaseClients,
+        guests,
+        sliceKeys,
+        isEtcds,
+        changesProtocol,
+      }));
   const totals = noTotals();
   let current = jobs[0]!;
   process.on('unhandledRejection', (error) => {
@@ -70,8 +90,9 @@ async function main(): Promise<number> {
   });
   for (const job of jobs) {
     current = job;
-    const result = await simulate({ ...job, ...environment });
-    const again = options.isTwice ? await simulate({ ...job, ...environment }) : result;
+    const surroundings = job.isEtcds === true || job.changesProtocol === true ? etcdEnvironment : environment;
+    const result = await simulate({ ...job, ...surroundings });
+    const again = options.isTwice ? await simulate({ ...job, ...surroundings }) : result;
     if (result.violation !== undefined || again.hash !== result.hash) {
       printFailure(job, result);
       return 1;

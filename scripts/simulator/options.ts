@@ -1,4 +1,4 @@
-/** What a run of the simulator is asked for, from its command line. */
+/** The simulator's options, from its command line. */
 
 export interface SimOptions {
   readonly first: number;
@@ -6,7 +6,13 @@ export interface SimOptions {
   readonly minutes: number;
   readonly leaseClients: number;
   readonly guests: number;
+  /** Keys in a slice of a long request; 0: as many as on a server. */
+  readonly sliceKeys: number;
   readonly isTwice: boolean;
+  /** Members speak as etcd's do. */
+  readonly isEtcds: boolean;
+  /** Members begin with Quoin's own protocol, and go over to etcd's. */
+  readonly changesProtocol: boolean;
   /** Processes that share the seeds. */
   readonly workers: number;
   /** Instead of `seeds` from `first` on, the recorded ones that once broke something. */
@@ -29,7 +35,10 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     minutes: numberOf(argv, 'minutes', 1),
     leaseClients: numberOf(argv, 'lease-clients', 0),
     guests: numberOf(argv, 'guests', 0),
+    sliceKeys: numberOf(argv, 'slice-keys', 0),
     isTwice: argv.includes('--twice'),
+    isEtcds: argv.includes('--etcd'),
+    changesProtocol: argv.includes('--protocol-change'),
     workers: Math.min(seeds, Math.floor(numberOf(argv, 'workers', 1))),
     regressions: argv.includes('--regressions'),
   };
@@ -37,10 +46,13 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
 
 /** The same for a part of the seeds, as words. */
 export function partOf(options: SimOptions, first: number, seeds: number): string[] {
-  const { minutes, leaseClients, guests, isTwice } = options;
+  const { minutes, leaseClients, guests, sliceKeys, isTwice, isEtcds, changesProtocol } = options;
   const words = ['--seed', `${first}`, '--seeds', `${seeds}`, '--minutes', `${minutes}`];
   if (leaseClients > 0) words.push('--lease-clients', `${leaseClients}`);
   if (guests > 0) words.push('--guests', `${guests}`);
+  if (sliceKeys > 0) words.push('--slice-keys', `${sliceKeys}`);
   if (isTwice) words.push('--twice');
+  if (isEtcds) words.push('--etcd');
+  if (changesProtocol) words.push('--protocol-change');
   return words;
 }

@@ -3,14 +3,7 @@ export { JSON_BYTES_PER_MESSAGE_BYTE } from './gateway/limits.js';
 export { bridgeWebSocket } from './gateway/websocket-bridge.js';
 export { type HttpOptions, isAllowedSocket } from './http/cross-origin.js';
 export { type DebugVariables, debugVarsEndpoint, raftVariables } from './http/debug-vars.js';
-export {
-  type BodyWriter,
-  type Endpoint,
-  type HttpRequest,
-  type HttpResponse,
-  METHOD_NOT_ALLOWED,
-  type Respond,
-} from './http/exchange.js';
+export { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from './http/endpoint.js';
 export { healthEndpoints } from './http/health.js';
 export { HealthCounters } from './http/health-counters.js';
 export { labEndpoint } from './http/lab.js';
@@ -20,6 +13,7 @@ export { versionEndpoint } from './http/version.js';
 export { CallMetrics } from './metrics/call-metrics.js';
 export { type MeasuredMember, writeMemberMetrics } from './metrics/member-metrics.js';
 export { authService } from './v3/auth/auth.js';
+export { judgeAdmin } from './v3/auth/credentials.js';
 export { clusterService } from './v3/cluster.js';
 export { electionService } from './v3/concurrency/election.js';
 export { lockService } from './v3/concurrency/lock.js';

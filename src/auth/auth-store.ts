@@ -4,7 +4,7 @@
  *
  * Names are compared as strings of code points that came from UTF-8, listed in the order of their bytes.
  */
-import { assert, compareBytes, encodeUtf8, equalBytes } from '../stdx/index.js';
+import { assert, compareBytes, encodeLossless, equalBytes } from '../stdx/index.js';
 import { isGrantable, PermissionSet } from './permission-set.js';
 
 /** The user who must exist to enable auth, and the role that may do everything. */
@@ -65,7 +65,7 @@ interface Granted {
 }
 
 function compareNames(a: string, b: string): number {
-  return compareBytes(encodeUtf8(a), encodeUtf8(b));
+  return compareBytes(encodeLossless(a), encodeLossless(b));
 }
 
 export class AuthStore {
@@ -239,17 +239,17 @@ export class AuthStore {
     return undefined;
   }
 
-  /** Whether `who` may do what only root may. */
+  /** The refusal for a caller that lacks root's rights; undefined if it has them. */
   checkAdmin(caller: Credentials | undefined): AuthRefusal | undefined {
     if (!this.#enabled) return undefined;
-    // A certificate without a name is nobody's.
+    // A certificate without a name belongs to no user.
     if (caller === undefined || caller.user === '') return 'user-empty';
     const user = this.#users.get(caller.user);
     if (user === undefined) return 'user-not-found';
     return user.roles.includes(ROOT) ? undefined : 'permission-denied';
   }
 
-  /** Whether `who` may read, or write, all keys of the interval. */
+  /** The refusal for a caller that may not read, or write, all keys of the interval; undefined if it may. */
   check(
     caller: Credentials | undefined,
     access: 'read' | 'write',
@@ -281,7 +281,7 @@ export class AuthStore {
     return granted.isRoot || granted[access].coversKey(buf, start, end) ? undefined : 'permission-denied';
   }
 
-  /** Whether the user holds the role of root. */
+  /** True if the user holds the role of root. */
   isRoot(name: string): boolean {
     return this.#users.get(name)?.roles.includes(ROOT) === true;
   }

@@ -6,7 +6,7 @@
  */
 import { compareBytes, compareSlices } from '../stdx/index.js';
 
-interface Interval {
+interface ByteInterval {
   readonly start: Uint8Array;
   /** Undefined: no end. */
   readonly end: Uint8Array | undefined;
@@ -23,19 +23,19 @@ function successor(key: Uint8Array): Uint8Array {
 }
 
 /** Reads `key, rangeEnd` as requests and permissions write intervals. */
-function intervalOf(key: Uint8Array, rangeEnd: Uint8Array): Interval {
+function intervalOf(key: Uint8Array, rangeEnd: Uint8Array): ByteInterval {
   if (rangeEnd.length === 0) return { start: key, end: successor(key) };
   return { start: key, end: isOpenEnd(rangeEnd) ? undefined : rangeEnd };
 }
 
-/** Whether `a` reaches at least as far as `b`. */
+/** True if `a` reaches at least as far as `b`. */
 function reaches(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
   if (a === undefined) return true;
   return b !== undefined && compareBytes(a, b) >= 0;
 }
 
 /**
- * Whether the interval can be granted: a key, and an end that is absent, above the key, or open (etcd's
+ * True if the interval can be granted: a key, and an end that is absent, above the key, or open (etcd's
  * `isValidPermissionRange`).
  */
 export function isGrantable(key: Uint8Array, rangeEnd: Uint8Array): boolean {
@@ -48,7 +48,7 @@ function compareTo(a: Uint8Array, buf: Uint8Array, start: number, end: number): 
   return compareSlices(a, 0, a.length, buf, start, end);
 }
 
-function contains(interval: Interval, buf: Uint8Array, start: number, end: number): boolean {
+function contains(interval: ByteInterval, buf: Uint8Array, start: number, end: number): boolean {
   return (
     compareTo(interval.start, buf, start, end) <= 0 &&
     (interval.end === undefined || compareTo(interval.end, buf, start, end) > 0)
@@ -56,15 +56,15 @@ function contains(interval: Interval, buf: Uint8Array, start: number, end: numbe
 }
 
 export class PermissionSet {
-  readonly #intervals: readonly Interval[];
-  /** The one that was found last: who asks for a key mostly asks for its neighbours next. */
-  #last: Interval | undefined;
+  readonly #intervals: readonly ByteInterval[];
+  /** The one that was found last: requests for a key are mostly followed by requests for its neighbours. */
+  #last: ByteInterval | undefined;
 
   constructor(grants: readonly { readonly key: Uint8Array; readonly rangeEnd: Uint8Array }[]) {
     const sorted = grants
       .map(({ key, rangeEnd }) => intervalOf(key, rangeEnd))
       .sort((a, b) => compareBytes(a.start, b.start));
-    const merged: Interval[] = [];
+    const merged: ByteInterval[] = [];
     for (const interval of sorted) {
       const last = merged[merged.length - 1];
       if (last === undefined || !reaches(last.end, interval.start)) merged.push(interval);
@@ -73,7 +73,9 @@ export class PermissionSet {
     this.#intervals = merged;
   }
 
-  /** Whether every key of the request's interval is granted. An interval that holds no key is allowed if its start is. */
+  /**
+   * True if every key of the request's interval is granted. An interval that holds no key is allowed if its start is.
+   */
   covers(key: Uint8Array, rangeEnd: Uint8Array): boolean {
     const wanted = intervalOf(key, rangeEnd);
     const granted = this.#at(wanted.start);
@@ -85,12 +87,12 @@ export class PermissionSet {
     return this.#atSlice(buf, start, end) !== undefined;
   }
 
-  #at(key: Uint8Array): Interval | undefined {
+  #at(key: Uint8Array): ByteInterval | undefined {
     return this.#atSlice(key, 0, key.length);
   }
 
   /** The interval that contains the key. */
-  #atSlice(buf: Uint8Array, start: number, end: number): Interval | undefined {
+  #atSlice(buf: Uint8Array, start: number, end: number): ByteInterval | undefined {
     const last = this.#last;
     if (last !== undefined && contains(last, buf, start, end)) return last;
     let low = 0;

@@ -2,7 +2,7 @@ export { Histogram, type HistogramRow } from './histogram.js';
 export { COMPACT, call, PUT, RANGE, STATUS, TXN } from './kv-calls.js';
 export { ProgressBar, type ProgressOutput } from './progress-bar.js';
 export type { JsonReport } from './report.js';
-export { encodePut, encodeRange, PUT_PATH, RANGE_PATH } from './requests.js';
+export { encodePut, encodeRange, PUT_PATH, RANGE_PATH, TXN_PATH } from './requests.js';
 export {
   CallError,
   type Connect,

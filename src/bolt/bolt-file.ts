@@ -1,7 +1,7 @@
 /**
- * Reads a bbolt file and trusts nothing in it: every offset is checked before it is followed. What is wrong is thrown as
+ * Reads a bbolt file and trusts nothing in it: every offset is checked before it is followed. Errors are thrown as
  * CorruptBoltError. No checksum of the format covers keys and values: only the hash that etcd puts at the end of a
- * snapshot tells of a flipped bit in a value.
+ * snapshot reveals a flipped bit in a value.
  *
  * Memory: the pages on the way to the present record.
  */
@@ -61,6 +61,14 @@ export class BoltFile {
     return undefined;
   }
 
+  /** True if no bucket has a record. */
+  get isEmpty(): boolean {
+    for (const cursor = this.buckets(); cursor.next(); ) {
+      if (!isBucket(cursor) || this.bucketAt(cursor).next()) return false;
+    }
+    return true;
+  }
+
   /**
    * Checks the whole structure, in slices: the order of keys, that every page is used once, and that those that no tree
    * uses are free. Throws CorruptBoltError.
@@ -91,7 +99,7 @@ export class BoltFile {
   }
 }
 
-/** Whether a walk has come to a bucket rather than a value. */
+/** True if a walk has come to a bucket rather than a value. */
 export function isBucket(cursor: BoltCursor): boolean {
   return (cursor.elementFlags & BUCKET_ELEMENT) !== 0;
 }

@@ -1,8 +1,20 @@
 /** The operator's client: what etcdctl is to etcd. */
 import { runCtl } from '../ctl/run-ctl.js';
 import { Terminal } from '../ctl/terminal.js';
+import { rawArguments } from '../tool/raw-text.js';
 
-// Whoever reads the output may have had enough of it, as `head` does.
+// The reader of the output may have had enough of it, as `head` does.
 process.stdout.on('error', () => process.exit(1));
-const streams = { input: process.stdin, output: process.stdout, errors: process.stderr };
-process.exitCode = await runCtl(process.argv.slice(2), new Terminal(streams, process.env), process.argv[1]);
+/** Each is opened when it is used. */
+const streams = {
+  get input() {
+    return process.stdin;
+  },
+  output: process.stdout,
+  get errors() {
+    return process.stderr;
+  },
+};
+void runCtl(rawArguments(), new Terminal(streams, process.env), process.argv[1]).then((code) => {
+  process.exitCode = code;
+});

@@ -5,6 +5,7 @@ import type { ServerConfig } from '../embed/config/server-config.js';
 import { Server } from '../embed/server.js';
 import { JsonLog, LogOutputError } from '../node/json-log.js';
 import { notifyServiceManager } from '../node/service-manager.js';
+import { returnSpareMemory } from '../node/spare-memory.js';
 import { boundYoungGeneration } from '../node/young-generation.js';
 import { printNextSteps } from './next-steps.js';
 import { onShutdownSignal } from './signals.js';
@@ -27,6 +28,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
   const log = openLog(config);
   for (const note of [...flags.notes, ...config.notes]) log.log(note.level, note.message, note.fields);
   boundYoungGeneration();
+  returnSpareMemory();
   const server = new Server({
     config,
     log,

@@ -93,8 +93,12 @@ export const CATALOG: readonly Listed[] = [
     'Shows what a cluster does, as it does it',
     async () => (await import('./commands/top.js')).top,
   ),
-  listed('alarm disarm', 'Ends all alarms', async () => (await import('./commands/alarm.js')).alarmDisarm),
-  listed('alarm list', 'Lists the alarms', async () => (await import('./commands/alarm.js')).alarmList),
+  listed(
+    'alarm disarm',
+    'Ends all alarms',
+    async () => (await import('./commands/alarm-disarm.js')).alarmDisarm,
+  ),
+  listed('alarm list', 'Lists the alarms', async () => (await import('./commands/alarm-list.js')).alarmList),
   listed(
     'defrag',
     'Gives the space of deleted keys back to the disk',
@@ -113,12 +117,12 @@ export const CATALOG: readonly Listed[] = [
   listed(
     'snapshot status',
     'Tells what is in such a file',
-    async () => (await import('./commands/snapshot-files.js')).snapshotStatus,
+    async () => (await import('./commands/snapshot-status.js')).snapshotStatus,
   ),
   listed(
     'snapshot restore',
     'Makes a data directory of such a file',
-    async () => (await import('./commands/snapshot-files.js')).snapshotRestore,
+    async () => (await import('./commands/snapshot-restore.js')).snapshotRestore,
   ),
   listed('user add', 'Makes a user', async () => (await import('./commands/user-add.js')).userAdd),
   listed('user delete', 'Deletes a user', async () => (await import('./commands/user-delete.js')).userDelete),
@@ -157,16 +161,20 @@ export const CATALOG: readonly Listed[] = [
     'Takes a permission from a role',
     async () => (await import('./commands/role-revoke-permission.js')).roleRevokePermission,
   ),
-  listed('auth disable', 'Lets everybody in', async () => (await import('./commands/auth.js')).authDisable),
+  listed(
+    'auth disable',
+    'Lets everybody in',
+    async () => (await import('./commands/auth-disable.js')).authDisable,
+  ),
   listed(
     'auth enable',
     'Asks everybody for name and password',
-    async () => (await import('./commands/auth.js')).authEnable,
+    async () => (await import('./commands/auth-enable.js')).authEnable,
   ),
   listed(
     'auth status',
     'Tells whether users must log in',
-    async () => (await import('./commands/auth.js')).authStatus,
+    async () => (await import('./commands/auth-status.js')).authStatus,
   ),
   listed(
     'lock',
@@ -186,17 +194,17 @@ export const CATALOG: readonly Listed[] = [
   listed(
     'downgrade cancel',
     'Ends a downgrade',
-    async () => (await import('./commands/downgrade.js')).downgradeCancel,
+    async () => (await import('./commands/downgrade-cancel.js')).downgradeCancel,
   ),
   listed(
     'downgrade enable',
     'Begins a downgrade',
-    async () => (await import('./commands/downgrade.js')).downgradeEnable,
+    async () => (await import('./commands/downgrade-enable.js')).downgradeEnable,
   ),
   listed(
     'downgrade validate',
     'Tells whether a downgrade is possible',
-    async () => (await import('./commands/downgrade.js')).downgradeValidate,
+    async () => (await import('./commands/downgrade-validate.js')).downgradeValidate,
   ),
   listed('completion', 'Prints a script by which a shell completes command lines', async () =>
     (await import('./commands/completion.js')).completionOf(CATALOG),

@@ -1,8 +1,9 @@
-/** What both checks have in common: named loads, and a prefix of their own that is empty before and after. */
+/** The common part of both checks: named loads, and a prefix of their own that is empty before and after. */
 import { rangeOfPrefix } from '../client/index.js';
-import type { Client } from '../exports/client.js';
+import type { RpcClient } from '../exports/rpc-client.js';
+import { CommandError } from '../tool/command-error.js';
 import type { Call } from './command.js';
-import { CommandError } from './command-error.js';
+import { InterruptedError } from './terminal.js';
 
 const UNSUPPORTED = 4;
 const INVALID_INPUT = 3;
@@ -27,16 +28,22 @@ export function loadName(call: Call): LoadName {
   return name;
 }
 
-export async function checkPrefixEmpty(call: Call, client: Client, prefix: string): Promise<void> {
+export async function checkPrefixEmpty(call: Call, client: RpcClient, prefix: string): Promise<void> {
   const { count } = await client.rpc.kv.range({ ...rangeOfPrefix(Buffer.from(prefix)), countOnly: true });
   if (count === 0) return;
   const message = `prefix ${JSON.stringify(prefix)} has keys. Delete with '${call.program} del --prefix ${prefix}' first`;
   throw new CommandError(message, INVALID_INPUT);
 }
 
-/** Deletes what was written; with the flags for it, gives the space back, too. */
-export async function cleanUp(call: Call, client: Client, prefix: string): Promise<void> {
+/** Deletes what was written, where an interrupted check ends; with the flags for it, gives the space back, too. */
+export async function cleanUp(
+  call: Call,
+  client: RpcClient,
+  prefix: string,
+  stop: AbortSignal,
+): Promise<void> {
   const { header } = await client.rpc.kv.deleteRange(rangeOfPrefix(Buffer.from(prefix)), { timeoutMs: 0 });
+  if (stop.aborted) throw new InterruptedError('interrupted');
   if (call.is('auto-compact')) {
     const revision = header!.revision;
     call.say(`Compacting with revision ${revision}`);

@@ -1,17 +1,18 @@
-/** What a command of the tool is, and what it is given when it runs. */
+/** A command of the tool, and its arguments when it runs. */
 import type { Client } from '../exports/client.js';
+import type { RpcClient } from '../exports/rpc-client.js';
+import { Arguments } from '../flags/arguments.js';
 import type { ParsedCommand, ToolFlag } from '../flags/pflag.js';
 import type { HttpClient } from '../platform/index.js';
-import { Arguments } from './arguments.js';
-import { CommandError } from './command-error.js';
+import { CommandError } from '../tool/command-error.js';
+import { Output } from '../tool/output.js';
 import type { Connection } from './connection.js';
 import { orFail } from './failures.js';
-import { Output } from './print/output.js';
 import { type Format, printView, type View } from './print/view.js';
 import type { Terminal } from './terminal.js';
 
 export interface Command {
-  /** What follows its name: `<key> [range_end]`. */
+  /** The operands behind its name: `<key> [range_end]`. */
   readonly operands: string;
   /** A command line that works as it is written, without the program's name. */
   readonly example: string;
@@ -19,7 +20,7 @@ export interface Command {
   run(call: Call): Promise<void>;
 }
 
-/** What this program is called, where it lies, and how it was told to reach the cluster. */
+/** This program's name and path, and the flags by which it reaches the cluster. */
 export interface Program {
   readonly name: string;
   readonly path: string;
@@ -69,8 +70,13 @@ export class Call extends Arguments {
   }
 
   /** The first call looks at the settings of the connection; the first request connects. */
-  connect(): Promise<Client> {
+  connect(): Promise<RpcClient> {
     return this.#connection.client();
+  }
+
+  /** With locks and elections. */
+  connectWhole(): Promise<Client> {
+    return this.#connection.wholeClient();
   }
 
   /** A command's end, whatever waits yet. */

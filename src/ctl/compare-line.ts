@@ -1,10 +1,10 @@
 /** A condition of a transaction as text: `mod("key") > "0"`. */
 
 import type { Draft } from '../client/index.js';
+import { CommandError } from '../tool/command-error.js';
+import { goUnquoted } from '../tool/go-text.js';
 import { type Compare, CompareResult, CompareTarget } from '../wire/index.js';
-import { CommandError } from './command-error.js';
 import { orRefuse, parseInt64 } from './numbers.js';
-import { goUnquoted } from './print/go-text.js';
 
 const INVALID_INPUT = 3;
 

@@ -1,11 +1,12 @@
 /** The client that a command talks through, made of the global flags when it is first asked for. */
 import { accessSync, constants } from 'node:fs';
 import type { Client, ClientOptions } from '../exports/client.js';
+import { connectRpc, type RpcClient } from '../exports/rpc-client.js';
 import type { ToolFlagValue } from '../flags/pflag.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import type { HttpClient } from '../platform/index.js';
-import { CommandError } from './command-error.js';
-import { fileProblem } from './file-problem.js';
+import { CommandError } from '../tool/command-error.js';
+import { fileProblem } from '../tool/file-problem.js';
 import { checkFormat } from './print/view.js';
 import type { Terminal } from './terminal.js';
 
@@ -16,7 +17,8 @@ export class Connection {
   readonly #given: ReadonlySet<string>;
   readonly #terminal: Terminal;
   readonly #ending = new AbortController();
-  #client: Promise<Client> | undefined;
+  #client: Promise<RpcClient> | undefined;
+  #wholeClient: Promise<Client> | undefined;
 
   constructor(settings: Settings, given: ReadonlySet<string>, terminal: Terminal) {
     this.#terminal = terminal;
@@ -24,15 +26,23 @@ export class Connection {
     this.#given = given;
   }
 
-  client(): Promise<Client> {
-    return (this.#client ??= this.#open());
+  client(): Promise<RpcClient> {
+    return (this.#client ??= this.#open().then(connectRpc));
+  }
+
+  /** With locks and elections, which take longer to load. */
+  wholeClient(): Promise<Client> {
+    return (this.#wholeClient ??= this.#open().then(async (options) => {
+      const { connect } = await import('../exports/client.js');
+      return connect(options);
+    }));
   }
 
   get ending(): AbortSignal {
     return this.#ending.signal;
   }
 
-  /** What `--endpoints` or DNS gives, as it was given. */
+  /** The endpoints of `--endpoints` or DNS, as they are written there. */
   get endpoints(): Promise<readonly string[]> {
     return endpointsOf(this.#settings, this.#terminal);
   }
@@ -53,16 +63,17 @@ export class Connection {
 
   async close(): Promise<void> {
     this.#ending.abort();
-    const client = await this.#client?.catch(() => undefined);
-    client?.close();
+    for (const opened of [this.#client, this.#wholeClient]) {
+      const client = await opened?.catch(() => undefined);
+      client?.close();
+    }
   }
 
-  async #open(): Promise<Client> {
+  async #open(): Promise<ClientOptions> {
     checkFormat(this.#settings.get('write-out') as string);
     const options = await clientOptions(this.#settings, this.#given, this.#terminal);
-    const { connect } = await import('../exports/client.js');
     if (options.tls !== undefined) await checkUsable(options.tls);
-    return connect(options);
+    return options;
   }
 }
 
@@ -75,7 +86,7 @@ async function openFiles(tls: Tls): Promise<ReloadingFiles> {
   return new ReloadingFiles(settingsToConnect({ caFile, certFile, keyFile, skipVerify }), { log: () => {} });
 }
 
-/** A connection that fails is tried again: what no repetition mends is told before. */
+/** Reports errors in the files at once: a connection that fails is tried again, which does not mend them. */
 export async function checkUsable(tls: Tls): Promise<void> {
   try {
     await openFiles(tls);
@@ -96,6 +107,7 @@ async function clientOptions(
   const tls = tlsOptions(settings, given);
   const ask = (): Promise<string> => terminal.readPassword('Password: ');
   const user = await userOf(settings.get('user') as string, settings.get('password') as string, ask);
+  const token = (settings.get('auth-jwt-token') as string).trim();
   return {
     endpoints,
     openTelemetry: false,
@@ -103,12 +115,15 @@ async function clientOptions(
     dialTimeoutMs: number('dial-timeout'),
     pingIntervalMs: number('keepalive-time'),
     pingTimeoutMs: number('keepalive-timeout'),
+    ...(number('max-request-bytes') > 0 ? { maxSendMessageBytes: number('max-request-bytes') } : {}),
+    ...(number('max-recv-bytes') > 0 ? { maxRecvMessageBytes: number('max-recv-bytes') } : {}),
+    ...(token === '' ? {} : { token }),
     ...(user === undefined ? {} : { user }),
     ...(tls === undefined ? {} : { tls }),
   };
 }
 
-/** What `--endpoints` names, or what DNS knows of the domain. */
+/** The endpoints of `--endpoints`, or those that DNS has for the domain. */
 export async function endpointsOf(settings: Settings, terminal: Terminal): Promise<readonly string[]> {
   const domain = settings.get('discovery-srv') as string;
   const listed = settings.get('endpoints') as readonly string[];
@@ -123,7 +138,9 @@ export async function endpointsOf(settings: Settings, terminal: Terminal): Promi
   }
   if (settings.get('insecure-discovery') !== true) {
     for (const endpoint of found.filter((each) => !each.startsWith('https://'))) {
-      terminal.note(`ignoring discovered insecure endpoint ${JSON.stringify(endpoint)}`);
+      // With the dot that DNS has behind a whole name.
+      const written = JSON.stringify(endpoint.replace(/(?=:\d+$)/, '.'));
+      terminal.note(`ignoring discovered insecure endpoint ${written}`);
     }
     found = found.filter((endpoint) => endpoint.startsWith('https://'));
   }
@@ -139,11 +156,16 @@ function tlsOptions(settings: Settings, given: ReadonlySet<string>): ClientOptio
     }
   }
   const skipVerify = settings.get('insecure-skip-tls-verify') as boolean;
+  // Members that DNS names must then have the domain in their certificates.
+  const domain =
+    settings.get('insecure-discovery') === false ? (settings.get('discovery-srv') as string) : '';
   const isAsked =
     skipVerify ||
+    domain !== '' ||
     settings.get('insecure-transport') === false ||
     Object.values(files).some((file) => file !== '');
-  return isAsked ? tlsOf(files, skipVerify) : undefined;
+  if (!isAsked) return undefined;
+  return { ...tlsOf(files, skipVerify), ...(domain === '' ? {} : { serverName: domain }) };
 }
 
 /** Looks at the files first, so that a wrong path is an error of its own. */

@@ -1,6 +1,6 @@
-/** What went wrong with a request, in etcdctl's words. */
+/** Failed requests, in etcdctl's words. */
 import type { EtcdError } from '../exports/client.js';
-import { CommandError } from './command-error.js';
+import { CommandError } from '../tool/command-error.js';
 
 /** By its shape: the class is loaded with the client only. */
 export function isEtcdError(error: unknown): error is EtcdError {
@@ -28,7 +28,7 @@ export async function orFail<T>(
   }
 }
 
-/** What another connection or another leader mends. */
+/** True for failures that another connection or another leader mends. */
 export function isPassing(reason: EtcdError['reason']): boolean {
   return ['CONNECTION_LOST', 'UNREACHABLE', 'NO_LEADER', 'LEADER_CHANGED', 'STOPPED'].includes(reason);
 }

@@ -1,6 +1,6 @@
 /** The flags that every command takes, and the variables that stand for them. */
 import { type ParsedCommand, parseToolValue, type ToolFlag, ToolFlagError } from '../flags/pflag.js';
-import { CommandError } from './command-error.js';
+import { CommandError } from '../tool/command-error.js';
 import type { Environment } from './terminal.js';
 
 const flag = (
@@ -17,6 +17,9 @@ export const GLOBAL_FLAGS: readonly ToolFlag[] = [
   flag('hex', 'bool', false, 'Print byte strings in hexadecimal'),
   flag('user', 'string', '', 'NAME or NAME:PASSWORD to log in with; without a password it is asked for'),
   flag('password', 'string', '', 'Password; then --user is the name alone'),
+  flag('auth-jwt-token', 'string', '', 'A token to show instead of logging in'),
+  flag('max-request-bytes', 'int', 0, 'Largest request that is sent; 0 leaves it to the server'),
+  flag('max-recv-bytes', 'int', 0, 'Largest answer that is taken; 0 for any'),
   flag('command-timeout', 'duration', 5000, 'How long a short command may take'),
   flag('dial-timeout', 'duration', 2000, 'How long a connection may take to stand'),
   flag('keepalive-time', 'duration', 2000, 'Silence after which a server is asked whether it is there'),
@@ -37,7 +40,7 @@ const PREFIXES = ['QUOINCTL_', 'ETCDCTL_'];
 /** Known to etcdctl, but no flags. */
 const OTHER_VARIABLES = ['WATCH_KEY', 'WATCH_RANGE_END', 'API'];
 
-/** The command line, with the environment for what it does not say. `warn` is told of variables without a meaning. */
+/** The command line, completed from the environment. `warn` gets a line for each variable without a meaning. */
 export function withEnvironment(
   parsed: ParsedCommand,
   environment: Environment,
@@ -83,7 +86,7 @@ const CONNECTION_FLAGS = [
   'user',
 ];
 
-/** What the command line says of the connection, to be typed again; without a password. */
+/** The connection's flags from the command line, to be typed again; without a password. */
 export function connectionWords({ values, given }: ParsedCommand): string[] {
   return CONNECTION_FLAGS.filter((name) => given.has(name)).map((name) => {
     const value = String(values.get(name));

@@ -1,6 +1,7 @@
 /** Which keys `<key> [range_end]`, `--prefix` and `--from-key` mean. */
 import { prefixEnd } from '../client/index.js';
-import type { Arguments } from './arguments.js';
+import type { Arguments } from '../flags/arguments.js';
+import { rawBytes } from '../tool/raw-text.js';
 import { badArguments } from './command.js';
 
 const ZERO = Uint8Array.of(0);
@@ -12,7 +13,7 @@ export interface KeyRange {
 }
 
 export function keyRange(given: Arguments, [start = '', end]: readonly string[] = given.args): KeyRange {
-  const key = Buffer.from(start);
+  const key = rawBytes(start);
   const isPrefix = given.is('prefix');
   const isOpen = given.is('from-key');
   if (end !== undefined) {
@@ -21,7 +22,7 @@ export function keyRange(given: Arguments, [start = '', end]: readonly string[] 
         'too many arguments, only accept one argument when `--prefix` or `--from-key` is set',
       );
     }
-    return { key, rangeEnd: Buffer.from(end) };
+    return { key, rangeEnd: rawBytes(end) };
   }
   if (key.length === 0 && (isPrefix || isOpen)) return { key: ZERO, rangeEnd: ZERO };
   if (isPrefix) return { key, rangeEnd: prefixEnd(key) };

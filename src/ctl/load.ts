@@ -9,6 +9,8 @@ export interface LoadOptions {
   /** In a second; `Infinity` for as many as there can be. */
   readonly rate: number;
   readonly write: (index: number) => Promise<unknown>;
+  /** Ends the load early, once the writes under way are answered. */
+  readonly signal: AbortSignal;
   /** Told a few times a second what part is done, from 0 to 1. */
   readonly onProgress: (part: number) => void;
 }
@@ -24,14 +26,14 @@ export interface LoadResult {
 const PROGRESS_MS = 250;
 
 export async function runLoad(options: LoadOptions): Promise<LoadResult> {
-  const { concurrency, total, rate, write, onProgress } = options;
+  const { concurrency, total, rate, write, signal, onProgress } = options;
   const latencies: number[] = [];
   const failures = new Map<string, number>();
   const start = performance.now();
   let next = 0;
   const timer = setInterval(() => onProgress(next / total), PROGRESS_MS);
   const work = async (): Promise<void> => {
-    while (next < total) {
+    while (next < total && !signal.aborted) {
       const index = next++;
       const earlyMs = start + (index / rate) * 1000 - performance.now();
       if (earlyMs > 1) await sleep(earlyMs);

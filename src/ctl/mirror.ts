@@ -1,9 +1,10 @@
 /** Copies keys to another cluster, and then each change, in the source's order and with its transactions. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Draft, rangeOfPrefix } from '../client/index.js';
-import type { Client } from '../exports/client.js';
+import type { RpcClient } from '../exports/rpc-client.js';
+import { CommandError } from '../tool/command-error.js';
+import { rawBytes } from '../tool/raw-text.js';
 import { type Event, EventType, type KeyValue, type RequestOp } from '../wire/index.js';
-import { CommandError } from './command-error.js';
 import { isEtcdError, isPassing } from './failures.js';
 import { WatchSession } from './watch-session.js';
 
@@ -22,19 +23,19 @@ export interface MirrorOptions {
 }
 
 export class Mirror {
-  readonly #source: Client;
-  readonly #target: Client;
+  readonly #source: RpcClient;
+  readonly #target: RpcClient;
   readonly #options: MirrorOptions;
   readonly #prefix: Buffer;
   readonly #targetPrefix: Buffer;
   #written = 0;
 
-  constructor(source: Client, target: Client, options: MirrorOptions) {
+  constructor(source: RpcClient, target: RpcClient, options: MirrorOptions) {
     this.#source = source;
     this.#target = target;
     this.#options = options;
-    this.#prefix = Buffer.from(options.prefix);
-    this.#targetPrefix = Buffer.from(options.targetPrefix);
+    this.#prefix = rawBytes(options.prefix);
+    this.#targetPrefix = rawBytes(options.targetPrefix);
   }
 
   /** Copies the present state first, unless the changes from some revision on are asked for. Ends by failing only. */
@@ -82,7 +83,7 @@ export class Mirror {
     }
   }
 
-  /** What is written twice is as it was written once: no loss of the destination ends the mirror. */
+  /** Repeats a write until it is done, which a second time changes nothing: the mirror outlives any outage. */
   async #insist(write: () => Promise<unknown>): Promise<void> {
     for (;;) {
       try {

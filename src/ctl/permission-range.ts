@@ -1,5 +1,6 @@
 /** The keys that a permission is for. */
 import { prefixEnd } from '../client/index.js';
+import { rawBytes } from '../tool/raw-text.js';
 import { badArguments, type Call, option } from './command.js';
 import type { KeyRange } from './key-range.js';
 
@@ -18,7 +19,7 @@ export function permissionRange(call: Call, [start = '', end]: readonly string[]
   if (end !== undefined && (isPrefix || isOpen)) {
     throw badArguments(`unexpected endkey argument with --${isPrefix ? 'prefix' : 'from-key'} flag`);
   }
-  const key = start === '' ? ZERO : Buffer.from(start);
+  const key = start === '' ? ZERO : rawBytes(start);
   if (isOpen || (isPrefix && start === '')) return { key, rangeEnd: ZERO };
-  return { key, rangeEnd: isPrefix ? prefixEnd(key) : Buffer.from(end ?? '') };
+  return { key, rangeEnd: isPrefix ? prefixEnd(key) : rawBytes(end ?? '') };
 }

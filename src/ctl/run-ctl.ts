@@ -1,9 +1,9 @@
 /** The tool's main function: finds the command, reads flags and variables, runs it, and says how it ended. */
 import { basename } from 'node:path';
 import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../flags/pflag.js';
+import { CommandError } from '../tool/command-error.js';
 import { CATALOG } from './catalog.js';
 import { Call, type Command, type Program } from './command.js';
-import { CommandError } from './command-error.js';
 import { Connection } from './connection.js';
 import { isEtcdError, messageOf } from './failures.js';
 import { findCommand, type Listed } from './find-command.js';
@@ -106,7 +106,12 @@ function noteSettings(program: string, { values }: ParsedCommand, terminal: Term
         : Array.isArray(value)
           ? `[${value.join(' ')}]`
           : value;
-    return `${variableOf(prefix, name)}=${name === 'password' && value !== '' ? '(set)' : shown}`;
+    return `${variableOf(prefix, name)}=${withoutSecret(name, String(shown))}`;
   });
   terminal.note(lines.sort().join('\n'));
+}
+
+function withoutSecret(flag: string, text: string): string {
+  if (flag === 'user') return text.replace(/:.*/s, ':(set)');
+  return (flag === 'password' || flag === 'auth-jwt-token') && text !== '' ? '(set)' : text;
 }

@@ -1,10 +1,10 @@
 import { encodeKey } from '../client/index.js';
-import type { Client } from '../exports/client.js';
+import type { RpcClient } from '../exports/rpc-client.js';
 import type { Call } from './command.js';
 import { rangeView } from './print/kv-views.js';
 
-/** Prints a key that the client library names, as `get` does. An observer is told no count. */
-export async function showKey(call: Call, client: Client, key: string, isObserved = false): Promise<void> {
+/** Prints a key that the client library names, as `get` does. For an observer the count is 0. */
+export async function showKey(call: Call, client: RpcClient, key: string, isObserved = false): Promise<void> {
   const answer = await client.rpc.kv.range({ key: encodeKey(key) });
   call.print(rangeView(isObserved ? { ...answer, count: 0 } : answer));
 }

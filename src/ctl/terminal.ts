@@ -4,7 +4,8 @@
  */
 import type { Interface } from 'node:readline';
 import type { ReadStream } from 'node:tty';
-import { fileProblem } from './file-problem.js';
+import { fileProblem } from '../tool/file-problem.js';
+import { rawText } from '../tool/raw-text.js';
 
 const END_OF_TEXT = '\u0003';
 const END_OF_INPUT = '\u0004';
@@ -22,16 +23,23 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export class Terminal {
   readonly environment: Environment;
   readonly output: NodeJS.WritableStream;
-  readonly input: NodeJS.ReadableStream;
-  readonly #errors: NodeJS.WritableStream;
+  readonly #streams: Streams;
+  #input: NodeJS.ReadableStream | undefined;
   #interface: Interface | undefined;
   #lines: AsyncIterator<string> | undefined;
 
-  constructor({ input, output, errors }: Streams, environment: Environment) {
-    this.input = input;
-    this.output = output;
-    this.#errors = errors;
+  constructor(streams: Streams, environment: Environment) {
+    this.#streams = streams;
+    this.output = streams.output;
     this.environment = environment;
+  }
+
+  get input(): NodeJS.ReadableStream {
+    return (this.#input ??= this.#streams.input);
+  }
+
+  get #errors(): NodeJS.WritableStream {
+    return this.#streams.errors;
   }
 
   /** One line of what is no result. */
@@ -39,7 +47,7 @@ export class Terminal {
     this.#errors.write(`${line}\n`);
   }
 
-  /** A bar of what is done, from 0 to 1, if somebody looks on. */
+  /** A progress bar, from 0 to 1, if errors go to a terminal. */
   showProgress(part: number): void {
     if ((this.#errors as { isTTY?: boolean }).isTTY !== true) return;
     const done = Math.round(part * PROGRESS_WIDTH);
@@ -51,11 +59,12 @@ export class Terminal {
   async readLine(): Promise<string | undefined> {
     if (this.#lines === undefined) {
       const { createInterface } = await import('node:readline');
-      this.#interface = createInterface({ input: this.input, terminal: false });
+      // Byte by byte: a line need not be UTF-8.
+      this.#interface = createInterface({ input: this.input.setEncoding('latin1'), terminal: false });
       this.#lines = this.#interface[Symbol.asyncIterator]();
     }
     const { done, value } = await this.#lines.next();
-    return done === true ? undefined : value;
+    return done === true ? undefined : rawText(Buffer.from(value, 'latin1'));
   }
 
   async readAll(): Promise<Uint8Array> {
@@ -111,11 +120,11 @@ export class Terminal {
     return stopping.signal;
   }
 
-  /** Input that nobody reads must not keep the process. */
+  /** Input without a reader must not keep the process. */
   close(): void {
     this.#interface?.close();
-    this.input.pause();
-    (this.input as { unref?: () => void }).unref?.();
+    this.#input?.pause();
+    (this.#input as { unref?: () => void } | undefined)?.unref?.();
   }
 }
 
@@ -154,7 +163,7 @@ function typed(input: ReadStream): Promise<string> {
   });
 }
 
-/** Ctrl-C while a password was typed. */
+/** Ctrl-C while a password was typed, or a check ran. */
 export class InterruptedError extends Error {
   override readonly name = 'InterruptedError';
 }

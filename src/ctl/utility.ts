@@ -1,8 +1,8 @@
-/** What etcdctl once did with files, and etcdutl does now: done by the program beside this one. */
+/** Commands on files that etcdctl had once and etcdutl has now: the program beside this one runs them. */
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { CommandError } from '../tool/command-error.js';
 import type { Call } from './command.js';
-import { CommandError } from './command-error.js';
 
 export async function runUtility(call: Call, words: readonly string[]): Promise<void> {
   const shown = `quoinutl ${words.join(' ')}`;

@@ -1,20 +1,21 @@
 /** One watch that outlives connections: it goes on behind the last change that came. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Draft } from '../client/index.js';
-import type { Client, MessageStream } from '../exports/client.js';
+import type { MessageStream } from '../exports/client.js';
+import type { RpcClient } from '../exports/rpc-client.js';
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../wire/index.js';
 import { isEtcdError, isPassing } from './failures.js';
 
 const REOPEN_PAUSE_MS = 100;
 
 export class WatchSession {
-  readonly #client: Client;
+  readonly #client: RpcClient;
   readonly #note: (line: string) => void;
   readonly #request: Draft<WatchCreateRequest>;
   #nextRevision: number;
   #stream: MessageStream<WatchRequest, WatchResponse> | undefined;
 
-  constructor(client: Client, note: (line: string) => void, request: Draft<WatchCreateRequest>) {
+  constructor(client: RpcClient, note: (line: string) => void, request: Draft<WatchCreateRequest>) {
     this.#client = client;
     this.#note = note;
     this.#request = request;

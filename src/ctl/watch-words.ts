@@ -1,5 +1,5 @@
 /** Which keys a watch is for, and what is run for each change: from the arguments, or from the environment. */
-import type { Arguments } from './arguments.js';
+import type { Arguments } from '../flags/arguments.js';
 import { badArguments } from './command.js';
 import { type KeyRange, keyRange } from './key-range.js';
 

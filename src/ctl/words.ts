@@ -1,6 +1,9 @@
 /** A line of words as a shell takes them: quotes keep a word together, double ones with escapes, single ones as it is. */
-import { goUnquoted } from './print/go-text.js';
+import { CommandError } from '../tool/command-error.js';
+import { goUnquoted } from '../tool/go-text.js';
+import { rawText } from '../tool/raw-text.js';
 
+const INVALID_INPUT = 3;
 const WORD = /"(?:[^"\\]|\\.)*"|'[^']*'|[^'"\s]\S*/g;
 
 export function splitWords(line: string): string[] {
@@ -8,6 +11,7 @@ export function splitWords(line: string): string[] {
     if (word.startsWith("'") && word.length > 1) return word.slice(1, -1);
     if (!word.startsWith('"') || word.length < 2) return word;
     const meant = goUnquoted(word);
-    return meant === undefined ? word.slice(1, -1) : Buffer.from(meant).toString();
+    if (meant === undefined) throw new CommandError('invalid syntax', INVALID_INPUT);
+    return rawText(meant);
   });
 }

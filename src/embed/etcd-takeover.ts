@@ -5,7 +5,7 @@
  */
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { BoltFile } from '../bolt/index.js';
+import { BoltFile, CorruptBoltError } from '../bolt/index.js';
 import {
   type EtcdDatabase,
   EtcdDataError,
@@ -43,7 +43,7 @@ interface Folders {
   readonly wal: string;
   /** Where the new log is made. */
   readonly stagedWal: string;
-  /** Whether the log is in a folder of its own. */
+  /** True if the log is in a folder of its own. */
   readonly isWalApart: boolean;
 }
 
@@ -70,6 +70,7 @@ export async function takeOverEtcdData(dataDir: string, log: LogSink, walDir?: s
   const folders = foldersOf(dataDir, walDir);
   finish(folders);
   if (!existsSync(folders.snap)) return;
+  if (!hasEtcdLog(folders.wal) && isEmptyDatabase(join(folders.snap, 'db'))) return setAside(folders);
   for (const [isThere, place] of [
     [existsSync(join(folders.snap, 'db')), join(folders.snap, 'db')],
     [hasEtcdLog(folders.wal), folders.wal],
@@ -94,6 +95,26 @@ export async function takeOverEtcdData(dataDir: string, log: LogSink, walDir?: s
   } finally {
     await lock.release();
   }
+}
+
+/** A start of etcd's that fails before it has found its cluster leaves a database without a record, and no log. */
+function isEmptyDatabase(path: string): boolean {
+  if (!existsSync(path)) return false;
+  const source = new FileBoltSource(path);
+  try {
+    return new BoltFile(source).isEmpty;
+  } catch (error) {
+    if (!(error instanceof CorruptBoltError)) throw error;
+    return false;
+  } finally {
+    source.close();
+  }
+}
+
+function setAside({ snap, kept }: Folders): void {
+  mkdirSync(kept, { recursive: true, mode: 0o700 });
+  renameSync(snap, join(kept, 'snap'));
+  syncDirOf(snap);
 }
 
 /** Makes all that is new, beside the old. Returns what the log says of it. */
@@ -210,12 +231,17 @@ async function openDatabase(path: string, wal: string): Promise<Parts> {
 }
 
 async function writeLog(dir: string, { identity, marker, hardState, entries }: TakenLog): Promise<void> {
-  const wal = await Wal.create(new NodeDisk(), dir, identity, {
-    checksum: NODE_CRC32,
-    random: systemRandom,
-    marker,
-    hardState: { ...hardState, commit: marker.index },
-  });
+  const wal = await Wal.create(
+    new NodeDisk(),
+    dir,
+    { ...identity, protocol: 'etcd' },
+    {
+      checksum: NODE_CRC32,
+      random: systemRandom,
+      marker,
+      hardState: { ...hardState, commit: marker.index },
+    },
+  );
   try {
     for (let from = 0; from < entries.length; ) {
       let to = from;

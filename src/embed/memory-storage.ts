@@ -1,4 +1,5 @@
 /** A disk and a backend that are gone with the server: for tests, and for programs that need a store while they run. */
+import { MemorySpool } from '../etcd-snapshot/index.js';
 import { MemoryBackend, MemoryDisk, openDataDir } from '../storage/index.js';
 import type { OpenStorage, ServedBackend } from './storage.js';
 
@@ -17,5 +18,11 @@ const SMALL_SEGMENTS = { segmentBytesFirst: 64 * 1024, segmentBytesMax: 4 * 1024
 export const openInMemory: OpenStorage = async (config, log) => {
   const disk = new MemoryDisk();
   const folders = await openDataDir(disk, config.dataDir, { log });
-  return { disk, folders, segments: SMALL_SEGMENTS, openBackend: async () => new ServedMemoryBackend() };
+  return {
+    disk,
+    folders,
+    segments: SMALL_SEGMENTS,
+    openBackend: async () => new ServedMemoryBackend(),
+    openSpool: async () => new MemorySpool(),
+  };
 };

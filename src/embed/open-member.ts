@@ -1,5 +1,7 @@
 /** The member with what is durable of it, and its way to the others: everything up to the point where it can take part. */
 import { createHash } from 'node:crypto';
+import { EtcdEntries } from '../etcd-log/index.js';
+import { EtcdSnapshots } from '../etcd-snapshot/index.js';
 import { Store, WatchableStore } from '../mvcc/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemClock } from '../node/clock.js';
@@ -10,7 +12,6 @@ import { requestBytesMax } from '../node/memory-limit.js';
 import { systemRandom } from '../node/random.js';
 import { NodeServiceResolver } from '../node/service-resolver.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
-import type { GrpcPeerNetwork } from '../peer/index.js';
 import {
   type Disk,
   DiskError,
@@ -19,16 +20,23 @@ import {
   durationText,
   type LogSink,
 } from '../platform/index.js';
-import { BackgroundWork, bootstrapMember, Logins, type Member, type MemberEvents } from '../server/index.js';
-import { must } from '../stdx/index.js';
-import { type DataDir, Wal } from '../storage/index.js';
+import {
+  BackgroundWork,
+  bootstrapMember,
+  IndexImageKeeper,
+  Logins,
+  type Member,
+  type MemberEvents,
+} from '../server/index.js';
+import { MalformedError, must } from '../stdx/index.js';
+import { type DataDir, type IndexImageFile, Wal } from '../storage/index.js';
 import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
 import { discoverByRegistry } from './discovery/discover-by-registry.js';
 import { discoverCluster } from './discovery/discover-cluster.js';
 import { RegistryClient } from './discovery/registry-client.js';
 import { passwordHasher } from './password-hasher.js';
-import { openPeerNetwork } from './peer-network.js';
+import { openNetworkOf, type ServedPeerNetwork } from './peer-network.js';
 import { raftLog } from './raft-log.js';
 import type { MemberStorage, ServedBackend } from './storage.js';
 
@@ -43,9 +51,11 @@ export interface OpenMember {
   readonly member: Member;
   readonly backend: ServedBackend;
   readonly watchable: WatchableStore;
-  readonly network: GrpcPeerNetwork;
+  readonly network: ServedPeerNetwork;
   readonly wal: Wal;
   readonly logins: Logins;
+  /** The release of etcd's for which it passes. */
+  readonly etcdVersion: () => string;
 }
 
 /** The members are looked for at the first start only: after that the log knows. */
@@ -115,7 +125,47 @@ async function openBackend(
   return backend;
 }
 
-/** Opens what the folders hold, or makes a beginning there; `closing` is told what to close. */
+/** From the backend, or as far as an image fits it from there. Whatever is wrong with an image, it keeps no member from its start. */
+async function restoreStore(store: Store, image: IndexImageFile | undefined, log: LogSink): Promise<void> {
+  const began = systemClock.now();
+  const builder = store.builder();
+  let isImaged = false;
+  try {
+    await image?.read((chunk) => {
+      isImaged = true;
+      builder.addImage(chunk);
+    });
+    store.restore(builder);
+  } catch (error) {
+    if (!isImaged && !(error instanceof MalformedError || error instanceof DiskError)) throw error;
+    log.log('info', 'the image of the index is of no use', { reason: (error as Error).message });
+    store.restore();
+  }
+  const took = durationText(systemClock.now() - began);
+  log.log('info', 'kvstore restored', { 'current-rev': store.revision, took });
+}
+
+function backgroundOf(member: Member): BackgroundWork {
+  return new BackgroundWork(systemClock, () => member.counters.pendingProposals());
+}
+
+function keepImage(member: Member, file: IndexImageFile, sink: LogSink, closing: Closing): void {
+  const { store } = member.machine;
+  const background = backgroundOf(member);
+  const keeper = new IndexImageKeeper({ store, file, clock: systemClock, sink, background });
+  closing.add(() => keeper.stop());
+  keeper.start();
+}
+
+function openWatchable(member: Member, store: Store): WatchableStore {
+  const background = backgroundOf(member);
+  return new WatchableStore(store, {
+    defer: (fn) => systemClock.defer(fn),
+    background: (slice, isUrgent) => background.run(slice, isUrgent),
+  });
+}
+
+/** Opens the data of the folders, or makes a beginning there; resources are added to `closing`. */
 export async function openMember(
   config: ServerConfig,
   storage: MemberStorage,
@@ -124,7 +174,7 @@ export async function openMember(
   peerTls: ReloadingFiles,
   events: MemberEvents,
 ): Promise<OpenMember> {
-  // Keys that cannot be read are to be told before anything is opened.
+  // Unreadable keys are reported before anything is opened.
   const signer = config.jwt === undefined ? undefined : openJwtSigner(config.jwt);
   const { disk, folders, segments } = storage;
   const backend = await openBackend(storage, config.defragmentAboveBytes, log);
@@ -132,10 +182,9 @@ export async function openMember(
     ringBytes: RING_BYTES,
     hashSeed: Math.floor(systemRandom.float() * 2 ** 32),
   });
-  store.restore();
-  log.log('info', 'kvstore restored', { 'current-rev': store.revision });
+  await restoreStore(store, storage.image, log);
   const initial = await initialClusterOf(config, folders, disk, log);
-  let network: GrpcPeerNetwork | undefined;
+  let peers: Pick<OpenMember, 'network' | 'etcdVersion'> | undefined;
   const { member, wal } = await bootstrapMember(
     {
       ...config,
@@ -158,15 +207,23 @@ export async function openMember(
       events,
       http: new NodeHttpClient(peerTls),
       resolveHost,
-      openNetwork: (self) => (network = openPeerNetwork({ ...self, config, log, tls: peerTls })),
+      etcdProtocol: (self) => ({
+        entries: new EtcdEntries(self),
+        snapshots: new EtcdSnapshots(storage.openSpool),
+      }),
+      openNetwork: (self) => {
+        const { etcdVersion } = self;
+        const parts = { ...self, config, log, tls: peerTls, version: etcdVersion };
+        const network = openNetworkOf(self.protocol, parts);
+        peers = { network, etcdVersion };
+        return network;
+      },
     },
   );
-  const background = new BackgroundWork(systemClock, () => member.counters.pendingProposals());
-  const watchable = new WatchableStore(store, {
-    defer: (fn) => systemClock.defer(fn),
-    background: (slice) => background.run(slice),
-  });
-  // Before anything is applied: the log tells of logins, too.
+  // A return to the first release comes before the log has etcd's words: it cannot read those either.
+  backend.mayPack = () => member.machine.protocol.isEtcds;
+  const watchable = openWatchable(member, store);
+  // Before anything is applied: the log has logins, too.
   const logins = new Logins(member, {
     hasher: passwordHasher(config.bcryptCost),
     signer,
@@ -176,6 +233,6 @@ export async function openMember(
   closing.add(() => backend.close());
   closing.add(() => wal.close());
   closing.add(() => logins.stop());
-  const peers = must(network, 'a member is made with its network');
-  return { member, backend, watchable, logins, network: peers, wal };
+  if (storage.image !== undefined) keepImage(member, storage.image, log, closing);
+  return { member, backend, watchable, logins, wal, ...must(peers, 'a member is made with its network') };
 }

@@ -1,41 +1,68 @@
 /**
  * The peer port's endpoints over HTTP/1.1, as etcd's: the members, which a member asks before it joins,
- * and the version. Served from local state, without authentication.
+ * and the version. Served from local state; only what changes the members asks for a user.
  */
-import { type Endpoint, HttpRouter, METHOD_NOT_ALLOWED, versionEndpoint } from '../api/index.js';
+import {
+  type Endpoint,
+  HttpRouter,
+  METHOD_NOT_ALLOWED,
+  TEXT_HEADERS,
+  versionEndpoint,
+} from '../api/index.js';
+import { encodeMemberJson } from '../etcd-log/index.js';
 import type { Member } from '../membership/index.js';
 import type { HttpHandler } from '../node/http-server.js';
+import type { ClusterView } from '../peer/index.js';
+import type { ServedPeerNetwork } from './peer-network.js';
 
-export interface PeerEndpointsSource {
+export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
   /** The API version; clusters are of its minor release. */
   readonly version: string;
   readonly clusterId: bigint;
   members(): readonly Member[];
-}
-
-/** Ids are JSON numbers of 64 bits, which `JSON.stringify` cannot write. */
-function memberJson(member: Member): string {
-  const fields = [
-    `"id":${member.id}`,
-    `"peerURLs":${JSON.stringify(member.peerUrls)}`,
-    ...(member.isLearner ? ['"isLearner":true'] : []),
-    ...(member.name === '' ? [] : [`"name":${JSON.stringify(member.name)}`]),
-    ...(member.clientUrls.length === 0 ? [] : [`"clientURLs":${JSON.stringify(member.clientUrls)}`]),
-  ];
-  return `{${fields.join(',')}}`;
+  /** `major.minor.patch` that the members have agreed upon; empty if they have not. */
+  clusterVersion(): string;
+  /** True if the cluster is on its way to an older version; undefined if there is no way to know for sure. */
+  isDowngrading(done: (answer: boolean | undefined) => void): void;
+  /** Comes first: it has paths of its own. */
+  readonly network: Pick<ServedPeerNetwork, 'serve'>;
 }
 
 const JSON_HEADERS = { 'Content-Type': 'application/json' };
 
 export function peerEndpoints(source: PeerEndpointsSource): HttpHandler {
-  const members: Endpoint = [
+  const { clusterId, version, network } = source;
+  const members = (): string => `[${source.members().map(encodeMemberJson).join(',')}]\n`;
+  const ofCluster = { 'X-Etcd-Cluster-Id': clusterId.toString(16) };
+  const membersEndpoint: Endpoint = [
     '/members',
     (request, respond) => {
       if (request.method !== 'GET') return respond(METHOD_NOT_ALLOWED);
-      const headers = { ...JSON_HEADERS, 'X-Etcd-Cluster-Id': source.clusterId.toString(16) };
-      respond({ status: 200, headers, body: `[${source.members().map(memberJson).join(',')}]\n` });
+      respond({ status: 200, headers: { ...JSON_HEADERS, ...ofCluster }, body: members() });
     },
   ];
-  const router = new HttpRouter(undefined, [versionEndpoint(source.version), members]);
-  return (request, respond) => router.handle(request, respond);
+  const downgradeEndpoint: Endpoint = [
+    '/downgrade/enabled',
+    (request, respond) => {
+      if (request.method !== 'GET') return respond(METHOD_NOT_ALLOWED);
+      source.isDowngrading((answer) => {
+        const status = answer === undefined ? 500 : 200;
+        const body = answer === undefined ? 'failed to get downgrade enabled status\n' : String(answer);
+        respond({ status, headers: { ...TEXT_HEADERS, ...ofCluster }, body });
+      });
+    },
+  ];
+  const router = new HttpRouter(undefined, [
+    versionEndpoint(version, () => source.clusterVersion() || version.replace(/\.\d+$/, '.0')),
+    membersEndpoint,
+    downgradeEndpoint,
+  ]);
+  const view: ClusterView = {
+    members,
+    clusterVersion: () => source.clusterVersion(),
+    judgeAdmin: (token, done) => source.judgeAdmin(token, done),
+  };
+  return (request, respond) => {
+    if (network.serve?.(request, respond, view) !== true) router.handle(request, respond);
+  };
 }

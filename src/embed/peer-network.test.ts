@@ -2,137 +2,26 @@ import assert from 'node:assert/strict';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { after, test } from 'node:test';
 import { freePort } from '../../tests/harness/index.js';
-import { createHttpServer } from '../node/http-server.js';
-import type { GrpcPeerNetwork } from '../peer/index.js';
-import type { LogSink } from '../platform/index.js';
-import { EMPTY_CONF_STATE, EntryKind, type Message, type SnapshotMessage } from '../raft/index.js';
-import type { LeaseResponder, PeerNetwork, PeerReceiver, SnapshotWriter } from '../server/index.js';
+import { append, connected, heartbeat, SocketMember } from '../../tests/support/peer/socket-member.js';
+import { EMPTY_CONF_STATE } from '../raft/index.js';
 import { Prng } from '../stdx/index.js';
-import { parseMemberUrl } from './config/urls.js';
-import { PeerListeners } from './listeners/peer-listener.js';
-import { peerEndpoints } from './peer-endpoints.js';
+import { encodeLeaseKeys } from '../wire/index.js';
 import { openPeerNetwork } from './peer-network.js';
-
-const CLUSTER_ID = 0xabcdef0123456789n;
-const ELECTION_MS = 1000;
-const SILENT: LogSink = { log: () => {} };
 
 const closing: (() => Promise<void>)[] = [];
 after(async () => {
   for (const close of closing) await close();
 });
 
-class SocketMember implements PeerReceiver {
-  readonly id: bigint;
-  readonly port: number;
-  readonly url: string;
-  readonly network: GrpcPeerNetwork & PeerNetwork;
-  readonly received: Message[] = [];
-  readonly unreachables: bigint[] = [];
-  readonly chunks: Uint8Array[] = [];
-  finished = 0;
-  readonly leases: LeaseResponder = {
-    renewForPeer: (ids, done) => done(ids.map(Number)),
-    timeToLiveForPeer: (id, keys, done) =>
-      done({ ttl: Number(id), grantedTtl: 60, keys: keys ? [Uint8Array.of(7)] : [] }),
-  };
-  #waiting: (() => boolean) | undefined;
-  #resolve: (() => void) | undefined;
-  readonly #listeners: PeerListeners;
+type GrpcMember = SocketMember<ReturnType<typeof openPeerNetwork>>;
 
-  constructor(id: bigint, port: number) {
-    this.id = id;
-    this.port = port;
-    this.url = `http://127.0.0.1:${port}`;
-    const config = {
-      electionMs: ELECTION_MS,
-      maxRequestBytes: 1_572_864,
-      advertisePeerUrls: [this.url],
-      listenPeerUrls: [parseMemberUrl(this.url)],
-    };
-    this.network = openPeerNetwork({
-      config,
-      clusterId: CLUSTER_ID,
-      memberId: id,
-      remotes: [],
-      log: SILENT,
-      tls: undefined,
-    });
-    this.#listeners = new PeerListeners(config, undefined, SILENT);
-  }
-
-  async open(others: readonly SocketMember[]): Promise<this> {
-    await this.#listeners.bind();
-    this.network.start(this);
-    this.network.setPeers(others.map(({ id, url }) => ({ id, peerUrls: [url] })));
-    const members = [this, ...others].map(({ id, url }) => ({
-      id,
-      name: `m${id}`,
-      peerUrls: [url],
-      clientUrls: id === 1n ? ['http://client:1'] : [],
-      isLearner: id === 3n,
-    }));
-    this.#listeners.serve({
-      services: this.network.services,
-      messageBytesMax: this.network.messageBytesMax,
-      http: createHttpServer(
-        peerEndpoints({ version: '3.6.0', clusterId: CLUSTER_ID, members: () => members }),
-      ),
-      onHandlerError: (error) => {
-        throw error;
-      },
-    });
-    return this;
-  }
-
-  async close(): Promise<void> {
-    this.network.stop();
-    await this.#listeners.close();
-  }
-
-  /** Resolves once a condition holds, looked at whenever something arrives. */
-  until(condition: () => boolean): Promise<void> {
-    if (condition()) return Promise.resolve();
-    this.#waiting = condition;
-    return new Promise((resolve) => {
-      this.#resolve = resolve;
-    });
-  }
-
-  receive(message: Message): void {
-    this.received.push(message);
-    this.#look();
-  }
-
-  beginSnapshot(_message: SnapshotMessage): SnapshotWriter {
-    return {
-      write: async (chunk) => {
-        this.chunks.push(chunk);
-      },
-      finish: async () => {
-        this.finished++;
-      },
-      abort: () => {},
-    };
-  }
-
-  unreachable(peer: bigint): void {
-    this.unreachables.push(peer);
-    this.#look();
-  }
-
-  removed(): void {}
-
-  #look(): void {
-    if (this.#waiting?.() !== true) return;
-    this.#waiting = undefined;
-    this.#resolve?.();
-  }
+function newMember(id: bigint, port: number): GrpcMember {
+  return new SocketMember(id, port, openPeerNetwork);
 }
 
-async function pair(): Promise<[SocketMember, SocketMember]> {
-  const a = new SocketMember(1n, await freePort());
-  const b = new SocketMember(2n, await freePort());
+async function pair(): Promise<[GrpcMember, GrpcMember]> {
+  const a = newMember(1n, await freePort());
+  const b = newMember(2n, await freePort());
   await a.open([b]);
   await b.open([a]);
   closing.push(
@@ -144,21 +33,6 @@ async function pair(): Promise<[SocketMember, SocketMember]> {
   await new Promise((resolve) => setImmediate(resolve));
   for (const member of [a, b]) member.unreachables.length = 0;
   return [a, b];
-}
-
-function heartbeat(from: bigint, to: bigint, commit: number): Message {
-  return { kind: 'heartbeat', from, to, term: 1, commit, readRound: 0 };
-}
-
-function append(from: bigint, to: bigint, index: number, data: Uint8Array): Message {
-  const entries = [{ index, term: 1, kind: EntryKind.NORMAL, data }];
-  return { kind: 'append', from, to, term: 1, prevIndex: index - 1, prevTerm: 1, commit: 0, entries };
-}
-
-async function connected(a: SocketMember, b: SocketMember): Promise<void> {
-  while (a.network.connectedSince(b.id) === undefined || b.network.connectedSince(a.id) === undefined) {
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
 }
 
 test('messages of all sizes arrive over sockets, both ways', async () => {
@@ -200,7 +74,11 @@ test('the leader is asked about leases over sockets', async () => {
   const ttls = new Promise((resolve) => a.network.leases.renew(2n, [5n, 6n], resolve));
   const answer = new Promise((resolve) => a.network.leases.timeToLive(2n, 9n, true, resolve));
   assert.deepEqual(await ttls, [5, 6]);
-  assert.deepEqual(await answer, { ttl: 9, grantedTtl: 60, keys: [Uint8Array.of(7)] });
+  assert.deepEqual(await answer, {
+    ttl: 9,
+    grantedTtl: 60,
+    keys: [{ bytes: encodeLeaseKeys([Uint8Array.of(7)]), block: undefined }],
+  });
 });
 
 test('a member that comes back on its port is heard again', async () => {
@@ -208,7 +86,7 @@ test('a member that comes back on its port is heard again', async () => {
   await b.close();
   await a.until(() => a.unreachables.includes(2n));
   assert.equal(a.network.connectedSince(2n), undefined);
-  const again = await new SocketMember(2n, b.port).open([a]);
+  const again = await newMember(2n, b.port).open([a]);
   closing.push(() => again.close());
   await connected(a, again);
   a.network.send(append(1n, 2n, 1, Uint8Array.of(1)));
@@ -236,10 +114,10 @@ test('a peer URL to which Node.js cannot even try to connect is a peer that is n
 });
 
 test('a connection that swallows everything is given up, and heartbeats go on once it does not', async () => {
-  const b = new SocketMember(2n, await freePort());
+  const b = newMember(2n, await freePort());
   const sockets = new Set<Socket>();
   let isOpen = true;
-  // Between the two: bytes go through, or they go nowhere and nobody is told.
+  // Between the two: bytes go through, or they vanish silently.
   const middle: Server = createServer((near) => {
     const far = connect(b.port, '127.0.0.1');
     for (const [from, to] of [
@@ -255,7 +133,7 @@ test('a connection that swallows everything is given up, and heartbeats go on on
   await new Promise<void>((resolve) => middle.listen(0, '127.0.0.1', resolve));
   const address = middle.address();
   assert.ok(typeof address === 'object' && address !== null);
-  const a = new SocketMember(1n, await freePort());
+  const a = newMember(1n, await freePort());
   await b.open([a]);
   await a.open([]);
   a.network.setPeers([{ id: 2n, peerUrls: [`http://127.0.0.1:${address.port}`] }]);
@@ -289,8 +167,8 @@ test("the peer port answers etcd's questions about the cluster", async () => {
   const version = await get('/version');
   assert.deepEqual(await version.json(), {
     etcdserver: '3.6.0',
-    etcdcluster: '3.6.0',
-    storage: '3.6.0',
+    etcdcluster: '3.5.0',
+    storage: '3.5.0',
   });
   const post = await get('/members', 'POST');
   assert.deepEqual(

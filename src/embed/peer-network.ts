@@ -1,14 +1,28 @@
 /** The network between members, on sockets. */
+
+import type { Socket } from 'node:net';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemClock } from '../node/clock.js';
 import { type ConnectTarget, connect, connectByTls } from '../node/connector.js';
+import { dial } from '../node/dial.js';
+import { NodeHttpCaller } from '../node/http-caller.js';
+import type { HttpAnswer } from '../node/http-exchange.js';
 import { systemRandom } from '../node/random.js';
+import { secure } from '../node/tls/connector.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
-import { GrpcPeerNetwork } from '../peer/index.js';
-import type { ByteStream, LogSink } from '../platform/index.js';
-import type { Peer, PeerNetwork } from '../server/index.js';
+import {
+  ChangingPeerNetwork,
+  type ClusterView,
+  EtcdPeerNetwork,
+  GrpcPeerNetwork,
+  type PeerCounterTable,
+} from '../peer/index.js';
+import type { ByteStream, HttpRequest, LogSink } from '../platform/index.js';
+import type { NetworkIdentity, Peer, PeerNetwork } from '../server/index.js';
+import type { ProtocolName } from '../storage/index.js';
+import { refusalFrames, type ServiceTable } from '../transport/index.js';
 import { QUOIN_VERSION } from '../wire/index.js';
-import { isSecure, parseMemberUrl, serverNameOf, UrlError } from './config/urls.js';
+import { isSecure, type MemberUrl, parseMemberUrl, serverNameOf, UrlError } from './config/urls.js';
 
 export interface PeerNetworkSettings {
   readonly electionMs: number;
@@ -27,11 +41,21 @@ export interface PeerNetworkParts {
   readonly tls: ReloadingFiles | undefined;
 }
 
+/** A network with what the peer port must serve for it. */
+export interface ServedPeerNetwork extends PeerNetwork {
+  readonly counters: PeerCounterTable;
+  readonly services: ServiceTable;
+  /** The largest message that connections by HTTP/2 must let in. */
+  readonly messageBytesMax: number;
+  /** Answers a request by HTTP/1.1; false if it is none of the network's. */
+  serve?(request: HttpRequest, respond: (answer: HttpAnswer) => void, view: ClusterView): boolean;
+}
+
 /** Begins a connection to a peer URL; undefined for one of a kind that there is no way to. What Node.js refuses is thrown. */
 function connectTo(text: string, tls: ReloadingFiles | undefined): ByteStream | undefined {
   try {
     const url = parseMemberUrl(text);
-    const target: ConnectTarget = url.path === '' ? { host: url.host, port: url.port } : { path: url.path };
+    const target = targetOf(url);
     if (!isSecure(url)) return connect(target);
     return tls === undefined
       ? undefined
@@ -40,6 +64,20 @@ function connectTo(text: string, tls: ReloadingFiles | undefined): ByteStream | 
     if (error instanceof UrlError) return undefined;
     throw error;
   }
+}
+
+function targetOf({ host, port, path }: MemberUrl): ConnectTarget {
+  return path === '' ? { host, port } : { path };
+}
+
+/** {@link connectTo} for HTTP/1.1. */
+async function dialTo(text: string, tls: ReloadingFiles | undefined, signal: AbortSignal): Promise<Socket> {
+  const url = parseMemberUrl(text);
+  if (isSecure(url) && tls === undefined) throw new Error('there is no certificate to connect with');
+  const socket = await dial(targetOf(url), signal);
+  return isSecure(url) && tls !== undefined
+    ? await secure(socket, serverNameOf(url), tls, ['http/1.1'], (error) => refusalFrames('client', error))
+    : socket;
 }
 
 /** Fits the member's port by shape; the compiler compares here. */
@@ -55,5 +93,41 @@ export function openPeerNetwork(parts: PeerNetworkParts): GrpcPeerNetwork & Peer
     checksum: NODE_CRC32,
     electionMs: config.electionMs,
     entryBytesMax: config.maxRequestBytes,
+  });
+}
+
+export interface EtcdPeerNetworkParts extends PeerNetworkParts {
+  /** `major.minor.patch` of the etcd release that this member passes for. */
+  readonly version: () => string;
+}
+
+/** The network of a cluster that speaks etcd's protocol. */
+export function openEtcdPeerNetwork(parts: EtcdPeerNetworkParts): EtcdPeerNetwork & ServedPeerNetwork {
+  const { config, clusterId, memberId, tls } = parts;
+  return new EtcdPeerNetwork({
+    self: { clusterId, memberId, peerUrls: config.advertisePeerUrls },
+    version: parts.version,
+    remotes: parts.remotes,
+    http: new NodeHttpCaller((url, signal) => dialTo(url, tls, signal)),
+    clock: systemClock,
+    random: systemRandom,
+    log: parts.log,
+    electionMs: config.electionMs,
+  });
+}
+
+export interface ChangingNetworkParts extends EtcdPeerNetworkParts {
+  readonly config: PeerNetworkSettings & { readonly peerProtocol?: ProtocolName };
+  readonly logProtocol: NetworkIdentity['logProtocol'];
+}
+
+/** The network for what the log was begun in. */
+export function openNetworkOf(protocol: ProtocolName, parts: ChangingNetworkParts): ServedPeerNetwork {
+  if (protocol === 'etcd') return openEtcdPeerNetwork(parts);
+  return new ChangingPeerNetwork({
+    quoin: openPeerNetwork(parts),
+    openEtcd: () => openEtcdPeerNetwork(parts),
+    protocol: parts.logProtocol,
+    isWanted: parts.config.peerProtocol === 'etcd',
   });
 }

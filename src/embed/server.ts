@@ -9,6 +9,7 @@ import {
   electionService,
   HttpRouter,
   healthService,
+  judgeAdmin,
   kvService,
   leaseService,
   lockService,
@@ -42,6 +43,7 @@ import { openTls } from './listeners/tls-files.js';
 import { type Monitoring, openMonitoring } from './monitoring.js';
 import { type OpenMember, openMember } from './open-member.js';
 import { peerEndpoints } from './peer-endpoints.js';
+import { startProtocolUpkeep } from './protocol-upkeep.js';
 import { closingFields, noteServing, noteStart } from './start-note.js';
 import { startPatiently } from './start-patiently.js';
 import { type OpenStorage, openOnDisk } from './storage.js';
@@ -85,11 +87,20 @@ function elapsed(ms: number): Promise<void> {
 
 /** Lets the other members in: without them no leader may be found, so this comes before the member is ready. */
 function servePeers(open: OpenMember, listeners: PeerListeners, fatal: (error: Error) => void): void {
-  const { member, network } = open;
+  const { member, network, logins } = open;
   const endpoints = peerEndpoints({
     version: API_VERSION,
     clusterId: member.options.clusterId,
     members: () => member.machine.cluster.list(),
+    // The first version waits for all members, also for one that waits to join; etcd's clusters are of 3.0 until then.
+    clusterVersion: () =>
+      member.machine.version.text || (member.isReady && member.machine.protocol.isEtcds ? '3.0.0' : ''),
+    isDowngrading: (done) =>
+      member.readBarrier((refusal) =>
+        done(refusal === undefined ? member.machine.downgrade.target.enabled : undefined),
+      ),
+    judgeAdmin: (token, done) => judgeAdmin({ machine: member.machine, logins }, token, done),
+    network,
   });
   listeners.serve({
     services: network.services,
@@ -146,6 +157,7 @@ function serveClients(
   const isAuthEnabled = (): boolean => context.machine.auth.enabled;
   const http = clientHttp(config, {
     gateway: { ...shared, counters: monitoring.calls, clock: systemClock, isAuthEnabled },
+    clusterVersion: () => context.machine.version.orOf(API_VERSION),
     monitoring: [...monitoring.endpoints, ...monitoring.debugEndpoints],
     lab,
   });
@@ -174,7 +186,7 @@ export interface ServerParts {
   readonly log: LogSink;
   /** Default: on disk, where the configuration says. */
   readonly openStorage?: OpenStorage;
-  /** Called in the turn in which a serving member finds that it cannot go on, before anybody is answered again. */
+  /** Called in the turn in which a serving member finds that it cannot go on, before any further answer. */
   readonly onFailure?: (error: Error) => void;
 }
 
@@ -271,13 +283,14 @@ export class Server {
     closing.add(() => member.stop());
     servePeers(open, peerListeners, fatal);
     const api = openApi(config, log, open);
-    // Those who watch over the member want to know that it waits for the others.
+    // Monitoring should know that it waits for the others.
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));
     await startPatiently(member, log, closing);
     if (closing.hasBegun) return closing.run();
     const compactor = startAutoCompaction(config, member, log);
     closing.add(() => compactor?.stop());
+    closing.add(startProtocolUpkeep(config, open, tls.peers, log));
     serveClients(config, log, api, clientListeners, await readLab(config), fatal);
     closing.add(() => clientListeners.close(member.requestTimeoutMs, () => api.openEnded.end()));
     // First of all, so that the others need not find out that a leader is gone: after an election time-out they would.

@@ -1,8 +1,9 @@
 /** Where a member keeps its data: in folders on a disk, or in memory for as long as it runs. */
-import { resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import type { OpenSpool } from '../etcd-snapshot/index.js';
 import type { ReplaceableBackend } from '../mvcc/index.js';
 import type { Disk, LogSink } from '../platform/index.js';
-import { type DataDir, openDataDir } from '../storage/index.js';
+import { type DataDir, IndexImageFile, openDataDir, PackedBackend } from '../storage/index.js';
 import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
 import { wasLeftByEtcd } from './etcd-leftovers.js';
@@ -16,6 +17,30 @@ export interface ServedBackend extends ReplaceableBackend {
   readonly snapshotCount: number;
   /** Gives what is free back to the system, beside traffic. Resolves with whether that was worthwhile. */
   defragment(): Promise<boolean>;
+  /** True if new records may be written in a way that the first release cannot read. */
+  mayPack?: () => boolean;
+}
+
+/** Records on a disk are worth packing. */
+class ServedPackedBackend extends PackedBackend implements ServedBackend {
+  readonly #inner: ServedBackend;
+
+  constructor(inner: ServedBackend) {
+    super(inner);
+    this.#inner = inner;
+  }
+
+  get path(): string {
+    return this.#inner.path;
+  }
+
+  get snapshotCount(): number {
+    return this.#inner.snapshotCount;
+  }
+
+  defragment(): Promise<boolean> {
+    return this.#inner.defragment();
+  }
 }
 
 export interface MemberStorage {
@@ -24,22 +49,31 @@ export interface MemberStorage {
   /** Sizes of the log's files; default: those of a server. */
   readonly segments?: { readonly segmentBytesFirst: number; readonly segmentBytesMax: number };
   openBackend(): Promise<ServedBackend>;
+  /** Spares a start the reading of the backend; undefined if there is nothing to read at a start. */
+  readonly image?: IndexImageFile;
+  /** Makes room for another member's database. */
+  readonly openSpool: OpenSpool;
 }
 
-/** `closing` is told what to close. */
+/** Resources are added to `closing`. */
 export type OpenStorage = (config: ServerConfig, log: LogSink, closing: Closing) => Promise<MemberStorage>;
 
 /** A process that was killed may take a moment to end. */
 const LOCK_PATIENCE_MS = 3000;
 
+/** Beside the backend, where there must be room for a database. */
+const SPOOL_NAME = 'received';
+
 /** The folders of the configuration, for this process alone. What only this needs is loaded only now. */
 export const openOnDisk: OpenStorage = async (config, log, closing) => {
-  const [{ DataDirLock }, { dirPermissionProblem }, { NodeDisk }, { LmdbBackend }] = await Promise.all([
-    import('../node/data-dir-lock.js'),
-    import('../node/data-dir-permission.js'),
-    import('../node/disk.js'),
-    import('../node/lmdb-backend.js'),
-  ]);
+  const [{ DataDirLock }, { dirPermissionProblem }, { NodeDisk }, { LmdbBackend }, { NODE_CRC32 }] =
+    await Promise.all([
+      import('../node/data-dir-lock.js'),
+      import('../node/data-dir-permission.js'),
+      import('../node/disk.js'),
+      import('../node/lmdb-backend.js'),
+      import('../node/checksum.js'),
+    ]);
   const disk = new NodeDisk();
   const dataDir = resolve(config.dataDir);
   const walDir = config.walDir === '' ? {} : { walDir: resolve(config.walDir) };
@@ -57,5 +91,14 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   });
   closing.add(() => log.log('info', 'closed etcd server', closingFields(config, folders)));
   closing.add(() => lock.release());
-  return { disk, folders, openBackend: () => LmdbBackend.open(folders.backendPath) };
+  return {
+    disk,
+    folders,
+    image: new IndexImageFile(disk, folders.memberDir, NODE_CRC32),
+    openBackend: async () => new ServedPackedBackend(await LmdbBackend.open(folders.backendPath)),
+    openSpool: async () => {
+      const { FileSpool } = await import('../node/file-spool.js');
+      return FileSpool.open(join(dirname(folders.backendPath), SPOOL_NAME));
+    },
+  };
 };

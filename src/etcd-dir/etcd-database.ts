@@ -1,11 +1,15 @@
-/** What etcd's database says besides keys, leases, users and alarms, which are copied: how far it goes, and who the members are. */
+/**
+ * The rest of etcd's database besides keys, leases, users and alarms, which are copied: its index and term, and the
+ * members.
+ */
 import type { BoltCursor, BoltFile } from '../bolt/index.js';
+import { idOfText, memberOf, parseMemberJson } from '../etcd-log/index.js';
 import { Cluster } from '../membership/index.js';
+import type { BackendTransaction } from '../mvcc/index.js';
+import { AgreedVersion, Downgrade } from '../state-machine/index.js';
 import { copyOf, decodeUtf8, encodeUtf8, MalformedError } from '../stdx/index.js';
-import { AlarmMember, AlarmType } from '../wire/index.js';
+import { AlarmMember, AlarmType, type DowngradeTarget } from '../wire/index.js';
 import { EtcdDataError } from './errors.js';
-import { memberOf, parseMemberJson } from './member-json.js';
-import { idOfText } from './translate-entry.js';
 
 export interface EtcdDatabase {
   /** Index and term of the last entry that was applied. */
@@ -14,10 +18,13 @@ export interface EtcdDatabase {
   readonly cluster: Cluster;
   /** Minor of the version that all members spoke, or of the files if that is higher: 7 is 3.7. */
   readonly minor: number;
+  /** Empty in a new cluster. */
+  readonly clusterVersion: string;
+  readonly downgrade: DowngradeTarget;
 }
 
 const MINOR_MIN = 5;
-/** What this version has been tried with. */
+/** The versions that this has been tried with. */
 const MINOR_MAX = 7;
 
 /** Throws {@link EtcdDataError}, CorruptBoltError or MalformedError. */
@@ -29,14 +36,48 @@ export function readEtcdDatabase(file: BoltFile, path: string): EtcdDatabase {
   if (term === undefined) {
     throw new EtcdDataError(path, 'it was written by etcd 3.4 or older: start etcd 3.5 on it first');
   }
-  const version = textOf(recordsOf(file, 'cluster').get('clusterVersion'));
+  const agreed = recordsOf(file, 'cluster');
+  const version = textOf(agreed.get('clusterVersion'));
   const minor = Math.max(
     minorOf(version, path),
     minorOf(textOf(meta.get('storageVersion')), path),
     MINOR_MIN,
   );
-  refuseCorruptAlarm(file, path);
-  return { index, term, cluster: readCluster(file), minor };
+  return {
+    index,
+    term,
+    cluster: readCluster(file),
+    minor,
+    clusterVersion: version,
+    downgrade: downgradeOf(agreed.get('downgrade')),
+  };
+}
+
+function downgradeOf(json: Uint8Array | undefined): DowngradeTarget {
+  const text = textOf(json);
+  const { enabled, 'target-version': version }: Record<string, unknown> = text === '' ? {} : parse(text);
+  return { enabled: enabled === true, version: typeof version === 'string' ? version : '' };
+}
+
+function parse(text: string): Record<string, unknown> {
+  try {
+    return Object(JSON.parse(text)) as Record<string, unknown>;
+  } catch {
+    throw new MalformedError('what is said of a downgrade is no JSON');
+  }
+}
+
+/** The rest of the members' agreement: the version they speak, and whether it is to fall. */
+export function writeAgreement(
+  tx: BackendTransaction,
+  { clusterVersion, downgrade }: Pick<EtcdDatabase, 'clusterVersion' | 'downgrade'>,
+): void {
+  const version = new AgreedVersion();
+  version.apply(clusterVersion);
+  version.write(tx);
+  const state = new Downgrade();
+  state.apply(downgrade);
+  state.write(tx);
 }
 
 function readCluster(file: BoltFile): Cluster {
@@ -48,7 +89,8 @@ function readCluster(file: BoltFile): Cluster {
   return cluster;
 }
 
-function refuseCorruptAlarm(file: BoltFile, path: string): void {
+/** Throws {@link EtcdDataError}. */
+export function refuseCorruptAlarm(file: BoltFile, path: string): void {
   const cursor = cursorOf(file, 'alarm');
   while (cursor?.next() === true) {
     const { alarm } = AlarmMember.decode(copyOf(cursor.buf, cursor.keyStart, cursor.keyEnd));

@@ -1,9 +1,10 @@
 /**
- * What a member of Quoin's needs to go on from where a member of etcd's stopped: the state of its database, and the log behind
- * it, translated. Ids, terms, indexes and the vote are kept, so that members that are taken over one by one, each from its own
- * directory, are the cluster that they were: which entries at the end of a log count is for their next election to say, as after
- * any restart.
+ * The state that a member of Quoin's needs to go on from where a member of etcd's stopped: its database, and the log
+ * behind it. Ids, terms, indexes and the vote are kept, so that members that are taken over one by one,
+ * each from its own directory, are the cluster that they were: which entries at the end of a log count is for their
+ * next election to say, as after any restart.
  */
+
 import { BoltFile, type BoltSource, CorruptBoltError } from '../bolt/index.js';
 import type { Cluster } from '../membership/index.js';
 import type { Backend } from '../mvcc/index.js';
@@ -20,9 +21,8 @@ import { type Identity, Persisted } from '../state-machine/index.js';
 import { MalformedError } from '../stdx/index.js';
 import type { SnapshotMarker } from '../storage/index.js';
 import { EtcdDataError } from './errors.js';
-import { type EtcdDatabase, readEtcdDatabase } from './etcd-database.js';
+import { type EtcdDatabase, readEtcdDatabase, refuseCorruptAlarm, writeAgreement } from './etcd-database.js';
 import type { EtcdLog } from './etcd-log.js';
-import { type TranslationRules, translateEntry } from './translate-entry.js';
 
 /** Entries that the database has already are kept for members that are behind: as many as etcd keeps, if they are small. */
 const ENTRIES_KEPT = 5000;
@@ -33,7 +33,7 @@ export interface TakenLog {
   readonly identity: Identity;
   readonly marker: SnapshotMarker;
   readonly hardState: HardState;
-  /** Behind the marker. */
+  /** Behind the marker, as they are. */
   readonly entries: readonly Entry[];
 }
 
@@ -45,11 +45,13 @@ export function openEtcdDatabase(
   return explained(path, () => {
     const file = new BoltFile(source);
     for (const _ of file.check());
-    return { file, database: readEtcdDatabase(file, path) };
+    const database = readEtcdDatabase(file, path);
+    refuseCorruptAlarm(file, path);
+    return { file, database };
   });
 }
 
-/** The entries up to this one are not needed of a log; a member alone has nobody who is behind. */
+/** The entries up to this one are not needed of a log; a member alone has no follower that is behind. */
 export function unneededUpTo({ index, cluster }: EtcdDatabase): number {
   const kept = cluster.list().length > 1 ? ENTRIES_KEPT : 1;
   return Math.max(0, index - kept);
@@ -61,14 +63,8 @@ export function matchParts(database: EtcdDatabase, log: EtcdLog, path: string): 
     const confState = confStateOf(database.cluster);
     checkContinuity(database, log, path);
     checkMembers(database, log, confState, path);
-    const rules: TranslationRules = {
-      checksRangesOfTxns: database.minor >= 7,
-      learnersMax: database.minor >= 6 ? Number.MAX_SAFE_INTEGER : 1,
-    };
     const { index, term } = markerOf(database, log.entries);
-    const entries = log.entries
-      .filter((entry) => entry.index > index)
-      .map((entry) => translateEntry(entry, rules));
+    const entries = log.entries.filter((entry) => entry.index > index);
     return {
       identity: { clusterId: log.clusterId, memberId: log.memberId },
       marker: { index, term, confState },
@@ -91,7 +87,10 @@ export async function takeState(
     const persisted = new Persisted(database.cluster);
     persisted.identity = log.identity;
     persisted.confState = log.marker.confState;
-    await backend.commit((tx) => persisted.write(tx, database.index, database.term));
+    await backend.commit((tx) => {
+      writeAgreement(tx, database);
+      persisted.write(tx, database.index, database.term);
+    });
     return revision;
   } catch (error) {
     throw inWords(error, path);
@@ -111,7 +110,8 @@ function inWords(error: unknown, path: string): unknown {
   return isDamage ? new EtcdDataError(path, (error as Error).message) : error;
 }
 
-function confStateOf(cluster: Cluster): ConfState {
+/** The voters of a cluster of etcd's: there members change one at a time. */
+export function confStateOf(cluster: Cluster): ConfState {
   return {
     ...EMPTY_CONF_STATE,
     voters: cluster.voters().map(({ id }) => id),
@@ -138,7 +138,7 @@ function checkContinuity({ index, term }: EtcdDatabase, log: EtcdLog, path: stri
   }
 }
 
-/** The members of the database must be those whom raft lets vote: other files may have been put in its place. */
+/** The members of the database must be those of raft's configuration: other files may have been put in its place. */
 function checkMembers(
   { index, cluster }: EtcdDatabase,
   log: EtcdLog,
@@ -162,7 +162,7 @@ function checkMembers(
   }
 }
 
-/** Where the new log begins: behind it no member changes up to the database's state. */
+/** The beginning of the new log: behind it no member changes up to the database's state. */
 function markerOf({ index, term }: EtcdDatabase, entries: readonly Entry[]): { index: number; term: number } {
   const applied = entries.filter((entry) => entry.index <= index);
   let bytes = 0;

@@ -6,17 +6,8 @@
  *     await using client = connect({ endpoints: ['127.0.0.1:2379'] });
  *     await client.put('greeting', 'hello');
  */
-import {
-  Client,
-  type ClientPorts,
-  invalidArgument,
-  type ClientOptions as PureOptions,
-} from '../client/index.js';
-import type { ReloadingFiles } from '../node/tls/reloading-files.js';
-import { settingsToConnect } from '../node/tls/settings.js';
-import { nodePorts } from './node-ports.js';
-import { findOpenTelemetry, type OpenTelemetryApi, tracerOf } from './open-telemetry.js';
-import { findByServiceRecords, type ServiceRecords } from './service-records.js';
+import { Client } from '../client/index.js';
+import { type ClientOptions, settled } from './client-options.js';
 
 export {
   type Access,
@@ -87,77 +78,11 @@ export {
   type WatchOptions,
 } from '../client/index.js';
 
+export type { ClientOptions, TlsOptions } from './client-options.js';
 export type { OpenTelemetryApi } from './open-telemetry.js';
 export type { ServiceRecords } from './service-records.js';
 
-/** PEM files. They are looked at before each connection: a certificate is renewed by writing the file. */
-export interface TlsOptions {
-  /** Authorities that vouch for the servers. Default: those of the system. */
-  readonly caFile?: string;
-  /** The client's own certificate and its key, for servers that ask for one. */
-  readonly certFile?: string;
-  readonly keyFile?: string;
-  /** The name that the servers' certificates must have. Default: the endpoint's host. */
-  readonly serverName?: string;
-  /** Encrypt, but do not ask who the server is. */
-  readonly skipVerify?: boolean;
-}
-
-export interface ClientOptions extends Omit<PureOptions, 'endpoints'> {
-  /** Default: `127.0.0.1:2379`. */
-  readonly endpoints?: string | readonly string[];
-  /** Looks the endpoints up by DNS, instead of `endpoints`: a domain, or more exactly. */
-  readonly discovery?: string | ServiceRecords;
-  /**
-   * Spans of requests go here, and their context to the servers. Default: `@opentelemetry/api`, if the program has it.
-   * `false`: nowhere.
-   */
-  readonly openTelemetry?: OpenTelemetryApi | false;
-  /** For endpoints with `https:`; if given, for all that do not say `http:`. */
-  readonly tls?: TlsOptions;
-}
-
-const ENDPOINT_DEFAULT = '127.0.0.1:2379';
-
 /** Returns at once; the first request connects. */
 export function connect(options: ClientOptions | string | readonly string[] = {}): Client {
-  const given = typeof options === 'string' || isList(options) ? { endpoints: options } : options;
-  const { endpoints, discovery, openTelemetry, tls, ...rest } = given as ClientOptions;
-  const ports = portsOf(tls ?? {}, openTelemetry);
-  if (discovery === undefined) return new Client({ ...rest, endpoints: listOf(endpoints, tls) }, ports);
-  if (endpoints !== undefined) throw invalidArgument('give either endpoints or discovery');
-  const records = typeof discovery === 'string' ? { domain: discovery } : discovery;
-  return new Client({ ...rest, endpoints: () => findByServiceRecords(records) }, ports);
-}
-
-function listOf(
-  endpoints: string | readonly string[] = ENDPOINT_DEFAULT,
-  tls: TlsOptions | undefined,
-): readonly string[] {
-  const list = typeof endpoints === 'string' ? endpoints.split(',') : endpoints;
-  return tls === undefined ? list : list.map(byTls);
-}
-
-function isList(options: object): options is readonly string[] {
-  return Array.isArray(options);
-}
-
-function byTls(endpoint: string): string {
-  return /^\w+:\/\//.test(endpoint.trim()) ? endpoint : `https://${endpoint.trim()}`;
-}
-
-function portsOf(tls: TlsOptions, given: OpenTelemetryApi | false | undefined): ClientPorts {
-  const openTelemetry = given ?? findOpenTelemetry();
-  const { caFile = '', certFile = '', keyFile = '', skipVerify = false, serverName } = tls;
-  const settings = settingsToConnect({ caFile, certFile, keyFile, skipVerify });
-  let files: ReloadingFiles | undefined;
-  const open = async (): Promise<ReloadingFiles> => {
-    const { ReloadingFiles } = await import('../node/tls/reloading-files.js');
-    return (files ??= new ReloadingFiles(settings, { log: () => {} }));
-  };
-  return nodePorts({
-    files: open,
-    serverName,
-    tracer: openTelemetry ? tracerOf(openTelemetry) : undefined,
-  });
+  return new Client(...settled(options));
 }

@@ -1,9 +1,10 @@
-/** What the client needs, from Node.js: sockets, TLS by files, time and chance. */
+/** The client's ports on Node.js: sockets, TLS by files, time and chance. */
 import type { ClientPorts, Tracer } from '../client/index.js';
 import { systemClock } from '../node/clock.js';
 import { dial } from '../node/dial.js';
 import { systemRandom } from '../node/random.js';
 import { SocketStream } from '../node/socket-stream.js';
+import { handshakeErrorText } from '../node/tls/go-words.js';
 import type { TlsSource } from '../node/tls/reloading-files.js';
 
 export interface NodePortsOptions {
@@ -24,7 +25,11 @@ export function nodePorts({ files, serverName, tracer }: NodePortsOptions): Clie
       // Programs that never use TLS start sooner without it.
       const { connectedByTls } = await import('../node/connector.js');
       const host = 'host' in address ? address.host : 'localhost';
-      return connectedByTls({ address, serverName: serverName ?? host }, await files());
+      try {
+        return await connectedByTls({ address, serverName: serverName ?? host }, await files());
+      } catch (error) {
+        throw new Error(handshakeErrorText(error as Error), { cause: error });
+      }
     },
   };
 }

@@ -27,7 +27,11 @@ export async function findByServiceRecords({
     }),
   );
   const endpoints = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
-  const failure = answers.find((answer) => answer.status === 'rejected');
-  if (endpoints.length === 0 && failure !== undefined) throw failure.reason;
+  const failures = answers.flatMap((answer) =>
+    answer.status === 'rejected' ? [(answer.reason as Error).message] : [],
+  );
+  if (endpoints.length === 0 && failures.length > 0) {
+    throw new Error(`dns lookup errors: ${failures.join(' and ')}`);
+  }
   return endpoints;
 }

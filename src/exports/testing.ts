@@ -22,6 +22,8 @@ export {
 } from '../testing/index.js';
 
 const PORTS: SimulationPorts = {
+  // One tick instead of a count of microtasks: test runners watch each promise, which made a run four times as long.
+  settle: () => new Promise((resolve) => process.nextTick(resolve)),
   turn: () => new Promise((resolve) => void setImmediate(resolve)),
   randomSeed: () => Math.floor(Math.random() * 2 ** 32),
 };

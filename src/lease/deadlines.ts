@@ -2,7 +2,7 @@
  * When leases end: the half of the lessor that only the leader knows. It is not replicated, so a renewal costs no entry
  * of the log. The other members need checkpoints to take over, and get them rarely:
  *
- * - A lease that nobody renews runs down from the entry that granted it, and every member can count that.
+ * - A lease without renewals runs down from the entry that granted it, and every member can count that.
  * - The first renewal is one (a checkpoint of 0): from then on only the leader knows the end. Further renewals are none.
  * - When half of what the others believe to be left is gone, the leader replicates the rest. A client that renews after a
  *   third, as they do, never lets it come to that.
@@ -35,8 +35,10 @@ export class LeaseDeadlines implements LeaseListener {
   readonly #now: () => number;
   #isPrimary = false;
   #changes = 0;
+  /** Up to then a leader may have renewed any lease without a checkpoint. */
+  #untoldUntilMs = Number.NEGATIVE_INFINITY;
 
-  /** `now` tells the lease time. */
+  /** `now` gives the lease time. */
   constructor(lessor: Lessor, extensionMs: number, now: () => number) {
     this.#lessor = lessor;
     this.#extensionMs = extensionMs;
@@ -45,18 +47,26 @@ export class LeaseDeadlines implements LeaseListener {
     lessor.listen(this);
   }
 
-  /** Whether this member decides when leases end. */
+  /** True if this member decides when leases end. */
   get isPrimary(): boolean {
     return this.#isPrimary;
   }
 
-  /** How often this member has renewed a lease as the primary, and found one ended. */
+  /** Renewals by this member as the primary, and those that found the lease ended. */
   renewedCount = 0;
   endedCount = 0;
 
-  /** How often leases were checkpointed or revoked: a renewal that had to wait may succeed after a change. */
+  /** Counts checkpoints and revocations: a renewal that had to wait may succeed after a change. */
   get changes(): number {
     return this.#changes;
+  }
+
+  /** False while a later leader may be etcd's, which would renew a lease by no more than its last checkpoint, for ever. */
+  makesCheckpoints = true;
+
+  /** The leader may be etcd's now, which tells the log of no renewal. */
+  noteUntoldRenewals(): void {
+    this.#untoldUntilMs = this.#now();
   }
 
   /** This member leads, and has applied all that earlier leaders have committed. */
@@ -66,7 +76,7 @@ export class LeaseDeadlines implements LeaseListener {
     const now = this.#now();
     const leases = [...this.#lessor.all()];
     for (const lease of leases) {
-      const countedFrom = lease.keptAlive ? now : lease.countedFromMs;
+      const countedFrom = lease.keptAlive ? now : Math.max(lease.countedFromMs, this.#untoldUntilMs);
       lease.deadlineMs = countedFrom + lease.believedTtl * 1000 + this.#extensionMs;
       lease.checkpointPending = false;
       lease.renewalsPending = 0;
@@ -75,7 +85,7 @@ export class LeaseDeadlines implements LeaseListener {
     for (const lease of leases) this.#queue.set(lease, this.#nextWake(lease));
   }
 
-  /** Another member decides, or nobody. */
+  /** Another member decides, or none. */
   demote(): void {
     if (!this.#isPrimary) return;
     this.#isPrimary = false;
@@ -94,8 +104,8 @@ export class LeaseDeadlines implements LeaseListener {
   checkpointed(lease: Lease): void {
     this.#changes++;
     lease.countedFromMs = this.#now();
-    // Entries are applied in the order in which the leader made them: a checkpoint that was under way before the renewal
-    // was told has been applied, or is lost.
+    // Entries are applied in the order in which the leader made them: a checkpoint that was under way before the
+    // renewal has been applied, or is lost.
     lease.checkpointPending = false;
     if (lease.keptAlive && lease.renewalsPending > 0) lease.renewalsPending--;
     if (this.#isPrimary) this.#queue.set(lease, this.#nextWake(lease));
@@ -176,6 +186,7 @@ export class LeaseDeadlines implements LeaseListener {
    * checkpoint behind that would speak of an older state.
    */
   #checkpointAt(lease: Lease): number {
+    if (!this.makesCheckpoints) return Number.POSITIVE_INFINITY;
     const believed = lease.believedTtl;
     if (lease.checkpointPending || lease.renewalsPending > 0 || believed < CHECKPOINT_TTL_MIN)
       return Number.POSITIVE_INFINITY;

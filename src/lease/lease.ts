@@ -1,3 +1,5 @@
+import { ItemSet } from './item-set.js';
+
 /** The replicated part of a lease: equal on all members at the same index of the log. */
 export interface LeaseState {
   /** Any 64-bit number but 0. */
@@ -19,7 +21,7 @@ export class Lease implements LeaseState {
   remainingTtl = 0;
   keptAlive = false;
   /** Keys attached, as numbers that their owner has for them. */
-  readonly items = new Set<number>();
+  readonly items = new ItemSet();
 
   // Of this member alone, in lease time (see LeaseClock).
 

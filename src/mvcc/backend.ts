@@ -2,7 +2,7 @@
  * The store's durable home: a few ordered tables of byte strings. The port is owned here, its implementations are
  * `storage/backend/memory-backend.ts` (simulator, browser) and `node/lmdb-backend.ts`; one conformance suite holds both.
  *
- * Reads see committed transactions only: whoever writes keeps an overlay of what is not committed yet.
+ * Reads see committed transactions only: writers keep an overlay of what is not committed yet.
  */
 export const TABLES = ['key', 'meta', 'lease', 'auth', 'members', 'alarm'] as const;
 export type Table = (typeof TABLES)[number];
@@ -25,6 +25,15 @@ export interface BackendReader {
 export interface BackendTransaction {
   /** `key` and `value` must stay unchanged until the transaction has committed. */
   put(table: Table, key: Uint8Array, value: Uint8Array): void;
+  /** {@link put} of the record `buf[start, end)` of the table `key`, without a view for each, where that is worthwhile. */
+  putRevision?(
+    main: number,
+    sub: number,
+    isDelete: boolean,
+    buf: Uint8Array,
+    start: number,
+    end: number,
+  ): void;
   delete(table: Table, key: Uint8Array): void;
 }
 
@@ -34,6 +43,12 @@ export interface Backend extends BackendReader {
    * Transactions commit in call order; several may be outstanding. A rejection is fatal to the member.
    */
   commit(fill: (tx: BackendTransaction) => void): Promise<void>;
+  /**
+   * {@link commit} of more than should be written in one turn: `fill` is called in turns of its own until it returns false, and all
+   * of it is one atomic transaction all the same. But for the last time it only puts records of the table `key`, behind all that are
+   * there. Nothing else may be committed meanwhile. An implementation without it takes everything at once.
+   */
+  readonly commitInParts?: ((fill: (tx: BackendTransaction) => boolean) => Promise<void>) | undefined;
   /** A consistent view of what is committed now. Hold it for seconds at the most: it keeps old pages alive. */
   snapshot(): BackendSnapshot;
   /** Bytes of the file, and those of them that hold live data. */

@@ -1,6 +1,7 @@
 import { assert } from '../stdx/index.js';
-import type { BackendTransaction } from './backend.js';
+import type { BackendTransaction, Table } from './backend.js';
 import type { Compaction } from './compaction.js';
+import { FLUSHED_AT_ONCE_PER_SLICE_KEY, FLUSHED_PER_SLICE_KEY } from './limits.js';
 import { keyFieldBytes } from './records/key-value.js';
 import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import type { StoreState } from './state.js';
@@ -15,32 +16,97 @@ export async function flushPending(
   extra: (tx: BackendTransaction) => void,
 ): Promise<void> {
   assert(!state.isTxnOpen, 'a flush takes whole revisions');
+  assert(!state.isFlushingInParts, 'a flush in parts has the backend to itself');
   const end = state.log.end;
-  let onCommitted: () => void = () => {};
-  const committing = state.backend.commit((tx) => {
-    putRecords(state, tx, end);
-    onCommitted = compaction.flush(tx);
-    extra(tx);
-  });
+  const isLong =
+    state.pendingRecords > state.sliceKeys * FLUSHED_AT_ONCE_PER_SLICE_KEY &&
+    state.backend.commitInParts !== undefined;
+  const { committing, onCommitted } = isLong
+    ? commitInParts(state, compaction, extra)
+    : commitAtOnce(state, compaction, extra);
+  state.isFlushingInParts = isLong;
   state.flushedSeq = end;
   state.pendingRecords = 0;
   state.pendingBytes = 0;
   await committing;
+  // A short one that began before may end meanwhile.
+  if (isLong) state.isFlushingInParts = false;
   // Transactions commit in call order, but their promises need not be heard in it.
   if (end > state.committedSeq) state.committedSeq = end;
   onCommitted();
-  state.ring.release(state.committedSeq);
+  state.releaseSlabs();
 }
 
-function putRecords(state: StoreState, tx: BackendTransaction, end: number): void {
+interface Commit {
+  readonly committing: Promise<void>;
+  readonly onCommitted: () => void;
+}
+
+function commitAtOnce(
+  state: StoreState,
+  compaction: Compaction,
+  extra: (tx: BackendTransaction) => void,
+): Commit {
+  let onCommitted: () => void = () => {};
+  const committing = state.backend.commit((tx) => {
+    putRecords(state, tx, state.flushedSeq, state.log.end, state.pendingRecords);
+    onCommitted = compaction.flush(tx);
+    extra(tx);
+  });
+  return { committing, onCommitted };
+}
+
+/** Records first; what belongs to them is noted now, since it changes with the next entry, and goes with the last of them. */
+function commitInParts(
+  state: StoreState,
+  compaction: Compaction,
+  extra: (tx: BackendTransaction) => void,
+): Commit {
+  const rest: [Table, Uint8Array, Uint8Array | undefined][] = [];
+  const noter: BackendTransaction = {
+    put: (table, key, value) => void rest.push([table, key, value]),
+    delete: (table, key) => void rest.push([table, key, undefined]),
+  };
+  const onCommitted = compaction.flush(noter);
+  extra(noter);
+  const end = state.log.end;
+  let from = state.flushedSeq;
+  const committing = state.backend.commitInParts!((tx) => {
+    from = putRecords(state, tx, from, end, state.sliceKeys * FLUSHED_PER_SLICE_KEY);
+    if (from < end) return true;
+    for (const [table, key, value] of rest) {
+      if (value === undefined) tx.delete(table, key);
+      else tx.put(table, key, value);
+    }
+    return false;
+  });
+  return { committing, onCommitted };
+}
+
+/** Puts the log's entries from `from` to `end`, at most `recordsMax`; returns the number to go on from. */
+function putRecords(
+  state: StoreState,
+  tx: BackendTransaction,
+  from: number,
+  end: number,
+  recordsMax: number,
+): number {
   const { log, ring, index } = state;
-  const keys = new Uint8Array(state.pendingRecords * TOMBSTONE_KEY_BYTES);
+  const keys = new Uint8Array(tx.putRevision === undefined ? recordsMax * TOMBSTONE_KEY_BYTES : 0);
   let at = 0;
-  for (let seq = log.seekFrom(state.flushedSeq); seq < end; seq = log.seekFrom(seq + 1)) {
-    const keyEnd = putRevisionKey(keys, at, log.main, log.sub, log.isDelete);
-    const start = log.kvOffset;
-    const length = log.isDelete ? keyFieldBytes(index.table.keyLength(log.id)) : log.kvLength;
-    tx.put('key', keys.subarray(at, keyEnd), ring.bufOf(log.slab).subarray(start, start + length));
+  let seq = log.seekFrom(from);
+  for (let records = 0; seq < end; seq = log.seekFrom(seq + 1)) {
+    if (records++ === recordsMax) return seq;
+    const { main, sub, isDelete, kvOffset: start } = log;
+    const end = start + (isDelete ? keyFieldBytes(index.table.keyLength(log.id)) : log.kvLength);
+    const buf = ring.bufOf(log.slab);
+    if (tx.putRevision !== undefined) {
+      tx.putRevision(main, sub, isDelete, buf, start, end);
+      continue;
+    }
+    const keyEnd = putRevisionKey(keys, at, main, sub, isDelete);
+    tx.put('key', keys.subarray(at, keyEnd), buf.subarray(start, end));
     at = keyEnd;
   }
+  return end;
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MapBackend } from '../../tests/support/mvcc/map-backend.js';
 import { bytesOf } from '../../tests/support/mvcc/naive-store.js';
+import { HASHED_AT_ONCE_BYTES } from './limits.js';
 import { Store } from './store.js';
 
 function put(store: Store, key: string, value: string): void {
@@ -83,7 +84,7 @@ function lastingHash(store: Store, revision: number): number[] | string {
   return run.status === 'ok' ? [run.hash, run.compactRevision] : run.status;
 }
 
-/** What etcd 3.5.30 gave for twenty times the same put, before and after its compactions. */
+/** Hashes of etcd 3.5.30 for twenty times the same put, before and after its compactions. */
 const BEFORE_COMPACTIONS = { 5: 3232867062, 8: 3419728543, 10: 3773604051, 11: 4016926615 };
 
 test('at the revision of a compaction the checksum lasts, as in etcd 3.5.30', () => {
@@ -126,4 +127,13 @@ test('a compaction that comes while another one is hashed waits for its own turn
   assert.equal(lastingHash(store, 8), 'compacted', 'only the newest of those that wait');
   assert.deepEqual(lastingHash(store, 10), [1485885495, 8]);
   assert.equal(store.compactedRevision, 10);
+});
+
+test('large records are hashed in smaller steps', () => {
+  const store = new Store(new MapBackend());
+  for (let i = 0; i < 6; i++) put(store, `k${i}`, 'x'.repeat(HASHED_AT_ONCE_BYTES / 2));
+  const run = store.hashKv(0);
+  let steps = 1;
+  while (!run.step(1000)) steps++;
+  assert.equal(steps, 4);
 });

@@ -1,4 +1,5 @@
 import { crc32c } from '../stdx/index.js';
+import { HASHED_AT_ONCE_BYTES, SCANS_PER_DELETE } from './limits.js';
 import { keyFieldBytes } from './records/key-value.js';
 import { LogRecord } from './records/log-record.js';
 import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
@@ -24,7 +25,9 @@ export class HashPass {
   readonly #record: LogRecord;
   readonly #key = new Uint8Array(TOMBSTONE_KEY_BYTES);
   /** Where a key must live for its records up to the compaction to count. */
-  readonly #liveAt: number;
+  #liveAt: number;
+  /** Keys up to this number do not live at the hashed revision; Infinity once it does not matter any more. */
+  #searchedId = Number.POSITIVE_INFINITY;
   #seq = 0;
   /** Valid once {@link step} has returned true. */
   hash = crc32c(TABLE_NAME);
@@ -34,18 +37,37 @@ export class HashPass {
     this.#record = new LogRecord(state);
     this.revision = revision;
     this.compactRevision = compactRevision;
-    this.#liveAt = compactRevision < 0 || state.hasLiveAt(revision) ? revision : compactRevision;
+    this.#liveAt = revision;
+    if (compactRevision < 0) return;
+    if (revision < state.revision) this.#searchedId = 0;
+    else if (state.keyCount === 0) this.#liveAt = compactRevision;
   }
 
-  /** Works on at most `recordsMax` records; true when the hash stands. */
+  /** Looks for a key that lives at the hashed revision; true once it is known whether there is one. */
+  #search(idsMax: number): boolean {
+    const { idBound } = this.#state.index.table;
+    const from = this.#searchedId;
+    if (from === Number.POSITIVE_INFINITY) return true;
+    const to = Math.min(from + idsMax, idBound);
+    const isFound = this.#state.hasLiveAmong(from, to, this.revision);
+    if (!isFound && to === idBound) this.#liveAt = this.compactRevision;
+    const isOver = isFound || to === idBound;
+    this.#searchedId = isOver ? Number.POSITIVE_INFINITY : to;
+    return isOver;
+  }
+
+  /** Works on at most `recordsMax` records, and on fewer if they are large; true when the hash stands. */
   step(recordsMax: number): boolean {
     const { log } = this.#state;
-    for (let work = 0; work < recordsMax; work++) {
+    if (!this.#search(recordsMax * SCANS_PER_DELETE)) return false;
+    let bytes = 0;
+    for (let work = 0; work < recordsMax && bytes < HASHED_AT_ONCE_BYTES; work++) {
       const seq = log.seekFrom(this.#seq);
       if (seq >= log.end || log.main > this.revision) return true;
       this.#seq = seq + 1;
       if (log.main <= this.compactRevision && this.#state.seqAt(log.id, this.#liveAt) !== seq) continue;
       log.seek(seq);
+      bytes += log.kvLength;
       this.#add(seq);
     }
     return false;

@@ -11,6 +11,8 @@ export { TABLES } from './backend.js';
 export type { CommitListener, CommittedRevision, RevisionRecord } from './commit-listener.js';
 export type { CompactionHash } from './compaction-hashes.js';
 export { HashKvRun } from './hash-kv.js';
+export type { ImageWriter } from './index-image/image-writer.js';
+export type { IndexImages } from './index-image/index-images.js';
 export type { LeaseChangeListener } from './lease-listener.js';
 export { RangePage } from './range/range-page.js';
 export type { RangeStatus, SortOrder, SortTarget } from './range/range-query.js';
@@ -42,6 +44,7 @@ export { StoreCounters } from './store-counters.js';
 export type { StoreOptions } from './store-options.js';
 export type {
   EventPieces,
+  LongEvents,
   WatchableStoreOptions,
   Watcher,
   WatchHistory,

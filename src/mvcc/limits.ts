@@ -10,6 +10,14 @@ export const SLAB_BYTES = 1 << 20;
 export const RING_BYTES_DEFAULT = 256 << 20;
 
 /**
+ * The ring also holds no more than so many times the newest values of all keys: most of what else would be in it has been
+ * overwritten and is asked for by nobody. Written at random, seven of eight values are in there; of the others those that are
+ * read come back. Below the lower bound there is nothing to save.
+ */
+export const RING_BYTES_PER_LIVE_BYTE = 2;
+export const RING_BYTES_MIN = 8 << 20;
+
+/**
  * The shortest record that an answer refers to instead of copying it. Its slab stays in memory until the answer has left, so
  * a client that does not read holds at most 64 times of what it has not read.
  */
@@ -25,6 +33,21 @@ export const REVISION_MAX = 2 ** 48 - 1;
 export const KEY_IDS_MAX = 2 ** 31 - 1;
 
 /**
+ * Keys that a transaction changes or looks at before others have their turn: a few milliseconds, since a key that is in no
+ * cache takes more than a microsecond.
+ */
+export const SLICE_KEYS = 1024;
+
+/** Changes of one revision that are read for watchers before others have their turn: about a millisecond. */
+export const SCANNED_IN_REVISION_MAX = 4096;
+
+/** Records that are handed to the backend in the time in which a key is changed. */
+export const FLUSHED_PER_SLICE_KEY = 2;
+
+/** A commit goes in parts from so many records for each key of a slice on: each part costs two syncs, so usual ones must not. */
+export const FLUSHED_AT_ONCE_PER_SLICE_KEY = 10;
+
+/**
  * Deletions of compaction that may wait for a flush; a slice waits beyond. Transactions of more than a few thousand
  * operations hold up the commits behind them.
  */
@@ -36,5 +59,16 @@ export const SCANS_PER_DELETE = 16;
 /** Checksums of compactions that are kept: etcd's number. */
 export const COMPACTION_HASHES_MAX = 10;
 
+/** Bytes of records hashed at once: they may have to come from the disk, some milliseconds each. The caller goes on while that is quick. */
+export const HASHED_AT_ONCE_BYTES = 128 * 1024;
+
 /** A larger store is compacted without a checksum: to read all of it would hold up the removal for minutes. */
 export const HASHED_BYTES_MAX = 8 * 1024 ** 3;
+
+/**
+ * Records that a start may have to read before an image is written, if they are also more than an eighth of all records: a few
+ * seconds' worth. An image takes some 10 bytes a record, and each key once.
+ */
+export const UNIMAGED_RECORDS_MAX = 500_000;
+export const UNIMAGED_BYTES_MAX = 1024 ** 3;
+export const UNIMAGED_SHARE_MAX = 1 / 8;

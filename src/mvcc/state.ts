@@ -1,7 +1,7 @@
 import { assert } from '../stdx/index.js';
 import type { Backend } from './backend.js';
 import { KeyIndex } from './key-index/key-index.js';
-import { RING_BYTES_DEFAULT } from './limits.js';
+import { RING_BYTES_DEFAULT, RING_BYTES_MIN, RING_BYTES_PER_LIVE_BYTE, SLICE_KEYS } from './limits.js';
 import { keyFieldBytes } from './records/key-value.js';
 import { RecordSource } from './records/record-source.js';
 import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
@@ -31,22 +31,51 @@ export class StoreState {
   sizeBytes = 0;
 
   isTxnOpen = false;
+  /** The open transaction rests between two slices: all that is read meanwhile is the state before it. */
+  isTxnSuspended = false;
+  /** Keys that the slice at hand may still change or look at; below 0 it has taken a little more. */
+  sliceLeft = Number.POSITIVE_INFINITY;
+  readonly sliceKeys: number;
   /** Changes of the open transaction so far: the next one's sub revision. */
   changes = 0;
 
   /** Entries below are handed to the backend; entries below `committedSeq` are durable there. */
   flushedSeq = 0;
   committedSeq = 0;
+  /** Entries below `flushedSeq` are on their way to the backend in several turns; none may be purged. */
+  isFlushingInParts = false;
   /** Entries from `flushedSeq` on. */
   pendingRecords = 0;
   pendingBytes = 0;
 
+  readonly #ringBytesMax: number;
+
   constructor(backend: Backend, options: StoreOptions) {
     this.backend = backend;
     this.index = new KeyIndex(options.hashSeed ?? 0);
-    this.ring = new SlabRing(options.ringBytes ?? RING_BYTES_DEFAULT);
+    this.#ringBytesMax = options.ringBytes ?? RING_BYTES_DEFAULT;
+    this.ring = new SlabRing(this.#ringBytesMax);
     this.source = new RecordSource(this.ring, backend);
     this.counters = options.counters ?? new StoreCounters();
+    this.sliceKeys = options.sliceKeys ?? SLICE_KEYS;
+  }
+
+  /**
+   * True if the newest entries of the keys are what a reader at `revision` is to see. 0: the newest, with the changes of a
+   * transaction only for itself.
+   */
+  isNewest(revision: number): boolean {
+    if (this.changes === 0) return revision === 0 || revision === this.revision;
+    return revision === 0 && !this.isTxnSuspended;
+  }
+
+  /** Lets go of records that the backend has, as far as the ring holds more than is worth its memory. */
+  releaseSlabs(): void {
+    // As if live records were as long as others.
+    const liveBytes = (this.sizeBytes / Math.max(1, this.log.entries)) * this.keyCount;
+    const worthwhile = Math.max(RING_BYTES_MIN, liveBytes * RING_BYTES_PER_LIVE_BYTE);
+    this.ring.bytesMax = Math.min(this.#ringBytesMax, worthwhile);
+    this.ring.release(this.committedSeq);
   }
 
   /** Bytes of key and value that the current entry of the log takes in the backend. */
@@ -73,11 +102,10 @@ export class StoreState {
     return this.#seqBefore(revision);
   }
 
-  /** Whether any key lives at `revision`. */
-  hasLiveAt(revision: number): boolean {
-    if (revision === this.revision) return this.keyCount > 0;
+  /** True if one of the keys with the numbers from `from` to `to` (exclusive) lives at `revision`. */
+  hasLiveAmong(from: number, to: number, revision: number): boolean {
     const { table } = this.index;
-    for (let id = 0; id < table.idBound; id++) {
+    for (let id = from; id < to; id++) {
       if (table.address(id) !== 0 && this.seqAt(id, revision) >= 0) return true;
     }
     return false;

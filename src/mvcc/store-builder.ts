@@ -3,27 +3,41 @@
  * records come in revision order, which is the log's; keys are put into the hash as they are met, and into the tree at
  * once at the end, sorted: far cheaper than one by one.
  */
-import { assert, ByteReader, copyOf, MalformedError, toHex } from '../stdx/index.js';
+import { assert, ByteReader, copyOf, EMPTY_BYTES, MalformedError, must, toHex } from '../stdx/index.js';
 import type { Backend, BackendReader } from './backend.js';
 import { Compaction, FINISHED_COMPACT_KEY, SCHEDULED_COMPACT_KEY } from './compaction.js';
+import { UNKNOWN_VERSION } from './index-image/image-format.js';
+import { ImageReader } from './index-image/image-reader.js';
+import { IndexImages } from './index-image/index-images.js';
 import { REVISION_MAX } from './limits.js';
-import { sortIdsByKey } from './range/sort-ids.js';
+import { sortIds } from './range/sort-ids.js';
 import { KeyValueFields } from './records/key-value.js';
 import {
   isRevisionKey,
   isTombstoneKey,
   mainOfRevisionKey,
+  putRevisionKey,
+  REVISION_KEY_BYTES,
   subOfRevisionKey,
 } from './records/revision-key.js';
+import { addRestored } from './restored-entry.js';
 import { StoreState } from './state.js';
 import type { StoreOptions } from './store-options.js';
 
 /** No transaction has more changes. */
 const SUB_REVISION_MAX = 2 ** 31 - 1;
+/** Keys looked at between two pauses: some tenths of a millisecond. */
+const LIVES_PER_SLICE = 4096;
 
 /** The backend holds something that no store wrote. The message names the record. */
 export class CorruptStoreError extends Error {
   override readonly name = 'CorruptStoreError';
+}
+
+export interface StoreParts {
+  readonly state: StoreState;
+  readonly compaction: Compaction;
+  readonly images: IndexImages;
 }
 
 export class StoreBuilder {
@@ -33,11 +47,37 @@ export class StoreBuilder {
   readonly #fields = new KeyValueFields();
   #loading: Generator<void, void> | undefined;
   #isComplete = false;
+  #image: ImageReader | undefined;
 
   /** `backend` is where the store will find the records once it is in use; nothing is read from it before. */
   constructor(backend: Backend, options: StoreOptions) {
     this.#state = new StoreState(backend, options);
     this.#compaction = new Compaction(this.#state);
+  }
+
+  /**
+   * Takes the next chunk of an image of the backend's content, before any record.
+   * @throws MalformedError if it does not fit; then this builder is of no use any more.
+   */
+  addImage(chunk: Uint8Array): void {
+    const { backend } = this.#state;
+    this.#image ??= new ImageReader(this.#state, {
+      scheduled: metaRevision(backend, SCHEDULED_COMPACT_KEY),
+      finished: metaRevision(backend, FINISHED_COMPACT_KEY),
+    });
+    this.#image.add(chunk);
+  }
+
+  /** Adds the records of the backend that it does not have yet. */
+  addRest(): void {
+    this.#image?.finish();
+    const from = new Uint8Array(REVISION_KEY_BYTES);
+    putRevisionKey(from, 0, this.#state.revision + 1, 0, false);
+    const isBegun = this.#image !== undefined;
+    this.#state.backend.scan('key', isBegun ? from : EMPTY_BYTES, undefined, (key, value) => {
+      this.add(key, value);
+      return true;
+    });
   }
 
   /**
@@ -66,7 +106,7 @@ export class StoreBuilder {
    * The parts of the store; the end of the building. `meta` has the marks of compaction.
    * @throws CorruptStoreError if the marks do not fit the records.
    */
-  finish(meta: BackendReader): { readonly state: StoreState; readonly compaction: Compaction } {
+  finish(meta: BackendReader): StoreParts {
     while (this.load());
     const state = this.#state;
     const scheduled = metaRevision(meta, SCHEDULED_COMPACT_KEY);
@@ -83,12 +123,14 @@ export class StoreBuilder {
       );
     }
     if (scheduled >= 0) this.#compaction.resume(scheduled, finished);
-    return { state, compaction: this.#compaction };
+    const images = new IndexImages(state, this.#compaction, this.#image?.entries);
+    return { state, compaction: this.#compaction, images };
   }
 
   *#loadIndex(): Generator<void, void> {
     const { index, log } = this.#state;
-    const ids = yield* sortIdsByKey(index);
+    if (this.#image !== undefined) yield* this.#completeLives();
+    const ids = yield* sortIds(index, this.#image?.order);
     yield* index.tree.bulkLoad(ids, ids.length);
     this.#state.flushedSeq = log.end;
     this.#state.committedSeq = log.end;
@@ -98,8 +140,8 @@ export class StoreBuilder {
     if (!isRevisionKey(key)) throw new MalformedError('the key is no revision');
     const state = this.#state;
     const fields = this.#fields;
-    const { index, log } = state;
-    const table = index.table;
+    const { index } = state;
+    const { table } = index;
     const main = mainOfRevisionKey(key);
     const sub = subOfRevisionKey(key);
     if (main > REVISION_MAX || sub > SUB_REVISION_MAX)
@@ -116,14 +158,25 @@ export class StoreBuilder {
     let previous = -1;
     if (id < 0) id = index.add(hash, value, fields.keyStart, fields.keyEnd);
     else previous = table.seq(id);
-    const wasLive = table.version(id) > 0;
-    const seq = log.append(id, isDelete, main, sub, previous, 0, 0, value.length);
-    table.setNewest(id, main, sub, seq, 0, 0, value.length);
+    addRestored(state, id, isDelete, main, sub, previous, value.length);
     if (isDelete) table.setLife(id, 0, 0, 0, 0);
     else table.setLife(id, fields.createRevision, fields.version, fields.leaseLow, fields.leaseHigh);
-    if (wasLive === isDelete) state.keyCount += isDelete ? -1 : 1;
-    state.sizeBytes += key.length + value.length;
-    state.revision = main;
+  }
+
+  /** Finds out what an image could not say: its keys were being changed, and the changes did not come to the backend. */
+  *#completeLives(): Generator<void, void> {
+    const { index, backend } = this.#state;
+    const { table } = index;
+    const key = new Uint8Array(REVISION_KEY_BYTES);
+    const fields = this.#fields;
+    for (let id = 0; id < table.idBound; id++) {
+      if (id % LIVES_PER_SLICE === 0) yield;
+      if (table.version(id) !== UNKNOWN_VERSION) continue;
+      putRevisionKey(key, 0, table.modRevision(id), table.sub(id), false);
+      this.#reader.reset(must(backend.get('key', key), 'the backend has what was committed'));
+      fields.read(this.#reader);
+      table.setLife(id, fields.createRevision, fields.version, fields.leaseLow, fields.leaseHigh);
+    }
   }
 }
 

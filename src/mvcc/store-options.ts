@@ -5,6 +5,8 @@ export interface StoreOptions {
   readonly ringBytes?: number;
   /** A secret 32-bit number: clients that know it could choose keys whose hashes collide. */
   readonly hashSeed?: number;
+  /** Keys that a slice of a long transaction changes or looks at; default: {@link SLICE_KEYS}. */
+  readonly sliceKeys?: number | undefined;
   /** Where operations are counted; default: counters of its own. */
   readonly counters?: StoreCounters;
 }

@@ -178,6 +178,39 @@ class Life {
     assert.equal(this.recorder.seen.length <= before, true);
   }
 
+  /** A deletion in slices, between which everybody sees the state before it. */
+  slices(): void {
+    const k = this.key();
+    const e = this.rangeEnd();
+    const kb = bytesOf(k);
+    const eb = bytesOf(e);
+    this.store.begin();
+    this.naive.begin();
+    const { keyCount, sizeBytes } = this.store;
+    this.store.beginSlice(this.rng.between(1, 5));
+    const seen: string[] = [];
+    const visit = (kv: KeyValueCursor): void => void seen.push(text(kv.buf, kv.keyStart, kv.keyEnd));
+    let deleted = this.store.deleteRange(kb, 0, kb.length, eb, 0, eb.length, visit);
+    while (this.store.isDeleting) {
+      this.store.suspend();
+      assert.deepEqual([this.store.keyCount, this.store.sizeBytes], [keyCount, sizeBytes]);
+      for (let i = 0; i < 3; i++) this.read();
+      this.store.resume();
+      this.store.beginSlice(this.rng.between(1, 40));
+      deleted += this.store.deleteMore(visit);
+    }
+    this.store.beginSlice(Number.POSITIVE_INFINITY);
+    const expected = this.naive.live(k, e, Number.POSITIVE_INFINITY).map(({ key }) => key);
+    assert.deepEqual(seen, expected);
+    assert.equal(deleted, this.naive.deleteRange(k, e));
+    assert.equal(this.store.end(), this.naive.end());
+  }
+
+  read(): void {
+    const reads = [this.range, this.find, this.previous, this.scan, this.hash];
+    this.rng.pick(reads).call(this);
+  }
+
   query(): NaiveQuery {
     const rng = this.rng;
     const some = (): number => (rng.chance(0.8) ? 0 : rng.below(this.naive.revision + 2));
@@ -421,7 +454,8 @@ class Life {
 
   async step(): Promise<void> {
     const at = this.rng.below(100);
-    if (at < 45) this.txn();
+    if (at < 42) this.txn();
+    else if (at < 45) this.slices();
     else if (at < 61) this.range();
     else if (at < 65) this.steps();
     else if (at < 70) this.find();

@@ -4,6 +4,7 @@ import { MapBackend } from '../../tests/support/mvcc/map-backend.js';
 import { bytesOf } from '../../tests/support/mvcc/naive-store.js';
 import { ByteReader, ByteWriter } from '../stdx/index.js';
 import { revisionValue } from './compaction.js';
+import { RING_BYTES_MIN, SLAB_BYTES } from './limits.js';
 import { RangeQuery } from './range/range-query.js';
 import { KeyValueFields } from './records/key-value.js';
 import { putRevisionKey } from './records/revision-key.js';
@@ -319,6 +320,26 @@ test('a key read singly after a restart is kept in the ring, within its size', (
   assert.equal(backend.reads, reads, 'the last one is there');
   range(store, 'k0', '');
   assert.equal(backend.reads, reads + 1, 'the first one has made room');
+});
+
+test('records in memory are bounded by the values there are, not by how often they were written', async () => {
+  const backend = new MapBackend();
+  const store = new Store(backend, { ringBytes: 64 << 20 });
+  const value = 'x'.repeat(100_000);
+  const write = async (keys: number, puts: number): Promise<void> => {
+    for (let i = 0; i < puts; i++) {
+      txn(store, () => put(store, `k${i % keys}`, value));
+      if (i % 50 < 49) continue;
+      const flushed = store.flush(() => {});
+      backend.settle(1);
+      await flushed;
+    }
+  };
+  await write(10, 500);
+  assert.equal(store.ringBytes <= RING_BYTES_MIN + SLAB_BYTES, true, `${store.ringBytes}`);
+  await write(200, 400);
+  // 20 MB of values.
+  assert.equal(store.ringBytes > 30e6 && store.ringBytes < 50e6, true, `${store.ringBytes}`);
 });
 
 test('a put may take its value from the cursor of its own key', () => {

@@ -13,13 +13,14 @@
  *
  * The store is deterministic and synchronous but for `flush`; it knows no clock and no request.
  */
-import { assert, type ByteWriter, copyOf, EMPTY_BYTES } from '../stdx/index.js';
+import { assert, type ByteWriter } from '../stdx/index.js';
 import type { Backend, BackendReader, BackendTransaction } from './backend.js';
 import type { CommitListener, RevisionRecord } from './commit-listener.js';
 import { Compaction } from './compaction.js';
 import { type CompactionHash, CompactionHashes } from './compaction-hashes.js';
 import { flushPending } from './flush.js';
 import { HashKvRun } from './hash-kv.js';
+import { IndexImages } from './index-image/index-images.js';
 import { Interval } from './interval.js';
 import { NO_PAGE } from './key-index/page-pool.js';
 import type { LeaseChangeListener } from './lease-listener.js';
@@ -31,11 +32,12 @@ import { leaseOf } from './records/key-value.js';
 import type { KeyValueCursor } from './records/key-value-cursor.js';
 import { LogRecord } from './records/log-record.js';
 import { StoredKeyValue } from './records/stored-key-value.js';
+import { type ScanPlace, scanLog } from './scan-log.js';
 import { StoreState } from './state.js';
 import { StoreBuilder } from './store-builder.js';
 import { StoreCounters } from './store-counters.js';
 import type { StoreOptions } from './store-options.js';
-import { WriteTxn } from './write-txn.js';
+import { type KeyValueVisitor, WriteTxn } from './write-txn.js';
 
 /** `compacted` also for the revision of the last compaction itself, as in etcd. */
 export type CompactStatus = RangeStatus;
@@ -46,6 +48,7 @@ export class Store {
   readonly #options: StoreOptions;
   #state: StoreState;
   #compaction: Compaction;
+  #images: IndexImages;
   #hashes: CompactionHashes;
   #txn: WriteTxn;
   #reader: RangeReader;
@@ -55,8 +58,8 @@ export class Store {
   #commitListener: CommitListener | undefined;
   #leaseListener: LeaseChangeListener | undefined;
   readonly #rangedParts = (): RangedParts => {
-    const { revision, compactedRevision } = this.#state;
-    return { reader: this.#reader, revision, compactedRevision };
+    const { revision, compactedRevision, isTxnOpen, isTxnSuspended } = this.#state;
+    return { reader: this.#reader, revision, compactedRevision, isWriting: isTxnOpen && !isTxnSuspended };
   };
 
   constructor(backend: Backend, options: StoreOptions = {}) {
@@ -66,6 +69,7 @@ export class Store {
     this.#backend = backend;
     this.#state = state;
     this.#compaction = new Compaction(state);
+    this.#images = new IndexImages(state, this.#compaction);
     this.#hashes = new CompactionHashes(state);
     this.#txn = new WriteTxn(state);
     this.#reader = new RangeReader(state);
@@ -76,26 +80,20 @@ export class Store {
 
   /**
    * Reads the backend's records into the index and resumes an interrupted compaction. Once, before all else; not
-   * needed on an empty backend.
+   * needed on an empty backend. `builder` may have an image already.
    * @throws CorruptStoreError if the backend holds something that no store wrote.
    */
-  restore(): void {
+  restore(builder = this.builder()): void {
     assert(this.#state.log.end === 0, 'a store is restored before its first write');
-    this.#adopt(this.#read(), this.#backend);
+    builder.addRest();
+    this.#adopt(builder, this.#backend);
   }
 
   /** {@link restore}, when the content of the backend was replaced. */
   reload(): void {
-    this.replace(this.#read());
-  }
-
-  #read(): StoreBuilder {
     const builder = this.builder();
-    this.#backend.scan('key', EMPTY_BYTES, undefined, (key, value) => {
-      builder.add(key, value);
-      return true;
-    });
-    return builder;
+    builder.addRest();
+    this.replace(builder);
   }
 
   /** Begins to build what may take the place of this store's content; the store goes on meanwhile. */
@@ -105,10 +103,10 @@ export class Store {
 
   /**
    * Takes over what was built, which must be a later state than the present one. The backend holds it already. Not
-   * within a write transaction. Checksums that are under way begin again, watchers go on from where they were.
+   * within a write transaction; one that is suspended is forgotten. Checksums that are under way begin again, watchers go on from where they were.
    */
   replace(builder: StoreBuilder): void {
-    assert(!this.#state.isTxnOpen, 'a store is replaced between transactions');
+    assert(!this.#state.isTxnOpen || this.isSuspended, 'a store is replaced between transactions');
     const before = this.#state.revision;
     this.#adopt(builder, this.#backend);
     assert(this.#state.revision >= before, 'a store is replaced by a later one');
@@ -117,9 +115,10 @@ export class Store {
 
   /** All parts hold on to the state, so all are made anew. What is under way elsewhere goes on with the old ones. */
   #adopt(builder: StoreBuilder, meta: BackendReader): void {
-    const { state, compaction } = builder.finish(meta);
+    const { state, compaction, images } = builder.finish(meta);
     this.#state = state;
     this.#compaction = compaction;
+    this.#images = images;
     this.#hashes = new CompactionHashes(state);
     this.#txn = new WriteTxn(state);
     this.#txn.commitListener = this.#commitListener;
@@ -137,7 +136,7 @@ export class Store {
     this.#txn.commitListener = listener;
   }
 
-  /** Tells whose keys change their lease; one listener at most. It hears nothing of what `restore` and `replace` bring. */
+  /** Reports keys that change their lease, to one listener at most; not those that `restore` and `replace` bring. */
   listenToLeases(listener: LeaseChangeListener): void {
     assert(this.#leaseListener === undefined, 'one listener hears of leases');
     this.#leaseListener = listener;
@@ -156,11 +155,14 @@ export class Store {
 
   /** A copy of the key that a {@link LeaseChangeListener} knows by its number. */
   copyKey(keyId: number): Uint8Array {
-    const { arena, table } = this.#state.index;
-    assert(table.version(keyId) > 0, 'the number is that of a live key');
-    const address = table.address(keyId);
-    const start = arena.offsetOf(address);
-    return copyOf(arena.segmentOf(address), start, start + table.keyLength(keyId));
+    const { index } = this.#state;
+    assert(index.table.version(keyId) > 0, 'the number is that of a live key');
+    return index.keyOf(keyId);
+  }
+
+  /** Shows the bytes of a key with a number. It may be deleted, but not in a revision that is compacted. */
+  showKey(keyId: number, show: (buf: Uint8Array, start: number, end: number) => void): void {
+    this.#state.index.showKey(keyId, show);
   }
 
   /** The newest revision that is complete; 1 in an empty store. */
@@ -176,6 +178,11 @@ export class Store {
   /** The last compaction whose garbage is removed and committed, −1 if none: what `physical` waits for. */
   get finishedCompactRevision(): number {
     return this.#compaction.finished;
+  }
+
+  /** Those of the present content. */
+  get images(): IndexImages {
+    return this.#images;
   }
 
   /** Live keys. */
@@ -198,6 +205,39 @@ export class Store {
     this.#txn.begin();
   }
 
+  /**
+   * From now on deletions stop at {@link isSliceOver}, after so many keys as the options say. Their transaction is suspended
+   * then, until others have had their turn. Without slices each is done at once.
+   */
+  beginSlice(keys: number = this.#state.sliceKeys): void {
+    this.#state.sliceLeft = keys;
+  }
+
+  get isSliceOver(): boolean {
+    return this.#state.sliceLeft <= 0;
+  }
+
+  /** Counts other work of the slice, by the keys that could have been changed instead. */
+  spendSlice(keys: number): void {
+    this.#state.sliceLeft -= Math.ceil(keys);
+  }
+
+  /** At the end of a slice: lets others read, who see the state before the open transaction if there is one. */
+  suspend(): void {
+    if (this.#state.isTxnOpen) this.#txn.suspend();
+  }
+
+  /** Begins the next slice. */
+  resume(): void {
+    this.beginSlice();
+    if (this.isSuspended) this.#txn.resume();
+  }
+
+  /** True while a transaction is suspended. Compactions and flushes wait for its end. */
+  get isSuspended(): boolean {
+    return this.#state.isTxnSuspended;
+  }
+
   /** `revision + 1` if the open transaction changed something, else `revision`: what its answers' headers show. */
   get writeRevision(): number {
     return this.#state.changes > 0 ? this.#state.revision + 1 : this.#state.revision;
@@ -216,7 +256,10 @@ export class Store {
     this.#txn.put(keyBuf, keyStart, keyEnd, valueBuf, valueStart, valueEnd, lease);
   }
 
-  /** Deletes the live keys of the interval (range end as in {@link RangeQuery}), ascending; returns how many. */
+  /**
+   * Deletes the live keys of the interval (range end as in {@link RangeQuery}), ascending; returns how many. `visit` is shown
+   * each of them before. At the end of a slice there may be more: see {@link isDeleting}.
+   */
   deleteRange(
     keyBuf: Uint8Array,
     keyStart: number,
@@ -224,21 +267,52 @@ export class Store {
     rangeEndBuf: Uint8Array,
     rangeEndStart: number,
     rangeEndEnd: number,
+    visit?: KeyValueVisitor,
   ): number {
-    return this.#txn.deleteRange(keyBuf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd);
+    return this.#txn.deleteRange(keyBuf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd, visit);
   }
 
-  /** Closes the transaction, tells the commit listener, returns the store's revision. */
+  /** True if the last {@link deleteRange} has stopped at the end of its slice: {@link deleteMore} goes on with it. */
+  get isDeleting(): boolean {
+    return this.#txn.isDeleting;
+  }
+
+  deleteMore(visit?: KeyValueVisitor): number {
+    return this.#txn.deleteMore(visit);
+  }
+
+  /** The order of keys that a {@link LeaseChangeListener} knows by their numbers. */
+  compareKeys(a: number, b: number): number {
+    return this.#state.index.compareKeys(a, b);
+  }
+
+  /** Deletes the live key with that number. */
+  deleteKey(keyId: number): void {
+    this.counters.deletes++;
+    const deleted = this.#txn.deleteKey(keyId);
+    assert(deleted === 1, 'the number is that of a live key');
+  }
+
+  /** Closes the transaction, notifies the commit listener, returns the store's revision. */
   end(): number {
     return this.#txn.end();
   }
 
-  /** The newest KeyValue of a key, with the open transaction's writes; undefined if it does not live. */
-  find(keyBuf: Uint8Array, keyStart: number, keyEnd: number): KeyValueCursor | undefined {
-    const index = this.#state.index;
-    const id = index.find(keyBuf, keyStart, keyEnd);
-    if (id < 0 || index.table.version(id) === 0) return undefined;
-    return this.#cursor.setNewest(id);
+  /**
+   * The KeyValue of a key at a readable revision, undefined if it does not live there; at 0, which is usual, the newest, with the
+   * writes of a transaction that is at work.
+   */
+  find(keyBuf: Uint8Array, keyStart: number, keyEnd: number, revision = 0): KeyValueCursor | undefined {
+    const id = this.#state.index.find(keyBuf, keyStart, keyEnd);
+    return id < 0 ? undefined : this.#show(id, revision);
+  }
+
+  #show(id: number, revision: number): KeyValueCursor | undefined {
+    const state = this.#state;
+    if (state.isNewest(revision))
+      return state.index.table.version(id) === 0 ? undefined : this.#cursor.setNewest(id);
+    const seq = state.seqAt(id, revision === 0 ? state.revision : revision);
+    return seq < 0 ? undefined : this.#cursor.setEntry(seq);
   }
 
   /** Appends the `kvs` fields (number 2) of a RangeResponse to `out` and sets the outcome in `query`. */
@@ -272,21 +346,44 @@ export class Store {
     rangeEndEnd: number,
     visit: (kv: KeyValueCursor) => boolean,
   ): void {
-    if (rangeEndEnd === rangeEndStart) {
-      const kv = this.find(keyBuf, keyStart, keyEnd);
+    const key = keyBuf.subarray(keyStart, keyEnd);
+    const rangeEnd = rangeEndBuf.subarray(rangeEndStart, rangeEndEnd);
+    if (rangeEnd.length > 0) this.visitRange(key, rangeEnd, 0, Number.POSITIVE_INFINITY, visit);
+    else {
+      const kv = this.find(key, 0, key.length);
       if (kv !== undefined) visit(kv);
-      return;
     }
-    const { table, tree } = this.#state.index;
+  }
+
+  /**
+   * {@link forEachInRange} at a revision as in {@link find}, and of about so many keys. Returns the key to go on from;
+   * undefined if there is no more, or `visit` has returned false.
+   */
+  visitRange(
+    key: Uint8Array,
+    rangeEnd: Uint8Array,
+    revision: number,
+    visitsMax: number,
+    visit: (kv: KeyValueCursor) => boolean,
+  ): Uint8Array | undefined {
+    const state = this.#state;
+    const { tree } = state.index;
+    const isNewest = state.isNewest(revision);
     const walk = this.#interval;
-    walk.open(keyBuf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd);
+    walk.open(key, 0, key.length, rangeEnd, 0, rangeEnd.length);
+    let visits = 0;
     for (; walk.page !== NO_PAGE; walk.nextLeaf()) {
-      if (tree.liveEntries(walk.page) === 0) continue;
+      if (visits >= visitsMax) return state.index.keyOf(tree.idAt(walk.page, walk.slot));
+      const count = walk.slotEnd - walk.slot;
+      visits += count;
+      state.sliceLeft -= count;
+      if (isNewest && tree.liveEntries(walk.page) === 0) continue;
       for (let slot = walk.slot; slot < walk.slotEnd; slot++) {
-        const id = tree.idAt(walk.page, slot);
-        if (table.version(id) > 0 && !visit(this.#cursor.setNewest(id))) return;
+        const kv = this.#show(tree.idAt(walk.page, slot), revision);
+        if (kv !== undefined && !visit(kv)) return undefined;
       }
     }
+    return undefined;
   }
 
   /** The key's value just before revision `main`; undefined without one, or if `main - 1` is compacted. */
@@ -304,8 +401,8 @@ export class Store {
 
   /**
    * Visits all changes of the revisions `from` to `to`, both included, in order. Stops at a revision's boundary once
-   * `recordsMax` or `bytesMax` is reached. Returns the revision to go on from (at the end, the one behind
-   * `to` or behind the newest). The caller keeps
+   * `recordsMax` or `bytesMax` is reached; with `place`, also within a very large revision. Returns the revision to go on
+   * from (at the end, the one behind `to` or behind the newest). The caller keeps
    * `from` at or above `compactedRevision`. `visit` may call `previous`, nothing else.
    */
   scanRevisions(
@@ -314,29 +411,11 @@ export class Store {
     recordsMax: number,
     bytesMax: number,
     visit: (record: RevisionRecord) => void,
+    place?: ScanPlace,
   ): number {
-    const state = this.#state;
-    const log = state.log;
-    assert(from >= state.compactedRevision, 'a scan begins at a readable revision');
-    const last = Math.min(to, state.revision);
-    const record = this.#scanned;
-    let records = 0;
-    let bytes = 0;
-    let main = 0;
-    for (let seq = log.seekFrom(log.firstFrom(from)); seq < log.end; seq = log.seekFrom(seq + 1)) {
-      if (log.main > last) break;
-      if (log.main !== main && (records >= recordsMax || bytes >= bytesMax)) {
-        record.seq = -1;
-        return log.main;
-      }
-      main = log.main;
-      record.load(seq);
-      records++;
-      bytes += record.end - record.start;
-      visit(record);
-    }
-    record.seq = -1;
-    return last + 1;
+    assert(from >= this.#state.compactedRevision, 'a scan begins at a readable revision');
+    const bounds = { to: Math.min(to, this.revision), recordsMax, bytesMax };
+    return scanLog(this.#state, this.#scanned, from, bounds, visit, place);
   }
 
   /** Records and marks that are not handed to the backend yet, deletes of compaction included. */
@@ -351,10 +430,15 @@ export class Store {
 
   /**
    * Hands all that is pending to the backend as one transaction, with what `extra` adds (the applied index). Several
-   * may be outstanding. Not within a write transaction. A rejection is fatal to the member.
+   * may be outstanding, but for {@link isFlushingInParts}. Not within a write transaction. A rejection is fatal to the member.
    */
   flush(extra: (tx: BackendTransaction) => void): Promise<void> {
     return flushPending(this.#state, this.#compaction, extra);
+  }
+
+  /** True while a flush of very many records takes several turns. The next one, and compactions, wait for its end. */
+  get isFlushingInParts(): boolean {
+    return this.#state.isFlushingInParts;
   }
 
   /** Makes revisions below `revision` unreadable at once and schedules the removal of what only they needed. */
@@ -373,6 +457,7 @@ export class Store {
    * them must be flushed before it goes on. True while there is more to do.
    */
   compactSome(recordsMax: number): boolean {
+    if (this.isSuspended || this.isFlushingInParts) return true;
     assert(!this.#state.isTxnOpen, 'a compaction stands between transactions');
     // First the checksum of what is there, then the removal.
     if (this.#compaction.isBetweenPasses && !this.#hashes.step(recordsMax)) return true;
@@ -394,6 +479,10 @@ export class Store {
 
   /** Throws unless index and log agree and hold their invariants. Takes time: for tests and tools. */
   validate(): void {
+    const { isSuspended } = this;
+    // Writes of a suspended transaction count as well.
+    if (isSuspended) this.#txn.resume();
     this.#state.validate(!this.#compaction.isIdle);
+    if (isSuspended) this.#txn.suspend();
   }
 }

@@ -11,15 +11,23 @@ import {
   writeKeyValue,
   writeTombstone,
 } from './records/key-value.js';
+import type { KeyValueCursor } from './records/key-value-cursor.js';
 import { CommittedEntries } from './records/log-record.js';
 import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
+import { StoredKeyValue } from './records/stored-key-value.js';
 import type { StoreState } from './state.js';
 
 const MASK_32 = 0xffffffffn;
 
+/** Must not call the store. */
+export type KeyValueVisitor = (kv: KeyValueCursor) => void;
+
 /**
  * The write transaction: each change goes at once into slab, log and index under the main revision `revision + 1`, and
- * `end` makes that revision the store's. There is no way back: whoever writes has checked before.
+ * `end` makes that revision the store's. There is no way back: writers have checked before.
+ *
+ * One that changes very many keys is suspended now and then, so that others have their turn. They read the state before it,
+ * as any older revision is read; compactions and flushes wait for its end.
  */
 export class WriteTxn {
   readonly #state: StoreState;
@@ -30,11 +38,17 @@ export class WriteTxn {
   leaseListener: LeaseChangeListener | undefined;
   /** Operations of all transactions before the open one. */
   #operationsBefore = 0;
+  /** Of the state that is not shown: while the transaction is suspended its own, else that before it. */
+  #keyCount = 0;
+  #sizeBytes = 0;
+  /** Shows what is deleted. */
+  readonly #cursor: StoredKeyValue;
 
   constructor(state: StoreState) {
     this.#state = state;
     this.#committed = new CommittedEntries(state);
     this.#interval = new Interval(state.index.tree);
+    this.#cursor = new StoredKeyValue(state);
   }
 
   begin(): void {
@@ -42,7 +56,33 @@ export class WriteTxn {
     assert(!state.isTxnOpen, 'one write transaction at a time');
     state.isTxnOpen = true;
     state.changes = 0;
+    this.#keyCount = state.keyCount;
+    this.#sizeBytes = state.sizeBytes;
     this.#operationsBefore = this.#operations;
+  }
+
+  /** Lets others read until {@link resume}. */
+  suspend(): void {
+    const state = this.#state;
+    assert(state.isTxnOpen && !state.isTxnSuspended, 'an open transaction is suspended');
+    state.isTxnSuspended = true;
+    this.#exchangeSizes();
+  }
+
+  resume(): void {
+    const state = this.#state;
+    assert(state.isTxnSuspended, 'a suspended transaction is resumed');
+    state.isTxnSuspended = false;
+    this.#exchangeSizes();
+  }
+
+  #exchangeSizes(): void {
+    const state = this.#state;
+    const { keyCount, sizeBytes } = state;
+    state.keyCount = this.#keyCount;
+    state.sizeBytes = this.#sizeBytes;
+    this.#keyCount = keyCount;
+    this.#sizeBytes = sizeBytes;
   }
 
   /** With the reads, which a transaction makes through the store. */
@@ -53,7 +93,8 @@ export class WriteTxn {
 
   end(): number {
     const state = this.#state;
-    assert(state.isTxnOpen, 'only an open transaction ends');
+    assert(state.isTxnOpen && !state.isTxnSuspended, 'only an open transaction ends');
+    assert(!this.isDeleting, 'a deletion is finished before its transaction');
     state.isTxnOpen = false;
     if (this.#operations - this.#operationsBefore !== 1) state.counters.txns++;
     const changes = state.changes;
@@ -129,9 +170,11 @@ export class WriteTxn {
     if (isNew) index.tree.insert(id);
     else if (version === 1) index.tree.adjustLive(id, 1);
     if (version === 1) state.keyCount++;
+    state.sliceLeft--;
     this.#account(REVISION_KEY_BYTES + length);
   }
 
+  /** `visit` is shown each KeyValue before it goes. */
   deleteRange(
     keyBuf: Uint8Array,
     keyStart: number,
@@ -139,34 +182,64 @@ export class WriteTxn {
     rangeEndBuf: Uint8Array,
     rangeEndStart: number,
     rangeEndEnd: number,
+    visit?: KeyValueVisitor,
   ): number {
     const state = this.#state;
-    assert(state.isTxnOpen, 'a delete needs a transaction');
+    assert(state.isTxnOpen && !this.isDeleting, 'a delete needs a transaction');
     state.counters.deletes++;
-    const { table, tree } = state.index;
     if (rangeEndEnd === rangeEndStart) {
       const id = state.index.find(keyBuf, keyStart, keyEnd);
-      if (id < 0 || table.version(id) === 0) return 0;
-      this.#delete(id);
-      tree.adjustLive(id, -1);
-      return 1;
+      return id < 0 ? 0 : this.deleteKey(id, visit);
     }
-    let deleted = 0;
+    this.#interval.open(keyBuf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd);
+    return this.deleteMore(visit);
+  }
+
+  /** True if the last deletion has stopped at the end of its slice. */
+  get isDeleting(): boolean {
+    return this.#interval.page !== NO_PAGE;
+  }
+
+  /** Deletes the next keys of the interval; returns how many. */
+  deleteMore(visit?: KeyValueVisitor): number {
+    const state = this.#state;
+    const { table, tree } = state.index;
     const walk = this.#interval;
-    walk.open(keyBuf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd);
-    for (; walk.page !== NO_PAGE; walk.nextLeaf()) {
-      if (tree.liveEntries(walk.page) === 0) continue;
+    let deleted = 0;
+    while (walk.page !== NO_PAGE && state.sliceLeft > 0) {
+      if (tree.liveEntries(walk.page) === 0) {
+        state.sliceLeft--;
+        walk.nextLeaf();
+        continue;
+      }
+      const { slot: from, slotEnd } = walk;
+      const to = Math.min(slotEnd, from + state.sliceLeft);
       let inLeaf = 0;
-      for (let slot = walk.slot; slot < walk.slotEnd; slot++) {
+      for (let slot = from; slot < to; slot++) {
         const id = tree.idAt(walk.page, slot);
         if (table.version(id) === 0) continue;
+        if (visit !== undefined) visit(this.#cursor.setNewest(id));
         this.#delete(id);
         inLeaf++;
       }
       tree.adjustLeafLive(walk.page, -inLeaf);
       deleted += inLeaf;
+      state.sliceLeft -= to - from;
+      if (to === slotEnd) walk.nextLeaf();
+      else walk.slot = to;
     }
     return deleted;
+  }
+
+  /** Deletes a key by its number, if it lives; returns how many. */
+  deleteKey(id: number, visit?: KeyValueVisitor): number {
+    const { index } = this.#state;
+    if (index.table.version(id) === 0) return 0;
+    if (visit !== undefined) visit(this.#cursor.setNewest(id));
+    this.#delete(id);
+    index.tree.adjustLive(id, -1);
+    this.#state.sliceLeft--;
+    return 1;
   }
 
   /** Writes a tombstone; the caller corrects the leaf's live count. */

@@ -5,7 +5,11 @@ const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 /** The system's time. `defer` is `setImmediate`: it runs when the input of one poll has been handled. */
 export const systemClock: Clock = {
-  now: () => performance.now(),
+  now(): number {
+    // `performance` would be one more part of Node.js to load, and takes longer.
+    const [seconds, nanoseconds] = process.hrtime();
+    return seconds * 1e3 + nanoseconds / 1e6;
+  },
   wallTime: () => Date.now(),
   setTimer(ms: number, fn: () => void): Timer {
     if (ms > TIMEOUT_MS_MAX) return new LongTimer(ms, fn);

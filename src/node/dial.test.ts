@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { after, test } from 'node:test';
 import { dialFirst } from './dial.js';
@@ -60,4 +61,14 @@ test('an address that does not answer holds nobody up', { skip: process.platform
     for (const socket of filling) socket.destroy();
     silent.kill('SIGKILL');
   }
+});
+
+test('a connection that waits is probed by the system', { skip: process.platform !== 'linux' }, async () => {
+  const socket = await dialFirst([{ host: '127.0.0.1', port: await listening('127.0.0.1') }]);
+  const port = `:${socket.localPort!.toString(16).toUpperCase().padStart(4, '0')}`;
+  const lines = readFileSync('/proc/net/tcp', 'utf8').split('\n');
+  const fields = lines.map((line) => line.trim().split(/\s+/)).find(([, local]) => local?.endsWith(port));
+  // The kind of timer that runs: 2 is that of the probes.
+  assert.match(fields?.[5] ?? 'none', /^02:/);
+  socket.destroy();
 });

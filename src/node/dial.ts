@@ -4,12 +4,17 @@
  * one: on a long way all of them take longer than that.
  */
 import { connect, isIP, type Socket } from 'node:net';
-import { addressesOf } from './host-resolver.js';
 
 export type ConnectTarget = { readonly host: string; readonly port: number } | { readonly path: string };
 
 /** Go's wait before it tries the other family. */
 const NEXT_ADDRESS_MS = 300;
+
+/**
+ * TCP probes a connection that has been silent for so long, ten times in as many seconds: one that waits for an answer would
+ * not notice that the other machine has lost its power.
+ */
+const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 5000 };
 
 /** The families in turn, beginning with that of the resolver's first address. */
 function inTurns(addresses: readonly string[]): string[] {
@@ -23,6 +28,8 @@ function inTurns(addresses: readonly string[]): string[] {
 
 async function targetsOf(target: ConnectTarget): Promise<readonly ConnectTarget[]> {
   if ('path' in target || isIP(target.host) !== 0) return [target];
+  // Only names need DNS.
+  const { addressesOf } = await import('./host-resolver.js');
   return inTurns(await addressesOf(target.host)).map((host) => ({ host, port: target.port }));
 }
 
@@ -51,7 +58,7 @@ export function dialFirst(targets: readonly ConnectTarget[], signal?: AbortSigna
     };
     const begin = (): void => {
       clearTimeout(timer);
-      const socket = connect({ ...targets[next++]!, noDelay: true });
+      const socket = connect({ ...targets[next++]!, noDelay: true, ...KEEP_ALIVE });
       open.add(socket);
       const failed = (error: Error): void => {
         problem ??= error;

@@ -1,33 +1,27 @@
 /** One request of `node:http` and its answer, as the endpoints see them. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import type {
+  BodyFlow,
+  BodyReader,
+  BodyWriter,
+  BytesWriter,
+  HttpRequest,
+  HttpResponse,
+} from '../platform/index.js';
 import { certifiedNameOf } from './certified-socket.js';
 import { addressOf } from './socket-address.js';
+import { writeChunk } from './write-chunk.js';
 
-/** Who is given a request's body. */
-export interface HttpBodyReader {
-  onChunk(bytes: Uint8Array): void;
-  onEnd(): void;
-}
+/** The way of a body over HTTP/1.1. */
+export type HttpBodyWriter = BodyWriter & BytesWriter;
 
-/** Where an answer's body is written to, piece by piece. */
-export interface HttpBodyWriter {
-  write(text: string): boolean;
-  end(): void;
-  readonly bufferedBytes: number;
-  onDrain: (() => void) | undefined;
-}
-
-export interface HttpAnswer {
-  readonly status: number;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | Uint8Array | ((writer: HttpBodyWriter) => void);
-}
+export type HttpAnswer = HttpResponse<HttpBodyWriter>;
 
 /** A target may be a whole URL, which servers must take although proxies alone are sent such (RFC 9112, section 3.2.2). */
 const ORIGIN = /^https?:\/\/[^/?]*/i;
 
-export class HttpExchange {
+export class HttpExchange implements HttpRequest {
   readonly method: string;
   readonly path: string;
   readonly query: URLSearchParams;
@@ -65,7 +59,7 @@ export class HttpExchange {
     return Array.isArray(value) ? value[0] : value;
   }
 
-  readBody(reader: HttpBodyReader): { pause(): void; resume(): void } {
+  readBody(reader: BodyReader): BodyFlow {
     this.#isTaken = true;
     const request = this.#request;
     request.on('data', (chunk: Buffer) => {
@@ -75,7 +69,7 @@ export class HttpExchange {
     return { pause: () => void request.pause(), resume: () => void request.resume() };
   }
 
-  /** After the request has been handed in: a body that nobody took is in the way of the next request. */
+  /** After the request has been handed in: an unread body is in the way of the next request. */
   dropBodyUnlessTaken(): void {
     if (!this.#isTaken) this.#request.resume();
   }
@@ -102,8 +96,25 @@ class ResponseWriter implements HttpBodyWriter {
     return this.#response.destroyed || this.#response.write(text);
   }
 
+  writeAll(pieces: readonly Uint8Array[]): boolean {
+    const response = this.#response;
+    const { socket } = response;
+    if (response.destroyed) return true;
+    // Behind an earlier answer on the connection there is no socket yet.
+    if (socket !== null && response.chunkedEncoding) return writeChunk(socket, pieces);
+    let hasRoom = true;
+    response.cork();
+    for (const piece of pieces) hasRoom = response.write(piece);
+    response.uncork();
+    return hasRoom;
+  }
+
   end(): void {
     this.#response.end();
+  }
+
+  destroy(): void {
+    this.#response.destroy();
   }
 }
 
@@ -112,10 +123,15 @@ export function writeAnswer(method: string, response: ServerResponse, answer: Ht
   const { status, headers, body } = answer;
   if (typeof body === 'function') {
     response.writeHead(status, headers);
-    // The client shall know that it is served before there is anything to tell.
+    // The client shall know that it is served before there is any content.
     response.flushHeaders();
     if (method === 'HEAD') response.end();
     else body(new ResponseWriter(response));
+    return;
+  }
+  if (status === 204) {
+    // There is no body, not even one of no length.
+    response.writeHead(status, headers).end();
     return;
   }
   const bytes = typeof body === 'string' ? Buffer.from(body, 'utf8') : body;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { describe, test } from 'node:test';
 import { WebSocket } from 'ws';
-import type { HttpAnswer, HttpExchange } from './http-exchange.js';
+import type { HttpRequest, HttpResponse } from '../platform/index.js';
 import { createHttpServer, type HttpHandler, type UpgradeHandler } from './http-server.js';
 
 /** Sends bytes to a server that is given its sockets, and reads until it closes the connection. */
@@ -28,10 +28,10 @@ async function exchange(handler: HttpHandler, request: string): Promise<string> 
   }
 }
 
-const OK: HttpAnswer = { status: 200, headers: { 'X-Test': 'yes' }, body: 'grüße\n' };
+const OK: HttpResponse = { status: 200, headers: { 'X-Test': 'yes' }, body: 'grüße\n' };
 
 test('a request is seen with path, query and headers; the answer has its length in bytes', async () => {
-  const seen: HttpExchange[] = [];
+  const seen: HttpRequest[] = [];
   const answer = await exchange((request, respond) => {
     seen.push(request);
     respond(OK);
@@ -74,7 +74,7 @@ test('HEAD gets the head alone, and a body that is sent is read away', async () 
 });
 
 test('an answer to somebody who has left is dropped', async () => {
-  let late: ((answer: HttpAnswer) => void) | undefined;
+  let late: ((answer: HttpResponse) => void) | undefined;
   const http = createHttpServer((_request, respond) => {
     late = respond;
   });

@@ -1,11 +1,12 @@
 /** HTTP/1.1 by `node:http`, for sockets that the listener hands over. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import type { HttpRequest } from '../platform/index.js';
 import { type HttpAnswer, HttpExchange, writeAnswer } from './http-exchange.js';
 import { type NodeWebSocket, WebSocketAcceptor } from './web-socket.js';
 
-/** What to do with a WebSocket that a request asks for; undefined if it shall be answered as if it had not asked. */
-export type UpgradeHandler = (request: HttpExchange) => ((socket: NodeWebSocket) => void) | undefined;
+/** Handles a WebSocket that a request asks for; undefined if it shall be answered as if it had not asked. */
+export type UpgradeHandler = (request: HttpRequest) => ((socket: NodeWebSocket) => void) | undefined;
 
 export interface HttpServerOptions {
   /** Default: etcd's. */
@@ -13,7 +14,7 @@ export interface HttpServerOptions {
   readonly upgrade?: { readonly handler: UpgradeHandler; readonly messageBytesMax: number };
 }
 
-export type HttpHandler = (request: HttpExchange, respond: (answer: HttpAnswer) => void) => void;
+export type HttpHandler = (request: HttpRequest, respond: (answer: HttpAnswer) => void) => void;
 
 /** A request's head must have arrived after this long (etcd's ReadHeaderTimeout). */
 const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
@@ -63,13 +64,13 @@ class HeadTimeouts {
 }
 
 /**
- * A server that is given its sockets by `emit('connection', socket)`. Who gives them closes them: the server keeps no
+ * A server that is given its sockets by `emit('connection', socket)`. Their giver closes them: the server keeps no
  * list.
  */
 export function createHttpServer(handler: HttpHandler, options: HttpServerOptions = {}): Server {
   const heads = new HeadTimeouts(options.headTimeoutMs ?? HEAD_TIMEOUT_MS);
   // Requests may go on for as long as they like: a watch is one.
-  // Between two of them a connection may rest, as with etcd, until the next head is late: who closes it earlier does so
+  // Between two of them a connection may rest, as with etcd, until the next head is late: closed earlier, it would end
   // under clients that are about to use it again.
   const limits = { maxHeaderSize: HEADER_BYTES_MAX, requestTimeout: 0, keepAliveTimeout: 0 };
   const server = createServer(limits, (request: IncomingMessage, response: ServerResponse) => {
@@ -80,7 +81,7 @@ export function createHttpServer(handler: HttpHandler, options: HttpServerOption
       heads.answerEnds(socket);
       if (!response.writableFinished) exchange.onGone?.();
     });
-    // A body that breaks off is told by the answer's close.
+    // A body that breaks off shows by the answer's close.
     request.on('error', () => {});
     response.on('error', () => {});
     handler(exchange, (answer) => writeAnswer(exchange.method, response, answer));

@@ -60,7 +60,7 @@ test('records in the order of their revisions fill the pages, also after a resta
       await backend.commit((tx) => {
         for (let i = 0; i < 500; i++) tx.put('key', keyOf(next++), new Uint8Array(valueBytes).fill(next));
       });
-      // What comes next may be smaller than what was, and must not be taken for the end.
+      // The next content may be smaller than the last one, and must not be taken for its end.
       await backend.commit((tx) => tx.delete('key', keyOf(next - 1)));
       await backend.commit((tx) => tx.put('key', keyOf(next - 1), new Uint8Array(valueBytes).fill(next)));
       await backend.close();
@@ -114,7 +114,7 @@ test('a promoted file has the name of the old one, and the old one goes', async 
 interface Opened {
   readonly path: string;
   readonly backend: LmdbBackend;
-  /** What was committed, by key. */
+  /** Committed values, by key. */
   readonly model: Map<number, number>;
   /** Commits one change to a few keys. */
   write(keys: number, value: number): Promise<void>;
@@ -231,4 +231,30 @@ test('what a crash left of a copy is removed at the next start', async () => {
   await (await LmdbBackend.open(join(dir, 'db'))).close();
   assert.deepEqual(readdirSync(dir), ['db', 'db-lock']);
   rmSync(dir, { recursive: true });
+});
+
+test('a commit in parts does not wait for a defragmentation, and is in the new file', async (t) => {
+  const dir = temporaryDir();
+  const backend = await LmdbBackend.open(join(dir, 'db'));
+  t.after(async () => {
+    await backend.close();
+    rmSync(dir, { recursive: true });
+  });
+  await backend.commit((tx) => {
+    for (let i = 0; i < 40; i++) tx.put('key', Uint8Array.of(i), new Uint8Array(1 << 20));
+  });
+  await backend.commit((tx) => {
+    for (let i = 0; i < 4; i++) tx.delete('key', Uint8Array.of(i));
+  });
+  const defragmented = backend.defragment();
+  // By then the copy has begun.
+  await backend.commit((tx) => tx.put('key', Uint8Array.of(99), Uint8Array.of(1)));
+  let next = 100;
+  const committed = backend.commitInParts((tx) => {
+    tx.put('key', Uint8Array.of(next), Uint8Array.of(next));
+    return ++next < 103;
+  });
+  assert.equal(await Promise.race([committed.then(() => 'committed'), defragmented]), 'committed');
+  assert.equal(await defragmented, true);
+  for (const i of [100, 101, 102]) assert.deepEqual(backend.get('key', Uint8Array.of(i)), Uint8Array.of(i));
 });

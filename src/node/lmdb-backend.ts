@@ -46,7 +46,7 @@ export class LmdbBackend implements ReplaceableBackend {
    * {@link CorruptBackendError} when the file is damaged.
    */
   static async open(path: string): Promise<LmdbBackend> {
-    // What a crash left of a copy was never anybody's content.
+    // Remains of a copy after a crash were never in use.
     removeLmdbFiles(path + COPY_SUFFIX);
     return new LmdbBackend(path, await LmdbEnvironment.open(path));
   }
@@ -62,6 +62,14 @@ export class LmdbBackend implements ReplaceableBackend {
   commit(fill: (tx: BackendTransaction) => void): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     return this.#copy === undefined ? this.#environment.commit(fill) : this.#copy.commit(fill);
+  }
+
+  /** See the port. A copy that is being made notes commits as a whole, and may take minutes: it gets all parts at once. */
+  commitInParts(fill: (tx: BackendTransaction) => boolean): Promise<void> {
+    if (this.#copy === undefined && this.#failure === undefined) return this.#environment.commitInParts(fill);
+    return this.commit((tx) => {
+      while (fill(tx));
+    });
   }
 
   get path(): string {
@@ -83,7 +91,7 @@ export class LmdbBackend implements ReplaceableBackend {
 
   /**
    * Moves the content to a file without gaps, beside traffic. Resolves with whether that was worthwhile; rejects if it
-   * came to nothing, with everything as it was. Those who ask meanwhile get the same answer.
+   * came to nothing, with everything as it was. Calls meanwhile get the same answer.
    */
   defragment(): Promise<boolean> {
     assert(!this.#closed, 'a closed backend is left alone');
@@ -146,10 +154,10 @@ export class LmdbBackend implements ReplaceableBackend {
     this.#closed = true;
     this.#copy?.abandon('the backend is closed');
     await this.#defragmenting?.catch(() => undefined);
-    // What is staged stays on the disk: the next start knows whether it is wanted.
+    // A staged content stays on the disk: the next start knows whether it is wanted.
     await this.#staged?.close();
     await this.#environment.close();
-    // Whoever still reads a former one does so without a file's name to come back to: nothing is lost with it.
+    // Readers of a former one go on without a file's name to come back to: nothing is lost with it.
     await Promise.all([...this.#retiring].map(([old, gone]) => (old.isShown ? undefined : gone)));
   }
 
@@ -213,12 +221,12 @@ export class LmdbBackend implements ReplaceableBackend {
       this.#retiring.delete(old);
       release();
     };
-    // A commit that fails there concerns nobody any more.
+    // A commit that fails there does not matter any more.
     this.#retiring.set(old, old.retire().then(forget, forget));
   }
 }
 
-/** What did not come about takes no room. */
+/** A failed copy takes no room. */
 async function openFresh(path: string): Promise<LmdbEnvironment> {
   try {
     return await LmdbEnvironment.open(path);

@@ -29,6 +29,7 @@ import { assert, copyOf } from '../stdx/index.js';
 import { LastKeys } from './last-keys.js';
 import { CorruptBackendError, checkLmdbFile } from './lmdb-check.js';
 import { prepareLmdbFiles } from './lmdb-files.js';
+import { commitParts, FinishedReader, removeUnfinished } from './lmdb-parts.js';
 
 /** lmdb's limit with pages of 4 KiB. Revision keys have 17 bytes. */
 const KEY_BYTES_MAX = 1978;
@@ -39,7 +40,7 @@ const NOTHING = (): void => {};
 /** For a key that comes after all others of its table. */
 const BEHIND_ALL = { append: true };
 
-/** What the library's typings leave out. */
+/** Parts of the library that its typings leave out. */
 type Store = Omit<Database<Uint8Array, Uint8Array>, 'getBinaryFast' | 'put'> & {
   put(key: Uint8Array, value: Uint8Array, options?: { readonly append: boolean }): Promise<boolean>;
   getBinaryFast(key: Uint8Array, options?: { transaction: Transaction }): Uint8Array | undefined;
@@ -121,8 +122,18 @@ export class LmdbEnvironment {
   readonly #recorder = new Recorder();
   readonly #lastKeys: LastKeys;
   #lastCommit: Promise<void> = Promise.resolve();
+  /** Transactions that are being written, wait for that, or have failed. */
+  #uncommitted = 0;
+  /** A commit that takes several turns. */
+  #inParts: Promise<void> | undefined;
   #closed = false;
   #onUnshown: (() => void) | undefined;
+
+  /** With what is there of an unfinished commit. */
+  readonly #raw: BackendReader = {
+    get: (table, key) => getFrom(this.#stores[table], key, undefined, this.path),
+    scan: (table, from, to, visit) => scanFrom(this.#stores[table], from, to, visit, undefined),
+  };
 
   private constructor(
     path: string,
@@ -157,11 +168,14 @@ export class LmdbEnvironment {
       chmodSync(`${path}-lock`, 0o600);
       syncDirOf(path);
     }
-    return new LmdbEnvironment(path, root, stores as Record<Table, Store>);
+    const environment = new LmdbEnvironment(path, root, stores as Record<Table, Store>);
+    await removeUnfinished(environment.#raw, (fill) => environment.#commit(fill));
+    return environment;
   }
 
   get(table: Table, key: Uint8Array): Uint8Array | undefined {
-    return getFrom(this.#stores[table], key, undefined, this.path);
+    const reader = this.#inParts === undefined ? this.#raw : new FinishedReader(this.#raw);
+    return reader.get(table, key);
   }
 
   scan(
@@ -170,35 +184,62 @@ export class LmdbEnvironment {
     to: Uint8Array | undefined,
     visit: (key: Uint8Array, value: Uint8Array) => boolean,
   ): void {
-    scanFrom(this.#stores[table], from, to, visit, undefined);
+    const reader = this.#inParts === undefined ? this.#raw : new FinishedReader(this.#raw);
+    reader.scan(table, from, to, visit);
   }
 
   commit(fill: (tx: BackendTransaction) => void): Promise<void> {
+    if (this.#inParts === undefined) return this.#commit(fill);
+    fill({
+      put: () => assert(false, 'a commit in parts is alone'),
+      delete: () => assert(false, 'a commit in parts is alone'),
+    });
+    return this.#inParts;
+  }
+
+  /** See the port. */
+  commitInParts(fill: (tx: BackendTransaction) => boolean): Promise<void> {
+    assert(this.#inParts === undefined, 'a commit in parts is alone');
+    this.#inParts = commitParts(fill, (part) => this.#commit(part)).finally(() => {
+      this.#inParts = undefined;
+    });
+    return this.#inParts;
+  }
+
+  #commit(fill: (tx: BackendTransaction) => void): Promise<void> {
     assert(!this.#closed, 'commit on a closed backend');
     const recorder = this.#recorder;
     recorder.begin();
+    const waiting = recorder.count;
     try {
       fill(recorder);
+    } catch (error) {
+      recorder.cutTo(waiting);
+      throw error;
     } finally {
       recorder.end();
     }
-    // Nothing has been handed to the library until here: a filling that throws leaves nothing behind.
-    const committed = this.#write(recorder);
-    if (committed !== undefined) {
-      const before = this.#lastCommit;
-      this.#lastCommit = committed.then(
-        () => before,
-        (error: unknown) => commitFailure(error, this.path),
-      );
-      this.#lastCommit.catch(NOTHING);
-    }
+    // It goes with those that wait already, or there is nothing to write.
+    if (waiting > 0 || recorder.count === 0) return this.#lastCommit;
+    // The library goes on after a transaction that failed: the next one would bring an applied index without its records.
+    this.#lastCommit =
+      this.#uncommitted++ === 0
+        ? this.#commitRecorded()
+        : this.#lastCommit.then(() => this.#commitRecorded());
+    this.#lastCommit.catch(NOTHING);
     return this.#lastCommit;
+  }
+
+  async #commitRecorded(): Promise<void> {
+    await this.#write(this.#recorder)?.catch((error: unknown) => commitFailure(error, this.path));
+    this.#uncommitted--;
   }
 
   /** Hands a transaction to the library. Returns its promise; undefined if there was nothing to write. */
   #write(recorder: Recorder): Promise<boolean> | undefined {
     const { tables, keys, values, count } = recorder;
     const lastKeys = this.#lastKeys;
+    const promises: Promise<boolean>[] = [];
     let committed: Promise<boolean> | undefined;
     for (let i = 0; i < count; i++) {
       const store = this.#stores[tables[i]!];
@@ -208,14 +249,17 @@ export class LmdbEnvironment {
       if (value === undefined) promise = store.remove(key);
       else if (lastKeys.follows(tables[i]!, key)) promise = store.put(key, value, BEHIND_ALL);
       else promise = store.put(key, value);
-      // Operations share a promise, but a long transaction may have more than one.
-      if (promise !== committed) promise.catch(NOTHING);
+      if (promise !== committed) promises.push(promise);
       committed = promise;
     }
-    recorder.clear();
+    // Each appended record has a promise of its own, and all fail together: only then are they worth a handler.
+    committed?.catch(() => {
+      for (const promise of promises) promise.catch(NOTHING);
+    });
+    recorder.cutTo(0);
     lastKeys.keep();
-    // The library has one more promise for the batch itself, made at the end of this turn, which nobody else watches:
-    // a failed commit would end the process as an unhandled rejection before it could say why.
+    // The library has one more promise for the batch itself, made at the end of this turn, which has no handler: a
+    // failed commit would end the process as an unhandled rejection before it could say why.
     if (count > 0) setImmediate(() => void this.#root.committed.then(NOTHING, NOTHING));
     return committed;
   }
@@ -248,7 +292,7 @@ export class LmdbEnvironment {
     return this.#snapshots.size;
   }
 
-  /** Whether snapshots are open. */
+  /** True while snapshots are open. */
   get isShown(): boolean {
     return this.#snapshots.size > 0;
   }
@@ -264,6 +308,8 @@ export class LmdbEnvironment {
   }
 
   async close(): Promise<void> {
+    if (this.#closed) return;
+    await this.#inParts?.catch(NOTHING);
     if (this.#closed) return;
     assert(this.#snapshots.size === 0, 'snapshots are closed before their backend');
     this.#closed = true;
@@ -305,7 +351,7 @@ function isDiskFull(path: string): boolean {
   }
 }
 
-/** Collects one transaction. Parallel arrays that are used again: nothing is allocated per operation. */
+/** Collects what is written next. Parallel arrays that are used again: nothing is allocated per operation. */
 class Recorder implements BackendTransaction {
   readonly tables: Table[] = [];
   readonly keys: (Uint8Array | undefined)[] = [];
@@ -316,7 +362,6 @@ class Recorder implements BackendTransaction {
   begin(): void {
     assert(!this.#open, 'a transaction is not filled within another');
     this.#open = true;
-    this.count = 0;
   }
 
   end(): void {
@@ -331,10 +376,10 @@ class Recorder implements BackendTransaction {
     this.#add(table, key, undefined);
   }
 
-  clear(): void {
-    this.keys.fill(undefined, 0, this.count);
-    this.values.fill(undefined, 0, this.count);
-    this.count = 0;
+  cutTo(count: number): void {
+    this.keys.fill(undefined, count, this.count);
+    this.values.fill(undefined, count, this.count);
+    this.count = count;
   }
 
   #add(table: Table, key: Uint8Array, value: Uint8Array | undefined): void {
@@ -351,22 +396,23 @@ class Recorder implements BackendTransaction {
 }
 
 class LmdbSnapshot implements BackendSnapshot {
-  readonly #stores: Record<Table, Store>;
+  readonly #reader: BackendReader;
   readonly #transaction: Transaction;
-  readonly #path: string;
   readonly #onClose: () => void;
   #closed = false;
 
   constructor(stores: Record<Table, Store>, transaction: Transaction, path: string, onClose: () => void) {
-    this.#stores = stores;
     this.#transaction = transaction;
-    this.#path = path;
     this.#onClose = onClose;
+    this.#reader = new FinishedReader({
+      get: (table, key) => getFrom(stores[table], key, transaction, path),
+      scan: (table, from, to, visit) => scanFrom(stores[table], from, to, visit, transaction),
+    });
   }
 
   get(table: Table, key: Uint8Array): Uint8Array | undefined {
     assert(!this.#closed, 'read from a closed snapshot');
-    return getFrom(this.#stores[table], key, this.#transaction, this.#path);
+    return this.#reader.get(table, key);
   }
 
   scan(
@@ -376,7 +422,7 @@ class LmdbSnapshot implements BackendSnapshot {
     visit: Parameters<BackendReader['scan']>[3],
   ): void {
     assert(!this.#closed, 'read from a closed snapshot');
-    scanFrom(this.#stores[table], from, to, visit, this.#transaction);
+    this.#reader.scan(table, from, to, visit);
   }
 
   close(): void {

@@ -1,11 +1,12 @@
 /** A commit that the disk refuses: rejected with the reason, nothing of it kept, nothing unhandled. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import type { BackendTransaction } from '../mvcc/index.js';
 import { DiskError } from '../platform/index.js';
 import { LmdbBackend } from './lmdb-backend.js';
 
@@ -38,10 +39,57 @@ async function fillUp(path: string): Promise<void> {
   await backend.close();
 }
 
+/** A transaction for which there is no room, and before that is known a small one with the applied index. */
+async function commitBehindFailure(path: string): Promise<void> {
+  const backend = await LmdbBackend.open(path);
+  let count = 0;
+  const fill = (tx: BackendTransaction): boolean => {
+    if (count++ === 0) {
+      tx.put('key', Uint8Array.of(1), new Uint8Array(8_000_000));
+      return true;
+    }
+    // The library's thread fails meanwhile.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+    tx.put('meta', Uint8Array.of(1), Uint8Array.of(1));
+    return false;
+  };
+  const commits = path.endsWith('parts')
+    ? [backend.commitInParts(fill)]
+    : [
+        backend.commit(fill),
+        new Promise((resolve) => setImmediate(resolve)).then(() => backend.commit(fill)),
+      ];
+  const outcomes = await Promise.allSettled(commits);
+  await backend.close();
+  process.stdout.write(outcomes.at(-1)!.status);
+}
+
+const behindPath = process.env['QUOIN_LMDB_BEHIND_PATH'];
 const childPath = process.env['QUOIN_LMDB_FULL_PATH'];
 if (childPath !== undefined) {
   await fillUp(childPath);
+} else if (behindPath !== undefined) {
+  await commitBehindFailure(behindPath);
 } else {
+  for (const kind of ['commits', 'parts']) {
+    test(`no ${kind} are written behind one that fails`, { skip: process.platform === 'win32' }, async () => {
+      const dir = mkdtempSync(join(tmpdir(), 'quoin-lmdb-full-'));
+      const path = join(dir, kind);
+      try {
+        const command = `ulimit -f 4000; exec "${process.execPath}" "${fileURLToPath(import.meta.url)}"`;
+        const env = { ...process.env, QUOIN_LMDB_BEHIND_PATH: path };
+        const { stdout } = spawnSync('sh', ['-c', command], { env, encoding: 'utf8', timeout: 60_000 });
+        const backend = await LmdbBackend.open(path);
+        const isApplied = backend.get('meta', Uint8Array.of(1)) !== undefined;
+        await backend.close();
+        assert.equal(isApplied, false, 'an applied index without its records');
+        assert.equal(stdout, 'rejected');
+      } finally {
+        rmSync(dir, { recursive: true });
+      }
+    });
+  }
+
   test(
     'a commit that fails is reported and leaves nothing behind',
     { skip: process.platform === 'win32' },

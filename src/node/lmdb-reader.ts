@@ -6,6 +6,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { BackendReader, Table } from '../mvcc/index.js';
 import { compareSlices } from '../stdx/index.js';
 import { checkLmdbFile } from './lmdb-check.js';
+import { FinishedReader } from './lmdb-parts.js';
 
 const PAGE_HEADER_BYTES = 24;
 const NODE_HEADER_BYTES = 8;
@@ -39,6 +40,7 @@ export class LmdbFileReader implements BackendReader {
   readonly #pageBytes: number;
   readonly #pages = new Map<number, Page>();
   readonly #roots = new Map<string, number>();
+  readonly #finished: FinishedReader;
   /** Where in the file the record lies that was visited last. */
   offset = 0;
 
@@ -51,12 +53,17 @@ export class LmdbFileReader implements BackendReader {
     const second = this.#readMeta(this.#pageBytes);
     const isSecond = second.getBigUint64(TRANSACTION_AT, true) > first.getBigUint64(TRANSACTION_AT, true);
     const main = (isSecond ? second : first).getBigUint64(MAIN_TREE_AT + TREE_ROOT_AT, true);
-    if (main === NO_PAGE) return;
-    this.#visit(Number(main), new Uint8Array(0), undefined, (key, value) => {
-      const root = new DataView(value.buffer, value.byteOffset).getBigUint64(TREE_ROOT_AT, true);
-      const name = String.fromCharCode(...key).replace(/\0$/, '');
-      if (root !== NO_PAGE) this.#roots.set(name, Number(root));
-      return true;
+    if (main !== NO_PAGE) {
+      this.#visit(Number(main), new Uint8Array(0), undefined, (key, value) => {
+        const root = new DataView(value.buffer, value.byteOffset).getBigUint64(TREE_ROOT_AT, true);
+        const name = String.fromCharCode(...key).replace(/\0$/, '');
+        if (root !== NO_PAGE) this.#roots.set(name, Number(root));
+        return true;
+      });
+    }
+    this.#finished = new FinishedReader({
+      get: (...args) => this.#get(...args),
+      scan: (...args) => this.#scan(...args),
     });
   }
 
@@ -65,15 +72,23 @@ export class LmdbFileReader implements BackendReader {
   }
 
   get(table: Table, key: Uint8Array): Uint8Array | undefined {
+    return this.#finished.get(table, key);
+  }
+
+  scan(table: Table, from: Uint8Array, to: Uint8Array | undefined, visit: Visit): void {
+    this.#finished.scan(table, from, to, visit);
+  }
+
+  #get(table: Table, key: Uint8Array): Uint8Array | undefined {
     let found: Uint8Array | undefined;
-    this.scan(table, key, undefined, (at, value) => {
+    this.#scan(table, key, undefined, (at, value) => {
       if (compareSlices(at, 0, at.length, key, 0, key.length) === 0) found = value;
       return false;
     });
     return found;
   }
 
-  scan(table: Table, from: Uint8Array, to: Uint8Array | undefined, visit: Visit): void {
+  #scan(table: Table, from: Uint8Array, to: Uint8Array | undefined, visit: Visit): void {
     const root = this.#roots.get(table);
     if (root !== undefined) this.#visit(root, from, to, visit);
   }

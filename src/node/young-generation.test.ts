@@ -6,7 +6,7 @@ const MODULE = new URL('./young-generation.js', import.meta.url).href;
 
 const MIB = 1024 * 1024;
 
-/** A process that keeps much of what it makes, in many turns; tells how large a half became at most. */
+/** A process that keeps much of what it makes, in many turns; prints how large a half became at most. */
 function largestHalf(prepare: string, nodeOptions: readonly string[] = []): number {
   const program = `
     import { boundYoungGeneration, youngHalfBytes } from '${MODULE}';
@@ -29,8 +29,9 @@ function largestHalf(prepare: string, nodeOptions: readonly string[] = []): numb
 
 test('the young generation grows to its bound and hardly further', () => {
   assert.ok(largestHalf('') >= 16 * MIB, 'without a bound it grows');
+  // It may double once more before the process has had a turn to stop it.
   const half = largestHalf('boundYoungGeneration();');
-  assert.ok(half >= 4 * MIB && half < 8 * MIB, `with a bound of 4 MiB it is ${half} bytes`);
+  assert.ok(half >= 4 * MIB && half <= 8 * MIB, `with a bound of 4 MiB it is ${half} bytes`);
 });
 
 test('a size that was chosen on the command line is kept', () => {

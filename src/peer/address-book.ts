@@ -1,7 +1,7 @@
 /**
- * Where members may be found. The configuration says it for its members. Guests are those it does not name: the others
- * of a cluster that this member is about to join, and whoever has connected to us, since a member that is still
- * reading old entries knows less than those it must answer. What a member has announced itself is also used for a
+ * The addresses of members. The configuration has those of its members. Guests are those it does not name: the others
+ * of a cluster that this member is about to join, and members that have connected to us, since a member that is still
+ * reading old entries knows less than those it must answer. URLs that a member has announced itself are also used for a
  * member of the configuration, after the URLs that are written there.
  */
 
@@ -11,7 +11,7 @@ import { GUESTS_MAX } from './limits.js';
 export class AddressBook {
   readonly #peers = new Map<bigint, readonly string[]>();
   readonly #announced = new Map<bigint, readonly string[]>();
-  /** Of the others that the cluster has told a joiner of. */
+  /** Of the other members that a joiner knows. */
   readonly #told = new Map<bigint, readonly string[]>();
   #removed: ReadonlySet<bigint> = new Set();
 
@@ -33,11 +33,20 @@ export class AddressBook {
     return this.#peers.has(id);
   }
 
+  /** True if the cluster itself has named the member, in its configuration or to a joiner. */
+  isMember(id: bigint): boolean {
+    return !this.#removed.has(id) && (this.#peers.has(id) || this.#told.has(id));
+  }
+
+  members(): bigint[] {
+    return [...new Set([...this.#peers.keys(), ...this.#told.keys()])].filter((id) => !this.#removed.has(id));
+  }
+
   peers(): IterableIterator<bigint> {
     return this.#peers.keys();
   }
 
-  /** The cluster that this member joins says who its members are. */
+  /** The members of the cluster that this one joins. */
   setRemotes(remotes: readonly Peer[]): void {
     for (const { id, peerUrls } of remotes) {
       this.#told.set(id, peerUrls);
@@ -45,12 +54,12 @@ export class AddressBook {
     }
   }
 
-  /** Whether the cluster itself says that the member is at the URL, and not only whoever has connected in its name. */
+  /** True if the cluster itself says that the member is at the URL, and not only a connection in its name. */
   isVouchedFor(id: bigint, url: string): boolean {
     return this.#peers.get(id)?.includes(url) === true || this.#told.get(id)?.includes(url) === true;
   }
 
-  /** A member says itself where it is. Gives the one whose word is forgotten for it, if there are too many. */
+  /** A member gives its own URLs. Returns the member whose URLs are forgotten for it, if there are too many. */
   announce(id: bigint, urls: readonly string[]): bigint | undefined {
     if (urls.length === 0 || this.#removed.has(id)) return undefined;
     this.#announced.delete(id);
@@ -61,7 +70,7 @@ export class AddressBook {
     return oldest;
   }
 
-  /** Best first; empty for who is not known. */
+  /** Best first; empty for an unknown member. */
   urlsOf(id: bigint): readonly string[] {
     const written = this.#peers.get(id);
     const announced = this.#announced.get(id);

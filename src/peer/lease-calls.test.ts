@@ -6,9 +6,12 @@ import { CLUSTER_ID, ELECTION_MS, pairOf, TestMember } from '../../tests/support
 import type { LeaseTimeToLive } from '../server/index.js';
 import { ClientConnection } from '../transport/grpc/client-connection.js';
 import type { Metadata } from '../transport/grpc/metadata.js';
+import { encodeLeaseKeys } from '../wire/index.js';
 import { greetingMetadata } from './handshake.js';
 import { RENEW_PATH } from './lease-calls.js';
 import { CALL_TIMEOUT_FACTOR, REFUSED_RETRY_MS, RENEWALS_PER_CALL_MAX } from './limits.js';
+
+const KEYS = [{ bytes: encodeLeaseKeys([Uint8Array.of(1), Uint8Array.of(2)]), block: undefined }];
 
 type Ttls = readonly number[] | undefined;
 
@@ -22,7 +25,7 @@ function leaderOf(member: TestMember): { calls: (readonly bigint[])[]; answers: 
     },
     timeToLiveForPeer: (id, keys, done) => {
       if (id === 0n) done(undefined);
-      else done({ ttl: Number(id), grantedTtl: 99, keys: keys ? [Uint8Array.of(1), Uint8Array.of(2)] : [] });
+      else done({ ttl: Number(id), grantedTtl: 99, keys: keys ? KEYS : [] });
     },
   };
   return leader;
@@ -62,8 +65,8 @@ test('how long a lease lives is told, or that nobody there knows', () => {
   assert.deepEqual(
     [...got],
     [
-      { ttl: 5, grantedTtl: 99, keys: [Uint8Array.of(1), Uint8Array.of(2)] },
-      { ttl: 6, grantedTtl: 99, keys: [] },
+      { ttl: 5, grantedTtl: 99, keys: KEYS },
+      { ttl: 6, grantedTtl: 99, keys: [{ bytes: new Uint8Array(0), block: undefined }] },
       undefined,
     ],
   );

@@ -8,6 +8,7 @@ import { MalformedError } from '../stdx/index.js';
 import type { MethodHandler, ServerCall } from '../transport/index.js';
 import { Status } from '../transport/index.js';
 import {
+  decodeTimeToLive,
   LeaseRenewals,
   LeaseRenewalTtls,
   LeaseTimeToLiveRequest,
@@ -53,8 +54,8 @@ export class LeaseCalls {
   ): void {
     const message = LeaseTimeToLiveRequest.toBytes({ id, keys });
     this.#calls.call(leader, TIME_TO_LIVE_PATH, message, (bytes, start, end) => {
-      const answer = decoded(LeaseTimeToLiveResponse, bytes, start, end);
-      done(answer && { ttl: answer.ttl, grantedTtl: answer.grantedTtl, keys: answer.keys });
+      const answer = decoded({ decode: decodeTimeToLive }, bytes, start, end);
+      done(answer && { ...answer, keys: [{ bytes: answer.keys, block: undefined }] });
     });
   }
 
@@ -92,7 +93,7 @@ export class LeaseCalls {
 }
 
 function decoded<T>(
-  type: MessageType<T>,
+  type: { decode(buf: Uint8Array, start: number, end: number): T },
   bytes: Uint8Array | undefined,
   start: number,
   end: number,
@@ -137,14 +138,16 @@ export function leaseHandlers(
       TIME_TO_LIVE_PATH,
       handler(LeaseTimeToLiveRequest, (leases, { id, keys }, call) => {
         leases.timeToLiveForPeer(id, keys, (answer) => {
-          reply(call, LeaseTimeToLiveResponse, answer && { ...answer, header: undefined, id });
+          if (answer === undefined) return reply(call, LeaseTimeToLiveResponse, answer);
+          const bytes = LeaseTimeToLiveResponse.toBytes({ ...answer, keys: [], header: undefined, id });
+          call.replyPieces([{ bytes, block: undefined }, ...answer.keys]);
         });
       }),
     ],
   ];
 }
 
-/** Without an answer the other member asks whoever leads then. */
+/** Without an answer the other member asks the leader of that time. */
 function reply<T>(call: ServerCall, type: MessageType<T>, answer: T | undefined): void {
   if (answer === undefined) return call.finish(Status.ABORTED, 'this member does not lead');
   const bytes = type.toBytes(answer);

@@ -11,6 +11,17 @@ export class SnapshotCounters {
   readonly seconds = new BucketHistogram(exponentialBounds(0.1, 2, 10));
 }
 
+/** A snapshot is no more under way. */
+export function noteEnd(counters: SnapshotCounters, ok: boolean, tookMs: number): void {
+  counters.underWay--;
+  if (!ok) {
+    counters.failed++;
+    return;
+  }
+  counters.succeeded++;
+  counters.seconds.observe(tookMs / 1000);
+}
+
 export class PeerCounters {
   /** Bytes of messages, without the frames around them. */
   sentBytes = 0;
@@ -19,7 +30,7 @@ export class PeerCounters {
   receivedBytes = 0;
   /** Streams of the peer that were ended for what came on them. */
   failedReceives = 0;
-  /** How often a connection to the peer that stood was lost. */
+  /** Connections to the peer that stood and were lost. */
   disconnections = 0;
   readonly roundTripSeconds = new BucketHistogram(exponentialBounds(0.0001, 2, 16));
   readonly sentSnapshots = new SnapshotCounters();

@@ -5,6 +5,7 @@ import { assert, ByteWriter } from '../stdx/index.js';
 import type { AddressBook } from './address-book.js';
 import type { PeerEnvironment } from './environment.js';
 import { ENCODE_BYTES_KEPT, PROPOSE_BYTES_MAX } from './limits.js';
+import { LostPeers } from './lost-peers.js';
 import { isBulk, type LinkOwner, PeerLink } from './peer-link.js';
 import { writeRaftMessage } from './raft-message.js';
 
@@ -15,18 +16,14 @@ export class PeerLinks implements LinkOwner {
   readonly #out = new ByteWriter(ENCODE_BYTES_KEPT);
   #receiver: PeerReceiver | undefined;
   #stopped = false;
-  /** To be reported as unreachable once this turn is over. */
-  readonly #unreachable = new Set<bigint>();
-  readonly #reportUnreachable = (): void => {
-    const peers = [...this.#unreachable];
-    this.#unreachable.clear();
-    if (this.#stopped) return;
-    for (const peer of peers) this.#receiver?.unreachable(peer);
-  };
+  readonly #lost: LostPeers;
 
   constructor(env: PeerEnvironment, book: AddressBook) {
     this.#env = env;
     this.#book = book;
+    this.#lost = new LostPeers(env.clock, (peer) => {
+      if (!this.#stopped) this.#receiver?.unreachable(peer);
+    });
   }
 
   start(receiver: PeerReceiver): void {
@@ -91,7 +88,7 @@ export class PeerLinks implements LinkOwner {
     return link;
   }
 
-  /** Where a peer may be, the URL by which its link has found it first; none for who was removed. */
+  /** The URLs of a peer, first the one by which its link has found it; none for a removed member. */
   urlsTo(id: bigint): readonly string[] {
     if (this.#book.isRemoved(id)) return [];
     const urls = this.#book.urlsOf(id);
@@ -134,8 +131,7 @@ export class PeerLinks implements LinkOwner {
   }
 
   onUnreachable(peer: bigint): void {
-    if (this.#unreachable.size === 0) this.#env.clock.defer(this.#reportUnreachable);
-    this.#unreachable.add(peer);
+    this.#lost.add(peer);
   }
 
   onIdle(link: PeerLink): void {

@@ -8,7 +8,7 @@ import { REMOVED } from './handshake.js';
 import { admit, type InboundOwner } from './inbound-streams.js';
 import { IncomingSnapshot, type IncomingSnapshotOwner } from './incoming-snapshot.js';
 import { OutgoingSnapshot } from './outgoing-snapshot.js';
-import type { SnapshotCounters } from './peer-counters.js';
+import { noteEnd } from './peer-counters.js';
 
 export class SnapshotTransfers implements IncomingSnapshotOwner {
   readonly #env: PeerEnvironment;
@@ -26,7 +26,7 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
     this.#receiver = receiver;
   }
 
-  /** Sends one; `url` is undefined if nobody knows where the peer is. */
+  /** Sends one; `url` is undefined if the peer's address is unknown. */
   send(
     message: SnapshotMessage,
     body: SnapshotReader,
@@ -91,14 +91,4 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
     for (const snapshot of [...this.#outgoing]) snapshot.cancel('the member is stopped');
     for (const snapshot of [...this.#incoming]) snapshot.end(Status.UNAVAILABLE, 'the member is stopped');
   }
-}
-
-function noteEnd(counters: SnapshotCounters, ok: boolean, tookMs: number): void {
-  counters.underWay--;
-  if (!ok) {
-    counters.failed++;
-    return;
-  }
-  counters.succeeded++;
-  counters.seconds.observe(tookMs / 1000);
 }

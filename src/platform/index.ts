@@ -2,7 +2,18 @@ export type { ByteStream, ByteStreamHandlers } from './byte-stream.js';
 export type { Clock, Timer } from './clock.js';
 export type { Disk, DiskErrorCode, DiskFile, DiskFileMode, DiskOperation } from './disk.js';
 export { DISK_ERROR_CODES, DiskError } from './disk.js';
+export type { HttpCall, HttpCaller, HttpCallHandlers, OutgoingRequest } from './http-caller.js';
 export type { HttpClient, HttpClientAnswer } from './http-client.js';
+export type {
+  BodyFlow,
+  BodyReader,
+  BodyWriter,
+  BytesWriter,
+  HttpRequest,
+  HttpResponse,
+  QueryLike,
+  Respond,
+} from './http-exchange.js';
 export type { LogLevel, LogSink } from './log-sink.js';
 export { bytesText, databaseSizeFields, defragmentationFields, durationText } from './log-text.js';
 export type { PasswordHasher } from './password-hasher.js';

@@ -37,13 +37,15 @@ export interface RaftConfig {
    * for a while, so that a candidate which still needs its vote can learn that from it.
    */
   readonly stepDownOnRemoval: boolean;
+  /** A term begins with an empty entry, so that its leader can commit those before it (thesis 6.4); false: as in the paper's figure 8. */
+  readonly opensTermWithEntry: boolean;
   /** Append conf changes even while another one is pending; only for users who validate themselves. */
   readonly disableConfChangeValidation: boolean;
   /** Last index the state machine has durably applied before this start; may be ahead of the stored commit index. */
   readonly applied: number;
   /** Uniform in [0, 1): spreads the election time-outs (thesis 3.4). */
   readonly random: () => number;
-  /** Told of each decision, with its reason; must not call back. */
+  /** Takes each decision, with its reason; must not call back. */
   readonly trace: ((event: TraceEvent) => void) | null;
 }
 
@@ -62,6 +64,7 @@ export const DEFAULT_RAFT_CONFIG = {
   asyncStorageWrites: true,
   disableProposalForwarding: false,
   stepDownOnRemoval: false,
+  opensTermWithEntry: true,
   disableConfChangeValidation: false,
   applied: 0,
   trace: null,

@@ -35,7 +35,7 @@ export class RaftCore {
   /** Drawn anew at each change of role or term, so that split votes do not repeat (thesis 3.4). */
   randomizedElectionTicks = 0;
 
-  /** Leader: to whom the leadership is being handed over. */
+  /** Leader: the node to which the leadership is being handed over. */
   transferee: NodeId = NOBODY;
   /** Leader: a TimeoutNow has left in this term, so another node may be elected within the lease. */
   leaseVoided = false;
@@ -84,17 +84,17 @@ export class RaftCore {
 
   /** A message that depends on nothing unstable. */
   send(message: Message): void {
-    assert(message.to !== NOBODY, 'a message goes to somebody');
+    assert(message.to !== NOBODY, 'a message has a receiver');
     this.messages.push(message);
   }
 
   /** A promise about term, vote or log, requests for votes included: it must not leave before those are durable (thesis 3.8). */
   sendAfterAppend(message: Message): void {
-    assert(message.to !== NOBODY, 'a message goes to somebody');
+    assert(message.to !== NOBODY, 'a message has a receiver');
     this.messagesAfterAppend.push(message);
   }
 
-  /** Whether this node may become leader: a voter of either half, with no snapshot waiting to be installed. */
+  /** True if this node may become leader: a voter of either half, with no snapshot waiting to be installed. */
   get promotable(): boolean {
     const progress = this.tracker.get(this.id);
     return progress !== null && !progress.learner && this.log.unstable.snapshot === null;

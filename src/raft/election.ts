@@ -15,7 +15,7 @@ function isConfChange(entry: Entry): boolean {
   return entry.kind !== EntryKind.NORMAL;
 }
 
-/** Whether a committed conf change waits to be applied: until then this node may not know who its voters are. */
+/** True if a committed conf change waits to be applied: until then this node may not know its voters. */
 function hasUnappliedConfChange(raft: RaftCore): boolean {
   const { log } = raft;
   let low = log.applied + 1;
@@ -28,9 +28,9 @@ function hasUnappliedConfChange(raft: RaftCore): boolean {
   return false;
 }
 
-type Refusal = Extract<TraceEvent, { kind: 'campaign-refused' }>['reason'];
+type CampaignRefusal = Extract<TraceEvent, { kind: 'campaign-refused' }>['reason'];
 
-function refusalOf(raft: RaftCore): Refusal | null {
+function refusalOf(raft: RaftCore): CampaignRefusal | null {
   if (raft.isLeader) return 'leading';
   if (!raft.promotable) return 'unpromotable';
   return hasUnappliedConfChange(raft) ? 'unapplied-conf-change' : null;
@@ -70,8 +70,8 @@ function runCampaign(raft: RaftCore, campaign: Campaign): void {
       transfer: campaign === 'transfer',
     };
     if (preVote) raft.send({ kind: 'pre-vote', ...request });
-    // To ask is a promise, too: who forgot its term and the end of its log in a crash could ask again in the same term with
-    // a shorter log, and count votes that were given to the longer one. Pre-votes decide nothing.
+    // A request for votes is a promise, too: a node that forgot its term and the end of its log in a crash could ask again
+    // in the same term with a shorter log, and count votes that were given to the longer one. Pre-votes decide nothing.
     else raft.sendAfterAppend({ kind: 'vote', ...request });
   }
 }
@@ -87,8 +87,8 @@ export function countVote(raft: RaftCore, from: NodeId, granted: boolean): void 
   raft.trace?.({ kind: 'votes-counted', id: raft.id, term: raft.term, preVote, granted: yes, rejected: no });
   if (tally.result === 'won') {
     if (preVote) runCampaign(raft, 'vote');
-    // The votes of others may come before the own one is durable. Who led without it and crashed would not know of its term: it
-    // could win the same term once more, with other entries.
+    // The votes of others may come before the own one is durable. A leader without it that crashed would not know of
+    // its term: it could win the same term once more, with other entries.
     else if (raft.tracker.votes.get(raft.id) === true) win(raft);
   } else if (tally.result === 'lost') {
     // The answers have come with our own term, so the leader of that term is still unknown.

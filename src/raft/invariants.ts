@@ -1,6 +1,6 @@
 /**
- * Invariants that can be checked from outside: of one node at one time, and of a node between two times. Properties of the
- * whole cluster (one leader a term, logs that match) need all nodes and are checked by who has them.
+ * Invariants that can be checked from outside: of one node at one time, and of a node between two times. Properties of
+ * the whole cluster (one leader a term, logs that match) need all nodes and are checked by simulators.
  */
 import { assert } from '../stdx/index.js';
 import { assertConfState } from './confchange/conf-state.js';
@@ -12,7 +12,7 @@ import type { RaftStatus } from './status.js';
 
 function assertProgress(raft: RaftCore, progress: Progress): void {
   assert(progress.match < progress.next, 'what is sent next is not known to match');
-  assert(progress.match <= raft.log.lastIndex(), 'nobody holds more of the log than the leader');
+  assert(progress.match <= raft.log.lastIndex(), 'no follower holds more of the log than the leader');
   if (progress.state !== 'replicate') {
     assert(progress.inflights.count === 0, 'only streaming keeps a window');
   }

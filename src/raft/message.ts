@@ -51,7 +51,7 @@ export interface AppendResponseMessage extends Envelope {
   readonly hintTerm: number;
 }
 
-/** RequestVote, or its dry run which changes nobody's term (thesis 9.6). */
+/** RequestVote, or its dry run which changes no term (thesis 9.6). */
 export interface VoteMessage extends Envelope {
   readonly kind: 'vote' | 'pre-vote';
   /** The term campaigned for; for a pre-vote one above the sender's own. */
@@ -70,7 +70,7 @@ export interface VoteResponseMessage extends Envelope {
   /**
    * In the rejection of a node that is no voter in its own configuration: the last entry it knows to be committed. The
    * candidate may need this vote only because it does not know that the change which removed the voter is committed;
-   * without being told, a cluster could be left with nobody who can win. A candidate that knows of more tells it in turn.
+   * without this a cluster could be left with no node that can win. A candidate that knows of more answers in turn.
    * Elsewhere 0 and 0.
    */
   readonly commitIndex: number;
@@ -85,6 +85,8 @@ export interface HeartbeatMessage extends Envelope {
   readonly commit: number;
   /** The latest round of read confirmation in this term; 0 if there was none. */
   readonly readRound: number;
+  /** Bytes that a leader of another make wants back, as a number; undefined if it sent none. */
+  readonly echo?: bigint;
 }
 
 export interface HeartbeatResponseMessage extends Envelope {
@@ -92,6 +94,8 @@ export interface HeartbeatResponseMessage extends Envelope {
   readonly term: number;
   /** The heartbeat's `readRound`. */
   readonly readRound: number;
+  /** The heartbeat's `echo`. */
+  readonly echo?: bigint;
 }
 
 /** InstallSnapshot, for a follower whose next entry is compacted away. */

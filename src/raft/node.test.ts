@@ -189,6 +189,18 @@ test('a forwarded read without an answer is reported within two election time-ou
   assert.deepEqual(dropped, [10n]);
 });
 
+test('a heartbeat commits no more than its receiver is known to hold', () => {
+  const bench = new Bench().lead();
+  bench.ack(2n, 6);
+  bench.take();
+  bench.node.step({ kind: 'read-index', context: 1n });
+  const heartbeats = bench.take().messages.filter((message) => message.kind === 'heartbeat');
+  assert.deepEqual(
+    heartbeats.map(({ to, commit }) => `${to}: ${commit}`),
+    ['2: 6', '3: 0'],
+  );
+});
+
 test('a heartbeat answer of an earlier round confirms no later read', () => {
   const bench = new Bench().lead();
   bench.ack(2n, 6);

@@ -11,7 +11,7 @@ import { encodeConfChange } from './confchange/codec.js';
 import type { RaftConfig } from './config.js';
 import { RaftCore } from './core.js';
 import { startElection } from './election.js';
-import type { ConfState, NodeId } from './entry.js';
+import type { ConfState, Entry, NodeId } from './entry.js';
 import { EntryKind, NOBODY } from './entry.js';
 import type { RaftEvent, StepResult } from './event.js';
 import { handle } from './handlers.js';
@@ -33,7 +33,9 @@ import { compareTerms } from './terms.js';
 import { tick } from './tick.js';
 import type { AppendWork, Role, Update } from './update.js';
 
-/** Answers to what only members are asked: from anybody else they are left over from an earlier configuration. */
+/**
+ * Answers to questions that only members are asked: from other nodes they are left over from an earlier configuration.
+ */
 function isResponse(message: Message): boolean {
   switch (message.kind) {
     case 'append-response':
@@ -72,7 +74,7 @@ export class RaftNode {
     this.#reporter = new Reporter(raft);
   }
 
-  /** The state itself, for simulators and pictures. Whoever changes it breaks what raft promises. */
+  /** The state itself, for simulators and pictures. To change it breaks raft's promises. */
   static coreOf(node: RaftNode): RaftCore {
     return node.#raft;
   }
@@ -108,7 +110,13 @@ export class RaftNode {
     return this.#raft.log.lastIndex();
   }
 
-  /** Whether this leader has committed an entry of its term, and so knows all that is committed. */
+  /** The log behind the last applied entry, whether it is committed or not. */
+  unapplied(): readonly Entry[] {
+    const { log } = this.#raft;
+    return log.entriesFrom(log.applied + 1, Number.POSITIVE_INFINITY) ?? [];
+  }
+
+  /** True once this leader has committed an entry of its term, and so knows all that is committed. */
   get committedInTerm(): boolean {
     return this.#raft.committedInTerm;
   }
@@ -178,7 +186,7 @@ export class RaftNode {
     if (append.ack !== null) persisted(this.#raft, append.ack);
   }
 
-  /** Whether {@link takeUpdate} has anything to say. */
+  /** True if {@link takeUpdate} has anything to say. */
   hasUpdate(): boolean {
     return this.#reporter.hasUpdate();
   }

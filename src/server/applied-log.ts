@@ -1,6 +1,6 @@
 /** Changes of users, roles and alarms, as each member has applied them, in the words of etcd's log. */
 import type { LogSink } from '../platform/index.js';
-import { alarmName, type StateMachine } from '../state-machine/index.js';
+import { alarmName, contestedRefusal, type StateMachine } from '../state-machine/index.js';
 import { decodeUtf8 } from '../stdx/index.js';
 import {
   type AlarmMember,
@@ -28,18 +28,18 @@ const LINES: { readonly [kind in RequestKind]?: Describe } = {
   [RequestKind.AUTH_DISABLE]: () => ['disabled authentication'],
   [RequestKind.AUTH_USER_ADD]: (bytes) => [
     'added a user',
-    { 'user-name': AuthUserAddRequest.decode(bytes).name },
+    { 'user-name': AuthUserAddRequest.decodeUnchecked(bytes).name },
   ],
   [RequestKind.AUTH_USER_DELETE]: (bytes) => [
     'deleted a user',
-    { 'user-name': AuthUserDeleteRequest.decode(bytes).name },
+    { 'user-name': AuthUserDeleteRequest.decodeUnchecked(bytes).name },
   ],
   [RequestKind.AUTH_USER_CHANGE_PASSWORD]: (bytes) => [
     'changed a password of a user',
-    { 'user-name': AuthUserChangePasswordRequest.decode(bytes).name },
+    { 'user-name': AuthUserChangePasswordRequest.decodeUnchecked(bytes).name },
   ],
   [RequestKind.AUTH_USER_GRANT_ROLE]: (bytes, { auth }) => {
-    const { user, role } = AuthUserGrantRoleRequest.decode(bytes);
+    const { user, role } = AuthUserGrantRoleRequest.decodeUnchecked(bytes);
     const roles = auth.user(user)?.roles ?? [];
     return [
       'granted a role to a user',
@@ -47,7 +47,7 @@ const LINES: { readonly [kind in RequestKind]?: Describe } = {
     ];
   },
   [RequestKind.AUTH_USER_REVOKE_ROLE]: (bytes, { auth }) => {
-    const { name, role } = AuthUserRevokeRoleRequest.decode(bytes);
+    const { name, role } = AuthUserRevokeRoleRequest.decodeUnchecked(bytes);
     const roles = auth.user(name)?.roles ?? [];
     return [
       'revoked a role from a user',
@@ -56,14 +56,14 @@ const LINES: { readonly [kind in RequestKind]?: Describe } = {
   },
   [RequestKind.AUTH_ROLE_ADD]: (bytes) => [
     'created a role',
-    { 'role-name': AuthRoleAddRequest.decode(bytes).name },
+    { 'role-name': AuthRoleAddRequest.decodeUnchecked(bytes).name },
   ],
   [RequestKind.AUTH_ROLE_DELETE]: (bytes) => [
     'deleted a role',
-    { 'role-name': AuthRoleDeleteRequest.decode(bytes).role },
+    { 'role-name': AuthRoleDeleteRequest.decodeUnchecked(bytes).role },
   ],
   [RequestKind.AUTH_ROLE_GRANT_PERMISSION]: (bytes) => {
-    const { name, perm } = AuthRoleGrantPermissionRequest.decode(bytes);
+    const { name, perm } = AuthRoleGrantPermissionRequest.decodeUnchecked(bytes);
     const kind = PERMISSION_NAMES[perm?.permType ?? 0];
     return [
       'granted/updated a permission to a user',
@@ -71,7 +71,7 @@ const LINES: { readonly [kind in RequestKind]?: Describe } = {
     ];
   },
   [RequestKind.AUTH_ROLE_REVOKE_PERMISSION]: (bytes) => {
-    const { role, key, rangeEnd } = AuthRoleRevokePermissionRequest.decode(bytes);
+    const { role, key, rangeEnd } = AuthRoleRevokePermissionRequest.decodeUnchecked(bytes);
     return ['revoked a permission on range', { 'role-name': role, ...rangeFields(key, rangeEnd) }];
   },
 };
@@ -88,6 +88,8 @@ export class AppliedLog {
   readonly #machine: StateMachine;
   readonly #sink: LogSink;
   #alarms: readonly AlarmMember[];
+  /** Since the alarms last changed: a client that tries again must not fill the log. */
+  #hasWarned = false;
 
   constructor(machine: StateMachine, sink: LogSink) {
     this.#machine = machine;
@@ -107,11 +109,25 @@ export class AppliedLog {
     this.#sink.log('info', message, fields);
   }
 
+  /** A request was refused. */
+  noteRefused(request: ReplicatedRequestView): void {
+    const refusal = this.#hasWarned ? undefined : contestedRefusal(this.#machine, request);
+    if (refusal === undefined) return;
+    this.#hasWarned = true;
+    this.#sink.log('warn', 'refused a request under an alarm that members of etcd may have carried out', {
+      'user-name': request.hasCredentials ? request.username() : '',
+      index: this.#machine.appliedIndex,
+      error: refusal.message,
+      advice: 'compare the members with `endpoint hashkv --cluster`',
+    });
+  }
+
   #noteAlarms(): void {
     const before = this.#alarms;
     const after = this.#machine.alarms.list();
     if (after === before) return;
     this.#alarms = after;
+    this.#hasWarned = false;
     const log = (message: string, alarms: readonly AlarmMember[]): void => {
       for (const { alarm, memberId } of alarms)
         this.#sink.log('warn', message, { alarm: alarmName(alarm), from: memberId });

@@ -6,7 +6,7 @@ import { EntryKind, type RaftNode } from '../raft/index.js';
 import type { StateMachine } from '../state-machine/index.js';
 import { RequestKind } from '../wire/index.js';
 import { Applier } from './applier.js';
-import { EntrySlab } from './log/entry-slab.js';
+import { QuoinEntries } from './log/quoin-entries.js';
 import { MemberCounters } from './member-counters.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import { Proposals } from './proposals.js';
@@ -20,15 +20,16 @@ test('a batch that takes longer than expected is counted and logged, its entries
   const machine = {
     apply: () => void clock.advance(takesMs),
     alarms: { list: () => [] },
+    store: { beginSlice: () => {}, isSliceOver: false },
   } as unknown as StateMachine;
-  const parts = { node: {} as RaftNode, machine, clock, sink, counters };
-  const applier = new Applier(parts, new Proposals(0), {} as Reconfiguration, 100);
-  const slab = new EntrySlab();
+  const format = new QuoinEntries();
+  const parts = { node: {} as RaftNode, machine, clock, sink, counters, entries: format };
+  const applier = new Applier(parts, new Proposals(0), {} as Reconfiguration, { warningApplyMs: 100 });
   const entries = [1, 2].map((index) => ({
     index,
     term: 1,
     kind: EntryKind.NORMAL,
-    data: slab.encode(RequestKind.PUT, index, undefined, new Uint8Array(0), 0, 0),
+    data: format.encodeRequest(RequestKind.PUT, index, undefined, new Uint8Array(0), 0, 0),
   }));
   takesMs = 50;
   applier.apply(entries);

@@ -1,14 +1,19 @@
-/** Applies committed entries in order, and answers those on this member who wait for one of them. */
+/**
+ * Applies committed entries in order, and answers the callers on this member that wait for one of them. What takes long is
+ * applied in slices, between which its owner lets others have their turn; the entries behind it wait.
+ */
 import { type Clock, durationText, type LogSink } from '../platform/index.js';
-import { decodeConfChange, type Entry, EntryKind, type RaftNode } from '../raft/index.js';
+import { type Entry, EntryKind, type RaftNode } from '../raft/index.js';
 import type { StateMachine } from '../state-machine/index.js';
-import { ByteWriter } from '../stdx/index.js';
+import { ByteWriter, joinPieces } from '../stdx/index.js';
 import { type Refusal, ReplicatedRequestView } from '../wire/index.js';
 import { AppliedLog } from './applied-log.js';
 import { ANSWER_BYTES_KEPT, WARNING_APPLY_MS_DEFAULT } from './limits.js';
 import type { MemberCounters } from './member-counters.js';
+import type { MemberObserver } from './member-parts.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Proposals } from './proposals.js';
+import type { EntryFormat } from './protocol.js';
 
 export interface ApplierParts {
   readonly node: RaftNode;
@@ -16,7 +21,18 @@ export interface ApplierParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly counters: MemberCounters;
+  readonly entries: EntryFormat;
+  readonly observer?: MemberObserver | undefined;
 }
+
+export interface ApplierOptions {
+  /** A batch that takes longer is logged; default: etcd's. */
+  readonly warningApplyMs?: number | undefined;
+  /** See MemberOptions. */
+  readonly applyPauseMs?: number | undefined;
+}
+
+const NO_ENTRIES: readonly Entry[] = [];
 
 export class Applier {
   readonly #node: RaftNode;
@@ -24,47 +40,134 @@ export class Applier {
   readonly #clock: Clock;
   readonly #sink: LogSink;
   readonly #counters: MemberCounters;
+  readonly #observer: MemberObserver | undefined;
   readonly #appliedLog: AppliedLog;
   readonly #warningMs: number;
+  readonly #pauseMs: number;
+  readonly #next: () => void;
+  #isScheduled = false;
   readonly #proposals: Proposals;
   readonly #reconfiguration: Reconfiguration;
+  readonly #entries: EntryFormat;
   readonly #request = new ReplicatedRequestView();
   readonly #answer = new ByteWriter(64 * 1024);
+  /** Entries that wait; the first of them may have been begun. */
+  #rest: readonly Entry[] = NO_ENTRIES;
+  /** A caller waits for the entry that was begun. */
+  #isAwaited = false;
+  /** When the first slice of the batch at hand began. */
+  #began: number | undefined;
+  #isMembershipChanged = false;
+  #hasFinished = false;
 
-  /** A batch that takes longer than `warningMs` is logged. */
+  /** `next` is called in a later turn when there is something to {@link goOn} with. */
   constructor(
     parts: ApplierParts,
     proposals: Proposals,
     reconfiguration: Reconfiguration,
-    warningMs: number = WARNING_APPLY_MS_DEFAULT,
+    options: ApplierOptions = {},
+    next: () => void = () => {},
   ) {
     this.#node = parts.node;
     this.#machine = parts.machine;
     this.#clock = parts.clock;
     this.#sink = parts.sink;
     this.#counters = parts.counters;
+    this.#entries = parts.entries;
+    this.#observer = parts.observer;
     this.#appliedLog = new AppliedLog(parts.machine, parts.sink);
-    this.#warningMs = warningMs;
+    this.#warningMs = options.warningApplyMs ?? WARNING_APPLY_MS_DEFAULT;
+    this.#pauseMs = options.applyPauseMs ?? 0;
+    this.#next = next;
     this.#proposals = proposals;
     this.#reconfiguration = reconfiguration;
   }
 
-  /** Returns whether the members may have changed. Raft is not told yet that the entries are applied. */
-  apply(entries: readonly Entry[]): boolean {
-    const began = this.#clock.now();
-    let isMembershipChanged = false;
-    for (const entry of entries) {
-      if (entry.kind !== EntryKind.NORMAL) {
-        this.#applyConfChange(entry);
-        isMembershipChanged = true;
-      } else if (entry.data.length === 0) {
-        this.#machine.applyEmpty(entry);
-      } else {
-        this.#applyRequest(entry);
-      }
+  /**
+   * Applies the entries, or as many of them as a slice of the store allows, the last one perhaps in part; returns those that are
+   * applied. Raft does not know yet. Behind others that wait they do so, too.
+   */
+  apply(entries: readonly Entry[]): readonly Entry[] {
+    if (this.#hasFinished) return NO_ENTRIES;
+    if (this.#rest.length === 0) return this.#work(entries);
+    this.#rest = this.#rest.concat(entries);
+    return NO_ENTRIES;
+  }
+
+  /** Does another slice; returns the entries that are applied now. */
+  goOn(): readonly Entry[] {
+    return this.#work(this.#rest);
+  }
+
+  /** Before a stop: applies the rest of the entry that was begun; the others, and those behind them, are left to the next start. */
+  finish(): readonly Entry[] {
+    const [entry] = this.#rest;
+    this.#hasFinished = entry !== undefined;
+    this.#rest = NO_ENTRIES;
+    if (entry === undefined || !this.#machine.isBusy) return NO_ENTRIES;
+    while (!this.#applyMore(entry));
+    return [entry];
+  }
+
+  /** A state that is on its way takes the place of what the entries would bring. */
+  abandon(): void {
+    this.#rest = NO_ENTRIES;
+  }
+
+  /** True once after the members may have changed. */
+  takeMembershipChange(): boolean {
+    const isChanged = this.#isMembershipChanged;
+    this.#isMembershipChanged = false;
+    return isChanged;
+  }
+
+  #work(entries: readonly Entry[]): readonly Entry[] {
+    const { store } = this.#machine;
+    this.#began ??= this.#clock.now();
+    store.beginSlice();
+    let count = 0;
+    while (count < entries.length) {
+      const entry = entries[count]!;
+      const isApplied = count === 0 && this.#machine.isBusy ? this.#applyMore(entry) : this.#apply(entry);
+      if (!isApplied) break;
+      count++;
+      this.#observer?.applied(entry, store.revision);
+      if (store.isSliceOver) break;
     }
-    this.#noteBatch(entries, this.#clock.now() - began);
-    return isMembershipChanged;
+    const isAll = count === entries.length;
+    this.#rest = isAll ? NO_ENTRIES : entries.slice(count);
+    if (!isAll) this.#schedule();
+    if (count === 0) return NO_ENTRIES;
+    const applied = isAll ? entries : entries.slice(0, count);
+    this.#noteBatch(applied, this.#clock.now() - this.#began);
+    this.#began = undefined;
+    return applied;
+  }
+
+  /** Others have their turn first. */
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    if (this.#pauseMs === 0) this.#clock.defer(this.#turn);
+    else this.#clock.setTimer(this.#pauseMs, this.#turn);
+  }
+
+  readonly #turn = (): void => {
+    this.#isScheduled = false;
+    if (this.#rest.length > 0) this.#next();
+  };
+
+  /** False if there is more to do. */
+  #apply(entry: Entry): boolean {
+    if (entry.kind !== EntryKind.NORMAL) {
+      this.#applyConfChange(entry);
+      this.#isMembershipChanged = true;
+    } else if (entry.data.length === 0) {
+      this.#machine.applyEmpty(entry);
+    } else {
+      return this.#applyRequest(entry);
+    }
+    return true;
   }
 
   #noteBatch(entries: readonly Entry[], tookMs: number): void {
@@ -82,32 +185,69 @@ export class Applier {
   }
 
   #applyConfChange(entry: Entry): void {
-    const change = decodeConfChange(entry.kind, entry.data);
+    const change = this.#entries.decodeChange(entry);
     const outcome = this.#machine.applyConfChange(entry, change, (allowed) =>
       this.#node.applyConfChange(allowed),
     );
     this.#reconfiguration.applied(change, outcome);
   }
 
-  #applyRequest(entry: Entry): void {
+  #applyRequest(entry: Entry): boolean {
+    const machine = this.#machine;
     const request = this.#request;
-    request.decode(entry.data, 0, entry.data.length);
+    if (!this.#entries.decodeRequest(entry, request)) {
+      machine.applyEmpty(entry);
+      return true;
+    }
     const waiter = this.#proposals.take(request.requestId);
     if (waiter === undefined) {
-      const refusal = this.#machine.apply(entry, request, undefined);
+      const refusal = machine.apply(entry, request, undefined);
+      if (machine.isBusy) return this.#beginLong(false);
       this.#noteRequest(request, refusal);
-      return;
+      return true;
     }
     const answer = this.#answer;
     answer.resetWithin(ANSWER_BYTES_KEPT);
-    const refusal = this.#machine.apply(entry, request, answer);
+    const refusal = machine.apply(entry, request, answer);
+    if (machine.isBusy) {
+      this.#proposals.wait(request.requestId, waiter);
+      return this.#beginLong(true);
+    }
     this.#noteRequest(request, refusal);
     if (refusal !== undefined) waiter.finish(refusal.code, refusal.message);
     else waiter.reply(answer.buf, 0, answer.len);
+    return true;
+  }
+
+  #beginLong(isAwaited: boolean): false {
+    this.#isAwaited = isAwaited;
+    return false;
+  }
+
+  /** Another slice of the entry that was begun; true if that was the last. */
+  #applyMore(entry: Entry): boolean {
+    const outcome = this.#machine.goOn(this.#isAwaited ? this.#answer : undefined);
+    if (outcome === undefined) return false;
+    const { refusal, pieces } = outcome;
+    const request = this.#request;
+    this.#entries.decodeRequest(entry, request);
+    this.#noteRequest(request, refusal);
+    const waiter = this.#proposals.take(request.requestId);
+    if (waiter === undefined) return true;
+    if (refusal !== undefined) {
+      waiter.finish(refusal.code, refusal.message);
+    } else if (waiter.replyPieces !== undefined) {
+      waiter.replyPieces(pieces);
+    } else {
+      const message = joinPieces(pieces);
+      waiter.reply(message, 0, message.length);
+    }
+    return true;
   }
 
   #noteRequest(request: ReplicatedRequestView, refusal: Refusal | undefined): void {
     this.#counters.applies.note(request.kind, refusal === undefined);
     if (refusal === undefined) this.#appliedLog.note(request);
+    else this.#appliedLog.noteRefused(request);
   }
 }

@@ -6,17 +6,34 @@ export { StorageGuard } from './log/storage-guard.js';
 export { type LoginOptions, Logins } from './logins.js';
 export { Member, type MemberOptions } from './member.js';
 export { MemberCounters } from './member-counters.js';
-export type { MemberEvents } from './member-parts.js';
+export type { MemberEvents, MemberObserver } from './member-parts.js';
 export type { HostResolver } from './membership/peer-urls.js';
+export { WANTED_PROTOCOL_PATH } from './membership/remote-protocol.js';
 export {
+  type MemberAnswers,
+  type MemberQuestions,
+  type MemberVersions,
   NO_NETWORK,
   type Peer,
   type PeerNetwork,
   type PeerReceiver,
+  type PromotionOutcome,
   type SnapshotReader,
   type SnapshotWriter,
 } from './peer-network.js';
+export type {
+  ClusterProtocol,
+  EntryFormat,
+  EtcdSelf,
+  SnapshotFormat,
+  SnapshotSink,
+  SnapshotSource,
+} from './protocol.js';
 export type { ReadContinuation } from './read-barrier.js';
+export { PacedChunks } from './snapshot/paced-chunks.js';
+export type { SnapshotHeader } from './snapshot/snapshot-format.js';
+export type { SnapshotPace } from './snapshot/snapshot-pace.js';
+export { type SnapshotIntakeParts, type StagedState, StateStaging } from './snapshot/state-staging.js';
 export {
   type BootstrapOptions,
   type BootstrapPorts,
@@ -29,5 +46,8 @@ export { BootstrapError } from './start/bootstrap-error.js';
 export { type FirstStart, firstStart } from './start/first-start.js';
 export { type AutoCompaction, AutoCompactor } from './upkeep/auto-compactor.js';
 export { BackgroundWork } from './upkeep/background-work.js';
+export { IndexImageKeeper } from './upkeep/index-image-keeper.js';
+export { ProtocolMonitor } from './upkeep/protocol-monitor.js';
 export { Quota } from './upkeep/quota.js';
+export { VersionMonitor } from './upkeep/version-monitor.js';
 export type { Waiter } from './waiter.js';

@@ -46,6 +46,9 @@ export const ASK_TO_JOIN_MS = 10_000;
 /** ...and a precaution for a new cluster, whose other members need not be up. */
 export const ASK_BEFORE_NEW_MS = 1000;
 
+/** How long a joiner asks about a downgrade: the answer takes a majority, which there may not be until it has joined. */
+export const ASK_ABOUT_DOWNGRADE_MS = 1000;
+
 /** Changes of the members that wait on one member: each is a person's work, so this many are a mistake. */
 export const RECONFIGURATIONS_MAX = 64;
 
@@ -73,6 +76,9 @@ export const SNAPSHOT_FRAME_BYTES_MAX = 512 * 1024 * 1024;
  */
 export const SNAPSHOT_BYTES_PER_MS = (16 * 1024 * 1024) / 1000;
 
+/** A state above a gibibyte is read so much faster that it takes no longer: the cluster lacks a member meanwhile. */
+export const SNAPSHOT_PACED_MS_MAX = 64_000;
+
 /** Clients are waited for until none has asked for so long. */
 export const SNAPSHOT_CALM_MS = 100;
 
@@ -85,6 +91,13 @@ export const SNAPSHOT_BURST_MS = 20;
  */
 export const SNAPSHOT_COMMIT_BYTES = 256 * 1024;
 export const SNAPSHOT_COMMIT_RECORDS = 4096;
+
+/**
+ * Large states take larger ones: a thousandth of what has come, up to so many times as much. Else they would take tens of
+ * thousands of syncs, and while those last the log that the receiver needs next grows.
+ */
+export const SNAPSHOT_COMMIT_SHARE = 1 / 1024;
+export const SNAPSHOT_COMMIT_GROWTH_MAX = 16;
 
 /** Transactions under way there; more would only pile up memory behind the same disk. */
 export const SNAPSHOT_COMMITS_MAX = 2;
@@ -115,6 +128,9 @@ export const SNAPSHOT_SENDS_MAX = 2;
  */
 export const FOLLOWER_LOG_BYTES_MAX = 256 * 1024 * 1024;
 
+/** Of large states so much more, relative to their size: they take longer on their way. */
+export const FOLLOWER_LOG_SHARE_MAX = 1 / 16;
+
 /** Leases, and keys of them, that one entry ends: its application must not hold up others for long. */
 export const EXPIRY_LEASES_MAX = 500;
 export const EXPIRY_KEYS_MAX = 1000;
@@ -122,13 +138,13 @@ export const EXPIRY_KEYS_MAX = 1000;
 /** Entries that end leases under way at once; a third would only wait behind them. */
 export const EXPIRIES_IN_FLIGHT_MAX = 2;
 
-/** Leases told of in one entry; etcd's bound for checkpoints. */
+/** Leases in one entry; etcd's bound for checkpoints. */
 export const LEASE_TIMES_MAX = 1000;
 
-/** How often a login begins anew because users or roles have changed while its password was checked. */
+/** Attempts at a login while users or roles change as its password is checked. */
 export const LOGIN_TRIES_MAX = 10;
 
-/** Signed tokens remembered as verified; beyond, those that nobody has used lately are verified again. */
+/** Signed tokens remembered as verified; beyond, those that were not used lately are verified again. */
 export const SIGNED_LOGINS_MAX = 10_000;
 
 /** Expired tokens are forgotten this often. */
@@ -136,11 +152,24 @@ export const TOKEN_SWEEP_MS = 1000;
 
 /** A leader that is to be removed may take this long to hand over; that takes two round trips, of up to half a second. */
 export const HAND_OVER_MS_MAX = 2000;
-/** How often it is looked whether it has. */
+/** Interval of looking whether it has. */
 export const HAND_OVER_POLL_MS = 5;
 
-/** How often the leader lets all members compare their states, if there were changes and nothing else was asked for. */
+/**
+ * Interval in which the leader lets all members compare their states, if there were changes and nothing else was asked
+ * for.
+ */
 export const COMPARISON_INTERVAL_MS = 5 * 60 * 1000;
+
+/**
+ * Above this the leader asks for none by itself: to read all of it over and over would take the disk's time, and the memory in which
+ * the system keeps what clients read.
+ */
+export const COMPARED_BYTES_MAX = 8 * 1024 ** 3;
+
+/** Work on many records, hashing or removing them, goes on for so long at a stretch, and is looked at after so many of them. */
+export const RECORDS_STRETCH_MS = 4;
+export const RECORDS_PER_STEP = 32;
 
 /** Records hashed at a time for that, and the pause after them: a few percent of a core, so that no request waits. */
 export const COMPARISON_RECORDS = 500;
@@ -160,3 +189,9 @@ export const SNAPSHOT_LOG_MS = 10_000;
 
 /** A write of the log that takes longer is worth a line: etcd's figure. */
 export const SLOW_WRITE_MS = 1000;
+
+/** How often it is looked whether an image of the index is due: a start reads what came since at some 100 MB a second. */
+export const INDEX_IMAGE_INTERVAL_MS = 5000;
+
+/** Entries written to it before others get their turn: some tenths of a millisecond. */
+export const INDEX_IMAGE_SLICE_ENTRIES = 1000;

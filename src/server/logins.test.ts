@@ -47,7 +47,7 @@ class FakeMember {
       onUserChanged: (user) => this.#logins.onUserChanged(user),
       onAllEnded: () => this.#logins.onAllEnded(),
     };
-    const refusal = applyAuth(this.auth, listener, entry);
+    const refusal = applyAuth(this.auth, listener, { ...entry, nameBytesMax: 1024 });
     if (refusal !== undefined) return waiter.finish(refusal.code, refusal.message);
     const answer = AuthenticateResponse.toBytes({ header: undefined, token });
     waiter.reply(answer, 0, answer.length);
@@ -110,6 +110,7 @@ test('a login begins anew if users or roles change meanwhile', async () => {
 test('a token from further on in the log waits for this member to come there', async () => {
   const { member, logins } = open();
   const seen: unknown[] = [];
+  member.machine.appliedIndex = 1;
   logins.identify('x.5', (caller) => seen.push(caller?.user));
   logins.identify('no token', (caller) => seen.push(caller));
   logins.identify('x.0', (caller) => seen.push(caller));

@@ -32,7 +32,7 @@ export type IdentifyContinuation = (caller: Credentials | undefined) => void;
 /** A signed token that was verified before. */
 interface KnownLogin extends Credentials {
   readonly expiresAt: number;
-  /** Whether it came again since room was made the last time. */
+  /** True if it came again since room was made the last time. */
   isUsed: boolean;
 }
 
@@ -88,14 +88,14 @@ export class Logins implements LoginListener {
     return undefined;
   }
 
-  /** {@link known}, waiting if need be; undefined if the token speaks for nobody. */
+  /** {@link known}, waiting if need be; undefined if the token belongs to no user. */
   identify(token: string, done: IdentifyContinuation): void {
     const known = this.known(token);
     if (known !== undefined) return done(known);
     if (this.#options.signer !== undefined) return void this.#verify(this.#options.signer, token, done);
     const index = tokenIndex(token);
-    if (index === undefined || index <= this.#member.machine.appliedIndex) return done(undefined);
-    // Another member has issued it, and this one has not come that far: what was committed before now will tell.
+    if (index === undefined || index < this.#member.machine.appliedIndex) return done(undefined);
+    // Another member may have issued it, and this one has not come that far: the entries committed before now will decide.
     this.#member.readBarrier((refusal) => done(refusal === undefined ? this.known(token) : undefined));
   }
 
@@ -136,6 +136,11 @@ export class Logins implements LoginListener {
     done(Reason.AUTH_OLD_REVISION);
   }
 
+  /** A token for a caller that its certificate names, to be shown to another member. */
+  async vouchFor({ user, revision }: Credentials): Promise<Refusal | string> {
+    return this.#issue(user, revision);
+  }
+
   async #checkPassword(name: string, password: string): Promise<Refusal | undefined> {
     if (!this.#auth.enabled) return Reason.AUTH_NOT_ENABLED;
     const user = this.#auth.user(name);
@@ -155,7 +160,10 @@ export class Logins implements LoginListener {
     const body = TokenIssue.toBytes({ name: user, token, authRevision });
     return new Promise((resolve) => {
       this.#member.propose(RequestKind.AUTHENTICATE, body, 0, body.length, {
-        reply: (message, start, end) => resolve(AuthenticateResponse.decode(message, start, end).token),
+        reply: (message, start, end) => {
+          const isOld = authRevision !== this.#auth.revision;
+          resolve(isOld ? Reason.AUTH_OLD_REVISION : AuthenticateResponse.decode(message, start, end).token);
+        },
         finish: (code, message) => resolve({ code, message }),
       });
     });

@@ -1,7 +1,7 @@
 /**
- * One member: drives raft, the log, the state machine and the backend in the one order that is safe, and answers those
- * who wait. Everything happens in one thread, in turns: requests of a turn are gathered and proposed together at its
- * end, so a thousand clients cost raft and the disk little more than one.
+ * One member: drives raft, the log, the state machine and the backend in the one order that is safe, and answers its
+ * callers. Everything happens in one thread, in turns: requests of a turn are gathered and proposed together at its end,
+ * so a thousand clients cost raft and the disk little more than one.
  */
 import type { Credentials } from '../auth/index.js';
 import type { Clock, LogSink, Timer } from '../platform/index.js';
@@ -17,7 +17,7 @@ import {
   type Update,
 } from '../raft/index.js';
 import type { HeaderWriter, StateMachine } from '../state-machine/index.js';
-import { encodeUtf8 } from '../stdx/index.js';
+import { encodeLossless } from '../stdx/index.js';
 import type { RequestKind } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { Applier } from './applier.js';
@@ -34,11 +34,11 @@ import { Roster } from './membership/roster.js';
 import { PeerIntake } from './peer-intake.js';
 import { NO_NETWORK, type PeerNetwork } from './peer-network.js';
 import { Proposals } from './proposals.js';
+import { completeProtocol } from './quoin-protocol.js';
 import { ReadBarrier, type ReadContinuation } from './read-barrier.js';
 import { isTooLarge } from './request-limit.js';
 import { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import { holdsNewestState, isSoleVoter } from './sole-voter.js';
-import type { CompactionContinuation } from './upkeep/compactor.js';
 import { StateUpkeep } from './upkeep/state-upkeep.js';
 import type { Waiter } from './waiter.js';
 
@@ -53,13 +53,13 @@ export class Member {
   readonly reconfiguration: Reconfiguration;
   readonly leases: LeaseKeeper;
   readonly guard: StorageGuard;
+  readonly upkeep: StateUpkeep;
   readonly #node: RaftNode;
   readonly #log: MemoryStorage;
   readonly #sink: LogSink;
   readonly #proposals: Proposals;
   readonly #reads: ReadBarrier;
   readonly #writer: LogWriter;
-  readonly #upkeep: StateUpkeep;
   readonly #snapshots: SnapshotExchange;
   readonly #network: PeerNetwork;
   readonly #leadership: Leadership;
@@ -77,7 +77,8 @@ export class Member {
 
   constructor(options: MemberOptions, given: MemberParts) {
     const { counters } = this;
-    const parts = { ...given, counters, network: given.network ?? NO_NETWORK };
+    const protocol = completeProtocol(given.protocol);
+    const parts = { ...given, ...protocol, counters, network: given.network ?? NO_NETWORK };
     this.options = options;
     this.machine = parts.machine;
     this.header = parts.header;
@@ -86,23 +87,27 @@ export class Member {
     this.#node = parts.node;
     this.#log = parts.log;
     this.#sink = parts.sink;
-    const random = (): number => Math.floor(parts.random.float() * 2 ** 51);
-    this.#proposals = new Proposals(random(), counters, options.proposalBytesMax);
+    const random = (): number => Math.floor((parts.random.float() * parts.entries.requestIds) / 2);
+    this.#proposals = new Proposals(random(), counters, options.proposalBytesMax, parts.entries);
     this.#reads = new ReadBarrier(BigInt(random()) << 12n, counters, parts.sink);
     this.#network = parts.network;
     this.#leadership = new Leadership(options, parts);
     const proposals = this.#proposals;
     const schedule = (): void => this.#schedule();
+    const readBarrier = (read: ReadContinuation): void => this.readBarrier(read);
     this.reconfiguration = new Reconfiguration(options, {
       ...parts,
       proposals,
+      readBarrier,
       schedule,
       successor: () => this.#leadership.bestSuccessor(),
     });
     this.#roster = new Roster(options, parts.clock, parts.network, () => parts.events.onRemoved());
-    this.#applier = new Applier(parts, proposals, this.reconfiguration, options.warningApplyMs);
-    this.#publication = new Publication(this.#proposals, options);
-    const readBarrier = (read: ReadContinuation): void => this.readBarrier(read);
+    this.#applier = new Applier(parts, proposals, this.reconfiguration, options, () =>
+      this.#advance(() => this.#noteApplied(this.#applier.goOn())),
+    );
+    const isKnown = (): boolean => (parts.machine.cluster.get(options.memberId)?.clientUrls.length ?? 0) > 0;
+    this.#publication = new Publication(proposals, options, isKnown);
     this.leases = new LeaseKeeper(options, { ...parts, proposals, schedule, readBarrier });
     this.guard = new StorageGuard(options, { ...parts, proposals, schedule });
     const fail = (error: Error): void => this.#fail(error);
@@ -111,7 +116,7 @@ export class Member {
       onDurable: (orders) => this.#onDurable(orders),
       onFailure: fail,
     });
-    this.#upkeep = new StateUpkeep(options, parts, {
+    this.upkeep = new StateUpkeep(options, parts, {
       followersHave: () => this.#snapshots.followersHave(),
       onDurable: (index) => {
         this.#snapshots.noteDurable(index);
@@ -120,14 +125,10 @@ export class Member {
       },
       onFailure: fail,
     });
-    const keptLogBytes = (): number => this.#upkeep.keptLogBytes;
-    this.#snapshots = new SnapshotExchange(options, { ...parts, keptLogBytes }, (event) => {
-      if (this.#stopped) return;
-      this.#guard(() => {
-        this.#node.step(event);
-        this.#process();
-      });
-    });
+    const keptLogBytes = (): number => this.upkeep.keptLogBytes;
+    this.#snapshots = new SnapshotExchange(options, { ...parts, keptLogBytes }, (event) =>
+      this.#advance(() => void this.#node.step(event)),
+    );
     this.#intake = new PeerIntake(options, {
       ...parts,
       proposals,
@@ -165,12 +166,12 @@ export class Member {
     return this.#node.commitIndex;
   }
 
-  /** Whether it has no vote yet: it then serves next to nothing. */
+  /** True while it has no vote: it then serves next to nothing. */
   get isLearner(): boolean {
     return this.#roster.isLearner;
   }
 
-  /** Whether it has published itself and serves clients. */
+  /** True once it has published itself and serves clients. */
   get isReady(): boolean {
     return this.#publication.isDone;
   }
@@ -195,8 +196,8 @@ export class Member {
   }
 
   /**
-   * Replicates a request; the waiter is answered after it was applied here, or told why it was not. `body[start, end)` is
-   * copied before the call returns.
+   * Replicates a request; the waiter is answered after it was applied here, or with the reason why it was not.
+   * `body[start, end)` is copied before the call returns.
    */
   propose(
     kind: RequestKind,
@@ -206,21 +207,19 @@ export class Member {
     waiter: Waiter,
     caller?: Credentials,
   ): void {
-    if (this.#stopped) {
-      waiter.finish(Reason.STOPPED.code, Reason.STOPPED.message);
-      return;
-    }
+    if (this.#stopped) return waiter.finish(Reason.STOPPED.code, Reason.STOPPED.message);
     const credentials =
-      caller === undefined ? undefined : { username: encodeUtf8(caller.user), authRevision: caller.revision };
+      caller === undefined
+        ? undefined
+        : { username: encodeLossless(caller.user), authRevision: caller.revision };
     if (isTooLarge(kind, end - start, credentials, this.options.maxRequestBytes)) {
-      waiter.finish(Reason.TOO_LARGE.code, Reason.TOO_LARGE.message);
-      return;
+      return waiter.finish(Reason.TOO_LARGE.code, Reason.TOO_LARGE.message);
     }
     this.#proposals.add(kind, body, start, end, waiter, credentials);
     this.#schedule();
   }
 
-  /** Whether a linearizable read may be answered from the local state right now, without asking anybody. */
+  /** True if a linearizable read may be answered from the local state right now, without a round of heartbeats. */
   get readsAreLocal(): boolean {
     return this.#readsAreLocal;
   }
@@ -251,7 +250,7 @@ export class Member {
     this.#schedule();
   }
 
-  /** Before a stop: hands the leadership to whoever has most of the log, if this member leads and anybody can take it. */
+  /** Before a stop: hands the leadership to the voter with most of the log, if this member leads and there is one. */
   handOver(): Promise<void> {
     return new Promise((resolve) => {
       const to = this.#stopped ? NOBODY : this.#leadership.successorAtStop();
@@ -266,11 +265,6 @@ export class Member {
     this.#node.assertInvariants();
   }
 
-  /** Calls back once the removal of what was compacted below `revision` is finished and committed. */
-  whenCompacted(revision: number, done: CompactionContinuation): void {
-    this.#upkeep.whenCompacted(revision, done);
-  }
-
   /** Finishes what is under way and brings the backend up to date. The owner closes files afterwards. */
   stop(): Promise<void> {
     this.#stopping ??= this.#finishAll();
@@ -278,12 +272,13 @@ export class Member {
   }
 
   async #finishAll(): Promise<void> {
+    this.#guard(() => this.#noteApplied(this.#applier.finish()));
     this.#quiesce();
     await this.#writer.stop();
     this.#network.stop();
     this.#giveUp(Reason.STOPPED);
     await this.#snapshots.stop();
-    await this.#upkeep.stop();
+    await this.upkeep.stop();
   }
 
   /** Takes nothing new. */
@@ -295,7 +290,7 @@ export class Member {
     this.#roster.stop();
     this.#readsAreLocal = false;
     this.#tickTimer?.cancel();
-    this.#upkeep.quiesce();
+    this.upkeep.quiesce();
   }
 
   #giveUp(refusal: Refusal): void {
@@ -310,13 +305,22 @@ export class Member {
     if (this.#failed) return;
     this.#failed = true;
     this.#quiesce();
-    this.#upkeep.abandon();
+    this.upkeep.abandon();
     this.#network.stop();
     void this.#snapshots.stop();
     void this.#writer.stop();
     this.#giveUp(Reason.STOPPED);
     this.#sink.log('fatal', 'member stopped', { error: error.message });
     this.#events.onFatal(error);
+  }
+
+  /** Does what may leave raft something to do, unless the member has stopped. */
+  #advance(work: () => void): void {
+    if (this.#stopped) return;
+    this.#guard(() => {
+      work();
+      this.#process();
+    });
   }
 
   #guard(work: () => void): void {
@@ -358,29 +362,24 @@ export class Member {
 
   readonly #runTurn = (): void => {
     this.#turnScheduled = false;
-    if (this.#stopped) return;
-    try {
-      this.#turn();
-    } catch (error) {
-      this.#fail(error as Error);
-    }
+    if (!this.#stopped) this.#guard(this.#turn);
   };
 
-  #turn(): void {
+  readonly #turn = (): void => {
     this.#askForReads();
     if (this.#mayPropose()) {
-      const batch = this.#proposals.takeBatch();
+      const batch = this.#proposals.takeBatch(this.isLeader ? this.term : 0);
       const entries = this.reconfiguration.judge(batch);
       // A refused batch had no effect: it waits here for a leader, or for room. One that is lost on its way runs out of time.
       if (this.#node.step({ kind: 'propose', entries }) !== 'ok') this.#proposals.putBack(batch);
     }
     if (this.#node.hasUpdate()) this.#process();
-  }
+  };
 
   /** A leader gathers what arrives during a write of its log into the next one; a follower has nothing to wait for. */
   #mayPropose(): boolean {
     if (this.#proposals.queuedCount === 0 || !this.hasLeader) return false;
-    return !this.isLeader || (!this.#writer.busy && !this.#upkeep.isBehind);
+    return !this.isLeader || (!this.#writer.busy && !this.upkeep.isBehind);
   }
 
   #askForReads(): void {
@@ -394,7 +393,9 @@ export class Member {
   #process(): void {
     while (this.#node.hasUpdate()) this.#carryOut(this.#node.takeUpdate());
     this.#readsAreLocal = !this.#stopped && holdsNewestState(this.#node, this.machine, this.options.memberId);
-    this.leases.update(this.#leadsAndHasApplied() ? this.#node.term : 0, this.#node.leader);
+    // All that earlier leaders committed is applied if an entry of this term stands behind it.
+    const isPrimary = this.isLeader && this.machine.appliedTerm === this.term;
+    this.leases.update(isPrimary ? this.term : 0, this.leader);
     this.#reads.release(this.machine.appliedIndex);
   }
 
@@ -404,7 +405,7 @@ export class Member {
     this.#order(update);
     for (const { context, index } of update.readStates) this.#reads.confirm(context, index);
     for (const context of update.readsDropped) this.#reads.drop(context);
-    if (update.committedEntries.length > 0) this.#apply(update.committedEntries);
+    if (update.committedEntries.length > 0) this.#noteApplied(this.#applier.apply(update.committedEntries));
   }
 
   #send(message: Message): void {
@@ -424,8 +425,9 @@ export class Member {
   #order(update: Update): void {
     const { append, entries, hardState, snapshot } = update;
     if (snapshot !== null) {
+      this.#applier.abandon();
       this.#snapshots.accept(snapshot);
-      this.#upkeep.noteReplacing(snapshot.index);
+      this.upkeep.noteReplacing(snapshot.index);
     }
     const isAcknowledging = append !== null && (append.responses.length > 0 || append.ack !== null);
     const mustWrite = update.mustSync || entries.length > 0 || snapshot !== null;
@@ -467,30 +469,27 @@ export class Member {
   #install(snapshot: Snapshot): void {
     this.#log.installSnapshot(snapshot);
     this.#snapshots.install();
-    this.#upkeep.noteReplaced(snapshot.index);
+    this.upkeep.noteReplaced(snapshot.index);
     this.#roster.update(this.machine.cluster);
+    this.#publication.noteInstalled();
   }
 
-  #apply(entries: readonly Entry[]): void {
-    if (this.#applier.apply(entries)) this.#roster.update(this.machine.cluster);
-    const last = entries[entries.length - 1]!;
+  #noteApplied(entries: readonly Entry[]): void {
+    if (this.#applier.takeMembershipChange()) this.#roster.update(this.machine.cluster);
+    const last = entries[entries.length - 1];
+    if (last === undefined) return;
     this.#node.step({ kind: 'applied', index: last.index });
-    this.#upkeep.noteApplied(entries);
+    this.upkeep.noteApplied(entries);
   }
 
   #noteRole(update: Update): void {
     const { leader } = update.softState!;
     const now = this.clock.now();
-    // The one who was asked for a read index may be gone.
+    // The leader that was asked for a read index may be gone.
     if (this.#leadership.note(leader, now)) this.#reads.reask(now);
     if (leader !== NOBODY && !this.isReady) {
       this.#publication.begin();
       this.#schedule();
     }
-  }
-
-  /** All that earlier leaders committed is applied: an entry of this term stands behind it. */
-  #leadsAndHasApplied(): boolean {
-    return this.#node.role === 'leader' && this.machine.appliedTerm === this.#node.term;
   }
 }

@@ -1,16 +1,19 @@
 /** Messages of other members, and their network's reports. */
 import type { Clock } from '../platform/index.js';
 import type { Message, ProposeMessage, RaftNode, SnapshotMessage } from '../raft/index.js';
+import type { StateMachine } from '../state-machine/index.js';
 import type { LeaseResponder } from './lease/lease-forwarder.js';
+import { PeerAnswers } from './membership/peer-answers.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Roster } from './membership/roster.js';
-import type { PeerReceiver, SnapshotWriter } from './peer-network.js';
+import type { MemberAnswers, PeerReceiver, SnapshotWriter } from './peer-network.js';
 import type { Proposals } from './proposals.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 
 export interface PeerIntakeParts {
   readonly node: RaftNode;
   readonly clock: Clock;
+  readonly machine: StateMachine;
   readonly proposals: Proposals;
   readonly reconfiguration: Reconfiguration;
   readonly snapshots: SnapshotExchange;
@@ -25,34 +28,37 @@ export interface PeerIntakeParts {
 
 export class PeerIntake implements PeerReceiver {
   readonly leases: LeaseResponder;
+  readonly answers: MemberAnswers;
   readonly #parts: PeerIntakeParts;
   /** For how long it is worth while to pass on what was forwarded to this member: a change of leaders takes that long. */
   readonly #adoptedMs: number;
 
   constructor({ electionMs }: { readonly electionMs: number }, parts: PeerIntakeParts) {
     this.leases = parts.leases;
+    this.answers = new PeerAnswers(parts);
     this.#parts = parts;
     this.#adoptedMs = 2 * electionMs;
   }
 
   /** All messages of a turn are stepped first; what follows from them is done once. */
-  receive(message: Message): void {
+  receive(message: Message, isEtcds = false): void {
     const { isStopped, guard, reconfiguration, node, schedule } = this.#parts;
     if (isStopped()) return;
     guard(() => {
-      const result = node.step({ kind: 'receive', message: reconfiguration.judgeForwarded(message) });
-      if (message.kind === 'propose' && result !== 'ok') this.#adopt(message);
+      const taken = isEtcds ? message : reconfiguration.judgeForwarded(message);
+      const result = node.step({ kind: 'receive', message: taken });
+      if (message.kind === 'propose' && result !== 'ok') this.#adopt(message, isEtcds);
     });
     schedule();
   }
 
   /**
-   * A member that hands its leadership over, or has lost it, is still taken for the leader by others. What they forward goes on
-   * to the next one: they will not send it again, and whoever waits there would wait in vain.
+   * A member that hands its leadership over, or has lost it, is still taken for the leader by others. Their forwarded
+   * proposals go on to the next one: they will not send them again, and their callers would wait in vain.
    */
-  #adopt({ entries }: ProposeMessage): void {
+  #adopt({ entries }: ProposeMessage, isEtcds: boolean): void {
     const { proposals, clock } = this.#parts;
-    proposals.adopt(entries, clock.now() + this.#adoptedMs);
+    proposals.adopt(entries, clock.now() + this.#adoptedMs, isEtcds);
   }
 
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined {

@@ -3,19 +3,25 @@
  * they are applied here, refused, or too old.
  */
 import { EntryKind, type ProposedEntry } from '../raft/index.js';
+import { RecentMap } from '../stdx/index.js';
 import type { Credentials, RequestKind } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
-import { EntrySlab } from './log/entry-slab.js';
+import { QuoinEntries } from './log/quoin-entries.js';
 import { MemberCounters } from './member-counters.js';
+import type { EntryFormat } from './protocol.js';
 import type { Waiter } from './waiter.js';
 
 /** A request that has not been given to raft. */
 interface QueuedProposal extends ProposedEntry {
-  /** Its own; of what was adopted one that tells its age. */
+  /** Its own; an adopted one if it knows its age. */
   readonly requestId: number;
   /** Of what was adopted. */
   readonly uselessFrom?: number;
+  /** Of what was adopted: it came by etcd's protocol, and is not to be worded anew. */
+  readonly isEtcds?: boolean;
+  /** Of what only the leader of that term may propose. */
+  readonly term?: number;
 }
 
 /** Ids up to `requestId` were given out before `time`. */
@@ -25,16 +31,18 @@ interface AgeMark {
 }
 
 export class Proposals {
-  readonly #slab = new EntrySlab();
+  readonly #entries: EntryFormat;
   #queue: QueuedProposal[] = [];
   #queueHead = 0;
   #queuedBytes = 0;
   /** By request id; ids ascend, so the oldest stands first. */
-  readonly #waiting = new Map<number, Waiter>();
+  readonly #waiting = new RecentMap<Waiter>();
   readonly #counters: MemberCounters;
   readonly #bytesMax: number;
   #lastId: number;
   #marks: AgeMark[] = [];
+  /** Something in the queue may be for one term only. */
+  #hasTerms = false;
 
   /**
    * Ids ascend from `baseId`, a random number below 2^52 that is drawn at each start: ids of other members and of
@@ -44,7 +52,9 @@ export class Proposals {
     baseId: number,
     counters: MemberCounters = new MemberCounters(),
     bytesMax: number = PROPOSAL_BYTES_MAX,
+    entries: EntryFormat = new QuoinEntries(),
   ) {
+    this.#entries = entries;
     this.#counters = counters;
     this.#bytesMax = bytesMax;
     counters.pendingProposals = () => this.#waiting.size;
@@ -59,7 +69,10 @@ export class Proposals {
     return this.#waiting.size;
   }
 
-  /** Queues a request for the next batch. Refuses, by the waiter, what would exceed the bound. */
+  /**
+   * Queues a request for the next batch. Refuses, by the waiter, what would exceed the bound. With `term` it is dropped unless
+   * this member leads in that term when the batch is taken.
+   */
   add(
     kind: RequestKind,
     body: Uint8Array,
@@ -67,41 +80,55 @@ export class Proposals {
     end: number,
     waiter: Waiter | undefined,
     credentials?: Credentials,
+    term?: number,
   ): void {
     if (this.#queuedBytes > this.#bytesMax) {
       waiter?.finish(Reason.TOO_MANY_REQUESTS.code, Reason.TOO_MANY_REQUESTS.message);
       return;
     }
     const requestId = ++this.#lastId;
-    const data = this.#slab.encode(kind, requestId, credentials, body, start, end);
+    const data = this.#entries.encodeRequest(kind, requestId, credentials, body, start, end);
     this.#queuedBytes += data.length;
-    this.#queue.push({ kind: EntryKind.NORMAL, data, requestId });
-    if (waiter !== undefined) this.#waiting.set(requestId, waiter);
+    if (term === undefined) {
+      this.#queue.push({ kind: EntryKind.NORMAL, data, requestId });
+    } else {
+      this.#queue.push({ kind: EntryKind.NORMAL, data, requestId, term });
+      this.#hasTerms = true;
+    }
+    if (waiter !== undefined) this.#waiting.add(requestId, waiter);
   }
 
-  /** Queues a conf change as `encode` makes it of its request id. Not bounded: whoever proposes these has a bound. */
+  /** Queues a conf change as `encode` makes it of its request id. Not bounded: the proposer of these has a bound. */
   addConfChange(encode: (requestId: number) => Uint8Array, waiter: Waiter): void {
     const requestId = ++this.#lastId;
     const data = encode(requestId);
     this.#queuedBytes += data.length;
     this.#queue.push({ kind: EntryKind.CONF_CHANGE, data, requestId });
-    this.#waiting.set(requestId, waiter);
+    this.#waiting.add(requestId, waiter);
   }
 
   /**
-   * Queues what another member has forwarded and raft did not take, to be passed on: nobody waits here, and nobody else will
-   * propose it again. It is dropped if that has not happened by `uselessFrom`, or if there is no room.
+   * Queues entries that another member has forwarded and raft did not take, to be passed on: no caller waits here, and
+   * no other member will propose them again. They are dropped if that has not happened by `uselessFrom`, or if there is
+   * no room.
    */
-  adopt(entries: readonly ProposedEntry[], uselessFrom: number): void {
+  adopt(entries: readonly ProposedEntry[], uselessFrom: number, isEtcds = false): void {
     for (const { kind, data } of entries) {
       if (this.#queuedBytes > this.#bytesMax) return;
       this.#queuedBytes += data.length;
-      this.#queue.push({ kind, data, requestId: ++this.#lastId, uselessFrom });
+      this.#queue.push({ kind, data, requestId: ++this.#lastId, uselessFrom, isEtcds });
     }
   }
 
-  /** The next batch, in order; empty if nothing waits. */
-  takeBatch(): QueuedProposal[] {
+  /** The next batch, in order; empty if nothing waits. `leadingTerm` is 0 while this member does not lead. */
+  takeBatch(leadingTerm = 0): QueuedProposal[] {
+    const batch = this.#takeAny();
+    if (!this.#hasTerms) return batch;
+    this.#hasTerms = this.queuedCount > 0;
+    return batch.filter(({ term }) => term === undefined || term === leadingTerm);
+  }
+
+  #takeAny(): QueuedProposal[] {
     const queue = this.#queue;
     let cut = this.#queueHead;
     let bytes = 0;
@@ -123,7 +150,10 @@ export class Proposals {
 
   /** Puts a batch back to the front: raft would not have it now. */
   putBack(batch: readonly QueuedProposal[]): void {
-    for (const entry of batch) this.#queuedBytes += entry.data.length;
+    for (const entry of batch) {
+      this.#queuedBytes += entry.data.length;
+      if (entry.term !== undefined) this.#hasTerms = true;
+    }
     this.#queue = [...batch, ...this.#queue.slice(this.#queueHead)];
     this.#queueHead = 0;
   }
@@ -135,10 +165,15 @@ export class Proposals {
     return waiter;
   }
 
+  /** Has a waiter wait on that was taken; behind younger ones, so that it may be given up a little later than they. */
+  wait(requestId: number, waiter: Waiter): void {
+    this.#waiting.add(requestId, waiter);
+  }
+
   /**
    * Gives up requests that were added more than `ageMs` before `now`, for the reason that holds for those made at a time.
-   * What raft has not been given is forgotten with its waiter: it must not be carried out later, over what others have done
-   * since. Called at each tick.
+   * A request that raft has not taken yet is dropped with its waiter: carried out later, it would overwrite newer changes.
+   * Called at each tick.
    */
   expire(now: number, ageMs: number, reasonFor: (since: number) => Refusal): void {
     let old = 0;
@@ -156,7 +191,7 @@ export class Proposals {
   }
 
   #refuseUpTo(old: number, refusal: Refusal): void {
-    for (const [requestId, waiter] of this.#waiting) {
+    for (const [requestId, waiter] of this.#waiting.entries()) {
       if (requestId > old) return;
       this.#waiting.delete(requestId);
       this.#counters.failedProposals++;
@@ -164,7 +199,7 @@ export class Proposals {
     }
   }
 
-  /** Drops from the queue what is too old, and what nobody waits for any more. */
+  /** Drops proposals from the queue that are too old, or whose callers have given up. */
   #forgetQueued(old: number, now: number): void {
     const kept: QueuedProposal[] = [];
     for (let at = this.#queueHead; at < this.#queue.length; at++) {
@@ -187,9 +222,9 @@ export class Proposals {
     this.#queue = [];
     this.#queueHead = 0;
     this.#queuedBytes = 0;
-    const waiting = [...this.#waiting.values()];
+    const waiting = this.#waiting.entries();
     this.#waiting.clear();
     this.#counters.failedProposals += waiting.length;
-    for (const waiter of waiting) waiter.finish(refusal.code, refusal.message);
+    for (const [, waiter] of waiting) waiter.finish(refusal.code, refusal.message);
   }
 }

@@ -6,7 +6,7 @@ import { ReadBarrier } from './read-barrier.js';
 
 class Reads {
   readonly barrier = new ReadBarrier(100n);
-  /** What came of each read, in order of the answers. */
+  /** The result of each read, in order of the answers. */
   readonly outcomes: string[] = [];
 
   add(name: string, now = 0): void {
@@ -163,4 +163,13 @@ test('questions that were slow, and those that nobody confirmed, are counted', (
   assert.deepEqual([counters.slowReadIndexes, counters.failedReadIndexes], [1, 1]);
   barrier.expire(100, 100);
   assert.deepEqual([counters.slowReadIndexes, counters.failedReadIndexes], [2, 1], 'the read is too old');
+});
+
+test('the answer to a question of an earlier run serves no read', () => {
+  const reads = new Reads();
+  reads.add('a');
+  reads.barrier.nextContext(0);
+  reads.barrier.confirm(9000n, 5);
+  reads.barrier.release(5);
+  assert.deepEqual(reads.outcomes, []);
 });

@@ -68,6 +68,8 @@ export class ReadBarrier {
 
   /** The leader's answer, also to a question that was asked again since. */
   confirm(context: bigint, index: number): void {
+    // Asked before a restart: each run counts from a random context.
+    if (context > this.#context) return;
     while (this.#asked.length > 0 && this.#asked[0]!.context <= context) {
       const round = this.#asked.shift()!;
       round.index = index;
@@ -93,7 +95,7 @@ export class ReadBarrier {
     this.#question = undefined;
   }
 
-  /** The question is answered, or nobody waits for its answer. */
+  /** The question is answered, or no read waits for its answer. */
   #forgetQuestion(answered?: bigint): void {
     if (this.#question?.context === answered || this.#asked.length === 0) this.#question = undefined;
   }
@@ -106,8 +108,8 @@ export class ReadBarrier {
   }
 
   /**
-   * Gives up reads that have waited `ageMs`, however often their question was asked; and a question that nobody waits
-   * for any more, so that the next one can be asked. Called at each tick.
+   * Gives up reads that have waited `ageMs`, however often their question was asked; and a question without a waiting
+   * read, so that the next one can be asked. Called at each tick.
    */
   expire(now: number, ageMs: number): void {
     const expired: WaitingRead[] = [];

@@ -22,3 +22,4 @@ export {
 export { type ObservedWorld, type SimulationInput, type SimulationResult, simulate } from './simulation.js';
 export { type SafetyRule, Violation } from './violation.js';
 export { foundingStart, joiningStart } from './workload/first-start.js';
+export { type NodeWrapper, WrappedNode } from './wrapped-node.js';

@@ -14,19 +14,20 @@ import {
 import type { Sha1 } from '../membership/index.js';
 import { type ReplaceableBackend, Store, WatchableStore } from '../mvcc/index.js';
 import type { Clock, Disk, HttpClient, LogSink, PasswordHasher, Random } from '../platform/index.js';
-import type { RaftNode } from '../raft/index.js';
 import {
   BackgroundWork,
   type BootstrapPorts,
   bootstrapMember,
   type Member,
+  type MemberObserver,
   type RaftChoices,
 } from '../server/index.js';
 import { ByteWriter, encodeUtf8, equalBytes } from '../stdx/index.js';
-import { CRC32C, openDataDir, type Wal } from '../storage/index.js';
+import { CRC32C, openDataDir, PackedBackend, type Wal } from '../storage/index.js';
 import type { ServiceTable } from '../transport/index.js';
 import { KnownCallers } from './known-callers.js';
 import type { MemberTuning } from './options.js';
+import { WrappedNode } from './wrapped-node.js';
 
 const DATA_DIR = 'data';
 const SCRATCH_BYTES = 64 * 1024;
@@ -49,10 +50,15 @@ export interface ProcessPorts {
   readonly sha1: Sha1;
   readonly http: HttpClient;
   readonly openNetwork: BootstrapPorts['openNetwork'];
+  /** If it is there, clusters speak as etcd's do. */
+  readonly etcdProtocol?: BootstrapPorts['etcdProtocol'];
+  /** They do so later; new ones begin with Quoin's own protocol. */
+  readonly changesProtocol?: boolean;
   readonly events: BootstrapPorts['events'];
+  readonly observer: MemberObserver;
 }
 
-/** What an operator would give as flags. */
+/** An operator's flags. */
 export interface ProcessSettings {
   readonly name: string;
   readonly tuning: MemberTuning;
@@ -66,7 +72,9 @@ export interface ProcessSettings {
 
 export interface MemberProcess {
   readonly member: Member;
-  readonly node: RaftNode;
+  readonly node: WrappedNode;
+  /** How much of the log the member keeps; changes hold from the next cut on. */
+  readonly retention: { snapshotCount: number; snapshotCatchupEntries: number };
   readonly store: Store;
   readonly backend: ReplaceableBackend;
   readonly wal: Wal;
@@ -76,12 +84,18 @@ export interface MemberProcess {
 /** Opens what the machine's disk holds. The member takes part after `member.start()`. */
 export async function openProcess(settings: ProcessSettings, ports: ProcessPorts): Promise<MemberProcess> {
   const { name, tuning, hashSeed } = settings;
-  const { disk, backend, clock, random, sink, sha1, http, openNetwork, events } = ports;
+  const { disk, clock, random, sink, sha1, http, openNetwork, etcdProtocol, events, observer } = ports;
+  const packed = etcdProtocol && new PackedBackend(ports.backend);
+  const backend = packed ?? ports.backend;
   const folders = await openDataDir(disk, DATA_DIR, { log: sink });
-  const store = new Store(backend, { ringBytes: tuning.ringBytes, hashSeed });
+  const store = new Store(backend, { ringBytes: tuning.ringBytes, hashSeed, sliceKeys: tuning.sliceKeys });
   store.restore();
+  const { snapshotCount, snapshotCatchupEntries } = tuning;
+  const retention = { snapshotCount, snapshotCatchupEntries };
+  const isEtcds = etcdProtocol !== undefined && ports.changesProtocol !== true;
   const options = {
     ...tuning,
+    retention,
     name,
     clientUrls: [`http://${name}:2379`],
     maxRequestBytes: MAX_REQUEST_BYTES,
@@ -90,12 +104,14 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     initialClusterState: settings.initialClusterState,
     initialClusterToken: 'simulation',
     preVote: settings.preVote ?? true,
+    peerProtocol: isEtcds ? ('etcd' as const) : ('quoin' as const),
     ...(settings.raft !== undefined && { raft: settings.raft }),
-    // What an operator should not do is done here: safety must not rest on it.
+    // Against an operator's better judgement: safety must not rest on it.
     strictReconfigCheck: false,
     maxLearners: 2,
   };
-  const bootstrapped = await bootstrapMember(options, {
+  let node!: WrappedNode;
+  const { member, wal } = await bootstrapMember(options, {
     disk,
     backend,
     store,
@@ -106,16 +122,23 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     sink,
     http,
     openNetwork,
+    etcdProtocol,
     events,
+    observer,
+    makeNode: (config, log) => {
+      node = new WrappedNode(config, log);
+      return node;
+    },
   });
-  const { member, node, wal } = bootstrapped;
+  if (packed !== undefined) packed.mayPack = () => member.machine.protocol.isEtcds;
   const background = new BackgroundWork(clock, () => member.counters.pendingProposals());
   const watchable = new WatchableStore(store, {
     defer: (fn) => clock.defer(fn),
-    background: (slice) => background.run(slice),
+    background: (slice, isUrgent) => background.run(slice, isUrgent),
     logBytes: tuning.watchLogBytes,
   });
-  return { member, node, store, backend, wal, services: servicesOf(member, watchable, tuning, ports) };
+  const services = servicesOf(member, watchable, tuning, ports);
+  return { member, node, retention, store, backend, wal, services };
 }
 
 function servicesOf(

@@ -1,4 +1,6 @@
-/** What differs from seed to seed. Faults are drawn with zero among their rates, so that seeds differ in kind. */
+/**
+ * Options that differ from seed to seed. Faults are drawn with zero among their rates, so that seeds differ in kind.
+ */
 import type { Prng } from '../stdx/index.js';
 import { drawNetwork, type NetworkOptions } from './network/options.js';
 
@@ -49,6 +51,9 @@ export interface MemberTuning {
   readonly watchLogBytes: number;
   readonly progressNotifyMs: number;
   readonly writesEachAcknowledgement?: boolean;
+  /** Keys in a slice of a long request, and the pause behind it; default: as on a server. */
+  readonly sliceKeys?: number;
+  readonly applyPauseMs?: number;
   /** Sizes of the log's segments; default: those of a server. */
   readonly segments?: { readonly segmentBytesFirst: number; readonly segmentBytesMax: number };
 }
@@ -140,4 +145,13 @@ export function drawOptions(prng: Prng): SimulationOptions {
     network: drawNetwork(prng),
     writeMsMax: prng.pick([0.1, 1, 10, 40]),
   };
+}
+
+/** Long enough that heartbeats and requests fall between two slices. */
+const SLICE_PAUSE_MS = 15;
+
+/** The same run with slices of `sliceKeys` keys; 0: with those of a server. */
+export function withSlices(options: SimulationOptions, sliceKeys: number): SimulationOptions {
+  if (sliceKeys === 0) return options;
+  return { ...options, member: { ...options.member, sliceKeys, applyPauseMs: SLICE_PAUSE_MS } };
 }

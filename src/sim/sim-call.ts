@@ -33,7 +33,7 @@ export class SimCall implements StreamCall {
     this.#listener = listener;
   }
 
-  /** Only who calls; the name is its own proof. */
+  /** The caller's name alone, which is its own proof. */
   metadata(name: string): string | undefined {
     return name === 'token' ? this.#user : undefined;
   }
@@ -57,6 +57,11 @@ export class SimCall implements StreamCall {
   send(message: Uint8Array, start: number, end: number): boolean {
     if (this.finished) return true;
     return this.#listener.message(copyOf(message.subarray(start, end)));
+  }
+
+  sendPieces(pieces: readonly Piece[]): boolean {
+    const message = joinPieces(pieces);
+    return this.send(message, 0, message.length);
   }
 
   finish(code: number, message: string): void {

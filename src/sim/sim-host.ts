@@ -6,8 +6,15 @@
 import type { Sha1 } from '../membership/index.js';
 import type { ReplaceableBackend } from '../mvcc/index.js';
 import type { Disk, LogLevel, LogSink, Random } from '../platform/index.js';
-import type { Message, TraceEvent } from '../raft/index.js';
-import { BootstrapError, type RaftChoices } from '../server/index.js';
+import type { Entry, Message, TraceEvent } from '../raft/index.js';
+import {
+  BootstrapError,
+  type Member,
+  type NetworkIdentity,
+  type PeerNetwork,
+  type RaftChoices,
+  VersionMonitor,
+} from '../server/index.js';
 import { AssertionError, assert, type Prng } from '../stdx/index.js';
 import { MemoryBackend, MemoryDisk } from '../storage/index.js';
 import type { ServiceTable } from '../transport/index.js';
@@ -16,14 +23,16 @@ import { MemberCheck } from './check/member-check.js';
 import type { RaftTraffic } from './check/raft-traffic.js';
 import type { EventQueue } from './event-queue.js';
 import type { FaultCounts } from './fault-counts.js';
-import { type MemberProcess, openProcess } from './member-process.js';
+import { type MemberProcess, openProcess, type ProcessPorts } from './member-process.js';
 import type { Machine } from './network/machine.js';
-import { type Identity, SimPeerNetwork } from './network/peer-network.js';
+import { SimPeerNetwork } from './network/peer-network.js';
 import { type ClusterNews, SimHttp } from './network/sim-http.js';
 import type { SimNetwork } from './network/sim-network.js';
 import type { SimulationOptions } from './options.js';
 import { SimCall, type SimCallListener } from './sim-call.js';
 import { SimClock } from './sim-clock.js';
+import { SimEtcdNetwork } from './web/sim-etcd-network.js';
+import type { SimWeb } from './web/sim-web.js';
 
 /** Puts something between the member and its surroundings, to see whether the simulator notices a broken part. */
 export interface PortWrappers {
@@ -34,11 +43,13 @@ export interface PortWrappers {
   beforeRestart?(disk: MemoryDisk, prng: Prng): void;
 }
 
-/** What all hosts of a run share. */
+/** Parts that all hosts of a run share. */
 export interface HostParts {
   readonly queue: EventQueue;
   readonly network: SimNetwork;
-  /** What the member at an address would tell a joiner. */
+  /** Members speak over it if they speak as etcd's do. */
+  readonly web?: SimWeb | undefined;
+  /** The answer of the member at an address to a joiner. */
   readonly newsAt: (address: number) => ClusterNews | undefined;
   readonly traffic: RaftTraffic;
   readonly applied: AppliedLog;
@@ -48,6 +59,8 @@ export interface HostParts {
   readonly options: Pick<SimulationOptions, 'member' | 'writeMsMax'>;
   readonly counts: FaultCounts;
   readonly sha1: Sha1;
+  readonly etcdProtocol?: ProcessPorts['etcdProtocol'];
+  readonly changesProtocol?: boolean;
   readonly wrappers: PortWrappers;
   /** Default: yes. */
   readonly preVote?: boolean;
@@ -55,11 +68,11 @@ export interface HostParts {
   /** How long a write takes that takes `msMax` at most; default: anything up to that. */
   readonly writeMs?: (msMax: number) => number;
   readonly observer?: HostObserver | undefined;
-  /** Told of what must not happen in callbacks whose exceptions the member would take for its own. */
+  /** Takes errors in callbacks whose exceptions the member would take for its own. */
   readonly fail: (error: Error) => void;
 }
 
-/** Who looks at machines; changes nothing, unless it is to see what becomes of it. */
+/** Looks at machines; changes nothing, unless it is to see the effect. */
 export interface HostObserver {
   trace(host: SimHost, event: TraceEvent): void;
   /** A life is about to take part. */
@@ -69,7 +82,7 @@ export interface HostObserver {
 /** How a life ends: with the page cache lost or not. */
 export type Death = 'power-failure' | 'kill';
 
-/** What an operator says when a member is started for the first time. */
+/** An operator's settings for a member's first start. */
 export interface FirstStart {
   readonly initialCluster: ReadonlyMap<string, readonly string[]>;
   readonly initialClusterState: 'new' | 'existing';
@@ -78,6 +91,14 @@ export interface FirstStart {
 export interface HostSettings {
   readonly name: string;
   readonly address: number;
+}
+
+/** The way of one life to the others. */
+interface NetworkEnd extends PeerNetwork {
+  /** This member's own version; undefined if the protocol has none. */
+  readonly version?: () => string;
+  /** The process is gone; without power its system is, too. */
+  die(hasPower: boolean): void;
 }
 
 const LOG_LINES_KEPT = 40;
@@ -112,12 +133,12 @@ export class SimHost implements Machine {
   #process: MemberProcess | undefined;
   /** With what a life on these disks has begun. */
   #lastStart: FirstStart | undefined;
-  #end: SimPeerNetwork | undefined;
+  #end: NetworkEnd | undefined;
   /** Changes when a life begins and when it ends. */
   #life = 0;
   #lives = 0;
   #pausedUntil = 0;
-  /** What waits for the end of a pause without one. */
+  /** Work that waits for the end of a pause without one. */
   #asleep: (() => void)[] = [];
   readonly #check: MemberCheck;
 
@@ -159,7 +180,6 @@ export class SimHost implements Machine {
     return this.#life;
   }
 
-  /** How many lives there were. */
   get lives(): number {
     return this.#lives;
   }
@@ -168,7 +188,7 @@ export class SimHost implements Machine {
     return this.#process;
   }
 
-  /** Who runs here; undefined while nobody does. */
+  /** The id of the member that runs here; undefined while none does. */
   get memberId(): bigint | undefined {
     return this.#process?.member.options.memberId;
   }
@@ -220,6 +240,7 @@ export class SimHost implements Machine {
     // Once there is a log, settings count for nothing.
     const firstStart = this.firstStart() ?? this.#lastStart;
     if (firstStart === undefined) return this.onDown?.();
+    this.#parts.web?.lightUp(this.address);
     this.state = 'starting';
     this.#lives++;
     const life = ++this.#life;
@@ -230,7 +251,18 @@ export class SimHost implements Machine {
   }
 
   async #open(life: number, firstStart: FirstStart): Promise<void> {
-    const { options, prng, wrappers, sha1, applied, traffic, network, newsAt, fail, observer } = this.#parts;
+    const {
+      options,
+      prng,
+      wrappers,
+      sha1,
+      traffic,
+      network,
+      newsAt,
+      observer,
+      etcdProtocol,
+      changesProtocol = false,
+    } = this.#parts;
     const { name } = this;
     const trace = observer === undefined ? null : (event: TraceEvent) => observer.trace(this, event);
     const later = (fn: () => void): void => this.later(0, 'wrapper', fn);
@@ -250,17 +282,19 @@ export class SimHost implements Machine {
       random,
       sink: this.#sink(),
       sha1,
-      http: new SimHttp(network, this, newsAt),
-      openNetwork: (self) => this.#openNetwork(self),
+      http: new SimHttp(network, this, newsAt, etcdProtocol !== undefined && !changesProtocol),
+      etcdProtocol,
+      changesProtocol,
+      openNetwork: (self) => this.#openNetwork(self, random, firstStart.initialCluster.get(name) ?? []),
       events: {
         onFatal: (error) => this.#onFatal(error),
         onRemoved: () => this.#onRemoved(),
       },
+      observer: { applied: (entry, revision) => this.#noteApplied(entry, revision) },
     });
     if (life !== this.#life) return;
     const { member } = opened;
     traffic.restarted(member.raftStatus());
-    applied.observe(member.machine, name, fail);
     this.#process = { ...opened, services: wrappers.services?.(opened.services) ?? opened.services };
     observer?.opened(this, opened);
     this.#check.forget();
@@ -268,12 +302,47 @@ export class SimHost implements Machine {
     this.state = 'joining';
     await member.start();
     if (life !== this.#life || this.state !== 'joining') return;
+    this.#watchVersions(member);
     this.state = 'up';
     this.onUp?.();
   }
 
-  #openNetwork(self: Identity): SimPeerNetwork {
-    this.#end = new SimPeerNetwork(this.#parts.network, this, self, (message) => this.#overhear(message));
+  /** As in a server: the leader looks after the version that all members speak. */
+  #watchVersions(member: Member): void {
+    const { questions, version } = this.#end ?? {};
+    if (questions === undefined || version === undefined) return;
+    new VersionMonitor(member, questions, { clock: this.clock, sink: this.#sink() }, version).start();
+  }
+
+  /** A violation is not the member's own error. */
+  #noteApplied(entry: Entry, revision: number): void {
+    const { applied, fail } = this.#parts;
+    try {
+      applied.note(this.name, entry, revision);
+    } catch (error) {
+      fail(error as Error);
+    }
+  }
+
+  #openNetwork(self: NetworkIdentity, random: Random, peerUrls: readonly string[]): NetworkEnd {
+    const { network, web, options } = this.#parts;
+    const eavesdrop = (message: Message): void => this.#overhear(message);
+    if (web === undefined) {
+      this.#end = new SimPeerNetwork(network, this, self, eavesdrop);
+      return this.#end;
+    }
+    this.#end = new SimEtcdNetwork({
+      web,
+      machine: this,
+      self,
+      peerUrls,
+      state: () => this.#process?.member.machine,
+      clock: this.clock,
+      random,
+      log: this.#sink(),
+      electionMs: options.member.electionMs,
+      eavesdrop,
+    });
     return this.#end;
   }
 
@@ -302,7 +371,7 @@ export class SimHost implements Machine {
   #onStartFailed(error: Error, firstStart: FirstStart): void {
     const { counts, fail } = this.#parts;
     counts.failedStarts++;
-    // What a joiner is told may be old.
+    // A joiner's information may be old.
     const isMisled = firstStart.initialClusterState === 'existing' && error instanceof BootstrapError;
     if (!(this.mayFail || isMisled) || error instanceof AssertionError) fail(error);
     this.die('kill');
@@ -320,7 +389,7 @@ export class SimHost implements Machine {
     });
   }
 
-  /** A server that was removed ends itself; whoever starts it again will see the same. */
+  /** A server that was removed ends itself, and so it does after each further start. */
   #onRemoved(): void {
     this.#parts.counts.removedStops++;
     const life = this.#life;
@@ -337,7 +406,7 @@ export class SimHost implements Machine {
     this.state = 'down';
     this.#process = undefined;
     this.#check.forget();
-    this.#end?.stop();
+    this.#end?.die(death === 'kill');
     this.#end = undefined;
     this.#pausedUntil = 0;
     this.#asleep = [];

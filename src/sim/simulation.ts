@@ -5,6 +5,7 @@
  */
 import type { Sha1 } from '../membership/index.js';
 import { Prng } from '../stdx/index.js';
+import { ProtocolChange, RequestKind } from '../wire/index.js';
 import { AppliedLog } from './check/applied-log.js';
 import { checkHash } from './check/check-hash.js';
 import { checkLeases } from './check/check-leases.js';
@@ -17,14 +18,16 @@ import { Truth } from './check/truth.js';
 import { EventHash } from './event-hash.js';
 import { EventQueue } from './event-queue.js';
 import { type FaultCounts, noFaults } from './fault-counts.js';
+import type { ProcessPorts } from './member-process.js';
 import { ClusterNemesis } from './nemesis/cluster-nemesis.js';
 import { HostNemesis } from './nemesis/host-nemesis.js';
 import type { ClusterNews } from './network/sim-http.js';
 import { SimNetwork } from './network/sim-network.js';
-import { drawOptions, type SimulationOptions } from './options.js';
+import { drawOptions, type SimulationOptions, withSlices } from './options.js';
 import { settle } from './settle.js';
 import { type HostObserver, type HostParts, type PortWrappers, SimHost } from './sim-host.js';
 import { Violation } from './violation.js';
+import { SimWeb } from './web/sim-web.js';
 import { AuthAdmin } from './workload/auth-admin.js';
 import { AuthGuest } from './workload/auth-guest.js';
 import { Client, type ClientParts, pickServing, send } from './workload/client.js';
@@ -39,6 +42,10 @@ export interface SimulationInput {
   /** Simulated time under faults. */
   readonly minutes: number;
   readonly sha1: Sha1;
+  /** If it is there, members speak as etcd's do: their log and their states are in etcd's words. */
+  readonly etcdProtocol?: ProcessPorts['etcdProtocol'];
+  /** The cluster begins with Quoin's own protocol, and goes over to etcd's on the way. */
+  readonly changesProtocol?: boolean;
   /** Called between two events, and waited for; default: {@link settle}. `label`: of the event that has just happened. */
   readonly settle?: (label: string) => Promise<void>;
   readonly wrappers?: PortWrappers;
@@ -46,10 +53,15 @@ export interface SimulationInput {
   readonly leaseClients?: number;
   /** Users whose rights come and go, beside the others; default: none, and no auth. */
   readonly guests?: number;
+  /**
+   * Requests on more keys than these are applied in slices, between which time passes: clients read, faults happen. Default: as
+   * on a server.
+   */
+  readonly sliceKeys?: number;
   readonly observer?: SimulationObserver;
 }
 
-/** What there is to look at in a run. */
+/** The observable parts of a run. */
 export interface ObservedWorld {
   readonly queue: EventQueue;
   readonly hash: EventHash;
@@ -89,14 +101,14 @@ export interface SimulationResult {
   readonly watchEvents: number;
   readonly compactions: number;
   readonly leases: LeaseCounts;
-  /** How often the guests lost their rights, and how often they were told so. */
+  /** Revocations of the guests' rights, and refusals for lack of them. */
   readonly revocations: number;
   readonly denials: number;
 }
 
 /** After the last fault a read and then a put must succeed within so many election time-outs... */
 const RECOVERY_ELECTIONS_MAX = 10;
-/** ...and the time in which everybody has started again. */
+/** ...and the time in which all machines have started again. */
 const RESTART_MS_MAX = 10_000;
 /** Then requests of operators run out, and machines that were removed are switched off. */
 const SETTLE_MS_MAX = 60_000;
@@ -105,9 +117,12 @@ const CATCH_UP_MS = 5000;
 /** Hashing the whole store at every start would take most of the time. */
 const HASH_CHANCE = 0.25;
 const LOG_LINES_SHOWN = 60;
+/** After this long a member knows of a message that was lost. */
+const REPORT_MS_MAX = 12_000;
 const ALL_KEYS = new Uint8Array([0]);
 const PROBING = { thinkMsMax: 300, timeoutMs: 150 };
 const WATCH_MOVE_MS_MAX = 20_000;
+const PROTOCOL_CHANGE_MS_MAX = 20_000;
 const LEASES_PER_CLIENT_MAX = 1_000_000;
 /** A whole minute has a third as many; what goes on so long without time passing never ends. */
 const EVENTS_AT_ONCE_MAX = 100_000;
@@ -126,6 +141,8 @@ class Simulation {
   readonly #applied = new AppliedLog();
   readonly #touched = new Set<SimHost>();
   readonly #generator: RequestGenerator;
+  /** Members of etcd's kind speak over it. */
+  readonly #web: SimWeb | undefined;
   readonly #hosts: readonly SimHost[];
   readonly #nemeses: readonly HostNemesis[];
   readonly #clusterNemesis: ClusterNemesis;
@@ -144,12 +161,15 @@ class Simulation {
   constructor(input: SimulationInput) {
     this.#input = input;
     this.#prng = new Prng(input.seed);
-    this.#options = drawOptions(this.#prng);
+    this.#options = withSlices(drawOptions(this.#prng), input.sliceKeys ?? 0);
     const queue = this.#queue;
     const prng = this.#prng;
     const counts = this.#counts;
     const { fail } = this;
     const network = new SimNetwork({ queue, prng, counts, options: this.#options.network, fail });
+    // During a change both protocols are spoken: there the simulated network passes messages, whatever their form.
+    const isWeb = input.etcdProtocol !== undefined && input.changesProtocol !== true;
+    this.#web = isWeb ? new SimWeb(network) : undefined;
     this.#hosts = this.#makeHosts(network);
     input.observer?.begins({
       queue,
@@ -195,6 +215,7 @@ class Simulation {
       for (const client of this.#leaseClients) client.start();
       for (const guest of this.#guests) guest.start();
       this.#clusterNemesis.start();
+      if (this.#input.changesProtocol === true) this.#changeProtocol();
       await this.#runUntil(() => false, this.#input.minutes * 60_000);
       await this.#recover();
       if (this.#violation === undefined) this.#checkAll();
@@ -208,6 +229,7 @@ class Simulation {
     const parts: HostParts = {
       queue: this.#queue,
       network,
+      web: this.#web,
       newsAt: (address) => this.#newsAt(address),
       traffic: this.#traffic,
       applied: this.#applied,
@@ -217,6 +239,8 @@ class Simulation {
       counts: this.#counts,
       raft: { bytesPerMessageMax: this.#options.appendBytesMax },
       sha1: this.#input.sha1,
+      etcdProtocol: this.#input.etcdProtocol,
+      changesProtocol: this.#input.changesProtocol === true,
       wrappers: this.#input.wrappers ?? {},
       observer: this.#input.observer,
       fail: this.fail,
@@ -226,7 +250,24 @@ class Simulation {
     return names.map((name) => new SimHost(parts, { name, address: network.addAddress() }));
   }
 
-  /** What the member at an address tells a joiner. */
+  /** Whoever takes itself for the leader proposes it, now and then, until a member has seen it. */
+  #changeProtocol(): void {
+    const delay = this.#prng.float() * PROTOCOL_CHANGE_MS_MAX;
+    this.#queue.after(delay, 'change-protocol', () => {
+      const members = this.#hosts
+        .map((host) => host.process?.member)
+        .filter((member) => member !== undefined);
+      if (members.some(({ machine }) => machine.protocol.isEtcds)) return;
+      const body = ProtocolChange.toBytes({ protocol: 'etcd' });
+      const waiter = { reply: () => {}, finish: () => {} };
+      for (const member of members) {
+        if (member.isLeader) member.propose(RequestKind.PROTOCOL_CHANGE, body, 0, body.length, waiter);
+      }
+      this.#changeProtocol();
+    });
+  }
+
+  /** The answer of the member at an address to a joiner. */
   #newsAt(address: number): ClusterNews | undefined {
     const member = this.#hosts[address]!.process?.member;
     return member && { clusterId: member.options.clusterId, members: member.machine.cluster.list() };
@@ -311,7 +352,7 @@ class Simulation {
   #onUp(host: SimHost): void {
     host.process!.store.validate();
     if (this.#prng.chance(HASH_CHANCE)) this.#sampleHash(host);
-    // What a life begins with is read before anything else, and judged like any other answer.
+    // The state that a life begins with is read before anything else, and judged like any other answer.
     const { timeoutMs } = this.#options.workload;
     send(this.#parts, { host, request: this.#generator.everything(), timeoutMs }, () => {});
     for (const client of this.#clients) client.wake();
@@ -339,7 +380,7 @@ class Simulation {
     return isDone();
   }
 
-  /** Liveness: without faults a change is soon possible again, and every member and everybody hears of all changes. */
+  /** Liveness: without faults a change is soon possible again, and every member and watcher hears of all changes. */
   async #recover(): Promise<void> {
     this.#clusterNemesis.stop();
     for (const nemesis of this.#nemeses) nemesis.stop();
@@ -352,7 +393,7 @@ class Simulation {
     const msMax = RECOVERY_ELECTIONS_MAX * this.#options.member.electionMs + RESTART_MS_MAX;
     let isDone = false;
     const request = { kind: 'put', put: this.#generator.put(ALL_KEYS, false) } as const;
-    // A read comes first: it must not need a change of anybody to be answered.
+    // A read comes first: it must be answered without any change.
     this.#insist(this.#generator.everything(), () => {
       this.#insist(request, () => {
         isDone = true;
@@ -380,10 +421,10 @@ class Simulation {
     });
   }
 
-  /** Whether all members serve, and have applied the same. */
+  /** True if all members serve, and have applied the same. */
   #areEqual(): boolean {
     if (!this.#operator.isSettled) return false;
-    // Leases that nobody keeps alive any more go on ending, and each makes a revision.
+    // Leases without keep-alives go on ending, and each makes a revision.
     const isQuiet = this.#hosts.every((host) => (host.process?.member.machine.lessor.count ?? 0) === 0);
     if (!isQuiet) return false;
     const members = this.#hosts.filter((host) => !host.isAbsent);
@@ -396,13 +437,15 @@ class Simulation {
   #checkAll(): void {
     const serving = this.#hosts.filter((host) => host.state === 'up');
     for (const host of serving) this.#sampleHash(host);
+    const ids = serving.map((host) => host.memberId!);
+    this.#web?.deliveries.check(ids, this.#queue.now - REPORT_MS_MAX);
     checkLeases(serving.map((host) => host.process!.member.machine));
     const truth = new Truth(this.#observer.record);
     const open = new Set(this.#watches.map((watch) => watch.record));
     for (const record of this.#session.watches) checkWatch(truth, record, open.has(record));
     for (const sample of this.#session.hashes) checkHash(truth, sample);
     this.#rights.check(truth);
-    new OperationCheck(truth).check(this.#session.operations);
+    new OperationCheck(truth, this.#input.etcdProtocol !== undefined).check(this.#session.operations);
   }
 
   /** Of all hosts, by time, each line beginning with it. */

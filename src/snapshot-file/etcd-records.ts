@@ -2,17 +2,13 @@
  * The records of etcd's that Quoin keeps in another shape: members and the voting configuration are JSON there, the
  * applied index big-endian.
  */
-import type { Cluster, Member } from '../membership/index.js';
+import { encodeMemberJson } from '../etcd-log/index.js';
+import type { Cluster } from '../membership/index.js';
 import type { ConfState } from '../raft/index.js';
 import { encodeUtf8 } from '../stdx/index.js';
+import type { DowngradeTarget } from '../wire/index.js';
 
 export type EtcdRecord = readonly [key: Uint8Array, value: Uint8Array];
-
-/**
- * What the file says of the cluster's version: one that every etcd from 3.5 on starts from. A higher one would keep
- * etcd 3.5 from starting, and newer versions raise it by themselves.
- */
-const CLUSTER_VERSION = '3.5.0';
 
 function uint64(value: number): Uint8Array {
   const bytes = new Uint8Array(8);
@@ -42,14 +38,6 @@ function encodeConfState(conf: ConfState): string {
   return `{${fields.join(',')}}`;
 }
 
-function encodeMember(member: Member): string {
-  const fields = [`"id":${member.id}`, `"peerURLs":${JSON.stringify(member.peerUrls)}`];
-  if (member.isLearner) fields.push('"isLearner":true');
-  if (member.name !== '') fields.push(`"name":${JSON.stringify(member.name)}`);
-  if (member.clientUrls.length > 0) fields.push(`"clientURLs":${JSON.stringify(member.clientUrls)}`);
-  return `{${fields.join(',')}}`;
-}
-
 /** Of the bucket `meta`, all but the compaction marks; keys ascend. */
 export function metaRecords(index: number, term: number, conf: ConfState): EtcdRecord[] {
   return [
@@ -59,8 +47,10 @@ export function metaRecords(index: number, term: number, conf: ConfState): EtcdR
   ];
 }
 
-export function clusterRecords(): EtcdRecord[] {
-  return [record('clusterVersion', CLUSTER_VERSION)];
+export function clusterRecords(version: string, { enabled, version: target }: DowngradeTarget): EtcdRecord[] {
+  const records = [record('clusterVersion', version)];
+  if (enabled) records.push(record('downgrade', JSON.stringify({ 'target-version': target, enabled })));
+  return records;
 }
 
 /** By ascending text of the id, which has no leading zeros. */
@@ -72,7 +62,7 @@ function byIdText(ids: readonly bigint[], value: (id: bigint) => string): EtcdRe
 
 export function memberRecords(cluster: Cluster): EtcdRecord[] {
   const ids = cluster.list().map((member) => member.id);
-  return byIdText(ids, (id) => encodeMember(cluster.get(id)!));
+  return byIdText(ids, (id) => encodeMemberJson(cluster.get(id)!));
 }
 
 export function removedMemberRecords(cluster: Cluster): EtcdRecord[] {

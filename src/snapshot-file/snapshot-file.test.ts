@@ -3,9 +3,19 @@ import { test } from 'node:test';
 import { BoltFile, bytesSource } from '../bolt/index.js';
 import { Cluster, type Member } from '../membership/index.js';
 import { type Backend, Store, TABLES } from '../mvcc/index.js';
-import { Persisted } from '../state-machine/index.js';
-import { ByteWriter, concatBytes, copyOf, EMPTY_BYTES, encodeUtf8, Prng, toHex } from '../stdx/index.js';
+import { LONG_USERS_KEY, Persisted, packRecords } from '../state-machine/index.js';
+import {
+  ByteWriter,
+  concatBytes,
+  copyOf,
+  decodeUtf8,
+  EMPTY_BYTES,
+  encodeUtf8,
+  Prng,
+  toHex,
+} from '../stdx/index.js';
 import { MemoryBackend } from '../storage/index.js';
+import { User } from '../wire/index.js';
 import { compactionMark } from './key-records.js';
 import { SnapshotError } from './snapshot-error.js';
 import { importSnapshot } from './snapshot-import.js';
@@ -103,6 +113,35 @@ function opened(backend: Backend): Store {
   store.restore();
   return store;
 }
+
+test('users with long names stand in their order in the file, and come back', async () => {
+  const { backend } = await filled(new Prng(1));
+  const userOf = (name: string): Uint8Array => User.toBytes(User.create({ name: encodeUtf8(name) }));
+  const names = ['a', `b${'b'.repeat(3000)}`, `b${'b'.repeat(4000)}`, 'c', `d${'d'.repeat(2000)}`, 'user'];
+  await backend.commit((tx) => {
+    for (const name of names) if (name.length === 1) tx.put('auth', encodeUtf8(`u${name}`), userOf(name));
+    const long = names.filter((name) => name.length > 1000).map(userOf);
+    tx.put('auth', LONG_USERS_KEY, packRecords(long));
+  });
+  const file = open(fileOf(backend, 100, 10_000));
+  const found: string[] = [];
+  for (const cursor = file.bucket(encodeUtf8('authUsers'))!; cursor.next(); ) {
+    found.push(decodeUtf8(cursor.buf, cursor.keyStart, cursor.keyEnd));
+  }
+  assert.deepEqual(found, names);
+  const copy = new MemoryBackend();
+  await importSnapshot(file, copy, OPTIONS);
+  assert.deepEqual(content(copy), content(backend));
+});
+
+test('a state in which auth was never used has its first revision in the file', () => {
+  const cursor = open(fileOf(new MemoryBackend(), 100, 1e6)).bucket(encodeUtf8('auth'))!;
+  assert.ok(cursor.next());
+  assert.deepEqual(
+    [...cursor.buf.subarray(cursor.keyStart, cursor.valueEnd)],
+    [...encodeUtf8('authRevision'), 0, 0, 0, 0, 0, 0, 0, 1],
+  );
+});
 
 test('a state comes back from its file, whatever the slices', async () => {
   for (let seed = 1; seed <= 40; seed++) {

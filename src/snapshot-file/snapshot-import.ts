@@ -7,11 +7,18 @@ import { type BoltCursor, type BoltFile, isBucket } from '../bolt/index.js';
 import { Cluster, type Member } from '../membership/index.js';
 import type { Backend, Table } from '../mvcc/index.js';
 import { EMPTY_CONF_STATE } from '../raft/index.js';
-import { type Identity, Persisted } from '../state-machine/index.js';
-import { copyOf, decodeUtf8, encodeUtf8 } from '../stdx/index.js';
-import { COPIED_BUCKETS, FINISHED_COMPACTION, OTHER_BUCKETS, SCHEDULED_COMPACTION } from './buckets.js';
+import { type Identity, KEY_NAME_BYTES_MAX, Persisted, packRecords } from '../state-machine/index.js';
+import { copyOf, decodeUtf8, encodeUtf8, equalBytes } from '../stdx/index.js';
+import {
+  COPIED_BUCKETS,
+  type CopiedBucket,
+  FINISHED_COMPACTION,
+  FIRST_AUTH_REVISION,
+  OTHER_BUCKETS,
+  SCHEDULED_COMPACTION,
+} from './buckets.js';
 import { compactionMark, KeyRecords, mainRevisionOf } from './key-records.js';
-import { IMPORT_BYTES, IMPORT_RECORDS, NAME_BYTES_MAX } from './limits.js';
+import { IMPORT_BYTES, IMPORT_RECORDS } from './limits.js';
 import { SnapshotError } from './snapshot-error.js';
 
 export interface ImportOptions {
@@ -26,7 +33,7 @@ export interface Imported {
   readonly revision: number;
   /** −1: never compacted. */
   readonly compactRevision: number;
-  /** What the file's newest revision was. */
+  /** The file's newest revision. */
   readonly revisionBefore: number;
   /** Buckets that Quoin knows nothing of. */
   readonly unknownBuckets: readonly string[];
@@ -45,13 +52,26 @@ export async function importSnapshot(
   return imported;
 }
 
+/** Where the records of a file go, one after the other; they must not change any more. */
+export interface RecordTarget {
+  add(table: Table, key: Uint8Array, value: Uint8Array): void;
+  /** True if the next record has to wait for {@link flush}. */
+  readonly isFull: boolean;
+  /** Takes care of what it was given; called at the end, too. */
+  flush(): Promise<void>;
+}
+
 /** All but the membership, without which it is no state yet. */
-export async function importRecords(
+export function importRecords(file: BoltFile, backend: Backend, bumpRevision: number): Promise<Imported> {
+  return copyRecords(file, new Batch(backend), bumpRevision);
+}
+
+/** As {@link importRecords}. */
+export async function copyRecords(
   file: BoltFile,
-  backend: Backend,
+  batch: RecordTarget,
   bumpRevision: number,
 ): Promise<Imported> {
-  const batch = new Batch(backend);
   const keys = new KeyRecords();
   const marks = new Map<string, number>();
   const unknownBuckets: string[] = [];
@@ -61,7 +81,7 @@ export async function importRecords(
     const copied = COPIED_BUCKETS.find((bucket) => bucket.name === name);
     if (copied !== undefined) {
       const accept = name === 'key' ? keys : undefined;
-      await copyBucket(file.bucketAt(buckets), copied.table, copied.prefix, accept, batch);
+      await copyBucket(file.bucketAt(buckets), copied, accept, batch);
     } else if (name === 'meta') {
       readMarks(file.bucketAt(buckets), marks);
     } else if (!OTHER_BUCKETS.includes(name)) {
@@ -79,21 +99,32 @@ export async function importRecords(
 
 async function copyBucket(
   cursor: BoltCursor,
-  table: Table,
-  prefix: string,
+  { name, table, prefix, longKey }: CopiedBucket,
   keys: KeyRecords | undefined,
-  batch: Batch,
+  batch: RecordTarget,
 ): Promise<void> {
+  const long: Uint8Array[] = [];
   while (cursor.next()) {
     const { buf, keyStart, keyEnd, valueEnd } = cursor;
     const key = copyOf(buf, keyStart, keyEnd);
     const value = buf.subarray(keyEnd, valueEnd);
     if (isBucket(cursor)) cursor.page.fail('it holds a bucket where etcd has none');
-    if (key.length > NAME_BYTES_MAX) throw new SnapshotError(`a key of table ${table} is too long for Quoin`);
+    if (key.length > KEY_NAME_BYTES_MAX) {
+      if (longKey === undefined) throw new SnapshotError(`a key of bucket ${table} is too long`);
+      long.push(value);
+      continue;
+    }
     if (keys !== undefined && !keys.accept(key, value)) continue;
+    if (name === 'auth' && isFirstAuthRevision(key, value)) continue;
     batch.add(table, prefix === '' ? key : encodePrefixed(prefix, key), value);
     if (batch.isFull) await batch.flush();
   }
+  if (longKey !== undefined && long.length > 0) batch.add(table, longKey, packRecords(long));
+}
+
+/** Left out, so that a member that was sent its state has the same Hash as one that applied the log. */
+function isFirstAuthRevision(key: Uint8Array, value: Uint8Array): boolean {
+  return equalBytes(key, encodeUtf8(FIRST_AUTH_REVISION.key)) && equalBytes(value, FIRST_AUTH_REVISION.value);
 }
 
 function encodePrefixed(prefix: string, key: Uint8Array): Uint8Array {
@@ -124,7 +155,7 @@ async function writeMembership(backend: Backend, { identity, members }: ImportOp
 }
 
 /** Gathers records and commits them many at a time. */
-class Batch {
+class Batch implements RecordTarget {
   readonly #backend: Backend;
   #records: TableRecord[] = [];
   #bytes = 0;

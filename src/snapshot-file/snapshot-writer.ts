@@ -13,9 +13,13 @@ export class SnapshotFileWriter {
   readonly #layout = new BoltLayout();
   readonly #measuring: BucketVisitor = {
     beginBucket: (name) => this.#layout.beginBucket(name),
-    add: (key, value) => this.#layout.add(key, value.length),
+    add: (key, value) => {
+      this.#layout.add(key, value.length);
+      this.#records++;
+    },
     endBucket: () => this.#layout.endBucket(),
   };
+  #records = 0;
   #writer: BoltWriter | undefined;
 
   /** The view stays open, and unchanged, until the file is written. */
@@ -34,6 +38,11 @@ export class SnapshotFileWriter {
   /** Bytes of the file; known after the first pass. */
   get fileBytes(): number {
     return this.#layout.fileBytes;
+  }
+
+  /** Records of all buckets; known after the first pass. */
+  get recordCount(): number {
+    return this.#records;
   }
 
   /**

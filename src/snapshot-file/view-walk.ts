@@ -1,9 +1,16 @@
 /** Walks a view of a backend as etcd's buckets, in slices, as often as it is begun. */
 import { Cluster } from '../membership/index.js';
 import type { BackendReader } from '../mvcc/index.js';
-import { Persisted } from '../state-machine/index.js';
-import { copyOf, encodeUtf8 } from '../stdx/index.js';
-import { COPIED_BUCKETS, type CopiedBucket, FINISHED_COMPACTION, SCHEDULED_COMPACTION } from './buckets.js';
+import { Downgrade, nameOfRecord, Persisted, unpackRecords } from '../state-machine/index.js';
+import { compareBytes, copyOf, encodeUtf8 } from '../stdx/index.js';
+import {
+  COPIED_BUCKETS,
+  type CopiedBucket,
+  FINISHED_COMPACTION,
+  FIRST_AUTH_REVISION,
+  SCHEDULED_COMPACTION,
+} from './buckets.js';
+import { clusterVersionOf } from './cluster-version.js';
 import {
   clusterRecords,
   type EtcdRecord,
@@ -12,7 +19,7 @@ import {
   removedMemberRecords,
 } from './etcd-records.js';
 
-/** Told of every bucket and record in order. Views are valid during the call. */
+/** Takes every bucket and record in order. Views are valid during the call. */
 export interface BucketVisitor {
   beginBucket(name: Uint8Array): void;
   add(key: Uint8Array, value: Uint8Array): void;
@@ -84,10 +91,41 @@ function endOf({ prefix }: CopiedBucket): Uint8Array | undefined {
   return prefix === '' ? undefined : Uint8Array.of(prefix.charCodeAt(0) + 1);
 }
 
+/** Where there are long names, all records of the bucket are put in order at once: they are not many. */
+function withLongNames(view: BackendReader, bucket: CopiedBucket): WalkedBucket {
+  const { table, longKey } = bucket;
+  const packed = longKey && view.get(table, longKey);
+  if (packed === undefined) return bucket;
+  const records: EtcdRecord[] = unpackRecords(copyOf(packed)).map((record) => [nameOfRecord(record), record]);
+  return withRecords(view, bucket, records);
+}
+
+/**
+ * The first revision of users and roles is not stored. A running etcd that is sent a file without one counts from 0, and the
+ * others refuse as too old the writes that it acknowledges.
+ */
+function withAuthRevision(view: BackendReader, bucket: CopiedBucket): WalkedBucket {
+  const { key, value } = FIRST_AUTH_REVISION;
+  if (view.get(bucket.table, encodeUtf8(bucket.prefix + key)) !== undefined) return bucket;
+  return withRecords(view, bucket, [[encodeUtf8(key), value]]);
+}
+
+/** The bucket's own records are added to `records`. */
+function withRecords(view: BackendReader, bucket: CopiedBucket, records: EtcdRecord[]): WalkedBucket {
+  const { name, table, prefix } = bucket;
+  view.scan(table, encodeUtf8(prefix), endOf(bucket), (key, value) => {
+    records.push([copyOf(key, 1), copyOf(value)]);
+    return true;
+  });
+  return { name, records: records.sort(([a], [b]) => compareBytes(a, b)) };
+}
+
 function bucketsOf(view: BackendReader): WalkedBucket[] {
   const cluster = new Cluster();
   const persisted = new Persisted(cluster);
   persisted.restore(view);
+  const downgrade = new Downgrade();
+  downgrade.restore(view);
   const marks: EtcdRecord[] = [];
   // The two keys lie between `consistent_index` and `term`.
   for (const name of [FINISHED_COMPACTION, SCHEDULED_COMPACTION]) {
@@ -98,8 +136,10 @@ function bucketsOf(view: BackendReader): WalkedBucket[] {
   const meta = metaRecords(persisted.appliedIndex, persisted.appliedTerm, persisted.confState);
   meta.splice(2, 0, ...marks);
   const buckets: WalkedBucket[] = [
-    ...COPIED_BUCKETS,
-    { name: 'cluster', records: clusterRecords() },
+    ...COPIED_BUCKETS.map((bucket) =>
+      bucket.name === 'auth' ? withAuthRevision(view, bucket) : withLongNames(view, bucket),
+    ),
+    { name: 'cluster', records: clusterRecords(clusterVersionOf(view), downgrade.target) },
     { name: 'members', records: memberRecords(cluster) },
     { name: 'members_removed', records: removedMemberRecords(cluster) },
     { name: 'meta', records: meta },

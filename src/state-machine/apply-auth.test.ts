@@ -39,6 +39,7 @@ class Applied {
       end: buf.length,
       index: ++this.#index,
       caller,
+      nameBytesMax: 1024,
     })?.message;
   }
 

@@ -1,10 +1,12 @@
 /**
- * Changes of users, roles and permissions. Only root may make them once auth is on; before that anybody may. The password
- * was hashed, and a login's password checked, by the member that proposed the entry: applying it is the same everywhere.
+ * Changes of users, roles and permissions. Only root may make them once auth is on; before that every caller may. The
+ * password was hashed, and a login's password checked, by the member that proposed the entry: applying it is the same
+ * everywhere.
  */
 import type { Access, AuthRefusal, AuthStore, Credentials } from '../auth/index.js';
-import { assert, decodeBase64, EMPTY_BYTES, encodeUtf8 } from '../stdx/index.js';
+import { assert, decodeBase64, EMPTY_BYTES, encodeLossless } from '../stdx/index.js';
 import {
+  AS_OF_ENTRY,
   AuthRoleAddRequest,
   AuthRoleDeleteRequest,
   AuthRoleGrantPermissionRequest,
@@ -21,9 +23,6 @@ import {
   TokenIssue,
 } from '../wire/index.js';
 import { authReason } from './auth-reason.js';
-
-/** Well below what any backend takes as a key; etcd's own fails beyond 32 KiB. */
-const NAME_BYTES_MAX = 1024;
 
 /** Keeps the tokens of logins, which are no part of the state. */
 export interface LoginListener {
@@ -46,9 +45,11 @@ export interface AuthEntry {
   readonly buf: Uint8Array;
   readonly start: number;
   readonly end: number;
-  /** Log index of the entry. */
+  /** The log index that a login's token names. */
   readonly index: number;
   readonly caller: Credentials | undefined;
+  /** Of a new user or role. */
+  readonly nameBytesMax: number;
 }
 
 export function isAuthKind(kind: RequestKind): boolean {
@@ -67,9 +68,9 @@ export function applyAuth(auth: AuthStore, logins: LoginListener, entry: AuthEnt
 
 /** A login counts only if nothing has changed since its password was checked; else it must be checked again. */
 function applyLogin(auth: AuthStore, logins: LoginListener, entry: AuthEntry): Refusal | undefined {
-  const { name, token, authRevision } = TokenIssue.decode(entry.buf, entry.start, entry.end);
+  const { name, token, authRevision } = TokenIssue.decodeUnchecked(entry.buf, entry.start, entry.end);
   if (!auth.enabled) return Reason.AUTH_NOT_ENABLED;
-  if (authRevision !== auth.revision) return Reason.AUTH_OLD_REVISION;
+  if (authRevision !== auth.revision && authRevision !== AS_OF_ENTRY) return Reason.AUTH_OLD_REVISION;
   if (auth.user(name) === undefined) return Reason.AUTH_FAILED;
   logins.onLogin(loginToken(token, entry.index), name);
   return undefined;
@@ -85,19 +86,19 @@ function change(auth: AuthStore, logins: LoginListener, entry: AuthEntry): Refus
       auth.disable();
       return undefined;
     case RequestKind.AUTH_USER_ADD: {
-      const { name, hashedPassword, options } = AuthUserAddRequest.decode(buf, start, end);
-      if (!isStorableName(name)) return Reason.TOO_LARGE;
+      const { name, hashedPassword, options } = AuthUserAddRequest.decodeUnchecked(buf, start, end);
+      if (encodeLossless(name).length > entry.nameBytesMax) return Reason.TOO_LARGE;
       const noPassword = options?.noPassword === true;
       const hash = noPassword ? EMPTY_BYTES : decodeBase64(hashedPassword);
       if (hash === undefined) return Reason.NO_PASSWORD_USER;
       return authReason(auth.addUser(name, hash, noPassword));
     }
     case RequestKind.AUTH_USER_DELETE: {
-      const { name } = AuthUserDeleteRequest.decode(buf, start, end);
+      const { name } = AuthUserDeleteRequest.decodeUnchecked(buf, start, end);
       return userChanged(logins, name, auth.deleteUser(name));
     }
     case RequestKind.AUTH_USER_CHANGE_PASSWORD: {
-      const { name, hashedPassword } = AuthUserChangePasswordRequest.decode(buf, start, end);
+      const { name, hashedPassword } = AuthUserChangePasswordRequest.decodeUnchecked(buf, start, end);
       const user = auth.user(name);
       if (user === undefined) return Reason.USER_NOT_FOUND;
       // A user without a password logs in by certificate only.
@@ -106,35 +107,30 @@ function change(auth: AuthStore, logins: LoginListener, entry: AuthEntry): Refus
       return userChanged(logins, name, auth.changePassword(name, hash));
     }
     case RequestKind.AUTH_USER_GRANT_ROLE: {
-      const { user, role } = AuthUserGrantRoleRequest.decode(buf, start, end);
+      const { user, role } = AuthUserGrantRoleRequest.decodeUnchecked(buf, start, end);
       return authReason(auth.grantRole(user, role));
     }
     case RequestKind.AUTH_USER_REVOKE_ROLE: {
-      const { name, role } = AuthUserRevokeRoleRequest.decode(buf, start, end);
+      const { name, role } = AuthUserRevokeRoleRequest.decodeUnchecked(buf, start, end);
       return authReason(auth.revokeRole(name, role));
     }
-    case RequestKind.AUTH_ROLE_ADD:
-      return addRole(auth, AuthRoleAddRequest.decode(buf, start, end).name);
+    case RequestKind.AUTH_ROLE_ADD: {
+      const { name } = AuthRoleAddRequest.decodeUnchecked(buf, start, end);
+      return encodeLossless(name).length > entry.nameBytesMax
+        ? Reason.TOO_LARGE
+        : authReason(auth.addRole(name));
+    }
     case RequestKind.AUTH_ROLE_DELETE:
-      return authReason(auth.deleteRole(AuthRoleDeleteRequest.decode(buf, start, end).role));
+      return authReason(auth.deleteRole(AuthRoleDeleteRequest.decodeUnchecked(buf, start, end).role));
     case RequestKind.AUTH_ROLE_GRANT_PERMISSION:
-      return grantPermission(auth, AuthRoleGrantPermissionRequest.decode(buf.slice(start, end)));
+      return grantPermission(auth, AuthRoleGrantPermissionRequest.decodeUnchecked(buf.slice(start, end)));
     case RequestKind.AUTH_ROLE_REVOKE_PERMISSION: {
-      const { role, key, rangeEnd } = AuthRoleRevokePermissionRequest.decode(buf, start, end);
+      const { role, key, rangeEnd } = AuthRoleRevokePermissionRequest.decodeUnchecked(buf, start, end);
       return authReason(auth.revokePermission(role, key, rangeEnd));
     }
     default:
       assert(false, 'a change of users, roles or permissions');
   }
-}
-
-function addRole(auth: AuthStore, name: string): Refusal | undefined {
-  return isStorableName(name) ? authReason(auth.addRole(name)) : Reason.TOO_LARGE;
-}
-
-/** Names are keys of the backend. */
-function isStorableName(name: string): boolean {
-  return encodeUtf8(name).length <= NAME_BYTES_MAX;
 }
 
 function userChanged(
@@ -146,7 +142,7 @@ function userChanged(
   return authReason(refusal);
 }
 
-/** The bytes of the request's keys are kept: they must be nobody else's. */
+/** The bytes of the request's keys are kept: they must not be reused. */
 function grantPermission(auth: AuthStore, request: AuthRoleGrantPermissionRequest): Refusal | undefined {
   const { name, perm } = request;
   if (perm === undefined) return Reason.PERMISSION_NOT_GIVEN;

@@ -1,11 +1,30 @@
 /**
  * One put, deletion or range against the store. The same functions serve stand-alone requests and operations of a
- * transaction; who calls opens and closes the store's write transaction and writes the header.
+ * transaction; the caller opens and closes the store's write transaction and writes the header.
  */
-import { RangeQuery, type SortOrder, type SortTarget, type Store } from '../mvcc/index.js';
-import { assert, ByteWriter } from '../stdx/index.js';
+import {
+  type KeyValueCursor,
+  RangePage,
+  type RangeQuery,
+  type SortOrder,
+  type SortTarget,
+  type Store,
+} from '../mvcc/index.js';
+import { assert, ByteWriter, PieceWriter } from '../stdx/index.js';
 import type { RangeRequest } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
+import type { Answer } from './answer.js';
+
+/** Work that pauses at the end of each slice of the store; with a result in the end. */
+export type Slices<T> = Generator<void, T, void>;
+
+/** Does all of it without a pause. */
+export function atOnce<T>(work: Slices<T>): T {
+  for (;;) {
+    const step = work.next();
+    if (step.done === true) return step.value;
+  }
+}
 
 /** A put as offsets; its bytes are not kept. */
 export interface PutFields {
@@ -21,16 +40,23 @@ export interface PutFields {
   readonly ignoreLease: boolean;
 }
 
-/** Whether leases exist is asked of their owner. */
+/** The owner of leases says whether one exists. */
 export interface LeaseTable {
   has(lease: bigint): boolean;
 }
 
 /** Holds a value that is put back into the store from which it was read. */
 const kept = new ByteWriter(4096);
-const query = new RangeQuery();
 
-/** Whether a put keeps what its key holds, so that the key must be there. */
+/** A range is read piece by piece; the first one is copied with the rest of the answer. */
+const firstPage = new RangePage(60 * 1024, 1000);
+const nextPage = new RangePage(512 * 1024, 1024);
+/** Copying so many bytes takes as long as looking at a key. */
+const BYTES_PER_VISIT = 512;
+/** More than tag and length of a field take. */
+const FIELD_HEAD_BYTES = 16;
+
+/** True if a put keeps what its key holds, so that the key must be there. */
 export function needsKey(put: Pick<PutFields, 'ignoreValue' | 'ignoreLease'>): boolean {
   return put.ignoreValue || put.ignoreLease;
 }
@@ -73,30 +99,70 @@ export function executePut(store: Store, put: PutFields, prev: ByteWriter | unde
   store.put(put.keyBuf, put.keyStart, put.keyEnd, valueBuf, valueStart, valueEnd, lease);
 }
 
-/** Deletes within the open write transaction; with `prev` appends the KeyValues before as field 3 of the answer. */
-export function executeDeleteRange(
-  store: Store,
-  buf: Uint8Array,
-  keyStart: number,
-  keyEnd: number,
-  rangeEndBuf: Uint8Array,
-  rangeEndStart: number,
-  rangeEndEnd: number,
-  prev: ByteWriter | undefined,
-): number {
-  if (prev !== undefined) {
-    store.forEachInRange(buf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd, (kv) => {
-      prev.bytesFieldAlways(3, kv.buf, kv.start, kv.end);
-      return true;
-    });
-  }
-  return store.deleteRange(buf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd);
+/** A compaction, or another content of the store, has overtaken a read between two slices: it is to be begun again. */
+export const OVERTAKEN: Refusal = { ...Reason.COMPACTED };
+
+/** The bytes of an interval, or of one key. */
+export interface KeyInterval {
+  readonly buf: Uint8Array;
+  readonly keyStart: number;
+  readonly keyEnd: number;
+  readonly rangeEndBuf: Uint8Array;
+  readonly rangeEndStart: number;
+  readonly rangeEndEnd: number;
 }
 
-/** Runs `range` and appends fields 2 to 4 of a RangeResponse. Nothing is appended on a refusal. */
-export function executeQuery(store: Store, range: RangeQuery, out: ByteWriter): Refusal | undefined {
-  store.range(range, out);
-  return endRange(range, out);
+/**
+ * Deletes within the open write transaction, in slices; with `prev` the KeyValues before are written there as field 3 of the
+ * answer. Returns how many.
+ */
+export function* executeDeleteRange(
+  store: Store,
+  { buf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd }: KeyInterval,
+  prev: Answer | undefined,
+): Slices<number> {
+  const first =
+    prev === undefined
+      ? undefined
+      : (kv: KeyValueCursor): void => prev.out.bytesFieldAlways(3, kv.buf, kv.start, kv.end);
+  let deleted = store.deleteRange(buf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd, first);
+  if (!store.isDeleting) return deleted;
+  const pieces = new PieceWriter();
+  const rest = (kv: KeyValueCursor): void => {
+    pieces.makeRoom(kv.end - kv.start + FIELD_HEAD_BYTES);
+    pieces.out.bytesFieldAlways(3, kv.buf, kv.start, kv.end);
+  };
+  while (store.isDeleting) {
+    yield;
+    deleted += store.deleteMore(prev && rest);
+  }
+  prev?.insert(pieces.finish());
+  return deleted;
+}
+
+/**
+ * Runs `range` in slices and appends fields 2 to 4 of a RangeResponse. Nothing is appended on a refusal, which is
+ * {@link OVERTAKEN} if the revision has gone meanwhile.
+ */
+export function* executeQuery(store: Store, range: RangeQuery, answer: Answer): Slices<Refusal | undefined> {
+  const { out } = answer;
+  const lengthBefore = out.len;
+  firstPage.visits = 0;
+  const run = store.beginRange(range, firstPage, out);
+  store.spendSlice(firstPage.visits + (out.len - lengthBefore) / BYTES_PER_VISIT);
+  if (run === undefined) return endRange(range, out);
+  const pieces = new PieceWriter();
+  let isOver = false;
+  while (!isOver) {
+    if (store.isSliceOver) yield;
+    const bytesBefore = pieces.bytes;
+    nextPage.visits = 0;
+    isOver = run.step(nextPage, pieces.out, pieces);
+    store.spendSlice(nextPage.visits + (pieces.bytes - bytesBefore) / BYTES_PER_VISIT + 1);
+  }
+  if (run.isOvertaken) return OVERTAKEN;
+  answer.insert(pieces.finish());
+  return endRange(run.query, out);
 }
 
 /** Ends an answer: a refusal, or the fields behind the KeyValues. */
@@ -106,12 +172,6 @@ export function endRange(range: RangeQuery, out: ByteWriter): Refusal | undefine
   out.boolField(3, range.more);
   out.intField(4, range.count);
   return undefined;
-}
-
-/** {@link executeQuery} of a decoded request. */
-export function executeRange(store: Store, request: RangeRequest, out: ByteWriter): Refusal | undefined {
-  fillQuery(query, request);
-  return executeQuery(store, query, out);
 }
 
 /** Makes `query` ask what a request does. */

@@ -7,8 +7,9 @@ import {
   StateMachineFixture,
   TERM,
 } from '../../tests/support/state-machine/state-machine-fixture.js';
-import { decodeLatin1 } from '../stdx/index.js';
+import { decodeLatin1, encodeUtf8, equalBytes, joinPieces, Prng } from '../stdx/index.js';
 import {
+  encodeLeaseKeys,
   LeaseCheckpoint,
   LeaseExpiry,
   LeaseGrantRequest,
@@ -19,7 +20,7 @@ import {
   type MessageType,
   RequestKind,
 } from '../wire/index.js';
-import { keysOfLease } from './apply-lease.js';
+import { keysOfLease, listLeaseKeys } from './apply-lease.js';
 
 class LeaseFixture extends StateMachineFixture {
   #apply<T>(kind: RequestKind, body: Uint8Array, type: MessageType<T>): T | string {
@@ -173,4 +174,49 @@ test('leases and their keys are as before after a restart', async () => {
   );
   accepted(state.revoke(-8n));
   assert.deepEqual(state.all(), ['a= 2/2/1', 'd= 5/8/2']);
+});
+
+test('the keys of a lease are listed in slices as they were at the beginning', () => {
+  let lists = 0;
+  let overtaken = 0;
+  for (let seed = 1; seed <= 4; seed++) {
+    const prng = new Prng(seed);
+    const { store, machine } = new LeaseFixture();
+    const { lessor } = machine;
+    for (const id of [7n, 8n]) lessor.grant(id, 60);
+    const change = (): void => {
+      const key = encodeUtf8(`k${prng.below(15_000)}`);
+      store.begin();
+      if (prng.chance(0.3)) store.deleteRange(key, 0, key.length, key, 0, 0);
+      else store.put(key, 0, key.length, key, 0, key.length, prng.pick([7n, 7n, 7n, 8n, 0n]));
+      store.end();
+    };
+    for (let i = 0; i < 30_000; i++) change();
+    for (let round = 0; round < 5; round++) {
+      const lease = lessor.get(7n)!;
+      const expected = keysOfLease(store, lease);
+      const { revision } = store;
+      const work = listLeaseKeys(store, lessor, lease);
+      let step = work.next();
+      assert.equal(step.done, false);
+      for (; step.done !== true; step = work.next()) {
+        for (let i = prng.below(50); i > 0; i--) change();
+        if (prng.chance(0.03)) store.compact(prng.chance(0.5) ? revision : store.revision);
+        // New keys take the numbers of those that are gone.
+        store.compactSome(10_000);
+        if (!store.isFlushingInParts) void store.flush(() => {});
+      }
+      if (step.value === undefined) {
+        assert.ok(store.compactedRevision > revision);
+        overtaken++;
+        continue;
+      }
+      lists++;
+      assert.ok(
+        equalBytes(joinPieces(step.value), encodeLeaseKeys(expected)),
+        `seed ${seed}, round ${round}`,
+      );
+    }
+  }
+  assert.ok(lists > 5 && overtaken > 2, `${lists} lists, ${overtaken} overtaken`);
 });

@@ -1,12 +1,13 @@
 /**
  * Requests about leases. Time has no part in this: the leader decides that a lease has ended and says so in an entry,
- * which is void in any other term than the leader's own. A request that was sent on to a later leader, who may have
+ * which is void in any other term than the leader's own. A request that was sent on to a later leader, which may have
  * renewed the lease since, thus has no effect.
  */
 import type { Lease, Lessor } from '../lease/index.js';
 import type { BackendReader, BackendTransaction, Store } from '../mvcc/index.js';
-import { assert, compareBytes, EMPTY_BYTES } from '../stdx/index.js';
+import { compareBytes, EMPTY_BYTES, mergeSorted, type Piece, PieceWriter } from '../stdx/index.js';
 import {
+  LEASE_KEY_FIELD,
   type LeaseExpiry,
   type LeaseGrantRequest,
   LeaseRecord,
@@ -14,6 +15,13 @@ import {
   Reason,
   type Refusal,
 } from '../wire/index.js';
+import type { Slices } from './apply-kv.js';
+
+/** Keys that are listed before others have their turn: about half a millisecond. */
+const KEYS_LISTED_AT_ONCE = 4096;
+
+/** More than a key takes in an answer beside its bytes. */
+const KEY_HEAD_BYTES = 8;
 
 export function grantLease(lessor: Lessor, request: LeaseGrantRequest): Refusal | undefined {
   const status = lessor.grant(request.id, request.ttl);
@@ -23,28 +31,82 @@ export function grantLease(lessor: Lessor, request: LeaseGrantRequest): Refusal 
 }
 
 /** Deletes the keys of a lease, ascending, in one revision, and the lease with them. */
-export function revokeLease(store: Store, lessor: Lessor, id: bigint): Refusal | undefined {
+export function* revokeLease(store: Store, lessor: Lessor, id: bigint): Slices<Refusal | undefined> {
   const lease = lessor.get(id);
   if (lease === undefined) return Reason.LEASE_NOT_FOUND;
+  // Nothing is written between the slices.
+  const keyIds = yield* sortedKeys(store, lease);
   store.begin();
-  for (const key of keysOfLease(store, lease)) {
-    const deleted = store.deleteRange(key, 0, key.length, EMPTY_BYTES, 0, 0);
-    assert(deleted === 1, 'a key of a lease lives');
+  for (const keyId of keyIds) {
+    if (store.isSliceOver) yield;
+    store.deleteKey(keyId);
   }
   store.end();
   lessor.revoke(id);
   return undefined;
 }
 
+/** The numbers of the keys attached to a lease, in the order of the keys. No number may be given up between the slices. */
+function* sortedKeys(store: Store, { items }: Lease): Slices<Uint32Array> {
+  const ids = yield* items.copy();
+  return yield* mergeSorted(ids, (a, b) => store.compareKeys(a, b));
+}
+
+/**
+ * The keys attached to a lease now, ascending, as the fields of a LeaseTimeToLiveResponse. Anything may happen between the
+ * slices; undefined if a compaction or another state has taken numbers of keys away meanwhile: it is to be begun again.
+ */
+export function* listLeaseKeys(
+  store: Store,
+  lessor: Lessor,
+  lease: Lease,
+): Slices<readonly Piece[] | undefined> {
+  const { revision } = store;
+  const work = listKeys(store, lease);
+  for (;;) {
+    const step = work.next();
+    if (step.done === true) return step.value;
+    yield;
+    // A key that was deleted since has its number until a compaction.
+    if (store.compactedRevision > revision || lessor.get(lease.id) !== lease) return undefined;
+  }
+}
+
+function* listKeys(store: Store, lease: Lease): Slices<readonly Piece[]> {
+  const pieces = new PieceWriter();
+  const write = (buf: Uint8Array, start: number, end: number): void => {
+    pieces.makeRoom(end - start + KEY_HEAD_BYTES);
+    pieces.out.bytesFieldAlways(LEASE_KEY_FIELD, buf, start, end);
+  };
+  let left = KEYS_LISTED_AT_ONCE;
+  for (const id of yield* sortedKeys(store, lease)) {
+    store.showKey(id, write);
+    if (--left > 0) continue;
+    left = KEYS_LISTED_AT_ONCE;
+    yield;
+  }
+  return pieces.finish();
+}
+
 /** The keys attached to a lease, ascending; copies. */
 export function keysOfLease(store: Store, lease: Lease): Uint8Array[] {
-  return [...lease.items].map((item) => store.copyKey(item)).sort(compareBytes);
+  return [...eachKeyOfLease(store, lease)].sort(compareBytes);
+}
+
+/** {@link keysOfLease} in no order. */
+export function* eachKeyOfLease(store: Store, lease: Lease): Generator<Uint8Array, void, void> {
+  for (const item of lease.items) yield store.copyKey(item);
 }
 
 /** Leases that may be gone already: revoked by a client meanwhile. */
-export function expireLeases(store: Store, lessor: Lessor, entryTerm: number, expiry: LeaseExpiry): void {
+export function* expireLeases(
+  store: Store,
+  lessor: Lessor,
+  entryTerm: number,
+  expiry: LeaseExpiry,
+): Slices<undefined> {
   if (expiry.term !== entryTerm) return;
-  for (const id of expiry.ids) revokeLease(store, lessor, id);
+  for (const id of expiry.ids) yield* revokeLease(store, lessor, id);
 }
 
 export function checkpointLeases(lessor: Lessor, entryTerm: number, times: LeaseTimes): void {
@@ -69,7 +131,7 @@ export function restoreLeases(backend: BackendReader, store: Store, lessor: Less
   lessor.restore(records);
   if (lessor.count === 0) return;
   store.forEachLeased((keyId, lease) => {
-    // A key whose lease is gone keeps its number and belongs to nobody.
+    // A key whose lease is gone keeps its number and belongs to no lease.
     if (lessor.has(lease)) lessor.move(keyId, 0n, lease);
   });
 }

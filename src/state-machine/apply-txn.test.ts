@@ -15,15 +15,20 @@ import {
   txnOp,
 } from '../../tests/support/state-machine/state-machine-fixture.js';
 import { ByteWriter } from '../stdx/index.js';
+import { MemoryBackend } from '../storage/index.js';
 import {
+  ClusterVersion,
   Compare,
   CompareResult,
   CompareTarget,
+  RequestKind,
   type ResponseOp,
   TxnRequest,
   TxnResponse,
 } from '../wire/index.js';
 import { Reason } from '../wire/refusal.js';
+import { Answer } from './answer.js';
+import { atOnce } from './apply-kv.js';
 import { isReadOnlyTxn, isSerializableTxn } from './apply-txn.js';
 
 const { EQUAL, GREATER, LESS, NOT_EQUAL } = CompareResult;
@@ -44,7 +49,7 @@ function filled(): StateMachineFixture {
   return fixture;
 }
 
-/** What the operations answered, header revisions first. */
+/** The answers of the operations, header revisions first. */
 function outline(op: ResponseOp): string {
   if (op.responsePut !== undefined) {
     const { header, prevKv } = op.responsePut;
@@ -320,7 +325,8 @@ test('a read-only transaction is answered in place like one through the log', ()
     success: [rangeOp({ key: 'b', rangeEnd: 'c', keysOnly: true }), rangeOp({ key: 'zz', countOnly: true })],
   });
   const out = new ByteWriter();
-  assert.equal(fixture.machine.readTxn(request, out), undefined);
+  const read = (asked: TxnRequest) => atOnce(fixture.machine.readTxn(asked, new Answer(out)));
+  assert.equal(read(request), undefined);
   const answer = TxnResponse.decode(out.buf, 0, out.len);
   assert.deepEqual(out.buf.slice(0, out.len), TxnResponse.toBytes(answer));
   assert.deepEqual(answer, fixture.txn(request));
@@ -333,8 +339,30 @@ test('a read-only transaction is answered in place like one through the log', ()
   assert.deepEqual(answer.responses.map(outline), ['range @6 2 [b= 4/4/1, bb= 5/5/1]', 'range @6 0 []']);
   out.reset();
   const future = TxnRequest.create({ success: [rangeOp({ key: 'a', revision: 9 })] });
-  assert.equal(fixture.machine.readTxn(future, out), Reason.FUTURE_REVISION);
+  assert.equal(read(future), Reason.FUTURE_REVISION);
   assert.equal(out.len, 0);
+});
+
+test('thousands of keys in a transaction are answered like a few', () => {
+  const fixture = new StateMachineFixture();
+  const keyOf = (i: number): string => `k${String(i).padStart(4, '0')}`;
+  for (let i = 0; i < 2500; i++) fixture.put({ key: keyOf(i), value: 'v'.repeat(i % 50) });
+  const all = { key: 'k', rangeEnd: 'l' };
+  const request = {
+    success: [
+      putOp({ key: 'm' }),
+      rangeOp(all),
+      txnOp({ success: [rangeOp(all), removeOp({ ...all, prevKv: true })] }),
+    ],
+  };
+  const answer = accepted(fixture.txn(request));
+  const [, range, nested] = answer.responses;
+  const { responses } = nested!.responseTxn!;
+  const kvs = range!.responseRange!.kvs;
+  assert.deepEqual([kvs.length, kvs[2499]!.value.length], [2500, 49]);
+  assert.deepEqual(responses[0]!.responseRange!.kvs, kvs);
+  assert.deepEqual(responses[1]!.responseDeleteRange!.prevKvs, kvs);
+  assert.deepEqual(fixture.all(), ['m= 2502/2502/1']);
 });
 
 test('what counts as read-only and as serializable', () => {
@@ -361,4 +389,22 @@ test('compares are made with the bytes of the key, not its text', () => {
     value: bytes('z'),
   });
   assert.equal(accepted(fixture.txn({ compare: [condition] })).succeeded, true);
+});
+
+test('beside members of etcd up to 3.6 a transaction changes keys though its range cannot be answered', () => {
+  const wanted = (key: string) => ({ success: [putOp({ key }), rangeOp({ key, revision: 99 })] });
+  const own = new StateMachineFixture();
+  assert.equal(own.txn(wanted('k')), Reason.FUTURE_REVISION.message);
+  assert.equal(own.store.revision, 1);
+
+  const shared = new StateMachineFixture(new MemoryBackend(), 'etcd');
+  assert.equal(shared.txn(wanted('k')), Reason.TIMEOUT.message, 'it may have been done');
+  assert.equal(shared.store.revision, 2, 'the others have changed it, too');
+  const nested = { success: [putOp({ key: 'k' }), txnOp(wanted('k'))] };
+  assert.equal(shared.txn(nested), Reason.FUTURE_REVISION.message);
+  assert.equal(shared.store.revision, 2, 'an inner range stops everything everywhere');
+  const body = ClusterVersion.toBytes({ version: '3.7.0' });
+  shared.applyBytes(RequestKind.CLUSTER_VERSION, body);
+  assert.equal(shared.txn(wanted('k')), Reason.FUTURE_REVISION.message);
+  assert.equal(shared.store.revision, 2, 'from 3.7 on all members look at all ranges');
 });

@@ -5,8 +5,8 @@
  * The compares of nested transactions are decided up front, against the state before the whole transaction: writes of
  * the same transaction are invisible to them. The checks see that state too. Ranges see the writes before them.
  */
-import type { KeyValueCursor, Store } from '../mvcc/index.js';
-import { ByteWriter, compareBytes, compareSlices, decodeLatin1, EMPTY_BYTES } from '../stdx/index.js';
+import { type KeyValueCursor, RangeQuery, type Store } from '../mvcc/index.js';
+import { assert, ByteWriter, compareBytes, compareSlices, decodeLatin1, EMPTY_BYTES } from '../stdx/index.js';
 import {
   beginLength,
   type Compare,
@@ -15,18 +15,24 @@ import {
   type DeleteRangeRequest,
   endLength,
   type PutRequest,
+  type RangeRequest,
   Reason,
   type Refusal,
   type RequestOp,
   type TxnRequest,
 } from '../wire/index.js';
+import { Answer } from './answer.js';
 import {
+  endRange,
   executeDeleteRange,
   executePut,
-  executeRange,
+  executeQuery,
+  fillQuery,
+  type KeyInterval,
   type LeaseTable,
   needsKey,
   type PutFields,
+  type Slices,
 } from './apply-kv.js';
 import { writeInnerHeader } from './response.js';
 
@@ -40,37 +46,67 @@ export interface TxnPath {
 
 const NO_PATHS: readonly undefined[] = [];
 
-/** Decides all compares of the tree that matter. */
-export function chooseTxnPath(store: Store, request: TxnRequest): TxnPath {
-  const succeeded = request.compare.every((compare) => holds(store, compare));
+const getQuery = new RangeQuery();
+
+/** Keys compared between two looks at the slice. */
+const COMPARES_AT_ONCE = 1024;
+
+/** A transaction's view: the newest state with its own changes, or one revision if it changes nothing. */
+export interface TxnView {
+  readonly store: Store;
+  /** 0: the newest. */
+  readonly revision: number;
+}
+
+/** {@link chooseTxnPath} of a transaction that is about single keys and has no other within, as most are; else undefined. */
+export function choosePlainPath(view: TxnView, request: TxnRequest): TxnPath | undefined {
+  let succeeded = true;
+  for (const compare of request.compare) {
+    if (compare.rangeEnd.length > 0) return undefined;
+    if (succeeded) succeeded = holdsForKey(view, compare);
+  }
   const ops = succeeded ? request.success : request.failure;
-  const hasNested = ops.some((op) => op.requestTxn !== undefined);
-  const nested = hasNested
-    ? ops.map((op) => (op.requestTxn === undefined ? undefined : chooseTxnPath(store, op.requestTxn)))
-    : NO_PATHS;
+  for (const { requestTxn, requestRange, requestDeleteRange } of ops) {
+    const isInterval = ((requestRange ?? requestDeleteRange)?.rangeEnd.length ?? 0) > 0;
+    if (requestTxn !== undefined || isInterval) return undefined;
+  }
+  return { succeeded, ops, nested: NO_PATHS };
+}
+
+/** Decides all compares of the tree that matter. */
+export function* chooseTxnPath(view: TxnView, request: TxnRequest): Slices<TxnPath> {
+  let succeeded = true;
+  for (let i = 0; i < request.compare.length && succeeded; i++) {
+    const compare = request.compare[i]!;
+    succeeded =
+      compare.rangeEnd.length === 0 ? holdsForKey(view, compare) : yield* holdsForRange(view, compare);
+  }
+  const ops = succeeded ? request.success : request.failure;
+  if (ops.every((op) => op.requestTxn === undefined)) return { succeeded, ops, nested: NO_PATHS };
+  const nested: (TxnPath | undefined)[] = [];
+  for (const { requestTxn } of ops)
+    nested.push(requestTxn === undefined ? undefined : yield* chooseTxnPath(view, requestTxn));
   return { succeeded, ops, nested };
 }
 
-function holds(store: Store, compare: Compare): boolean {
-  if (compare.rangeEnd.length === 0) {
-    const kv = store.find(compare.key, 0, compare.key.length);
-    return kv === undefined ? holdsForAbsent(compare) : holdsFor(compare, kv);
-  }
+function holdsForKey({ store, revision }: TxnView, compare: Compare): boolean {
+  const kv = store.find(compare.key, 0, compare.key.length, revision);
+  return kv === undefined ? holdsForAbsent(compare) : holdsFor(compare, kv);
+}
+
+function* holdsForRange({ store, revision }: TxnView, compare: Compare): Slices<boolean> {
   let found = false;
   let all = true;
-  store.forEachInRange(
-    compare.key,
-    0,
-    compare.key.length,
-    compare.rangeEnd,
-    0,
-    compare.rangeEnd.length,
-    (kv) => {
-      found = true;
-      all = holdsFor(compare, kv);
-      return all;
-    },
-  );
+  const visit = (kv: KeyValueCursor): boolean => {
+    found = true;
+    all = holdsFor(compare, kv);
+    return all;
+  };
+  let from: Uint8Array | undefined = compare.key;
+  while (from !== undefined) {
+    if (store.isSliceOver) yield;
+    from = store.visitRange(from, compare.rangeEnd, revision, COMPARES_AT_ONCE, visit);
+  }
   return found ? all : holdsForAbsent(compare);
 }
 
@@ -139,9 +175,17 @@ function putFields(request: PutRequest): PutFields {
   };
 }
 
-/** The checks of a chosen path against the state before the transaction: first all puts, then all ranges (as etcd). */
-export function checkTxnPath(store: Store, leases: LeaseTable, path: TxnPath): Refusal | undefined {
-  return checkPuts(store, leases, path, new KeyFate()) ?? checkRanges(store, path);
+/**
+ * The checks of a chosen path against the state before the transaction: first all puts, then all ranges (as etcd).
+ * `withoutOuter` leaves out the outermost ranges.
+ */
+export function checkTxnPath(
+  store: Store,
+  leases: LeaseTable,
+  path: TxnPath,
+  withoutOuter = false,
+): Refusal | undefined {
+  return checkPuts(store, leases, path, new KeyFate()) ?? checkRanges(store, path, withoutOuter);
 }
 
 /** Which of the keys before the transaction are left after the operations so far. */
@@ -161,7 +205,7 @@ class KeyFate {
     this.#puts.add(decodeLatin1(key));
   }
 
-  /** Whether a key that lived before the transaction is gone at this point. */
+  /** True if a key that lived before the transaction is gone at this point. */
   isGone(key: Uint8Array): boolean {
     if (this.#puts?.has(decodeLatin1(key)) === true) return false;
     return this.#deletes.some((request) => {
@@ -197,10 +241,12 @@ function checkPuts(store: Store, leases: LeaseTable, path: TxnPath, fate: KeyFat
   return undefined;
 }
 
-function checkRanges(store: Store, path: TxnPath): Refusal | undefined {
+/** True if all ranges ask for a revision that there is. */
+function checkRanges(store: Store, path: TxnPath, withoutOuter = false): Refusal | undefined {
   for (let i = 0; i < path.ops.length; i++) {
     const { requestRange: range, requestTxn } = path.ops[i]!;
-    if (range !== undefined && range.revision !== 0) {
+    if (range !== undefined) {
+      if (withoutOuter || range.revision === 0) continue;
       // Unlike in a plain range, a negative revision is compared too.
       if (range.revision > store.revision) return Reason.FUTURE_REVISION;
       if (range.revision < store.compactedRevision) return Reason.COMPACTED;
@@ -212,76 +258,222 @@ function checkRanges(store: Store, path: TxnPath): Refusal | undefined {
   return undefined;
 }
 
+/** {@link executeTxnPath} of a path that {@link choosePlainPath} has found: at once, without the means to pause. */
+export function executePlainPath(view: TxnView, path: TxnPath, out: ByteWriter): void {
+  out.boolField(2, path.succeeded);
+  for (const op of path.ops) {
+    out.byte(0x1a);
+    const start = beginLength(out);
+    executeKeyOp(view, op, out);
+    endLength(out, start);
+  }
+}
+
+/** {@link changeByTxnPath} of such a path. */
+export function changeByPlainPath(store: Store, path: TxnPath): void {
+  for (const { requestPut, requestDeleteRange } of path.ops) {
+    if (requestPut !== undefined) executePut(store, putFields(requestPut), undefined);
+    else if (requestDeleteRange !== undefined) deleteKey(store, requestDeleteRange, undefined);
+  }
+}
+
+/** Runs an operation on one key; false if it is about more. */
+function executeKeyOp(view: TxnView, op: RequestOp, out: ByteWriter): boolean {
+  if (op.requestPut !== undefined) executeOpPut(view.store, op.requestPut, out);
+  else if (op.requestRange?.rangeEnd.length === 0) executeOpGet(view, op.requestRange, out);
+  else if (op.requestDeleteRange?.rangeEnd.length === 0)
+    executeOpDeleteKey(view.store, op.requestDeleteRange, out);
+  else return false;
+  return true;
+}
+
+function executeOpDeleteKey(store: Store, request: DeleteRangeRequest, out: ByteWriter): void {
+  out.byte(0x1a);
+  const start = beginLength(out);
+  const prev = request.prevKv ? new ByteWriter(256) : undefined;
+  const deleted = deleteKey(store, request, prev);
+  writeInnerHeader(out, store.writeRevision);
+  out.intField(2, deleted);
+  if (prev !== undefined) out.raw(prev.buf, 0, prev.len);
+  endLength(out, start);
+}
+
+function deleteKey(store: Store, { key }: DeleteRangeRequest, prev: ByteWriter | undefined): number {
+  const before = prev && store.find(key, 0, key.length);
+  if (before !== undefined) prev!.bytesFieldAlways(3, before.buf, before.start, before.end);
+  return store.deleteRange(key, 0, key.length, EMPTY_BYTES, 0, 0);
+}
+
 /**
  * Runs a checked path within the store's open write transaction (or, for a read-only one, without) and appends fields
- * 2 and 3 of the TxnResponse.
+ * 2 and 3 of the TxnResponse. A refusal is that of a range whose revision has gone meanwhile: only without a transaction.
  */
-export function executeTxnPath(store: Store, path: TxnPath, out: ByteWriter): void {
+function* executeTxnPath(view: TxnView, path: TxnPath, answer: Answer): Slices<Refusal | undefined> {
+  const { store } = view;
+  const { out } = answer;
   out.boolField(2, path.succeeded);
   for (let i = 0; i < path.ops.length; i++) {
+    if (store.isSliceOver) yield;
     out.byte(0x1a);
-    const opStart = beginLength(out);
-    executeOp(store, path.ops[i]!, path.nested[i], out);
-    endLength(out, opStart);
+    const mark = answer.begin();
+    const op = path.ops[i]!;
+    const nested = path.nested[i];
+    if (executeKeyOp(view, op, out)) {
+      answer.end(mark);
+      continue;
+    }
+    if (op.requestRange !== undefined) {
+      const refusal = yield* executeOpRange(view, op.requestRange, answer);
+      if (refusal !== undefined) return refusal;
+    } else if (op.requestDeleteRange !== undefined) {
+      yield* executeOpDelete(store, op.requestDeleteRange, answer);
+    } else if (nested !== undefined) {
+      yield* executeNested(view, nested, answer);
+    }
+    answer.end(mark);
   }
+  return undefined;
 }
 
 /**
- * Makes the changes of a checked path within the store's open write transaction, for a member on which nobody waits for
- * the answer: nothing is read that only an answer would show.
+ * Makes the changes of a checked path within the store's open write transaction, for a member without a waiting caller:
+ * nothing is read that only an answer would show.
  */
-export function changeByTxnPath(store: Store, path: TxnPath): void {
+function* changeByTxnPath(store: Store, path: TxnPath): Slices<void> {
   for (let i = 0; i < path.ops.length; i++) {
+    if (store.isSliceOver) yield;
     const { requestPut, requestDeleteRange } = path.ops[i]!;
     const nested = path.nested[i];
-    if (requestPut !== undefined) {
-      executePut(store, putFields(requestPut), undefined);
-    } else if (requestDeleteRange !== undefined) {
-      const { key, rangeEnd } = requestDeleteRange;
-      executeDeleteRange(store, key, 0, key.length, rangeEnd, 0, rangeEnd.length, undefined);
-    } else if (nested !== undefined) {
-      changeByTxnPath(store, nested);
-    }
+    if (requestPut !== undefined) executePut(store, putFields(requestPut), undefined);
+    else if (requestDeleteRange !== undefined)
+      yield* executeDeleteRange(store, intervalOf(requestDeleteRange), undefined);
+    else if (nested !== undefined) yield* changeByTxnPath(store, nested);
   }
 }
 
-function executeOp(store: Store, op: RequestOp, nested: TxnPath | undefined, out: ByteWriter): void {
-  if (op.requestRange !== undefined) {
-    out.byte(0x0a);
-    const start = beginLength(out);
-    writeInnerHeader(out, store.writeRevision);
-    executeRange(store, op.requestRange, out);
-    endLength(out, start);
-  } else if (op.requestPut !== undefined) {
-    out.byte(0x12);
-    const start = beginLength(out);
-    const prev = op.requestPut.prevKv ? new ByteWriter(256) : undefined;
-    executePut(store, putFields(op.requestPut), prev);
-    writeInnerHeader(out, store.writeRevision);
-    if (prev !== undefined) out.raw(prev.buf, 0, prev.len);
-    endLength(out, start);
-  } else if (op.requestDeleteRange !== undefined) {
-    const { key, rangeEnd, prevKv } = op.requestDeleteRange;
-    out.byte(0x1a);
-    const start = beginLength(out);
-    const prev = prevKv ? new ByteWriter(256) : undefined;
-    const deleted = executeDeleteRange(store, key, 0, key.length, rangeEnd, 0, rangeEnd.length, prev);
-    writeInnerHeader(out, store.writeRevision);
-    out.intField(2, deleted);
-    if (prev !== undefined) out.raw(prev.buf, 0, prev.len);
-    endLength(out, start);
-  } else if (nested !== undefined) {
-    out.byte(0x22);
-    const start = beginLength(out);
-    // etcd leaves the header of a nested answer empty.
-    out.byte(0x0a);
-    out.byte(0);
-    executeTxnPath(store, nested, out);
-    endLength(out, start);
-  }
+function intervalOf({ key, rangeEnd }: DeleteRangeRequest): KeyInterval {
+  return {
+    buf: key,
+    keyStart: 0,
+    keyEnd: key.length,
+    rangeEndBuf: rangeEnd,
+    rangeEndStart: 0,
+    rangeEndEnd: rangeEnd.length,
+  };
 }
 
-/** Whether no branch could change anything: ranges only, on both sides. A nested transaction makes it a write. */
+function executeOpPut(store: Store, request: PutRequest, out: ByteWriter): void {
+  out.byte(0x12);
+  const start = beginLength(out);
+  const prev = request.prevKv ? new ByteWriter(256) : undefined;
+  executePut(store, putFields(request), prev);
+  writeInnerHeader(out, store.writeRevision);
+  if (prev !== undefined) out.raw(prev.buf, 0, prev.len);
+  endLength(out, start);
+}
+
+/** A range of one key. */
+function executeOpGet({ store, revision }: TxnView, request: RangeRequest, out: ByteWriter): void {
+  out.byte(0x0a);
+  const start = beginLength(out);
+  writeInnerHeader(out, revision === 0 ? store.writeRevision : revision);
+  fillQuery(getQuery, request);
+  if (getQuery.revision <= 0) getQuery.revision = revision;
+  store.range(getQuery, out);
+  endRange(getQuery, out);
+  endLength(out, start);
+}
+
+function* executeOpRange(
+  { store, revision }: TxnView,
+  request: RangeRequest,
+  answer: Answer,
+): Slices<Refusal | undefined> {
+  answer.out.byte(0x0a);
+  const mark = answer.begin();
+  writeInnerHeader(answer.out, revision === 0 ? store.writeRevision : revision);
+  const query = new RangeQuery();
+  fillQuery(query, request);
+  if (query.revision <= 0) query.revision = revision;
+  const refusal = yield* executeQuery(store, query, answer);
+  answer.end(mark);
+  return refusal;
+}
+
+function* executeOpDelete(store: Store, request: DeleteRangeRequest, answer: Answer): Slices<void> {
+  const { out } = answer;
+  out.byte(0x1a);
+  const mark = answer.begin();
+  const prev = request.prevKv ? new Answer(new ByteWriter(256)) : undefined;
+  const deleted = yield* executeDeleteRange(store, intervalOf(request), prev);
+  writeInnerHeader(out, store.writeRevision);
+  out.intField(2, deleted);
+  if (prev !== undefined) answer.append(prev);
+  answer.end(mark);
+}
+
+function* executeNested(view: TxnView, nested: TxnPath, answer: Answer): Slices<void> {
+  const { out } = answer;
+  out.byte(0x22);
+  const mark = answer.begin();
+  // etcd leaves the header of a nested answer empty.
+  out.byte(0x0a);
+  out.byte(0);
+  yield* executeTxnPath(view, nested, answer);
+  answer.end(mark);
+}
+
+/** Where the answer of a transaction goes that is awaited. */
+export interface TxnAnswer {
+  readonly body: Answer;
+  writeHeader(revision: number): void;
+}
+
+/**
+ * Applies a transaction that may take long. `outlives`: the keys are changed even if an outermost range cannot be answered, whose
+ * caller is told nothing then.
+ */
+export function* applyLongTxn(
+  view: TxnView,
+  leases: LeaseTable,
+  request: TxnRequest,
+  outlives: boolean,
+  answer: TxnAnswer | undefined,
+): Slices<Refusal | undefined> {
+  const { store } = view;
+  const path = yield* chooseTxnPath(view, request);
+  const refusal = checkTxnPath(store, leases, path, outlives);
+  if (refusal !== undefined) return refusal;
+  const lostAnswer = outlives ? checkRanges(store, path) : undefined;
+  store.begin();
+  if (answer === undefined || lostAnswer !== undefined) {
+    yield* changeByTxnPath(store, path);
+    store.end();
+    // The keys were changed: a refusal would say that they were not.
+    return lostAnswer && Reason.TIMEOUT;
+  }
+  const lost = yield* executeTxnPath(view, path, answer.body);
+  assert(lost === undefined, 'the ranges of a transaction were checked');
+  answer.writeHeader(store.end());
+  return undefined;
+}
+
+/** Answers a read-only transaction from one revision, whatever happens between the slices; `writeHeader` begins the answer. */
+export function* readByTxn(
+  view: TxnView,
+  leases: LeaseTable,
+  request: TxnRequest,
+  answer: Answer,
+  writeHeader: (out: ByteWriter) => void,
+): Slices<Refusal | undefined> {
+  const path = choosePlainPath(view, request) ?? (yield* chooseTxnPath(view, request));
+  const refusal = checkTxnPath(view.store, leases, path);
+  if (refusal !== undefined) return refusal;
+  writeHeader(answer.out);
+  return yield* executeTxnPath(view, path, answer);
+}
+
+/** True if no branch could change anything: ranges only, on both sides. A nested transaction makes it a write. */
 export function isReadOnlyTxn(request: TxnRequest): boolean {
   return (
     request.success.every((op) => op.requestRange !== undefined) &&
@@ -289,7 +481,7 @@ export function isReadOnlyTxn(request: TxnRequest): boolean {
   );
 }
 
-/** Whether every range allows a stale answer; true for a transaction without operations. */
+/** True if every range allows a stale answer, also for a transaction without operations. */
 export function isSerializableTxn(request: TxnRequest): boolean {
   return (
     request.success.every((op) => op.requestRange?.serializable === true) &&

@@ -45,9 +45,14 @@ export function checkTxn(request: TxnRequest, opsMax: number): Refusal | undefin
   const refusal = checkTxnFields(request, opsMax);
   if (refusal !== undefined) return refusal;
   for (const branch of [request.success, request.failure]) {
-    if (changesOf(branch) === undefined) return Reason.DUPLICATE_KEY;
+    if (mayRepeat(branch) && changesOf(branch) === undefined) return Reason.DUPLICATE_KEY;
   }
   return undefined;
+}
+
+/** False of most: one operation changes no key twice. */
+function mayRepeat(ops: readonly RequestOp[]): boolean {
+  return ops.length > 1 || ops[0]?.requestTxn !== undefined;
 }
 
 function checkTxnFields(request: TxnRequest, opsMax: number): Refusal | undefined {

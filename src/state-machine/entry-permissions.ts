@@ -38,8 +38,8 @@ export class EntryPermissions {
     return { user: this.#name, revision: request.authRevision };
   }
 
-  /** To be asked while auth is on. What members tell one another needs no permission. */
-  check(request: ReplicatedRequestView): AuthRefusal | undefined {
+  /** To be asked while auth is on. Messages between members need no permission. `isEtcds`: the log's words. */
+  check(request: ReplicatedRequestView, isEtcds = true): AuthRefusal | undefined {
     const { buf, requestStart: start, requestEnd: end } = request;
     const caller = this.#callerOf(request);
     switch (request.kind) {
@@ -65,8 +65,12 @@ export class EntryPermissions {
         return this.#permissions.admin(caller);
       case RequestKind.LEASE_GRANT:
         return this.#permissions.anyUser(caller);
-      case RequestKind.LEASE_REVOKE:
-        return this.#permissions.changeLease(caller, LeaseRevokeRequest.decode(buf, start, end).id);
+      case RequestKind.LEASE_REVOKE: {
+        const { id } = LeaseRevokeRequest.decode(buf, start, end);
+        return isEtcds
+          ? this.#permissions.revokeAsEtcd(caller, id)
+          : this.#permissions.changeLease(caller, id);
+      }
       default:
         return undefined;
     }

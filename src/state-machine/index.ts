@@ -1,11 +1,24 @@
 export { Alarms, alarmName } from './alarms.js';
+export { Answer } from './answer.js';
 export type { LoginListener } from './apply-auth.js';
 export { type ConfChangeOutcome, changeMembers } from './apply-conf-change.js';
-export { endRange, executeQuery, executeRange, fillQuery } from './apply-kv.js';
-export { keysOfLease } from './apply-lease.js';
+export { atOnce, endRange, fillQuery, OVERTAKEN, type Slices } from './apply-kv.js';
+export { keysOfLease, listLeaseKeys } from './apply-lease.js';
 export { isReadOnlyTxn, isSerializableTxn } from './apply-txn.js';
 export { authReason } from './auth-reason.js';
 export { checkRange, checkSort, checkTxn } from './check-request.js';
+export { AgreedVersion } from './cluster-version.js';
+export { contestedProposal, contestedRefusal } from './contested-refusal.js';
+export { Downgrade } from './downgrade.js';
+export { LogProtocol, readProtocolChange, writeProtocolChange } from './log-protocol.js';
+export {
+  KEY_NAME_BYTES_MAX,
+  LONG_ROLES_KEY,
+  LONG_USERS_KEY,
+  nameOfRecord,
+  packRecords,
+  unpackRecords,
+} from './long-names.js';
 export type { Permissions } from './permissions.js';
 export {
   holdsState,

@@ -84,7 +84,12 @@ export class Permissions {
     return this.#identify(caller) ?? this.#everyKey(caller, 'write', lease);
   }
 
-  /** To be told the keys of a lease. */
+  /** A revocation in etcd's log: the role root passes at any revision, and anybody if the lease has no keys. */
+  revokeAsEtcd(caller: Credentials | undefined, lease: bigint): Asked {
+    return this.admin(caller) === undefined ? undefined : this.#everyKey(caller, 'write', lease);
+  }
+
+  /** Gives the keys of a lease. */
   readLeaseKeys(caller: Credentials | undefined, lease: bigint): Asked {
     return this.#identify(caller) ?? this.#everyKey(caller, 'read', lease);
   }
@@ -94,7 +99,10 @@ export class Permissions {
     return this.#identify(caller);
   }
 
-  /** A read that names no key needs no right, but etcd answers it to nobody whose credentials have become old (doSerialize). */
+  /**
+   * A read that names no key needs no right, but etcd does not answer it to a caller whose credentials have become old
+   * (doSerialize).
+   */
   upToDate(caller: Credentials | undefined): Asked {
     const isOld = this.#auth.enabled && caller !== undefined && caller.revision < this.#auth.revision;
     return isOld ? 'old-revision' : undefined;
@@ -108,16 +116,18 @@ export class Permissions {
     return this.#auth.enabled && caller === undefined ? 'user-empty' : undefined;
   }
 
-  /** A key put under a lease goes when the lease goes: who may not write the lease's other keys may not join them. */
+  /** A key put under a lease goes when the lease goes: only a caller that may write all its keys may add one. */
   #attach(caller: Credentials | undefined, lease: bigint): Asked {
     return lease === 0n ? undefined : this.#everyKey(caller, 'write', lease);
   }
 
   #everyKey(caller: Credentials | undefined, access: 'read' | 'write', lease: bigint): Asked {
     if (!this.#auth.enabled) return undefined;
+    const isRoot = this.#auth.checkAdmin(caller) === undefined;
     for (const key of this.#leases.keysOf(lease) ?? []) {
       const refusal = this.#auth.check(caller, access, key, EMPTY_BYTES);
-      if (refusal !== undefined) return refusal;
+      // Whoever may do all has the same answer for every key.
+      if (refusal !== undefined || isRoot) return refusal;
     }
     return undefined;
   }

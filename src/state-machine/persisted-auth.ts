@@ -1,12 +1,13 @@
 /**
  * Users, roles and the switch in the backend's `auth` table, as etcd stores them: under `e` and the name of a setting, `u`
- * and a user's name, `r` and a role's name. Only what has changed is written.
+ * and a user's name, `r` and a role's name; those with long names are together. Only what has changed is written.
  */
 import type { Access, AuthStore, Permission, Role, User } from '../auth/index.js';
 import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
-import { concatBytes, decodeUtf8, EMPTY_BYTES, encodeUtf8 } from '../stdx/index.js';
+import { concatBytes, decodeLossless, EMPTY_BYTES, encodeLossless, equalBytes } from '../stdx/index.js';
 import { PermissionType, Role as WireRole, User as WireUser } from '../wire/index.js';
 import { accessOf } from './apply-auth.js';
+import { isLongName, LONG_ROLES_KEY, LONG_USERS_KEY, packRecords, unpackRecords } from './long-names.js';
 
 const TABLE = 'auth';
 const SETTING = 0x65;
@@ -25,7 +26,7 @@ const PERMISSION_TYPES: Record<Access, number> = {
 };
 
 function keyOf(letter: number, name: string): Uint8Array {
-  return concatBytes([Uint8Array.of(letter), encodeUtf8(name)]);
+  return concatBytes([Uint8Array.of(letter), encodeLossless(name)]);
 }
 
 function bigEndian(value: number): Uint8Array {
@@ -41,7 +42,7 @@ export function wirePermission(permission: Permission) {
 
 function encodeUser(user: User): Uint8Array {
   return WireUser.toBytes({
-    name: encodeUtf8(user.name),
+    name: encodeLossless(user.name),
     password: user.passwordHash,
     roles: user.roles,
     options: { noPassword: user.noPassword },
@@ -49,9 +50,9 @@ function encodeUser(user: User): Uint8Array {
 }
 
 function decodeUser(bytes: Uint8Array): User {
-  const { name, password, roles, options } = WireUser.decode(bytes);
+  const { name, password, roles, options } = WireUser.decodeUnchecked(bytes);
   return {
-    name: decodeUtf8(name, 0, name.length),
+    name: decodeLossless(name, 0, name.length),
     passwordHash: password,
     noPassword: options?.noPassword === true,
     roles,
@@ -60,15 +61,15 @@ function decodeUser(bytes: Uint8Array): User {
 
 function encodeRole(role: Role): Uint8Array {
   return WireRole.toBytes({
-    name: encodeUtf8(role.name),
+    name: encodeLossless(role.name),
     keyPermission: role.permissions.map(wirePermission),
   });
 }
 
 function decodeRole(bytes: Uint8Array): Role {
-  const { name, keyPermission } = WireRole.decode(bytes);
+  const { name, keyPermission } = WireRole.decodeUnchecked(bytes);
   return {
-    name: decodeUtf8(name, 0, name.length),
+    name: decodeLossless(name, 0, name.length),
     permissions: keyPermission.map(({ permType, key, rangeEnd }) => ({
       access: accessOf(permType),
       key,
@@ -80,11 +81,13 @@ function decodeRole(bytes: Uint8Array): Role {
 /** Records are never changed in place: what is the same object as when it was written is written already. */
 class WrittenRecords<T> {
   readonly #letter: number;
+  readonly #longKey: Uint8Array;
   readonly #encode: (record: T) => Uint8Array;
   #written = new Map<string, T>();
 
-  constructor(letter: number, encode: (record: T) => Uint8Array) {
+  constructor(letter: number, longKey: Uint8Array, encode: (record: T) => Uint8Array) {
     this.#letter = letter;
+    this.#longKey = longKey;
     this.#encode = encode;
   }
 
@@ -93,20 +96,32 @@ class WrittenRecords<T> {
   }
 
   write(tx: BackendTransaction, records: ReadonlyMap<string, T>): void {
+    let hasLongChange = false;
     for (const [name, record] of records) {
-      if (this.#written.get(name) !== record) tx.put(TABLE, keyOf(this.#letter, name), this.#encode(record));
+      if (this.#written.get(name) === record) continue;
+      if (isLongName(name)) hasLongChange = true;
+      else tx.put(TABLE, keyOf(this.#letter, name), this.#encode(record));
     }
     for (const name of this.#written.keys()) {
-      if (!records.has(name)) tx.delete(TABLE, keyOf(this.#letter, name));
+      if (records.has(name)) continue;
+      if (isLongName(name)) hasLongChange = true;
+      else tx.delete(TABLE, keyOf(this.#letter, name));
     }
+    if (hasLongChange) this.#writeLong(tx, records);
     this.take(records);
+  }
+
+  #writeLong(tx: BackendTransaction, records: ReadonlyMap<string, T>): void {
+    const long = [...records].filter(([name]) => isLongName(name));
+    if (long.length === 0) tx.delete(TABLE, this.#longKey);
+    else tx.put(TABLE, this.#longKey, packRecords(long.map(([, record]) => this.#encode(record))));
   }
 }
 
 export class PersistedAuth {
   readonly #auth: AuthStore;
-  readonly #users = new WrittenRecords<User>(USER, encodeUser);
-  readonly #roles = new WrittenRecords<Role>(ROLE, encodeRole);
+  readonly #users = new WrittenRecords<User>(USER, LONG_USERS_KEY, encodeUser);
+  readonly #roles = new WrittenRecords<Role>(ROLE, LONG_ROLES_KEY, encodeRole);
   #revision = 1;
   #enabled = false;
 
@@ -118,15 +133,20 @@ export class PersistedAuth {
   restore(backend: BackendReader): void {
     const users = new Map<string, User>();
     const roles = new Map<string, Role>();
+    const addUser = (bytes: Uint8Array): void => {
+      const user = decodeUser(bytes);
+      users.set(user.name, user);
+    };
+    const addRole = (bytes: Uint8Array): void => {
+      const role = decodeRole(bytes);
+      roles.set(role.name, role);
+    };
     backend.scan(TABLE, EMPTY_BYTES, undefined, (key, value) => {
       // The view's bytes are the backend's own.
-      if (key[0] === USER) {
-        const user = decodeUser(value.slice());
-        users.set(user.name, user);
-      } else if (key[0] === ROLE) {
-        const role = decodeRole(value.slice());
-        roles.set(role.name, role);
-      }
+      if (key[0] === USER) addUser(value.slice());
+      else if (key[0] === ROLE) addRole(value.slice());
+      else if (equalBytes(key, LONG_USERS_KEY)) unpackRecords(value.slice()).forEach(addUser);
+      else if (equalBytes(key, LONG_ROLES_KEY)) unpackRecords(value.slice()).forEach(addRole);
       return true;
     });
     // Each value is a view that the next read overwrites.

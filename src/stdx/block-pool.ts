@@ -1,8 +1,8 @@
 /** Memory for long messages. Blocks that are given back are used again: fresh ones cost more than what is copied into them. */
 export const BLOCK_BYTES = 65_536;
 
-/** 16 MiB: some answers of a few megabytes that are on their way at once. */
-const FREE_BLOCKS_MAX = 256;
+/** 64 MiB: a long list of Kubernetes'. For every few dozen megabytes of fresh blocks V8 marks its whole heap. */
+const FREE_BLOCKS_MAX = 1024;
 const freeBlocks: Uint8Array[] = [];
 
 /** A block with any content. */
@@ -10,7 +10,12 @@ export function takeBlock(): Uint8Array {
   return freeBlocks.pop() ?? new Uint8Array(BLOCK_BYTES);
 }
 
-/** Nobody may look at the block any more. What is not given back is left to the garbage collector. */
+/** Takes a block back, which must be out of use. Blocks that are not given back are left to the garbage collector. */
 export function giveBlockBack(block: Uint8Array): void {
   if (block.length === BLOCK_BYTES && freeBlocks.length < FREE_BLOCKS_MAX) freeBlocks.push(block);
+}
+
+/** After a load: leaves the free blocks to the garbage collector. */
+export function dropFreeBlocks(): void {
+  freeBlocks.length = 0;
 }

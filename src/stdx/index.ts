@@ -1,6 +1,6 @@
 export { AssertionError, assert, must, unreachable } from './assert.js';
 export { badBase64At, decodeBase64, decodeRawBase64, encodeBase64, encodeRawBase64 } from './base64.js';
-export { giveBlockBack } from './block-pool.js';
+export { BLOCK_BYTES, dropFreeBlocks, giveBlockBack, takeBlock } from './block-pool.js';
 export { BucketHistogram, exponentialBounds } from './bucket-histogram.js';
 export { ByteReader, MalformedError } from './byte-reader.js';
 export { ByteWriter, varintLength } from './byte-writer.js';
@@ -17,7 +17,11 @@ export {
 } from './bytes.js';
 export { crc32c } from './crc32c.js';
 export { Status } from './grpc-status.js';
-export { joinPieces, type Piece, PieceWriter } from './piece-writer.js';
+export { decodeLossless, encodeLossless } from './lossless-text.js';
+export { mergeSorted } from './merge-sort.js';
+export { joinPieces, lengthOfPieces, type Piece, PieceWriter } from './piece-writer.js';
 export { Prng } from './prng.js';
+export { RecentMap } from './recent-map.js';
+export { Slab, type SlabSizes } from './slab.js';
 export { putUint32BE, putUint32LE, readUint32BE, readUint32LE } from './uint32.js';
 export { decodeUtf8, encodeUtf8, isUtf8 } from './utf8.js';

@@ -19,7 +19,7 @@ test('pieces join to what was written, copied or referred to', () => {
         const lent = concatBytes([prng.bytes(7), part, prng.bytes(3)]);
         writer.refer(lent, 7, lent.length - 3);
       } else {
-        // Who forgets to ask for room makes a block grow; nothing is lost.
+        // A writer that does not ask for room makes a block grow; nothing is lost.
         if (prng.chance(0.9)) writer.makeRoom(part.length);
         writer.out.raw(part);
       }
@@ -56,4 +56,19 @@ test('a block that was given back is the next one taken; others are not', () => 
   giveBlockBack(new Uint8Array(10));
   giveBlockBack(block);
   assert.equal(takeBlock(), block);
+});
+
+test('what is taken stays as it is while the same block is written on', () => {
+  const writer = new PieceWriter();
+  writer.makeRoom(8);
+  writer.out.varint(1);
+  const first = writer.take();
+  writer.makeRoom(8);
+  writer.out.varint(2);
+  writer.refer(Uint8Array.of(9, 3, 9), 1, 2);
+  assert.equal(writer.bytes, 2);
+  const second = writer.take();
+  assert.deepEqual([first, second], [[Uint8Array.of(1)], [Uint8Array.of(2), Uint8Array.of(3)]]);
+  assert.equal(first[0]!.buffer, second[0]!.buffer);
+  assert.deepEqual(writer.take(), []);
 });

@@ -13,7 +13,7 @@ const FIRST_BYTES = 16;
 
 export interface Piece {
   readonly bytes: Uint8Array;
-  /** The block that nobody needs any more once the piece has been sent. */
+  /** The block that is free once the piece has been sent. */
   readonly block: Uint8Array | undefined;
 }
 
@@ -50,6 +50,15 @@ export class PieceWriter {
     return this.#pieces;
   }
 
+  /**
+   * The bytes written since the last call, to be sent. Later ones go into the same block, which is never given back.
+   */
+  take(): readonly Uint8Array[] {
+    this.#cut(undefined);
+    this.#cutBytes = 0;
+    return this.#pieces.splice(0).map(({ bytes }) => bytes);
+  }
+
   /** Ends the piece that is being written; `block` if it is the last one there. */
   #cut(block: Uint8Array | undefined): void {
     const { out } = this;
@@ -63,11 +72,15 @@ export class PieceWriter {
   }
 }
 
-/** The message as a whole. */
-export function joinPieces(pieces: readonly Piece[]): Uint8Array {
+export function lengthOfPieces(pieces: readonly Piece[]): number {
   let length = 0;
   for (const { bytes } of pieces) length += bytes.length;
-  const message = new Uint8Array(length);
+  return length;
+}
+
+/** The message as a whole. */
+export function joinPieces(pieces: readonly Piece[]): Uint8Array {
+  const message = new Uint8Array(lengthOfPieces(pieces));
   let at = 0;
   for (const { bytes } of pieces) {
     message.set(bytes, at);

@@ -33,6 +33,8 @@ export interface SimulationOptions {
 }
 
 export interface SimulationPorts {
+  /** Resolves when everything that promises hold back has run. */
+  readonly settle: () => Promise<void>;
   /** Lets the real event loop take a turn. */
   readonly turn: () => Promise<void>;
   readonly randomSeed: () => number;
@@ -74,7 +76,7 @@ export class SimulatedCluster implements AsyncDisposable {
     const script = labScript(seed, size, { ...DEFAULT_LAB_OPTIONS, ...tuning });
     this.#world = new LabWorld(script, observer, (error) => this.#fail(error), { segments: SMALL_SEGMENTS });
     const { queue, touched, hosts } = this.#world;
-    this.#time = new Time({ queue, touched, turn: ports.turn });
+    this.#time = new Time({ queue, touched, settle: ports.settle, turn: ports.turn });
     this.#door = new FrontDoor(queue, CLIENT_MS, {
       fail: (error) => this.#fail(error),
       services: (host, services) => recorded(services, (action) => this.#note(action), host.address + 1),
@@ -100,7 +102,7 @@ export class SimulatedCluster implements AsyncDisposable {
     return this.#time.now;
   }
 
-  /** Who leads, as far as it knows itself; undefined while nobody does. */
+  /** The leader, as far as it knows itself; undefined while there is none. */
   get leader(): SimulatedMember | undefined {
     const host = this.#world.leader;
     return this.members.find((member) => member.name === host?.name);
@@ -181,7 +183,7 @@ export class SimulatedCluster implements AsyncDisposable {
     throw new Error(`not so after ${timeoutMs} simulated milliseconds (seed ${this.seed})`);
   }
 
-  /** Cuts every link between members of different groups; who is in none is alone. Clients still reach all. */
+  /** Cuts every link between members of different groups; a member in none is alone. Clients still reach all. */
   partition(...groups: readonly (readonly SimulatedMember[])[]): void {
     const numbers = groups.map((group) => group.map((member) => member.number));
     this.#world.cuts.partition(numbers);

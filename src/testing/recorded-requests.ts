@@ -7,7 +7,7 @@ import { DeleteRangeRequest, PutRequest, RangeRequest } from '../wire/index.js';
 /** Longer texts are cut: a link must fit into an address. */
 const TEXT_CHARS_MAX = 40;
 
-const TOLD: Readonly<Record<string, (bytes: Uint8Array, via: number) => LabAction | undefined>> = {
+const ACTIONS: Readonly<Record<string, (bytes: Uint8Array, via: number) => LabAction | undefined>> = {
   '/etcdserverpb.KV/Put': (bytes, via) => {
     const { key, value } = PutRequest.decode(bytes);
     return { kind: 'put', via, key: textOf(key), value: textOf(value) };
@@ -33,13 +33,13 @@ export function recorded(
   via: number,
 ): ServiceTable {
   const table = new Map<string, MethodHandler>(services);
-  for (const [path, tell] of Object.entries(TOLD)) {
+  for (const [path, actionOf] of Object.entries(ACTIONS)) {
     const method = services.get(path);
     if (method?.kind !== 'unary') continue;
     table.set(path, {
       ...method,
       handle: (call, message, start, end) => {
-        const action = tell(message.slice(start, end), via);
+        const action = actionOf(message.slice(start, end), via);
         if (action !== undefined) note(action);
         method.handle(call, message, start, end);
       },

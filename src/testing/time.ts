@@ -1,11 +1,11 @@
 /**
- * Who moves the simulated time. It stands still by itself, so that a lease does not lapse while a test thinks; it passes
- * while a request is under way and for a moment after it, so that its consequences arrive, and as far as the test says.
- * Nothing here looks at a real clock: the same calls make the same run.
+ * The simulated time. It stands still by itself, so that a lease does not lapse while a test thinks; it passes while a
+ * request is under way and for a moment after it, so that its consequences arrive, and as far as the test says. No real
+ * clock is used: the same calls make the same run.
  */
-import { type EventQueue, type SimHost, settle } from '../sim/index.js';
+import type { EventQueue, SimHost } from '../sim/index.js';
 
-/** What a change sets off (events of watches, answers of followers) has come by then. */
+/** The consequences of a change (events of watches, answers of followers) have come by then. */
 const AFTERMATH_MS = 200;
 /** Events between two turns of the real event loop, so that the test's own timers are heard. */
 const EVENTS_PER_TURN = 2000;
@@ -18,6 +18,8 @@ interface Wait {
 export interface TimeParts {
   readonly queue: EventQueue;
   readonly touched: Set<SimHost>;
+  /** Resolves when everything that promises hold back has run. */
+  readonly settle: () => Promise<void>;
   /** Lets the real event loop take a turn. */
   readonly turn: () => Promise<void>;
 }
@@ -73,8 +75,8 @@ export class Time {
   }
 
   async #run(): Promise<void> {
-    const { queue, touched, turn } = this.#parts;
-    await settle('');
+    const { queue, touched, settle, turn } = this.#parts;
+    await settle();
     for (let events = 1; !this.#isOver; events++) {
       const next = queue.nextTime ?? Number.POSITIVE_INFINITY;
       const wait = this.#waits[0];
@@ -82,18 +84,18 @@ export class Time {
         queue.passUntil(wait.until);
         this.#waits.shift();
         wait.done();
-        await settle('');
+        await settle();
         continue;
       }
       if (wait === undefined && this.#requests === 0 && next > this.#quietFrom) {
-        // Whoever was answered in this very turn may ask again.
+        // A client that was answered in this very turn may ask again.
         await turn();
         if (this.#waits.length > 0 || this.#requests > 0) continue;
         this.#isRunning = false;
         return;
       }
       queue.step();
-      await settle(queue.label);
+      await settle();
       // The simulator checks them after every event; here the test is not about consensus.
       touched.clear();
       if (events % EVENTS_PER_TURN === 0) await turn();

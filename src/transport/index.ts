@@ -19,6 +19,7 @@ export { ServerConnection } from './grpc/server-connection.js';
 export type { Intake, ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.js';
 export { SlowCalls } from './grpc/slow-calls.js';
 export { TIMEOUT_UNIT_MS } from './grpc/timeout.js';
+export { type AnswerHandlers, AnswerReader } from './http1/answer-reader.js';
 export { refusalFrames } from './http2/control-frames.js';
-export { FlushQueue } from './http2/flush-queue.js';
+export { type Flushable, FlushQueue } from './http2/flush-queue.js';
 export type { KeepaliveOptions } from './http2/keepalive.js';

@@ -1,8 +1,8 @@
-/** What a command of the offline tool is, and what it is given when it runs. */
-import { Arguments } from '../ctl/arguments.js';
-import { CommandError } from '../ctl/command-error.js';
+/** A command of the offline tool, and its arguments when it runs. */
+import { Arguments } from '../flags/arguments.js';
 import type { ParsedCommand, ToolFlag } from '../flags/pflag.js';
 import type { LogSink } from '../platform/index.js';
+import { CommandError } from '../tool/command-error.js';
 
 /** The program is what it is called: scripts that know etcd's tool find it under its own name. */
 export type ProgramName = 'quoinutl' | 'etcdutl';
@@ -15,8 +15,10 @@ export interface Listed {
 }
 
 export interface Command {
-  /** What follows its name: `<filename>`. */
+  /** The operands behind its name: `<filename>`. */
   readonly operands: string;
+  /** A command line that works as it is written, without the program's name. */
+  readonly example: string;
   readonly flags: readonly ToolFlag[];
   /** Flags that must be given. */
   readonly required?: readonly string[];

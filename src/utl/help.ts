@@ -1,13 +1,17 @@
-/** What `--help` prints. */
+/** The text of `--help`. */
 import { flagLines as linesOf } from '../flags/flag-lines.js';
 import type { ToolFlag } from '../flags/pflag.js';
 import type { Command, Listed, ProgramName } from './command.js';
 import { GLOBAL_FLAGS } from './global-flags.js';
 
-export function usageOf({ path }: Listed, { operands, flags }: Command, program: ProgramName): string {
+export function usageOf(
+  { path }: Listed,
+  { operands, example, flags }: Command,
+  program: ProgramName,
+): string {
   const line = [program, ...path, operands, '[flags]'].filter((word) => word !== '').join(' ');
   const own = flags.length === 0 ? '' : `Flags:\n${flagLines(flags)}\n\n`;
-  return `Usage:\n  ${line}\n\n${own}Global Flags:\n${flagLines(GLOBAL_FLAGS)}\n`;
+  return `Usage:\n  ${line}\n\nExample:\n  ${program} ${example}\n\n${own}Global Flags:\n${flagLines(GLOBAL_FLAGS)}\n`;
 }
 
 /** The commands below a group of them; below none: all. */

@@ -1,7 +1,8 @@
 /** The offline tool's main function: finds the command, reads its flags, runs it, and says how it ended. */
-import { CommandError } from '../ctl/command-error.js';
+
 import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../flags/pflag.js';
 import { JsonLog } from '../node/json-log.js';
+import { CommandError } from '../tool/command-error.js';
 import { CATALOG } from './catalog.js';
 import { Call, type Command, type Listed, type ProgramName } from './command.js';
 import { findCommand } from './find-command.js';

@@ -1,9 +1,9 @@
 /** A snapshot file as an argument: opened, its trailing hash compared, its structure looked over. */
 import { createHash } from 'node:crypto';
 import { BoltFile, CorruptBoltError } from '../bolt/index.js';
-import { CommandError } from '../ctl/command-error.js';
-import { fileProblem } from '../ctl/file-problem.js';
 import { FileBoltSource } from '../node/bolt-source.js';
+import { CommandError } from '../tool/command-error.js';
+import { fileProblem } from '../tool/file-problem.js';
 
 const HASH_BYTES = 32;
 /** Databases are whole pages, and pages multiples of this: what remains is a hash or damage. */

@@ -8,17 +8,20 @@ export { PutRequestView } from './hot/put-request.js';
 export { RangeRequestView } from './hot/range-request.js';
 export { decodeTxnRequest } from './hot/txn-request.js';
 export { Event, EventType, KeyValue } from './kv.js';
+export { decodeTimeToLive, encodeLeaseKeys, LEASE_KEY_FIELD } from './lease-keys.js';
 export { LeaseExpiry, LeaseRecord, LeaseRenewals, LeaseRenewalTtls, LeaseTimes } from './lease-messages.js';
 export { beginLength, endLength } from './length-prefix.js';
 export { MESSAGE_DEPTH_MAX } from './limits.js';
 export { type MessageField, MessageType } from './message.js';
 export { Reason, type Refusal } from './refusal.js';
 export {
+  AS_OF_ENTRY,
   ClusterVersion,
   DowngradeTarget,
   MemberAttributes,
   MemberChange,
   MemberChangeVerdict,
+  ProtocolChange,
   StateHash,
   TokenIssue,
 } from './replicated-messages.js';

@@ -9,9 +9,10 @@
 import {
   ByteReader,
   type ByteWriter,
+  decodeLossless,
   decodeUtf8,
   EMPTY_BYTES,
-  encodeUtf8,
+  encodeLossless,
   isUtf8,
   MalformedError,
   ByteWriter as Writer,
@@ -47,36 +48,52 @@ interface BoundField extends MessageField {
   readonly rivals: readonly string[];
 }
 
+/** A message type as the loops below need it. */
+interface Binding {
+  /** Without package. */
+  readonly name: string;
+  readonly fields: readonly BoundField[];
+  readonly byNumber: (BoundField | undefined)[];
+  /** Every property at its default. */
+  readonly absent: Rec;
+}
+
+/** Its strings may be any bytes. */
+class UncheckedReader extends ByteReader {}
+
 export class MessageType<T> implements MessageCodec {
   /** With package: `etcdserverpb.PutRequest`. */
   readonly protoName: string;
-  /** In the order of their numbers. */
-  readonly fields: readonly MessageField[];
-  readonly #name: string;
-  readonly #bound: readonly BoundField[];
-  readonly #byNumber: (BoundField | undefined)[] = [];
-  readonly #absent: Rec = {};
+  readonly #table: FieldTable<T>;
+  /** Made when the first message of this type comes: a program meets few of them. */
+  #binding: Binding | undefined;
 
   constructor(protoName: string, table: FieldTable<T>) {
     this.protoName = protoName;
-    this.#name = protoName.slice(protoName.lastIndexOf('.') + 1);
-    this.#bound = bindFields(table);
-    this.fields = this.#bound;
-    for (const field of this.#bound) {
-      this.#byNumber[field.number] = field;
-    }
-    for (const [property, field] of entriesOf(table)) this.#absent[property] = field.absent;
+    this.#table = table;
+  }
+
+  /** In the order of their numbers. */
+  get fields(): readonly MessageField[] {
+    return this.#bound().fields;
   }
 
   /** A record with `init` set and all else at its default. */
   create(init: Partial<T>): T {
-    return { ...this.#absent, ...init } as T;
+    return { ...this.#bound().absent, ...init } as T;
   }
 
   /** @throws MalformedError */
   decode(buf: Uint8Array, start = 0, end: number = buf.length): T {
     const target = this.blank();
     this.readInto(target as Rec, new ByteReader(buf, start, end), 0);
+    return target;
+  }
+
+  /** {@link decode} of what a member of etcd's may have taken: up to 3.6 it does not check that strings are UTF-8. */
+  decodeUnchecked(buf: Uint8Array, start = 0, end: number = buf.length): T {
+    const target = this.blank();
+    this.readInto(target as Rec, new UncheckedReader(buf, start, end), 0);
     return target;
   }
 
@@ -93,15 +110,16 @@ export class MessageType<T> implements MessageCodec {
   }
 
   blank(): T & Rec {
-    return { ...this.#absent } as T & Rec;
+    return { ...this.#bound().absent } as T & Rec;
   }
 
   readInto(target: Rec, reader: ByteReader, depth: number): void {
     if (depth > MESSAGE_DEPTH_MAX) throw new MalformedError('proto: exceeded maximum recursion depth');
+    const { name, byNumber } = this.#bound();
     while (reader.pos < reader.end) {
-      const key = readKey(reader, this.#name);
+      const key = readKey(reader, name);
       const wireType = key & 7;
-      const field = this.#byNumber[(key - wireType) / 8];
+      const field = byNumber[(key - wireType) / 8];
       if (field === undefined) skipValue(reader, wireType);
       else if (field.repeated) readElements(target, field, reader, wireType, depth);
       else readSingle(target, field, reader, wireType, depth);
@@ -109,7 +127,7 @@ export class MessageType<T> implements MessageCodec {
   }
 
   write(out: ByteWriter, value: Rec): void {
-    for (const field of this.#bound) {
+    for (const field of this.#bound().fields) {
       const fieldValue = value[field.property];
       if (fieldValue === undefined) continue;
       if (field.repeated) writeElements(out, field, fieldValue as readonly unknown[]);
@@ -119,6 +137,18 @@ export class MessageType<T> implements MessageCodec {
       }
     }
   }
+
+  #bound(): Binding {
+    return (this.#binding ??= bind(this.protoName, this.#table));
+  }
+}
+
+function bind<T>(protoName: string, table: FieldTable<T>): Binding {
+  const name = protoName.slice(protoName.lastIndexOf('.') + 1);
+  const binding: Binding = { name, fields: bindFields(table), byNumber: [], absent: {} };
+  for (const field of binding.fields) binding.byNumber[field.number] = field;
+  for (const [property, field] of entriesOf(table)) binding.absent[property] = field.absent;
+  return binding;
 }
 
 function entriesOf<T>(table: FieldTable<T>): [string, Field<unknown>][] {
@@ -248,6 +278,7 @@ function readString(reader: ByteReader): string {
   const length = readLength(reader);
   const start = reader.pos;
   reader.pos = start + length;
+  if (reader instanceof UncheckedReader) return decodeLossless(reader.buf, start, reader.pos);
   if (!isUtf8(reader.buf, start, reader.pos)) throw new MalformedError('string field contains invalid UTF-8');
   return decodeUtf8(reader.buf, start, reader.pos);
 }
@@ -307,7 +338,7 @@ function writeValue(out: ByteWriter, field: BoundField, value: unknown): void {
       writeLengthAndBytes(out, value as Uint8Array);
       return;
     case Kind.STRING:
-      writeLengthAndBytes(out, encodeUtf8(value as string));
+      writeLengthAndBytes(out, encodeLossless(value as string));
       return;
     case Kind.MESSAGE: {
       const start = beginLength(out);

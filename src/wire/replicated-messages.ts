@@ -2,7 +2,7 @@
 import { bool, type EnumType, enumeration, int64, repeated, string, uint64Id } from './field.js';
 import { MessageType } from './message.js';
 
-/** What a member tells about itself once it has started. */
+/** A member's announcement of itself once it has started. */
 export interface MemberAttributes {
   readonly memberId: bigint;
   readonly name: string;
@@ -24,11 +24,11 @@ export interface MemberChange {
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
   readonly isLearner: boolean;
-  /** As in a replicated request; 0 if nobody waits. */
+  /** As in a replicated request; 0 if no caller waits. */
   readonly requestId: number;
-  /** Whether adding a voter is meant to promote a learner. */
+  /** Set if adding a voter is meant to promote a learner. */
   readonly isPromotion: boolean;
-  /** How many learners there may be after a learner is added. */
+  /** The number of learners allowed after a learner is added. */
   readonly learnersMax: number;
   /** A {@link MemberChangeVerdict}: the leader sees what others cannot, and its word travels with the change. */
   readonly verdict: number;
@@ -60,7 +60,7 @@ export const ClusterVersion: MessageType<ClusterVersion> = new MessageType('quoi
   version: string(1),
 });
 
-/** Whether the cluster is on its way to an older version. */
+/** True while the cluster is on its way to an older version. */
 export interface DowngradeTarget {
   readonly enabled: boolean;
   readonly version: string;
@@ -68,6 +68,14 @@ export interface DowngradeTarget {
 export const DowngradeTarget: MessageType<DowngradeTarget> = new MessageType('quoin.DowngradeTarget', {
   enabled: bool(1),
   version: string(2),
+});
+
+/** The protocol of all later entries, which is one that Quoin's members know besides their own. */
+export interface ProtocolChange {
+  readonly protocol: string;
+}
+export const ProtocolChange: MessageType<ProtocolChange> = new MessageType('quoin.ProtocolChange', {
+  protocol: string(1),
 });
 
 /** The leader's checksum of its keys (HashKV), for the others to hold their own against. */
@@ -87,9 +95,11 @@ export const StateHash: MessageType<StateHash> = new MessageType('quoin.StateHas
 export interface TokenIssue {
   readonly name: string;
   readonly token: string;
-  /** Revision of the auth store at which the password was checked. */
+  /** Revision of the auth store at which the password was checked, or {@link AS_OF_ENTRY}. */
   readonly authRevision: number;
 }
+/** The proposer looks itself whether anything has changed since it checked the password. */
+export const AS_OF_ENTRY = -1;
 export const TokenIssue: MessageType<TokenIssue> = new MessageType('quoin.TokenIssue', {
   name: string(1),
   token: string(2),

@@ -26,6 +26,7 @@ describe('replicated request', () => {
       CLUSTER_VERSION: 34,
       DOWNGRADE_TARGET: 35,
       STATE_HASH: 36,
+      PROTOCOL_CHANGE: 37,
       AUTH_ENABLE: 64,
       AUTH_DISABLE: 65,
       AUTHENTICATE: 66,

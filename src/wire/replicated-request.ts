@@ -7,15 +7,15 @@
  *     credentials: length of the user name, varint; user name, UTF-8; revision of the auth store, varint
  *     the request's protobuf bytes, to the end
  *
- * The request id tells the member that proposed the entry whom to answer. It must be unlike the id of any other
- * request that may be waiting on any member, also across restarts.
+ * By the request id the member that proposed the entry finds the caller to answer. It must be unlike the id of any
+ * other request that may be waiting on any member, also across restarts.
  */
 import {
   assert,
   ByteReader,
   type ByteWriter,
   copyBytes,
-  decodeUtf8,
+  decodeLossless,
   EMPTY_BYTES,
   MalformedError,
   varintLength,
@@ -24,7 +24,7 @@ import { isRequestKind, RequestKind } from './request-kind.js';
 
 const CREDENTIALS_FLAG = 0x80;
 
-/** On whose behalf a request is made, and what the proposing member knew of that user. */
+/** The user of a request, and the revision of users and roles at which the proposing member knew that user. */
 export interface Credentials {
   /** UTF-8, made once per login. */
   readonly username: Uint8Array;
@@ -108,7 +108,7 @@ export class ReplicatedRequestView {
   buf: Uint8Array = EMPTY_BYTES;
   kind: RequestKind = RequestKind.PUT;
   requestId = 0;
-  /** Whether the fields of {@link Credentials} are set. */
+  /** True if the fields of {@link Credentials} are set. */
   hasCredentials = false;
   usernameStart = 0;
   usernameEnd = 0;
@@ -142,6 +142,6 @@ export class ReplicatedRequestView {
 
   /** The user on whose behalf the request is made; empty without credentials. */
   username(): string {
-    return decodeUtf8(this.buf, this.usernameStart, this.usernameEnd);
+    return decodeLossless(this.buf, this.usernameStart, this.usernameEnd);
   }
 }

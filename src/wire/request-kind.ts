@@ -31,6 +31,8 @@ export const RequestKind = {
   DOWNGRADE_TARGET: 35,
   /** StateHash. */
   STATE_HASH: 36,
+  /** ProtocolChange. Behind it the log has no words of Quoin's own any more. */
+  PROTOCOL_CHANGE: 37,
 
   /** AuthEnableRequest. */
   AUTH_ENABLE: 64,

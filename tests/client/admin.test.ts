@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
+import { sleep } from '../harness/index.js';
 import { failureOf, runScenarios, type Scenarios } from './scenarios.js';
 
 const maintenance: Scenarios = {
@@ -145,12 +146,14 @@ const auth: Scenarios = {
   },
   'and after the server has forgotten all tokens, in a running watch, too': async (stage) => {
     const root = stage.connect({ user: { name: 'root', password: 'r' } });
-    await root.put('open/a', 'before');
+    const before = await root.put('open/a', 'before');
     await using watch = root.prefix('open/').watch();
     await watch.started;
+    // Past the backend's next commit: how etcd 3.4 replays changes of rights is not the subject here.
+    await sleep(500);
     await stage.member.stop('SIGKILL');
     await stage.member.start();
-    await root.put('open/a', 'after');
+    assert.equal((await root.put('open/a', 'after')).revision, before.revision + 1);
     assert.equal((await watch.next()).value?.entry?.value, 'after');
   },
   'until it is disabled': async (stage) => {

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect, type ErrorReason } from '../../src/exports/client.js';
+import { Status } from '../../src/transport/index.js';
 import { Reason } from '../../src/wire/index.js';
 import { failureOf } from './scenarios.js';
 import { ScriptedServer } from './scripted-server.js';
@@ -25,14 +26,13 @@ const UNDECIDED: readonly ErrorReason[] = [
 const OWN_DEADLINE: ErrorReason = 'DEADLINE_EXCEEDED';
 
 /** Decided, but by a member that will decide otherwise in a moment. */
-const UNAVAILABLE = 14;
 
 for (const [name, refusal] of Object.entries(Reason)) {
   const reason = name as ErrorReason;
   const isRepeatedRead =
     UNBEGUN.includes(reason) ||
     UNDECIDED.includes(reason) ||
-    (refusal.code === UNAVAILABLE && reason !== OWN_DEADLINE);
+    (refusal.code === Status.UNAVAILABLE && reason !== OWN_DEADLINE);
 
   test(`${name}, for a read`, async () => {
     const server = await ScriptedServer.start([refusal]);

@@ -1,6 +1,5 @@
-/** What the package's face adds to the client: files, names, spans, and nothing that one has not asked for. */
+/** The package's additions to the client: files, names, spans, and nothing unasked. */
 import assert from 'node:assert/strict';
-import { createSocket } from 'node:dgram';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -14,6 +13,7 @@ import {
   skipWithoutServer,
   TestAuthority,
 } from '../harness/index.js';
+import { DnsServer } from '../support/dns-server.js';
 import { failureOf } from './scenarios.js';
 import { ScriptedServer } from './scripted-server.js';
 
@@ -85,34 +85,13 @@ test(
   },
 );
 
-/** A DNS answer with one SRV record (RFC 1035, RFC 2782) for the name that is known (as on the wire), an error for others. */
-function answerTo(query: Buffer, known: string, port: number): Buffer {
-  const question = query.subarray(12, query.indexOf(0, 12) + 5);
-  const isKnown = question.toString('latin1').includes(known);
-  const header = Buffer.alloc(12);
-  query.copy(header, 0, 0, 2);
-  header.writeUInt16BE(isKnown ? 0x8180 : 0x8183, 2);
-  header.writeUInt16BE(1, 4);
-  header.writeUInt16BE(isKnown ? 1 : 0, 6);
-  if (!isKnown) return Buffer.concat([header, question]);
-  const target = Buffer.concat([Buffer.of(9), Buffer.from('localhost'), Buffer.of(0)]);
-  const record = Buffer.alloc(18);
-  record.writeUInt16BE(0xc00c, 0);
-  record.writeUInt16BE(33, 2);
-  record.writeUInt16BE(1, 4);
-  record.writeUInt16BE(6 + target.length, 10);
-  record.writeUInt16BE(port, 16);
-  return Buffer.concat([header, question, record, target]);
-}
-
 test('endpoints by DNS', async () => {
   const server = await ScriptedServer.start();
-  const dns = createSocket('udp4');
-  dns.on('message', (query, from) =>
-    dns.send(answerTo(query, '\x0c_etcd-client\x04_tcp', server.port), from.port, from.address),
+  const records = [{ host: 'localhost', port: server.port }];
+  const dns = await DnsServer.serve((name) =>
+    name === '_etcd-client._tcp.example.test' ? records : undefined,
   );
-  await new Promise<void>((resolve) => dns.bind(0, '127.0.0.1', resolve));
-  const servers = [`127.0.0.1:${dns.address().port}`];
+  const servers = [dns.address];
   const client = connect({ discovery: { domain: 'example.test', servers } });
   const lost = connect({ discovery: { domain: 'example.test', name: 'other', servers }, offlineMs: 300 });
   try {
@@ -120,7 +99,7 @@ test('endpoints by DNS', async () => {
     await client.put('a', '1');
     assert.deepEqual(client.endpoints, [`localhost:${server.port}`]);
     const error = await failureOf(lost.put('a', '1'));
-    assert.match(error.message, /ENOTFOUND/);
+    assert.match(error.message, /no such host/);
   } finally {
     client.close();
     lost.close();

@@ -1,12 +1,12 @@
 /** grpc.health.v1.Health as load balancers and Kubernetes probes use it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { Status } from '../../src/transport/index.js';
 import { ServingStatus } from '../../src/wire/index.js';
 import { connect, type TestClient } from '../clients/client.js';
 import { MemberProcess, programUnderTest, skipWithoutServer } from '../harness/index.js';
 
 const program = programUnderTest();
-const NOT_FOUND = 5;
 const UNIMPLEMENTED = 12;
 
 describe('health service', { skip: skipWithoutServer(program) }, () => {
@@ -25,7 +25,7 @@ describe('health service', { skip: skipWithoutServer(program) }, () => {
   test('Check: the server as a whole serves, an unknown service is not found', async () => {
     assert.deepEqual(await client.health.check(), { status: ServingStatus.SERVING });
     await assert.rejects(client.health.check({ service: 'no.such.Service' }), {
-      code: NOT_FOUND,
+      code: Status.NOT_FOUND,
       details: 'unknown service',
     });
   });

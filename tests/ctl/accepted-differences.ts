@@ -1,3 +1,5 @@
+import { OF_ENDPOINTS } from './lines/discovery.js';
+
 /** Lines that quoinctl or Quoin answer in another way on purpose, each with the reason. docs/COMPATIBILITY.md has them by kind. */
 export const ACCEPTED: ReadonlyMap<string, string> = new Map([
   ['del d1 d3', 'etcdctl 3.5 announces that 3.6 will wait before it deletes a range; quoinctl does not'],
@@ -27,4 +29,5 @@ export const ACCEPTED: ReadonlyMap<string, string> = new Map([
   ['snapshot status $FOLDER/saved.db -w table', 'the same'],
   ['defrag --data-dir=$FOLDER/restored', 'nothing is said of what etcd 3.6 will take away'],
   ['defrag --data-dir=$FOLDER/missing', 'an error, not a panic'],
+  ...OF_ENDPOINTS.map((line) => [line, 'asks the members that DNS names, not 127.0.0.1:2379'] as const),
 ]);

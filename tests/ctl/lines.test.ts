@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CATALOG } from '../../src/ctl/catalog.js';
 import { GLOBAL_FLAGS, variableOf } from '../../src/ctl/global-flags.js';
+import { DISCOVERY } from './lines/discovery.js';
 import { stepOf, wordsOf } from './script.js';
 import { SCRIPTS } from './scripts.js';
 
-const steps = SCRIPTS.flatMap(({ commands }) => Object.values(commands).flat()).map(stepOf);
+const steps = [...SCRIPTS, DISCOVERY].flatMap(({ commands }) => Object.values(commands).flat()).map(stepOf);
 
 /** Commands that etcdctl 3.5 lacks. */
 const OWN_COMMANDS = [
@@ -22,10 +23,8 @@ const OWN_FLAGS = [
   ...['min-mod-rev', 'max-mod-rev', 'min-create-rev', 'max-create-rev', 'rev', 'max-txn-ops', 'consistency'],
   ...['initial-cluster', 'initial-cluster-token', 'initial-advertise-peer-urls', 'initial-memory-map-size'],
   ...['bump-revision', 'mark-compacted', 'skip-hash-check', 'wal-dir', 'name'],
+  ...['stream', 'auth-jwt-token', 'max-request-bytes', 'max-recv-bytes'],
 ];
-/** What asks the DNS servers of the machine. */
-const DISCOVERY = ['discovery-srv', 'discovery-srv-name'];
-
 test('every command is tried, with each of its flags', async () => {
   const missing: string[] = [];
   for (const { path, load } of CATALOG) {
@@ -44,7 +43,7 @@ test('every command is tried, with each of its flags', async () => {
 
 test('every flag that all commands take is tried, and its variable', () => {
   const missing = GLOBAL_FLAGS.map(({ name }) => name)
-    .filter((name) => !DISCOVERY.includes(name) && name !== 'endpoints')
+    .filter((name) => name !== 'endpoints' && !OWN_FLAGS.includes(name))
     .flatMap((name) => [
       ...(steps.some(({ line }) => line.includes(`--${name}`)) ? [] : [`--${name}`]),
       ...(steps.some(({ env }) => env[variableOf('ETCDCTL_', name)] !== undefined) ? [] : [`$${name}`]),

@@ -1,4 +1,4 @@
-/** What two runs of one command line may differ in: ids, addresses, times and sizes; and each program's own help. */
+/** Accepted differences between two runs: ids, addresses, times, sizes, and each program's own help. */
 export interface Outcome {
   readonly code: number;
   readonly stdout: string;
@@ -19,7 +19,8 @@ const MASKS: readonly (readonly [RegExp, string | ((found: string) => string)])[
   [/\b\d{14,20}\b/g, '<id>'],
   [/\b(?=[0-9a-f]*[a-f])[0-9a-f]{13,16}\b/g, '<id>'],
   [/ {2,}<id>/g, ' <id>'],
-  [/(?<=127\.0\.0\.1:)\d{4,5}\b/g, '<port>'],
+  [/(?<=127\.0\.0\.1:|member\.etcd\.test\.:)\d{4,5}\b/g, '<port>'],
+  [/\d+(?=\.etcd\.test)/g, '<port>'],
   [/\b[\d.]+(?:ns|µs|ms|s)\b(?!\))/g, '<time>'],
   [/remaining\(\d+s\)/g, 'remaining(<time>)'],
   [/"ttl":\d+/g, '"ttl":<time>'],

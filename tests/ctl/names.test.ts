@@ -1,6 +1,6 @@
 /** The tool by its two names, and the help of every command. */
 import assert from 'node:assert/strict';
-import { symlinkSync } from 'node:fs';
+import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -11,7 +11,7 @@ import { GLOBAL_FLAGS } from '../../src/ctl/global-flags.js';
 import { runCtl } from '../../src/ctl/run-ctl.js';
 import { Terminal } from '../../src/ctl/terminal.js';
 import { parseToolFlags } from '../../src/flags/pflag.js';
-import { runCommand, skipWithoutServer, tempDir } from '../harness/index.js';
+import { REPOSITORY_ROOT, runCommand, skipWithoutServer, tempDir } from '../harness/index.js';
 import { QUOINCTL } from './runners.js';
 import { wordsOf } from './script.js';
 
@@ -37,6 +37,11 @@ test("every command's help has an example that can be typed, by either name", as
     assert.deepEqual(found.command?.path, path, example);
     parseToolFlags([...GLOBAL_FLAGS, ...flags], found.rest);
   }
+});
+
+test('every command has the file of its name', () => {
+  const files = readdirSync(join(REPOSITORY_ROOT, 'src/ctl/commands'));
+  assert.deepEqual(files.sort(), CATALOG.map(({ path }) => `${path.join('-')}.ts`).sort());
 });
 
 test('a link named etcdctl is that program', { skip: skipWithoutServer('quoin') }, async () => {

@@ -5,11 +5,9 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import {
   type CommandResult,
-  findInPath,
   MemberProcess,
   REPOSITORY_ROOT,
   runCommand,
-  skipUnless,
   skipWithoutServer,
 } from '../harness/index.js';
 import { until } from './until.js';
@@ -65,6 +63,14 @@ describe('quoinctl as a process', { skip: skipWithoutServer('quoin') }, () => {
   test('put and get', async () => {
     assert.equal(await ok('put', 'a', '1'), 'OK\n');
     assert.equal(await ok('get', 'a'), 'a\n1\n');
+  });
+
+  test('check perf that is interrupted takes its keys with it', async () => {
+    const check = new Running(member, 'check', 'perf', '--prefix=perf/');
+    const firstKey = (): Promise<string> => ok('get', '--prefix', 'perf/', '--limit=1', '--keys-only');
+    await until(async () => (await firstKey()) !== '', 'a write');
+    assert.equal(await check.stop('SIGINT'), 130);
+    assert.equal(await firstKey(), '');
   });
 
   test('watch prints changes as they come, until it is stopped', async () => {
@@ -155,19 +161,4 @@ describe('quoinctl as a process', { skip: skipWithoutServer('quoin') }, () => {
       assert.equal((await ctl('check', check, '--prefix=a')).code, 3);
     }
   });
-
-  const bash = findInPath('bash');
-  test(
-    'bash completes command lines',
-    { skip: skipUnless(bash !== undefined, 'there is no bash') },
-    async () => {
-      const script = `${await ok('completion', 'bash')}
-      for line in 'le' 'lease gr' 'get --pre'; do
-        COMP_WORDS=(quoinctl $line); COMP_CWORD=$((\${#COMP_WORDS[@]} - 1)); _quoinctl; echo "\${COMPREPLY[*]}"
-      done`;
-      const { stdout, stderr } = await runCommand(bash!, ['-c', script], { timeoutMs: TIMEOUT_MS });
-      assert.deepEqual([stdout, stderr], ['lease\ngrant\n--prefix\n', '']);
-      assert.equal((await ctl('completion', 'nonsense')).code, 128);
-    },
-  );
 });

@@ -15,14 +15,14 @@ import { type Line, type Script, type Step, stepOf, wordsOf } from './script.js'
 
 const STATUS_TIMEOUT_MS = 30_000;
 
-/** Addresses at which nobody listens: `$CLOSED`, and `$PEER1`, `$PEER2`, ... for members that are never started. */
+/** Addresses without a listener: `$CLOSED`, and `$PEER1`, `$PEER2`, ... for members that are never started. */
 const CLOSED_NAMES = ['CLOSED', 'PEER1', 'PEER2', 'PEER3', 'PEER4', 'PEER5', 'PEER6', 'PEER7'];
 
 export class Session {
   readonly #cluster: ClusterProcess;
   readonly #run: Run;
   readonly #closed: readonly ClosedPort[];
-  /** What `$NAME` stands for. Answers add the ids that they name. */
+  /** The values of `$NAME`. Answers add the ids that they name. */
   readonly #words: Map<string, string>;
 
   private constructor(
@@ -54,6 +54,7 @@ export class Session {
       ...secure,
     });
     words.set('ENDPOINT', cluster.members[0]!.endpoint).set('ENDPOINTS', cluster.endpoints);
+    words.set('PORT', String(cluster.members[0]!.clientPort));
     if (members > 1) await nameRoles(cluster, words);
     return new Session(cluster, run, closed, words);
   }
@@ -71,7 +72,7 @@ export class Session {
     return this.#cluster.members.length === 1 ? masked : inOrder(masked);
   }
 
-  /** What differs from run to run, and is named in the lines: addresses and files. */
+  /** Values that differ from run to run, and are named in the lines: addresses and files. */
   #names(): (readonly [string, string])[] {
     const isFile = (value: string): boolean => value.startsWith('/');
     const named = [...this.#words].filter(([name, value]) => CLOSED_NAMES.includes(name) || isFile(value));
@@ -117,7 +118,7 @@ export class Session {
   }
 }
 
-/** Several members are listed in the order of their ids, which nobody chooses. */
+/** Several members are listed in the order of their ids, which are random. */
 function inOrder({ code, stdout, stderr }: Outcome): Outcome {
   const sorted = (text: string): string => text.split('\n').sort().join('\n');
   return { code, stdout: sorted(stdout), stderr: sorted(stderr) };
@@ -132,10 +133,14 @@ async function nameRoles(cluster: ClusterProcess, words: Map<string, string>): P
   }
 }
 
-/** `$CA`, `$CERT` and `$KEY` are files; `$OTHERCA` is one that vouches for nobody here. */
+/** `$CA`, `$CERT` and `$KEY` are files; `$OTHERCA` is an authority that has signed no certificate here. */
 async function secureOptions(words: Map<string, string>): Promise<ClusterOptions> {
   const authority = await TestAuthority.make('clients');
-  const [server, client] = [await authority.issue(), await authority.issue({ commonName: 'client' })];
+  const hosts = ['127.0.0.1', 'localhost', '*.etcd.test'];
+  const [server, client] = [
+    await authority.issue({ hosts }),
+    await authority.issue({ commonName: 'client' }),
+  ];
   words.set('CA', authority.ca).set('CERT', client.cert).set('KEY', client.key);
   words.set('OTHERCA', (await TestAuthority.make('others')).ca);
   words.set('NOFILE', join(words.get('FOLDER')!, 'missing.pem'));

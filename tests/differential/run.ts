@@ -1,5 +1,6 @@
 /** Runs one seeded sequence against two endpoints. */
 import { Prng } from '../../src/stdx/index.js';
+import { Status } from '../../src/transport/index.js';
 import { decode, RawClient, type RawClientOptions, render, renderBytes } from '../harness/index.js';
 import { ACCEPTED_DIFFERENCES, SUPERSEDED_AT_COMPACTION } from './accepted-differences.js';
 import { type ComparableAnswer, comparable, headerRevision } from './answer.js';
@@ -48,7 +49,6 @@ export interface RunResult {
 }
 
 const SETTLE_EVERY = 50;
-const UNAVAILABLE = 14;
 
 /**
  * Time for etcd's backend to commit (every 100 ms) before both are killed: etcd 3.5.30 killed earlier may apply its last
@@ -174,7 +174,7 @@ export class Run {
     for (const client of [...this.clients, ...this.#gzipClients]) client.close();
   }
 
-  /** What a store knows after a crash and a recovery must be what it knew before. */
+  /** A store must be the same before a crash and after the recovery. */
   async #restart(): Promise<void> {
     if (this.#options.restart === undefined || this.#isOver()) return;
     this.#operation = 'restart';
@@ -216,7 +216,7 @@ export class Run {
     const [revisionA, revisionB] = [headerRevision(a), headerRevision(b)];
     const isWrite = WRITES.has(operation.path);
     if (revisionA !== revisionB && (isWrite || (a.code === 0 && b.code === 0))) this.#diverged = true;
-    if (a.code === UNAVAILABLE || b.code === UNAVAILABLE) {
+    if (a.code === Status.UNAVAILABLE || b.code === Status.UNAVAILABLE) {
       if (a.text === b.text) this.report(`a server is gone: ${a.text}`);
       this.#diverged = true;
     }

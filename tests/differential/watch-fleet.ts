@@ -26,6 +26,8 @@ interface Pair {
 }
 
 const ANSWER_TIMEOUT_MS = 5000;
+/** Some scenarios send dozens of megabytes through a window of 64 KiB. */
+const DELIVERY_TIMEOUT_MS = 30_000;
 const PROGRESS_POLL_MS = 60;
 const SILENCE_MS = 120;
 const WATCHERS_MAX = 40;
@@ -156,7 +158,7 @@ export class WatchFleet {
     const isOld = revision === this.#logFrom;
     const reached = (side: WatchSide): boolean =>
       isOld || (side.watchers.get(0)?.lastRevision ?? 0) >= revision;
-    const inTime = await waitUntil(() => reached(log.a) && reached(log.b), ANSWER_TIMEOUT_MS);
+    const inTime = await waitUntil(() => reached(log.a) && reached(log.b), DELIVERY_TIMEOUT_MS);
     if (!inTime) {
       const [a, b] = [log.a, log.b].map((side) => side.watchers.get(0)?.lastRevision);
       this.#report(`the log of all events does not reach revision ${revision}: a is at ${a}, b at ${b}`);
@@ -271,7 +273,7 @@ export class WatchFleet {
       this.superseded += dropSuperseded(model, this.#log, side.events);
       return model.isCompacted ? side.compacted !== undefined : side.events.length >= expected;
     };
-    const inTime = await waitUntil(() => complete(a) && complete(b), ANSWER_TIMEOUT_MS, 1);
+    const inTime = await waitUntil(() => complete(a) && complete(b), DELIVERY_TIMEOUT_MS, 1);
     const where = `watcher ${index}/${model.id} ${describe([model])}`;
     if (!inTime || a.events.length > expected || b.events.length > expected) {
       model.isReported = true;

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { connect, type TestClient } from '../clients/client.js';
 import {
+  httpGet,
   MemberProcess,
   programUnderTest,
   removeDir,
@@ -52,6 +53,30 @@ describe('auth', { skip: skipWithoutServer(program) }, () => {
     withMember([], async (member) => {
       assert.deepEqual(await AuthScenario.run(member.endpoint), AUTH_EXPECTED);
     }));
+
+  test('the refusal of a transaction does not tell how its compares came out', () =>
+    withMember([], async (member) => {
+      const client = connect(member.endpoint);
+      await client.kv.put({ key: 'b', value: 'right' });
+      await prepare(client);
+      const success = [{ requestPut: { key: 'b' } }, { requestRange: { key: 'b', revision: 1000 } }];
+      const guess = (value: string) =>
+        failure(client.kv.txn({ compare: [{ key: 'b', target: 3, value }], success }));
+      const answers = [await guess('right'), await guess('wrong')];
+      client.close();
+      assert.deepEqual(answers, Array(2).fill('etcdserver: user name is empty'));
+    }));
+
+  test('a lock without a user leaves no lease behind', { skip: program === 'etcd' && 'not compared' }, () =>
+    withMember([], async (member) => {
+      const client = connect(member.endpoint);
+      await prepare(client);
+      assert.match(await failure(client.lock.lock({ name: 'a' })), /user name is empty/);
+      client.close();
+      const { body } = await httpGet(`${member.clientUrl}/metrics`);
+      assert.match(body, /^etcd_debugging_lease_granted_total 0$/m);
+    }),
+  );
 
   test('users and roles survive a restart, simple tokens do not', () =>
     withMember([], async (member) => {

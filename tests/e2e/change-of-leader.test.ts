@@ -1,13 +1,13 @@
-/** What becomes of writes while the leader changes, or is missing. */
+/** Writes while the leader changes, or is missing. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Status } from '../../src/transport/index.js';
 import { connect, type TestClient } from '../clients/client.js';
 import { ClusterProcess, programUnderTest, skipWithoutServer, sleep, waitUntil } from '../harness/index.js';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
 const PATIENCE_MS = 15_000;
-const DEADLINE_EXCEEDED = 4;
 /** Of sixteen under way; on a busy machine one may be on the wire when the connection ends. */
 const LOST_MAX = 2;
 
@@ -35,7 +35,7 @@ test('a write that failed for want of a leader is not carried out later', { skip
       outcome(client.kv.put({ key: 'k', value: 'stale' }, { timeoutMs: 500 })),
       outcome(client.kv.put({ key: 'k', value: 'stale, too' }, { timeoutMs: PATIENCE_MS })),
     ]);
-    assert.deepEqual(failed, [DEADLINE_EXCEEDED, DEADLINE_EXCEEDED]);
+    assert.deepEqual(failed, [Status.DEADLINE_EXCEEDED, Status.DEADLINE_EXCEEDED]);
     for (const other of others) await other.start();
     await cluster.leader();
     const { header } = await client.kv.put({ key: 'k', value: 'after' });

@@ -1,6 +1,7 @@
-/** A member of three that is told to stop while calls are open that would never end by themselves. */
+/** A member of three that is stopped while calls are open that would never end by themselves. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Status } from '../../src/transport/index.js';
 import { connect } from '../clients/client.js';
 import { LineStream, post } from '../clients/gateway.js';
 import { ClusterProcess, programUnderTest, skipWithoutServer, sleep } from '../harness/index.js';
@@ -9,7 +10,6 @@ const program = programUnderTest();
 const skip = skipWithoutServer(program);
 /** etcd lets such calls run for the 7 s that a request may take. */
 const STOP_MS_MAX = program === 'quoin' ? 3000 : 15_000;
-const UNAVAILABLE = 14;
 
 const codeOf = (call: Promise<unknown>): Promise<number> =>
   call.then(
@@ -56,7 +56,7 @@ test('a stop ends what would wait without end, and clients go on elsewhere', { s
     const began = performance.now();
     const stopped = leader.stop('SIGTERM');
     const ends = [watch.next(15_000), keepAlive.next(15_000), observer.next(15_000)].map(codeOf);
-    assert.deepEqual(await Promise.all([...ends, lock, campaign]), Array(5).fill(UNAVAILABLE));
+    assert.deepEqual(await Promise.all([...ends, lock, campaign]), Array(5).fill(Status.UNAVAILABLE));
     assert.equal(await lockByGateway, 503);
     assert.deepEqual(await stopped, { code: null, signal: 'SIGTERM' });
     const took = performance.now() - began;

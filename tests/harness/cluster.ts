@@ -44,7 +44,7 @@ const POLL_MS = 10;
 
 export class ClusterProcess {
   readonly program: Program;
-  /** Those who were there first, in the order of their names; {@link add} appends, {@link remove} takes out. */
+  /** The first members in the order of their names; {@link add} appends, {@link remove} takes out. */
   readonly members: MemberProcess[];
   readonly #options: ClusterOptions;
   /** Members are m1, m2, ...; no name is given twice. */
@@ -108,7 +108,7 @@ export class ClusterProcess {
     await Promise.all(this.running.map((member) => member.stop(signal)));
   }
 
-  /** What the member says of itself; undefined if it does not answer. */
+  /** The member's own status; undefined if it does not answer. */
   async status(member: MemberProcess, timeoutMs = STATUS_TIMEOUT_MS): Promise<MemberStatus | undefined> {
     const client = new RawClient(member.endpoint, { tls: member.tls });
     try {
@@ -130,6 +130,24 @@ export class ClusterProcess {
       if (found !== undefined) return found;
       if (Date.now() > deadline) throw new Error(`no leader in ${timeoutMs} ms:\n${this.describe()}`);
       await sleep(POLL_MS);
+    }
+  }
+
+  /** Moves the lead to a voter, and waits until a majority follows it. */
+  async lead(member: MemberProcess, timeoutMs = 60_000): Promise<void> {
+    const deadline = Date.now() + timeoutMs;
+    let refusal = 'it gives no status';
+    for (let from = await this.leader(timeoutMs); from !== member; from = await this.leader(timeoutMs)) {
+      if (Date.now() > deadline) throw new Error(`${member.name} does not take the lead: ${refusal}`);
+      const status = await this.status(member);
+      if (status === undefined) continue;
+      const request = encode('MoveLeaderRequest', { targetID: status.memberId });
+      try {
+        await unary(from, '/etcdserverpb.Maintenance/MoveLeader', request, CHANGE_TIMEOUT_MS);
+      } catch (error) {
+        refusal = (error as Error).message;
+        await sleep(10 * POLL_MS);
+      }
     }
   }
 
@@ -158,7 +176,9 @@ export class ClusterProcess {
       const statuses = await Promise.all(running.map((member) => this.status(member)));
       const applied = new Set(statuses.map((status) => status?.appliedIndex));
       if (applied.size === 1 && !applied.has(undefined)) {
-        const hashes = await Promise.all(running.map((member) => hashOf(member)));
+        const hashes = await Promise.all(
+          running.map((member) => hashOf(member, Math.max(timeoutMs, HASH_TIMEOUT_MS))),
+        );
         if (new Set(hashes).size === 1) return hashes[0]!;
       }
       if (Date.now() > deadline) {
@@ -177,7 +197,15 @@ export class ClusterProcess {
    */
   async add(
     via: MemberProcess,
-    options: { readonly isLearner?: boolean; readonly timeoutMs?: number; readonly peerPort?: number } = {},
+    options: {
+      readonly isLearner?: boolean;
+      readonly timeoutMs?: number;
+      readonly peerPort?: number;
+      /** Default: the cluster's. */
+      readonly program?: Program;
+      /** Beside the cluster's. */
+      readonly flags?: readonly string[];
+    } = {},
   ): Promise<MemberProcess> {
     const name = `m${++this.#namesGiven}`;
     const peerPort = options.peerPort ?? (await freePort());
@@ -200,7 +228,7 @@ export class ClusterProcess {
     const known = (await membersOf(via)).flatMap((each) =>
       (each['peerURLs'] as string[]).map((url) => `${String(each['name'] ?? '') || name}=${url}`),
     );
-    return this.adopt(name, peerPort, known.join(','));
+    return this.adopt(name, peerPort, known.join(','), options.program, options.flags);
   }
 
   async #knows(via: MemberProcess, peerUrl: string): Promise<boolean> {
@@ -212,12 +240,37 @@ export class ClusterProcess {
   }
 
   /** Prepares a process for a member that the cluster knows already. */
-  async adopt(name: string, peerPort: number, initialCluster: string): Promise<MemberProcess> {
-    const flags = [...(this.#options.flags ?? []), '--initial-cluster-state=existing'];
+  async adopt(
+    name: string,
+    peerPort: number,
+    initialCluster: string,
+    program = this.program,
+    more: readonly string[] = [],
+  ): Promise<MemberProcess> {
+    const flags = [...(this.#options.flags ?? []), '--initial-cluster-state=existing', ...more];
     const options = memberOptions({ ...this.#options, flags }, { name, peerPort, initialCluster });
-    const member = await MemberProcess.prepare(this.program, options);
+    const member = await MemberProcess.prepare(program, options);
     this.members.push(member);
     return member;
+  }
+
+  /** Makes a learner a voter, as soon as it has caught up. */
+  async promote(via: MemberProcess, learner: MemberProcess, timeoutMs = 30_000): Promise<void> {
+    const deadline = Date.now() + timeoutMs;
+    for (;;) {
+      try {
+        const found = (await membersOf(via)).find((each) =>
+          (each['peerURLs'] as string[]).includes(learner.peerUrl),
+        );
+        if (found?.['isLearner'] !== true) return;
+        const request = encode('MemberPromoteRequest', { ID: found['ID'] });
+        await unary(via, '/etcdserverpb.Cluster/MemberPromote', request, CHANGE_TIMEOUT_MS);
+        return;
+      } catch (error) {
+        if (Date.now() > deadline) throw error;
+        await sleep(10 * POLL_MS);
+      }
+    }
   }
 
   /** Removes a member by MemberRemove through `via`; its process goes on until it learns of it. */
@@ -289,8 +342,8 @@ async function unary(
   }
 }
 
-async function hashOf(member: MemberProcess): Promise<number> {
-  const answer = await unary(member, '/etcdserverpb.Maintenance/HashKV', new Uint8Array(0), HASH_TIMEOUT_MS);
+async function hashOf(member: MemberProcess, timeoutMs: number): Promise<number> {
+  const answer = await unary(member, '/etcdserverpb.Maintenance/HashKV', new Uint8Array(0), timeoutMs);
   return Number(decode('HashKVResponse', answer)['hash']);
 }
 

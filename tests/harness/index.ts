@@ -37,4 +37,4 @@ export { REPOSITORY_ROOT } from './repository.js';
 export { skipUnless, skipWithoutServer } from './requirement.js';
 export { removeDir, tempDir } from './temp-dir.js';
 export { channelCredentials, etcdctlFlags, type TlsAccess, tlsOptions } from './tls.js';
-export { sleep, waitUntil } from './wait.js';
+export { eventually, sleep, waitUntil } from './wait.js';

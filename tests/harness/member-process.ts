@@ -60,12 +60,13 @@ export class MemberProcess {
   readonly peerPort: number;
   /** Milliseconds from spawn to the first healthy answer of the last start. */
   readyMs = Number.NaN;
-  /** What it was told of its cluster; a member with data ignores it. */
+  /** The settings of its cluster; a member with data ignores them. */
   readonly initialCluster: string;
   /** How it is reached; undefined for plain text. */
   readonly tls: TlsAccess | undefined;
   readonly #peersUseTls: boolean;
   #flags: readonly string[];
+  readonly #addedFlags: string[] = [];
   #readyTimeoutMs: number;
   #env: Readonly<Record<string, string>>;
   #path: string | undefined;
@@ -103,7 +104,7 @@ export class MemberProcess {
     try {
       await member.start();
     } catch (error) {
-      // Nobody else knows of it; a process that runs on would keep the tests from ending.
+      // The test alone knows of it; a process that runs on would keep the tests from ending.
       if (member.isRunning) await member.kill9();
       throw error;
     }
@@ -130,7 +131,7 @@ export class MemberProcess {
     return this.#child?.pid ?? 0;
   }
 
-  /** What the process wrote to stdout and stderr since its last start. */
+  /** The process's output since its last start. */
   get log(): string {
     return this.#log;
   }
@@ -150,12 +151,18 @@ export class MemberProcess {
       `--initial-advertise-peer-urls=${this.peerUrl}`,
       `--initial-cluster=${this.initialCluster}`,
       ...this.#flags,
+      ...this.#addedFlags,
     ];
   }
 
   /** The next start runs this executable: another version of the program. */
   replaceProgram(path: string): void {
     this.#path = path;
+  }
+
+  /** The next start has these flags, too; the last of several that are the same counts. */
+  addFlags(...flags: string[]): void {
+    this.#addedFlags.push(...flags);
   }
 
   /** Spawns the process without waiting for it to serve. */

@@ -22,7 +22,7 @@ export interface CertificateOptions {
   readonly commonName?: string;
   /** As a whole; default: `O=test` and the common name. */
   readonly subject?: string;
-  /** What it may be used for; default: to sign in as client and as server. None of a kind: it does not say. */
+  /** The usages of the certificate; default: to sign in as client and as server. None of a kind: it does not say. */
   readonly keyUsages?: readonly KeyUsage[];
   readonly extendedUsages?: readonly ExtendedUsage[];
   /** Names and addresses; default: 127.0.0.1 and localhost. */
@@ -172,6 +172,17 @@ export class TestAuthority {
     writeFileSync(files.key, KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' }));
     writeFileSync(files.cert, certificate.toString('pem'));
     return files;
+  }
+
+  /** Flags of a member that shows a new certificate to the others, and demands one of theirs. */
+  async peerFlags(): Promise<string[]> {
+    const { cert, key } = await this.issue();
+    return [
+      `--peer-cert-file=${cert}`,
+      `--peer-key-file=${key}`,
+      `--peer-trusted-ca-file=${this.ca}`,
+      '--peer-client-cert-auth',
+    ];
   }
 
   /** Writes a list that revokes the serial numbers. */

@@ -11,3 +11,16 @@ export async function waitUntil(condition: () => boolean, timeoutMs: number, ste
   }
   return true;
 }
+
+/** Repeats `attempt` until it does not throw; after `timeoutMs` its last error is passed on. */
+export async function eventually<R>(attempt: () => R | Promise<R>, timeoutMs = 60_000): Promise<R> {
+  const deadline = Date.now() + timeoutMs;
+  for (;;) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (Date.now() > deadline) throw error;
+      await sleep(100);
+    }
+  }
+}

@@ -51,22 +51,17 @@ describe('independent peers of the HTTP/2 engine', () => {
   const url = (method: string): string => `http://127.0.0.1:${server.port}/test.Echo/${method}`;
 
   test('curl', { skip: skipUnless(curl !== undefined, 'curl is not installed') }, async () => {
-    const post = (...args: string[]) =>
+    const post = (data: string, type: string) =>
       runCommand(curl!, [
-        '-s',
-        '-i',
-        '--http2-prior-knowledge',
-        '-H',
-        'te: trailers',
-        '--data-binary',
-        `@${message}`,
-        ...args,
+        ...['-s', '-i', '--http2-prior-knowledge', '--data-binary', data],
+        ...['-H', 'te: trailers', '-H', `content-type: ${type}`, url('Unary')],
       ]);
-    const good = await post('-H', 'content-type: application/grpc', url('Unary'));
+    const good = await post(`@${message}`, 'application/grpc');
     assert.match(good.stdout, /^HTTP\/2 200/);
     assert.match(good.stdout, /grpc-status: 0/);
     assert.ok(good.stdout.includes('\0\0\0\0\u0005hello'));
-    const bad = await post('-H', 'content-type: application/json', url('Unary'));
+    // No body: curl 7.88 drops an answer that is there, with its RST_STREAM, before it has sent the body.
+    const bad = await post('', 'application/json');
     assert.match(bad.stdout, /^HTTP\/2 415/);
     assert.match(bad.stdout, /grpc-status: 3/);
   });

@@ -4,6 +4,7 @@ import { createConnection } from 'node:net';
 import { type CallOptions, connect, type TestClient } from '../clients/client.js';
 import {
   channelCredentials,
+  eventually,
   findServer,
   httpGet,
   metricSum,
@@ -22,7 +23,7 @@ const METRICS_TIMEOUT_MS = 5000;
 const READY_TIMEOUT_MS = 30_000;
 const LOG_CHARS_MAX = 2_000_000;
 
-/** What came of a call: undefined for success. */
+/** A call's error; undefined for success. */
 export interface Refusal {
   readonly code: number;
   readonly message: string;
@@ -40,10 +41,10 @@ export interface NetnsMemberOptions {
 export class NetnsMember {
   readonly index: number;
   readonly name: string;
+  readonly program: Program;
   readonly endpoint: string;
   readonly client: TestClient;
   readonly #network: Network;
-  readonly #program: Program;
   readonly #dataDir: string;
   #child: ChildProcess | undefined;
   #log = '';
@@ -54,7 +55,7 @@ export class NetnsMember {
     this.#options = options;
     this.name = `m${index + 1}`;
     this.#network = network;
-    this.#program = program;
+    this.program = program;
     this.#dataDir = tempDir(`netns-${program}`);
     this.endpoint = `${network.address(index)}:${CLIENT_PORT}`;
     this.client = connect(this.endpoint, { credentials: channelCredentials(options.tls) });
@@ -76,6 +77,26 @@ export class NetnsMember {
     return members;
   }
 
+  /** etcd founds a cluster at the first node and the others join it, the last `guests` of them Quoin's. */
+  static async launchMixed(network: Network, guests: number): Promise<NetnsMember[]> {
+    const options = { count: 1, flags: ['--strict-reconfig-check=false'] };
+    const members: NetnsMember[] = [];
+    try {
+      for (let i = 0; i < network.size; i++) {
+        const member = new NetnsMember(network, i < network.size - guests ? 'etcd' : 'quoin', i, options);
+        if (i > 0)
+          await eventually(() => members[0]!.client.cluster.memberAdd({ peerUrls: [member.peerUrl] }));
+        members.push(member);
+        member.start(i > 0);
+        await member.waitReady();
+      }
+    } catch (error) {
+      for (const member of members) await member.close();
+      throw error;
+    }
+    return members;
+  }
+
   get log(): string {
     return this.#log;
   }
@@ -84,7 +105,7 @@ export class NetnsMember {
     return this.#peerUrl(this.index);
   }
 
-  /** Whether its peer port can be connected to. */
+  /** True if its peer port can be connected to. */
   isListening(): Promise<boolean> {
     return new Promise((resolve) => {
       const socket = createConnection(PEER_PORT, this.#network.address(this.index));
@@ -114,13 +135,13 @@ export class NetnsMember {
     return `${this.#scheme}://${this.#network.address(index)}:${PEER_PORT}`;
   }
 
-  /** `joining`: the cluster has been told of this member, and is there already. */
+  /** `joining`: the cluster has this member in its list, and is there already. */
   start(joining = false): void {
     const clientUrl = `${this.#scheme}://${this.endpoint}`;
     const { count = this.#network.size, flags = [], tls } = this.#options;
     const length = joining ? Math.max(count, this.index + 1) : count;
     const all = Array.from({ length }, (_, i) => `m${i + 1}=${this.#peerUrl(i)}`);
-    const [command, args] = this.#network.within(this.index, findServer(this.#program)!, [
+    const [command, args] = this.#network.within(this.index, findServer(this.program)!, [
       `--name=${this.name}`,
       `--data-dir=${this.#dataDir}`,
       `--listen-client-urls=${clientUrl}`,

@@ -1,22 +1,33 @@
 /**
  * Three members, each behind a cable of its own, and what happens when cables break: both ways, one way, and between two
- * members that a third one still reaches. Who cannot reach a majority answers no linearizable read and does no write,
+ * members that a third one still reaches. A member without a majority answers no linearizable read and does no write,
  * with the errors of etcd; it still answers from its own state. After the cables are whole again, everything works at
  * every member within three seconds, and nothing that was acknowledged is missing anywhere.
  *
- *   npm run netns -- [--program quoin|etcd]
+ *   npm run netns -- [--program quoin|etcd] [--guests 1|2] [--leader quoin|etcd] [--only WORDS]
+ *
+ * `--guests`: so many members are Quoin's, in a cluster of etcd's. `--leader`: the kind that leads before each cut.
  *
  * Not a part of `npm test`: it takes a minute, and needs root.
  */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
 import { parseArgs } from 'node:util';
-import { type Program, programUnderTest, skipWithoutServer, sleep } from '../harness/index.js';
+import { eventually, type Program, programUnderTest, skipWithoutServer, sleep } from '../harness/index.js';
 import { NetnsMember, type Refusal } from './member.js';
 import { Network, whyNoNetwork } from './network.js';
 
-const { values } = parseArgs({ options: { program: { type: 'string' } }, allowPositionals: true });
-const program = (values.program ?? programUnderTest()) as Program;
+const { values } = parseArgs({
+  options: {
+    program: { type: 'string' },
+    guests: { type: 'string', default: '0' },
+    leader: { type: 'string' },
+    only: { type: 'string', default: '' },
+  },
+  allowPositionals: true,
+});
+const guests = Number(values.guests);
+const program = (guests > 0 ? 'etcd' : (values.program ?? programUnderTest())) as Program;
 const skip = whyNoNetwork() ?? skipWithoutServer(program);
 
 /** etcd 3.5 takes up to 5.5 s: TCP's own retransmissions have become rare, and it dials anew only then. */
@@ -25,9 +36,11 @@ const RECOVERY_MS_MAX = program === 'etcd' ? 8000 : 3000;
 const ELECTION_MS_MAX = 10_000;
 /** etcd gives up after 5 s and two election time-outs. */
 const MINORITY_CALL_MS = 12_000;
-/** A leader that hears nobody steps down after an election time-out, and a follower that hears no leader asks for votes. */
+/** A leader without followers steps down after an election time-out, and a follower without a leader asks for votes. */
 const NOTICE_MS = 2500;
-/** What waited for a leader that it lost, and what waited for any leader at all. */
+/** TCP sends again after 12.6 s and then after 25.4 s: only who dials anew recovers in time from this. */
+const BLACK_HOLE_MS = 14_000;
+/** Calls that waited for a leader that was lost, and those that waited for any leader at all. */
 const GAVE_UP =
   /^14 etcdserver: request timed out(?:, possibly due to (?:previous leader failure|connection lost))?$|^4 context deadline exceeded$/;
 const NO_LEADER = /^14 etcdserver: no leader$/;
@@ -38,8 +51,10 @@ let members: NetnsMember[];
 const acknowledged = new Map<string, string>();
 let puts = 0;
 
+/** Those of another kind than the first one left out come first. */
 function otherThan(...left: readonly NetnsMember[]): NetnsMember[] {
-  return members.filter((member) => !left.includes(member));
+  const likeness = (member: NetnsMember): number => Number(member.program === left[0]!.program);
+  return members.filter((member) => !left.includes(member)).sort((a, b) => likeness(a) - likeness(b));
 }
 
 async function leader(among: readonly NetnsMember[] = members): Promise<NetnsMember> {
@@ -89,7 +104,7 @@ interface Diagnostics {
   diagnostic(text: string): void;
 }
 
-/** What a member without a majority must do with calls, all asked at once. */
+/** The answers of a member without a majority, to calls made at once. */
 async function assertMinority(context: Diagnostics, member: NetnsMember): Promise<void> {
   const [someKey, someValue] = [...acknowledged][0]!;
   const options = { timeoutMs: MINORITY_CALL_MS };
@@ -134,10 +149,46 @@ async function healAndCheck(context: Diagnostics): Promise<void> {
   assert.equal(new Set(hashes.map(({ hash }) => hash)).size, 1, 'the members hold different things');
 }
 
-describe(`partitions of three members of ${program}`, { skip }, () => {
+async function lead(kind: string): Promise<void> {
+  const wished = members.find((member) => member.program === kind);
+  assert.ok(wished !== undefined, `no member is of ${kind}`);
+  await eventually(async () => {
+    const from = await leader();
+    if (from !== wished) await from.client.maintenance.moveLeader({ targetId: (await wished.status()).id });
+    assert.equal((await leader()).name, wished.name);
+  });
+}
+
+function cut(name: string, run: (context: Diagnostics) => Promise<void>): void {
+  test(name, { skip: !name.includes(values.only) }, async (context) => {
+    if (values.leader !== undefined) await lead(values.leader);
+    await run(context);
+  });
+}
+
+/** Reads begin at once, while the old leader still takes itself for one, and go on while the others write. */
+async function blackHole(context: Diagnostics): Promise<void> {
+  const old = await leader();
+  const others = otherThan(old);
+  for (const other of others) network.cutBoth(old.index, other.index);
+  const healMs = performance.now() + BLACK_HOLE_MS;
+  const readInVain = async (): Promise<void> => {
+    while (performance.now() < healMs) {
+      const refusal = await old.read('any', { timeoutMs: 300 });
+      assert.ok(refusal !== undefined, `${old.name} answers a read while it is cut off`);
+      await sleep(10);
+    }
+  };
+  await Promise.all([readInVain(), ...others.map((other) => untilWritten(other, ELECTION_MS_MAX))]);
+  await healAndCheck(context);
+}
+
+describe(`partitions of three members of ${guests > 0 ? 'both kinds' : program}`, { skip }, () => {
   before(async () => {
     network = new Network(3);
-    members = await NetnsMember.launchAll(network, program);
+    members = await (guests > 0
+      ? NetnsMember.launchMixed(network, guests)
+      : NetnsMember.launchAll(network, program));
     for (const member of members) assert.equal(await put(member), undefined);
   });
   // A test that failed half-way leaves whole cables to the next one.
@@ -147,7 +198,7 @@ describe(`partitions of three members of ${program}`, { skip }, () => {
     network?.close();
   });
 
-  test('the leader is cut off both ways: the others elect, it refuses', async (context) => {
+  cut('the leader is cut off both ways: the others elect, it refuses', async (context) => {
     const old = await leader();
     const others = otherThan(old);
     for (const other of others) network.cutBoth(old.index, other.index);
@@ -158,7 +209,9 @@ describe(`partitions of three members of ${program}`, { skip }, () => {
     await healAndCheck(context);
   });
 
-  test('a follower is cut off both ways: nobody else notices', async (context) => {
+  cut('the leader is in a black hole for 14 s: no stale read, and all dial anew', blackHole);
+
+  cut('a follower is cut off both ways: nobody else notices', async (context) => {
     const first = await leader();
     const { term } = await first.status();
     const [follower] = otherThan(first);
@@ -170,7 +223,7 @@ describe(`partitions of three members of ${program}`, { skip }, () => {
     assert.equal((await first.status()).term, term, 'a member that returns must not depose the leader');
   });
 
-  test('the leader is heard but hears nobody', async (context) => {
+  cut('the leader is heard but hears nobody', async (context) => {
     const old = await leader();
     const others = otherThan(old);
     for (const other of others) network.cut(other.index, old.index);
@@ -180,7 +233,7 @@ describe(`partitions of three members of ${program}`, { skip }, () => {
     await healAndCheck(context);
   });
 
-  test('the leader hears but is not heard', async (context) => {
+  cut('the leader hears but is not heard', async (context) => {
     const old = await leader();
     const others = otherThan(old);
     for (const other of others) network.cut(old.index, other.index);
@@ -190,7 +243,7 @@ describe(`partitions of three members of ${program}`, { skip }, () => {
     await healAndCheck(context);
   });
 
-  test('a follower hears but is not heard', async (context) => {
+  cut('a follower hears but is not heard', async (context) => {
     const first = await leader();
     const [follower] = otherThan(first);
     for (const other of otherThan(follower!)) network.cut(follower!.index, other.index);
@@ -201,7 +254,7 @@ describe(`partitions of three members of ${program}`, { skip }, () => {
     await healAndCheck(context);
   });
 
-  test('a bridge: leader and follower lose each other, the third reaches both', async (context) => {
+  cut('a bridge: leader and follower lose each other, the third reaches both', async (context) => {
     const first = await leader();
     const { term } = await first.status();
     const [far, bridge] = otherThan(first) as [NetnsMember, NetnsMember];
@@ -217,7 +270,7 @@ describe(`partitions of three members of ${program}`, { skip }, () => {
     await healAndCheck(context);
   });
 
-  test('nobody reaches anybody: all refuse, and all recover', async (context) => {
+  cut('nobody reaches anybody: all refuse, and all recover', async (context) => {
     for (const a of members)
       for (const b of members) if (a.index < b.index) network.cutBoth(a.index, b.index);
     await sleep(NOTICE_MS);

@@ -1,14 +1,13 @@
 /**
  * One client of a chaos run: a random request, its answer, a pause, the next request, at one member as long as that
- * answers, and then at another. What no answer told is recorded as unknown: it may have been done, or will be.
+ * answers, and then at another. A request without an answer is recorded as unknown: it may have been done, or will be.
  */
-
-import { comparable } from '../../src/sim/check/answer.js';
 import type { KvRequest } from '../../src/sim/check/model.js';
 import type { Operation, Outcome } from '../../src/sim/check/record.js';
 import { bytesOf, KV_METHODS } from '../../src/sim/workload/kv-call.js';
 import type { Session } from '../../src/sim/workload/session.js';
 import type { Prng } from '../../src/stdx/index.js';
+import { Status } from '../../src/transport/index.js';
 import { RawClient, sleep, type UnaryAnswer } from '../harness/index.js';
 
 const CALL_TIMEOUT_MS = 4000;
@@ -17,9 +16,12 @@ const RETRY_MS = 30;
 /** Changes that may be under way unseen while a request is refused. */
 const UNSEEN_REVISIONS_MAX = 100;
 
-const INVALID_ARGUMENT = 3;
-const NOT_FOUND = 5;
-const OUT_OF_RANGE = 11;
+/** Statuses with which the store itself answers. */
+const REFUSALS: ReadonlySet<number> = new Set([
+  Status.INVALID_ARGUMENT,
+  Status.NOT_FOUND,
+  Status.OUT_OF_RANGE,
+]);
 
 export interface ChaosClientParts {
   readonly session: Session;
@@ -27,7 +29,7 @@ export interface ChaosClientParts {
   readonly next: () => KvRequest;
   /** Client addresses of the present members. */
   readonly endpoints: () => readonly string[];
-  /** How many calls ended so, by status: for the report. */
+  /** The number of calls by status: for the report. */
   readonly refusals: Map<string, number>;
 }
 
@@ -85,12 +87,7 @@ export async function ask(
   const operation = session.begin(request);
   const answer = await client.unary(KV_METHODS[request.kind], bytesOf(request), {}, timeoutMs);
   operation.outcome = outcomeOf(answer, parts.refusals);
-  if (operation.outcome.kind === 'answered') {
-    session.see(comparable(request.kind, answer.body!).revision);
-    if (request.kind === 'compact') {
-      session.compactedFloor = Math.max(session.compactedFloor, request.compaction.revision);
-    }
-  }
+  if (operation.outcome.kind === 'answered') session.answered(request, answer.body!);
   operation.ceiling = session.seenRevision + UNSEEN_REVISIONS_MAX;
   operation.compactedCeiling = session.compactedCeiling;
   return operation;
@@ -99,10 +96,9 @@ export async function ask(
 /** Only what the store itself says about the request counts as a refusal; everything else leaves open what happened. */
 function outcomeOf(answer: UnaryAnswer, refusals: Map<string, number>): Outcome {
   const { code, message } = answer;
-  if (code === 0) return { kind: 'answered', bytes: answer.body! };
+  if (code === Status.OK) return { kind: 'answered', bytes: answer.body! };
   const said = `${code} ${message.replace(/\d+/g, 'N').slice(0, 70)}`;
   refusals.set(said, (refusals.get(said) ?? 0) + 1);
-  const isAboutRequest = code === INVALID_ARGUMENT || code === NOT_FOUND || code === OUT_OF_RANGE;
-  if (!isAboutRequest || !message.startsWith('etcdserver: ')) return { kind: 'lost' };
+  if (!REFUSALS.has(code) || !message.startsWith('etcdserver: ')) return { kind: 'lost' };
   return { kind: 'refused', code, message };
 }

@@ -1,4 +1,7 @@
-/** What a chaos run does to a cluster beyond stopping and starting its processes: disks that are lost, and what all must agree on. */
+/**
+ * A chaos run's cluster beyond stopping and starting its processes: disks that are lost, and the state on which all
+ * must agree.
+ */
 import { connect, type TestClient } from '../clients/client.js';
 import {
   ClusterProcess,
@@ -7,31 +10,63 @@ import {
   RawClient,
   removeDir,
   sleep,
+  TestAuthority,
 } from '../harness/index.js';
 import { readHistory } from './history.js';
+import { PeerRelays } from './peer-relays.js';
 
 const READY_TIMEOUT_MS = 60_000;
 /** etcd refuses a change of members until all of them have been connected for five seconds. */
 const RECONFIGURATION_TIMEOUT_MS = 40_000;
 const REMOVED_EXIT_TIMEOUT_MS = 20_000;
 const CALL_TIMEOUT_MS = 3000;
-/** What a member must never say. */
-const BAD_LOG = /"level":"(?:dpanic|panic|fatal)"|^panic:|^fatal error:|AssertionError|unhandled|uncaught/im;
+export interface LaunchOptions {
+  /** So many members are replaced by members of this program. */
+  readonly guest: Program;
+  readonly guests: number;
+  /** Members show certificates to one another. */
+  readonly peerTls?: boolean;
+  /** Members reach one another through relays, which can be cut. */
+  readonly partitions?: boolean;
+}
+
+/** Log lines that a member must never write. An "unhandled http status" is etcd's word for the 503 of one that stops. */
+const BAD_LOG =
+  /"level":"(?:dpanic|panic|fatal)"|^panic:|^fatal error:|AssertionError|unhandled(?! http status)|uncaught/im;
 
 export class ChaosCluster {
   readonly processes: ClusterProcess;
+  readonly relays: PeerRelays | undefined;
   readonly #clients = new Map<string, TestClient>();
   /** Removed while they ran; told apart from members that end by themselves. */
   readonly #former: MemberProcess[] = [];
 
-  private constructor(processes: ClusterProcess) {
+  private constructor(processes: ClusterProcess, relays: PeerRelays | undefined) {
+    this.relays = relays;
     this.processes = processes;
   }
 
   /** Starts a new cluster and waits until every member serves. */
-  static async launch(program: Program, size: number, flags: readonly string[]): Promise<ChaosCluster> {
-    const options = { size, flags, readyTimeoutMs: READY_TIMEOUT_MS };
-    return new ChaosCluster(await ClusterProcess.launch(program, options));
+  static async launch(
+    program: Program,
+    size: number,
+    flags: readonly string[],
+    { guest, guests, peerTls = false, partitions = false }: LaunchOptions = { guest: program, guests: 0 },
+  ): Promise<ChaosCluster> {
+    if (peerTls && partitions) throw new Error('relays cannot tell who dials under TLS');
+    const tlsFlags = peerTls ? await (await TestAuthority.make('peers')).peerFlags() : [];
+    const options = {
+      size,
+      flags: [...flags, ...tlsFlags],
+      tls: { peers: peerTls },
+      readyTimeoutMs: READY_TIMEOUT_MS,
+    };
+    const relays = partitions ? new PeerRelays() : undefined;
+    const cluster = new ChaosCluster(await ClusterProcess.prepare(program, options), relays);
+    for (const member of cluster.members) await relays?.standBefore(member);
+    await cluster.processes.start();
+    for (let i = 0; i < guests; i++) await cluster.replace(cluster.members[0]!, true, guest);
+    return cluster;
   }
 
   get members(): readonly MemberProcess[] {
@@ -57,7 +92,7 @@ export class ChaosCluster {
    * The member's disk is lost: it is removed, its data deleted, and a new one added instead, which must learn everything
    * from the others. `alive`: it is removed while it runs, and must end by itself.
    */
-  async replace(member: MemberProcess, alive: boolean): Promise<void> {
+  async replace(member: MemberProcess, alive: boolean, program = member.program): Promise<void> {
     if (!alive) await member.kill9();
     await this.#retried(
       'member remove',
@@ -68,8 +103,9 @@ export class ChaosCluster {
     this.#former.push(member);
     if (alive) await member.waitExit(REMOVED_EXIT_TIMEOUT_MS);
     removeDir(member.dataDir);
-    const add = (via: MemberProcess): Promise<MemberProcess> => this.processes.add(via);
+    const add = (via: MemberProcess): Promise<MemberProcess> => this.processes.add(via, { program });
     const added = await this.#retried('member add', add, undefined, member);
+    await this.relays?.standBefore(added!);
     await added!.start();
   }
 
@@ -137,7 +173,7 @@ export class ChaosCluster {
     return `no difference from revision ${from} to ${to}`;
   }
 
-  /** What the members' logs hold that they must not. */
+  /** Forbidden lines in the members' logs. */
   complaints(): string[] {
     const found: string[] = [];
     for (const member of [...this.members, ...this.#former]) {
@@ -151,6 +187,7 @@ export class ChaosCluster {
     for (const client of this.#clients.values()) client.close();
     await this.processes.stop('SIGKILL');
     for (const member of this.#former) if (member.isRunning) await member.kill9();
+    this.relays?.close();
     for (const { dataDir } of this.members) removeDir(dataDir);
   }
 }

@@ -18,7 +18,16 @@ export const FAULT_KINDS = [
   'lose a disk',
 ] as const;
 
-export type FaultKind = (typeof FAULT_KINDS)[number];
+/** These need relays between the members. */
+export const PARTITION_KINDS = [
+  'cut off the leader',
+  'cut off a follower',
+  'cut what the leader says',
+  'cut what the leader hears',
+  'cut the leader from one follower',
+] as const;
+
+export type FaultKind = (typeof FAULT_KINDS | typeof PARTITION_KINDS)[number];
 
 export interface FaultContext {
   readonly cluster: ChaosCluster;
@@ -33,6 +42,9 @@ export interface FaultContext {
 
 const DOWN_MS_MAX = 2500;
 const PAUSE_MS_MAX = 5000;
+/** Some cuts outlast the five seconds after which members give up a silent connection. */
+const CUT_MS_MAX = 7000;
+const CUT_READ_MS = 1000;
 const SLOW_MS_MAX = 4000;
 /** A leader's disk this slow holds up every write; one twice as slow as an election time-out would be no disk at all. */
 const SLOW_WRITES_PER_SECOND = [5, 20, 50];
@@ -115,7 +127,39 @@ async function loseDisk({ cluster, prng }: FaultContext): Promise<string> {
   return `${member!.name}, removed ${alive ? 'alive' : 'when dead'}`;
 }
 
-/** Hurts the cluster in one way; all members run again when it is done. Gives back whom it hit, and how long. */
+/** Cuts what a member says to `peers` (default: all), hears from them, or both, until the rest has gone on without it. */
+async function cutFor(
+  { cluster, prng, untilWritten }: FaultContext,
+  member: MemberProcess,
+  ways: 'says' | 'hears' | 'both',
+  peers?: readonly MemberProcess[],
+): Promise<string> {
+  const relays = cluster.relays!;
+  const others = cluster.members.filter((other) => other !== member);
+  const beganMs = performance.now();
+  for (const peer of peers ?? others) {
+    if (ways !== 'hears') relays.cut(member, peer);
+    if (ways !== 'says') relays.cut(peer, member);
+  }
+  try {
+    // No linearizable read is answered without a round trip: this shows that the cut is one, too.
+    const read = cluster.client(member).kv.range({ key: 'any' }, { timeoutMs: CUT_READ_MS });
+    const [isRead] = await Promise.all([
+      read.then(
+        () => true,
+        () => false,
+      ),
+      sleep(prng.below(CUT_MS_MAX)),
+    ]);
+    if (isRead && peers === undefined) throw new Error(`${member.name} answers a read while it is cut off`);
+    await untilWritten(others);
+  } finally {
+    relays.heal();
+  }
+  return `${member.name} (${member.program}) for ${(performance.now() - beganMs).toFixed(0)} ms`;
+}
+
+/** Hurts the cluster in one way; all members run again when it is done. Returns the members hit, and how long. */
 export async function inflict(kind: FaultKind, context: FaultContext): Promise<string> {
   const { cluster, prng } = context;
   const leader = (): Promise<MemberProcess> => cluster.processes.leader();
@@ -143,5 +187,15 @@ export async function inflict(kind: FaultKind, context: FaultContext): Promise<s
       return slowFor(context, await follower());
     case 'lose a disk':
       return loseDisk(context);
+    case 'cut off the leader':
+      return cutFor(context, await leader(), 'both');
+    case 'cut off a follower':
+      return cutFor(context, await follower(), 'both');
+    case 'cut what the leader says':
+      return cutFor(context, await leader(), 'says');
+    case 'cut what the leader hears':
+      return cutFor(context, await leader(), 'hears');
+    case 'cut the leader from one follower':
+      return cutFor(context, await follower(), 'both', [await leader()]);
   }
 }

@@ -11,20 +11,24 @@ import { type MemberProcess, type Program, RawClient, sleep, waitUntil } from '.
 import { checkHashes, checkHistory, standOnOne } from './chaos-check.js';
 import { ask, ChaosClient } from './chaos-client.js';
 import { ChaosCluster } from './chaos-cluster.js';
-import { FAULT_KINDS, type FaultKind, inflict } from './chaos-faults.js';
+import { FAULT_KINDS, type FaultKind, inflict, PARTITION_KINDS } from './chaos-faults.js';
 import { agreesInEtcd } from './chaos-requests.js';
 import { ChaosWatcher, type WatchWish } from './chaos-watcher.js';
 
 export interface ChaosOptions {
   readonly program: Program;
   readonly size: number;
+  /** So many of the members are of Quoin's in a cluster of etcd's. Default: none. */
+  readonly guests?: number;
+  /** Members show certificates to one another. */
+  readonly peerTls?: boolean;
   readonly rounds: number;
   readonly seed: number;
   readonly clients: number;
   /** Longest pause of a client between two requests. */
   readonly thinkMsMax: number;
   readonly flags: readonly string[];
-  /** Default: all. */
+  /** Default: all but partitions. */
   readonly kinds?: readonly FaultKind[];
   readonly onRound?: (text: string) => void;
 }
@@ -48,7 +52,7 @@ const WATCHERS = 6;
 const KEYS = 24;
 const VALUE_BYTES_MAX = 300;
 const COMPACTION_MS = 2500;
-/** What watchers that lag behind a little may still want. */
+/** Revisions that watchers which lag behind a little may still want. */
 const COMPACTION_DISTANCE = 2000;
 const SERVE_TIMEOUT_MS = 30_000;
 const FINAL_TIMEOUT_MS = 30_000;
@@ -65,7 +69,14 @@ export function shortLog(program: Program): readonly string[] {
 }
 
 export async function chaosRun(options: ChaosOptions): Promise<ChaosResult> {
-  const cluster = await ChaosCluster.launch(options.program, options.size, options.flags);
+  const { program, size, flags, guests = 0, peerTls = false } = options;
+  const partitions = PARTITION_KINDS.some((kind) => options.kinds?.includes(kind));
+  const cluster = await ChaosCluster.launch(program, size, flags, {
+    guest: 'quoin',
+    guests,
+    peerTls,
+    partitions,
+  });
   const run = new ChaosRun(cluster, options);
   try {
     await run.all();

@@ -2,6 +2,7 @@
 import {
   decode,
   encode,
+  eventually,
   freePort,
   type MemberProcess,
   type Message,
@@ -12,7 +13,7 @@ import {
 const PATIENCE_MS = 20_000;
 const LEASE_SECONDS = 60;
 
-/** What was not as it should be. All keys, leases, users and members that it makes are gone afterwards. */
+/** The services' errors. All keys, leases, users and members that it makes are gone afterwards. */
 export async function useEveryService(members: readonly MemberProcess[], turn: number): Promise<string[]> {
   const at = members.map(({ endpoint }) => new RawClient(endpoint));
   const one = (i: number): RawClient => at[(turn + i) % at.length]!;
@@ -90,7 +91,10 @@ async function useAuth(at: At): Promise<void> {
   await call(at(2), 'Auth/AuthEnable', 'AuthEnable');
   const { token } = await call(at(1), 'Auth/Authenticate', 'Authenticate', root);
   await call(at(1), 'KV/Put', 'Put', { key, value: key }, String(token));
-  await call(at(1), 'KV/DeleteRange', 'DeleteRange', { key }, String(token));
+  // Every member knows the token; one of etcd's may refuse it just before it applies its entry.
+  for (const i of [0, 2]) {
+    await eventually(() => call(at(i), 'KV/DeleteRange', 'DeleteRange', { key }, String(token)), PATIENCE_MS);
+  }
   await call(at(1), 'Auth/AuthDisable', 'AuthDisable', {}, String(token));
   await until('auth is off everywhere', async () => {
     const all = [0, 1, 2].map((i) => call(at(i), 'Auth/AuthStatus', 'AuthStatus'));

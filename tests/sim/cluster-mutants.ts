@@ -1,10 +1,10 @@
-/** What consensus must not do, each as the smallest change to the product's text that makes it do so. */
+/** Breaches of consensus, each as the smallest change to the product's text that causes it. */
 import type { Patch } from './patched-simulator.js';
 
 export interface ClusterMutant {
   readonly name: string;
   readonly patches: readonly Patch[];
-  /** Clients without whom nobody would notice. */
+  /** Clients without which the mutant would go unnoticed. */
   readonly clients?: { readonly leaseClients?: number; readonly guests?: number };
 }
 
@@ -21,13 +21,13 @@ const LEASE_TTL_RESET: ClusterMutant = {
   clients: { leaseClients: 4 },
 };
 
-/** Of puts; other requests need no rights at all then, which only who has none would notice. */
+/** Of puts; other requests need no rights at all then, which only a user without any would notice. */
 const RIGHTS_AT_PROPOSE: ClusterMutant = {
   ...mutant(
     'rights are asked for when a put is proposed, and not when it is applied',
     {
       file: 'state-machine/state-machine',
-      find: 'const refusal = this.#entryPermissions.check(request);',
+      find: 'const refusal = this.#entryPermissions.check(request, this.protocol.isEtcds);',
       replace: 'const refusal = undefined;',
     },
     {

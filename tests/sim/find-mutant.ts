@@ -1,8 +1,8 @@
 import { simulate } from '../../src/sim/index.js';
 import type { ClusterMutant } from './cluster-mutants.js';
-import { environment } from './environment.js';
+import { environment, etcdEnvironment } from './environment.js';
 import type { Mutant } from './mutants.js';
-import { type Simulate, withPatches } from './patched-simulator.js';
+import { type PatchedSimulator, withPatches } from './patched-simulator.js';
 
 /** More seeds than any mutant should need. */
 const SEEDS_MAX = 200;
@@ -15,6 +15,8 @@ export interface Search {
   readonly seedsMax?: number;
   readonly leaseClients?: number;
   readonly guests?: number;
+  /** Members speak as etcd's do. */
+  readonly isEtcds?: boolean;
 }
 
 export interface Finding {
@@ -23,14 +25,21 @@ export interface Finding {
 }
 
 async function search(
-  run: Simulate,
-  { first, minutes, seedsMax = SEEDS_MAX, leaseClients = 0, guests = 0 }: Search,
+  simulator: PatchedSimulator,
+  { first, minutes, seedsMax = SEEDS_MAX, leaseClients = 0, guests = 0, isEtcds = false }: Search,
   mutant: Mutant | undefined,
 ): Promise<Finding | undefined> {
+  const surroundings = isEtcds ? simulator.etcdEnvironment : simulator.environment;
   for (let seed = first; seed < first + seedsMax; seed++) {
     const wrappers = mutant?.wrappers();
     const clients = { leaseClients, guests };
-    const result = await run({ seed, minutes, ...clients, ...environment, ...(wrappers && { wrappers }) });
+    const result = await simulator.simulate({
+      seed,
+      minutes,
+      ...clients,
+      ...surroundings,
+      ...(wrappers && { wrappers }),
+    });
     if (result.violation !== undefined) return { seeds: seed - first + 1, message: result.violation.message };
   }
   return undefined;
@@ -38,9 +47,11 @@ async function search(
 
 /** Tries seeds until one fails. */
 export function findMutant(mutant: Mutant, options: Search): Promise<Finding | undefined> {
-  return search(simulate, options, mutant);
+  return search({ simulate, environment, etcdEnvironment }, options, mutant);
 }
 
 export function findClusterMutant(mutant: ClusterMutant, options: Search): Promise<Finding | undefined> {
-  return withPatches(mutant.patches, (run) => search(run, { ...options, ...mutant.clients }, undefined));
+  return withPatches(mutant.patches, (simulator) =>
+    search(simulator, { ...options, ...mutant.clients }, undefined),
+  );
 }

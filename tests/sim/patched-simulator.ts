@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { simulate } from '../../src/sim/index.js';
+import { type Environment, type EtcdForms, environment, etcdEnvironmentOf } from './environment.js';
 
 export interface Patch {
   /** Below `src`, without its extension. */
@@ -16,10 +17,14 @@ export interface Patch {
   readonly replace: string;
 }
 
-export type Simulate = typeof simulate;
+export interface PatchedSimulator {
+  readonly simulate: typeof simulate;
+  readonly environment: Environment;
+  readonly etcdEnvironment: Environment;
+}
 
 const SOURCES = fileURLToPath(new URL('../../src', import.meta.url));
-/** What a simulation does not need: these stand above it. */
+/** Folders above the simulation, which it does not need. */
 const LEFT_OUT = ['bench', 'client', 'cmd', 'node'];
 
 /** Fails if the product does not contain what is to be replaced, exactly once. */
@@ -39,7 +44,7 @@ function applyPatch(folder: string, { file, find, replace }: Patch): void {
 /** Hands the simulator over the patched product to `use`, and removes it afterwards. */
 export async function withPatches<T>(
   patches: readonly Patch[],
-  use: (simulate: Simulate) => Promise<T>,
+  use: (simulator: PatchedSimulator) => Promise<T>,
 ): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'quoin-mutant-'));
   try {
@@ -52,10 +57,12 @@ export async function withPatches<T>(
     });
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     for (const patch of patches) applyPatch(folder, patch);
-    const patched = (await import(pathToFileURL(join(folder, 'sim/index.js')).href)) as {
-      simulate: Simulate;
-    };
-    return await use(patched.simulate);
+    const load = (name: string): Promise<unknown> =>
+      import(pathToFileURL(join(folder, name, 'index.js')).href);
+    const patched = (await load('sim')) as Pick<PatchedSimulator, 'simulate'>;
+    const forms = { ...((await load('etcd-log')) as object), ...((await load('etcd-snapshot')) as object) };
+    const etcdEnvironment = etcdEnvironmentOf(forms as EtcdForms);
+    return await use({ simulate: patched.simulate, environment, etcdEnvironment });
   } finally {
     rmSync(folder, { recursive: true });
   }

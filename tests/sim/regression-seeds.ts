@@ -7,6 +7,9 @@ export interface RegressionSeed {
   readonly minutes: number;
   readonly leaseClients?: number;
   readonly guests?: number;
+  readonly sliceKeys?: number;
+  /** Members speak as etcd's do. */
+  readonly isEtcds?: boolean;
   readonly about: string;
 }
 
@@ -20,4 +23,35 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     about: 'a leader by the votes of others, which crashed before its own was durable',
   },
   { seed: 970173011, minutes: 1, guests: 4, about: 'a learner that refuses is no proof of a change' },
+  {
+    seed: 76838757,
+    minutes: 1,
+    isEtcds: true,
+    about: 'a transaction that changes keys though a range of it has just been compacted',
+  },
+  {
+    seed: 50,
+    minutes: 1,
+    isEtcds: true,
+    about: 'a state for a member that has lost its power, which its sender does not notice',
+  },
+  {
+    seed: 102,
+    minutes: 1,
+    isEtcds: true,
+    about: 'a stream that replaces another, whose last messages were lost',
+  },
+  {
+    seed: 100118,
+    minutes: 0.2,
+    isEtcds: true,
+    about: 'a member that had stopped took a message by a request of its own',
+  },
+  {
+    seed: 5001,
+    minutes: 0.5,
+    isEtcds: true,
+    sliceKeys: 2,
+    about: 'a short flush that ends beside one in parts',
+  },
 ];

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ObservedWorld, type SimulationResult, simulate } from '../../src/sim/index.js';
 import { CLUSTER_MUTANTS } from './cluster-mutants.js';
-import { environment } from './environment.js';
+import { environment, etcdEnvironment } from './environment.js';
+import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { findClusterMutant, findMutant } from './find-mutant.js';
 import { MUTANTS } from './mutants.js';
 import { assertFits } from './patched-simulator.js';
@@ -33,6 +34,27 @@ test('what clients see of clusters under crashes, disk and network faults is con
   assert.ok(crashes >= SEEDS && answered >= 50 * SEEDS, 'the seeds contain crashes and requests');
   assert.ok(elections >= SEEDS / 2 && partitions >= SEEDS / 10, 'the seeds contain elections and partitions');
 });
+
+test('clusters that speak as etcd does are consistent, too, and their runs the same each time', async () => {
+  let messages = 0;
+  for (let seed = 1; seed <= SEEDS / 2; seed++) {
+    const result = await simulate({ seed, minutes: MINUTES, ...etcdEnvironment });
+    assert.equal(result.violation, undefined, `${report(result)} --etcd`);
+    messages += result.faults.messages;
+    if (seed > 2) continue;
+    const again = await simulate({ seed, minutes: MINUTES, ...etcdEnvironment });
+    assert.equal(again.hash, result.hash);
+  }
+  assert.ok(messages > 100 * SEEDS, `${messages} messages`);
+});
+
+for (const name of ['a proposal is delivered twice', 'a member that was removed is answered']) {
+  test(`a breach between members that speak as etcd's do is noticed: ${name}`, async () => {
+    const mutant = ETCD_MUTANTS.find((each) => each.name === name)!;
+    const found = await findClusterMutant(mutant, { first: 1, minutes: 0.5, isEtcds: true });
+    assert.ok(found !== undefined, 'no seed noticed it');
+  });
+}
 
 test('a seed gives the same run each time, another seed another one', async () => {
   const [one, two, three] = [
@@ -69,7 +91,9 @@ test('work that keeps time from passing is noticed', async () => {
 });
 
 test('what the mutants replace is in the product', () => {
-  for (const { patches } of CLUSTER_MUTANTS) for (const patch of patches) assertFits(patch);
+  for (const { patches } of [...CLUSTER_MUTANTS, ...ETCD_MUTANTS]) {
+    for (const patch of patches) assertFits(patch);
+  }
 });
 
 for (const name of [

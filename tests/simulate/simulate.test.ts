@@ -1,10 +1,10 @@
-/** What `quoin/testing` promises: whole clusters inside a test, under faults, by a clock that the test turns. */
+/** The promises of `quoin/testing`: whole clusters inside a test, under faults, by a clock that the test turns. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EtcdError } from '../../src/exports/client.js';
 import { simulate } from '../../src/exports/testing.js';
 
-/** One run, told as text: equal texts, equal runs. */
+/** One run as text: equal texts, equal runs. */
 async function story(seed: number): Promise<string> {
   await using cluster = await simulate(3, { seed, messageMs: 3, messageJitterMs: 5 });
   const client = cluster.client();
@@ -63,6 +63,24 @@ test('time passes when it is told to: a lease lapses in no time, and not while t
   assert.equal((await client.get('presence'))?.value, 'here');
   await cluster.advance(12_000);
   assert.equal(await client.get('presence'), undefined);
+});
+
+test('ten minutes of leases, over a partition and the election that it causes', async () => {
+  await using cluster = await simulate(3, { seed: 7 });
+  const old = cluster.leader!;
+  const rest = cluster.followers;
+  const client = cluster.client({ members: rest });
+  for (const ttl of [400, 900]) {
+    const { id } = await client.rpc.lease.grant({ ttl });
+    await client.put(`for ${ttl} s`, 'here', { lease: id });
+  }
+  cluster.partition([old], rest);
+  await cluster.advance(60_000);
+  cluster.heal();
+  await cluster.advance(540_000);
+  assert.notEqual(cluster.leader, old);
+  assert.equal(await client.get('for 400 s'), undefined);
+  assert.equal((await client.get('for 900 s'))?.value, 'here');
 });
 
 test('a paused member holds its clients up and goes on where it was', async () => {

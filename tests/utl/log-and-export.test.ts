@@ -52,7 +52,9 @@ describe('a stopped member', { skip: skipWithoutServer('quoin') }, () => {
       words.map(([index]) => index),
       lines.map((_, i) => String(4 + i)),
     );
-    const requests = words.map(([, , kind, what]) => `${kind} ${what}`);
+    // The leader has the cluster's version agreed upon as soon as it can.
+    const clients = words.filter(([, , kind]) => kind !== 'cluster-version');
+    const requests = clients.map(([, , kind, what]) => `${kind} ${what}`);
     assert.deepEqual(requests.slice(0, 4), [
       'put "a" = "1"',
       `put "b" = "${'x'.repeat(48)}"... (100 bytes)`,
@@ -60,12 +62,13 @@ describe('a stopped member', { skip: skipWithoutServer('quoin') }, () => {
       'txn if version("b") = 1: put "c" = "\\n"',
     ]);
     assert.match(requests[4]!, /^auth-user-add /);
+    const first = clients[0]![0]!;
     const json = await ok(
       quoinutl,
-      ...['wal', 'dump', '-w', 'json', '--data-dir', member.dataDir, '--kind', 'put', '--to', '4'],
+      ...['wal', 'dump', '-w', 'json', '--data-dir', member.dataDir, '--kind', 'put', '--to', first],
     );
     assert.deepEqual(JSON.parse(json), [
-      { index: 4, term: 2, kind: 'put', request: { key: 'YQ==', value: 'MQ==' } },
+      { index: Number(first), term: 2, kind: 'put', request: { key: 'YQ==', value: 'MQ==' } },
     ]);
     assert.doesNotMatch(
       await ok(quoinutl, 'wal', 'dump', '-w', 'json', '--data-dir', member.dataDir),

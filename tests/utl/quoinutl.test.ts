@@ -46,8 +46,8 @@ for (const version of Object.keys(LINES) as Version[]) {
 
     const tool = findTool(version);
     // Continuous integration has one version only.
-    const skip =
-      version === '3.5' ? skipUnless(tool !== undefined, 'there is no etcdutl 3.5') : tool === undefined;
+    const reason = `there is no etcdutl ${version}`;
+    const skip = version === '3.5' ? skipUnless(tool !== undefined, reason) : tool === undefined && reason;
     test('whose recorded answers are real', { skip }, async () => {
       const answers = await answersOf(tool!, await makeFolder(), version);
       if (process.env['QUOIN_RECORD'] === '1') writeAnswers(version, answers);

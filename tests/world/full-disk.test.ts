@@ -5,7 +5,9 @@ import { closeSync, mkdirSync, openSync, rmSync, statSync, truncateSync, writeSy
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { untilFound } from '../ctl/doctor/diagnosis.js';
 import {
+  ClusterProcess,
   call,
   get,
   MemberProcess,
@@ -79,7 +81,7 @@ function defragmentation(): void {
     await put(client, 'small', '1');
     await call(client, 'Compact', 'Compaction', { revision: await revisionNow(client), physical: true });
     const defragment = () => client.unary('/etcdserverpb.Maintenance/Defragment', new Uint8Array(0));
-    // What the log was preparing may be given back behind the first filling.
+    // Segments that the log was preparing may be given back behind the first filling.
     for (let i = 0; i < 3; i++) {
       disk.fill(0);
       await sleep(300);
@@ -96,10 +98,31 @@ function defragmentation(): void {
   });
 }
 
+function diagnosis(): void {
+  test('the doctor finds the member that a full disk has ended', async (t) => {
+    const disk = new SmallDisk();
+    const cluster = await ClusterProcess.prepare('quoin');
+    t.after(() => cluster.stop());
+    const [well, full] = cluster.members as [MemberProcess, MemberProcess];
+    full.addFlags(`--data-dir=${disk.dataDir}`);
+    await cluster.start();
+    const client = new RawClient(well.endpoint);
+    t.after(() => client.close());
+    for (let i = 0; i < 200 && full.isRunning; i++) {
+      disk.fill(0);
+      // The write is lost if the member that ends was the leader.
+      await put(client, 'large', 'x'.repeat(500_000)).catch(() => {});
+    }
+    assert.deepEqual(await untilFound([well.endpoint], 'member-closed'), [full.name]);
+    assert.match(full.log, /no space left on device/i);
+  });
+}
+
 if (process.env['QUOIN_OWN_MOUNTS'] === '1') {
   // Whole blocks, with which another step of the start fails each time.
   for (const blocks of [0, 1, 2, 20, 40, 400]) firstStart(blocks * 4096);
   defragmentation();
+  diagnosis();
 } else {
   const skip = skipWithoutServer('quoin') || skipWithoutNamespaces('--mount');
   test('full disks, in a mount namespace that takes them with it', { skip }, () => {

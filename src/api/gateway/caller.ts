@@ -1,7 +1,7 @@
 /** The caller's HTTP headers as the metadata that services ask for: grpc-gateway's mapping of headers to metadata. */
+import type { HttpRequest } from '../../platform/index.js';
 import { decodeBase64, decodeLatin1 } from '../../stdx/index.js';
 import { TIMEOUT_UNIT_MS } from '../../transport/index.js';
-import type { HttpRequest } from '../http/exchange.js';
 
 const METADATA_PREFIX = 'grpc-metadata-';
 const HTTP_PREFIX = 'grpcgateway-';

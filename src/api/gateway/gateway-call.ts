@@ -1,6 +1,5 @@
 /**
- * One RPC without a connection: services see it as any other call. Requests come from JSON, answers go to who makes JSON
- * of them.
+ * One RPC without a connection: services see it as any other call. Requests come from JSON, answers become JSON.
  */
 import type { Clock, Timer } from '../../platform/index.js';
 import { joinPieces, MalformedError, type Piece } from '../../stdx/index.js';
@@ -101,6 +100,11 @@ export class GatewayCall implements StreamCall {
       hasRoom = this.#parts.answer.message(message, start, end);
     });
     return hasRoom;
+  }
+
+  sendPieces(pieces: readonly Piece[]): boolean {
+    const message = joinPieces(pieces);
+    return this.send(message, 0, message.length);
   }
 
   finish(code: number, message: string): void {

@@ -1,7 +1,14 @@
 /** The gateway over services that the tests play: what HTTP sees of calls, and what calls see of HTTP. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { Clock, Timer } from '../../platform/index.js';
+import type {
+  BodyReader,
+  BodyWriter,
+  Clock,
+  HttpRequest,
+  HttpResponse,
+  Timer,
+} from '../../platform/index.js';
 import { encodeUtf8, MalformedError } from '../../stdx/index.js';
 import {
   CallCounters,
@@ -11,7 +18,6 @@ import {
   type StreamCall,
 } from '../../transport/index.js';
 import { PutRequest, PutResponse, WatchRequest, WatchResponse } from '../../wire/index.js';
-import type { BodyReader, BodyWriter, HttpRequest, HttpResponse } from '../http/exchange.js';
 import { gatewayEndpoints } from './gateway.js';
 
 class FakeClock implements Clock {

@@ -1,8 +1,8 @@
 /**
- * The v3 API as JSON over HTTP: `POST /v3/...`, for who has no gRPC. Paths are etcd's; the services are those that gRPC
- * calls, and all that is done here is to translate.
+ * The v3 API as JSON over HTTP: `POST /v3/...`, for clients without gRPC. Paths are etcd's; the services are those that
+ * gRPC calls, and all that is done here is to translate.
  */
-import type { Clock } from '../../platform/index.js';
+import type { Clock, HttpRequest, Respond } from '../../platform/index.js';
 import {
   type CallCounters,
   type Intake,
@@ -12,7 +12,7 @@ import {
   Status,
 } from '../../transport/index.js';
 import { RPC_METHODS, type RpcMethod } from '../../wire/index.js';
-import { type Endpoint, type HttpRequest, type Respond, TEXT_HEADERS } from '../http/exchange.js';
+import { type Endpoint, TEXT_HEADERS } from '../http/endpoint.js';
 import { type Caller, callerOf } from './caller.js';
 import { GatewayCall } from './gateway-call.js';
 import { respondStatus, StreamAnswer, UnaryAnswer } from './json-answer.js';
@@ -37,7 +37,7 @@ interface Route {
   readonly counters: MethodCounters;
 }
 
-/** etcd's words: who believes to be known by a certificate would be nobody here. */
+/** etcd's words: a caller that relies on its certificate would be unknown here. */
 const NAME_IGNORED =
   'CommonName of client sending a request against gateway will be ignored and not used as expected\n';
 
@@ -61,7 +61,7 @@ function meantPath(path: string): string {
   try {
     plain = decodeURIComponent(path);
   } catch {
-    // An escape that is none is part of a name that nobody has.
+    // An invalid escape is part of a name that no resource has.
   }
   return plain.startsWith(BETA_ROOT) ? GATEWAY_ROOT + plain.slice(BETA_ROOT.length) : plain;
 }

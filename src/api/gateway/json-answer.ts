@@ -2,9 +2,9 @@
  * Answers of calls as HTTP. A unary one is a JSON object. A stream's is a line for each message, and nothing at all is
  * said before the first: an error until then still chooses the HTTP status.
  */
+import type { BodyWriter, Respond } from '../../platform/index.js';
 import { Status } from '../../transport/index.js';
 import type { MessageType } from '../../wire/index.js';
-import type { BodyWriter, Respond } from '../http/exchange.js';
 import type { CallAnswer } from './gateway-call.js';
 import { writeJson } from './json-writer.js';
 import { httpStatusOf, statusJson } from './status-mapping.js';

@@ -131,7 +131,7 @@ function readScalar(tokens: JsonTokens, field: NamedField): unknown {
   const token = tokens.next();
   const value = scalarOf(tokens, token, field);
   if (value !== undefined) return value;
-  // The token is a string that may be malformed: then that is what is told.
+  // The token is a string that may be malformed: then that is reported.
   throw tokens.error(
     `invalid value for ${KIND_NAMES[field.kind]} field ${field.jsonName}: ${token === Token.STRING ? shown(tokens) : tokens.raw()}`,
   );
@@ -162,7 +162,8 @@ function scalarOf(tokens: JsonTokens, token: Token, field: NamedField): unknown 
     case Kind.BYTES:
       return token === Token.STRING ? bytesOf(tokens.text()) : undefined;
     case Kind.STRING:
-      return token === Token.STRING ? tokens.text() : undefined;
+      // A lone surrogate would be encoded as a byte that is no UTF-8.
+      return token === Token.STRING ? tokens.text().replace(/\p{Surrogate}/gu, '\ufffd') : undefined;
     default:
       return undefined;
   }

@@ -3,10 +3,10 @@
  * bidirectional stream. They are handed on as they come, so that a conversation is possible, and not while the service
  * asks for a pause: then the client is held back.
  */
+import type { BodyFlow, BodyReader, HttpRequest } from '../../platform/index.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';
 import { type Intake, Status } from '../../transport/index.js';
 import type { RpcMethod } from '../../wire/index.js';
-import type { BodyFlow, BodyReader, HttpRequest } from '../http/exchange.js';
 import type { GatewayCall } from './gateway-call.js';
 import { readJson } from './json-reader.js';
 import { JsonSplitter, Split } from './json-splitter.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { BodyWriter, HttpRequest, Respond } from '../../platform/index.js';
 import { decodeUtf8, encodeUtf8 } from '../../stdx/index.js';
-import type { BodyWriter, HttpRequest, Respond } from '../http/exchange.js';
 import { type BridgedRouter, bridgeWebSocket, type WebSocketPort } from './websocket-bridge.js';
 
 class FakeSocket implements WebSocketPort {

@@ -2,8 +2,8 @@
  * The gateway over WebSockets, as etcd's proxy does it: a connection is one request. Each message that comes is a line of
  * its body, each line of the answer is a message, and the answer's end is the connection's.
  */
+import type { BodyReader, BodyWriter, HttpRequest, HttpResponse, Respond } from '../../platform/index.js';
 import { encodeUtf8 } from '../../stdx/index.js';
-import type { BodyReader, BodyWriter, HttpRequest, HttpResponse, Respond } from '../http/exchange.js';
 import { BETA_ROOT, GATEWAY_ROOT } from './gateway.js';
 import { SOCKET_BYTES_HIGH } from './limits.js';
 
@@ -25,7 +25,7 @@ export interface WebSocketPort {
 
 /** Where the bridge hands its requests in. */
 export interface BridgedRouter {
-  /** Whether this server answers for the host that is named. */
+  /** True if this server answers for the host that is named. */
   answersFor(request: HttpRequest): boolean;
   handle(request: HttpRequest, respond: Respond): void;
 }

@@ -1,5 +1,6 @@
 /** From which pages a browser may talk to this server, and under which names: etcd's CORS headers and host check. */
-import { type HttpResponse, TEXT_HEADERS } from './exchange.js';
+import type { HttpResponse } from '../../platform/index.js';
+import { TEXT_HEADERS } from './endpoint.js';
 
 export interface HttpOptions {
   /** Allowed origins; `*` for all. */
@@ -20,8 +21,8 @@ export function corsHeaders(options: HttpOptions, origin: string | undefined): R
 }
 
 /**
- * Whether a page may open a WebSocket, for which browsers ask for no permission beforehand: one of this server, or of an
- * allowed origin. Programs that are no browsers send no origin.
+ * Decides on a page that opens a WebSocket, for which browsers ask no permission beforehand: it must be one of this
+ * server, or of an allowed origin. Programs that are no browsers send no origin.
  */
 export function isAllowedSocket(
   { cors }: HttpOptions,

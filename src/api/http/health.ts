@@ -1,16 +1,9 @@
 /** `/health`, `/livez` and `/readyz` with etcd's texts. */
+import type { HttpRequest, HttpResponse, Respond } from '../../platform/index.js';
 import { alarmName } from '../../state-machine/index.js';
 import { AlarmType } from '../../wire/index.js';
 import type { ApiContext } from '../v3/context.js';
-import {
-  type Endpoint,
-  type HttpRequest,
-  type HttpResponse,
-  METHOD_NOT_ALLOWED,
-  NOT_FOUND,
-  type Respond,
-  TEXT_HEADERS,
-} from './exchange.js';
+import { type Endpoint, METHOD_NOT_ALLOWED, NOT_FOUND, TEXT_HEADERS } from './endpoint.js';
 import { HealthCounters } from './health-counters.js';
 
 /** etcd sets none, and what Go guesses from the body is this. */
@@ -22,7 +15,7 @@ function healthAnswer(reason: string): HttpResponse {
   return { status: 503, headers: HEALTH_HEADERS, body };
 }
 
-/** The first alarm that nobody excluded. */
+/** The first alarm that was not excluded. */
 function alarmReason({ machine }: ApiContext, excluded: ReadonlySet<string>): string | undefined {
   const names = machine.alarms.list().map(({ alarm }) => alarmName(alarm));
   const name = names.find((each) => !excluded.has(each));
@@ -37,7 +30,7 @@ function answerHealth(
   respond: Respond,
 ): void {
   if (request.method !== 'GET') return respond(METHOD_NOT_ALLOWED);
-  const tell = (reason: string): void => {
+  const report = (reason: string): void => {
     counters.note(reason === '');
     if (reason !== '') context.log.log('warn', '/health error', { reason, 'status-code': 503 });
     respond(healthAnswer(reason));
@@ -45,12 +38,12 @@ function answerHealth(
   const alarm = alarmReason(context, new Set(request.query.getAll('exclude')));
   if (alarm !== undefined) {
     context.log.log('warn', 'serving /health false due to an alarm', { alarm });
-    return tell(alarm);
+    return report(alarm);
   }
-  if (request.query.get('serializable') === 'true') return tell('');
-  if (!context.member.hasLeader) return tell('RAFT NO LEADER');
+  if (request.query.get('serializable') === 'true') return report('');
+  if (!context.member.hasLeader) return report('RAFT NO LEADER');
   context.member.readBarrier((refusal) => {
-    tell(refusal === undefined ? '' : `RANGE ERROR:${refusal.message}`);
+    report(refusal === undefined ? '' : `RANGE ERROR:${refusal.message}`);
   });
 }
 
@@ -69,7 +62,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
 const LIVEZ = ['serializable_read'];
 const READYZ = ['data_corruption', 'serializable_read', 'linearizable_read', 'non_learner'];
 
-/** The checks of `/livez` or of `/readyz`, which are told apart as their type. */
+/** The checks of `/livez` or of `/readyz`; their type distinguishes them. */
 interface CheckSet {
   readonly type: string;
   readonly names: readonly string[];

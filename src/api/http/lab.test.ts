@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { HttpRequest, HttpResponse } from '../../platform/index.js';
 import { encodeUtf8 } from '../../stdx/index.js';
-import type { HttpRequest, HttpResponse } from './exchange.js';
 import { type Assets, labEndpoint } from './lab.js';
 
 const ASSETS: Assets = new Map([

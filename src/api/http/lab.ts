@@ -2,8 +2,9 @@
  * The Raft Lab: a page that runs the members of a cluster in the browser. It asks this server for its files and for
  * nothing else, which its policy makes sure of.
  */
-import type { Endpoint, HttpRequest, HttpResponse, Respond } from './exchange.js';
-import { NOT_FOUND, TEXT_HEADERS } from './exchange.js';
+import type { HttpRequest, HttpResponse, Respond } from '../../platform/index.js';
+import type { Endpoint } from './endpoint.js';
+import { NOT_FOUND, TEXT_HEADERS } from './endpoint.js';
 
 /** Files by their path in the page's folder, with forward slashes. */
 export type Assets = ReadonlyMap<string, Uint8Array>;

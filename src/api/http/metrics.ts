@@ -1,6 +1,7 @@
-/** `/metrics`: a scrape. Who scrapes is counted, too, as Go's handler does it. */
+/** `/metrics`: a scrape, which is counted, too, as Go's handler does it. */
+import type { Respond } from '../../platform/index.js';
 import { EXPOSITION_CONTENT_TYPE, Exposition } from '../metrics/exposition.js';
-import { type Endpoint, type Respond, TEXT_HEADERS } from './exchange.js';
+import { type Endpoint, TEXT_HEADERS } from './endpoint.js';
 
 /** Writes the metrics of the moment. */
 export type MetricsWriter = (out: Exposition) => void;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import type { HttpRequest, HttpResponse } from '../../platform/index.js';
 import type { Member, ReadContinuation } from '../../server/index.js';
 import { ByteWriter } from '../../stdx/index.js';
 import { Reason } from '../../wire/index.js';
 import type { ApiContext } from '../v3/context.js';
 import type { HttpOptions } from './cross-origin.js';
-import type { HttpRequest, HttpResponse } from './exchange.js';
 import { healthEndpoints } from './health.js';
 import { HttpRouter } from './router.js';
 import { versionEndpoint } from './version.js';
@@ -65,7 +65,7 @@ function ask(
     readBody: () => assert.fail('nobody asks for the body'),
     onGone: undefined,
   };
-  const endpoints = [versionEndpoint('3.6.0'), ...healthEndpoints(context)];
+  const endpoints = [versionEndpoint('3.6.0', () => '3.6.0'), ...healthEndpoints(context)];
   new HttpRouter(options, endpoints).handle(request, (answer) => answers.push(answer));
   return { member, answers };
 }

@@ -1,8 +1,9 @@
 /** The client port's HTTP: a table of endpoints, with etcd's CORS headers and host check around them. */
+import type { HttpRequest, HttpResponse, Respond } from '../../platform/index.js';
 import { corsHeaders, type HttpOptions, isAllowedHost, misdirected } from './cross-origin.js';
-import { type Endpoint, type HttpRequest, type HttpResponse, NOT_FOUND, type Respond } from './exchange.js';
+import { type Endpoint, NOT_FOUND } from './endpoint.js';
 
-/** Without empty steps and steps up, as Go's router wants it: whoever asks otherwise is told. */
+/** Without empty steps and steps up, as Go's router wants it: other paths are redirected. */
 function cleanPath(path: string): string {
   if (!/\/\/|\/\.\.?(?:\/|$)/.test(path)) return path;
   const steps: string[] = [];
@@ -32,7 +33,7 @@ export class HttpRouter {
     else this.#answerBrowsers(this.#options, request, respond);
   }
 
-  /** Whether the host that is named may be this server, which certificates prove otherwise. */
+  /** True if the host that is named may be this server, which certificates prove otherwise. */
   answersFor(request: HttpRequest): boolean {
     if (this.#options === undefined || request.isSecure) return true;
     return isAllowedHost(this.#options, request.header('host'));

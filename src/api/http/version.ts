@@ -1,16 +1,18 @@
 /** `/version`. */
-import { type Endpoint, METHOD_NOT_ALLOWED } from './exchange.js';
+import { type Endpoint, METHOD_NOT_ALLOWED } from './endpoint.js';
 
-/** Clusters and their storage are of the minor release. */
-export function versionEndpoint(version: string): Endpoint {
-  const minor = version.replace(/\.\d+$/, '.0');
-  const body = JSON.stringify({ etcdserver: version, etcdcluster: minor, storage: minor });
+/** `clusterVersion`: of the cluster, and of what it stores. */
+export function versionEndpoint(version: string, clusterVersion: () => string): Endpoint {
+  const body = (): string => {
+    const cluster = clusterVersion();
+    return JSON.stringify({ etcdserver: version, etcdcluster: cluster, storage: cluster });
+  };
   return [
     '/version',
     (request, respond) =>
       respond(
         request.method === 'GET'
-          ? { status: 200, headers: { 'Content-Type': 'application/json' }, body }
+          ? { status: 200, headers: { 'Content-Type': 'application/json' }, body: body() }
           : METHOD_NOT_ALLOWED,
       ),
   ];

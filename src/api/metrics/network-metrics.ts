@@ -58,7 +58,7 @@ export function writeNetworkMetrics(
 type PeerEntries = readonly (readonly [bigint, PeerCounters])[];
 type SnapshotEntries = readonly (readonly [bigint, SnapshotCounters])[];
 
-/** Like all metrics with labels, those of a peer appear once there is something to tell. */
+/** Like all metrics with labels, those of a peer appear once they have a value. */
 function writeTraffic(out: Exposition, all: PeerEntries): void {
   const each = (
     name: string,
@@ -66,12 +66,12 @@ function writeTraffic(out: Exposition, all: PeerEntries): void {
     label: string,
     value: (counters: PeerCounters) => number,
   ): void => {
-    const told = all.filter(([, counters]) => value(counters) > 0);
+    const counted = all.filter(([, counters]) => value(counters) > 0);
     out.series(
       name,
       'counter',
       help,
-      told.map(([peer, counters]) => [{ [label]: idText(peer) }, value(counters)]),
+      counted.map(([peer, counters]) => [{ [label]: idText(peer) }, value(counters)]),
     );
   };
   each('etcd_network_peer_sent_bytes_total', 'Bytes sent.', 'To', (peer) => peer.sentBytes);

@@ -1,4 +1,4 @@
-/** The member: its role, its proposals and reads, its health, who it is. */
+/** The member: its role, its proposals and reads, its health, its ids and version. */
 import type { ApplyCount, Member } from '../../server/index.js';
 import { alarmName } from '../../state-machine/index.js';
 import { RequestKind } from '../../wire/index.js';
@@ -20,6 +20,7 @@ const OPERATION_NAMES: Readonly<Record<RequestKind, string>> = {
   [RequestKind.CLUSTER_VERSION]: 'ClusterVersionSet',
   [RequestKind.DOWNGRADE_TARGET]: 'DowngradeInfoSet',
   [RequestKind.STATE_HASH]: 'StateHash',
+  [RequestKind.PROTOCOL_CHANGE]: 'ProtocolChange',
   [RequestKind.AUTH_ENABLE]: 'AuthEnable',
   [RequestKind.AUTH_DISABLE]: 'AuthDisable',
   [RequestKind.AUTHENTICATE]: 'Authenticate',
@@ -138,7 +139,7 @@ function writeIdentity(out: Exposition, member: Member, version: string): void {
   one('etcd_server_id', "1 under the member's id.", { server_id: member.options.memberId.toString(16) });
   one('etcd_server_version', '1 under the version that the member runs.', { server_version: version });
   one('etcd_cluster_version', '1 under the version that the cluster has agreed on.', {
-    cluster_version: version.replace(/\.\d+$/, ''),
+    cluster_version: member.machine.version.orOf(version).replace(/\.\d+$/, ''),
   });
 }
 

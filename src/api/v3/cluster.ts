@@ -1,6 +1,6 @@
 /**
- * etcdserverpb.Cluster: who the members are, and changes of that. An answer to a change lists the members as they are
- * after it. Answers about the cluster carry no revision.
+ * etcdserverpb.Cluster: the list of members, and changes of it. An answer to a change has the members as they are after
+ * it. Answers about the cluster carry no revision.
  */
 import type { Member as ClusterMember } from '../../membership/index.js';
 import type { MethodHandler, ServerCall } from '../../transport/index.js';
@@ -19,6 +19,7 @@ import {
   type MessageType,
   type ResponseHeader,
 } from '../../wire/index.js';
+import { withTokenForLeader } from './auth/credentials.js';
 import { type ApiContext, refuse } from './context.js';
 import { replyWith, unaryMethod } from './unary.js';
 
@@ -95,7 +96,8 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     context,
     MemberPromoteRequest,
     (call, request) => {
-      reconfiguration.promote(request.id, answerMembers(context, call, MemberPromoteResponse));
+      const answer = answerMembers(context, call, MemberPromoteResponse);
+      withTokenForLeader(context, call, (token) => reconfiguration.promote(request.id, answer, token));
     },
     ROOT_ONLY,
   );

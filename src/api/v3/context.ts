@@ -35,13 +35,18 @@ export function refuse(call: ServerCall, refusal: Refusal): void {
   call.finish(refusal.code, refusal.message);
 }
 
+export const ANSWER_TOO_LONG: Refusal = {
+  code: Status.RESOURCE_EXHAUSTED,
+  message: 'grpc: trying to send message larger than max',
+};
+
 /** V8's words for an answer that no buffer can hold: the client asked for too much, the member is fine. */
 const ANSWER_TOO_LARGE = /Array buffer allocation failed|Invalid typed array length/;
 
 /** Answers a request that cannot be decoded, as grpc-go does; rethrows what is not the client's fault. */
 export function refuseMalformed(call: ServerCall, error: unknown): void {
   if (error instanceof RangeError && ANSWER_TOO_LARGE.test(error.message)) {
-    return call.finish(Status.RESOURCE_EXHAUSTED, 'grpc: trying to send message larger than max');
+    return refuse(call, ANSWER_TOO_LONG);
   }
   if (!(error instanceof MalformedError)) throw error;
   call.finish(Status.INTERNAL, `grpc: error unmarshalling request: ${error.message}`);
@@ -55,7 +60,7 @@ export function refuseMalformedMessage(call: ServerCall, error: unknown): void {
 
 /**
  * The checks before any request is looked at. Returns false if the call was refused: a learner serves only what may be
- * stale and harms nobody (`servesLearner`), and `hasleader` asks for a refusal while no leader is known (only the value
+ * stale and does no harm (`servesLearner`), and `hasleader` asks for a refusal while no leader is known (only the value
  * `true` counts).
  */
 export function admit(context: ApiContext, call: ServerCall, servesLearner = false): boolean {

@@ -7,11 +7,11 @@ export const KEEP_ALIVES_WAITING_MAX = 4096;
 export const SNAPSHOT_BLOB_BYTES = 32 * 1024;
 
 /** Bytes and records of a snapshot prepared before other requests have their turn: about half a millisecond. */
-export const SNAPSHOT_SLICE_BYTES = 64 * 1024;
-export const SNAPSHOT_SLICE_RECORDS = 200;
+export const SNAPSHOT_SLICE_BYTES = 192 * 1024;
+export const SNAPSHOT_SLICE_RECORDS = 400;
 
 /** Records of a snapshot measured before other requests have their turn: about half a millisecond. */
-export const SNAPSHOT_MEASURE_RECORDS = 300;
+export const SNAPSHOT_MEASURE_RECORDS = 600;
 
 /** How long a caller may read nothing of a snapshot, whose view keeps old pages of the backend alive meanwhile. */
 export const SNAPSHOT_STALL_MS = 60_000;
@@ -19,8 +19,8 @@ export const SNAPSHOT_STALL_MS = 60_000;
 /** Snapshots sent at the same time: each holds a view. */
 export const SNAPSHOT_STREAMS_MAX = 8;
 
-/** Between two looks at how far the backend has committed, which it does every 100 ms by default. */
-export const SNAPSHOT_VIEW_POLL_MS = 10;
+/** Between two looks at how far the backend has committed, which takes two syncs. */
+export const SNAPSHOT_VIEW_POLL_MS = 2;
 
 /** How long the lease lives that a lock or a candidate is given if its caller brings none: etcd's. */
 export const SESSION_TTL_SECONDS = 60;
@@ -55,7 +55,7 @@ export const RANGE_SLICE_VISITS = 2048;
 /** After so many slices a long read lets others pass: about eight megabytes. */
 export const SLICES_IN_A_ROW = 16;
 
-/** How often a range is begun anew because a compaction overtook it, before it is read in one turn. */
+/** Attempts to read a range that compactions overtake, before it is read in one turn. */
 export const RANGE_SLICED_ATTEMPTS = 3;
 
 /** gRPC announces the length of a message in 32 bits, and its libraries take half of that. */

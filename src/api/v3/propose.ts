@@ -1,10 +1,23 @@
+import type { Credentials } from '../../auth/index.js';
 import type { Waiter } from '../../server/index.js';
+import { authReason, contestedProposal } from '../../state-machine/index.js';
 import type { ServerCall } from '../../transport/index.js';
-import type { RequestKind } from '../../wire/index.js';
+import { type Refusal, RequestKind } from '../../wire/index.js';
 import { identify } from './auth/credentials.js';
-import type { ApiContext } from './context.js';
+import { type ApiContext, refuse } from './context.js';
 
-/** Proposes the request in `buf[start, end)` on behalf of the caller. What it may do is decided when it is applied. */
+/** etcd's log checks no permission for compactions and grants of leases: their proposer must. */
+export function refusalBefore(
+  { machine }: ApiContext,
+  kind: RequestKind,
+  caller: Credentials | undefined,
+): Refusal | undefined {
+  if (!machine.protocol.isEtcds) return undefined;
+  if (kind === RequestKind.COMPACTION) return authReason(machine.permissions.admin(caller));
+  return kind === RequestKind.LEASE_GRANT ? authReason(machine.permissions.anyUser(caller)) : undefined;
+}
+
+/** Proposes the request in `buf[start, end)` on behalf of the caller. What it may do is mostly decided when it is applied. */
 export function propose(
   context: ApiContext,
   call: ServerCall,
@@ -14,7 +27,15 @@ export function propose(
   end: number,
   waiter: Waiter = call,
 ): void {
-  const { member } = context;
-  if (!context.machine.auth.enabled) return member.propose(kind, buf, start, end, waiter);
-  identify(context, call, (caller) => member.propose(kind, buf, start, end, waiter, caller));
+  const { member, machine } = context;
+  if (!machine.auth.enabled) {
+    const refusal = contestedProposal(machine, kind, undefined, buf, start, end);
+    return refusal === undefined ? member.propose(kind, buf, start, end, waiter) : refuse(call, refusal);
+  }
+  identify(context, call, (caller) => {
+    const refusal =
+      refusalBefore(context, kind, caller) ?? contestedProposal(machine, kind, caller, buf, start, end);
+    if (refusal === undefined) member.propose(kind, buf, start, end, waiter, caller);
+    else refuse(call, refusal);
+  });
 }

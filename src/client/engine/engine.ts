@@ -19,6 +19,10 @@ export interface EngineOptions extends LinkOptions {
   readonly endpoints: readonly string[] | FindEndpoints;
   /** Logs in by name and password. */
   readonly user?: User | undefined;
+  /** A token that was issued elsewhere, such as a JWT, instead of a login. */
+  readonly token?: string | undefined;
+  /** Largest request that is sent; messages of streams are not measured. Default: any. */
+  readonly maxSendMessageBytes?: number;
   /** For requests that have no deadline of their own. Default: 10 seconds. 0: none. */
   readonly timeoutMs?: number;
   /** How long a request waits while no endpoint can be reached. Default: {@link timeoutMs}. */
@@ -39,12 +43,14 @@ export class Engine implements CallHost {
   readonly offlineMs: number;
   isClosed = false;
   readonly #timeoutMs: number;
+  readonly #maxSendMessageBytes: number;
   readonly #closing = new AbortController();
 
   constructor(options: EngineOptions, ports: ClientPorts) {
     this.ports = ports;
     this.#timeoutMs = durationOf(options.timeoutMs ?? CALL_TIMEOUT_MS, 'timeoutMs');
     this.offlineMs = options.offlineMs ?? this.#timeoutMs;
+    this.#maxSendMessageBytes = options.maxSendMessageBytes ?? Number.POSITIVE_INFINITY;
     const { endpoints } = options;
     if (typeof endpoints === 'function') {
       this.links = new Links([], ports, options);
@@ -53,7 +59,7 @@ export class Engine implements CallHost {
       if (endpoints.length === 0) throw invalidArgument('there must be an endpoint');
       this.links = new Links(endpoints.map(parseEndpoint), ports, options);
     }
-    this.login = new Login(options.user, async ({ name, password }) => {
+    this.login = new Login(options.user, options.token, async ({ name, password }) => {
       const request = AuthenticateRequest.toBytes({ name, password });
       const decode: Decode<string> = (...answer) => AuthenticateResponse.decode(...answer).token;
       return this.unary(AUTHENTICATE, request, decode);
@@ -62,6 +68,10 @@ export class Engine implements CallHost {
 
   /** `request` must not change until the answer is there: it may be sent again. */
   unary<A>(method: MethodTraits, request: Uint8Array, decode: Decode<A>, options?: CallOptions): Promise<A> {
+    if (request.length > this.#maxSendMessageBytes) {
+      const text = `trying to send message larger than max (${request.length} vs. ${this.#maxSendMessageBytes})`;
+      return Promise.reject(new EtcdError(Status.RESOURCE_EXHAUSTED, text));
+    }
     return new Promise((resolve, reject) => {
       new UnaryCall(this, method, request, decode, options, resolve, reject).start();
     });

@@ -1,6 +1,6 @@
 /**
- * The token of a user. It is had when the first request needs it, and again when a server no longer takes it: nobody
- * but the server knows when that is.
+ * The token of a user. It is fetched for the first request that needs it, and again when a server no longer takes it:
+ * only the server knows when that is.
  */
 import type { Metadata } from '../../transport/index.js';
 import { EtcdError } from '../errors.js';
@@ -27,9 +27,11 @@ export class Login {
   #withLeader: Metadata = LEADER;
   #pending: Promise<void> | undefined;
 
-  constructor(user: User | undefined, authenticate: Authenticate) {
+  /** `token` was issued elsewhere, and is shown until a server refuses it. */
+  constructor(user: User | undefined, token: string | undefined, authenticate: Authenticate) {
     this.#user = user;
     this.#authenticate = authenticate;
+    if (token !== undefined) this.#take(token);
   }
 
   get hasUser(): boolean {
@@ -67,9 +69,13 @@ export class Login {
     try {
       token = await this.#authenticate(user);
     } catch (error) {
-      // A cluster without users serves everybody.
+      // A cluster without users serves every caller.
       if (!(error instanceof EtcdError) || error.reason !== 'AUTH_NOT_ENABLED') throw error;
     }
+    this.#take(token);
+  }
+
+  #take(token: string): void {
     this.#token = token;
     const field = ['token', token] as const;
     this.#plain = token === '' ? NONE : Object.freeze([field]);

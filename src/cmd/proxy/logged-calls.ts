@@ -7,7 +7,7 @@ import { type MessageType, RPC_METHODS, type RpcMethod } from '../../wire/index.
 
 type OnMessage = StreamCall['onMessage'];
 
-/** Passwords and tokens are for nobody's eyes. */
+/** Passwords and tokens are secret. */
 const SECRET_SERVICE = '/etcdserverpb.Auth/';
 
 function contentOf(type: MessageType<unknown>, message: Uint8Array, start: number, end: number): string {
@@ -19,7 +19,7 @@ function contentOf(type: MessageType<unknown>, message: Uint8Array, start: numbe
   }
 }
 
-/** A call that is passed on as it is, and told of. */
+/** A call that is passed on as it is, and logged. */
 class LoggedCall implements StreamCall {
   readonly #call: StreamCall;
   readonly #onRequest: NonNullable<OnMessage>;
@@ -96,6 +96,12 @@ class LoggedCall implements StreamCall {
   send(...message: Parameters<NonNullable<OnMessage>>): boolean {
     this.#onAnswer(...message);
     return this.#call.send(...message);
+  }
+
+  sendPieces(pieces: readonly Piece[]): boolean {
+    const message = concatBytes(pieces.map(({ bytes }) => bytes));
+    this.#onAnswer(message, 0, message.length);
+    return this.#call.sendPieces(pieces);
   }
 
   finish(code: number, message: string): void {

@@ -1,10 +1,11 @@
-/** What a proxy answers by HTTP: whether it and the cluster are well, and what both count. */
-import { type Endpoint, type HttpResponse, METHOD_NOT_ALLOWED, metricsEndpoint } from '../../api/index.js';
+/** A proxy's answers by HTTP: its health, the cluster's, and the counters of both. */
+import { type Endpoint, METHOD_NOT_ALLOWED, metricsEndpoint } from '../../api/index.js';
 import { CallMetrics } from '../../api/metrics/call-metrics.js';
 import type { Exposition } from '../../api/metrics/exposition.js';
 import { EtcdError } from '../../client/index.js';
 import { NodeHttpClient } from '../../node/http-client.js';
 import { RuntimeMetrics } from '../../node/runtime-metrics.js';
+import type { HttpResponse } from '../../platform/index.js';
 import type { ProxyCounters } from '../../proxy/index.js';
 import type { CallCounters, ServiceTable } from '../../transport/index.js';
 import type { ProxiedMembers } from './proxied-members.js';
@@ -21,7 +22,7 @@ const SCRAPE_TIMEOUT_MS = 10_000;
 const TEXT = { 'Content-Type': 'text/plain; charset=utf-8' };
 const METRICS = { 'Content-Type': 'text/plain; version=0.0.4' };
 
-/** Members say so to a proxy, which is nobody, once there are users: they are well. */
+/** Members refuse a proxy without a user like this once there are users: they are well. */
 const DECIDED = new Set(['PERMISSION_DENIED', 'USER_EMPTY']);
 
 async function problemOf(ask: () => Promise<unknown>): Promise<string> {

@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
-import { NodeHttpClient } from '../../node/http-client.js';
+import { CommandError } from '../../tool/command-error.js';
 import { checkPrefixEmpty, cleanUp, type LoadName, loadName } from '../check-load.js';
 import { type Call, type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
+import { openProbe } from '../doctor/open-probe.js';
+import type { Probe } from '../doctor/probe.js';
 import { runLoad } from '../load.js';
 
 const KEY_BYTES = 512;
 const VALUE_BYTES = 512;
 const METRIC = 'process_resident_memory_bytes';
-const METRICS_TIMEOUT_MS = 5000;
 
 const LOADS: Readonly<Record<LoadName, { readonly keys: number; readonly clients: number }>> = {
   s: { keys: 10_000, clients: 50 },
@@ -32,11 +32,13 @@ export const checkDatascale: Command = {
     const client = await call.connect();
     await checkPrefixEmpty(call, client, prefix);
     const [endpoint = ''] = await call.endpoints(false);
-    const before = await memoryOf(endpoint, 'before');
+    const probe = await openProbe(call);
+    const before = await memoryOf(probe, endpoint, 'before');
     const pair = KEY_BYTES + VALUE_BYTES;
     call.say(
       `Start data scale check for work load [${keys} key-value pairs, ${pair} bytes per key-value, ${clients} concurrent clients].`,
     );
+    const signal = call.terminal.stopSignal();
     const value = randomBytes(VALUE_BYTES);
     const { failures } = await runLoad({
       concurrency: clients,
@@ -44,11 +46,12 @@ export const checkDatascale: Command = {
       rate: Number.POSITIVE_INFINITY,
       write: () =>
         client.rpc.kv.put({ key: Buffer.concat([Buffer.from(prefix), randomBytes(KEY_BYTES)]), value }),
+      signal,
       onProgress: (part) => call.terminal.showProgress(part),
     });
-    call.terminal.showProgress(1);
-    const after = await memoryOf(endpoint, 'after');
-    await cleanUp(call, client, prefix);
+    if (!signal.aborted) call.terminal.showProgress(1);
+    const after = await memoryOf(probe, endpoint, 'after');
+    await cleanUp(call, client, prefix, signal);
     judge(call, failures, after - before);
   },
 };
@@ -64,16 +67,9 @@ function judge(call: Call, failures: ReadonlyMap<string, number>, bytes: number)
 }
 
 /** The member's own figure. */
-async function memoryOf(endpoint: string, when: string): Promise<number> {
-  const url = `${/^\w+:\/\//.test(endpoint) ? endpoint : `http://${endpoint}`}/metrics`;
-  let text = '';
-  try {
-    text = (await new NodeHttpClient().get(url, METRICS_TIMEOUT_MS)).body;
-  } catch {
-    // As with a page that lacks it.
-  }
-  const value = new RegExp(`^${METRIC} (\\S+)$`, 'm').exec(text)?.[1];
+async function memoryOf(probe: Probe, endpoint: string, when: string): Promise<number> {
+  const value = (await probe.metrics(endpoint))?.sum(METRIC);
   if (value === undefined)
     throw new CommandError(`FAIL: Could not read ${METRIC} ${when} the put operations.`);
-  return Number(value);
+  return value;
 }

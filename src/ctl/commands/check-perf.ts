@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
+import { CommandError } from '../../tool/command-error.js';
 import { checkPrefixEmpty, cleanUp, type LoadName, loadName } from '../check-load.js';
 import { type Call, type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { type LoadResult, runLoad, standardDeviation } from '../load.js';
 
 const SECONDS = 60;
@@ -15,7 +15,7 @@ const LOADS: Readonly<Record<LoadName, { readonly rate: number; readonly clients
   xl: { rate: 15_000, clients: 1000 },
 };
 
-/** What a cluster must hold to pass. */
+/** The bounds of a cluster that passes. */
 const THROUGHPUT_PART_MIN = 0.9;
 const SLOWEST_SECONDS_MAX = 0.5;
 const DEVIATION_SECONDS_MAX = 0.1;
@@ -34,6 +34,7 @@ export const checkPerf: Command = {
     const prefix = call.text('prefix');
     const client = await call.connect();
     await checkPrefixEmpty(call, client, prefix);
+    const signal = call.terminal.stopSignal();
     const value = randomBytes(VALUE_BYTES);
     const key = (): Uint8Array => Buffer.concat([Buffer.from(prefix), randomBytes(KEY_BYTES)]);
     const result = await runLoad({
@@ -41,10 +42,11 @@ export const checkPerf: Command = {
       total: rate * SECONDS,
       rate,
       write: () => client.rpc.kv.put({ key: key(), value }),
+      signal,
       onProgress: (part) => call.terminal.showProgress(part),
     });
-    call.terminal.showProgress(1);
-    await cleanUp(call, client, prefix);
+    if (!signal.aborted) call.terminal.showProgress(1);
+    await cleanUp(call, client, prefix, signal);
     judge(call, result, rate);
   },
 };

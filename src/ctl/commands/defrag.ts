@@ -1,5 +1,5 @@
+import { CommandError } from '../../tool/command-error.js';
 import { type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { givenFlags, runUtility } from '../utility.js';
 

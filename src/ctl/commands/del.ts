@@ -1,5 +1,5 @@
+import type { Arguments } from '../../flags/arguments.js';
 import type { DeleteRangeRequest } from '../../wire/index.js';
-import type { Arguments } from '../arguments.js';
 import { badArguments, type Command, option } from '../command.js';
 import { checkOneRange, keyRange } from '../key-range.js';
 import { deleteView } from '../print/kv-views.js';

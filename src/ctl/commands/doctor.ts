@@ -1,5 +1,5 @@
+import { CommandError } from '../../tool/command-error.js';
 import { type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { diagnose } from '../doctor/diagnose.js';
 import { gather } from '../doctor/gather.js';
 import { openProbe } from '../doctor/open-probe.js';

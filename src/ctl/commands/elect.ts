@@ -1,6 +1,6 @@
 import type { Client } from '../../exports/client.js';
+import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { isEtcdError } from '../failures.js';
 import { showKey } from '../show-key.js';
 import { untilEnd } from './lock.js';
@@ -18,11 +18,11 @@ export const elect: Command = {
     }
     if (call.is('listen')) {
       if (proposal !== undefined) throw badArguments('proposal given but -l is set');
-      await observe(call, await call.connect(), name);
+      await observe(call, await call.connectWhole(), name);
       return;
     }
     if (proposal === undefined) throw badArguments('no proposal argument but -l not set');
-    await campaign(call, await call.connect(), name, proposal);
+    await campaign(call, await call.connectWhole(), name, proposal);
   },
 };
 

@@ -1,10 +1,10 @@
+import { CommandError } from '../../tool/command-error.js';
+import { goQuoted } from '../../tool/go-text.js';
+import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.js';
 import { HashKVResponse } from '../../wire/index.js';
 import { type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { field, headerFields } from '../print/fields.js';
-import { goQuoted } from '../print/go-text.js';
-import { arrayJson, jsonText, messageJson, objectJson } from '../print/json.js';
 
 export const endpointHashKv: Command = {
   operands: '',
@@ -17,15 +17,15 @@ export const endpointHashKv: Command = {
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
     const answers: { readonly endpoint: string; readonly hash: HashKVResponse }[] = [];
+    let failure: string | undefined;
     for (const endpoint of endpoints) {
       const request = { revision: call.number('rev') };
       try {
         answers.push({ endpoint, hash: await client.rpc.maintenance.hashKv(request, call.only(endpoint)) });
       } catch (error) {
         if (!isEtcdError(error)) throw error;
-        const message = messageOf(error);
-        call.terminal.note(`Failed to get the hash of endpoint ${endpoint} (${message})`);
-        throw new CommandError(message);
+        failure = messageOf(error);
+        call.terminal.note(`Failed to get the hash of endpoint ${endpoint} (${failure})`);
       }
     }
     const rows = answers.map(({ endpoint, hash }) => [endpoint, String(hash.hash)]);
@@ -49,5 +49,6 @@ export const endpointHashKv: Command = {
       },
       table: () => ({ headers: ['ENDPOINT', 'HASH'], rows }),
     });
+    if (failure !== undefined) throw new CommandError(failure);
   },
 };

@@ -1,12 +1,12 @@
-import type { Client } from '../../exports/client.js';
+import type { RpcClient } from '../../exports/rpc-client.js';
+import { CommandError } from '../../tool/command-error.js';
+import { goQuoted } from '../../tool/go-text.js';
+import { arrayJson, jsonText, objectJson } from '../../tool/json.js';
 import { AlarmType } from '../../wire/index.js';
 import { type Call, type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { goDuration } from '../print/duration.js';
 import { field } from '../print/fields.js';
-import { goQuoted } from '../print/go-text.js';
-import { arrayJson, jsonText, objectJson } from '../print/json.js';
 
 interface Health {
   readonly endpoint: string;
@@ -60,21 +60,21 @@ function jsonOf({ endpoint, took, problem }: Health): string {
 }
 
 /** A member is healthy if it gets a read through the cluster, and no alarm is on. */
-async function healthOf(call: Call, client: Client, endpoint: string): Promise<Health> {
+async function healthOf(call: Call, client: RpcClient, endpoint: string): Promise<Health> {
   const start = performance.now();
   let problem = '';
   try {
     await client.rpc.kv.range({ key: Buffer.from('health') }, call.only(endpoint));
   } catch (error) {
     if (!isEtcdError(error)) throw error;
-    // Whoever may not read the key has got an answer all the same.
+    // A refused permission is an answer all the same.
     if (error.reason !== 'PERMISSION_DENIED') problem = messageOf(error);
   }
   const took = goDuration(performance.now() - start);
   return { endpoint, took, problem: problem === '' ? await alarmsAt(call, client, endpoint) : problem };
 }
 
-async function alarmsAt(call: Call, client: Client, endpoint: string): Promise<string> {
+async function alarmsAt(call: Call, client: RpcClient, endpoint: string): Promise<string> {
   try {
     const { alarms } = await client.rpc.maintenance.alarm({}, call.only(endpoint));
     if (alarms.length === 0) return '';

@@ -1,12 +1,12 @@
+import { CommandError } from '../../tool/command-error.js';
+import { goQuoted } from '../../tool/go-text.js';
+import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.js';
+import type { Output } from '../../tool/output.js';
+import { humanBytes } from '../../tool/size.js';
 import { StatusResponse } from '../../wire/index.js';
 import { type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { field, headerFields } from '../print/fields.js';
-import { goQuoted } from '../print/go-text.js';
-import { arrayJson, jsonText, messageJson, objectJson } from '../print/json.js';
-import type { Output } from '../print/output.js';
-import { humanBytes } from '../print/size.js';
 
 const HEADERS = [
   'ENDPOINT',

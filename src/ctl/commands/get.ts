@@ -1,7 +1,8 @@
-import { type RangeRequest, SortOrder, SortTarget } from '../../wire/index.js';
-import type { Arguments } from '../arguments.js';
+import type { RpcClient } from '../../exports/rpc-client.js';
+import type { Arguments } from '../../flags/arguments.js';
+import { CommandError } from '../../tool/command-error.js';
+import { type KeyValue, type RangeRequest, RangeResponse, SortOrder, SortTarget } from '../../wire/index.js';
 import { badArguments, type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { checkOneRange, keyRange } from '../key-range.js';
 import { rangeView } from '../print/kv-views.js';
 
@@ -47,11 +48,13 @@ export const GET_FLAGS = [
 export const get: Command = {
   operands: '<key> [range_end]',
   example: 'get --prefix config/',
-  flags: GET_FLAGS,
+  flags: [...GET_FLAGS, option('stream', 'bool', false, 'Fetch the keys in pieces; needs Quoin or etcd 3.7')],
   async run(call) {
     const request = rangeRequest(call);
     const client = await call.connect();
-    const answer = await client.rpc.kv.range(request);
+    const answer = await (call.is('stream')
+      ? streamedRange(client, request, call.number('command-timeout'))
+      : client.rpc.kv.range(request));
     if (call.is('count-only') && call.format !== 'fields') {
       throw badArguments('--count-only is only for `--write-out=fields`');
     }
@@ -62,6 +65,23 @@ export const get: Command = {
     call.print(rangeView(answer, valueOnly));
   },
 };
+
+/** The pieces merged as protobuf does it, which gives the answer of `Range`. */
+async function streamedRange(
+  { rpc }: RpcClient,
+  request: RangeRequest,
+  timeoutMs: number,
+): Promise<RangeResponse> {
+  let { header, more, count } = RangeResponse.create({});
+  const kvs: KeyValue[] = [];
+  for await (const piece of rpc.rangeStream(request, { timeoutMs })) {
+    for (const kv of piece.kvs) kvs.push(kv);
+    header = piece.header ?? header;
+    more ||= piece.more;
+    count = piece.count || count;
+  }
+  return { header, kvs, more, count };
+}
 
 export function rangeRequest(given: Arguments): RangeRequest {
   if (given.args.length === 0) {
@@ -74,6 +94,12 @@ export function rangeRequest(given: Arguments): RangeRequest {
   const consistency = given.text('consistency');
   if (consistency !== 'l' && consistency !== 's') {
     throw new CommandError(`unknown consistency flag ${JSON.stringify(consistency)}`, UNSUPPORTED);
+  }
+  for (const kind of ['create', 'mod']) {
+    const [min, max] = [given.number(`min-${kind}-rev`), given.number(`max-${kind}-rev`)];
+    if (max > 0 && min > max) {
+      throw new CommandError(`--min-${kind}-rev=${min} is above --max-${kind}-rev=${max}`, UNSUPPORTED);
+    }
   }
   return {
     ...keyRange(given),

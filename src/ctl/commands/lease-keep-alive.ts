@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Client } from '../../exports/client.js';
+import type { RpcClient } from '../../exports/rpc-client.js';
+import { CommandError } from '../../tool/command-error.js';
 import type { LeaseKeepAliveResponse } from '../../wire/index.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { orFail } from '../failures.js';
 import { leaseHex, parseLeaseId } from '../numbers.js';
 import { field, headerFields } from '../print/fields.js';
@@ -36,7 +36,7 @@ export const leaseKeepAlive: Command = {
 };
 
 /** One stream for each renewal: a lost connection costs nothing, as the next renewal finds another. */
-async function renew(client: Client, id: bigint): Promise<LeaseKeepAliveResponse> {
+async function renew(client: RpcClient, id: bigint): Promise<LeaseKeepAliveResponse> {
   const stream = client.rpc.keepAlive();
   stream.send({ id });
   try {

@@ -1,8 +1,8 @@
+import { arrayJson, objectJson } from '../../tool/json.js';
 import type { Command } from '../command.js';
 import { orFail } from '../failures.js';
 import { leaseHex } from '../numbers.js';
 import { field, headerFields } from '../print/fields.js';
-import { arrayJson, objectJson } from '../print/json.js';
 import { headerView, leaseJson } from '../print/lease-views.js';
 
 export const leaseList: Command = {

@@ -1,9 +1,9 @@
+import { messageJson } from '../../tool/json.js';
 import { LeaseRevokeResponse } from '../../wire/index.js';
 import { badArguments, type Command } from '../command.js';
 import { orFail } from '../failures.js';
 import { leaseHex, parseLeaseId } from '../numbers.js';
 import { headerFields } from '../print/fields.js';
-import { messageJson } from '../print/json.js';
 
 export const leaseRevoke: Command = {
   operands: '<lease>',

@@ -1,12 +1,12 @@
+import { goQuoted } from '../../tool/go-text.js';
+import { arrayJson, bytesJson } from '../../tool/json.js';
+import type { Output } from '../../tool/output.js';
 import type { LeaseTimeToLiveResponse } from '../../wire/index.js';
 import { badArguments, type Command, option } from '../command.js';
 import { orFail } from '../failures.js';
 import { leaseHex, parseLeaseId } from '../numbers.js';
 import { field, headerFields } from '../print/fields.js';
-import { goQuoted } from '../print/go-text.js';
-import { arrayJson, bytesJson } from '../print/json.js';
 import { headerView, leaseJson } from '../print/lease-views.js';
-import type { Output } from '../print/output.js';
 
 export const leaseTimeToLive: Command = {
   operands: '<lease>',

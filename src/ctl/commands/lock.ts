@@ -1,6 +1,6 @@
 import type { Client, Lock } from '../../exports/client.js';
+import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { isEtcdError } from '../failures.js';
 import { showKey } from '../show-key.js';
 
@@ -13,7 +13,7 @@ export const lock: Command = {
     if (name === undefined) {
       throw badArguments('lock takes a lock name argument and an optional command to execute');
     }
-    const client = await call.connect();
+    const client = await call.connectWhole();
     const stop = call.terminal.stopSignal();
     const held = await take(client, name, call.number('ttl'), stop);
     try {
@@ -46,7 +46,7 @@ async function runHolding(call: Call, held: Lock, program: readonly string[]): P
   if (end.problem !== '') throw new CommandError(end.problem, end.code);
 }
 
-/** Until somebody stops the command; the loss of what is held is an error. */
+/** Resolves when the command is stopped; the loss of the lock or the lead is an error. */
 export function untilEnd(lost: AbortSignal, stop: AbortSignal, message = 'session expired'): Promise<void> {
   return new Promise((resolve, reject) => {
     const onLoss = (): void => reject(new CommandError(message));

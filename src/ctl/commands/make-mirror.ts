@@ -1,3 +1,4 @@
+import { connectRpc } from '../../exports/rpc-client.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { checkUsable, tlsOf, userOf } from '../connection.js';
 import { Mirror } from '../mirror.js';
@@ -57,10 +58,9 @@ async function connectTo(call: Call, destination: string) {
   const needsTls = Object.values(files).some((file) => file !== '') || !call.is('dest-insecure-transport');
   const ask = (): Promise<string> => call.terminal.readPassword('Destination Password: ');
   const user = await userOf(call.text('dest-user'), call.text('dest-password'), ask);
-  const { connect } = await import('../../exports/client.js');
   const tls = needsTls ? tlsOf(files, false) : undefined;
   if (tls !== undefined) await checkUsable(tls);
-  return connect({
+  return connectRpc({
     endpoints: destination.split(','),
     openTelemetry: false,
     ...(user === undefined ? {} : { user }),

@@ -1,6 +1,6 @@
+import { CommandError } from '../../tool/command-error.js';
 import { MemberAddResponse } from '../../wire/index.js';
 import { badArguments, type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { idInSentence, membersView } from '../print/member-views.js';
 
 export const memberAdd: Command = {

@@ -1,6 +1,6 @@
+import { CommandError } from '../../tool/command-error.js';
 import { type Member, MemberListResponse } from '../../wire/index.js';
 import { type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { memberFields, membersView } from '../print/member-views.js';
 
 const HEADERS = ['ID', 'STATUS', 'NAME', 'PEER ADDRS', 'CLIENT ADDRS', 'IS LEARNER'];

@@ -1,5 +1,6 @@
+import type { Arguments } from '../../flags/arguments.js';
+import { rawBytes } from '../../tool/raw-text.js';
 import type { PutRequest } from '../../wire/index.js';
-import type { Arguments } from '../arguments.js';
 import { badArguments, type Command, option } from '../command.js';
 import { parseLeaseId } from '../numbers.js';
 import { putView } from '../print/kv-views.js';
@@ -35,13 +36,13 @@ export async function putRequest(
   if (ignoreValue && given.args.length > 1) {
     throw badArguments("put command needs only 1 argument when 'ignore-value' is set");
   }
-  let value: Uint8Array = Buffer.from(text ?? '');
+  let value: Uint8Array = rawBytes(text ?? '');
   if (text === undefined && !ignoreValue) {
     value = await readInput();
     if (value.length === 0) throw badArguments(NEEDS_VALUE);
   }
   return {
-    key: Buffer.from(key),
+    key: rawBytes(key),
     value,
     lease: parseLeaseId(given.text('lease'), 'lease ID'),
     prevKv: given.is('prev-kv'),

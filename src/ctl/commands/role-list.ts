@@ -1,7 +1,7 @@
+import { goQuoted } from '../../tool/go-text.js';
 import { AuthRoleListResponse } from '../../wire/index.js';
 import { badArguments, type Command } from '../command.js';
 import { field, headerFields } from '../print/fields.js';
-import { goQuoted } from '../print/go-text.js';
 import { messageFormats } from '../print/view.js';
 
 export const roleList: Command = {

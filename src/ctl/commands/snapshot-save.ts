@@ -1,9 +1,9 @@
 import { open, rename, rm } from 'node:fs/promises';
-import type { Client } from '../../exports/client.js';
+import type { RpcClient } from '../../exports/rpc-client.js';
+import { CommandError } from '../../tool/command-error.js';
+import { fileProblem } from '../../tool/file-problem.js';
 import { badArguments, type Command } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { orFail } from '../failures.js';
-import { fileProblem } from '../file-problem.js';
 
 const FAILED = 5;
 /** A database is whole pages, and pages are multiples of this; behind it stands a SHA-256. */
@@ -29,7 +29,7 @@ export const snapshotSave: Command = {
 };
 
 /** Under another name until it is whole and on the disk: a file with the name that was asked for is a snapshot. */
-async function save(client: Client, path: string, timeoutMs: number): Promise<void> {
+async function save(client: RpcClient, path: string, timeoutMs: number): Promise<void> {
   const partial = `${path}.part`;
   try {
     const bytes = await download(client, partial, timeoutMs);
@@ -44,7 +44,7 @@ async function save(client: Client, path: string, timeoutMs: number): Promise<vo
   }
 }
 
-async function download(client: Client, path: string, timeoutMs: number): Promise<number> {
+async function download(client: RpcClient, path: string, timeoutMs: number): Promise<number> {
   const file = await open(path, 'w', 0o600);
   try {
     const stream = client.rpc.snapshot({ timeoutMs });

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ReadStream, WriteStream } from 'node:tty';
-import type { Client } from '../../exports/client.js';
+import type { RpcClient } from '../../exports/rpc-client.js';
+import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { openProbe } from '../doctor/open-probe.js';
 import { averaged, type Busy, lookForBusy } from '../top/busy-prefixes.js';
 import { fit } from '../top/layout.js';
@@ -12,7 +12,7 @@ import { Screen } from '../top/screen.js';
 import { type Frame, frameJson, frameLines } from '../top/view.js';
 
 const INTERVAL_MS_MIN = 100;
-/** Whose findings are shown together. */
+/** Looks at busy prefixes that are averaged. */
 const LOOKS_MAX = 5;
 /** Where there is no window. */
 const WIDTH_DEFAULT = 120;
@@ -73,7 +73,7 @@ async function printFrames(call: Call, frames: AsyncIterable<Frame>): Promise<vo
 
 async function* framesOf(
   call: Call,
-  client: Client,
+  client: RpcClient,
   sampler: Sampler,
   first: Sample,
   stop: AbortSignal,

@@ -1,9 +1,9 @@
 import type { Draft } from '../../client/index.js';
+import { Arguments } from '../../flags/arguments.js';
 import { parseToolFlags, type ToolFlag, ToolFlagError } from '../../flags/pflag.js';
+import { CommandError } from '../../tool/command-error.js';
 import type { RequestOp } from '../../wire/index.js';
-import { Arguments } from '../arguments.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { parseCompare } from '../compare-line.js';
 import { txnView } from '../print/kv-views.js';
 import { splitWords } from '../words.js';
@@ -15,6 +15,7 @@ const INVALID_INPUT = 3;
 
 export const txn: Command = {
   operands: '',
+  // A shell finds the end of the text only at the start of a line.
   example: `txn <<'END'
   mod("key") > "0"
 
@@ -22,7 +23,7 @@ export const txn: Command = {
 
   put key "created"
 
-  END`,
+END`,
   flags: [option('interactive', 'bool', false, 'Ask for each part', 'i')],
   async run(call) {
     if (call.args.length > 0) throw badArguments('txn command does not accept argument');

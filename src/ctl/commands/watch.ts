@@ -1,11 +1,11 @@
-import type { Client } from '../../exports/client.js';
+import type { RpcClient } from '../../exports/rpc-client.js';
+import { Arguments } from '../../flags/arguments.js';
 import { parseToolFlags, ToolFlagError } from '../../flags/pflag.js';
+import { CommandError } from '../../tool/command-error.js';
+import { goQuoted } from '../../tool/go-text.js';
 import type { Event, WatchResponse } from '../../wire/index.js';
-import { Arguments } from '../arguments.js';
 import { type Call, type Command, option } from '../command.js';
-import { CommandError } from '../command-error.js';
 import { variable } from '../global-flags.js';
-import { goQuoted } from '../print/go-text.js';
 import { nameOf, watchView } from '../print/watch-view.js';
 import { WatchSession } from '../watch-session.js';
 import { type Watched, watchedBy } from '../watch-words.js';
@@ -40,7 +40,7 @@ export const watch: Command = {
 };
 
 function sessionOf(
-  client: Client,
+  client: RpcClient,
   note: (line: string) => void,
   given: Arguments,
   { key, rangeEnd }: Watched,

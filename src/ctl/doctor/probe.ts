@@ -2,7 +2,8 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { parseEndpoint } from '../../client/index.js';
-import type { Client, EtcdError } from '../../exports/client.js';
+import type { EtcdError } from '../../exports/client.js';
+import type { RpcClient } from '../../exports/rpc-client.js';
 import type { HttpClient } from '../../platform/index.js';
 import type { MemberListResponse, StatusResponse } from '../../wire/index.js';
 import { isEtcdError } from '../failures.js';
@@ -11,7 +12,7 @@ import type { CertificateFacts, EndpointFacts, HashFacts, MemberFacts } from './
 import { factsOf, reach } from './reach.js';
 
 export interface ProbeOptions {
-  readonly client: Client;
+  readonly client: RpcClient;
   readonly http: HttpClient;
   /** The endpoint as the client takes it, with the scheme that the flags ask for. */
   readonly addressOf: (endpoint: string) => string;
@@ -65,7 +66,7 @@ export class Probe {
     return answer?.enabled;
   }
 
-  /** What it tells by HTTP: the time, its counters, its command line. */
+  /** The member's pages by HTTP: its time, its counters, its command line. */
   async pages(endpoint: string): Promise<Pages> {
     const [clockAheadMs, metrics, flags] = await Promise.all([
       this.#clock(endpoint),

@@ -1,7 +1,7 @@
-/** What the doctor prints. */
-import type { Output } from '../print/output.js';
-import { humanBytes } from '../print/size.js';
-import { renderTable } from '../print/table.js';
+/** The doctor's output. */
+import type { Output } from '../../tool/output.js';
+import { humanBytes } from '../../tool/size.js';
+import { renderTable } from '../../tool/table.js';
 import type { View } from '../print/view.js';
 import { quotaOf } from './checks/space.js';
 import { type Facts, leaderOf, type MemberFacts, nameOf } from './facts.js';
@@ -13,7 +13,7 @@ const UNKNOWN = '-';
 export interface Report {
   readonly facts: Facts;
   readonly findings: readonly Finding[];
-  /** What could not be looked at, so that nothing found is no proof. */
+  /** Checks that were not possible: without findings the cluster may still have faults there. */
   readonly gaps: readonly string[];
   /** A command of this program as it is to be typed. */
   readonly lineOf: (command: string) => string;
@@ -97,7 +97,7 @@ function reportJson({ facts, findings, gaps, lineOf }: Report): string {
   return JSON.stringify({ members, findings: shown, gaps });
 }
 
-/** What the checks had to do without. */
+/** The facts that the checks lacked. */
 export function gapsOf(facts: Facts, hashes: boolean): string[] {
   const answering = facts.members.filter(({ status }) => status !== undefined);
   const without = (isKnown: (member: MemberFacts) => boolean): string =>

@@ -1,4 +1,4 @@
-/** What a member counts, read from the text of its `/metrics`. */
+/** A member's counters, read from the text of its `/metrics`. */
 import { Histogram } from './histogram.js';
 
 const SAMPLE = /^([a-zA-Z_:][\w:]*)(?:\{(.*)\})? (\S+)/;
@@ -14,6 +14,8 @@ interface Sample {
 export class Metrics {
   /** Labels are read when they are asked for: most lines never are. */
   readonly #lines = new Map<string, (readonly [labels: string, value: number])[]>();
+  /** Once: `top` asks hundreds of questions of the thousand samples of one name. */
+  readonly #samples = new Map<string, readonly Sample[]>();
 
   constructor(text: string) {
     for (const line of text.split('\n')) {
@@ -30,8 +32,13 @@ export class Metrics {
 
   /** Of one name, those with these labels. */
   samples(name: string, wanted: Labels = {}): Sample[] {
-    const all = (this.#lines.get(name) ?? []).map(([text, value]) => ({ labels: labelsOf(text), value }));
-    return all.filter(({ labels }) => Object.entries(wanted).every(([key, value]) => labels[key] === value));
+    let all = this.#samples.get(name);
+    if (all === undefined) {
+      all = (this.#lines.get(name) ?? []).map(([text, value]) => ({ labels: labelsOf(text), value }));
+      this.#samples.set(name, all);
+    }
+    const pairs = Object.entries(wanted);
+    return all.filter(({ labels }) => pairs.every(([key, value]) => labels[key] === value));
   }
 
   /** The samples of a name together; undefined if there are none. */

@@ -1,7 +1,8 @@
 /** The lines `"Name" : value` of `--write-out=fields`. */
+
+import { goQuoted } from '../../tool/go-text.js';
+import type { Output } from '../../tool/output.js';
 import type { KeyValue, ResponseHeader } from '../../wire/index.js';
-import { goQuoted } from './go-text.js';
-import type { Output } from './output.js';
 
 export function field(out: Output, name: string, value: string | number | bigint | boolean): void {
   out.line(`"${name}" : ${value}`);

@@ -1,4 +1,7 @@
 /** Answers about keys, alone and as parts of a transaction's. */
+
+import { hexEscaped } from '../../tool/go-text.js';
+import type { Output } from '../../tool/output.js';
 import {
   DeleteRangeResponse,
   type KeyValue,
@@ -8,8 +11,6 @@ import {
   TxnResponse,
 } from '../../wire/index.js';
 import { field, headerFields, kvFields } from './fields.js';
-import { hexEscaped } from './go-text.js';
-import type { Output } from './output.js';
 import { messageFormats, type View } from './view.js';
 
 function pair(out: Output, { key, value }: KeyValue, isHex: boolean, valueOnly = false): void {

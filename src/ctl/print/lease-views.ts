@@ -1,6 +1,7 @@
 /** Answers about leases: their header stands among the other members, and protobuf is the header alone, as in etcdctl. */
+
+import { messageJson, objectJson } from '../../tool/json.js';
 import { ResponseHeader } from '../../wire/index.js';
-import { messageJson, objectJson } from './json.js';
 import type { View } from './view.js';
 
 export function leaseJson(

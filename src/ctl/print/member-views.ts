@@ -1,9 +1,10 @@
 /** Answers about members; with `--hex` their ids are hexadecimal in JSON, too. */
+
+import { goQuoted } from '../../tool/go-text.js';
+import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.js';
+import type { Output } from '../../tool/output.js';
 import { Member, type MemberAddResponse, type MessageType, ResponseHeader } from '../../wire/index.js';
 import { field, headerFields } from './fields.js';
-import { goQuoted } from './go-text.js';
-import { arrayJson, jsonText, messageJson, objectJson } from './json.js';
-import type { Output } from './output.js';
 import type { View } from './view.js';
 
 type Answer = Partial<MemberAddResponse>;

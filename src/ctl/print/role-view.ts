@@ -1,8 +1,8 @@
 import { prefixEnd } from '../../client/index.js';
+import { goQuoted } from '../../tool/go-text.js';
+import type { Output } from '../../tool/output.js';
 import { AuthRoleGetResponse, type Permission, PermissionType } from '../../wire/index.js';
 import { field, headerFields } from './fields.js';
-import { goQuoted } from './go-text.js';
-import type { Output } from './output.js';
 import { messageFormats, type View } from './view.js';
 
 export function roleView(role: string, answer: AuthRoleGetResponse): View {

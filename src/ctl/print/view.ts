@@ -1,9 +1,10 @@
 /** A result in the formats of `--write-out`. What a view lacks is refused, as etcdctl does. */
+
+import { CommandError } from '../../tool/command-error.js';
+import { messageJson } from '../../tool/json.js';
+import type { Output } from '../../tool/output.js';
+import { renderTable } from '../../tool/table.js';
 import type { MessageType } from '../../wire/index.js';
-import { CommandError } from '../command-error.js';
-import { messageJson } from './json.js';
-import type { Output } from './output.js';
-import { renderTable } from './table.js';
 
 export const FORMATS = ['fields', 'json', 'protobuf', 'simple', 'table'] as const;
 export type Format = (typeof FORMATS)[number];

@@ -1,8 +1,8 @@
+import { hexEscaped } from '../../tool/go-text.js';
+import { arrayJson, messageJson, objectJson } from '../../tool/json.js';
+import type { Output } from '../../tool/output.js';
 import { Event, EventType, ResponseHeader, type WatchResponse } from '../../wire/index.js';
 import { field, headerFields, kvFields } from './fields.js';
-import { hexEscaped } from './go-text.js';
-import { arrayJson, messageJson, objectJson } from './json.js';
-import type { Output } from './output.js';
 import type { View } from './view.js';
 
 export function watchView(answer: WatchResponse): View {

@@ -4,7 +4,7 @@
  */
 
 import { decodeKey } from '../../client/index.js';
-import type { Client } from '../../exports/client.js';
+import type { RpcClient } from '../../exports/rpc-client.js';
 import { isEtcdError } from '../failures.js';
 
 /** Of the interval. */
@@ -24,7 +24,7 @@ export interface Busy {
 
 /** Watches for a part of `intervalMs`, and counts what was written by prefixes of `depth` parts. */
 export async function lookForBusy(
-  client: Client,
+  client: RpcClient,
   depth: number,
   intervalMs: number,
   signal: AbortSignal,
@@ -62,7 +62,7 @@ export async function lookForBusy(
   return { prefixes, problem: '' };
 }
 
-/** What the latest looks say together: with few writes most of them see none. */
+/** The average of the latest looks: with few writes most of them see none. */
 export function averaged(looks: readonly Busy[]): Busy {
   const sums = new Map<string, number>();
   for (const { prefixes } of looks) {
@@ -77,7 +77,9 @@ export function averaged(looks: readonly Busy[]): Busy {
 
 /** `/registry/pods/` of `/registry/pods/default/web`; a key without slashes ends before its first digit. */
 export function prefixOf(key: string, depth: number): string {
-  const parts = key.split('/');
+  // A slash among random bytes, as `check perf` writes them, divides nothing.
+  const text = key.replace(/(?<=\/)[^/]*[\p{Cc}\p{Cs}\ufffd].*/su, '');
+  const parts = text.split('/');
   const first = parts[0] === '' ? 1 : 0;
   const end = Math.min(first + depth, parts.length - 1);
   if (end > first) return `${parts.slice(0, end).join('/')}/`;

@@ -43,8 +43,9 @@ export function wrapped(text: string, width: number): string[] {
 
 /** Nothing may wrap: a line too many moves all others. */
 export function fit(lines: readonly string[], width: number, height: number): string[] {
-  return lines.slice(0, height).map((line) => {
-    const shown = line.replace(/[\p{Cc}\p{Cf}]/gu, '\ufffd');
-    return shown.length <= width ? shown : `${shown.slice(0, Math.max(0, width - 1))}…`;
-  });
+  return lines.slice(0, height).map((line) => cut(line.replace(/[\p{Cc}\p{Cf}]/gu, '\ufffd'), width));
+}
+
+export function cut(text: string, width: number): string {
+  return text.length <= width ? text : `${text.slice(0, Math.max(0, width - 1))}…`;
 }

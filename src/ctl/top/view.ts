@@ -1,7 +1,7 @@
 /** The cluster at a glance, as lines of text. */
-import { humanBytes } from '../print/size.js';
+import { humanBytes } from '../../tool/size.js';
 import type { Busy, BusyPrefix } from './busy-prefixes.js';
-import { type Column, tableLines, wrapped } from './layout.js';
+import { type Column, cut, tableLines, wrapped } from './layout.js';
 import type { MemberRates, Rates, RequestRates } from './rates.js';
 import type { Sample } from './sample.js';
 
@@ -15,7 +15,7 @@ export interface Frame {
 const UNKNOWN = '-';
 const PREFIXES_MAX = 10;
 
-/** What is needed most stands first, and stays when the window is narrow. */
+/** The most important columns come first: they stay when the window is narrow. */
 const MEMBER_COLUMNS: readonly Column<MemberRates>[] = [
   { title: 'MEMBER', isText: true, cell: ({ sample }) => sample.name },
   { title: 'ROLE', isText: true, cell: roleOf },
@@ -41,6 +41,9 @@ const REQUEST_COLUMNS: readonly Column<RequestRates>[] = [
   { title: 'FAILED/S', cell: ({ failedPerSecond }) => rateText(failedPerSecond) },
   { title: 'P99', cell: ({ slowestSeconds }) => secondsText(slowestSeconds) },
 ];
+
+/** Kept free beside a prefix, however long that is. */
+const RATE_WIDTH = 10;
 
 const PREFIX_COLUMNS: readonly Column<BusyPrefix>[] = [
   { title: 'WRITES BELOW', isText: true, cell: ({ prefix }) => prefix },
@@ -83,7 +86,9 @@ function alarmLines({ members }: Sample): string[] {
 function busyLines(busy: Busy | undefined, width: number): string[] {
   if (busy === undefined) return [];
   if (busy.problem !== '') return [`WRITES BELOW: not known (${busy.problem})`];
-  const rows = busy.prefixes.slice(0, PREFIXES_MAX);
+  const rows = busy.prefixes
+    .slice(0, PREFIXES_MAX)
+    .map((row) => ({ ...row, prefix: cut(row.prefix, width - RATE_WIDTH) }));
   return rows.length === 0 ? [] : tableLines(PREFIX_COLUMNS, rows, width);
 }
 

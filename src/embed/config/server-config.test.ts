@@ -73,7 +73,7 @@ test('0 and what is below mean the default where etcd says so', () => {
       '--snapshot-count=0',
     ]);
     assert.deepEqual([config.compactionBatchLimit, config.compactionSleepMs], [1000, 10]);
-    assert.deepEqual([config.backendBatchLimit, config.backendBatchMs], [2000, 100]);
+    assert.deepEqual([config.backendBatchLimit, config.backendBatchMs], [8000, 100]);
     assert.deepEqual([config.watchProgressNotifyMs, config.snapshotCount], [600_000, 10_000]);
   }
   assert.equal(configOf(['--max-concurrent-streams=0']).maxConcurrentStreams, 4_294_967_295);

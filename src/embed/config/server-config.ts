@@ -6,6 +6,7 @@ import { FlagError, type ParsedFlags, parseFlags } from '../../flags/go-flags.js
 import type { JwtOptions } from '../../node/jwt.js';
 import { decodeText, TextError } from '../../node/text.js';
 import type { AutoCompaction } from '../../server/index.js';
+import type { ProtocolName } from '../../storage/index.js';
 import { KNOWN_FLAGS } from '../flags/flag-aliases.js';
 import { AuthTokenError, parseAuthToken } from './auth-token.js';
 import { AutoCompactionError, parseAutoCompaction } from './auto-compaction.js';
@@ -41,7 +42,7 @@ export interface ServerConfig extends Endpoints, TlsConfig, Logging {
   readonly preVote: boolean;
   readonly initialElectionTickAdvance: boolean;
   readonly forceNewCluster: boolean;
-  /** Whether changes of the membership that could cost the quorum are refused. */
+  /** Refuses changes of the membership that could cost the quorum. */
   readonly strictReconfigCheck: boolean;
   readonly maxLearners: number;
   readonly snapshotCount: number;
@@ -63,11 +64,11 @@ export interface ServerConfig extends Endpoints, TlsConfig, Logging {
   readonly compactionBatchLimit: number;
   readonly compactionSleepMs: number;
   readonly watchProgressNotifyMs: number;
-  /** How often members compare their states; undefined: as Quoin sees fit. */
+  /** Interval in which members compare their states; undefined: as Quoin sees fit. */
   readonly stateComparisonMs: number | undefined;
   /** Free space of the backend that makes a start tidy it up; 0: never. */
   readonly defragmentAboveBytes: number;
-  /** Whether listeners share their ports with other processes. */
+  /** Lets listeners share their ports with other processes. */
   readonly reusePort: boolean;
   /** Undefined: only when asked. */
   readonly autoCompaction: AutoCompaction | undefined;
@@ -76,11 +77,14 @@ export interface ServerConfig extends Endpoints, TlsConfig, Logging {
   readonly simpleTokenTtlMs: number;
   readonly bcryptCost: number;
   readonly enableGrpcGateway: boolean;
-  /** Whether the Raft Lab is served. */
+  /** Of a new cluster, and of a running one once all its members are told so. Undefined: etcd's for new ones. */
+  readonly peerProtocol?: ProtocolName;
+  readonly peerVersion?: string;
+  /** Serves the Raft Lab. */
   readonly enableLab: boolean;
   readonly cors: readonly string[];
   readonly hostWhitelist: readonly string[];
-  /** Whether calls are timed, too. */
+  /** Times calls, too. */
   readonly hasExtensiveMetrics: boolean;
   /** Undefined: the first members are listed. */
   readonly discovery: Discovery | undefined;
@@ -147,6 +151,22 @@ function checkCompactHashTime(ms: number): void {
   throw new ConfigError(`--compact-hash-check-time must be >0 (set to ${ms === 0 ? '0s' : `${ms}ms`})`, 1);
 }
 
+function protocolOf(text: string): Pick<ServerConfig, 'peerProtocol'> {
+  if (text === '') return {};
+  if (text === 'quoin' || text === 'etcd') return { peerProtocol: text };
+  throw new ConfigError(
+    `invalid value ${JSON.stringify(text)} for --peer-protocol: it is "quoin" or "etcd"`,
+    1,
+  );
+}
+
+function peerVersionOf(text: string, maxLearners: number): Pick<ServerConfig, 'peerVersion'> {
+  // A cluster of version 3.5 has one learner at the most.
+  if (text === '') return maxLearners > 1 ? { peerVersion: '3.6' } : {};
+  if (/^3\.[5-7](\.\d+)?$/.test(text)) return { peerVersion: text };
+  throw new ConfigError(`invalid value ${JSON.stringify(text)} for --peer-version: 3.5 to 3.7 are known`, 1);
+}
+
 function toConfig(flags: ResolvedFlags): ServerConfig {
   const text = (name: string): string => flags.value(name) as string;
   const number = (name: string): number => flags.value(name) as number;
@@ -181,7 +201,7 @@ function toConfig(flags: ResolvedFlags): ServerConfig {
     snapshotCount: positiveOr(10_000, 'snapshot-count'),
     snapshotCatchupEntries: number('snapshot-catchup-entries'),
     backendBatchMs: positiveOr(100, 'backend-batch-interval'),
-    backendBatchLimit: positiveOr(2000, 'backend-batch-limit'),
+    backendBatchLimit: positiveOr(8000, 'backend-batch-limit'),
     quotaBackendBytes: number('quota-backend-bytes'),
     warningUnaryMs: positiveOr(300, 'warning-unary-request-duration'),
     warningApplyMs: number('warning-apply-duration'),
@@ -202,6 +222,8 @@ function toConfig(flags: ResolvedFlags): ServerConfig {
     bcryptCost: bcryptCostOf(number('bcrypt-cost')),
     autoCompaction: parseAutoCompaction(text('auto-compaction-mode'), text('auto-compaction-retention')),
     enableGrpcGateway: flags.value('enable-grpc-gateway') as boolean,
+    ...protocolOf(text('peer-protocol')),
+    ...peerVersionOf(text('peer-version'), number('max-learners')),
     enableLab: flags.value('enable-lab') as boolean,
     cors: list('cors'),
     hostWhitelist: list('host-whitelist'),

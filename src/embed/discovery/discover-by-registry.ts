@@ -69,16 +69,16 @@ export async function discoverByRegistry(
     throw new DiscoveryError('discovery: member has already been registered');
   }
   log.log('info', 'register current member in the discovery service', { 'member-id': id });
-  for (let told = -1; ; await registry.pause()) {
+  for (let logged = -1; ; await registry.pause()) {
     const first = (await members()).slice(0, size);
     if (first.length < size) {
-      if (first.length !== told) {
+      if (first.length !== logged) {
         log.log('info', 'waiting for peers from discovery service', {
           'cluster-size': size,
           'found-peers': first.length,
         });
       }
-      told = first.length;
+      logged = first.length;
       continue;
     }
     if (!first.some(({ key }) => key === ownKey)) throw new DiscoveryError('discovery: cluster is full');

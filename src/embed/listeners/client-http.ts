@@ -8,7 +8,6 @@ import {
   type Endpoint,
   type GatewayOptions,
   gatewayEndpoints,
-  type HttpRequest,
   HttpRouter,
   isAllowedSocket,
   JSON_BYTES_PER_MESSAGE_BYTE,
@@ -17,12 +16,14 @@ import {
 } from '../../api/index.js';
 import { readAssetFolder } from '../../node/asset-folder.js';
 import { createHttpServer } from '../../node/http-server.js';
+import type { HttpRequest } from '../../platform/index.js';
 import type { HttpCallHandler } from '../../transport/index.js';
 import { API_VERSION } from '../../wire/index.js';
 import type { ServerConfig } from '../config/server-config.js';
 import { answerHttp2 } from './http2-exchange.js';
 
 export interface ClientHttpParts {
+  readonly clusterVersion: () => string;
   readonly gateway: GatewayOptions;
   /** Health, metrics and the like. */
   readonly monitoring: readonly Endpoint[];
@@ -50,7 +51,7 @@ export interface ClientHttp {
 }
 
 export function clientHttp(config: ServerConfig, parts: ClientHttpParts): ClientHttp {
-  const endpoints = [versionEndpoint(API_VERSION), ...parts.monitoring];
+  const endpoints = [versionEndpoint(API_VERSION, parts.clusterVersion), ...parts.monitoring];
   if (config.enableGrpcGateway) endpoints.push(...gatewayEndpoints(parts.gateway));
   if (config.enableLab) endpoints.push(labEndpoint(parts.lab));
   const options = { cors: config.cors, hostWhitelist: config.hostWhitelist };

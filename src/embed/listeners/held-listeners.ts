@@ -30,7 +30,7 @@ export interface ListenerOptions extends Pick<ServerOptions, 'keepalive' | 'maxC
   readonly urls: readonly MemberUrl[];
   /** Default: both everywhere. */
   readonly trafficOf?: (url: MemberUrl) => Traffic;
-  /** Whether other processes may listen there, too (SO_REUSEPORT). Default: no. */
+  /** Lets other processes listen there, too (SO_REUSEPORT). Default: no. */
   readonly reusePort?: boolean;
   readonly log: LogSink;
   /** Logged for each address. */
@@ -39,11 +39,11 @@ export interface ListenerOptions extends Pick<ServerOptions, 'keepalive' | 'maxC
   readonly answersAllByHttp2?: boolean;
   /** For `https:` and `unixs:`. */
   readonly tls: ReloadingFiles | undefined;
-  /** `client` or `peer`: who was not let in, for the log. */
+  /** The kind of client, for the log's lines about refused ones. */
   readonly side: 'client' | 'peer';
   /** Those of all ports; default: as many as come. */
   readonly connections?: OpenConnections | undefined;
-  /** Answers HTTP/1.1 until {@link HeldListeners.serve}; without it, who asks waits. */
+  /** Answers HTTP/1.1 until {@link HeldListeners.serve}; without it, clients wait. */
   readonly early?: Server;
 }
 
@@ -66,14 +66,23 @@ export interface Serving {
 }
 
 /**
- * Connections that wait until the member serves, as many as handshakes that may be under way. They are not read, so nobody
- * learns of their end: above that the oldest goes, whose client has most likely given up, and an honest one comes again.
+ * Connections that wait until the member serves, as many as handshakes that may be under way. They are not read, so
+ * their end goes unnoticed: above that the oldest goes, whose client has most likely given up, and an honest one comes
+ * again.
  */
 export const HELD_MAX = 1000;
 
 interface HeldConnection {
   begin(): void;
   drop(): void;
+}
+
+/**
+ * The reason for which another member's certificate is not taken. By HTTP/1.1 it is no answer, so that nobody takes it for one:
+ * clients show it in their error.
+ */
+function farewell(error: string, isHttp2: boolean): Uint8Array {
+  return isHttp2 ? refusalFrames('server', error) : Buffer.from(`${error}\r\n\r\n`);
 }
 
 export class HeldListeners {
@@ -122,7 +131,7 @@ export class HeldListeners {
     }
   }
 
-  /** Where it listens: whoever asked for port 0 must learn which one it is. */
+  /** The address it listens at: with port 0 the system has chosen one. */
   protected boundAddress(url: MemberUrl): string {
     return this.#bound.get(url)?.address ?? addressOf(url);
   }
@@ -157,7 +166,7 @@ export class HeldListeners {
       protocols: traffic === 'http' ? ['http/1.1'] : both,
       onRejected: (rejection) => this.#noteRejected(rejection),
       // Members put it into their logs. Clients of gRPC would take it for a connection, and come again at once.
-      ...(side === 'peer' ? { farewell: (error: string) => refusalFrames('server', error) } : {}),
+      ...(side === 'peer' ? { farewell } : {}),
     };
   }
 
@@ -176,7 +185,7 @@ export class HeldListeners {
     this.#noteRejected({ remoteAddress, serverName: '', names: undefined, error });
   }
 
-  /** Begins to answer, those who came early first. */
+  /** Begins to answer, the oldest connections first. */
   serve(serving: Serving): void {
     this.#serving = serving;
     this.#answers.follow(serving.http);
@@ -186,8 +195,8 @@ export class HeldListeners {
   }
 
   /**
-   * Accepts no more, lets calls finish for at most `graceMs`, then closes what is left. `onGoodbye` is called once all
-   * clients have been told to go elsewhere: what is ended then is not begun here again.
+   * Accepts no more, lets calls finish for at most `graceMs`, then closes the rest. `onGoodbye` is called once all
+   * clients have been asked to go elsewhere: calls that are ended then are not begun here again.
    */
   async close(graceMs: number, onGoodbye?: () => void): Promise<void> {
     const closing = this.#listeners.map((listener) => listener.close());

@@ -1,9 +1,13 @@
 /** HTTP requests that came by HTTP/2, as the endpoints see them, which do not know by what they are asked. */
-import type { HttpRequest, HttpResponse, Respond } from '../../api/index.js';
+import type {
+  BodyFlow,
+  BodyReader,
+  BodyWriter,
+  HttpRequest,
+  HttpResponse,
+  Respond,
+} from '../../platform/index.js';
 import type { HttpCall, HttpCallHandler } from '../../transport/index.js';
-
-type BodyReader = Parameters<HttpRequest['readBody']>[0];
-type BodyWriter = Parameters<Extract<HttpResponse['body'], (writer: never) => void>>[0];
 
 /** Fields of one HTTP/1.1 hop, which HTTP/2 has no use for (RFC 9113, section 8.2.2). */
 const HOP_FIELDS = new Set(['connection', 'keep-alive', 'proxy-connection', 'transfer-encoding', 'upgrade']);
@@ -48,7 +52,7 @@ class Http2Exchange implements HttpRequest {
     return this.headers.find(([each]) => each === name)?.[1];
   }
 
-  readBody(reader: BodyReader): { pause(): void; resume(): void } {
+  readBody(reader: BodyReader): BodyFlow {
     const call = this.#call;
     call.onMessage = (bytes, start, end) => reader.onChunk(bytes.slice(start, end));
     call.onHalfClose = () => reader.onEnd();

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
-import type { HttpAnswer } from '../../node/http-exchange.js';
 import { createHttpServer } from '../../node/http-server.js';
+import type { HttpResponse } from '../../platform/index.js';
 import { OpenAnswers } from './open-answers.js';
 
-const DONE: HttpAnswer = { status: 200, headers: {}, body: 'done' };
+const DONE: HttpResponse = { status: 200, headers: {}, body: 'done' };
 
-/** What a connection was told, when it is closed. */
+/** All that a connection has received when it is closed. */
 function told(port: number, requests: string): Promise<string> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1');

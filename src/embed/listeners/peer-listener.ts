@@ -1,10 +1,9 @@
 /** The peer port: streams of the other members, and their questions by HTTP. */
 import type { Server } from 'node:http';
-import type { HttpAnswer } from '../../node/http-exchange.js';
 import { createHttpServer } from '../../node/http-server.js';
 import type { OpenConnections } from '../../node/open-connections.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
-import type { LogSink } from '../../platform/index.js';
+import type { HttpResponse, LogSink } from '../../platform/index.js';
 import type { ServiceTable } from '../../transport/index.js';
 import type { MemberUrl } from '../config/urls.js';
 import { HeldListeners } from './held-listeners.js';
@@ -13,7 +12,7 @@ import { HeldListeners } from './held-listeners.js';
 const STREAMS_MAX = 100;
 
 /** Members of a new cluster ask one another for what none of them knows yet: they need not wait for it. */
-const NOT_STARTED: HttpAnswer = {
+const NOT_STARTED: HttpResponse = {
   status: 503,
   headers: { 'Content-Type': 'text/plain; charset=utf-8', Connection: 'close' },
   body: 'the member has not started yet\n',
@@ -70,7 +69,7 @@ export class PeerListeners {
     return this.#listeners.bind();
   }
 
-  /** Begins to answer, those who came early first. */
+  /** Begins to answer, the oldest connections first. */
   serve(serving: PeerServing): void {
     this.#listeners.serve({
       options: {

@@ -24,9 +24,10 @@ export class OperationLog implements ProbeListener {
   #views: readonly OperationView[] = [];
   #members: readonly MemberView[] = [];
   /** Called between two steps of an operation that are taken at the same time on a member: committed, applied, answered. */
-  onStep: (member: number) => void = () => {};
+  readonly #onStep: (member: number) => void;
 
-  constructor(now: () => Moment) {
+  constructor(now: () => Moment, onStep: (member: number) => void) {
+    this.#onStep = onStep;
     this.#now = now;
   }
 
@@ -100,12 +101,12 @@ export class OperationLog implements ProbeListener {
 
   committed({ member }: NodeProbe, entries: readonly Entry[]): void {
     if (this.#byRequestId.size === 0) return;
-    if (entries.some((entry) => this.#recognise(entry, 0) !== undefined)) this.onStep(member);
+    if (entries.some((entry) => this.#recognise(entry, 0) !== undefined)) this.#onStep(member);
   }
 
   /** The member has done what was asked, and its client is about to hear of it. */
   answering({ request }: OpenOperation): void {
-    if (request.kind !== 'serializable-read') this.onStep(request.via);
+    if (request.kind !== 'serializable-read') this.#onStep(request.via);
   }
 
   ended(operation: OpenOperation): void {

@@ -28,7 +28,7 @@ const NO_CUTS: readonly CutView[] = [];
 const NO_TRACES: readonly TracedEvent[] = [];
 const NO_MOMENTS: readonly LabView[] = [];
 
-/** What a machine was like when it was looked at. */
+/** A machine as it was at the last look. */
 interface Glimpse {
   readonly eyes: MemberEyes;
   life: number;
@@ -54,6 +54,14 @@ const CAUSES: Readonly<Record<string, LabEventCause>> = {
   'snapshot-broken': 'snapshot',
 };
 
+/** Cuts and retired machines are known only of scripts. */
+export interface ScriptFacts {
+  cuts(): readonly CutView[];
+  isRetired(host: SimHost): boolean;
+}
+
+const NO_SCRIPT: ScriptFacts = { cuts: () => NO_CUTS, isRetired: () => false };
+
 export class Recorder implements HostObserver {
   readonly directory = new Directory();
   readonly operations: OperationLog;
@@ -70,27 +78,33 @@ export class Recorder implements HostObserver {
   #traces: TracedEvent[] = [];
   #moments: LabView[] = [];
   #streams = 0;
-  /** Cuts and retired machines are known only of scripts. */
-  cuts: () => readonly CutView[] = () => NO_CUTS;
-  isRetired: (host: SimHost) => boolean = () => false;
+  #script = NO_SCRIPT;
 
   constructor(options: RecorderOptions) {
     this.#options = options;
-    this.operations = new OperationLog(() => this.now());
-    this.operations.onStep = (member) => this.#rememberMoment(member);
+    this.operations = new OperationLog(
+      () => this.now(),
+      (member) => this.#rememberMoment(member),
+    );
     this.#entries = new EntryViews(this.directory, (requestId) => this.operations.operationOf(requestId));
     this.violations = new Violations(this.directory, () => this.now());
   }
 
   /** Before anything happens. */
-  begins(world: ObservedWorld): void {
+  begins(world: ObservedWorld, script = NO_SCRIPT): void {
+    this.#script = script;
     this.#world = world;
     const { messageMs } = this.#options;
-    this.#messages = new MessageEyes(world.network, this.directory, messageMs, () => this.now().event);
-    this.#messages.onStream = () => this.#streams++;
+    this.#messages = new MessageEyes(
+      world.network,
+      this.directory,
+      messageMs,
+      () => this.now().event,
+      () => this.#streams++,
+    );
   }
 
-  /** What there is now is the beginning. */
+  /** The present state is the beginning. */
   opens(): void {
     this.#lookAtMembers();
     this.#history = new History(this.#view(0));
@@ -104,7 +118,7 @@ export class Recorder implements HostObserver {
     return this.#messages;
   }
 
-  /** What happens now belongs to the event that is not over yet. */
+  /** The event that is not over yet. */
   now(): Moment {
     const event = this.#history === undefined ? 0 : this.#history.last.event + 1;
     return { ms: this.#world.queue.now, event };
@@ -132,7 +146,7 @@ export class Recorder implements HostObserver {
     this.violations.note(error);
   }
 
-  /** What always holds of each member must hold now. */
+  /** Checks the invariants of each member. */
   check(): void {
     this.gather();
     for (const host of this.#world.touched) {
@@ -161,7 +175,7 @@ export class Recorder implements HostObserver {
       this.#members === before.members &&
       this.#messages.look() === before.messages &&
       this.operations.look(this.#members, this.#probes) === before.operations &&
-      this.cuts() === before.cuts &&
+      this.#script.cuts() === before.cuts &&
       this.violations.view === before.violations;
     if (isSame && action === '') return false;
     this.#write(this.#view(before.event + 1), label, action);
@@ -189,7 +203,7 @@ export class Recorder implements HostObserver {
       hash: hash.hex,
       members,
       messages: this.#messages.look(),
-      cuts: this.cuts(),
+      cuts: this.#script.cuts(),
       operations: this.operations.look(members, this.#probes),
       violations: this.violations.view,
     };
@@ -272,7 +286,7 @@ export class Recorder implements HostObserver {
       glimpse.confState = confState;
       this.directory.learnFrom(process!.member.machine.cluster.list(), this.#world.network);
     }
-    const view = glimpse.eyes.look(isOfThisLife ? probe : undefined, this.isRetired(host));
+    const view = glimpse.eyes.look(isOfThisLife ? probe : undefined, this.#script.isRetired(host));
     glimpse.life = host.life;
     glimpse.state = host.state;
     glimpse.isPaused = host.isPaused;
@@ -282,7 +296,7 @@ export class Recorder implements HostObserver {
     const isElected = isLeader && !(glimpse.isLeader && glimpse.term === view.term);
     glimpse.isLeader = isLeader;
     glimpse.term = view.term;
-    // An election may be over, and nobody has noticed.
+    // An election may be over without a message that says so.
     if (isElected && view.term >= this.#world.traffic.newestTerm) {
       this.violations.checkElected(member, probe!.core, this.#world.applied);
     }

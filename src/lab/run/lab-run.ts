@@ -49,16 +49,14 @@ export class LabRun extends RecordedRun {
     const observer = {
       trace: recorder.trace.bind(recorder),
       opened: (...[host, opened]: Parameters<Recorder['opened']>) => {
-        breakConsensus(mutants, opened);
+        breakConsensus(mutants, opened.node);
         recorder.opened(host, opened);
       },
     };
     const world = new LabWorld(script, observer, fail);
     this.#world = world;
     const operator = new Operator(world);
-    recorder.cuts = () => world.cuts.view;
-    recorder.isRetired = (host) => operator.isRetired(host);
-    recorder.begins(world);
+    recorder.begins(world, { cuts: () => world.cuts.view, isRetired: (host) => operator.isRetired(host) });
     const client = new LabClient({
       log: recorder.operations,
       now: () => recorder.now(),
@@ -107,7 +105,7 @@ export class LabRun extends RecordedRun {
       } else {
         const { nextTime } = this.#world.queue;
         if (nextTime === undefined || nextTime > ms) {
-          // Nobody hears of a last moment without an end.
+          // A last moment without an end has no time.
           if (ms !== Number.POSITIVE_INFINITY) this.#timeMs = Math.max(this.#timeMs, ms);
           return nextTime === undefined && ms === Number.POSITIVE_INFINITY ? 'over' : 'time';
         }
@@ -123,7 +121,7 @@ export class LabRun extends RecordedRun {
     if (this.#isBusy) throw new Error('a run takes one step at a time');
     this.#isBusy = true;
     try {
-      // What was to follow on events that will now be others has no place any more.
+      // Actions that were to follow on later events have no place any more: those events will be others.
       this.#pending = this.#pending.filter(({ afterEvent }) => afterEvent === undefined);
       const isLater = this.#timeMs > this.view().timeMs;
       const afterEvent = this.eventCount;

@@ -14,9 +14,9 @@ import { assertScript, ScriptError } from './validate.js';
 export interface RunEnd {
   readonly event: number;
   readonly hash: string;
-  /** The event from which it is played; undefined: whoever opens it decides. */
+  /** The event from which it is played; undefined: the viewer decides. */
   readonly fromEvent?: number;
-  /** What its sender wrote over it. */
+  /** The sender's title. */
   readonly title?: string;
 }
 
@@ -153,8 +153,8 @@ function unpack({ s: seed, n: size, o = {}, a = [], e, f: fromEvent, t: title }:
   if (title !== undefined && (typeof title !== 'string' || title.length > TITLE_CHARS_MAX)) {
     throw new LinkError('the link has no good title');
   }
-  const told = { ...(fromEvent !== undefined && { fromEvent }), ...(title !== undefined && { title }) };
-  return { kind: 'script', script, end: { event, hash, ...told } };
+  const playback = { ...(fromEvent !== undefined && { fromEvent }), ...(title !== undefined && { title }) };
+  return { kind: 'script', script, end: { event, hash, ...playback } };
 }
 
 function decodeScript(text: string): LabLink {
@@ -191,7 +191,7 @@ function decodeSim(text: string): LabLink {
   return { kind: 'sim', seed, minutes, leaseClients, guests, version };
 }
 
-/** What a fragment (with or without `#`) asks for. @throws LinkError */
+/** Reads a fragment (with or without `#`). @throws LinkError */
 export function decodeFragment(fragment: string): LabLink {
   const text = fragment.startsWith('#') ? fragment.slice(1) : fragment;
   if (text.length > LINK_CHARS_MAX) throw new LinkError('the link is too long');

@@ -12,7 +12,7 @@ import type { MessageField, MessageView } from './message-view.js';
 type OpenTrack = { -readonly [Name in keyof MessageTrack]: MessageTrack[Name] };
 
 interface UnderWay {
-  /** Undefined: a stream, which nobody can hold up. */
+  /** Undefined: a stream, which cannot be held up. */
   readonly flight: Flight | undefined;
   readonly track: OpenTrack;
   view: ShownMessage;
@@ -64,7 +64,6 @@ export class MessageEyes implements FlightObserver {
   readonly #usualMs: number;
   readonly #event: () => number;
   readonly #tracks: OpenTrack[] = [];
-  /** How many there were. */
   #messages = 0;
   readonly #underWay = new Map<number, UnderWay>();
   readonly #idsOfFlights = new Map<number, number>();
@@ -72,10 +71,17 @@ export class MessageEyes implements FlightObserver {
   #isChanged = false;
   /** The message that landed last; undefined: none since the last look. */
   #landed: MessageView | undefined;
-  onStream: (() => void) | undefined;
+  readonly #onStream: () => void;
 
   /** `event`: the number of the event that happens now. */
-  constructor(network: SimNetwork, directory: Directory, usualMs: number, event: () => number) {
+  constructor(
+    network: SimNetwork,
+    directory: Directory,
+    usualMs: number,
+    event: () => number,
+    onStream: () => void,
+  ) {
+    this.#onStream = onStream;
     this.#network = network;
     this.#directory = directory;
     this.#usualMs = usualMs;
@@ -87,7 +93,7 @@ export class MessageEyes implements FlightObserver {
     return this.#tracks;
   }
 
-  /** What has landed since this was asked last. */
+  /** Messages that have landed since the last call. */
   takeLanded(): MessageView | undefined {
     const landed = this.#landed;
     this.#landed = undefined;
@@ -111,7 +117,7 @@ export class MessageEyes implements FlightObserver {
     const sentAt = this.#network.queue.now;
     const arrivesAt = sentAt + STREAM_TRIPS * this.#usualMs;
     this.#begin(from, to, bytes, { flight: undefined, sentAt, arrivesAt, isLost: false });
-    this.onStream?.();
+    this.#onStream();
   }
 
   streamEnded(from: number, to: number, isComplete: boolean): void {

@@ -109,6 +109,7 @@ export class LabWorld implements ObservedWorld {
         checkQuorum: options.checkQuorum,
         readOnly: options.leaseReads ? 'lease' : 'safe',
         ...(options.smallAppends && { bytesPerMessageMax: 1 }),
+        opensTermWithEntry: !options.mutants.includes('no-empty-entry'),
       },
       writeMs: (msMax) => msMax * (1 - DISK_SPREAD * prng.float()),
       observer: {
@@ -136,7 +137,7 @@ export class LabWorld implements ObservedWorld {
     return host;
   }
 
-  /** Who leads, as it believes itself; of several the one of the newest term. */
+  /** The leader, as it believes itself; of several the one of the newest term. */
   get leader(): SimHost | undefined {
     let found: SimHost | undefined;
     for (const host of this.hosts) {
@@ -155,8 +156,7 @@ export class LabWorld implements ObservedWorld {
   /** From now on the member keeps no more of its log than its state needs. */
   cutLog({ process }: SimHost): void {
     if (process === undefined) return;
-    const options = process.member.options as { snapshotCount: number; snapshotCatchupEntries: number };
-    options.snapshotCount = 1;
-    options.snapshotCatchupEntries = 0;
+    process.retention.snapshotCount = 1;
+    process.retention.snapshotCatchupEntries = 0;
   }
 }

@@ -9,6 +9,7 @@ import {
   type StepResult,
   type Update,
 } from '../../raft/index.js';
+import type { WrappedNode } from '../../sim/index.js';
 
 export interface ProbeListener {
   /** Proposals of this member; as a leader it has appended them from `firstIndex` on. */
@@ -36,26 +37,20 @@ export class NodeProbe {
   readonly #listener: ProbeListener;
   readonly #now: () => number;
 
-  constructor(member: number, node: RaftNode, now: () => number, listener: ProbeListener) {
+  constructor(member: number, node: WrappedNode, now: () => number, listener: ProbeListener) {
     this.member = member;
     this.core = RaftNode.coreOf(node);
     this.raftId = node.id.toString(16);
     this.#now = now;
     this.lastTickMs = now();
     this.#listener = listener;
-    const step = node.step.bind(node);
-    const takeUpdate = node.takeUpdate.bind(node);
-    node.step = (event) => {
-      const lastIndex = this.core.log.lastIndex();
-      const result = step(event);
-      this.#stepped(event, result, lastIndex);
-      return result;
-    };
-    node.takeUpdate = () => {
-      const update = takeUpdate();
-      this.#updated(update);
-      return update;
-    };
+    node.wrap({
+      after: (event, result, lastIndex) => this.#stepped(event, result, lastIndex),
+      update: (update) => {
+        this.#updated(update);
+        return update;
+      },
+    });
   }
 
   #stepped(event: RaftEvent, result: StepResult, lastIndex: number): void {

@@ -2,7 +2,7 @@
  * The index over all keys that any readable revision knows: bytes in an arena, a record per key, a hash for single
  * keys and a tree for intervals, all in typed arrays, so that millions of keys cost the garbage collector nothing.
  */
-import type { ByteWriter } from '../../stdx/index.js';
+import { type ByteWriter, compareSlices, copyOf } from '../../stdx/index.js';
 import { KeyArena } from './key-arena.js';
 import { KeyHash } from './key-hash.js';
 import { KeyTable } from './key-table.js';
@@ -39,12 +39,43 @@ export class KeyIndex {
     return id;
   }
 
+  /** A copy of the key. */
+  keyOf(id: number): Uint8Array {
+    const address = this.table.address(id);
+    const start = this.arena.offsetOf(address);
+    return copyOf(this.arena.segmentOf(address), start, start + this.table.keyLength(id));
+  }
+
+  /** Shows the key's bytes, which may move later. */
+  showKey(id: number, show: (buf: Uint8Array, start: number, end: number) => void): void {
+    const address = this.table.address(id);
+    const start = this.arena.offsetOf(address);
+    show(this.arena.segmentOf(address), start, start + this.table.keyLength(id));
+  }
+
   /** Makes `out` hold the key and nothing else. */
   copyKey(id: number, out: ByteWriter): void {
     const address = this.table.address(id);
     const start = this.arena.offsetOf(address);
     out.reset();
     out.raw(this.arena.segmentOf(address), start, start + this.table.keyLength(id));
+  }
+
+  /** The order of two keys. */
+  compareKeys(a: number, b: number): number {
+    const { arena, table } = this;
+    const aAddress = table.address(a);
+    const bAddress = table.address(b);
+    const aStart = arena.offsetOf(aAddress);
+    const bStart = arena.offsetOf(bAddress);
+    return compareSlices(
+      arena.segmentOf(aAddress),
+      aStart,
+      aStart + table.keyLength(a),
+      arena.segmentOf(bAddress),
+      bStart,
+      bStart + table.keyLength(b),
+    );
   }
 
   /** Forgets a key. */

@@ -1,6 +1,7 @@
 /**
  * A range read in steps of bounded work, all of it at one revision, whatever is written between them. A compaction or a
- * new content of the store can overtake it; then it has to be begun again.
+ * new content of the store can overtake it; then it has to be begun again. Within a transaction, which nothing overtakes, it
+ * reads what that has written.
  */
 import type { ByteWriter, PieceWriter } from '../../stdx/index.js';
 import type { RangeReader } from './range.js';
@@ -13,6 +14,8 @@ export interface RangedParts {
   readonly reader: RangeReader;
   readonly revision: number;
   readonly compactedRevision: number;
+  /** Those who ask are at work on a transaction, and see its changes. */
+  readonly isWriting: boolean;
 }
 
 export class RangeRun {
@@ -26,7 +29,7 @@ export class RangeRun {
   #count = 0;
   #remaining: number;
 
-  /** `query` is the run's own, at a revision that is readable now. */
+  /** `query` is the run's own, at a revision that is readable now; 0 within a transaction. */
   constructor(parts: () => RangedParts, query: RangeQuery) {
     this.#parts = parts;
     this.#reader = parts().reader;
@@ -41,7 +44,8 @@ export class RangeRun {
    */
   step(page: RangePage, out: ByteWriter, pieces?: PieceWriter): boolean {
     const { reader, compactedRevision } = this.#parts();
-    if (reader !== this.#reader || this.query.revision < compactedRevision) {
+    const { revision } = this.query;
+    if (reader !== this.#reader || (revision > 0 && revision < compactedRevision)) {
       this.isOvertaken = true;
       return true;
     }
@@ -79,7 +83,7 @@ export function beginRange(
   page: RangePage,
   out: ByteWriter,
 ): RangeRun | undefined {
-  const { reader, revision } = parts();
+  const { reader, revision, isWriting } = parts();
   const isSorted = needsSelection(query);
   if (isSorted) {
     if (!reader.isReadable(query)) return undefined;
@@ -93,7 +97,7 @@ export function beginRange(
     }
   }
   const own = query.copy();
-  if (own.revision <= 0) own.revision = revision;
+  if (own.revision <= 0 && !isWriting) own.revision = revision;
   const run = new RangeRun(parts, own);
   if (!isSorted) {
     run.goOnFrom(page);

@@ -52,7 +52,8 @@ export class RangeReader {
   sorted(query: RangeQuery): SortedRange {
     // Others read between the steps, at other revisions.
     const records = new RangeRecords(this.#state);
-    if (query.revision > 0) records.revision = query.revision;
+    // The newest revision may be another at the next step.
+    records.revision = query.revision > 0 ? query.revision : this.#revisionOf(query);
     return new SortedRange(this.#state.index, records, query);
   }
 
@@ -70,9 +71,14 @@ export class RangeReader {
       return false;
     }
     query.status = 'ok';
-    const isNewest = query.revision <= 0 || (query.revision === state.revision && state.changes === 0);
-    this.#records.revision = isNewest ? NEWEST : query.revision;
+    this.#records.revision = this.#revisionOf(query);
     return true;
+  }
+
+  #revisionOf(query: RangeQuery): number {
+    const revision = Math.max(query.revision, 0);
+    if (this.#state.isNewest(revision)) return NEWEST;
+    return revision === 0 ? this.#state.revision : revision;
   }
 
   #single(query: RangeQuery, out: ByteWriter): void {

@@ -1,21 +1,50 @@
-import { compareSlices, PieceWriter } from '../../stdx/index.js';
+import { compareSlices, mergeSorted, PieceWriter } from '../../stdx/index.js';
 
-/** Entries compared between two pauses: about a millisecond. */
-const GRAIN = 2048;
+const CHUNK_BITS = 14;
+const CHUNK_MASK = 2 ** CHUNK_BITS - 1;
+const FIRST_LENGTH = 16;
+
+/** Numbers in chunks: an array of a million is copied as it grows, all at once. */
+class Column {
+  count = 0;
+  readonly #chunks: Float64Array[] = [];
+
+  push(value: number): void {
+    const index = this.count++;
+    const place = index & CHUNK_MASK;
+    let chunk = this.#chunks[index >>> CHUNK_BITS];
+    if (chunk === undefined || place === chunk.length) chunk = this.#grow(index >>> CHUNK_BITS, chunk);
+    chunk[place] = value;
+  }
+
+  /** Most ranges are short: only the first chunk grows, from little to its whole length. */
+  #grow(number: number, chunk: Float64Array | undefined): Float64Array {
+    const length = number > 0 ? 2 ** CHUNK_BITS : Math.max(FIRST_LENGTH, 2 * (chunk?.length ?? 0));
+    const larger = new Float64Array(length);
+    if (chunk !== undefined) larger.set(chunk);
+    this.#chunks[number] = larger;
+    return larger;
+  }
+
+  at(index: number): number {
+    return this.#chunks[index >>> CHUNK_BITS]![index & CHUNK_MASK]!;
+  }
+}
 
 /** Records picked for one range answer, in key order until they are sorted. */
 export class Selection {
-  readonly #seqs: number[] = [];
-  readonly #numbers: number[] = [];
-  /** Copies of the values, if sorted by value: where each lies. */
+  readonly #seqs = new Column();
+  readonly #numbers = new Column();
+  /** Copies of the values, if sorted by value: in which buffer each lies, and where. */
   readonly #values = new PieceWriter();
-  readonly #valueBufs: Uint8Array[] = [];
-  readonly #valueStarts: number[] = [];
-  readonly #valueEnds: number[] = [];
+  readonly #bufs: Uint8Array[] = [];
+  readonly #valueBufs = new Column();
+  readonly #valueStarts = new Column();
+  readonly #valueEnds = new Column();
   #order: Uint32Array | undefined;
 
   get count(): number {
-    return this.#seqs.length;
+    return this.#seqs.count;
   }
 
   addNumber(seq: number, sortKey: number): void {
@@ -26,8 +55,9 @@ export class Selection {
   addValue(seq: number, buf: Uint8Array, start: number, end: number): void {
     const { out } = this.#values;
     this.#values.makeRoom(end - start);
+    if (this.#bufs[this.#bufs.length - 1] !== out.buf) this.#bufs.push(out.buf);
     this.#seqs.push(seq);
-    this.#valueBufs.push(out.buf);
+    this.#valueBufs.push(this.#bufs.length - 1);
     this.#valueStarts.push(out.len);
     out.raw(buf, start, end);
     this.#valueEnds.push(out.len);
@@ -47,54 +77,25 @@ export class Selection {
     const sign = isDescending ? -1 : 1;
     const numbers = this.#numbers;
     const compare =
-      this.#valueEnds.length > 0
+      this.#valueEnds.count > 0
         ? (a: number, b: number): number => sign * this.#compareValues(a, b) || a - b
-        : (a: number, b: number): number => sign * (numbers[a]! - numbers[b]!) || a - b;
-    for (let from = 0; from < count; from += GRAIN) {
-      order.subarray(from, from + GRAIN).sort(compare);
-      if (count > GRAIN) yield;
-    }
-    this.#order = yield* merged(order, compare);
+        : (a: number, b: number): number => sign * (numbers.at(a) - numbers.at(b)) || a - b;
+    this.#order = yield* mergeSorted(order, compare);
   }
 
   /** The record's number at `index` of the sorted order. */
   seqAt(index: number): number {
-    return this.#seqs[this.#order![index]!]!;
+    return this.#seqs.at(this.#order![index]!);
   }
 
   #compareValues(a: number, b: number): number {
     return compareSlices(
-      this.#valueBufs[a]!,
-      this.#valueStarts[a]!,
-      this.#valueEnds[a]!,
-      this.#valueBufs[b]!,
-      this.#valueStarts[b]!,
-      this.#valueEnds[b]!,
+      this.#bufs[this.#valueBufs.at(a)]!,
+      this.#valueStarts.at(a),
+      this.#valueEnds.at(a),
+      this.#bufs[this.#valueBufs.at(b)]!,
+      this.#valueStarts.at(b),
+      this.#valueEnds.at(b),
     );
   }
-}
-
-/** Merges runs of {@link GRAIN} entries that are sorted each. */
-function* merged(runs: Uint32Array, compare: (a: number, b: number) => number): Generator<void, Uint32Array> {
-  let from: Uint32Array = runs;
-  let to: Uint32Array = new Uint32Array(runs.length > GRAIN ? runs.length : 0);
-  for (let width = GRAIN; width < from.length; width *= 2) {
-    let left = 0;
-    let right = 0;
-    let middle = 0;
-    let end = 0;
-    for (let at = 0; at < from.length; at++) {
-      if (at === end) {
-        left = end;
-        middle = Math.min(left + width, from.length);
-        right = middle;
-        end = Math.min(left + 2 * width, from.length);
-      }
-      const takesLeft = right === end || (left < middle && compare(from[left]!, from[right]!) <= 0);
-      to[at] = takesLeft ? from[left++]! : from[right++]!;
-      if (at % GRAIN === GRAIN - 1) yield;
-    }
-    [from, to] = [to, from];
-  }
-  return from;
 }

@@ -1,4 +1,3 @@
-import { compareSlices } from '../../stdx/index.js';
 import type { KeyIndex } from '../key-index/key-index.js';
 
 /** Bytes of a key behind the common prefix that fit a double exactly. */
@@ -8,17 +7,33 @@ const RUN_LENGTH = 16;
 /** Ids looked at between two pauses: some tenths of a millisecond. A multiple of the run length. */
 const GRAIN = 512;
 
+/** All ids in use in key order, of which `sorted` are the first ones, from 0 on, in that order already. */
+export function* sortIds(index: KeyIndex, sorted: Uint32Array | undefined): Generator<void, Uint32Array> {
+  if (sorted === undefined) return yield* sortIdsByKey(index);
+  const added = yield* sortIdsByKey(index, sorted.length);
+  if (added.length === 0) return sorted;
+  const ids = new Uint32Array(sorted.length + added.length);
+  let right = 0;
+  for (let left = 0, to = 0; to < ids.length; to++) {
+    const takesLeft =
+      right === added.length || (left < sorted.length && index.compareKeys(sorted[left]!, added[right]!) < 0);
+    ids[to] = takesLeft ? sorted[left++]! : added[right++]!;
+    if (to % GRAIN === 0) yield;
+  }
+  return ids;
+}
+
 /**
- * All ids in use in key order. A merge sort that compares six bytes behind the prefix common to all keys as one
+ * All ids in use from `from` on in key order. A merge sort that compares six bytes behind the prefix common to all keys as one
  * number, and looks at the keys themselves, which lie scattered, only where these are equal. It pauses now and then: the
  * caller decides when to go on. The index must not change meanwhile.
  */
-export function* sortIdsByKey(index: KeyIndex): Generator<void, Uint32Array> {
+export function* sortIdsByKey(index: KeyIndex, from = 0): Generator<void, Uint32Array> {
   const { table } = index;
-  const { count, prefix } = yield* survey(index);
+  const { count, prefix } = yield* survey(index, from);
   let ids = new Uint32Array(count);
   let heads = new Float64Array(count);
-  for (let id = 0, at = 0; id < table.idBound; id++) {
+  for (let id = from, at = 0; id < table.idBound; id++) {
     if (id % GRAIN === 0) yield;
     if (table.address(id) === 0) continue;
     ids[at] = id;
@@ -47,14 +62,14 @@ export function* sortIdsByKey(index: KeyIndex): Generator<void, Uint32Array> {
   return ids;
 }
 
-/** How many ids are in use, and how many bytes all their keys begin with. */
-function* survey(index: KeyIndex): Generator<void, { count: number; prefix: number }> {
+/** The number of ids in use, and of bytes with which all their keys begin. */
+function* survey(index: KeyIndex, from: number): Generator<void, { count: number; prefix: number }> {
   const { arena, table } = index;
   let count = 0;
   let prefix = 0;
   let first: Uint8Array = new Uint8Array(0);
   let firstAt = 0;
-  for (let id = 0; id < table.idBound; id++) {
+  for (let id = from; id < table.idBound; id++) {
     if (id % GRAIN === 0) yield;
     const address = table.address(id);
     if (address === 0) continue;
@@ -85,22 +100,6 @@ function headOf(index: KeyIndex, id: number, prefix: number): number {
   return head;
 }
 
-function compareKeys(index: KeyIndex, a: number, b: number): number {
-  const { arena, table } = index;
-  const aAddress = table.address(a);
-  const bAddress = table.address(b);
-  const aStart = arena.offsetOf(aAddress);
-  const bStart = arena.offsetOf(bAddress);
-  return compareSlices(
-    arena.segmentOf(aAddress),
-    aStart,
-    aStart + table.keyLength(a),
-    arena.segmentOf(bAddress),
-    bStart,
-    bStart + table.keyLength(b),
-  );
-}
-
 function sortRuns(index: KeyIndex, ids: Uint32Array, heads: Float64Array, from: number, end: number): void {
   for (let i = from; i < end; i++) {
     const id = ids[i]!;
@@ -109,7 +108,7 @@ function sortRuns(index: KeyIndex, ids: Uint32Array, heads: Float64Array, from: 
     let at = i;
     while (
       at > runStart &&
-      (heads[at - 1]! > head || (heads[at - 1] === head && compareKeys(index, ids[at - 1]!, id) > 0))
+      (heads[at - 1]! > head || (heads[at - 1] === head && index.compareKeys(ids[at - 1]!, id) > 0))
     ) {
       ids[at] = ids[at - 1]!;
       heads[at] = heads[at - 1]!;
@@ -138,7 +137,7 @@ function merge(
     let takesLeft = right >= end;
     if (!takesLeft && left < middle) {
       const d = heads[left]! - heads[right]!;
-      takesLeft = d < 0 || (d === 0 && compareKeys(index, ids[left]!, ids[right]!) <= 0);
+      takesLeft = d < 0 || (d === 0 && index.compareKeys(ids[left]!, ids[right]!) <= 0);
     }
     const source = takesLeft ? left++ : right++;
     toIds[to] = ids[source]!;

@@ -2,9 +2,9 @@
  * A range with filters, or in another order than the keys': first all it selects, then the sort, then the KeyValues. In
  * steps of bounded work; between two the store may change, as long as the revision stays readable.
  *
- * How many keys are looked at before filter and sort is part of etcd's behaviour: all of them if there is a filter or
- * an order other than NONE (ascending by key needs no sort); else the first limit + 1 in key order, so that a sort
- * target without an order sorts only those.
+ * The number of keys that are looked at before filter and sort is part of etcd's behaviour: all of them if there is a
+ * filter or an order other than NONE (ascending by key needs no sort); else the first limit + 1 in key order, so that a
+ * sort target without an order sorts only those.
  */
 import { ByteWriter, type PieceWriter } from '../../stdx/index.js';
 import { Interval } from '../interval.js';
@@ -27,6 +27,9 @@ import {
 import { NO_RECORD, type RangeRecords } from './range-records.js';
 import { Selection } from './selection.js';
 
+/** A record that is read alone, where no neighbour was read before it, takes as long as so many keys to look at. */
+const FETCH_VISITS = 4;
+
 export class SortedRange {
   readonly #records: RangeRecords;
   readonly #query: RangeQuery;
@@ -38,7 +41,7 @@ export class SortedRange {
   #appended = 0;
   #take = 0;
 
-  /** The query's bytes must not change meanwhile, and `records` are nobody else's. */
+  /** The query's bytes must not change meanwhile, and `records` are its own. */
   constructor(index: KeyIndex, records: RangeRecords, query: RangeQuery) {
     this.#records = records;
     this.#query = query;
@@ -54,7 +57,7 @@ export class SortedRange {
     }
     const { bytesMax, visitsMax } = bounds;
     const bytesBefore = pieces?.bytes ?? out.len;
-    for (let visits = 0; this.#appended < this.#take; visits++) {
+    for (let visits = 0; this.#appended < this.#take; visits += FETCH_VISITS) {
       if (visits >= visitsMax || (pieces?.bytes ?? out.len) - bytesBefore >= bytesMax) return false;
       const ref = this.#records.refOf(this.#selection.seqAt(this.#appended++));
       this.#records.append(ref, this.#query, out, pieces);
@@ -119,7 +122,9 @@ class Collector {
         const ref = records.visible(id);
         if (ref === NO_RECORD || this.count++ >= this.#fetchMax) continue;
         if (this.#needsNumbers) records.loadNumbers(ref);
-        if (!this.#filters || passesFilter(this.#query, records.fields)) this.#select(ref);
+        if (this.#filters && !passesFilter(this.#query, records.fields)) continue;
+        this.#select(ref);
+        if (this.#query.sortTarget === SORT_BY_VALUE) visits += FETCH_VISITS - 1;
       }
     }
     bounds.visits += visits;

@@ -3,15 +3,16 @@
  * (by reference, until its transaction has committed), the watchers and the readers.
  *
  * Slabs have ascending numbers from 1. The oldest go once the ring exceeds its size, but never before all their
- * records are committed; who finds a slab's number below {@link firstSlab} reads the backend instead. A freed slab is
- * filled again, so views of the ring must not outlive the call that gave them, unless the slab was lent: then it is left
- * to the garbage collector. What is written to a slab once never changes in it.
+ * records are committed; a reader that finds a slab's number below {@link firstSlab} reads the backend instead. A freed
+ * slab is filled again, so views of the ring must not outlive the call that gave them, unless the slab was lent: then it
+ * is left to the garbage collector. What is written to a slab once never changes in it.
  */
 import { assert } from '../../stdx/index.js';
 import { SLAB_BYTES, SPARE_SLABS_MAX } from '../limits.js';
 
 export class SlabRing {
-  readonly #bytesMax: number;
+  /** Bytes that it may hold beyond records that are not committed. */
+  bytesMax: number;
   #slabs: Uint8Array[] = [];
   /** Per slab, the sequence number behind its last record. */
   #ends: number[] = [];
@@ -26,7 +27,7 @@ export class SlabRing {
   len = 0;
 
   constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
   }
 
   /** Slabs below this number are gone. */
@@ -39,9 +40,9 @@ export class SlabRing {
     return this.#bytes;
   }
 
-  /** Whether records of the backend may be taken in for the sake of reads alone. */
+  /** Lets records of the backend be taken in for the sake of reads alone. */
   get hasRoom(): boolean {
-    return this.#bytes <= this.#bytesMax && this.#bytesMax >= SLAB_BYTES;
+    return this.#bytes <= this.bytesMax && this.bytesMax >= SLAB_BYTES;
   }
 
   /** Makes `buf` hold `bytes` more bytes at `len`. `seq` is the number of the record that will be written. */
@@ -74,7 +75,7 @@ export class SlabRing {
   /** Lets old slabs go as far as size asks and commits allow: records below `committedSeq` are in the backend. */
   release(committedSeq: number): void {
     let gone = 0;
-    while (this.#bytes > this.#bytesMax && gone < this.#slabs.length && this.#ends[gone]! <= committedSeq) {
+    while (this.#bytes > this.bytesMax && gone < this.#slabs.length && this.#ends[gone]! <= committedSeq) {
       const slab = this.#slabs[gone]!;
       this.#bytes -= slab.length;
       const isFree = !this.#lent.delete(slab);

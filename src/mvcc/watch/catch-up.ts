@@ -3,7 +3,7 @@
  *
  * Work goes in batches. The watcher that waits longest fixes where a batch begins; all lagging watchers at or beyond
  * that point form its cohort. The revisions from there on are read once for the whole cohort, from the event log if it
- * reaches back that far, else from the store's history; events that somebody in the cohort wants are kept, each
+ * reaches back that far, else from the store's history; events that a watcher of the cohort wants are kept, each
  * encoded once, until the batch holds as many revisions or bytes as a response should have. Then each member of the
  * cohort that the batch covers gets its share as one response, and its cursor moves behind the batch. A batch holds
  * whole revisions only.
@@ -16,17 +16,23 @@ import { EVENT_DELETE, EVENT_PUT, EventSegment } from './event-segment.js';
 import type { WatchHistory } from './history.js';
 import {
   ASSIGNMENTS_PER_STEP_MAX,
+  DELIVERIES_PER_STEP_MAX,
   DELIVERY_BYTES_PER_STEP_MAX,
   DISMISSALS_PER_STEP_MAX,
+  EVENTS_AT_ONCE_MAX,
   LOG_EVENTS_PER_STEP_MAX,
+  NEAR_WATCHERS_MAX,
+  READERS_PER_STEP_MAX,
   RESPONSE_BYTES_MIN,
   RESPONSE_BYTES_TARGET,
   RESPONSE_ENVELOPE_BYTES,
   RESPONSE_REVISIONS_MAX,
   SCAN_BYTES_PER_STEP_MAX,
   SCAN_RECORDS_PER_STEP_MAX,
-  WATCHERS_PER_STEP_MAX,
+  SEGMENT_BYTES,
+  SEGMENT_SLACK_BYTES,
 } from './limits.js';
+import { LongDelivery } from './long-delivery.js';
 import { Matches } from './matches.js';
 import type { PreviousValues } from './previous-values.js';
 import type { Watcher, WatchReader } from './watcher.js';
@@ -59,13 +65,19 @@ export class CatchUp {
   readonly #pieces = new EventPieces();
 
   #phase: typeof IDLE | typeof READING | typeof READING_LOG | typeof SERVING = IDLE;
-  /** Number of the batch, to tell its cohort. */
+  /** Number of the batch, which identifies its cohort. */
   #batch = 0;
-  /** The batch's events are in `#segment`: a segment of the log, or `#scratch` when they come from history. */
+  /**
+   * The batch's events are in `#segment`: a segment of the log, or `#scratch` when they come from history, with the
+   * segments behind it up to `#scratchEnd` if a revision is very large.
+   */
   #segment: EventSegment;
   #scratch = new EventSegment();
+  #scratchEnd = this.#scratch;
   /** READING: the next revision to read, and the last one wanted. SERVING: the last one the batch covers. */
   #cursor = 0;
+  /** Where the reading stands within that revision, if it is a very large one. */
+  readonly #place = { seq: 0 };
   #to = 0;
   /** READING_LOG: where in `#segment` the batch begins, and the next event to look at. */
   #logBegin = 0;
@@ -75,6 +87,8 @@ export class CatchUp {
   #lastKept = 0;
   #serving: Watcher[] = [];
   #servingAt = 0;
+  /** The share that is being put together, of the last watcher served. */
+  #long: LongDelivery | undefined;
   /** Events handed to readers so far. */
   deliveredEventCount = 0;
 
@@ -89,6 +103,12 @@ export class CatchUp {
   /** Lagging watchers. */
   get size(): number {
     return this.#queue.size;
+  }
+
+  /** True if few lag, and the next of them by little: a burst has overtaken them, and rests would keep them behind. */
+  get isNearFront(): boolean {
+    const head = first(this.#queue);
+    return head !== undefined && this.size <= NEAR_WATCHERS_MAX && head.next >= this.#log.firstRevision;
   }
 
   add(watcher: Watcher): void {
@@ -110,7 +130,14 @@ export class CatchUp {
     this.#phase = IDLE;
     this.#serving = [];
     this.#matched.clear();
-    if (this.#scratch.buf.length > 2 * RESPONSE_BYTES_TARGET) this.#scratch = new EventSegment();
+    this.#long = undefined;
+    const { count, buf } = this.#scratch;
+    // So many events may be on their way to readers by reference.
+    const isLent = count > EVENTS_AT_ONCE_MAX || this.#scratchEnd !== this.#scratch;
+    if (isLent || buf.length > 2 * RESPONSE_BYTES_TARGET) {
+      this.#scratch = new EventSegment();
+      this.#scratchEnd = this.#scratch;
+    }
   }
 
   /** Does one slice of work, if there is any. */
@@ -150,7 +177,9 @@ export class CatchUp {
       return;
     }
     this.#scratch.clear();
+    this.#scratchEnd = this.#scratch;
     this.#segment = this.#scratch;
+    this.#place.seq = 0;
     this.#cursor = from;
     this.#to = Math.min(this.#history.revision, this.#log.firstRevision - 1);
     this.#phase = READING;
@@ -221,7 +250,9 @@ export class CatchUp {
       Math.min(SCAN_RECORDS_PER_STEP_MAX, RESPONSE_REVISIONS_MAX - this.#keptRevisions),
       Math.min(SCAN_BYTES_PER_STEP_MAX, RESPONSE_BYTES_TARGET - this.#keptBytes),
       this.#visit,
+      this.#place,
     );
+    if (this.#place.seq > 0) return;
     if (this.#cursor <= this.#to && !this.#full) return;
     this.#to = this.#cursor - 1;
     this.#startServing();
@@ -229,9 +260,15 @@ export class CatchUp {
 
   readonly #visit = (record: RevisionRecord): void => {
     const kind = record.isDelete ? EVENT_DELETE : EVENT_PUT;
-    const scratch = this.#scratch;
-    const index = scratch.count;
+    let scratch = this.#scratchEnd;
+    const index = scratch.base + scratch.count;
     if (!this.#assign(record.buf, record.keyStart, record.keyEnd, kind, record.main, index)) return;
+    if (scratch.length >= SEGMENT_BYTES - SEGMENT_SLACK_BYTES) {
+      scratch = new EventSegment(SEGMENT_BYTES, scratch.count + (scratch.count >> 3));
+      scratch.base = index;
+      this.#scratchEnd.next = scratch;
+      this.#scratchEnd = scratch;
+    }
     const before = scratch.length;
     scratch.append(record);
     this.#countKept(record.main, scratch.length - before);
@@ -279,17 +316,26 @@ export class CatchUp {
       if (watcher.cohort === this.#batch && watcher.next <= this.#to) this.#serving.push(watcher);
     }
     // To find those of a large cohort was a slice of its own.
-    if (this.#serving.length <= WATCHERS_PER_STEP_MAX) this.#serve();
+    if (this.#serving.length <= READERS_PER_STEP_MAX) this.#serve();
   }
 
   #serve(): void {
+    if (this.#long !== undefined && !this.#serveLong(this.#long)) return;
+    const readers = new Set<WatchReader>();
     let deliveries = 0;
     let bytes = 0;
     while (this.#servingAt < this.#serving.length) {
-      if (deliveries >= WATCHERS_PER_STEP_MAX || bytes >= DELIVERY_BYTES_PER_STEP_MAX) return;
+      if (readers.size >= READERS_PER_STEP_MAX) return;
+      if (deliveries >= DELIVERIES_PER_STEP_MAX || bytes >= DELIVERY_BYTES_PER_STEP_MAX) return;
       const watcher = this.#serving[this.#servingAt++]!;
       if (watcher.state !== WatcherState.LAGGING || watcher.cohort !== this.#batch) continue;
+      const { sink } = watcher;
+      if (watcher.pendingCount > EVENTS_AT_ONCE_MAX && sink.deliverLong !== undefined && sink.reader.ready) {
+        this.#long = new LongDelivery(watcher, this.#segment, this.#history, this.#previous);
+        return;
+      }
       bytes += this.#serveOne(watcher);
+      readers.add(sink.reader);
       deliveries++;
     }
     this.abandon();
@@ -298,11 +344,25 @@ export class CatchUp {
   /** Delivers a watcher's share and moves its cursor. Returns the bytes delivered. */
   #serveOne(watcher: Watcher): number {
     const bytes = watcher.pendingCount === 0 ? 0 : this.#deliver(watcher);
-    if (watcher.state !== WatcherState.LAGGING) return bytes;
+    this.#moveOn(watcher);
+    return bytes;
+  }
+
+  /** Does a slice of {@link #serveOne}. False if there is more. */
+  #serveLong(long: LongDelivery): boolean {
+    if (!long.step()) return false;
+    this.#long = undefined;
+    this.deliveredEventCount += long.deliveredEventCount;
+    this.#moveOn(long.watcher);
+    return true;
+  }
+
+  #moveOn(watcher: Watcher): void {
+    if (watcher.state !== WatcherState.LAGGING) return;
     if (watcher.pendingCount > 0) {
       this.remove(watcher);
       this.#exits.stalled(watcher);
-      return bytes;
+      return;
     }
     watcher.next = this.#to + 1;
     if (this.#exits.isLive(watcher.next)) {
@@ -312,7 +372,6 @@ export class CatchUp {
       this.#queue.delete(watcher);
       this.#queue.add(watcher);
     }
-    return bytes;
   }
 
   /**
@@ -320,7 +379,7 @@ export class CatchUp {
    * is left pending did not go out: the reader is congested, and `watcher.next` is where it begins.
    */
   #deliver(watcher: Watcher): number {
-    const segment = this.#segment;
+    let segment = this.#segment;
     const pieces = this.#pieces;
     const { reader } = watcher.sink;
     const count = watcher.pendingCount;
@@ -333,8 +392,10 @@ export class CatchUp {
     let bytesMax = roomOf(reader);
     for (let i = 0; i < count; i++) {
       const index = watcher.pendingAt(i);
-      const revision = segment.revisions[index]!;
-      const size = segment.starts[index + 1]! - segment.starts[index]!;
+      while (index >= segment.base + segment.count) segment = segment.next!;
+      const place = index - segment.base;
+      const revision = segment.revisions[place]!;
+      const size = segment.starts[place + 1]! - segment.starts[place]!;
       const isFull = pieces.bytes >= RESPONSE_BYTES_TARGET || pieces.bytes + size > bytesMax;
       if (isFull && i > sent && revision !== last) {
         bytes += pieces.bytes;
@@ -348,8 +409,8 @@ export class CatchUp {
         bytesMax = roomOf(reader);
       }
       last = revision;
-      if (watcher.spec.prevKv) this.#previous.push(pieces, segment, index);
-      else pieces.push(segment.buf, segment.starts[index]!, segment.starts[index + 1]!);
+      if (watcher.spec.prevKv) this.#previous.push(pieces, segment, place);
+      else pieces.push(segment.buf, segment.starts[place]!, segment.starts[place + 1]!);
     }
     watcher.clearPending();
     bytes += pieces.bytes;
@@ -359,7 +420,7 @@ export class CatchUp {
   }
 }
 
-/** How many bytes of events the reader should be sent: what leaves at once, or little. */
+/** Bytes of events to send to the reader: what leaves at once, or little. */
 function roomOf(reader: WatchReader): number {
   const room = (reader.roomBytes ?? Number.POSITIVE_INFINITY) - RESPONSE_ENVELOPE_BYTES;
   return Math.max(RESPONSE_BYTES_MIN, room);

@@ -1,7 +1,7 @@
 /**
  * The newest revisions' events, in order, for all watchers together: a linked list of segments. A revision lies whole
- * in one segment. The oldest segments are dropped when the log exceeds its bytes, but never beyond what `keepFrom`
- * says is still to be handed out. Whoever reads a dropped segment may finish: it is garbage-collected afterwards.
+ * in one segment. The oldest segments are dropped when the log exceeds `bytesMax`, but never beyond what `keepFrom` says
+ * is still to be handed out. A reader of a dropped segment may finish: it is garbage-collected afterwards.
  */
 import { assert } from '../../stdx/index.js';
 import type { CommittedRevision } from '../commit-listener.js';
@@ -9,16 +9,10 @@ import { EventSegment } from './event-segment.js';
 import { SEGMENT_BYTES, SEGMENT_SLACK_BYTES } from './limits.js';
 
 export class EventLog {
-  readonly #bytesMax: number;
   #head: EventSegment | undefined;
   #tail: EventSegment | undefined;
   #bytes = 0;
   #lastRevision = 0;
-
-  constructor(bytesMax: number) {
-    assert(bytesMax >= SEGMENT_BYTES, 'the event log holds a segment at least');
-    this.#bytesMax = bytesMax;
-  }
 
   get head(): EventSegment | undefined {
     return this.#head;
@@ -39,8 +33,11 @@ export class EventLog {
     return this.#head === undefined ? 0 : this.#lastRevision;
   }
 
-  /** Appends a revision; segments with nothing at or after `keepFrom` may go. Returns the bytes appended. */
-  append(committed: CommittedRevision, keepFrom: number): number {
+  /**
+   * Appends a revision. Above `bytesMax` the oldest segments go that have nothing at or after `keepFrom`. Returns the bytes
+   * appended.
+   */
+  append(committed: CommittedRevision, keepFrom: number, bytesMax: number): number {
     assert(
       this.#tail === undefined || committed.revision === this.#lastRevision + 1,
       'revisions reach the event log without a gap',
@@ -51,7 +48,7 @@ export class EventLog {
     const appended = segment.length - before;
     this.#bytes += appended;
     this.#lastRevision = committed.revision;
-    this.#evict(keepFrom);
+    this.#evict(keepFrom, bytesMax);
     return appended;
   }
 
@@ -86,8 +83,8 @@ export class EventLog {
     return fresh;
   }
 
-  #evict(keepFrom: number): void {
-    while (this.#bytes > this.#bytesMax) {
+  #evict(keepFrom: number, bytesMax: number): void {
+    while (this.#bytes > bytesMax) {
       const head = this.#head!;
       if (head === this.#tail || head.revisions[head.count - 1]! >= keepFrom) return;
       this.#bytes -= head.length;

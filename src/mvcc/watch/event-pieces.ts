@@ -2,7 +2,10 @@
  * The events of one response as references to where their bytes lie. Filled by the store for one delivery, read by
  * the receiver during the call, then reused.
  */
-import type { ByteWriter } from '../../stdx/index.js';
+import type { ByteWriter, PieceWriter } from '../../stdx/index.js';
+
+/** Neighbours in memory that are together as long go by reference: they keep alive what lies around them. */
+const REFERRED_BYTES_MIN = 32 * 1024;
 
 /** Beyond this many pieces the arrays are let go after use: one huge revision must not stay paid for. */
 const KEPT_PIECES_MAX = 4096;
@@ -49,12 +52,34 @@ export class EventPieces {
   /** Appends the events `from` to `to` (exclusive) to `out`; neighbours in memory go as one copy. */
   writeTo(out: ByteWriter, from = 0, to = this.#count): void {
     for (let i = from; i < to; ) {
+      const next = this.#neighboursEnd(i, to);
+      out.raw(this.#bufs[i]!, this.#starts[i]!, this.#ends[next - 1]!);
+      i = next;
+    }
+  }
+
+  /** {@link writeTo} in pieces. What is `lasting` does not change any more, and need not be copied. */
+  writePieces(out: PieceWriter, from: number, to: number, lasting: boolean): void {
+    for (let i = from; i < to; ) {
+      const next = this.#neighboursEnd(i, to);
       const buf = this.#bufs[i]!;
       const start = this.#starts[i]!;
-      let end = this.#ends[i]!;
-      i++;
-      while (i < to && this.#bufs[i] === buf && this.#starts[i] === end) end = this.#ends[i++]!;
-      out.raw(buf, start, end);
+      const end = this.#ends[next - 1]!;
+      i = next;
+      if (lasting && end - start >= REFERRED_BYTES_MIN) {
+        out.refer(buf, start, end);
+      } else {
+        out.makeRoom(end - start);
+        out.out.raw(buf, start, end);
+      }
     }
+  }
+
+  /** The end (exclusive) of the events that lie one behind the other from `index` on. */
+  #neighboursEnd(index: number, to: number): number {
+    const buf = this.#bufs[index]!;
+    let i = index + 1;
+    while (i < to && this.#bufs[i] === buf && this.#starts[i] === this.#ends[i - 1]) i++;
+    return i;
   }
 }

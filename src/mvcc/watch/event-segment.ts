@@ -38,8 +38,10 @@ export class EventSegment {
   kinds: Uint8Array;
   /** 1 for a put that began a life of its key: it has no previous value. */
   creates: Uint8Array;
-  /** The segment after this one in the log. */
+  /** The segment after this one in the log, or in the batch that a very large revision makes. */
   next: EventSegment | undefined;
+  /** Events of the batch before this segment's. */
+  base = 0;
 
   /** Grows as needed; with a good guess it need not. */
   constructor(bytes: number = INITIAL_BYTES, events: number = INITIAL_EVENTS) {

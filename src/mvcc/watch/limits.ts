@@ -7,10 +7,18 @@ export const SEGMENT_BYTES = 256 * 1024;
 export const SEGMENT_SLACK_BYTES = 16 * 1024;
 
 /**
- * Bytes that the event log keeps for readers that fall behind a little. Beyond them they read the store's history, which
- * costs more time, but no memory. Held only while somebody watches.
+ * Bytes that the event log keeps for readers that fall behind a little. Beyond them they read the store's history,
+ * which costs more time, but no memory. Held only while there are watchers.
  */
 export const LOG_BYTES_DEFAULT = 16 * 1024 * 1024;
+
+/**
+ * As much while nobody is behind. Who falls behind does so from the front on, and what comes then is kept up to the bound above.
+ */
+export const LOG_BYTES_AT_THE_FRONT = 1024 * 1024;
+
+/** A revision with more events is read from the history, which can be done in slices. */
+export const LOGGED_EVENTS_MAX = 4096;
 
 /** Revisions in one response to a watcher that catches up: etcd's number, which its clients' buffers are made for. */
 export const RESPONSE_REVISIONS_MAX = 1000;
@@ -27,6 +35,16 @@ export const RESPONSE_BYTES_MIN = 4 * 1024;
 /** More than a response takes beside its events. */
 export const RESPONSE_ENVELOPE_BYTES = 256;
 
+/** More events than this for one watcher are put together in slices. */
+export const EVENTS_AT_ONCE_MAX = 4096;
+
+/** Such a slice: well under a millisecond; a previous value takes some microseconds where it is in no cache. */
+export const LONG_EVENTS_PER_STEP_MAX = 4096;
+export const PREVIOUS_VALUES_PER_STEP_MAX = 256;
+
+/** Longer responses are not made: gRPC's libraries take no longer messages, so their reader is told that it is too long. */
+export const RESPONSE_BYTES_MAX = 2 ** 31 - 1;
+
 /** Watchers that leave the catch-up before other work gets its turn: some microseconds each. */
 export const DISMISSALS_PER_STEP_MAX = 128;
 
@@ -35,10 +53,13 @@ export const DELIVERIES_PER_STEP_MAX = 1024;
 export const DELIVERY_BYTES_PER_STEP_MAX = 128 * 1024;
 
 /**
- * Watchers handed anything before other work gets its turn: 0.1 to 0.2 ms, since each is likely to be a write to a
- * connection of its own. Those who are not reached while newer revisions wait get several in one response.
+ * Streams handed anything before other work gets its turn: 0.1 to 0.2 ms, since each is likely to be a write to a
+ * connection of its own. Watchers that are not reached while newer revisions wait get several in one response.
  */
-export const WATCHERS_PER_STEP_MAX = 8;
+export const READERS_PER_STEP_MAX = 8;
+
+/** Lagging watchers that are served from the event log without rests: more of them would show in the latency of writes. */
+export const NEAR_WATCHERS_MAX = 256;
 
 /** History records examined before other work gets its turn: a backend scan takes 0.3 to 1.5 us a record. */
 export const SCAN_RECORDS_PER_STEP_MAX = 256;

@@ -5,6 +5,7 @@ import { compareBytes, encodeUtf8, Prng } from '../../stdx/index.js';
 import { EVENT_DELETE, EVENT_PUT } from './event-segment.js';
 import type { Change } from './history.conformance.js';
 import { NaiveHistory, randomChanges } from './history.conformance.js';
+import { LOG_BYTES_AT_THE_FRONT } from './limits.js';
 import { WatchableStore } from './watchable-store.js';
 import type { WatchSpec } from './watcher.js';
 
@@ -240,6 +241,29 @@ test('those behind wait for the background, those at the front do not', () => {
   late.checkComplete();
 });
 
+test('events are kept for those who are behind, and few while nobody is', () => {
+  const f = new Fixture(4 * LOG_BYTES_AT_THE_FRONT);
+  f.watch({ key: encodeUtf8('k') });
+  const write = (puts: number): void => {
+    for (let i = 0; i < puts; i++) {
+      f.history.put('k', String(i).padEnd(10_000, '.'));
+      f.turns();
+    }
+  };
+  write(300);
+  assert.ok(f.store.logBytes <= LOG_BYTES_AT_THE_FRONT, `${f.store.logBytes}`);
+  const slow = f.watch({ key: encodeUtf8('k') });
+  slow.reader.ready = false;
+  slow.reader.room = 0;
+  write(300);
+  assert.ok(f.store.logBytes > 2 * LOG_BYTES_AT_THE_FRONT, `${f.store.logBytes}`);
+  f.drain(slow.reader);
+  f.turns();
+  slow.checkComplete();
+  write(1);
+  assert.ok(f.store.logBytes <= LOG_BYTES_AT_THE_FRONT, `${f.store.logBytes}`);
+});
+
 test('a burst larger than the log reaches every synced watcher', () => {
   const f = new Fixture();
   const probe = f.watch({ key: encodeUtf8('k') });
@@ -358,4 +382,18 @@ test('cancelling from within a delivery is safe', () => {
   f.turns();
   assert.equal(first.responses.length + second.responses.length <= 2, true);
   assert.equal(f.store.watcherCount, 0);
+});
+
+test('many watchers of one stream stay at the front while revisions come in pairs', () => {
+  const f = new Fixture();
+  const prng = new Prng(1);
+  const key = encodeUtf8('a');
+  const reader = new Reader();
+  const spec = { key, rangeEnd: NO_END, startRevision: 0, eventMask: BOTH, prevKv: false };
+  const probes = Array.from({ length: 100 }, (_, i) => f.watch(spec, reader, `watcher ${i}`));
+  const until = f.history.revision + 2;
+  while (f.history.revision < until) f.history.txn(randomChanges(prng, [key], 50));
+  f.turns(1);
+  assert.equal(f.store.slowWatcherCount, 0);
+  for (const probe of probes) probe.checkComplete();
 });

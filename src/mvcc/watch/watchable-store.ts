@@ -1,5 +1,5 @@
 /**
- * Watching: change events of the store, to whoever asked for them.
+ * Watching: change events of the store, delivered to watchers.
  *
  * There is one revision-ordered log of encoded events (`EventLog`), and each watcher is a cursor over the revisions.
  * A commit appends its events and returns; handing them out happens afterwards, in slices. Watchers at the front
@@ -20,9 +20,11 @@ import type { WatchHistory } from './history.js';
 import {
   DELIVERIES_PER_STEP_MAX,
   DELIVERY_BYTES_PER_STEP_MAX,
+  LOG_BYTES_AT_THE_FRONT,
   LOG_BYTES_DEFAULT,
   LOG_EVENTS_PER_STEP_MAX,
-  WATCHERS_PER_STEP_MAX,
+  LOGGED_EVENTS_MAX,
+  READERS_PER_STEP_MAX,
 } from './limits.js';
 import { Matches } from './matches.js';
 import { PreviousValues } from './previous-values.js';
@@ -33,8 +35,8 @@ import { WatcherIndex } from './watcher-index.js';
 export interface WatchableStoreOptions {
   /** Runs a function soon, after the events at hand (`Clock.defer`). */
   readonly defer: (fn: () => void) => void;
-  /** Runs a slice of the work for those who are behind, when others need not wait for it; default: `defer`. */
-  readonly background?: (slice: () => void) => void;
+  /** Runs a slice of the work for watchers that are behind, when others need not wait for it; default: `defer`. */
+  readonly background?: (slice: () => void, isUrgent: boolean) => void;
   /** Bytes that the event log may hold for readers that fall behind a little. */
   readonly logBytes?: number;
 }
@@ -42,9 +44,9 @@ export interface WatchableStoreOptions {
 export class WatchableStore implements CommitListener {
   readonly #history: WatchHistory;
   readonly #defer: (fn: () => void) => void;
-  readonly #background: (slice: () => void) => void;
+  readonly #background: (slice: () => void, isUrgent: boolean) => void;
   readonly #logBytes: number;
-  readonly #log: EventLog;
+  readonly #log = new EventLog();
   readonly #previous: PreviousValues;
   readonly #catchUp: CatchUp;
   readonly #synced = new WatcherIndex();
@@ -54,8 +56,6 @@ export class WatchableStore implements CommitListener {
   #liveEventCount = 0;
   #scheduled = false;
   #catchUpScheduled = false;
-  /** Number of the distribution at hand. */
-  #step = 0;
 
   /** The next revision to hand out to synced watchers. */
   #nextLive: number;
@@ -75,7 +75,6 @@ export class WatchableStore implements CommitListener {
     this.#defer = options.defer;
     this.#background = options.background ?? options.defer;
     this.#logBytes = options.logBytes ?? LOG_BYTES_DEFAULT;
-    this.#log = new EventLog(this.#logBytes);
     this.#previous = new PreviousValues(history);
     this.#nextLive = history.revision + 1;
     this.#catchUp = new CatchUp(history, this.#log, this.#previous, {
@@ -118,7 +117,7 @@ export class WatchableStore implements CommitListener {
 
   /**
    * Registers a watcher. Nothing is delivered before this call returns. The start revision may lie in the future, or
-   * below the compacted revision, in which case the sink is told that it is compacted.
+   * below the compacted revision, of which the sink is informed.
    */
   watch(spec: WatchSpec, sink: WatchSink): Watcher {
     assert(spec.key.length > 0 && spec.startRevision >= 0, 'a watch names a key and a start');
@@ -150,7 +149,9 @@ export class WatchableStore implements CommitListener {
         break;
     }
     watcher.state = WatcherState.CANCELLED;
-    if (this.#watchers.size === 0) this.#forgetEvents();
+    if (this.#watchers.size > 0) return;
+    this.#catchUp.abandon();
+    this.#forgetEvents();
   }
 
   /** The reader has room again: its parked watchers go on. */
@@ -178,7 +179,10 @@ export class WatchableStore implements CommitListener {
 
   onCommit(committed: CommittedRevision): void {
     if (this.#watchers.size === 0) return;
-    this.#backlogBytes += this.#log.append(committed, this.#nextLive);
+    if (committed.count > LOGGED_EVENTS_MAX) return this.#leaveLog();
+    const bytesMax =
+      this.slowWatcherCount > 0 ? this.#logBytes : Math.min(this.#logBytes, LOG_BYTES_AT_THE_FRONT);
+    this.#backlogBytes += this.#log.append(committed, this.#nextLive, bytesMax);
     // A burst of large writes in one turn must not outgrow the log.
     if (this.#backlogBytes > this.#logBytes / 2) this.flush();
     this.#schedule();
@@ -190,6 +194,11 @@ export class WatchableStore implements CommitListener {
    */
   onReplaced(): void {
     this.#catchUp.abandon();
+    this.#leaveLog();
+  }
+
+  /** From now on there are events in the history alone: so it is with a revision that is too large for the event log, too. */
+  #leaveLog(): void {
     const { watchers, count } = this.#touched;
     const undelivered = new Set(watchers.slice(this.#touchedAt, count));
     for (const watcher of undelivered) {
@@ -211,7 +220,7 @@ export class WatchableStore implements CommitListener {
   /** Hands out a slice of what is new to those at the front. True if there is more. */
   #stepLive(): boolean {
     const more = this.#distribute(
-      WATCHERS_PER_STEP_MAX,
+      READERS_PER_STEP_MAX,
       DELIVERIES_PER_STEP_MAX,
       DELIVERY_BYTES_PER_STEP_MAX,
       LOG_EVENTS_PER_STEP_MAX,
@@ -235,7 +244,7 @@ export class WatchableStore implements CommitListener {
   #scheduleCatchUp(): void {
     if (this.#catchUpScheduled || this.#catchUp.size === 0) return;
     this.#catchUpScheduled = true;
-    this.#background(this.#catchUpTurn);
+    this.#background(this.#catchUpTurn, this.#catchUp.isNearFront);
   }
 
   readonly #catchUpTurn = (): void => {
@@ -267,7 +276,6 @@ export class WatchableStore implements CommitListener {
   }
 
   #forgetEvents(): void {
-    this.#catchUp.abandon();
     this.#log.clear();
     this.#previous.beginResponse();
     this.#touched.clear();
@@ -279,9 +287,8 @@ export class WatchableStore implements CommitListener {
   }
 
   /** Hands out new revisions to synced watchers. True if it stopped at a limit. */
-  #distribute(watchersMax: number, deliveriesMax: number, bytesMax: number, eventsMax: number): boolean {
-    const step = ++this.#step;
-    let watchers = 0;
+  #distribute(readersMax: number, deliveriesMax: number, bytesMax: number, eventsMax: number): boolean {
+    const readers = new Set<WatchReader>();
     let deliveries = 0;
     let bytes = 0;
     let events = 0;
@@ -289,11 +296,7 @@ export class WatchableStore implements CommitListener {
       while (this.#touchedAt < this.#touched.count) {
         if (deliveries >= deliveriesMax || bytes >= bytesMax) return true;
         const watcher = this.#touched.watchers[this.#touchedAt]!;
-        if (watcher.step !== step) {
-          if (watchers >= watchersMax) return true;
-          watchers++;
-          watcher.step = step;
-        }
+        if (readers.add(watcher.sink.reader).size > readersMax) return true;
         this.#touchedAt++;
         bytes += this.#deliverLive(watcher);
         deliveries++;
@@ -310,8 +313,8 @@ export class WatchableStore implements CommitListener {
   }
 
   /**
-   * With newer revisions waiting, those who have not got the one at hand are given all of them together: a delivery costs
-   * much the same however many events are in it, so that a thousand watchers of a busy range do not hold up who writes.
+   * With newer revisions waiting, watchers without the one at hand are given all of them together: a delivery costs
+   * much the same however many events are in it, so that a thousand watchers of a busy range do not hold up writers.
    */
   #leaveBehind(): void {
     if (this.#nextLive > this.#log.lastRevision) return;
@@ -328,7 +331,7 @@ export class WatchableStore implements CommitListener {
     this.#touchedAt = 0;
   }
 
-  /** Finds who wants events of revision `#nextLive`. Returns how many events it has. */
+  /** Finds the watchers that want events of revision `#nextLive`. Returns the number of its events. */
   #collectNext(): number {
     const revision = this.#nextLive++;
     let segment = this.#liveSegment;

@@ -1,13 +1,14 @@
+import type { Piece } from '../../stdx/index.js';
 import type { EventPieces } from './event-pieces.js';
 
 /**
  * A watcher is a cursor over the revisions: it has seen all matching events below `next`, and none at or above it.
  *
- * Its state says who moves the cursor:
+ * Its state names the part of the store that moves the cursor:
  * - SYNCED: it sits at the front. The live distribution hands it each new event; `next` is only a lower bound then
  *   (a start in the future, or what a catch-up already gave it).
  * - LAGGING: the catch-up reads for it.
- * - PARKED: its reader is congested; nobody works for it until the reader drains, then it is LAGGING.
+ * - PARKED: its reader is congested; the cursor rests until the reader drains, then it is LAGGING.
  * - COMPACTED: what it needed is gone. It stays known to its stream until the client cancels it.
  * - CANCELLED: over.
  */
@@ -22,14 +23,28 @@ export interface WatchReader {
   readonly roomBytes?: number;
 }
 
+/** Events of one response, encoded in pieces that do not change any more. */
+export interface LongEvents {
+  readonly count: number;
+  /** More than one if the response was to be split. They belong together: nothing else may come between them. */
+  readonly parts: readonly (readonly Piece[])[];
+}
+
 /** Where one watcher's responses go. Called only while the reader is ready. */
 export interface WatchSink {
   readonly reader: WatchReader;
+  /** Bytes of events from which on a response may be split within a revision; undefined: it may not. */
+  readonly partBytes?: number | undefined;
   /**
    * One response: all its matching events between the last one and `revision` as the watcher catches up, or those of
    * the single revision `revision` when it is live. `events` is read during the call.
    */
   deliver(revision: number, events: EventPieces): void;
+  /**
+   * {@link deliver} of very many events, made in the course of several turns: the reader may have become congested
+   * meanwhile. Without this method they are delivered as any others.
+   */
+  deliverLong?(revision: number, events: LongEvents): void;
   /** The watcher needs revisions below `compactRevision`, which are gone. Nothing follows. */
   compacted(compactRevision: number): void;
 }
@@ -58,8 +73,6 @@ export class Watcher {
   pendingCount = 0;
   #firstPending = 0;
   #pending: number[] | undefined;
-  /** The last step of the live distribution that has handed it anything. */
-  step = 0;
   /** The catch-up batch it takes part in. */
   cohort = 0;
   /** Its place in the list of the watchers of its key or range. */
@@ -77,8 +90,10 @@ export class Watcher {
     if (count === 0) this.#firstPending = index;
     else if (this.#pending !== undefined) this.#pending.push(index);
     else if (index !== this.#firstPending + count) {
-      this.#pending = Array.from({ length: count }, (_, i) => this.#firstPending + i);
-      this.#pending.push(index);
+      const pending: number[] = [];
+      for (let i = 0; i < count; i++) pending.push(this.#firstPending + i);
+      pending.push(index);
+      this.#pending = pending;
     }
     return count === 0;
   }

@@ -29,11 +29,11 @@ export interface Rejection {
 
 export interface TlsAcceptorOptions {
   readonly files: ReloadingFiles;
-  /** What may be spoken (ALPN), best first. */
+  /** Protocols that may be spoken (ALPN), best first. */
   readonly protocols: readonly string[];
   onRejected(rejection: Rejection): void;
-  /** What one that speaks HTTP/2 is told if its certificate is not taken; default: nothing. */
-  readonly farewell?: (error: string) => Uint8Array;
+  /** Bytes for a client that speaks HTTP/2 if its certificate is not taken; default: none. */
+  readonly farewell?: (error: string, isHttp2: boolean) => Uint8Array;
   /** Default: {@link HANDSHAKE_TIMEOUT_MS} and {@link HANDSHAKES_MAX}. */
   readonly handshakeTimeoutMs?: number;
   readonly handshakesMax?: number;
@@ -74,9 +74,9 @@ export class TlsAcceptor {
     const host = raw.remoteAddress;
     const socket = new TLSSocket(raw, {
       isServer: true,
-      secureContext: must(material.server, 'whoever listens by TLS has a certificate'),
+      secureContext: must(material.server, 'a TLS listener has a certificate'),
       requestCert: this.#asks,
-      // Has OpenSSL refuse those that show none; it refuses nobody else.
+      // Has OpenSSL refuse clients without a certificate; it refuses no others.
       rejectUnauthorized: this.#asks,
       ALPNCallback: ({ protocols: offered }) => protocols.find((protocol) => offered.includes(protocol)),
     });
@@ -91,7 +91,7 @@ export class TlsAcceptor {
     socket.once('secure', () => void this.#check(handshake));
   }
 
-  /** Drops who is still shaking hands. */
+  /** Drops connections in their handshake. */
   close(): void {
     for (const handshake of [...this.#handshakes]) {
       this.#end(handshake);
@@ -155,10 +155,10 @@ export class TlsAcceptor {
       error,
     });
     const { farewell } = this.#options;
-    if (certificate === undefined || farewell === undefined || socket.alpnProtocol !== 'h2') {
+    if (certificate === undefined || farewell === undefined) {
       socket.destroy();
       return;
     }
-    closeWith(socket, farewell(error));
+    closeWith(socket, farewell(error, socket.alpnProtocol === 'h2'));
   }
 }

@@ -7,7 +7,7 @@ import { closeWith } from './farewell.js';
 import type { TlsSource } from './reloading-files.js';
 import { distrustOf, shownCertificates } from './shown-certificates.js';
 
-/** Whom the other side must be. A name in other letters than ASCII's is looked for as DNS has it. */
+/** The name that the other side must have. One in other letters than ASCII's is looked for as DNS has it. */
 function asciiName(serverName: string): string {
   return /^[\0-\x7f]*$/.test(serverName) ? serverName : domainToASCII(serverName) || serverName;
 }
@@ -30,8 +30,8 @@ function problemOf(socket: TLSSocket, name: string, files: TlsSource): string | 
 
 /**
  * Shakes hands on a socket that is connected. Resolves once the other side has shown that it is `serverName`, so that
- * nothing is told to strangers; rejects, and closes the socket, if it has not. `farewell` is what one that speaks HTTP/2 is
- * told then.
+ * strangers get no data; rejects, and closes the socket, if it has not. `farewell` is then sent to it: a member of Quoin's knows
+ * HTTP/2 by its first bytes, whatever was agreed upon, and to others it is noise.
  */
 export function secure(
   socket: Socket,
@@ -58,7 +58,7 @@ export function secure(
     secured.once('secureConnect', () => {
       try {
         const problem = problemOf(secured, name, files);
-        if (problem !== undefined && farewell !== undefined && secured.alpnProtocol === 'h2') {
+        if (problem !== undefined && farewell !== undefined) {
           secured.off('error', fail).on('error', () => {});
           closeWith(secured, farewell(problem));
           reject(new Error(problem));

@@ -23,6 +23,13 @@ function payloadBytes(proposed: readonly ProposedEntry[]): number {
   return bytes;
 }
 
+/** True for an empty entry that is the first of the leader's term. */
+function opensTerm({ log, term }: RaftCore, proposed: readonly ProposedEntry[]): boolean {
+  const [first] = proposed;
+  const isEmpty = proposed.length === 1 && first!.kind === EntryKind.NORMAL && first!.data.length === 0;
+  return isEmpty && log.term(log.lastIndex()) !== term;
+}
+
 /**
  * Appends to the leader's own log; the ack to itself follows when that is durable. False if the limit on uncommitted
  * payload is reached: one batch is always allowed, however large, and an empty one at any time.
@@ -32,6 +39,7 @@ export function appendProposed(raft: RaftCore, proposed: readonly ProposedEntry[
   const total = raft.uncommittedBytes + bytes;
   if (raft.uncommittedBytes > 0 && bytes > 0 && total > raft.config.uncommittedBytesMax) return false;
   raft.uncommittedBytes = total;
+  if (!raft.config.opensTermWithEntry && opensTerm(raft, proposed)) return true;
   const term = raft.term;
   let index = raft.log.lastIndex();
   const entries: Entry[] = [];
@@ -105,7 +113,7 @@ function drop(raft: RaftCore, reason: 'not-member' | 'transferring' | 'uncommitt
   return reason;
 }
 
-/** Appends a batch and sends it to everybody; the costs beside the entries themselves are per batch. */
+/** Appends a batch and sends it to all followers; the costs beside the entries themselves are per batch. */
 export function proposeAsLeader(raft: RaftCore, proposed: readonly ProposedEntry[]): StepResult {
   // A leader that was removed leads on until that is noticed, but may not fill its log any more.
   if (raft.tracker.get(raft.id) === null) return drop(raft, 'not-member');

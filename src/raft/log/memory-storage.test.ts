@@ -70,3 +70,28 @@ test('it behaves like a plain array under random appends and compactions', () =>
     assert.deepEqual(storage.entries(low, twin.length, Infinity), twin.slice(low), shown);
   }
 });
+
+test('settled entries are read, overwritten and compacted as those of a list, seed 5', () => {
+  const prng = new Prng(5);
+  const bytes = Uint8Array.from({ length: 4096 }, () => prng.below(256));
+  const storage = new MemoryStorage();
+  let list: Entry[] = [];
+  for (let term = 1; term <= 1500; term++) {
+    const first = storage.firstIndex();
+    const kept = prng.chance(0.1) ? prng.below(list.length + 1) : list.length;
+    const added = Array.from({ length: 1 + prng.below(150) }, (_, i): Entry => {
+      const at = prng.below(4000);
+      const kind = prng.pick([EntryKind.NORMAL, EntryKind.CONF_CHANGE]);
+      return { index: first + kept + i, term, kind, data: bytes.subarray(at, at + prng.below(20)) };
+    });
+    storage.append(added);
+    list = [...list.slice(0, kept), ...added];
+    storage.settle(first + prng.below(list.length + 200));
+    const at = prng.below(list.length);
+    const some = list.slice(at, at + 140);
+    assert.deepEqual(storage.entries(first + at, first + at + some.length, Infinity), some);
+    if (prng.chance(0.1)) storage.compact(list.splice(0, at + 1).pop()!.index);
+    assert.equal(storage.term(first + at), some[0]!.term);
+    assert.equal(storage.lastIndex() + 1 - storage.firstIndex(), list.length);
+  }
+});

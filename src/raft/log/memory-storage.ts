@@ -3,10 +3,11 @@ import type { ConfState, Entry, HardState } from '../entry.js';
 import { EMPTY_CONF_STATE, EMPTY_HARD_STATE } from '../entry.js';
 import type { Snapshot } from '../message.js';
 import { entryBytes } from './entry-bytes.js';
+import { EntryRun } from './entry-run.js';
 import type { LogStorage } from './storage.js';
 
-/** Below this many dropped entries the array is not moved: a compaction costs what it frees. */
-const DROPPED_MIN = 1024;
+/** Entries in a run: enough that its own cost does not show, and far fewer than come between two garbage collections. */
+const RUN_ENTRIES = 128;
 
 /**
  * The log in memory. A server keeps its recent log here and makes it durable in a write-ahead log; the simulator and
@@ -21,9 +22,11 @@ export class MemoryStorage implements LogStorage {
   /** Index and term of the last compacted entry: the element before the first one. */
   #headIndex = 0;
   #headTerm = 0;
-  /** `#entries[#dropped]` has index `#headIndex + 1`. */
-  #entries: Entry[] = [];
-  #dropped = 0;
+  /** The entries before `#tailIndex`; the first run may begin at or before the head. */
+  #runs: EntryRun[] = [];
+  /** The entries from `#tailIndex` on. */
+  #tail: Entry[] = [];
+  #tailIndex = 1;
 
   initialState(): { readonly hardState: HardState; readonly confState: ConfState } {
     return { hardState: this.#hardState, confState: this.#confState };
@@ -34,28 +37,39 @@ export class MemoryStorage implements LogStorage {
   }
 
   lastIndex(): number {
-    return this.#headIndex + this.#entries.length - this.#dropped;
+    return this.#tailIndex + this.#tail.length - 1;
   }
 
   term(index: number): number | null {
     if (index === this.#headIndex) return this.#headTerm;
     if (index < this.#headIndex || index > this.lastIndex()) return null;
-    return this.#entries[this.#dropped + index - this.#headIndex - 1]!.term;
+    return index < this.#tailIndex ? this.#runOf(index).term(index) : this.#entry(index).term;
   }
 
   entries(low: number, high: number, bytesMax: number): readonly Entry[] {
     assert(low > this.#headIndex, 'entries asked for are compacted');
     assert(low < high && high <= this.lastIndex() + 1, 'entries asked for are not in the log');
-    const start = this.#dropped + low - this.#headIndex - 1;
-    const end = start + high - low;
-    let bytes = entryBytes(this.#entries[start]!);
-    let cut = start + 1;
-    while (cut < end) {
-      bytes += entryBytes(this.#entries[cut]!);
-      if (bytes > bytesMax) break;
-      cut++;
+    const entries: Entry[] = [];
+    let bytes = 0;
+    for (let index = low; index < high; index++) {
+      const entry = this.#entry(index);
+      bytes += entryBytes(entry);
+      if (bytes > bytesMax && index > low) break;
+      entries.push(entry);
     }
-    return this.#entries.slice(start, cut);
+    return entries;
+  }
+
+  #entry(index: number): Entry {
+    return index < this.#tailIndex ? this.#runOf(index).entry(index) : this.#tail[index - this.#tailIndex]!;
+  }
+
+  #runOf(index: number): EntryRun {
+    return this.#runs[this.#runsBefore(index)]!;
+  }
+
+  #runsBefore(index: number): number {
+    return Math.floor((index - this.#runs[0]!.firstIndex) / RUN_ENTRIES);
   }
 
   snapshot(): Snapshot | null {
@@ -85,22 +99,46 @@ export class MemoryStorage implements LogStorage {
     if (last <= this.#headIndex) return;
     const from = first > this.#headIndex ? first : this.#headIndex + 1;
     assert(from <= this.lastIndex() + 1, 'an append leaves no gap');
-    this.#entries.length = this.#dropped + from - this.#headIndex - 1;
-    for (let i = from - first; i < entries.length; i++) this.#entries.push(entries[i]!);
+    while (from < this.#tailIndex) this.#reopenLastRun();
+    this.#tail.length = from - this.#tailIndex;
+    for (let i = from - first; i < entries.length; i++) this.#tail.push(entries[i]!);
+  }
+
+  #reopenLastRun(): void {
+    const first = Math.max(this.#tailIndex - RUN_ENTRIES, this.firstIndex());
+    this.#tail = [...this.entries(first, this.#tailIndex, Infinity), ...this.#tail];
+    this.#tailIndex = first;
+    this.#runs.pop();
+  }
+
+  /** Entries up to and including `index` will seldom be read again: they become cheaper to keep, and dearer to read. */
+  settle(index: number): void {
+    const count = Math.min(index, this.lastIndex()) + 1 - this.#tailIndex;
+    if (count < RUN_ENTRIES) return;
+    let at = 0;
+    for (; at + RUN_ENTRIES <= count; at += RUN_ENTRIES) {
+      this.#runs.push(new EntryRun(this.#tail.slice(at, at + RUN_ENTRIES)));
+    }
+    this.#dropFromTail(at);
+  }
+
+  #dropFromTail(count: number): void {
+    this.#tail.splice(0, count);
+    this.#tailIndex += count;
   }
 
   /** Forgets entries up to and including `index`, which becomes the head. False if they are gone already. */
   compact(index: number): boolean {
     if (index <= this.#headIndex) return false;
     assert(index <= this.lastIndex(), 'compaction stays within the log');
-    this.#headTerm = this.#entries[this.#dropped + index - this.#headIndex - 1]!.term;
-    const drop = index - this.#headIndex;
-    this.#entries.fill(undefined as unknown as Entry, this.#dropped, this.#dropped + drop);
-    this.#dropped += drop;
+    this.#headTerm = this.term(index)!;
     this.#headIndex = index;
-    if (this.#dropped >= DROPPED_MIN && this.#dropped * 2 >= this.#entries.length) {
-      this.#entries = this.#entries.slice(this.#dropped);
-      this.#dropped = 0;
+    if (index + 1 < this.#tailIndex) {
+      this.#runs.splice(0, this.#runsBefore(index + 1));
+      this.#runs[0]!.release(index);
+    } else {
+      this.#runs = [];
+      this.#dropFromTail(index + 1 - this.#tailIndex);
     }
     return true;
   }
@@ -112,8 +150,9 @@ export class MemoryStorage implements LogStorage {
     this.#confState = snapshot.confState;
     this.#headIndex = snapshot.index;
     this.#headTerm = snapshot.term;
-    this.#entries = [];
-    this.#dropped = 0;
+    this.#runs = [];
+    this.#tail = [];
+    this.#tailIndex = snapshot.index + 1;
     return true;
   }
 

@@ -1,6 +1,8 @@
+import type { Piece } from '../../stdx/index.js';
+
 /**
- * The way to the leader for what only it knows of leases. A failure of any kind (no connection, no leader there, too
- * late) is told as undefined: whoever asks tries again for as long as its client waits.
+ * The way to the leader for its knowledge of leases. A failure of any kind (no connection, no leader there, too late)
+ * is undefined: the caller tries again for as long as its client waits.
  */
 export interface LeaseForwarder {
   /** Asks `leader` to renew leases; the answer has the seconds granted by position, 0 for a lease that is gone. */
@@ -20,8 +22,8 @@ export interface LeaseTimeToLive {
   readonly ttl: number;
   /** 0 if there is no such lease. */
   readonly grantedTtl: number;
-  /** Ascending; empty unless asked for. */
-  readonly keys: readonly Uint8Array[];
+  /** Ascending, as the fields of a LeaseTimeToLiveResponse; none unless asked for. */
+  readonly keys: readonly Piece[];
 }
 
 /** The answer to a renewal or question of another member. */

@@ -3,8 +3,9 @@ import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { MemberFixture } from '../../../tests/support/server/member-fixture.js';
 import { StateMachineFixture } from '../../../tests/support/state-machine/state-machine-fixture.js';
-import { encodeUtf8, Prng } from '../../stdx/index.js';
+import { EMPTY_BYTES, encodeUtf8, equalBytes, joinPieces, Prng } from '../../stdx/index.js';
 import {
+  encodeLeaseKeys,
   LeaseExpiry,
   LeaseGrantRequest,
   LeaseTimes,
@@ -338,11 +339,55 @@ test('a whole member ends leases, in one revision each, also after its power fai
   await passFor(fixture, 6000);
   fixture.crash();
   await fixture.start();
-  // Ten of its twenty seconds were told when they were gone; they count anew, with an election time-out on top.
+  // Ten of its twenty seconds were in a checkpoint when they were gone; they count anew, with an election time-out on
+  // top.
   await passFor(fixture, 10_500);
   assert.equal(fixture.get('c')?.value, 'v');
   await passFor(fixture, 1500);
   assert.deepEqual([fixture.get('c'), fixture.member.leases.leases()], [undefined, []]);
   assert.deepEqual(fixture.fatal, []);
   await fixture.close();
+});
+
+test('a long list of keys takes several turns, and is begun again when a compaction overtakes it', () => {
+  const f = new KeeperFixture();
+  const { store } = f.state;
+  f.lead();
+  f.grant(1n, 60);
+  const keys = Array.from({ length: 10_000 }, (_, i) => encodeUtf8(`k${String(i).padStart(5, '0')}`));
+  const put = (key: Uint8Array): void => {
+    store.begin();
+    store.put(key, 0, key.length, key, 0, 0, 1n);
+    store.end();
+  };
+  for (const key of keys) put(key);
+  const lists: Uint8Array[] = [];
+  const ask = (): void =>
+    f.keeper.timeToLive(1n, true, (answer) =>
+      lists.push('keys' in answer ? joinPieces(answer.keys) : EMPTY_BYTES),
+    );
+  ask();
+  for (const read of f.reads.splice(0)) read(undefined);
+  let turns = 0;
+  for (; lists.length === 0; turns++) assert.ok(f.clock.runDeferred());
+  assert.ok(turns > 3, `${turns} turns`);
+  assert.ok(equalBytes(lists[0]!, encodeLeaseKeys(keys)));
+  // It is begun again some times, and then made at once.
+  ask();
+  for (turns = 0; lists.length < 2; turns++) {
+    for (const read of f.reads.splice(0)) read(undefined);
+    put(keys[0]!);
+    store.compact(store.revision);
+    f.clock.runDeferred();
+    assert.ok(turns < 10, 'it comes to its end');
+  }
+  assert.ok(turns > 2, `${turns} turns`);
+  assert.ok(equalBytes(lists[1]!, lists[0]!));
+  // Nobody waits for it after a stop.
+  ask();
+  for (const read of f.reads.splice(0)) read(undefined);
+  f.keeper.stop();
+  assert.deepEqual(lists[2], EMPTY_BYTES);
+  while (f.clock.runDeferred());
+  assert.equal(lists.length, 3);
 });

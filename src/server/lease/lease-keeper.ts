@@ -2,20 +2,22 @@
  * Leases on one member: decides as the leader when they end, and brings what clients ask about them to the leader.
  *
  * A renewal is answered only after a round of heartbeats has shown that this member still leads (as for a read, thesis
- * 6.4): whoever leads afterwards gives each lease its full time again, so an answer is never a promise that a new leader
+ * 6.4): the next leader gives each lease its full time again, so an answer is never a promise that a new leader
  * breaks. Clients whose leader is lost wait for the next one as long as for a request.
  */
 import { LeaseClock, LeaseDeadlines, LeaseIds } from '../../lease/index.js';
 import type { Clock } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
-import type { LeaseGrantRequest } from '../../wire/index.js';
+import { encodeUtf8 } from '../../stdx/index.js';
+import type { Credentials, LeaseGrantRequest } from '../../wire/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
 import { REQUEST_TIMEOUT_BASE_MS } from '../limits.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { Proposals } from '../proposals.js';
+import type { EntryFormat } from '../protocol.js';
 import type { ReadContinuation } from '../read-barrier.js';
 import type { LeaseResponder, LeaseTimeToLive } from './lease-forwarder.js';
-import { LeaseNotices } from './lease-notices.js';
+import { LeaseNotices, type Proposer } from './lease-notices.js';
 import {
   type LeaseAnswers,
   type LeaseQuestion,
@@ -35,14 +37,19 @@ export interface LeaseKeeperParts {
   readonly machine: StateMachine;
   readonly clock: Clock;
   readonly proposals: Pick<Proposals, 'add'>;
+  /** Default: Quoin's own. */
+  readonly entries?: Pick<EntryFormat, 'name'>;
   /** Asks for a turn, in which what was added is proposed. */
   readonly schedule: () => void;
   readonly readBarrier: (read: ReadContinuation) => void;
-  readonly network: Pick<PeerNetwork, 'leases'>;
+  readonly network: Pick<PeerNetwork, 'leases' | 'programOf'>;
 }
 
 /** No leader. */
 const NOBODY = 0n;
+
+/** No number of changes: questions that wait are asked again after the next entry. */
+const ANY_CHANGE = -1;
 
 export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   readonly machine: StateMachine;
@@ -61,7 +68,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   #isStopped = false;
   /** Not settled. */
   readonly #questions = new Set<LeaseQuestion>();
-  /** Those of them that nobody could be asked. */
+  /** Those of them for which there was no leader to ask. */
   #parked: LeaseQuestion[] = [];
   /** Those of them that wait for an entry to be applied. */
   #waiting: LeaseQuestion[] = [];
@@ -76,10 +83,14 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
       this.#leaseClock.read(clock.now()),
     );
     this.#ids = new LeaseIds(options.memberId, clock.wallTime());
-    this.#notices = new LeaseNotices(this.deadlines, (kind, body, waiter) => {
-      proposals.add(kind, body, 0, body.length, waiter);
+    const isEtcds = (): boolean => parts.entries?.name === 'etcd';
+    const propose: Proposer = (kind, body, waiter) => {
+      // Entries of etcd's do not name the term in which they hold: they must not go on to another leader.
+      if (isEtcds()) proposals.add(kind, body, 0, body.length, waiter, rootOf(machine), this.#primaryTerm);
+      else proposals.add(kind, body, 0, body.length, waiter);
       schedule();
-    });
+    };
+    this.#notices = new LeaseNotices(this.deadlines, propose, isEtcds);
     this.#timeoutMs = REQUEST_TIMEOUT_BASE_MS + 2 * options.electionMs;
     this.#ttlMin = leaseTtlMin(options);
   }
@@ -136,12 +147,13 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     const now = this.#parts.clock.now();
     // Also where nothing asks for the time: a gap between two readings would not count.
     this.#leaseClock.read(now);
+    this.#lookForEtcds();
     this.#notices.scan();
     if (this.#questions.size === 0) return;
     const oldest = now - this.#timeoutMs;
     for (const question of this.#questions) {
       if (question.isSettled) this.#questions.delete(question);
-      else if (question.since <= oldest) this.#give(question, this.#timeoutReason());
+      else if (question.since <= oldest && !question.isUnderWay) this.#give(question, this.#timeoutReason());
     }
     this.#routeParked();
   }
@@ -164,6 +176,14 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     this.#flushSoon();
   }
 
+  defer(next: () => void): void {
+    this.#parts.clock.defer(next);
+  }
+
+  askAgain(question: LeaseQuestion): void {
+    this.#route(question);
+  }
+
   /** At the end of the turn: what many streams ask in one goes through the log as one. */
   #flushSoon(): void {
     if (this.#isFlushScheduled) return;
@@ -176,7 +196,20 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     });
   }
 
+  /** Any voter may lead without this member's knowing, and one that it has not heard from may be etcd's. */
+  #lookForEtcds(): void {
+    const { entries, network } = this.#parts;
+    if (entries?.name !== 'etcd' || network.programOf === undefined) return;
+    this.deadlines.makesCheckpoints = true;
+    for (const { id, isLearner } of this.machine.cluster.list()) {
+      const program = id === this.#options.memberId ? 'quoin' : network.programOf(id);
+      if (program === 'etcd') this.deadlines.makesCheckpoints = false;
+      if (program !== 'quoin' && !isLearner) this.deadlines.noteUntoldRenewals();
+    }
+  }
+
   #changeRole(primaryTerm: number): void {
+    this.#lookForEtcds();
     this.deadlines.demote();
     this.#primaryTerm = primaryTerm;
     this.#notices.begin(primaryTerm);
@@ -227,11 +260,14 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     if (this.#primaryTerm === 0) {
       if (question.isForwarded) this.#give(question, Reason.NOT_LEADER);
       else this.#parked.push(question);
-    } else if (question.answer(this)) {
-      this.#questions.delete(question);
-    } else {
-      this.#waiting.push(question);
+      return;
     }
+    const state = question.answer(this);
+    if (state === 'settled') this.#questions.delete(question);
+    if (state !== 'waits') return;
+    this.#waiting.push(question);
+    // It waits for the end of an entry, which is no change of a deadline.
+    if (this.#parts.machine.isBusy) this.#changesSeen = ANY_CHANGE;
   }
 
   #answerWaiting(): void {
@@ -250,7 +286,12 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
 }
 
 /** etcd's shortest time to live: one and a half election time-outs, in whole seconds. */
-function leaseTtlMin(options: LeaseKeeperOptions): number {
+export function leaseTtlMin(options: Pick<LeaseKeeperOptions, 'electionMs' | 'heartbeatMs'>): number {
   const electionTicks = Math.floor(options.electionMs / options.heartbeatMs);
   return Math.ceil((Math.floor((3 * electionTicks) / 2) * options.heartbeatMs) / 1000);
+}
+
+/** The user in whose name etcd's leaders end leases while users and roles count. */
+function rootOf({ auth }: StateMachine): Credentials | undefined {
+  return auth.enabled ? { username: encodeUtf8('root'), authRevision: auth.revision } : undefined;
 }

@@ -7,12 +7,13 @@ import { LeaseExpiry, LeaseTimes, RequestKind } from '../../wire/index.js';
 import { EXPIRIES_IN_FLIGHT_MAX, EXPIRY_KEYS_MAX, EXPIRY_LEASES_MAX, LEASE_TIMES_MAX } from '../limits.js';
 import type { Waiter } from '../waiter.js';
 
-/** Replicates a request of the member itself. */
+/** Replicates a request of the member itself, as the leader that it is. */
 export type Proposer = (kind: RequestKind, body: Uint8Array, waiter: Waiter) => void;
 
 export class LeaseNotices {
   readonly #deadlines: LeaseDeadlines;
   readonly #propose: Proposer;
+  readonly #endsOneByOne: () => boolean;
   /** The term in which this member is the primary; 0: it is not. */
   #term = 0;
   #expiriesInFlight = 0;
@@ -20,7 +21,9 @@ export class LeaseNotices {
   readonly #inFlight = new Set<bigint>();
   #renewals: bigint[] = [];
 
-  constructor(deadlines: LeaseDeadlines, propose: Proposer) {
+  /** `endsOneByOne`: an entry ends one lease, as members of etcd's know it. */
+  constructor(deadlines: LeaseDeadlines, propose: Proposer, endsOneByOne = () => false) {
+    this.#endsOneByOne = endsOneByOne;
     this.#deadlines = deadlines;
     this.#propose = propose;
   }
@@ -66,11 +69,16 @@ export class LeaseNotices {
 
   #expire(ended: readonly Lease[]): void {
     const ids = ended.map(({ id }) => id);
+    const entries = this.#endsOneByOne() ? ids.map((id) => [id]) : [ids];
+    let left = entries.length;
     this.#expiriesInFlight++;
-    this.#send(RequestKind.LEASE_EXPIRE, LeaseExpiry.toBytes({ term: this.#term, ids }), () => {
-      this.#expiriesInFlight--;
-      this.scan();
-    });
+    for (const ofEntry of entries) {
+      this.#send(RequestKind.LEASE_EXPIRE, LeaseExpiry.toBytes({ term: this.#term, ids: ofEntry }), () => {
+        if (--left > 0) return;
+        this.#expiriesInFlight--;
+        this.scan();
+      });
+    }
   }
 
   #checkpoint(leases: readonly Lease[]): void {

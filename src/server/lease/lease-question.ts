@@ -1,6 +1,6 @@
 /** Requests about leases that only the leader can answer, on their way to it. */
-import type { LeaseDeadlines } from '../../lease/index.js';
-import { keysOfLease, type StateMachine } from '../../state-machine/index.js';
+import type { Lease, LeaseDeadlines } from '../../lease/index.js';
+import { atOnce, listLeaseKeys, type StateMachine } from '../../state-machine/index.js';
 import type { Refusal } from '../../wire/index.js';
 import type { LeaseForwarder, LeaseTimeToLive } from './lease-forwarder.js';
 
@@ -12,7 +12,17 @@ export interface LeaseAnswers {
   checkpointRenewal(id: bigint): void;
   /** Revokes leases that have ended: a request waits for that. */
   revokeSoon(): void;
+  /** Lets others have their turn first. */
+  defer(next: () => void): void;
+  /** Begins with a question anew, perhaps with another leader. */
+  askAgain(question: LeaseQuestion): void;
 }
+
+/** `waits`: something must be applied first, and it is asked again then. `under-way`: it will settle itself. */
+export type AnswerState = 'settled' | 'waits' | 'under-way';
+
+/** Lists of keys that compactions overtake, before one is made in one turn. */
+const SLICED_LISTS_MAX = 3;
 
 export interface LeaseQuestion {
   /** When it was asked, on the member's clock. */
@@ -21,8 +31,10 @@ export interface LeaseQuestion {
   readonly isForwarded: boolean;
   /** Has been answered or given up. */
   readonly isSettled: boolean;
-  /** Answers on the leader. False if something must be applied first: it is asked again then. */
-  answer(leader: LeaseAnswers): boolean;
+  /** The leader has all it needs, and takes its time. */
+  readonly isUnderWay: boolean;
+  /** Answers on the leader. */
+  answer(leader: LeaseAnswers): AnswerState;
   /** Sends it to the leader; `failed` is called if no answer came. */
   forward(forwarder: LeaseForwarder, leader: bigint, failed: () => void): void;
   fail(refusal: Refusal): void;
@@ -36,6 +48,7 @@ export class RenewalQuestion implements LeaseQuestion {
   readonly since: number;
   readonly isForwarded: boolean;
   isSettled = false;
+  readonly isUnderWay = false;
   readonly #ids: readonly bigint[];
   readonly #ttls: number[] = [];
   /** Positions without an answer yet. */
@@ -50,7 +63,7 @@ export class RenewalQuestion implements LeaseQuestion {
     this.#open = ids.map((_id, at) => at);
   }
 
-  answer(leader: LeaseAnswers): boolean {
+  answer(leader: LeaseAnswers): AnswerState {
     const open = this.#open;
     const stillOpen: number[] = [];
     for (const at of open) {
@@ -63,9 +76,9 @@ export class RenewalQuestion implements LeaseQuestion {
       else if (status === 'ended') leader.revokeSoon();
     }
     this.#open = stillOpen;
-    if (stillOpen.length > 0) return false;
+    if (stillOpen.length > 0) return 'waits';
     this.#settle(this.#ttls);
-    return true;
+    return 'settled';
   }
 
   forward(forwarder: LeaseForwarder, leader: bigint, failed: () => void): void {
@@ -94,6 +107,8 @@ export class TimeToLiveQuestion implements LeaseQuestion {
   readonly since: number;
   readonly isForwarded: boolean;
   isSettled = false;
+  isUnderWay = false;
+  #listsBegun = 0;
   readonly #id: bigint;
   readonly #withKeys: boolean;
   readonly #done: TimeToLiveContinuation;
@@ -112,19 +127,39 @@ export class TimeToLiveQuestion implements LeaseQuestion {
     this.#done = done;
   }
 
-  answer(leader: LeaseAnswers): boolean {
+  answer(leader: LeaseAnswers): AnswerState {
     const { machine, deadlines } = leader;
+    // An entry that takes several slices may have deleted some of the keys.
+    if (this.#withKeys && machine.isBusy) return 'waits';
     const lease = machine.lessor.get(this.#id);
     if (lease === undefined) {
       this.#settle(NO_LEASE);
-      return true;
+      return 'settled';
     }
-    this.#settle({
-      ttl: Math.trunc(deadlines.remainingMs(lease) / 1000),
-      grantedTtl: lease.ttl,
-      keys: this.#withKeys ? keysOfLease(machine.store, lease) : [],
-    });
-    return true;
+    const ttl = Math.trunc(deadlines.remainingMs(lease) / 1000);
+    const answer = { ttl, grantedTtl: lease.ttl, keys: [] };
+    if (!this.#withKeys) this.#settle(answer);
+    else this.#list(leader, lease, answer);
+    return this.isSettled ? 'settled' : 'under-way';
+  }
+
+  /** Adds the keys in slices. */
+  #list(leader: LeaseAnswers, lease: Lease, answer: LeaseTimeToLive): void {
+    const { machine } = leader;
+    const work = listLeaseKeys(machine.store, machine.lessor, lease);
+    if (++this.#listsBegun > SLICED_LISTS_MAX) {
+      this.#settle({ ...answer, keys: atOnce(work)! });
+      return;
+    }
+    const goOn = (): void => {
+      if (this.isSettled) return;
+      const step = work.next();
+      this.isUnderWay = step.done !== true;
+      if (step.done !== true) leader.defer(goOn);
+      else if (step.value === undefined) leader.askAgain(this);
+      else this.#settle({ ...answer, keys: step.value });
+    };
+    goOn();
   }
 
   forward(forwarder: LeaseForwarder, leader: bigint, failed: () => void): void {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ConfState, EMPTY_CONF_STATE, type Entry, EntryKind, MemoryStorage } from '../../raft/index.js';
 import type { SnapshotMarker } from '../../storage/index.js';
-import { FOLLOWER_LOG_BYTES_MAX, LOG_BYTES_MAX } from '../limits.js';
+import { FOLLOWER_LOG_BYTES_MAX, FOLLOWER_LOG_SHARE_MAX, LOG_BYTES_MAX } from '../limits.js';
 import { LogRetention } from './log-retention.js';
 
 const ALONE: ConfState = { ...EMPTY_CONF_STATE, voters: [1n] };
@@ -35,8 +35,15 @@ function setUp(last: number) {
     },
   };
   const options = { snapshotCount: 100, snapshotCatchupEntries: 30 };
-  const followers = { have: Number.POSITIVE_INFINITY };
-  const retention = new LogRetention(log, wal, options, () => followers.have);
+  const followers = { have: Number.POSITIVE_INFINITY, stateBytes: 0 };
+  const retention = new LogRetention(
+    log,
+    wal,
+    options,
+    () => followers.have,
+    () => {},
+    () => followers.stateBytes,
+  );
   const durable = (index: number, confState = ALONE): void =>
     retention.noteDurable({ index, term: 1, confState });
   return { log, calls, done, retention, durable, followers };
@@ -138,6 +145,12 @@ test('what a follower within reach lacks is kept, up to a bound', () => {
   }
   large.durable(100, THREE);
   assert.equal(large.log.firstIndex(), 61, 'forty entries are what the bound allows');
+  large.followers.stateBytes = (1.5 * FOLLOWER_LOG_BYTES_MAX) / FOLLOWER_LOG_SHARE_MAX;
+  for (let index = 101; index <= 200; index++) {
+    large.retention.noteApplied([{ index, term: 1, kind: EntryKind.NORMAL, data: shared }]);
+  }
+  large.durable(200, THREE);
+  assert.equal(large.log.firstIndex(), 141, 'of a large state more');
 });
 
 test('what a follower lacks is kept for as long as the bound allows, however much came before it', () => {

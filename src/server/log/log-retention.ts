@@ -4,7 +4,7 @@
  */
 import type { Entry, MemoryStorage } from '../../raft/index.js';
 import type { SnapshotMarker, Wal } from '../../storage/index.js';
-import { FOLLOWER_LOG_BYTES_MAX, LOG_BYTES_MAX } from '../limits.js';
+import { FOLLOWER_LOG_BYTES_MAX, FOLLOWER_LOG_SHARE_MAX, LOG_BYTES_MAX } from '../limits.js';
 
 /** Bytes between two milestones: how exactly the memory that entries take is known. */
 const MILE_BYTES = 64 * 1024;
@@ -19,6 +19,7 @@ export class LogRetention {
   readonly #wal: Pick<Wal, 'saveSnapshotMarker' | 'releaseTo'>;
   readonly #options: RetentionOptions;
   readonly #followersHave: () => number;
+  readonly #stateBytes: () => number;
   readonly #onCut: (index: number, compactIndex: number) => void;
   /** Bytes of entries applied since the last cut. */
   #bytes = 0;
@@ -32,7 +33,8 @@ export class LogRetention {
 
   /**
    * `followersHave` is the index up to which each follower within reach has the log; Infinity if there is none. `onCut`: a
-   * restart needs nothing up to `index` any more, and memory holds nothing up to `compactIndex`.
+   * restart needs nothing up to `index` any more, and memory holds nothing up to `compactIndex`. `stateBytes` is the size of
+   * the state that a follower may be sent.
    */
   constructor(
     log: MemoryStorage,
@@ -40,7 +42,9 @@ export class LogRetention {
     options: RetentionOptions,
     followersHave: () => number,
     onCut: (index: number, compactIndex: number) => void = () => {},
+    stateBytes: () => number = () => 0,
   ) {
+    this.#stateBytes = stateBytes;
     this.#onCut = onCut;
     this.#log = log;
     this.#wal = wal;
@@ -61,6 +65,7 @@ export class LogRetention {
     this.#bytes += bytes;
     this.#totalBytes += bytes;
     const milestone = { index: entries[entries.length - 1]!.index, totalBytes: this.#totalBytes };
+    this.#log.settle(milestone.index);
     if (this.#milestones.length > 1 && this.#totalBytes - this.#lastMileBytes < MILE_BYTES) {
       this.#milestones[this.#milestones.length - 1] = milestone;
     } else {
@@ -117,9 +122,8 @@ export class LogRetention {
     const wanted = index - this.#options.snapshotCatchupEntries;
     const cut = Math.min(index, Math.max(wanted, this.#firstCutWithin(LOG_BYTES_MAX)));
     const lacking = this.#followersHave();
-    return lacking < cut
-      ? Math.min(cut, Math.max(lacking, this.#firstCutWithin(FOLLOWER_LOG_BYTES_MAX)))
-      : cut;
+    const followerBytes = Math.max(FOLLOWER_LOG_BYTES_MAX, this.#stateBytes() * FOLLOWER_LOG_SHARE_MAX);
+    return lacking < cut ? Math.min(cut, Math.max(lacking, this.#firstCutWithin(followerBytes))) : cut;
   }
 
   /** The lowest known index behind which there are no more than so many bytes. */

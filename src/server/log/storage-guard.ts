@@ -1,9 +1,11 @@
-/** Watches over this member's storage, and tells the cluster by an alarm when something is wrong with it. */
+/** Watches over this member's storage, and raises an alarm in the cluster when something is wrong with it. */
 import type { Backend } from '../../mvcc/index.js';
 import { bytesText, type Clock, type LogSink } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
-import { AlarmAction, AlarmRequest, AlarmType, RequestKind } from '../../wire/index.js';
+import { AlarmAction, AlarmRequest, AlarmType, RequestKind, StateHash } from '../../wire/index.js';
+import type { PeerNetwork } from '../peer-network.js';
 import type { Proposals } from '../proposals.js';
+import type { EntryFormat } from '../protocol.js';
 import { Quota } from '../upkeep/quota.js';
 import { StateComparison } from '../upkeep/state-comparison.js';
 
@@ -20,6 +22,9 @@ export interface StorageGuardParts {
   readonly sink: LogSink;
   readonly clock: Clock;
   readonly proposals: Pick<Proposals, 'add'>;
+  readonly network?: Pick<PeerNetwork, 'questions'>;
+  /** Default: Quoin's own. */
+  readonly entries?: Pick<EntryFormat, 'name'>;
   /** Asks for a turn, in which what was added is proposed. */
   readonly schedule: () => void;
 }
@@ -29,8 +34,8 @@ export class StorageGuard {
   readonly comparison: StateComparison;
   readonly #memberId: bigint;
   readonly #parts: StorageGuardParts;
-  /** Callers that wait for an alarm on its way through the log; by kind. */
-  readonly #raising = new Map<number, (() => void)[]>();
+  /** Callers that wait for an alarm on its way through the log; by member and kind. */
+  readonly #raising = new Map<string, (() => void)[]>();
 
   constructor(options: StorageGuardOptions, parts: StorageGuardParts) {
     this.#memberId = options.memberId;
@@ -41,41 +46,56 @@ export class StorageGuard {
       machine,
       clock,
       intervalMs: options.stateComparisonMs,
-      propose: (body) => {
+      announce: (own) => {
+        if (parts.entries?.name === 'etcd') return this.#compareWithPeers(own);
+        const body = StateHash.toBytes(own);
         proposals.add(RequestKind.STATE_HASH, body, 0, body.length, undefined);
         schedule();
       },
-      onDifference: (leader, own) => this.#raiseCorrupt({ leader, own }),
+      onDifference: (leader, own) => this.#raiseCorrupt(this.#memberId, { leader, own }),
     });
   }
 
-  /** A request did not fit. Calls back once every member knows, or could not be told. */
+  /** Members of etcd's are asked for their hashes: their log has none. */
+  #compareWithPeers(own: StateHash): void {
+    const { machine, network } = this.#parts;
+    for (const { id } of machine.cluster.list()) {
+      if (id === this.#memberId) continue;
+      network?.questions?.hashKv(id, own.revision, (peers) => {
+        if (peers === undefined || peers.compactRevision !== own.compactRevision) return;
+        if (peers.hash !== own.hash) this.#raiseCorrupt(id, { member: id, hash: peers.hash, own });
+      });
+    }
+  }
+
+  /** A request did not fit. Calls back once every member knows, or could not be reached. */
   raiseNoSpace(done: () => void): void {
-    this.#raise(AlarmType.NOSPACE, done, () => {
+    this.#raise(this.#memberId, AlarmType.NOSPACE, done, () => {
       const fields = { 'quota-size-bytes': this.quota.bytes, 'quota-size': bytesText(this.quota.bytes) };
       this.#parts.sink.log('warn', 'message exceeded backend quota; raising alarm', fields);
     });
   }
 
-  #raiseCorrupt(hashes: object): void {
+  #raiseCorrupt(memberId: bigint, hashes: object): void {
     const announce = (): void =>
       this.#parts.sink.log('error', "state differs from the leader's; raising alarm", { ...hashes });
-    this.#raise(AlarmType.CORRUPT, () => {}, announce);
+    this.#raise(memberId, AlarmType.CORRUPT, () => {}, announce);
   }
 
-  #raise(alarm: number, done: () => void, announce: () => void): void {
+  #raise(memberId: bigint, alarm: number, done: () => void, announce: () => void): void {
     const { machine, proposals, schedule } = this.#parts;
-    if (machine.alarms.has(this.#memberId, alarm)) return done();
-    const waiting = this.#raising.get(alarm);
+    if (machine.alarms.has(memberId, alarm)) return done();
+    const key = `${memberId} ${alarm}`;
+    const waiting = this.#raising.get(key);
     if (waiting !== undefined) return void waiting.push(done);
-    this.#raising.set(alarm, [done]);
+    this.#raising.set(key, [done]);
     announce();
     const settle = (): void => {
-      const dones = this.#raising.get(alarm) ?? [];
-      this.#raising.delete(alarm);
+      const dones = this.#raising.get(key) ?? [];
+      this.#raising.delete(key);
       for (const each of dones) each();
     };
-    const request = { action: AlarmAction.ACTIVATE, memberId: this.#memberId, alarm };
+    const request = { action: AlarmAction.ACTIVATE, memberId, alarm };
     const body = AlarmRequest.toBytes(request);
     proposals.add(RequestKind.ALARM, body, 0, body.length, {
       reply: settle,

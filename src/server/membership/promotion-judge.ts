@@ -1,6 +1,7 @@
 /**
- * Only the leader knows how far a learner is. A follower proposes a promotion like any other change, and the leader writes
- * its verdict into the entry when it takes it: so the answer comes back through the log, whoever was asked.
+ * Only the leader knows how far a learner is. A follower proposes a promotion like any other change, and the leader
+ * writes its verdict into the entry when it takes it: so the answer comes back through the log, whichever member was
+ * asked.
  */
 import { mayPromote } from '../../membership/index.js';
 import {
@@ -12,7 +13,7 @@ import {
 } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
-import { MemberChange, MemberChangeVerdict } from '../../wire/index.js';
+import { MemberChange, MemberChangeVerdict, Reason, type Refusal } from '../../wire/index.js';
 
 /** A learner may vote when it has this part of the leader's log (etcd's readyPercent). */
 const LEARNER_READY_SHARE = 0.9;
@@ -29,6 +30,18 @@ export class PromotionJudge {
     this.#node = node;
     this.#machine = machine;
     this.#isStrict = isStrict;
+  }
+
+  /** Why this member, which leads, would not promote the learner now. */
+  refusalOf(id: bigint): Refusal | undefined {
+    switch (this.#verdictOn(id)) {
+      case MemberChangeVerdict.LEARNER_NOT_READY:
+        return Reason.LEARNER_NOT_READY;
+      case MemberChangeVerdict.NOT_ENOUGH_STARTED:
+        return Reason.NOT_ENOUGH_STARTED;
+      default:
+        return undefined;
+    }
   }
 
   /** The entries as this member takes them: if it leads, with its verdict on each promotion among them. */
@@ -61,7 +74,7 @@ export class PromotionJudge {
     }
   }
 
-  /** A member that is unknown or votes already is told so when the entry is applied. */
+  /** A member that is unknown or votes already gets that answer when the entry is applied. */
   #verdictOn(id: bigint): MemberChangeVerdict {
     const { progress } = this.#node.status();
     const learner = progress.find((one) => one.id === id);

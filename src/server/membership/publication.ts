@@ -1,6 +1,6 @@
 /**
- * A member that starts tells the cluster its name and client URLs, through the log. When it has applied that, it knows
- * all that was committed before it started, and serves.
+ * A member that starts announces its name and client URLs to the cluster, through the log. When it has applied that, it
+ * knows all that was committed before it started, and serves.
  */
 import { MemberAttributes, RequestKind } from '../../wire/index.js';
 import type { Proposals } from '../proposals.js';
@@ -11,10 +11,15 @@ export class Publication {
   #isDone = false;
   #isGivenUp = false;
   #isUnderWay = false;
+  /** The cluster had heard of the member before, when it began. */
+  #wasKnown = false;
   #onDone: (() => void) | undefined;
+  readonly #isKnown: () => boolean;
 
-  constructor(proposals: Proposals, attributes: MemberAttributes) {
+  /** `isKnown`: the state has an announcement of this member's id. */
+  constructor(proposals: Proposals, attributes: MemberAttributes, isKnown: () => boolean) {
     this.#proposals = proposals;
+    this.#isKnown = isKnown;
     this.#attributes = MemberAttributes.toBytes(attributes);
   }
 
@@ -33,18 +38,26 @@ export class Publication {
   begin(): void {
     if (this.#isDone || this.#isUnderWay || this.#isGivenUp) return;
     this.#isUnderWay = true;
+    this.#wasKnown ||= this.#isKnown();
     const { length } = this.#attributes;
     this.#proposals.add(RequestKind.MEMBER_ATTRIBUTES, this.#attributes, 0, length, {
-      reply: () => {
-        this.#isDone = true;
-        this.#onDone?.();
-        this.#onDone = undefined;
-      },
+      reply: () => this.#end(),
       finish: () => {
         this.#isUnderWay = false;
         this.begin();
       },
     });
+  }
+
+  /** A state took the place of this member's own: the announcement may be in it, and will not be applied then. */
+  noteInstalled(): void {
+    if (this.#isUnderWay && !this.#wasKnown && this.#isKnown()) this.#end();
+  }
+
+  #end(): void {
+    this.#isDone = true;
+    this.#onDone?.();
+    this.#onDone = undefined;
   }
 
   /** The member stops: it need not become ready any more. */

@@ -22,6 +22,7 @@ import {
   RECONFIGURATION_RETRY_MS,
   RECONFIGURATIONS_MAX,
 } from '../limits.js';
+import { QuoinEntries } from '../log/quoin-entries.js';
 import { MemberCounters } from '../member-counters.js';
 import { NO_NETWORK } from '../peer-network.js';
 import { Proposals } from '../proposals.js';
@@ -87,7 +88,9 @@ class Setting {
         clock: this.clock,
         sha1,
         counters: new MemberCounters(),
+        entries: new QuoinEntries(),
         sink: { log: (level, message) => void this.lines.push(`${level}: ${message}`) },
+        readBarrier: (read) => read(undefined),
         schedule: () => void this.scheduled++,
         successor: () => this.successor,
       },
@@ -99,12 +102,12 @@ class Setting {
     this.state.cluster.add(member);
   }
 
-  /** Notes what came of a request, under a name. */
+  /** Notes the outcome of a request, under a name. */
   note(name: string): (refusal: Refusal | undefined) => void {
     return (refusal) => void this.outcomes.push(`${name}: ${refusal?.message ?? 'done'}`);
   }
 
-  /** What is proposed now, as the leader takes it. */
+  /** The present proposals, as the leader takes them. */
   taken(): readonly ProposedEntry[] {
     return this.reconfiguration.judge(this.proposals.takeBatch());
   }

@@ -3,9 +3,9 @@
  * by what this member sees now (`--strict-reconfig-check`); whether a change is possible at all is decided when it is
  * applied, the same on every member (`state-machine/apply-conf-change.ts`).
  *
- * Raft passes over a conf change while another is not applied yet, and one that is forwarded may get lost. So this member
- * makes one at a time, and again if nothing comes of it: an id is added, promoted and removed once, and a second entry that
- * says the same is refused with nobody waiting.
+ * Raft passes over a conf change while another is not applied yet, and one that is forwarded may get lost. So this
+ * member makes one at a time, and again if nothing comes of it: an id is added, promoted and removed once, and a second
+ * entry that says the same is refused without a waiting caller.
  */
 import {
   type Member as ClusterMember,
@@ -21,7 +21,6 @@ import type { Clock, LogSink, Timer } from '../../platform/index.js';
 import {
   type ConfChange,
   type ConfChangeStep,
-  encodeConfChange,
   type Message,
   NOBODY,
   type NodeId,
@@ -38,14 +37,16 @@ import {
   RECONFIGURATIONS_MAX,
 } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
-import type { PeerNetwork } from '../peer-network.js';
+import type { PeerNetwork, PromotionOutcome } from '../peer-network.js';
 import type { Proposals } from '../proposals.js';
+import type { EntryFormat, ProposalWording } from '../protocol.js';
+import type { ReadContinuation } from '../read-barrier.js';
 import { PromotionJudge } from './promotion-judge.js';
 
 export interface ReconfigurationOptions {
   readonly clusterId: bigint;
   readonly memberId: bigint;
-  /** Whether to refuse what would cost the cluster its quorum. */
+  /** Refuses changes that would cost the cluster its quorum. */
   readonly strictReconfigCheck: boolean;
   /** Learners that may be there at a time. */
   readonly maxLearners: number;
@@ -60,6 +61,10 @@ export interface ReconfigurationParts {
   readonly sha1: Sha1;
   readonly sink: LogSink;
   readonly counters: MemberCounters;
+  readonly entries: EntryFormat;
+  readonly words?: ProposalWording | undefined;
+  /** Calls back when this member has applied all that is committed now. */
+  readBarrier(read: ReadContinuation): void;
   /** Has what was proposed be taken up soon. */
   schedule(): void;
   /** The best successor of this member, if it leads; NOBODY if there is none. */
@@ -83,7 +88,7 @@ const STRICT_REFUSALS: Readonly<Record<StrictProblem, Refusal>> = {
   unhealthy: Reason.UNHEALTHY,
 };
 
-/** How etcd's log words it. */
+/** The explanations in etcd's log. */
 const STRICT_EXPLANATIONS: Readonly<Record<StrictProblem, string>> = {
   'not-enough-started': 'not enough healthy members',
   unhealthy: 'local member has not been connected to all peers, reconfigure breaks active quorum',
@@ -104,7 +109,7 @@ export class Reconfiguration {
     this.#judge = new PromotionJudge(parts.node, parts.machine, options.strictReconfigCheck);
   }
 
-  /** Adds a member; `done` is told who it is. */
+  /** Adds a member; `done` gets it. */
   add(
     peerUrls: readonly string[],
     isLearner: boolean,
@@ -134,19 +139,48 @@ export class Reconfiguration {
     });
   }
 
-  /** Gives a member other peer URLs, as they are: etcd looks at nothing but whether somebody else has one of them. */
+  /** Gives a member other peer URLs, as they are: etcd looks at nothing but whether another member has one of them. */
   update(id: bigint, peerUrls: readonly string[], done: ReconfigurationContinuation): void {
     this.#order({
       what: 'update',
       step: { type: 'update', nodeId: id },
-      context: { id, peerUrls },
+      context: { id, peerUrls, isLearner: this.#parts.machine.cluster.get(id)?.isLearner === true },
       check: () => undefined,
       done,
     });
   }
 
   /** Makes a voter of a learner that has caught up. */
-  promote(id: bigint, done: ReconfigurationContinuation): void {
+  promote(id: bigint, done: ReconfigurationContinuation, token?: string): void {
+    if (this.#parts.entries.name === 'etcd') this.#promoteAsLeader(id, done, token);
+    else this.#promote(id, done);
+  }
+
+  /** {@link promote} for another member: `done` gets nothing if this one does not lead. */
+  promoteForPeer(id: bigint, done: (outcome: PromotionOutcome | undefined) => void): void {
+    if (this.#parts.node.role !== 'leader') return done(undefined);
+    this.#promoteAsLeader(id, (refusal) => done({ refusal }));
+  }
+
+  /** An entry of etcd's carries no verdict: the leader gives it before it proposes. */
+  #promoteAsLeader(id: bigint, done: ReconfigurationContinuation, token?: string): void {
+    const { node, network, readBarrier } = this.#parts;
+    if (node.role === 'leader') {
+      const refusal = this.#judge.refusalOf(id);
+      if (refusal === undefined) return this.#promote(id, done);
+      this.#countPromotion(refusal);
+      return done(refusal);
+    }
+    if (node.leader === NOBODY || network.questions === undefined) return done(Reason.NO_LEADER);
+    network.questions.promote(node.leader, id, token, (outcome) => {
+      if (outcome === undefined) return done(Reason.TIMEOUT);
+      if (outcome.refusal !== undefined) return done(outcome.refusal);
+      // The answer to the client lists the members as this one knows them.
+      readBarrier(done);
+    });
+  }
+
+  #promote(id: bigint, done: ReconfigurationContinuation): void {
     this.#order({
       what: 'promote',
       step: { type: 'add-voter', nodeId: id },
@@ -171,16 +205,18 @@ export class Reconfiguration {
 
   /**
    * The proposals as a leader takes them from this member: with its verdict on promotions. A change may wait among the
-   * proposals when nobody waits for it any more.
+   * proposals when its caller has given up.
    */
-  judge(entries: readonly ProposedEntry[]): readonly ProposedEntry[] {
-    return this.#judge.judge(entries);
+  judge(entries: readonly ProposedEntry[], proposer = this.#options.memberId): readonly ProposedEntry[] {
+    const worded = this.#parts.words?.fit(entries, proposer);
+    if (worded !== undefined) return worded;
+    return this.#parts.entries.name === 'etcd' ? entries : this.#judge.judge(entries);
   }
 
   /** {@link judge} for what a follower has forwarded. */
   judgeForwarded(message: Message): Message {
     if (message.kind !== 'propose') return message;
-    const entries = this.#judge.judge(message.entries);
+    const entries = this.judge(message.entries, message.from);
     return entries === message.entries ? message : { ...message, entries };
   }
 
@@ -254,11 +290,9 @@ export class Reconfiguration {
   }
 
   #attempt(order: Order): void {
-    const { proposals, clock } = this.#parts;
-    const propose = (requestId: number): Uint8Array => {
-      const context = MemberChange.toBytes(MemberChange.create({ ...order.context, requestId }));
-      return encodeConfChange({ transition: 'auto', changes: [order.step], context }, true);
-    };
+    const { proposals, clock, entries } = this.#parts;
+    const propose = (requestId: number): Uint8Array =>
+      entries.encodeChange(order.step, MemberChange.create({ ...order.context, requestId }));
     proposals.addConfChange(propose, {
       reply: () => this.#settle(order, undefined),
       finish: (code, message) => this.#settle(order, { code, message }),
@@ -267,7 +301,7 @@ export class Reconfiguration {
       },
     });
     this.#parts.schedule();
-    // An update that comes a second time could undo one that somebody else made in between.
+    // An update that comes a second time could undo one that another caller made in between.
     if (order.what === 'update') return;
     this.#retry = clock.setTimer(RECONFIGURATION_RETRY_MS, () => {
       if (!order.isSettled) this.#attempt(order);

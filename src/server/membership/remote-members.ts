@@ -1,17 +1,19 @@
 /**
- * The members of a running cluster: `GET /members` on their peer ports, in etcd's JSON. A joiner learns from it
- * who it is; a member of a new cluster, that it has not been started before.
+ * The members of a running cluster: `GET /members` on their peer ports, in etcd's JSON. A joiner learns its own id from
+ * it; a member of a new cluster, that it has not been started before.
  */
 import type { Member as ClusterMember } from '../../membership/index.js';
 import type { HttpClient, LogSink } from '../../platform/index.js';
 
 export interface RemoteCluster {
+  /** The member that answered. */
+  readonly peerUrl: string;
   readonly clusterId: bigint;
   /** By ascending id. */
   readonly members: readonly ClusterMember[];
 }
 
-/** Asks one URL after the other and takes the first good answer; undefined if nobody has one. */
+/** Asks one URL after the other and takes the first good answer; undefined if there is none. */
 export async function fetchRemoteCluster(
   peerUrls: readonly string[],
   http: HttpClient | undefined,
@@ -26,7 +28,7 @@ export async function fetchRemoteCluster(
       if (answer.status !== 200) throw new Error(`status ${answer.status}`);
       const members = parseMembers(answer.body);
       if (members.length === 0) throw new Error('there are no members yet');
-      return { clusterId: parseId(answer.header('x-etcd-cluster-id')), members };
+      return { peerUrl: url, clusterId: parseId(answer.header('x-etcd-cluster-id')), members };
     } catch (error) {
       log?.log('warn', 'failed to get cluster response', { address, error: (error as Error).message });
     }

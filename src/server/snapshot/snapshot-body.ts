@@ -1,10 +1,11 @@
-/** Reads a backend's view as the stream of `snapshot-format.ts`, a little at each call, so that nobody else waits. */
+/** Reads a backend's view as the stream of `snapshot-format.ts`, a little at each call, so that other work goes on. */
 import { type BackendSnapshot, TABLES } from '../../mvcc/index.js';
 import type { Clock } from '../../platform/index.js';
 import { isIdentityRecord } from '../../state-machine/index.js';
 import { ByteWriter, copyOf, EMPTY_BYTES } from '../../stdx/index.js';
 import { SNAPSHOT_CHUNK_BYTES, SNAPSHOT_SLICE_RECORDS } from '../limits.js';
 import type { SnapshotReader } from '../peer-network.js';
+import { PacedChunks } from './paced-chunks.js';
 import {
   beginFrame,
   endFrame,
@@ -22,8 +23,7 @@ const RECORD_OVERHEAD_BYTES = 16;
 export class SnapshotBody implements SnapshotReader {
   readonly #view: BackendSnapshot;
   readonly #header: SnapshotHeader;
-  readonly #clock: Clock;
-  readonly #pace: Pick<SnapshotPace, 'pauseAfter'>;
+  readonly #chunks: PacedChunks;
   /** The frame at hand, which the next one overwrites. */
   readonly #out = new ByteWriter(SNAPSHOT_CHUNK_BYTES);
   #checksum = 0;
@@ -34,11 +34,6 @@ export class SnapshotBody implements SnapshotReader {
   #bytes = 0;
   #isEnded = false;
   #closed = false;
-  /** The frame in `#out`, and how much of it has been handed out. */
-  #frame: Uint8Array = EMPTY_BYTES;
-  #frameAt = 0;
-  /** Of the chunk that was handed out last. */
-  #chunkBytes = 0;
 
   /** Takes `view` over. */
   constructor(
@@ -49,8 +44,7 @@ export class SnapshotBody implements SnapshotReader {
   ) {
     this.#view = view;
     this.#header = header;
-    this.#clock = clock;
-    this.#pace = pace;
+    this.#chunks = new PacedChunks(clock, pace, () => this.#nextFrame());
   }
 
   /** Records and bytes read so far. */
@@ -63,19 +57,7 @@ export class SnapshotBody implements SnapshotReader {
   }
 
   next(): Promise<Uint8Array | undefined> {
-    return new Promise((resolve, reject) => {
-      const read = (): void => {
-        try {
-          resolve(this.#next());
-        } catch (error) {
-          reject(error as Error);
-        }
-      };
-      const pauseMs = this.#pace.pauseAfter(this.#chunkBytes);
-      // A turn of its own for each slice, however fast the chunks are asked for.
-      if (pauseMs < 1) this.#clock.defer(read);
-      else this.#clock.setTimer(pauseMs, read);
-    });
+    return this.#chunks.next();
   }
 
   close(): void {
@@ -84,20 +66,9 @@ export class SnapshotBody implements SnapshotReader {
     this.#view.close();
   }
 
-  #next(): Uint8Array | undefined {
-    if (this.#frameAt === this.#frame.length) {
-      if (this.#isEnded) return undefined;
-      if (this.#closed) throw new Error('the snapshot was closed before its end');
-      this.#fill();
-    }
-    const end = Math.min(this.#frameAt + SNAPSHOT_CHUNK_BYTES, this.#frame.length);
-    const chunk = this.#frame.subarray(this.#frameAt, end);
-    this.#frameAt = end;
-    this.#chunkBytes = chunk.length;
-    return chunk;
-  }
-
-  #fill(): void {
+  #nextFrame(): Uint8Array | undefined {
+    if (this.#isEnded) return undefined;
+    if (this.#closed) throw new Error('the snapshot was closed before its end');
     const out = this.#out;
     beginFrame(out);
     if (this.#table < 0) {
@@ -109,9 +80,8 @@ export class SnapshotBody implements SnapshotReader {
       this.#isEnded = true;
     }
     this.#checksum = endFrame(out, this.#checksum);
-    this.#frame = out.buf.subarray(0, out.len);
-    this.#frameAt = 0;
     this.#bytes += out.len;
+    return out.buf.subarray(0, out.len);
   }
 
   /** Fills a frame with records; false, and an empty frame, if there are none left. */

@@ -1,14 +1,16 @@
-/** States on their way from and to other members: what a member has to do with them. */
+/** A member's part in states on their way from and to others. */
 import type { RaftEvent, Snapshot, SnapshotMessage } from '../../raft/index.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { MemberParts } from '../member-parts.js';
 import { isWithinReach, type PeerNetwork, type SnapshotWriter } from '../peer-network.js';
+import type { SnapshotFormat } from '../protocol.js';
 import { SnapshotReceiver } from './snapshot-receiver.js';
 import { SnapshotSender } from './snapshot-sender.js';
 
 export interface ExchangeParts
   extends Pick<MemberParts, 'node' | 'log' | 'machine' | 'backend' | 'clock' | 'sink'> {
   readonly network: PeerNetwork;
+  readonly snapshots: SnapshotFormat;
   readonly counters: Pick<
     MemberCounters,
     'pendingProposals' | 'receivedStateSeconds' | 'receivedStateSyncSeconds'
@@ -48,7 +50,7 @@ export class SnapshotExchange {
     parts.log.setSnapshotSource(() => this.#sender.offer());
   }
 
-  /** Up to where all followers within reach have the log, or will have it with the state that is on its way to them. */
+  /** The index up to which all followers within reach have the log, or will have it with the state under way. */
   followersHave(): number {
     const { node, network } = this.#parts;
     if (node.role !== 'leader') return Number.POSITIVE_INFINITY;

@@ -5,14 +5,17 @@ import { SnapshotPace } from './snapshot-pace.js';
 
 const CHUNK = SNAPSHOT_BYTES_PER_MS * 4;
 
-function setUp() {
+function setUp(stateBytes = 0) {
   const now = { ms: 1000, pending: 0, logBytes: 0 };
   const clock = { now: () => now.ms, wallTime: () => 0, setTimer: () => assert.fail(), defer: () => {} };
-  const pace = new SnapshotPace({
-    clock,
-    pendingProposals: () => now.pending,
-    keptLogBytes: () => now.logBytes,
-  });
+  const pace = new SnapshotPace(
+    {
+      clock,
+      pendingProposals: () => now.pending,
+      keptLogBytes: () => now.logBytes,
+    },
+    () => stateBytes,
+  );
   return { now, pace };
 }
 
@@ -62,4 +65,11 @@ test('a log that grows too long for the receiver is more urgent than clients', (
   setup.now.pending = 1;
   setup.now.logBytes = FOLLOWER_LOG_BYTES_MAX * 0.6;
   assert.equal(timeFor(100, 0, setup), 0);
+});
+
+test('a state of eight gibibytes goes eight times as fast', () => {
+  const setup = setUp(8 * 2 ** 30);
+  setup.now.pending = 1;
+  const took = timeFor(8000, 0, setup);
+  assert.ok(took > 3950 && took < 4050, `${took} ms`);
 });

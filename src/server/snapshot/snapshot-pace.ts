@@ -10,6 +10,7 @@ import {
   SNAPSHOT_BURST_MS,
   SNAPSHOT_BYTES_PER_MS,
   SNAPSHOT_CALM_MS,
+  SNAPSHOT_PACED_MS_MAX,
 } from '../limits.js';
 
 export interface SnapshotPaceParts {
@@ -22,11 +23,13 @@ export interface SnapshotPaceParts {
 
 export class SnapshotPace {
   readonly #parts: SnapshotPaceParts;
+  readonly #stateBytes: () => number;
   #busyUntil = Number.NEGATIVE_INFINITY;
-  /** Until when what was read so far should have taken. */
+  /** The time that the bytes read so far should have lasted to. */
   #dueAt = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: SnapshotPaceParts) {
+  constructor(parts: SnapshotPaceParts, stateBytes: () => number) {
+    this.#stateBytes = stateBytes;
     this.#parts = parts;
   }
 
@@ -39,7 +42,8 @@ export class SnapshotPace {
       this.#dueAt = now;
       return 0;
     }
-    this.#dueAt = Math.max(this.#dueAt, now - SNAPSHOT_BURST_MS) + bytes / SNAPSHOT_BYTES_PER_MS;
+    const bytesPerMs = Math.max(SNAPSHOT_BYTES_PER_MS, this.#stateBytes() / SNAPSHOT_PACED_MS_MAX);
+    this.#dueAt = Math.max(this.#dueAt, now - SNAPSHOT_BURST_MS) + bytes / bytesPerMs;
     return Math.max(0, this.#dueAt - now);
   }
 }

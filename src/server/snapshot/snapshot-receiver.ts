@@ -13,12 +13,14 @@ import type { SnapshotMarker } from '../../storage/index.js';
 import { SNAPSHOT_REST_MS } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { SnapshotWriter } from '../peer-network.js';
-import { SnapshotIntake, type StagedState } from './snapshot-intake.js';
+import type { SnapshotFormat, SnapshotSink } from '../protocol.js';
+import type { StagedState } from './state-staging.js';
 
 export interface SnapshotReceiverParts {
   readonly identity: Identity;
   readonly machine: StateMachine;
   readonly backend: ReplaceableBackend;
+  readonly snapshots: SnapshotFormat;
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;
@@ -30,7 +32,7 @@ export interface SnapshotReceiverParts {
 
 export class SnapshotReceiver {
   readonly #parts: SnapshotReceiverParts;
-  #intake: SnapshotIntake | undefined;
+  #intake: SnapshotSink | undefined;
   /** Of the leader that sends it. */
   #intakeTerm = 0;
   /** Until when nothing is taken, after something went wrong here. */
@@ -56,7 +58,7 @@ export class SnapshotReceiver {
       return undefined;
     }
     const { snapshot } = message;
-    const { identity, machine, backend, clock, sink, counters } = this.#parts;
+    const { identity, machine, backend, snapshots, clock, sink, counters } = this.#parts;
     if (clock.now() < this.#restUntil) return undefined;
     if (snapshot.index <= this.#parts.commitIndex()) {
       this.#parts.receive(message);
@@ -73,7 +75,7 @@ export class SnapshotReceiver {
     this.#ending = new Promise((resolve) => {
       ended = resolve;
     });
-    const intake = new SnapshotIntake({
+    const intake = snapshots.sink({
       snapshot,
       identity,
       clock,
@@ -102,7 +104,7 @@ export class SnapshotReceiver {
     return intake;
   }
 
-  /** Raft wants the snapshot installed: it is the one that it was told of. */
+  /** Raft wants the snapshot installed: it is the one that was announced. */
   accept(snapshot: Snapshot): void {
     assert(this.#state !== undefined && !this.#isAccepted, 'raft installs what is staged, once');
     assert(this.#state.snapshot.index === snapshot.index, 'raft installs the state that it was told of');
@@ -136,7 +138,7 @@ export class SnapshotReceiver {
   /** Tells raft of a state. What raft does not want is dropped; nothing is staged again before it is gone. */
   async #handOver(message: SnapshotMessage, state: StagedState): Promise<void> {
     this.#state = state;
-    if (!this.#stopped) this.#parts.receive(message);
+    if (!this.#stopped) this.#parts.receive({ ...message, snapshot: state.snapshot });
     if (this.#isAccepted) return;
     this.#parts.sink.log('info', 'a snapshot has come too late', { index: state.snapshot.index });
     try {

@@ -4,6 +4,7 @@ import { FollowerFixture, KeptNetwork } from '../../../tests/support/server/foll
 import type { SnapshotMessage } from '../../raft/index.js';
 import { EMPTY_BYTES, Prng } from '../../stdx/index.js';
 import { SNAPSHOT_RETRY_MS, SNAPSHOT_SENDS_MAX } from '../limits.js';
+import { QUOIN_SNAPSHOTS } from './quoin-snapshots.js';
 import { SnapshotSender } from './snapshot-sender.js';
 
 async function setUp() {
@@ -18,6 +19,7 @@ async function setUp() {
     machine: fixture.member.machine,
     backend: fixture.backend,
     network,
+    snapshots: QUOIN_SNAPSHOTS,
     clock: fixture.clock,
     sink: { log() {} },
     pendingProposals: () => 0,

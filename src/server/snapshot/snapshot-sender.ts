@@ -10,7 +10,7 @@ import { readStatePoint, type StateMachine } from '../../state-machine/index.js'
 import { EMPTY_BYTES, must } from '../../stdx/index.js';
 import { SNAPSHOT_RETRY_MS, SNAPSHOT_SENDS_MAX } from '../limits.js';
 import type { PeerNetwork } from '../peer-network.js';
-import { SnapshotBody } from './snapshot-body.js';
+import type { SnapshotFormat, SnapshotSource } from '../protocol.js';
 import { SnapshotPace, type SnapshotPaceParts } from './snapshot-pace.js';
 
 export interface SnapshotSenderParts extends SnapshotPaceParts {
@@ -18,6 +18,7 @@ export interface SnapshotSenderParts extends SnapshotPaceParts {
   readonly machine: StateMachine;
   readonly backend: Backend;
   readonly network: PeerNetwork;
+  readonly snapshots: SnapshotFormat;
   readonly clock: Clock;
   readonly sink: LogSink;
   /** Reports the outcome of the snapshot to a peer. May be called from within {@link SnapshotSender.send}. */
@@ -31,7 +32,7 @@ export class SnapshotSender {
   #durableIndex: number;
   /** Until the backend has what raft has promised. */
   #waiting: SnapshotMessage[] = [];
-  readonly #sending = new Map<bigint, SnapshotBody>();
+  readonly #sending = new Map<bigint, SnapshotSource>();
   /** When the last one to a peer failed. */
   readonly #failedAt = new Map<bigint, number>();
   #stopped = false;
@@ -41,7 +42,7 @@ export class SnapshotSender {
 
   constructor(parts: SnapshotSenderParts) {
     this.#parts = parts;
-    this.#pace = new SnapshotPace(parts);
+    this.#pace = new SnapshotPace(parts, () => parts.machine.store.sizeBytes);
     this.#durableIndex = parts.machine.appliedIndex;
   }
 
@@ -52,7 +53,7 @@ export class SnapshotSender {
     return { index: appliedIndex, term: appliedTerm, confState, data: EMPTY_BYTES };
   }
 
-  /** How many are on their way. */
+  /** The number of snapshots on their way. */
   get sendingCount(): number {
     return this.#sending.size + this.#waiting.length;
   }
@@ -91,18 +92,19 @@ export class SnapshotSender {
   }
 
   #start(message: SnapshotMessage): void {
-    const { backend, clusterId, clock, network, sink } = this.#parts;
+    const { backend, clusterId, clock, network, sink, snapshots } = this.#parts;
     const view = backend.snapshot();
     const point = must(readStatePoint(view), 'a backend that is durable up to an index says so');
+    const announced = { ...message, snapshot: { ...point, data: snapshots.announcement(view) } };
     const header = { clusterId, index: point.index, term: point.term };
-    const body = new SnapshotBody(view, header, clock, this.#pace);
+    const source = snapshots.source(view, header, clock, this.#pace);
     const { to } = message;
     const fields = { 'remote-peer-id': to, 'snapshot-index': point.index, 'snapshot-term': point.term };
     const began = clock.now();
-    this.#sending.set(to, body);
+    this.#sending.set(to, source);
     sink.log('info', 'sending database snapshot', fields);
-    network.sendSnapshot({ ...message, snapshot: { ...point, data: EMPTY_BYTES } }, body, (ok) => {
-      body.close();
+    const done = (ok: boolean): void => {
+      source.close();
       this.#sending.delete(to);
       if (ok) this.sentCount++;
       else this.failedCount++;
@@ -110,12 +112,15 @@ export class SnapshotSender {
       else this.#failedAt.set(to, clock.now());
       sink.log(ok ? 'info' : 'warn', ok ? 'sent database snapshot' : 'failed to send database snapshot', {
         ...fields,
-        records: body.recordCount,
-        bytes: body.byteCount,
-        size: bytesText(body.byteCount),
+        records: source.recordCount,
+        bytes: source.byteCount,
+        size: bytesText(source.byteCount),
         took: durationText(clock.now() - began),
       });
       if (!this.#stopped) this.#parts.report(to, ok);
-    });
+    };
+    const send = (): void => network.sendSnapshot(announced, source, done);
+    if (source.prepare === undefined) send();
+    else source.prepare().then(send, () => done(false));
   }
 }

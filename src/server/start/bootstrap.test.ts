@@ -75,17 +75,18 @@ const THREE = new Map(['m1', 'm2', 'm3'].map((name) => [name, [`http://${name}:1
 test('the members of a new cluster write the same first entries, and wait for one another', async () => {
   const members: string[] = [];
   for (const name of THREE.keys()) {
-    const identities: NetworkIdentity[] = [];
+    const identities: Omit<NetworkIdentity, 'etcdVersion' | 'logProtocol'>[] = [];
     const fixture = new MemberFixture(new Prng(1));
     fixture.ports = {
       openNetwork: (self) => {
-        identities.push(self);
+        const { etcdVersion: _, logProtocol: __, ...identity } = self;
+        identities.push(identity);
         return NO_NETWORK;
       },
     };
     await fixture.open({ name, initialCluster: THREE });
     const { clusterId, memberId } = fixture.member.options;
-    assert.deepEqual(identities, [{ clusterId, memberId, remotes: [] }]);
+    assert.deepEqual(identities, [{ clusterId, memberId, protocol: 'quoin', remotes: [] }]);
     void fixture.member.start();
     for (let i = 0; i < 30; i++) await fixture.step();
     assert.equal(fixture.member.isReady, false);
@@ -154,7 +155,7 @@ test('a joiner begins with the ids it was told and an empty log, and asks again 
     [0xc0ffeen, 1n, 0],
   );
   fixture.crash();
-  // It may have told its URLs before anything of it was durable.
+  // It may have announced its URLs before anything of it was durable.
   clientUrls = ',"clientURLs":["http://m1:2"]';
   await fixture.open(joining);
   assert.equal(asked, 2);
@@ -278,7 +279,7 @@ test('damage to the log is an error, not an empty log', async () => {
   await assert.rejects(fixture.open(), { name: 'CorruptWalError' });
 });
 
-/** What a run has proposed: key i holds its number; `counter` the last. */
+/** A run's proposals: key i holds its number; `counter` the last. */
 interface Proposed {
   readonly key: string;
   readonly value: string;
@@ -286,8 +287,8 @@ interface Proposed {
 }
 
 /**
- * The heart of it: whatever was acknowledged is there after a crash at any moment, at the revision that was told; what
- * was not acknowledged may be there, but only as a prefix of what was proposed.
+ * The heart of it: acknowledged writes are there after a crash at any moment, at the revision of their answer; others
+ * may be there, but only as a prefix of what was proposed.
  */
 async function crashOften(seed: number, rounds: number): Promise<void> {
   const prng = new Prng(seed);

@@ -6,24 +6,39 @@ import { Cluster, type Member as ClusterMember } from '../../membership/index.js
 import type { ReplaceableBackend, Store } from '../../mvcc/index.js';
 import type { Disk, Random } from '../../platform/index.js';
 import {
+  type ConfChangeStep,
   DEFAULT_RAFT_CONFIG,
   EMPTY_CONF_STATE,
   type Entry,
   EntryKind,
   encodeConfChange,
+  type LogStorage,
   MemoryStorage,
   NOBODY,
   type RaftConfig,
   RaftNode,
 } from '../../raft/index.js';
-import { holdsState, StateMachine } from '../../state-machine/index.js';
-import { type Checksum, type RecoveredWal, Wal, type WalOptions } from '../../storage/index.js';
-import { HeaderEncoder, Member as WireMember } from '../../wire/index.js';
+import { holdsState, type Identity, StateMachine } from '../../state-machine/index.js';
+import {
+  type Checksum,
+  type ProtocolName,
+  type RecoveredWal,
+  Wal,
+  type WalMetadata,
+  type WalOptions,
+} from '../../storage/index.js';
+import { HeaderEncoder, MemberChange, Member as WireMember } from '../../wire/index.js';
+import { leaseTtlMin } from '../lease/lease-keeper.js';
+import { QuoinEntries } from '../log/quoin-entries.js';
 import { Member, type MemberOptions } from '../member.js';
-import type { MemberEvents } from '../member-parts.js';
-import type { Peer, PeerNetwork } from '../peer-network.js';
+import type { MemberEvents, MemberObserver } from '../member-parts.js';
+import type { MemberVersions, Peer, PeerNetwork } from '../peer-network.js';
+import type { ClusterProtocol, EntryFormat } from '../protocol.js';
+import { type Changeable, ChangingEntries } from '../protocol-change/changing-entries.js';
+import { changingProtocol } from '../protocol-change/changing-protocol.js';
 import { recoverStaged } from '../snapshot/snapshot-receiver.js';
 import { BootstrapError } from './bootstrap-error.js';
+import { etcdVersionOf } from './etcd-version.js';
 import { type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
 import { forceNewCluster } from './force-new-cluster.js';
 
@@ -31,27 +46,35 @@ export interface BootstrapOptions extends Omit<MemberOptions, 'clusterId' | 'mem
   readonly name: string;
   readonly walDir: string;
   readonly preVote: boolean;
-  /** Whether the first election time-out is a short one. Default: no. */
+  /** Shortens the first election time-out. Default: no. */
   readonly initialElectionTickAdvance?: boolean;
   /** Differences from a server's raft; for simulators. */
   readonly raft?: RaftChoices;
   /** Sizes of the log's segments; for simulators. */
   readonly segments?: Pick<WalOptions, 'segmentBytesFirst' | 'segmentBytesMax'>;
-  /** Whether a member with data becomes the only one of its cluster. Default: no. */
+  /** The protocol of a new cluster; a joiner learns it. Default: etcd's, if this member knows it. */
+  readonly peerProtocol?: ProtocolName;
+  /** The release of etcd's to which the cluster may rise, `3.6`; default: the one that it has. */
+  readonly peerVersion?: string;
+  /** Makes a member with data the only one of its cluster. Default: no. */
   readonly forceNewCluster?: boolean;
 }
 
 export type RaftChoices = Partial<
-  Pick<RaftConfig, 'checkQuorum' | 'readOnly' | 'bytesPerMessageMax' | 'trace'>
+  Pick<RaftConfig, 'checkQuorum' | 'readOnly' | 'bytesPerMessageMax' | 'opensTermWithEntry' | 'trace'>
 >;
 
 /** The member's identity, for its network. */
 export interface NetworkIdentity {
+  readonly protocol: ProtocolName;
+  readonly logProtocol: Changeable;
+  /** See `etcd-version.ts`. */
+  etcdVersion(): string;
   readonly clusterId: bigint;
   readonly memberId: bigint;
   /**
-   * Members that a joiner was told of. It must be able to answer them before its own log says who they are: entries of
-   * long ago may name others.
+   * Members that a joiner has learned of. It must be able to answer them before its own log has the present members:
+   * entries of long ago may name others.
    */
   readonly remotes: readonly Peer[];
 }
@@ -64,6 +87,9 @@ export interface BootstrapPorts extends FirstStartPorts {
   readonly checksum: Checksum;
   readonly random: Random;
   readonly events: MemberEvents;
+  readonly observer?: MemberObserver | undefined;
+  /** Makes the node that the member drives. Default: a plain one. */
+  readonly makeNode?: (config: RaftConfig, log: LogStorage) => RaftNode;
   /** Makes the way to the other members, once; undefined if there are none. */
   readonly openNetwork?: ((self: NetworkIdentity) => PeerNetwork) | undefined;
 }
@@ -72,11 +98,13 @@ interface Recovery {
   readonly wal: Wal;
   readonly recovered: RecoveredWal;
   readonly remotes: readonly Peer[];
+  /** Of members of etcd's, when this one has just joined them: its own state says nothing of that yet. */
+  readonly versions?: MemberVersions | undefined;
 }
 
 export interface Bootstrapped {
   readonly member: Member;
-  /** The member's own: for who looks at it, not for who drives it. */
+  /** The member's own: to look at, not to drive. */
   readonly node: RaftNode;
   readonly wal: Wal;
 }
@@ -91,21 +119,23 @@ export async function bootstrapMember(
   if (!isRestart && holdsState(ports.backend)) {
     throw new BootstrapError(`the backend holds data, but there is no write-ahead log in ${options.walDir}`);
   }
-  const { wal, remotes, ...opened } = isRestart
+  const { wal, remotes, versions, ...opened } = isRestart
     ? await openLog(options, ports)
     : await createLog(options, ports);
   let { recovered } = opened;
   if (await recoverStaged(ports.backend, recovered.snapshotMarker)) ports.store.reload();
-  const { clusterId, memberId } = recovered.metadata;
+  const { clusterId, memberId, protocol = 'quoin' } = recovered.metadata;
   const header = new HeaderEncoder(clusterId, memberId);
-  const machine = new StateMachine(ports.store, cluster, header);
+  const machine = new StateMachine(ports.store, cluster, header, protocol);
   machine.restore(ports.backend);
   claimBackend(machine, recovered, options.walDir);
   if (isRestart && options.forceNewCluster === true) {
-    recovered = await forceNewCluster(wal, recovered, machine, ports.sink);
+    const formatAt = formatOf(options, ports, recovered.metadata, () => machine.version.minor);
+    recovered = await forceNewCluster(wal, recovered, machine, formatAt, ports.sink);
   }
   const log = rebuildLog(recovered, machine, options.walDir);
-  const node = new RaftNode(
+  const makeNode = ports.makeNode ?? ((config, storage) => new RaftNode(config, storage));
+  const node = makeNode(
     {
       ...DEFAULT_RAFT_CONFIG,
       ...options.raft,
@@ -125,6 +155,7 @@ export async function bootstrapMember(
     'commit-index': node.commitIndex,
     'applied-index': machine.appliedIndex,
   });
+  const etcdVersion = (): string => etcdVersionOf(machine, options.peerVersion, versions?.cluster);
   const parts = {
     node,
     log,
@@ -137,9 +168,64 @@ export async function bootstrapMember(
     sha1: ports.sha1,
     sink: ports.sink,
     events: ports.events,
-    network: ports.openNetwork?.({ clusterId, memberId, remotes }),
+    network: ports.openNetwork?.({
+      clusterId,
+      memberId,
+      protocol,
+      logProtocol: machine.protocol,
+      remotes,
+      etcdVersion,
+    }),
+    protocol: protocolOf(options, ports, recovered.metadata, machine, node),
+    observer: ports.observer,
   };
   return { member: new Member({ ...options, clusterId, memberId }, parts), node, wal };
+}
+
+/** The format of entries that are not applied yet, by the place where their words change. */
+function formatOf(
+  options: BootstrapOptions,
+  ports: BootstrapPorts,
+  metadata: WalMetadata,
+  minor: () => number,
+): (words: Changeable) => EntryFormat {
+  const quoin = new QuoinEntries();
+  if (ports.etcdProtocol === undefined) return () => quoin;
+  const etcd = etcdProtocol(options, ports, metadata, minor).entries;
+  return (words) => (metadata.protocol === 'etcd' ? etcd : new ChangingEntries(words, quoin, etcd));
+}
+
+/** Undefined for a cluster that can only speak Quoin's own. */
+function protocolOf(
+  options: BootstrapOptions,
+  ports: BootstrapPorts,
+  { clusterId, protocol }: WalMetadata,
+  machine: StateMachine,
+  node: RaftNode,
+): ClusterProtocol | undefined {
+  const etcdFor = (memberId: bigint): ClusterProtocol =>
+    etcdProtocol(options, ports, { clusterId, memberId }, () => machine.version.minor);
+  if (protocol === 'etcd') return etcdFor(node.id);
+  return ports.etcdProtocol && changingProtocol(machine, node, etcdFor);
+}
+
+/** In etcd's clusters one learner at a time was allowed up to 3.5. */
+const LEARNERS_BY_OPTION_SINCE = 6;
+
+function etcdProtocol(
+  options: BootstrapOptions,
+  { etcdProtocol: open }: BootstrapPorts,
+  { clusterId, memberId }: Identity,
+  minor: () => number,
+): ClusterProtocol {
+  if (open === undefined) {
+    throw new BootstrapError(
+      "the log is of a cluster with members of etcd's, which cannot be spoken to here",
+    );
+  }
+  const learnersMax = (proposed = options.maxLearners): number =>
+    minor() < LEARNERS_BY_OPTION_SINCE ? 1 : proposed;
+  return open({ clusterId, memberId, leaseTtlMin: leaseTtlMin(options), learnersMax });
 }
 
 /** Ticks that are left of the shortest first election time-out: a leader there is must have had time for a heartbeat. */
@@ -172,7 +258,7 @@ async function openLog(options: BootstrapOptions, ports: BootstrapPorts): Promis
   const isEmpty = entries.length === 0 && snapshotMarker.index === 0 && hardState.term === 0;
   if (!isEmpty) return { wal, recovered, remotes: [] };
   // Killed between the creation of the log and the first write to it: begin again.
-  const { metadata, founders, remotes } = await firstStart(options, ports, true);
+  const { metadata, founders, remotes, versions } = await firstStart(options, ports, true);
   if (
     metadata.clusterId !== recovered.metadata.clusterId ||
     metadata.memberId !== recovered.metadata.memberId
@@ -181,11 +267,15 @@ async function openLog(options: BootstrapOptions, ports: BootstrapPorts): Promis
       `the log in ${options.walDir} was begun with other initial settings and holds nothing: use those, or remove it`,
     );
   }
-  return { wal, recovered: await writeFirstEntries(wal, recovered, founders), remotes };
+  const begun = await writeFirstEntries(wal, recovered, founders, options, ports);
+  return { wal, recovered: begun, remotes, versions };
 }
 
 async function createLog(options: BootstrapOptions, ports: BootstrapPorts): Promise<Recovery> {
-  const { metadata, founders, remotes } = await firstStart(options, ports);
+  const { metadata: ids, founders, remotes, versions } = await firstStart(options, ports);
+  const wanted = options.peerProtocol ?? (ports.etcdProtocol === undefined ? 'quoin' : 'etcd');
+  const isEtcds = founders.length > 0 && wanted === 'etcd';
+  const metadata: WalMetadata = isEtcds ? { ...ids, protocol: 'etcd' } : ids;
   const walOptions = { checksum: ports.checksum, log: ports.sink, random: ports.random, ...options.segments };
   const wal = await Wal.create(ports.disk, options.walDir, metadata, walOptions);
   const empty: RecoveredWal = {
@@ -196,7 +286,8 @@ async function createLog(options: BootstrapOptions, ports: BootstrapPorts): Prom
     bytesCut: 0,
     segments: 1,
   };
-  return { wal, recovered: await writeFirstEntries(wal, empty, founders), remotes };
+  const recovered = await writeFirstEntries(wal, empty, founders, options, ports);
+  return { wal, recovered, remotes, versions };
 }
 
 /**
@@ -207,15 +298,18 @@ async function writeFirstEntries(
   wal: Wal,
   empty: RecoveredWal,
   founders: readonly ClusterMember[],
+  options: BootstrapOptions,
+  ports: BootstrapPorts,
 ): Promise<RecoveredWal> {
   if (founders.length === 0) return empty;
+  const { metadata } = empty;
+  const format =
+    metadata.protocol === 'etcd' ? etcdProtocol(options, ports, metadata, () => 0).entries : undefined;
   const entries = founders.map((member, i): Entry => {
-    const change = {
-      transition: 'auto',
-      changes: [{ type: 'add-voter', nodeId: member.id }],
-      context: WireMember.toBytes(member),
-    } as const;
-    return { index: i + 1, term: 1, kind: EntryKind.CONF_CHANGE, data: encodeConfChange(change, true) };
+    const step: ConfChangeStep = { type: 'add-voter', nodeId: member.id };
+    const change = { transition: 'auto', changes: [step], context: WireMember.toBytes(member) } as const;
+    const data = format?.encodeChange(step, MemberChange.create(member)) ?? encodeConfChange(change, true);
+    return { index: i + 1, term: 1, kind: EntryKind.CONF_CHANGE, data };
   });
   const hardState = { term: 1, vote: NOBODY, commit: entries.length };
   await new Promise<void>((resolve, reject) => {
@@ -259,6 +353,9 @@ function rebuildLog(recovered: RecoveredWal, machine: StateMachine, walDir: stri
   const log = new MemoryStorage();
   if (marker.index > 0) log.installSnapshot({ ...marker, data: new Uint8Array(0) });
   log.append(entries);
+  // Members of etcd's could not read what stands before the change.
+  const { changedAt } = machine.protocol;
+  if (recovered.metadata.protocol === 'etcd' && changedAt > marker.index) log.compact(changedAt);
   log.setConfState(machine.confState);
   // Applied entries were committed, even if the commit index that says so was not written any more.
   log.setHardState({ ...hardState, commit: Math.max(hardState.commit, machine.appliedIndex) });

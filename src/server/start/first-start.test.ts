@@ -36,7 +36,7 @@ interface World extends FirstStartPorts {
   readonly lines: string[];
 }
 
-/** Peers that answer by URL; who is not listed refuses the connection. */
+/** Peers that answer by URL: a body, or nothing but `status N`; one that is not listed refuses the connection. */
 function world(
   answers: Readonly<Record<string, string>>,
   hosts: Readonly<Record<string, string>> = {},
@@ -49,7 +49,7 @@ function world(
       const body = answers[url];
       if (body === undefined) throw new Error('connection refused');
       const header = (name: string) => (name === 'x-etcd-cluster-id' ? 'c500b49b62d38d72' : undefined);
-      return { status: body === '' ? 503 : 200, body, header };
+      return { status: body === '' ? 503 : Number(/^status (\d+)$/.exec(body)?.[1] ?? 200), body, header };
     },
   };
   return {
@@ -158,6 +158,95 @@ test('a joiner whose settings do not fit the cluster is refused', async () => {
   for (const bad of ['[]', '{}', 'nonsense', '[{"peerURLs":["http://a:1"]}]', '[null]', '[{"id":"x"}]']) {
     assert.match(await refusal(EXISTING, from(bad)), /could not retrieve cluster information/, bad);
   }
+});
+
+const PEERS = ['http://c:1', 'http://a:1', 'http://b:1'];
+
+/** A cluster with members of etcd's, asked by one that can speak with them; `answers` are added, or take the place of others. */
+function etcds(
+  versions: readonly [server: string, cluster: string][],
+  answers: Record<string, string> = {},
+): World {
+  const said = versions.map(([etcdserver, etcdcluster]) => JSON.stringify({ etcdserver, etcdcluster }));
+  const ports = world({
+    'http://b:1/members': remoteJson(PEERS),
+    'http://b:1/quoin/peer-protocol': 'status 404',
+    'http://b:1/raft/probing': '{"OK":true}',
+    ...(said[0] !== undefined && { 'http://b:1/version': said[0] }),
+    ...(said[1] !== undefined && { 'http://c:1/version': said[1] }),
+    ...answers,
+  });
+  return { ...ports, etcdProtocol: () => assert.fail('it is not spoken yet') };
+}
+
+test('a joiner of a cluster with members of etcd’s learns its protocol and its version', async () => {
+  const cases: [World, FirstStart['versions']][] = [
+    [
+      etcds([
+        ['3.5.30', '3.5.0'],
+        ['3.6.14', '3.5.0'],
+      ]),
+      { server: '3.5.0', cluster: '3.5.0' },
+    ],
+    [etcds([['3.7.1', '3.6.0']]), { server: '3.7.0', cluster: '3.6.0' }],
+    [
+      etcds([
+        ['3.6.14', '3.0.0'],
+        ['3.6.14', 'not_decided'],
+      ]),
+      { server: '3.6.0', cluster: undefined },
+    ],
+    [
+      etcds([['3.5.30', '3.5.0']], { 'http://b:1/downgrade/enabled': 'false\n' }),
+      { server: '3.5.0', cluster: '3.5.0' },
+    ],
+    // On its way from 3.6 to 3.5.
+    [
+      etcds([['3.6.1', '3.5.0']], { 'http://b:1/downgrade/enabled': 'true\n' }),
+      { server: '3.6.0', cluster: '3.5.0' },
+    ],
+  ];
+  for (const [ports, versions] of cases) {
+    const start = await firstStart(EXISTING, ports);
+    assert.deepEqual(start.metadata, { clusterId: 0xc500b49b62d38d72n, memberId: IDS[1], protocol: 'etcd' });
+    assert.deepEqual([start.versions, start.founders, start.remotes.length], [versions, [], 2]);
+  }
+});
+
+test('a cluster of Quoin’s own knows nothing of probes', async () => {
+  const own = etcds([['3.6.0', '3.6.0']], { 'http://b:1/raft/probing': 'status 404' });
+  const start = await firstStart(EXISTING, own);
+  assert.deepEqual(start.metadata, { clusterId: 0xc500b49b62d38d72n, memberId: IDS[1] });
+  assert.deepEqual(own.asked.slice(1), ['http://b:1/quoin/peer-protocol', 'http://b:1/raft/probing']);
+  const later = etcds([['3.6.0', '3.6.0']], { 'http://b:1/quoin/peer-protocol': 'etcd' });
+  assert.equal((await firstStart(EXISTING, later)).metadata.protocol, undefined, 'it may be on its way');
+});
+
+test('a cluster whose version this member cannot speak is not joined', async () => {
+  const cases: [World, string][] = [
+    [etcds([]), 'no member knows the version of the cluster'],
+    [etcds([['3.5.30', 'not_decided']]), 'no member knows the version of the cluster'],
+    [
+      etcds([
+        ['3.4.9', '3.4.0'],
+        ['3.5.30', '3.4.0'],
+      ]),
+      'its version 3.4 is too low; 3.5 is the first',
+    ],
+    [etcds([['3.4.9', '3.0.0']]), 'its version 3.4 is too low; 3.5 is the first'],
+    [etcds([['3.8.0', '3.8.0']]), 'its version 3.8 is too high; 3.7 is the last'],
+    [
+      etcds([['3.5.30', '3.5.0']], { 'http://c:1/downgrade/enabled': 'true' }),
+      'it is being downgraded to a version below 3.5',
+    ],
+  ];
+  for (const [ports, reason] of cases) {
+    assert.equal(await refusal(EXISTING, ports), `incompatible with current running cluster: ${reason}`);
+  }
+  assert.equal(
+    await refusal(EXISTING, etcds([], { 'http://b:1/raft/probing': '' })),
+    'cannot fetch cluster info from peer urls: http://b:1/raft/probing: status 503',
+  );
 });
 
 test('URLs are compared by the addresses of their hosts, too', async () => {

@@ -14,6 +14,9 @@ import type { WalMetadata } from '../../storage/index.js';
 import { ASK_BEFORE_NEW_MS, ASK_TO_JOIN_MS, RESOLVE_HOSTS_MS } from '../limits.js';
 import { differenceOfUrls, type HostLookup, type HostResolver } from '../membership/peer-urls.js';
 import { fetchRemoteCluster, type RemoteCluster } from '../membership/remote-members.js';
+import { fetchVersions, speaksEtcd } from '../membership/remote-protocol.js';
+import type { MemberVersions } from '../peer-network.js';
+import type { ClusterProtocol, EtcdSelf } from '../protocol.js';
 import { BootstrapError } from './bootstrap-error.js';
 
 export interface FirstStartOptions {
@@ -31,18 +34,25 @@ export interface FirstStartPorts {
   readonly sha1: Sha1;
   readonly clock: Clock;
   readonly sink: LogSink;
-  /** Undefined if nobody can be asked. */
+  /** Undefined if there is no member to ask. */
   readonly http?: HttpClient | undefined;
   /** Undefined if URLs are compared as text only. */
   readonly resolveHost?: HostResolver | undefined;
+  /**
+   * Speaks as members of etcd's do; without it only clusters of Quoin's own can be joined, and their protocol is not
+   * looked for.
+   */
+  readonly etcdProtocol?: ((self: EtcdSelf) => ClusterProtocol) | undefined;
 }
 
 export interface FirstStart {
   readonly metadata: WalMetadata;
   /** The members whose conf changes begin the log, by ascending id; none for a joiner, which is sent the others' log. */
   readonly founders: readonly ClusterMember[];
-  /** The others, as far as a joiner was told. */
+  /** The others, as far as a joiner knows. */
   readonly remotes: readonly ClusterMember[];
+  /** Of a cluster with members of etcd's: the lowest version of theirs, and the one agreed upon, if there is one yet. */
+  readonly versions?: MemberVersions;
 }
 
 /**
@@ -111,12 +121,12 @@ function hostLookup(ports: FirstStartPorts): HostLookup | undefined {
   return resolve && { resolve, clock, deadline: clock.now() + RESOLVE_HOSTS_MS };
 }
 
-/** Peer URLs of everybody else. */
+/** Peer URLs of all others. */
 function urlsOfOthers(options: FirstStartOptions): string[] {
   return [...options.initialCluster].filter(([name]) => name !== options.name).flatMap(([, urls]) => urls);
 }
 
-/** A member tells its client URLs when it runs for the first time. */
+/** A member announces its client URLs when it runs for the first time. */
 function refuseIfStarted(self: ClusterMember | undefined): void {
   if (self === undefined || self.clientUrls.length === 0) return;
   throw new BootstrapError(
@@ -151,14 +161,33 @@ async function join(
     );
   }
   const memberId = await identify(options, remote, ports);
-  // The others count on what it has acknowledged and promised. A log to which nothing was written yet proves that this is
-  // nothing, even if the member was quick enough to tell its URLs.
+  const remotes = remote.members.filter(({ id }) => id !== memberId);
+  // The others count on what it has acknowledged and promised. A log to which nothing was written yet proves that this
+  // is nothing, even if the member was quick enough to announce its URLs.
   if (!hasLog) refuseIfStarted(remote.members.find(({ id }) => id === memberId));
-  return {
-    metadata: { clusterId: remote.clusterId, memberId },
-    founders: [],
-    remotes: remote.members.filter(({ id }) => id !== memberId),
-  };
+  const metadata = { clusterId: remote.clusterId, memberId };
+  const versions = await versionsOfEtcds(remote, remotes, ports);
+  if (versions === undefined) return { metadata, founders: [], remotes };
+  return { metadata: { ...metadata, protocol: 'etcd' }, founders: [], remotes, versions };
+}
+
+/** Undefined if the cluster is one of Quoin's own. */
+async function versionsOfEtcds(
+  { peerUrl }: RemoteCluster,
+  remotes: readonly ClusterMember[],
+  { http, etcdProtocol, sink }: FirstStartPorts,
+): Promise<MemberVersions | undefined> {
+  if (http === undefined || etcdProtocol === undefined) return undefined;
+  try {
+    if (!(await speaksEtcd(peerUrl, http))) return undefined;
+  } catch (error) {
+    throw new BootstrapError(`cannot fetch cluster info from peer urls: ${(error as Error).message}`);
+  }
+  try {
+    return await fetchVersions(remotes, http, sink);
+  } catch (error) {
+    throw new BootstrapError(`incompatible with current running cluster: ${(error as Error).message}`);
+  }
 }
 
 /** Which of the cluster's members this one is. The settings must name all members, by the URLs that the cluster knows. */

@@ -57,11 +57,11 @@ export class BackendFlusher {
   noteChanges(): void {
     const store = this.#machine.store;
     if (store.pendingCount >= this.#options.batchLimit || store.pendingBytes >= BACKEND_PENDING_BYTES) {
-      this.#flush();
+      this.flush();
     } else if (this.#timer === undefined && !this.#stopped && this.#isDirty()) {
       this.#timer = this.#clock.setTimer(this.#options.batchMs, () => {
         this.#timer = undefined;
-        this.#flush();
+        this.flush();
       });
     }
   }
@@ -73,13 +73,20 @@ export class BackendFlusher {
     this.noteChanges();
   }
 
-  /** Commits what is left and waits for all that is under way. Nothing is committed, or told of, afterwards. */
+  /** Commits the rest and waits for all that is under way. Nothing is committed, or reported, afterwards. */
   async stop(): Promise<void> {
     this.#halt();
+    if (this.#machine.store.isFlushingInParts) await this.#settled();
     if (this.#failed) return;
-    if (this.#isDirty()) void this.#commit();
-    if (this.#outstanding === 0) return;
-    await new Promise<void>((resolve) => {
+    // An entry that was abandoned for a snapshot stays half applied; the log has it.
+    if (this.#isDirty() && !this.#machine.isBusy) void this.#commit();
+    await this.#settled();
+  }
+
+  /** Resolves when nothing is under way. */
+  #settled(): Promise<void> {
+    if (this.#outstanding === 0 || this.#failed) return Promise.resolve();
+    return new Promise((resolve) => {
       this.#onSettled = resolve;
     });
   }
@@ -101,8 +108,11 @@ export class BackendFlusher {
     return this.#machine.store.pendingCount > 0 || this.#machine.appliedIndex > this.#handedIndex;
   }
 
-  #flush(): void {
-    if (this.#stopped || this.#outstanding >= BACKEND_COMMITS_MAX || !this.#isDirty()) return;
+  /** Commits what has been applied, unless it has to wait for something that ends in {@link noteChanges}. */
+  flush(): void {
+    // Half an entry is nothing to commit; its end brings the flusher back here.
+    if (this.#stopped || this.#machine.isBusy || this.#machine.store.isFlushingInParts) return;
+    if (this.#outstanding >= BACKEND_COMMITS_MAX || !this.#isDirty()) return;
     this.#timer?.cancel();
     this.#timer = undefined;
     void this.#commit();

@@ -31,7 +31,7 @@ function setUp() {
       while (due.length > 0) due.shift()!();
     }
   };
-  return { now, slices };
+  return { now, slices, work };
 }
 
 test('nobody waits: slice after slice', () => {
@@ -60,4 +60,12 @@ test('a slice that took long does not make the work stand still', () => {
   now.pending = 1;
   slices(2, 1000);
   assert.deepEqual(now.rests, [BACKGROUND_REST_MS_MAX]);
+});
+
+test('an urgent slice does not wait for the rest that is due', () => {
+  const { now, slices, work } = setUp();
+  now.pending = 1;
+  slices(1, 2);
+  work.run(() => {}, true);
+  assert.deepEqual(now.rests, []);
 });

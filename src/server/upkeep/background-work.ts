@@ -18,8 +18,8 @@ export class BackgroundWork {
     this.#pendingProposals = pendingProposals;
   }
 
-  /** Calls `slice` once, after the events at hand or after the rest that is due. */
-  run(slice: () => void): void {
+  /** Calls `slice` once, after the events at hand or, unless it is urgent, after the rest that is due. */
+  run(slice: () => void, isUrgent = false): void {
     const timed = (): void => {
       const began = this.#clock.now();
       slice();
@@ -29,7 +29,7 @@ export class BackgroundWork {
       });
     };
     const restMs = this.#takeRestMs();
-    if (restMs === 0) this.#clock.defer(timed);
+    if (restMs === 0 || isUrgent) this.#clock.defer(timed);
     else this.#clock.setTimer(restMs, timed);
   }
 

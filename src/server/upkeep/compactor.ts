@@ -6,13 +6,14 @@ import type { Store } from '../../mvcc/index.js';
 import type { Clock, Timer } from '../../platform/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
 import { MemberCounters } from '../member-counters.js';
+import { workAtStretch } from './stretch.js';
 
 export interface CompactorOptions {
   readonly compactionBatchLimit: number;
   readonly compactionSleepMs: number;
 }
 
-/** Told of each compaction as it is applied, and when all that it removes is gone from the backend. */
+/** Hears of each compaction as it is applied, and when all that it removes is gone from the backend. */
 export interface CompactionListener {
   onBegan(revision: number): void;
   onFinished(revision: number, tookMs: number): void;
@@ -35,7 +36,7 @@ export class Compactor {
   #stopped = false;
   readonly #counters: MemberCounters;
   readonly #listener: CompactionListener;
-  /** The last one that the listener was told of, and how long the removal took. */
+  /** The last one that was reported to the listener, and how long the removal took. */
   #toldRevision: number;
   #tookMs = 0;
   /** When the work at hand began; undefined if there is none. */
@@ -123,7 +124,12 @@ export class Compactor {
     const { compactedRecords } = this.#store.counters;
     const began = this.#clock.now();
     this.#beganAt ??= began;
-    this.#working = this.#store.compactSome(this.#options.compactionBatchLimit);
+    const { counters } = this.#store;
+    const { compactionBatchLimit } = this.#options;
+    workAtStretch(this.#clock, compactionBatchLimit, (records) => {
+      this.#working = this.#store.compactSome(records);
+      return this.#working && counters.compactedRecords - compactedRecords < compactionBatchLimit;
+    });
     const now = this.#clock.now();
     const hasWorked = this.#store.counters.compactedRecords > compactedRecords;
     if (this.#working || hasWorked) {

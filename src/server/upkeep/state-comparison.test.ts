@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { accepted, StateMachineFixture } from '../../../tests/support/state-machine/state-machine-fixture.js';
 import { RequestKind, StateHash } from '../../wire/index.js';
-import { COMPARISON_INTERVAL_MS } from '../limits.js';
+import { COMPARED_BYTES_MAX, COMPARISON_INTERVAL_MS } from '../limits.js';
 import { StateComparison } from './state-comparison.js';
 
 /** A member with what it proposed, and how often it found itself to differ. */
@@ -15,7 +15,7 @@ function member(clock: ManualClock, intervalMs?: number) {
     machine: fixture.machine,
     clock,
     intervalMs,
-    propose: (body) => void proposed.push(body),
+    announce: (own) => void proposed.push(StateHash.toBytes(own)),
     onDifference: (_leader, own) => void differences.push(own),
   });
   const apply = (body: Uint8Array): void =>
@@ -91,4 +91,36 @@ test('hashes of different compactions are not compared, and a stopped member has
   const hash = compare(clock, leader, [other, stopped]);
   assert.equal(hash?.compactRevision, -1);
   assert.deepEqual([other.differences, stopped.differences], [[], []]);
+});
+
+test('a sole member compares nothing, and one with very much only when asked to', () => {
+  const sole = { id: 1n, name: 'a', peerUrls: [], clientUrls: [], isLearner: false };
+  const cases = [
+    { members: [sole], sizeBytes: 100, proposes: 0 },
+    { members: [sole, { ...sole, id: 2n }], sizeBytes: 100, proposes: 1 },
+    { members: [], sizeBytes: COMPARED_BYTES_MAX + 1, proposes: 0 },
+    { members: [], sizeBytes: COMPARED_BYTES_MAX + 1, intervalMs: COMPARISON_INTERVAL_MS, proposes: 1 },
+  ];
+  for (const { members, sizeBytes, intervalMs, proposes } of cases) {
+    const clock = new ManualClock();
+    const { fixture, comparison, proposed } = member(clock, intervalMs);
+    for (const each of members) fixture.machine.cluster.add(each);
+    accepted(fixture.put({ key: 'a', value: '1' }));
+    Object.defineProperty(fixture.machine.store, 'sizeBytes', { value: sizeBytes });
+    clock.advance(COMPARISON_INTERVAL_MS);
+    comparison.tick(true);
+    clock.advance(1000);
+    assert.equal(proposed.length, proposes, `${members.length} members, ${sizeBytes} bytes`);
+  }
+});
+
+test('a long comparison is not overtaken by the next one', () => {
+  const clock = new ManualClock();
+  const { fixture, comparison, proposed } = member(clock, 100);
+  for (let i = 0; i < 5000; i++) accepted(fixture.put({ key: `k${i}`, value: 'x' }));
+  for (let i = 0; i < 10; i++) {
+    clock.advance(100);
+    comparison.tick(true);
+  }
+  assert.ok(proposed.length > 0);
 });

@@ -1,20 +1,27 @@
 /**
  * Members whose states differ must not go on as if nothing were. Now and then the leader hashes its keys at its present
- * revision (HashKV) and puts the hash into the log; whoever applies that hashes its own keys at the same revision, and
- * says so if they are others. All in slices. A compaction in between makes the hashes incomparable; there will be others.
+ * revision (HashKV) and puts the hash into the log; each member that applies it hashes its own keys at the same
+ * revision, and says so if they are others. All in slices. A compaction in between makes the hashes incomparable; there
+ * will be others.
  */
 import type { Clock, Timer } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
-import { StateHash } from '../../wire/index.js';
-import { COMPARISON_INTERVAL_MS, COMPARISON_PAUSE_MS, COMPARISON_RECORDS } from '../limits.js';
+import type { StateHash } from '../../wire/index.js';
+import {
+  COMPARED_BYTES_MAX,
+  COMPARISON_INTERVAL_MS,
+  COMPARISON_PAUSE_MS,
+  COMPARISON_RECORDS,
+} from '../limits.js';
+import { workAtStretch } from './stretch.js';
 
 export interface StateComparisonParts {
   readonly machine: StateMachine;
   readonly clock: Clock;
-  /** Default: {@link COMPARISON_INTERVAL_MS}. */
+  /** Default: {@link COMPARISON_INTERVAL_MS}, and not for a store of more than {@link COMPARED_BYTES_MAX}. */
   readonly intervalMs?: number | undefined;
-  /** Replicates a {@link StateHash}. */
-  readonly propose: (body: Uint8Array) => void;
+  /** Has the others compare this leader's hash with theirs. */
+  readonly announce: (own: StateHash) => void;
   /** This member's keys are not the leader's. */
   readonly onDifference: (leader: StateHash, own: StateHash) => void;
 }
@@ -28,6 +35,7 @@ export class StateComparison {
   /** The leader's last hash: unchanged keys are not hashed again. */
   #seen: StateHash | undefined;
   #stopped = false;
+  #isHashing = false;
 
   constructor(parts: StateComparisonParts) {
     this.#parts = parts;
@@ -40,15 +48,23 @@ export class StateComparison {
   tick(isLeader: boolean): void {
     this.#isLeader = isLeader;
     const { clock, machine } = this.#parts;
-    if (!isLeader || clock.now() < this.#nextAt) return;
+    if (!isLeader || this.#isHashing || clock.now() < this.#nextAt) return;
     this.#nextAt = clock.now() + this.#intervalMs;
+    if (!this.#isWorthwhile()) return;
     const { revision, compactedRevision } = machine.store;
     const seen = this.#seen;
     if (seen?.revision === revision && seen.compactRevision === compactedRevision) return;
     this.#hash(0, (own) => {
       this.#seen = own;
-      if (this.#isLeader) this.#parts.propose(StateHash.toBytes(own));
+      if (this.#isLeader) this.#parts.announce(own);
     });
+  }
+
+  /** A sole member has nobody to differ from. */
+  #isWorthwhile(): boolean {
+    const { machine, intervalMs } = this.#parts;
+    const isAsked = intervalMs !== undefined;
+    return machine.cluster.list().length !== 1 && (isAsked || machine.store.sizeBytes <= COMPARED_BYTES_MAX);
   }
 
   stop(): void {
@@ -71,12 +87,15 @@ export class StateComparison {
     this.#timer?.cancel();
     const { clock, machine } = this.#parts;
     const run = machine.store.hashKv(revision);
+    this.#isHashing = true;
     const work = (): void => {
-      if (!run.step(COMPARISON_RECORDS)) {
+      if (workAtStretch(clock, COMPARISON_RECORDS, (records) => !run.step(records))) {
         this.#timer = clock.setTimer(COMPARISON_PAUSE_MS, work);
-      } else if (run.status === 'ok') {
-        done({ revision: run.hashRevision, compactRevision: run.compactRevision, hash: run.hash });
+        return;
       }
+      this.#isHashing = false;
+      if (run.status === 'ok')
+        done({ revision: run.hashRevision, compactRevision: run.compactRevision, hash: run.hash });
     };
     this.#timer = clock.setTimer(0, work);
   }

@@ -1,6 +1,6 @@
 /**
- * Upkeep of the state after entries were applied: the backend gets it, the log lets go of what the backend has,
- * and compaction removes what nobody can read any more.
+ * Upkeep of the state after entries were applied: the backend gets it, the log lets go of what the backend has, and
+ * compaction removes revisions that cannot be read any more.
  */
 import type { Clock } from '../../platform/index.js';
 import type { Entry, MemoryStorage } from '../../raft/index.js';
@@ -15,12 +15,13 @@ import { UpkeepLog, type UpkeepLogParts } from './upkeep-log.js';
 export interface UpkeepOptions extends RetentionOptions, CompactorOptions {
   readonly backendBatchMs: number;
   readonly backendBatchLimit: number;
+  readonly retention?: RetentionOptions;
 }
 
 export interface UpkeepParts extends UpkeepLogParts {
   readonly machine: StateMachine;
   readonly log: MemoryStorage;
-  readonly wal: MarkedLog;
+  readonly wal: MarkedLog & Pick<Wal, 'changeProtocol'>;
   readonly counters: MemberCounters;
 }
 
@@ -59,9 +60,10 @@ export class StateUpkeep {
     this.#retention = new LogRetention(
       log,
       timedMarkers(wal, clock, counters),
-      options,
+      options.retention ?? options,
       () => owner.followersHave(),
       (index, compactIndex) => upkeepLog.logCut(index, compactIndex),
+      () => machine.store.sizeBytes,
     );
     const flush = { batchLimit: options.backendBatchLimit, batchMs: options.backendBatchMs };
     this.#flusher = new BackendFlusher(
@@ -70,6 +72,7 @@ export class StateUpkeep {
       flush,
       (marker) => {
         this.#retention.noteDurable(marker);
+        this.#leaveOldWords(parts, marker.index, owner);
         this.#compactor.noteCommitted();
         owner.onDurable(marker.index);
       },
@@ -88,6 +91,17 @@ export class StateUpkeep {
           upkeepLog.compactionFinished(revision, tookMs, machine.store.compactionHash(revision)),
       },
     );
+  }
+
+  /**
+   * The log has gone over to etcd's words, and the backend has all before: nobody needs that any more but followers, who
+   * get it while it is on its way to them, and else a state. Members of etcd's could not read it.
+   */
+  #leaveOldWords({ machine, log, wal }: UpkeepParts, durableIndex: number, owner: UpkeepOwner): void {
+    const { changedAt } = machine.protocol;
+    if (changedAt === 0 || durableIndex < changedAt) return;
+    wal.changeProtocol('etcd');
+    if (changedAt >= log.firstIndex() && owner.followersHave() >= changedAt) log.compact(changedAt);
   }
 
   /** So far behind that proposals should wait. */
@@ -123,12 +137,17 @@ export class StateUpkeep {
     this.#compactor.whenFinished(revision, done);
   }
 
+  /** Has the backend commit before its interval is over. */
+  commitBackend(): void {
+    this.#flusher.flush();
+  }
+
   /** Begins nothing new. */
   quiesce(): void {
     this.#compactor.stop();
   }
 
-  /** Brings the backend up to date. Nothing is committed, or told of, afterwards. */
+  /** Brings the backend up to date. Nothing is committed, or reported, afterwards. */
   stop(): Promise<void> {
     return this.#flusher.stop();
   }

@@ -3,7 +3,6 @@
  * all its lives, and comes to the same revision.
  */
 import { type Entry, EntryKind } from '../../raft/index.js';
-import type { StateMachine } from '../../state-machine/index.js';
 import { demand } from '../violation.js';
 import { digest } from './digest.js';
 
@@ -20,7 +19,7 @@ export class AppliedLog {
   readonly #entries: (AppliedEntry | undefined)[] = [];
   #confChanges = 0;
 
-  /** The highest index that anybody has applied. */
+  /** The highest index that any member has applied. */
   get last(): number {
     return Math.max(0, this.#entries.length - 1);
   }
@@ -29,7 +28,7 @@ export class AppliedLog {
     return this.#confChanges;
   }
 
-  /** The term of an entry that somebody has applied; undefined if nobody has, or it came with a snapshot everywhere. */
+  /** The term of an applied entry; undefined if no member has applied it, or it came with a snapshot everywhere. */
   termAt(index: number): number | undefined {
     return this.#entries[index]?.term;
   }
@@ -54,33 +53,5 @@ export class AppliedLog {
         `${name} applied at index ${index} an entry of term ${term} and came to revision ${revision}; another member had one of term ${known.term} and came to ${known.revision}`,
       () => ({ rule: 'state-machine-safety', members: [name], index }),
     );
-  }
-
-  /** Tells of each entry that `machine` applies from now on. */
-  observe(machine: StateMachine, name: string, fail: (error: Error) => void): void {
-    const note = (entry: Entry): void => {
-      try {
-        this.note(name, entry, machine.store.revision);
-      } catch (error) {
-        fail(error as Error);
-      }
-    };
-    const apply = machine.apply.bind(machine);
-    const applyEmpty = machine.applyEmpty.bind(machine);
-    const applyConfChange = machine.applyConfChange.bind(machine);
-    machine.apply = (entry, ...rest) => {
-      const refusal = apply(entry, ...rest);
-      note(entry);
-      return refusal;
-    };
-    machine.applyEmpty = (entry) => {
-      applyEmpty(entry);
-      note(entry);
-    };
-    machine.applyConfChange = (entry, ...rest) => {
-      const outcome = applyConfChange(entry, ...rest);
-      note(entry);
-      return outcome;
-    };
   }
 }

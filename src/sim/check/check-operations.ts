@@ -1,9 +1,11 @@
 /**
  * Strict serializability in the order of revisions: each answer must be the model's answer to the same request on the
- * state at its revision, which must not be older than what anybody had seen before the request; each revision must be
- * the work of exactly one request. Requests whose fate is unknown may have made a revision that nobody else has made.
+ * state at its revision, which must not be older than any that a client had seen before the request; each revision must
+ * be the work of exactly one request. Requests whose fate is unknown may have made a revision that no other request has
+ * made.
  */
 import { decodeLatin1, equalBytes } from '../../stdx/index.js';
+import { Status } from '../../transport/index.js';
 import type { RangeRequest, TxnRequest } from '../../wire/index.js';
 import { demand, Violation } from '../violation.js';
 import { comparable } from './answer.js';
@@ -20,9 +22,6 @@ import {
 import type { Operation } from './record.js';
 import type { Truth } from './truth.js';
 
-const INVALID_ARGUMENT = 3;
-const NOT_FOUND = 5;
-const OUT_OF_RANGE = 11;
 const INTERNAL = 13;
 
 function describe({ id, request }: Operation): string {
@@ -56,8 +55,12 @@ export class OperationCheck {
   readonly #makers = new Map<number, Operation>();
   readonly #unknown: Operation[] = [];
 
-  constructor(truth: Truth) {
+  readonly #outlivesRanges: boolean;
+
+  /** `outlivesRanges`: a transaction may change keys though an outermost range of it cannot be answered, as among etcd's. */
+  constructor(truth: Truth, outlivesRanges = false) {
     this.#truth = truth;
+    this.#outlivesRanges = outlivesRanges;
   }
 
   check(operations: readonly Operation[]): void {
@@ -137,7 +140,7 @@ export class OperationCheck {
 
   #checkRefusal(operation: Operation, code: number, message: string): void {
     const { request, floor, compactedCeiling } = operation;
-    if (code !== INVALID_ARGUMENT && code !== NOT_FOUND && code !== OUT_OF_RANGE) {
+    if (code !== Status.INVALID_ARGUMENT && code !== Status.NOT_FOUND && code !== Status.OUT_OF_RANGE) {
       demand(code !== INTERNAL, () => `${describe(operation)} failed: ${message}`);
       this.#unknown.push(operation);
       return;
@@ -154,7 +157,7 @@ export class OperationCheck {
     } else if (message.endsWith('key not found')) {
       isRight = this.#isRefusedSomewhere(operation, 'key not found');
     } else if (message.endsWith('lease not found')) {
-      // Whether a lease of those that exist was there still, its own client judges.
+      // The lease's own client judges whether it was there still.
       isRight = isLeasePut(request) || this.#isRefusedSomewhere(operation, 'lease not found');
     } else if (message.endsWith('revision of auth store is old') || message.endsWith('user name is empty')) {
       // Made before rights changed, or before there were any, and carried out after that.
@@ -179,8 +182,10 @@ export class OperationCheck {
       for (const operation of this.#unknown) {
         if (operation.floor >= revision || tried.has(operation)) continue;
         if (!mayHaveMade(operation.request, events[revision]!)) continue;
-        if (!equalEvents(execute(states, revision - 1, operation.request).events, events[revision]!))
-          continue;
+        const isWork = (request: KvRequest): boolean =>
+          equalEvents(execute(states, revision - 1, request).events, events[revision]!);
+        const { request } = operation;
+        if (!isWork(request) && !(this.#outlivesRanges && isWork(withoutRanges(request)))) continue;
         tried.add(operation);
         const taken = chosen.get(operation);
         if (taken !== undefined && !assign(taken, tried)) continue;
@@ -198,11 +203,20 @@ export class OperationCheck {
   }
 }
 
+/** The changes of a transaction alone. */
+function withoutRanges(request: KvRequest): KvRequest {
+  if (request.kind !== 'txn') return request;
+  const changes = (ops: TxnRequest['success']): TxnRequest['success'] =>
+    ops.filter(({ requestRange }) => requestRange === undefined);
+  const { txn } = request;
+  return { kind: 'txn', txn: { ...txn, success: changes(txn.success), failure: changes(txn.failure) } };
+}
+
 function isLeasePut(request: KvRequest): boolean {
   return request.kind === 'put' && isLeaseKey(request.put.key);
 }
 
-/** Whether this is what the end of a lease does, each of which has one key. */
+/** True if this is the effect of a lease's end; each has one key. */
 function isLeaseEnd(events: readonly ModelEvent[]): boolean {
   return events.length === 1 && events[0]!.isDelete && isLeaseKey(events[0]!.kv.key);
 }

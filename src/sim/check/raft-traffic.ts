@@ -1,7 +1,7 @@
 /**
- * What members say to one another, held against what raft promises (thesis figure 3.2): one leader and one set of
- * entries a term, logs that match, one vote a term; and whatever a member has told others about its log, its vote and
- * its term, by an answer or by asking for votes, must still be so after a crash.
+ * Messages between members, held against raft's promises (thesis figure 3.2): one leader and one set of entries a term,
+ * logs that match, one vote a term; and a member's statements about its log, its vote and its term, by an answer or by
+ * asking for votes, must still hold after a crash.
  */
 import type { Entry, Message, NodeId, RaftStatus } from '../../raft/index.js';
 import { demand, type ViolationSubject } from '../violation.js';
@@ -13,7 +13,7 @@ interface KnownEntry {
   readonly digest: number;
 }
 
-/** What a member has told others. */
+/** A member's statements to others. */
 interface Promises {
   /** It has seen this term. */
   term: number;
@@ -37,12 +37,12 @@ export class RaftTraffic {
   readonly #promises = new Map<NodeId, Promises>();
   /** By term and voter. */
   readonly #votes = new Map<number, Map<NodeId, NodeId>>();
-  /** The highest commit index that a term's leader has told. */
+  /** The highest commit index that a term's leader has sent. */
   readonly #commits = new Map<number, number>();
   /** Highest index each follower has acknowledged to a leader, by term. */
   readonly #acks = new Map<number, Map<NodeId, number>>();
 
-  /** How many terms had a leader. */
+  /** Terms that had a leader. */
   get elections(): number {
     return this.#leaders.size;
   }
@@ -64,7 +64,7 @@ export class RaftTraffic {
     this.#newestTerm = Math.max(this.#newestTerm, term);
   }
 
-  /** `voters`: who counts for the sender, as it knows. */
+  /** `voters`: those that count for the sender, as it knows. */
   note(message: Message, voters: () => readonly NodeId[]): void {
     switch (message.kind) {
       case 'append':
@@ -79,7 +79,7 @@ export class RaftTraffic {
         this.noteLeader(message.from, message.term);
         return;
       case 'vote':
-        // Who asks has voted for itself.
+        // A candidate has voted for itself.
         return this.#noteVote(message.from, message.from, message.term);
       case 'vote-response':
         if (!message.reject) this.#noteVote(message.from, message.to, message.term);
@@ -102,26 +102,26 @@ export class RaftTraffic {
     );
   }
 
-  /** A member has started again: what it has told others must hold. */
+  /** A member has started again: its promises to others must hold. */
   restarted(status: RaftStatus): void {
-    const told = this.#promises.get(status.id);
-    if (told === undefined) return;
+    const promised = this.#promises.get(status.id);
+    if (promised === undefined) return;
     const { id, term, vote, lastIndex } = status;
     const about = (index = 0): ViolationSubject => ({ rule: 'kept-promises', members: [id], index });
     demand(
-      term >= told.term,
-      () => `${hex(id)} came back with term ${term}; it had acted in term ${told.term}`,
+      term >= promised.term,
+      () => `${hex(id)} came back with term ${term}; it had acted in term ${promised.term}`,
       about,
     );
     demand(
-      term !== told.voteTerm || vote === told.vote,
-      () => `${hex(id)} came back in term ${term} without its vote for ${hex(told.vote)}`,
+      term !== promised.voteTerm || vote === promised.vote,
+      () => `${hex(id)} came back in term ${term} without its vote for ${hex(promised.vote)}`,
       about,
     );
     demand(
-      term !== told.ackTerm || lastIndex >= told.ackIndex,
-      () => `${hex(id)} came back with a log up to ${lastIndex}; it had acknowledged ${told.ackIndex}`,
-      () => about(told.ackIndex),
+      term !== promised.ackTerm || lastIndex >= promised.ackIndex,
+      () => `${hex(id)} came back with a log up to ${lastIndex}; it had acknowledged ${promised.ackIndex}`,
+      () => about(promised.ackIndex),
     );
   }
 

@@ -12,19 +12,23 @@ import type {
   SnapshotWriter,
 } from '../../server/index.js';
 import { assert, ByteWriter, copyOf } from '../../stdx/index.js';
+import type { ProtocolName } from '../../storage/index.js';
 import type { Machine } from './machine.js';
 import type { Listener, Parcel, SimNetwork } from './sim-network.js';
 import { SnapshotTransfer } from './snapshot-transfer.js';
 
-/** Who speaks; a real transport tells this when a connection begins. */
+/** The sender; a real transport learns it when a connection begins. */
 export interface Identity {
   readonly clusterId: bigint;
   readonly memberId: bigint;
-  /** Whom it may speak to before it knows the members. */
+  /** Peers that it may speak to before it knows the members. */
   readonly remotes: readonly Peer[];
+  /** Of its log when it was opened; `etcd`: it does not know Quoin's own words. */
+  readonly protocol?: ProtocolName;
+  readonly logProtocol?: { readonly isEtcds: boolean };
 }
 
-/** Who listens to all that members say: the checks. */
+/** Listens to all messages of members: the checks. */
 export type Eavesdropper = (message: Message) => void;
 
 const REPORT_MS_MAX = 50;
@@ -48,18 +52,23 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   readonly #eavesdrop: Eavesdropper;
   readonly #out = new ByteWriter(1024);
   readonly #peers = new Map<bigint, number>();
-  /** Who has spoken here, or was named at the start: they can be answered even if the member does not know them. */
+  /**
+   * Members that have sent something here, or were named at the start: they can be answered even if the member does not
+   * know them.
+   */
   readonly #guests = new Map<bigint, number>();
   #removed: ReadonlySet<bigint> = new Set();
   #receiver: PeerReceiver | undefined;
   #stopped = false;
 
+  readonly #self: Identity;
   readonly #clusterId: bigint;
   readonly #memberId: bigint;
 
   constructor(network: SimNetwork, machine: Machine, self: Identity, eavesdrop: Eavesdropper) {
     this.#network = network;
     this.machine = machine;
+    this.#self = self;
     this.#clusterId = self.clusterId;
     this.#memberId = self.memberId;
     for (const peer of self.remotes) this.#enter(this.#guests, peer);
@@ -96,7 +105,12 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     this.#eavesdrop(message);
     const to = this.#addressOf(message.to);
     if (this.#stopped || to === undefined) return;
-    const parcel = { clusterId: this.#clusterId, from: this.machine.address, bytes: this.#encode(message) };
+    const parcel = {
+      clusterId: this.#clusterId,
+      from: this.machine.address,
+      bytes: this.#encode(message),
+      isEtcds: this.#self.logProtocol?.isEtcds === true,
+    };
     // A proposal that came twice would be carried out twice; the transport resends nothing, so that does not happen.
     const isRepeatable = message.kind !== 'propose';
     if (!this.#network.transmit(to, parcel, isUrgent(message), isRepeatable)) this.#maybeReport(message.to);
@@ -165,6 +179,11 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     return this.#stopped ? undefined : this.#receiver?.leases;
   }
 
+  /** Its process is gone. */
+  die(): void {
+    this.stop();
+  }
+
   stop(): void {
     this.#stopped = true;
     const { address } = this.machine;
@@ -172,12 +191,14 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   }
 
   /** A message has reached this machine. */
-  arrive({ clusterId, from, bytes }: Parcel): void {
+  arrive({ clusterId, from, bytes, isEtcds }: Parcel): void {
     if (clusterId !== this.#clusterId) return;
     this.machine.whenAwake('message', () => {
       // Memory of its own, as each frame of a real connection has.
       const message = readRaftMessage(copyOf(bytes));
       if (this.#stopped || message.to !== this.#memberId) return;
+      // Between processes there is no way for it: members of etcd's have none either.
+      if (message.kind === 'propose' && this.#self.protocol === 'etcd' && !isEtcds) return;
       if (this.#removed.has(message.from)) {
         this.#network.listenerAt(from)?.refuse(message.from);
         return;
@@ -195,7 +216,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     return isMine ? this.#receiver?.beginSnapshot(message) : undefined;
   }
 
-  /** Somebody refuses this member, for it was removed. */
+  /** Another member refuses this one, for it was removed. */
   refuse(memberId: bigint): void {
     if (memberId !== this.#memberId) return;
     this.machine.later(1, 'removed', () => {

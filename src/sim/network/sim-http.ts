@@ -1,19 +1,20 @@
-/** `GET /members` between machines: what a joiner asks before it has streams to anybody. */
+/** Questions of a joiner to other machines, before it has streams to them. */
 import type { Member } from '../../membership/index.js';
 import type { HttpClient, HttpClientAnswer } from '../../platform/index.js';
 import type { Machine } from './machine.js';
 import type { SimNetwork } from './sim-network.js';
 
-/** What a member tells of the cluster. */
+/** A member's account of the cluster. */
 export interface ClusterNews {
   readonly clusterId: bigint;
   readonly members: readonly Member[];
 }
 
-const PATH = '/members';
+const URL = /^(https?:\/\/[^/]+)(\/.*)$/;
+const ETCD_VERSIONS = '{"etcdserver":"3.5.0","etcdcluster":"3.5.0"}';
 
 /** Ids are numbers in this JSON, beyond what a double holds. */
-function toJson(members: readonly Member[]): string {
+export function toJson(members: readonly Member[]): string {
   const records = members.map(({ id, name, peerUrls, clientUrls, isLearner }) => {
     const rest = JSON.stringify({ name, peerURLs: peerUrls, clientURLs: clientUrls, isLearner });
     return `{"id":${id},${rest.slice(1)}`;
@@ -21,10 +22,18 @@ function toJson(members: readonly Member[]): string {
   return `[${records.join(',')}]`;
 }
 
-function answerOf({ clusterId, members }: ClusterNews): HttpClientAnswer {
+function answerOf(path: string, { clusterId, members }: ClusterNews, isEtcds: boolean): HttpClientAnswer {
+  const bodies: Readonly<Record<string, string>> = {
+    '/members': toJson(members),
+    ...(isEtcds && {
+      '/raft/probing': '{"OK":true}',
+      '/version': ETCD_VERSIONS,
+      '/downgrade/enabled': 'false',
+    }),
+  };
   return {
-    status: 200,
-    body: toJson(members),
+    status: bodies[path] === undefined ? 404 : 200,
+    body: bodies[path] ?? '',
     header: (name) => (name === 'x-etcd-cluster-id' ? clusterId.toString(16) : undefined),
   };
 }
@@ -34,8 +43,16 @@ export class SimHttp implements HttpClient {
   readonly #machine: Machine;
   readonly #newsAt: (address: number) => ClusterNews | undefined;
 
-  /** `newsAt`: what the member at an address knows; undefined if none runs there. */
-  constructor(network: SimNetwork, machine: Machine, newsAt: (address: number) => ClusterNews | undefined) {
+  readonly #isEtcds: boolean;
+
+  /** `newsAt`: what the member at an address knows; undefined if none runs there. `isEtcds`: they speak as etcd's do. */
+  constructor(
+    network: SimNetwork,
+    machine: Machine,
+    newsAt: (address: number) => ClusterNews | undefined,
+    isEtcds = false,
+  ) {
+    this.#isEtcds = isEtcds;
     this.#network = network;
     this.#machine = machine;
     this.#newsAt = newsAt;
@@ -44,7 +61,8 @@ export class SimHttp implements HttpClient {
   get(url: string, timeoutMs: number): Promise<HttpClientAnswer> {
     const network = this.#network;
     const from = this.#machine.address;
-    const to = url.endsWith(PATH) ? network.addressOf(url.slice(0, -PATH.length)) : undefined;
+    const [, host, path] = URL.exec(url) ?? [];
+    const to = host === undefined ? undefined : network.addressOf(host);
     return new Promise((resolve, reject) => {
       const fail = (ms: number, message: string): void =>
         this.#machine.later(ms, 'http-failed', () => reject(new Error(message)));
@@ -55,7 +73,7 @@ export class SimHttp implements HttpClient {
       this.#machine.later(ms, 'http-answer', () => {
         const news = this.#newsAt(to);
         if (news === undefined) reject(new Error('connection refused'));
-        else resolve(answerOf(news));
+        else resolve(answerOf(path!, news, this.#isEtcds));
       });
     });
   }

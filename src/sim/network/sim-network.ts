@@ -14,7 +14,7 @@ import type { NetworkOptions } from './options.js';
 const UNDER_WAY_MAX = 1000;
 
 interface Link {
-  /** How many faults keep it cut; 0: it is whole. */
+  /** The number of faults that keep it cut; 0: it is whole. */
   cuts: number;
   /** Nothing arrives before this time. */
   cloggedUntil: number;
@@ -30,6 +30,8 @@ export interface Parcel {
   readonly clusterId: bigint;
   readonly from: number;
   readonly bytes: Uint8Array;
+  /** The sender's log has etcd's words. */
+  readonly isEtcds: boolean;
 }
 
 /** One life of a member, as the network sees it. */
@@ -38,9 +40,9 @@ export interface Listener {
   readonly openedAt: number;
   /** A message has reached the machine. */
   arrive(parcel: Parcel): void;
-  /** Somebody refuses this member's messages, for it was removed. */
+  /** Another member refuses this one's messages, for it was removed. */
   refuse(memberId: bigint): void;
-  /** Who answers what is asked of this life in a call; undefined: nobody. */
+  /** Answers calls to this life; undefined: they stay unanswered. */
   leaseResponder(): LeaseResponder | undefined;
   /** Where a snapshot's chunks go; undefined: not now. `bytes` is the encoded message. */
   beginSnapshot(bytes: Uint8Array): SnapshotWriter | undefined;
@@ -65,7 +67,7 @@ export interface Flight {
   hasLanded: boolean;
 }
 
-/** Who looks at what passes the network; changes nothing. */
+/** Looks at the messages that pass the network; changes nothing. */
 export interface FlightObserver {
   sent(flight: Flight): void;
   /** It has arrived, unless it is lost. One that was lost when it was sent never lands. */
@@ -176,7 +178,7 @@ export class SimNetwork {
     }
   }
 
-  /** Whether nothing is disturbed any more. */
+  /** True while nothing is disturbed any more. */
   get isHealthy(): boolean {
     return this.#isHealthy;
   }

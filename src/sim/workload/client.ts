@@ -1,7 +1,6 @@
 /** One client: a request to any member that serves, its answer or none in time, a pause, the next request. */
 import type { Prng } from '../../stdx/index.js';
 import { Status } from '../../transport/index.js';
-import { comparable } from '../check/answer.js';
 import { isSerializable, type KvRequest } from '../check/model.js';
 import type { Operation, Outcome } from '../check/record.js';
 import type { EventHash } from '../event-hash.js';
@@ -32,7 +31,7 @@ export interface Attempt {
   readonly request: KvRequest;
   /** After this long the client gives up. */
   readonly timeoutMs: number;
-  /** Who asks; default: root. */
+  /** The caller; default: root. */
   readonly user?: string;
 }
 
@@ -64,10 +63,7 @@ export function send(parts: ClientParts, attempt: Attempt, done: (operation: Ope
           host.fatal === undefined || isSerializable(request),
           () => 'a request was answered after the member had found that it must stop',
         );
-        session.see(comparable(request.kind, answer!).revision);
-        if (request.kind === 'compact') {
-          session.compactedFloor = Math.max(session.compactedFloor, request.compaction.revision);
-        }
+        session.answered(request, answer!);
         settle({ kind: 'answered', bytes: answer! });
       } catch (error) {
         parts.fail(error as Error);

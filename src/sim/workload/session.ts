@@ -1,5 +1,5 @@
-/** What all clients of a run share: what has been seen so far, and the record of it. */
-
+/** The record that all clients of a run share, and what they have seen so far. */
+import { comparable } from '../check/answer.js';
 import type { KvRequest } from '../check/model.js';
 import type { HashSample, Operation, WatchRecord } from '../check/record.js';
 import { demand } from '../violation.js';
@@ -12,7 +12,7 @@ export class Session {
   seenRevision = 1;
   compactedFloor = 0;
   compactedCeiling = 0;
-  /** Whether rights change during the run, so that a request may be refused for its old credentials. */
+  /** True if rights change during the run, so that a request may be refused for its old credentials. */
   rightsChange = false;
 
   begin(request: KvRequest): Operation {
@@ -34,7 +34,15 @@ export class Session {
   }
 
   see(revision: number): void {
-    demand(Number.isSafeInteger(revision), () => `an answer told revision ${revision}`);
+    demand(Number.isSafeInteger(revision), () => `an answer has revision ${revision}`);
     this.seenRevision = Math.max(this.seenRevision, revision);
+  }
+
+  /** A client has this answer. */
+  answered(request: KvRequest, answer: Uint8Array): void {
+    this.see(comparable(request.kind, answer).revision);
+    if (request.kind === 'compact') {
+      this.compactedFloor = Math.max(this.compactedFloor, request.compaction.revision);
+    }
   }
 }

@@ -24,7 +24,7 @@ export interface WatchOptions {
   readonly prevKv: boolean;
   readonly fragment: boolean;
   readonly progressNotify: boolean;
-  /** How often it stops reading after a message. */
+  /** Chance that it stops reading after a message. */
   readonly stallChance: number;
 }
 
@@ -100,8 +100,12 @@ export class WatchClient {
       WatchRequest.toBytes(WatchRequest.create({ createRequest })),
       {
         message: (bytes) => this.#onMessage(call, bytes),
-        end: (code, message) => this.#onEnd(code, message),
+        // The loss of a call may be noticed when another has taken its place.
+        end: (code, message) => {
+          if (this.#call === call) this.#onEnd(code, message);
+        },
         lost: () => {
+          if (this.#call !== call) return;
           this.#call = undefined;
           this.#resumeSoon();
         },

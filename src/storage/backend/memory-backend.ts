@@ -26,11 +26,13 @@ export class MemoryBackend implements ReplaceableBackend {
   readonly #schedule: (complete: () => void) => void;
   readonly #options: MemoryBackendOptions;
   #content = new MemoryContent();
-  /** What is staged; after a crash clone, what the crash left of it. */
+  /** The staged content; after a crash clone, the remains of it. */
   #staged: MemoryContent | undefined;
   #failure: Error | undefined;
   #snapshots = 0;
   #closed = false;
+  /** The content that is being written in parts. */
+  #inParts: MemoryContent | undefined;
 
   constructor(options: MemoryBackendOptions = {}) {
     this.#options = options;
@@ -46,7 +48,7 @@ export class MemoryBackend implements ReplaceableBackend {
     this.#failure = error;
   }
 
-  /** What a power failure at this moment leaves: whole transactions, those acknowledged among them. */
+  /** The backend after a power failure at this moment: whole transactions, those acknowledged among them. */
   crashClone(prng: Prng): MemoryBackend {
     const clone = new MemoryBackend(this.#options);
     clone.#content = this.#content.crashClone(prng);
@@ -64,7 +66,31 @@ export class MemoryBackend implements ReplaceableBackend {
 
   commit(fill: (tx: BackendTransaction) => void): Promise<void> {
     assert(!this.#closed, 'commit on a closed backend');
+    assert(this.#inParts !== this.#content, 'a commit in parts is alone');
     return this.#commitTo(this.#content, fill);
+  }
+
+  /** See the port. A crash before its end leaves nothing of it. */
+  commitInParts(fill: (tx: BackendTransaction) => boolean): Promise<void> {
+    const content = this.#content;
+    assert(!this.#closed && this.#inParts !== content, 'a commit in parts is alone');
+    this.#inParts = content;
+    const parts: ((tx: BackendTransaction) => void)[] = [];
+    const record = {
+      put: (table: Table, key: Uint8Array, value: Uint8Array) =>
+        void parts.push((tx) => tx.put(table, key, value)),
+      delete: (table: Table, key: Uint8Array) => void parts.push((tx) => tx.delete(table, key)),
+    };
+    return new Promise((resolve, reject) => {
+      const next = (): void => {
+        if (fill(record)) return this.#schedule(next);
+        if (this.#inParts === content) this.#inParts = undefined;
+        this.#commitTo(content, (tx) => {
+          for (const part of parts) part(tx);
+        }).then(resolve, reject);
+      };
+      next();
+    });
   }
 
   #commitTo(content: MemoryContent, fill: (tx: BackendTransaction) => void): Promise<void> {

@@ -2,10 +2,11 @@
  * A new log: its first segment is written under another name, synced and renamed, so that a crash on the way leaves
  * either no log or a whole one.
  */
-import type { Disk, DiskFile, Random } from '../../platform/index.js';
+import type { Disk, Random } from '../../platform/index.js';
 import type { HardState } from '../../raft/index.js';
 import { ByteWriter } from '../../stdx/index.js';
 import { syncAncestors } from '../ancestors.js';
+import { writeAll } from '../write-all.js';
 import { FIRST_FRAME_TAG, FRAME_HEADER_BYTES, sealFrame } from './frame.js';
 import { SEGMENT_BYTES_FIRST } from './limits.js';
 import type { WalOptions } from './options.js';
@@ -67,10 +68,4 @@ function saltFrom(random: Random): number {
   const bytes = random.bytes(4);
   const salt = ((bytes[0]! | 1) + bytes[1]! * 256 + bytes[2]! * 65536 + bytes[3]! * 16777216) >>> 0;
   return salt === FIRST_FRAME_TAG ? salt ^ 2 : salt;
-}
-
-function writeAll(file: DiskFile, bytes: Uint8Array): Promise<void> {
-  return new Promise((resolve, reject) => {
-    file.write(bytes, 0, (error) => (error === undefined ? resolve() : reject(error)));
-  });
 }

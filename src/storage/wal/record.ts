@@ -6,11 +6,16 @@
 import type { ConfState, Entry, EntryKind, HardState, NodeId } from '../../raft/index.js';
 import { ByteReader, type ByteWriter, MalformedError } from '../../stdx/index.js';
 
-/** Whose log this is. A member refuses a log of another cluster or member. */
+/** The log's owner. A member refuses a log of another cluster or member. */
 export interface WalMetadata {
   readonly clusterId: bigint;
   readonly memberId: bigint;
+  /** The protocol of the entries. Default: `quoin`. */
+  readonly protocol?: ProtocolName;
 }
+
+/** `etcd`: members of etcd's understand every entry of the log; `quoin`: those of ours only. */
+export type ProtocolName = 'quoin' | 'etcd';
 
 /** The state machine's state up to `index` is safe elsewhere: a restart needs only the entries after it. */
 export interface SnapshotMarker {
@@ -28,7 +33,7 @@ export interface SegmentHeader {
   readonly metadata: WalMetadata;
 }
 
-/** What a frame says. Entries are views of the decoded bytes. */
+/** A frame's content. Entries are views of the decoded bytes. */
 export interface Records {
   header: SegmentHeader | undefined;
   hardState: HardState | undefined;
@@ -38,12 +43,12 @@ export interface Records {
 
 const RecordType = { PADDING: 0, HEADER: 1, HARD_STATE: 2, MARKER: 3, ENTRIES: 4 } as const;
 const ZERO_PAD = new Uint8Array(8);
-/** Changes when an older reader could not make sense of the log. */
-const FORMAT_VERSION = 1;
+/** By protocol: a reader that knows one only refuses the other. */
+const FORMAT_VERSIONS: Readonly<Record<ProtocolName, number>> = { quoin: 1, etcd: 2 };
 
 export function encodeHeader(out: ByteWriter, header: SegmentHeader): void {
   out.byte(RecordType.HEADER);
-  out.varint(FORMAT_VERSION);
+  out.varint(FORMAT_VERSIONS[header.metadata.protocol ?? 'quoin']);
   out.varint(header.salt);
   out.varint(header.segmentBytes);
   out.varint(header.segmentBytesMin);
@@ -121,11 +126,14 @@ export function decodeRecords(payload: Uint8Array): Records {
 
 function decodeHeader(reader: ByteReader): SegmentHeader {
   const version = reader.uvarint();
-  if (version !== FORMAT_VERSION) throw new MalformedError(`format version ${version} is not known`);
+  const isEtcds = version === FORMAT_VERSIONS.etcd;
+  if (!isEtcds && version !== FORMAT_VERSIONS.quoin)
+    throw new MalformedError(`format version ${version} is not known`);
   const salt = reader.uvarint();
   const segmentBytes = reader.uvarint();
   const segmentBytesMin = reader.uvarint();
-  const metadata = { clusterId: reader.uvarint64(), memberId: reader.uvarint64() };
+  const ids = { clusterId: reader.uvarint64(), memberId: reader.uvarint64() };
+  const metadata: WalMetadata = isEtcds ? { ...ids, protocol: 'etcd' } : ids;
   return { salt, segmentBytes, segmentBytesMin, metadata };
 }
 

@@ -19,18 +19,24 @@ import { WalBrokenError } from './errors.js';
 import { FIRST_FRAME_TAG, FRAME_HEADER_BYTES, sealFrame } from './frame.js';
 import { BUFFER_BYTES_KEPT, FRAME_BYTES_MAX, SEGMENT_BYTES_MAX, SEGMENT_GROWTH } from './limits.js';
 import type { WalOptions } from './options.js';
-import { encodeHeader, encodeRecords, type SnapshotMarker, type WalMetadata } from './record.js';
+import {
+  encodeHeader,
+  encodeRecords,
+  type ProtocolName,
+  type SnapshotMarker,
+  type WalMetadata,
+} from './record.js';
 import { listSegments, type Recovery, recoverWal, type UsedSegment } from './recovery.js';
 import { SegmentPool } from './segment-pool.js';
 
-/** What a log says at start. */
+/** A log's content at start. */
 export interface RecoveredWal {
   readonly metadata: WalMetadata;
   readonly hardState: HardState;
   readonly snapshotMarker: SnapshotMarker;
   /** The entries after the marker, consecutive. */
   readonly entries: readonly Entry[];
-  /** Bytes of an unfinished write that were dropped from the end, as far as they can be told; 0 after a clean stop. */
+  /** Bytes of an unfinished write that were dropped from the end, as far as they are known; 0 after a clean stop. */
   readonly bytesCut: number;
   readonly segments: number;
 }
@@ -45,7 +51,7 @@ interface Batch {
   readonly done: Done;
 }
 
-/** What one frame carries, and whom to tell. */
+/** The content of one frame, and its callbacks. */
 interface FrameWork {
   readonly batch: Batch | undefined;
   readonly marker: SnapshotMarker | undefined;
@@ -59,7 +65,9 @@ export class Wal {
   readonly #disk: Disk;
   readonly #checksum: Checksum;
   readonly #segmentBytesMax: number;
-  readonly #metadata: WalMetadata;
+  #metadata: WalMetadata;
+  /** As the active segment's header says. */
+  #headerMetadata: WalMetadata;
   readonly #salt: number;
   readonly #segmentBytesMin: number;
   readonly #pool: SegmentPool;
@@ -94,6 +102,7 @@ export class Wal {
     this.#checksum = options.checksum;
     this.#segmentBytesMax = options.segmentBytesMax ?? SEGMENT_BYTES_MAX;
     this.#metadata = replay.metadata!;
+    this.#headerMetadata = this.#metadata;
     this.#salt = replay.salt;
     this.#segmentBytesMin = replay.segmentBytesMin;
     this.#segments = [...used];
@@ -107,7 +116,7 @@ export class Wal {
     this.#markerIndexSaved = replay.marker.index;
   }
 
-  /** Whether `dir` holds a log. */
+  /** True if `dir` holds a log. */
   static async exists(disk: Disk, dir: string): Promise<boolean> {
     try {
       return (await listSegments(disk, dir)).length > 0;
@@ -224,6 +233,17 @@ export class Wal {
   }
 
   /**
+   * All entries from here on are of that protocol. A segment of its own says so, and is begun at once: a reader that does not
+   * know the protocol stops there.
+   */
+  changeProtocol(protocol: ProtocolName): void {
+    if (this.#closed || this.#metadata.protocol === protocol) return;
+    this.#metadata = { ...this.#metadata, protocol };
+    this.#sealed = false;
+    this.seal();
+  }
+
+  /**
    * Gives back segments whose entries all have indexes up to `index`, as far as the snapshot marker allows. In the
    * background.
    */
@@ -258,7 +278,7 @@ export class Wal {
 
   #start(batch: Batch | undefined): void {
     this.#writing = true;
-    // What is saved from now on belongs to a later frame.
+    // Later saves belong to a later frame.
     const waiting = this.#markerWaiting;
     const replacing = batch?.marker;
     const isReplaced = replacing !== undefined && replacing.index >= (waiting?.index ?? 0);
@@ -270,7 +290,7 @@ export class Wal {
     const writer = this.#writer;
     writer.len = FRAME_HEADER_BYTES;
     encodeRecords(writer, batch?.hardState, marker, batch?.entries ?? NO_ENTRIES);
-    if (this.#offset + writer.len > active.bytes) {
+    if (this.#headerMetadata !== this.#metadata || this.#offset + writer.len > active.bytes) {
       void this.#roll(work);
       return;
     }
@@ -301,6 +321,7 @@ export class Wal {
     }
     const writer = this.#writer;
     writer.len = FRAME_HEADER_BYTES;
+    this.#headerMetadata = this.#metadata;
     encodeHeader(writer, {
       salt: this.#salt,
       segmentBytes: next.bytes,
@@ -350,7 +371,7 @@ export class Wal {
     old.close().catch(NOTHING);
   }
 
-  /** A write has ended: tells whom it concerns, then goes on with what has gathered. */
+  /** A write has ended: calls back, then goes on with what has gathered. */
   #finish({ batch, markerDone }: FrameWork, error: Error | undefined): void {
     this.#writing = false;
     if (this.#writer.buf.length > BUFFER_BYTES_KEPT) this.#writer = new ByteWriter(64 * 1024);

@@ -4,8 +4,8 @@ import type { Piece } from '../../stdx/index.js';
  * One RPC as a service sees it on the server side.
  *
  * Message bytes are passed as (buffer, start, end) so that no view object is made per request. A handler may keep the
- * buffer it is given (nobody will change it) but must not write to it. Bytes passed to `reply` and `send` are copied
- * before the call returns: the caller reuses its scratch buffer at once.
+ * buffer it is given (it does not change any more) but must not write to it. Bytes passed to `reply` and `send` are
+ * copied before the call returns: the caller reuses its scratch buffer at once.
  */
 export interface ServerCall {
   /** `/package.Service/Method`. */
@@ -15,8 +15,8 @@ export interface ServerCall {
   /** Where the caller is, for logs. */
   readonly remoteAddress: string;
   /**
-   * The common name of the certificate by which the caller's connection has shown who it is; undefined if it was not asked
-   * to.
+   * The common name in the certificate of the caller's connection, '' if it has none; undefined if no certificate was
+   * asked for.
    */
   readonly certifiedName?: string | undefined;
   /** True once the call was finished, cancelled, or its connection is gone; replies are then ignored. */
@@ -25,9 +25,9 @@ export interface ServerCall {
   metadata(name: string): string | undefined;
   /** Unary answer: message and status OK in one go. */
   reply(message: Uint8Array, start: number, end: number): void;
-  /** {@link reply} of a long message in pieces, which are not copied: nobody may change them any more. */
+  /** {@link reply} of a long message in pieces, which are not copied: they must not change any more. */
   replyPieces(pieces: readonly Piece[]): void;
-  /** Whether the connection has room for a long answer: not while much of what was sent before waits. */
+  /** True if the connection has room for a long answer: not while much of what was sent before waits. */
   readonly hasRoom: boolean;
   /** Calls `next` once there is room; never if the call ends before. */
   whenRoom(next: () => void): void;
@@ -46,7 +46,9 @@ export interface StreamCall extends ServerCall {
   onMessage: ((message: Uint8Array, start: number, end: number) => void) | undefined;
   /** The caller sends no more messages. */
   onHalfClose: (() => void) | undefined;
-  /** Unsent bytes from which on `send` returns false; to be set by who sends what is cheaper kept elsewhere. */
+  /** {@link send} of a long message in pieces, which are not copied: they must not change any more. */
+  sendPieces(pieces: readonly Piece[]): boolean;
+  /** Unsent bytes from which on `send` returns false; set by senders that keep their data more cheaply elsewhere. */
   queueBytesHigh?: number;
   /** Bytes that would leave at once now; undefined if that is not known. */
   readonly roomBytes?: number;

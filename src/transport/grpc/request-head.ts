@@ -15,7 +15,7 @@ import { parseTimeout } from './timeout.js';
 export const PLAIN_CONTENT_TYPE = 'application/grpc';
 
 /** An answer in place of a call. */
-export interface Refusal {
+export interface CallRefusal {
   readonly httpStatus: number;
   readonly code: number;
   readonly message: string;
@@ -32,10 +32,10 @@ export interface RequestHead {
   readonly encoding: string;
   /** Content type of the answer: the request's, without parameters. */
   readonly contentType: string;
-  readonly refusal: Refusal | undefined;
+  readonly refusal: CallRefusal | undefined;
   /** HTTP/2 error code of a request that is no request; NO_ERROR otherwise. */
   readonly errorCode: number;
-  /** Whether there were pseudo-header fields: trailers have none. */
+  /** True if there were pseudo-header fields: trailers have none. */
   readonly hasPseudo: boolean;
   readonly fields: readonly HeaderField[];
   /** Where its calls are counted: by method, and by what the client says of itself. */
@@ -183,11 +183,11 @@ function refuse(
   timeout: number | string,
   path: string,
   services: ServiceTable,
-): Refusal | undefined {
+): CallRefusal | undefined {
   return refuseFields(found, timeout) ?? refusePath(path, services) ?? refuseCall(found, timeout);
 }
 
-function refuseFields(found: RequestFields, timeout: number | string): Refusal | undefined {
+function refuseFields(found: RequestFields, timeout: number | string): CallRefusal | undefined {
   if (!isGrpcContentType(found.contentType)) {
     const message = `invalid gRPC request content-type "${found.contentType}"`;
     return { httpStatus: 415, code: Status.INVALID_ARGUMENT, message };
@@ -208,7 +208,7 @@ function refuseFields(found: RequestFields, timeout: number | string): Refusal |
   return undefined;
 }
 
-function refusePath(path: string, services: ServiceTable): Refusal | undefined {
+function refusePath(path: string, services: ServiceTable): CallRefusal | undefined {
   if (services.has(path)) return undefined;
   const name = path.startsWith('/') ? path.slice(1) : path;
   const slash = name.lastIndexOf('/');
@@ -225,7 +225,7 @@ function refusePath(path: string, services: ServiceTable): Refusal | undefined {
 }
 
 /** A call whose time is up already, or whose messages could not be read. */
-function refuseCall(found: RequestFields, timeout: number | string): Refusal | undefined {
+function refuseCall(found: RequestFields, timeout: number | string): CallRefusal | undefined {
   if (typeof timeout === 'number' && timeout < TIMEOUT_MS_MIN) {
     return { httpStatus: 200, code: Status.DEADLINE_EXCEEDED, message: 'context deadline exceeded' };
   }

@@ -7,6 +7,7 @@
 import { copyBytes, type Piece, Status } from '../../stdx/index.js';
 import type { Http2Connection } from '../http2/connection.js';
 import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from '../http2/frame.js';
+import { QueueContent } from '../http2/send-queue.js';
 import { MESSAGE_PREFIX_BYTES, putMessage, type Sender } from '../http2/sender.js';
 import { PLAIN_CONTENT_TYPE, type RequestHead } from './request-head.js';
 import { ResponseBlocks } from './response-blocks.js';
@@ -63,10 +64,10 @@ export class ServerAnswers {
     this.#closeLocal(call);
   }
 
-  /** {@link reply} of a long message in pieces that nobody changes any more. */
+  /** {@link reply} of a long message in pieces that do not change any more. */
   replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void {
     this.#sendHead(call);
-    this.#sender.pieces(call, pieces);
+    this.#sender.pieces(call, pieces, QueueContent.LONG_ANSWER);
     if (call.queuedBytes > 0) call.endPending = true;
     else this.trailers(call);
   }
@@ -76,6 +77,13 @@ export class ServerAnswers {
     const sender = this.#sender;
     sender.message(call, message, start, end, false);
     return !sender.shouldWait(call);
+  }
+
+  /** {@link send} of a long message in pieces that do not change any more. */
+  sendPieces(call: GrpcServerCall, pieces: readonly Piece[]): boolean {
+    this.#sendHead(call);
+    this.#sender.pieces(call, pieces, QueueContent.LONG_MESSAGE);
+    return !this.#sender.shouldWait(call);
   }
 
   trailers(call: GrpcServerCall): void {

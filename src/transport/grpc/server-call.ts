@@ -15,6 +15,7 @@ export interface ServerCallOwner {
   replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void;
   whenRoom(call: GrpcServerCall, next: () => void): void;
   send(call: GrpcServerCall, message: Uint8Array, start: number, end: number): boolean;
+  sendPieces(call: GrpcServerCall, pieces: readonly Piece[]): boolean;
   finish(call: GrpcServerCall, code: number, message: string): void;
   /** Sends the trailers that were waiting for the queue. */
   writeTrailers(call: GrpcServerCall): void;
@@ -34,7 +35,7 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   deadlineAt = Number.POSITIVE_INFINITY;
   /** When it came, if calls of its method are timed. */
   startedAt = 0;
-  /** When its handler got its message, by the clock of turns; 0 before, or if nobody asks. */
+  /** The time at which its handler got its message, by the clock of turns; 0 before, or if calls are not timed. */
   dispatchedAt = 0;
   requestBytes = 0;
   /** Received while paused and not credited to the caller yet. */
@@ -106,6 +107,10 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
 
   send(message: Uint8Array, start: number, end: number): boolean {
     return this.finished ? true : this.owner.send(this, message, start, end);
+  }
+
+  sendPieces(pieces: readonly Piece[]): boolean {
+    return this.finished ? true : this.owner.sendPieces(this, pieces);
   }
 
   finish(code: number, message: string): void {

@@ -5,7 +5,7 @@
  * the answer fits the windows, headers, message and trailers are written to the output buffer in one go. All else (a
  * message over several frames, compression, answers that must wait) takes the longer ways below.
  */
-import { assert, MalformedError, type Piece, Status } from '../../stdx/index.js';
+import { assert, lengthOfPieces, MalformedError, type Piece, Status } from '../../stdx/index.js';
 import type { Http2Connection } from '../http2/connection.js';
 import type { ConnectionHost } from '../http2/connection-host.js';
 import { ErrorCode } from '../http2/frame.js';
@@ -336,9 +336,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   }
 
   replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void {
-    let bytes = 0;
-    for (const piece of pieces) bytes += piece.bytes.length;
-    this.#replied(call, bytes);
+    this.#replied(call, lengthOfPieces(pieces));
     this.#answers.replyPieces(call, pieces);
   }
 
@@ -361,6 +359,11 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   send(call: GrpcServerCall, message: Uint8Array, start: number, end: number): boolean {
     this.#countSent(call, end - start);
     return this.#answers.send(call, message, start, end);
+  }
+
+  sendPieces(call: GrpcServerCall, pieces: readonly Piece[]): boolean {
+    this.#countSent(call, lengthOfPieces(pieces));
+    return this.#answers.sendPieces(call, pieces);
   }
 
   writeTrailers(call: GrpcServerCall): void {

@@ -1,7 +1,7 @@
 /**
- * Log lines about unary calls that took long (etcd's `--warning-unary-request-duration`). The clock is looked at once in
- * a turn and not for each call, which would cost more than the test itself: a call that is answered in the turn in which
- * it came took no time by that clock, so a turn that took long is told as a whole. By the same clock calls are timed.
+ * Log lines about unary calls that took long (etcd's `--warning-unary-request-duration`). The clock is looked at once
+ * in a turn and not for each call, which would cost more than the test itself: a call that is answered in the turn in
+ * which it came took no time by that clock, so a long turn is logged as a whole. By the same clock calls are timed.
  */
 import { type Clock, durationText, type LogSink } from '../../platform/index.js';
 import type { CallTimes, OutcomeTimes } from './call-times.js';
@@ -48,7 +48,7 @@ export class SlowCalls {
     }
   };
 
-  /** `rangeThresholdMs`: from when on ranges are told as slow reads (`--warning-apply-duration`). */
+  /** `rangeThresholdMs`: the duration from which ranges are logged as slow reads (`--warning-apply-duration`). */
   constructor(clock: Clock, sink: LogSink, thresholdMs: number, rangeThresholdMs = Number.POSITIVE_INFINITY) {
     this.#rangeThresholdMs = rangeThresholdMs;
     this.#clock = clock;
@@ -75,7 +75,7 @@ export class SlowCalls {
 
   #endRange(call: SlowCall, now: number, tookMs: number, responseBytes: number): void {
     if (tookMs > this.#rangeThresholdMs) return this.#noteRange(call, now, tookMs, responseBytes);
-    if (tookMs > 0 || (this.#longestRange !== undefined && responseBytes < this.#longestBytes)) return;
+    if (tookMs > 0 || (this.#longestRange !== undefined && responseBytes <= this.#longestBytes)) return;
     this.#longestRange = call;
     this.#longestBytes = responseBytes;
   }

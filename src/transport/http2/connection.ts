@@ -26,12 +26,12 @@ import { OutBuffer } from './out-buffer.js';
 import type { PingPolicy } from './ping-policy.js';
 import { RecentIds } from './recent-ids.js';
 import { Sender } from './sender.js';
-import { defaultSettings, openingFrames, type PeerSettings, type Role, readSettings } from './settings.js';
+import { defaultSettings, openingFrames, type PeerSettings, readSettings, type Side } from './settings.js';
 import type { Http2Stream } from './stream.js';
 import { StreamTable } from './stream-table.js';
 
 export interface ConnectionOptions {
-  readonly role: Role;
+  readonly role: Side;
   readonly clock: Clock;
   readonly flushQueue: FlushQueue;
   /** Streams the peer may have open at once; a client allows none. */
@@ -58,7 +58,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   #acceptMax = limits.WINDOW_BYTES_LIMIT;
   readonly #stream: ByteStream;
   readonly #host: ConnectionHost<S, H>;
-  readonly #role: Role;
+  readonly #role: Side;
   readonly #streamsMax: number;
   readonly streamWindowBytes: number;
   readonly #windowBytes: number;
@@ -87,7 +87,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     this.#floods = new FloodGuard(options.clock);
     this.#reader = new FrameReader(this);
     this.#prefaceLeft = options.role === 'server' ? PREFACE.length : 0;
-    const out = new OutBuffer(stream, options.flushQueue);
+    const out = new OutBuffer(stream, options.flushQueue, () => this.#drained());
     this.sender = new Sender(out);
     stream.handlers = {
       onData: (bytes) => this.#receive(bytes),
@@ -286,7 +286,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     return this.fail(ErrorCode.ENHANCE_YOUR_CALM, 'too many frames without effect');
   }
 
-  /** An id that nobody has opened yet. Even ids never are: they are for push. */
+  /** An id of a stream that was never opened. Even ids never are: they are for push. */
   #isIdle(id: number): boolean {
     return (id & 1) === 0 || id > (this.#role === 'server' ? this.lastStreamId : this.lastOpened);
   }

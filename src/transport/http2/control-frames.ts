@@ -2,7 +2,7 @@
 import { encodeUtf8, putUint32BE } from '../../stdx/index.js';
 import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, PREFACE, putFrameHeader } from './frame.js';
 import type { OutBuffer } from './out-buffer.js';
-import type { Role } from './settings.js';
+import type { Side } from './settings.js';
 
 const PING_BYTES = 8;
 const GOAWAY_FIXED_BYTES = 8;
@@ -22,8 +22,8 @@ export function writeGoAway(out: OutBuffer, lastStreamId: number, errorCode: num
   writeRaw(out, goAwayFrame(lastStreamId, errorCode, text));
 }
 
-/** All that is sent to one whose certificate is not taken: SETTINGS, which must come first, and why there will be no stream. */
-export function refusalFrames(role: Role, text: string): Uint8Array {
+/** The whole answer to a refused certificate: SETTINGS, which must come first, and a GOAWAY with the reason. */
+export function refusalFrames(role: Side, text: string): Uint8Array {
   const preface = role === 'client' ? PREFACE : new Uint8Array(0);
   const refusal = goAwayFrame(0, ErrorCode.INADEQUATE_SECURITY, text);
   const frames = new Uint8Array(preface.length + FRAME_HEADER_BYTES + refusal.length);

@@ -57,7 +57,8 @@ function buildTree(): Int32Array {
   return children;
 }
 
-function buildTransitions(children: Int32Array): void {
+function buildTransitions(): void {
+  const children = buildTree();
   for (let state = 0; state < 256; state++) {
     for (let nibble = 0; nibble < 16; nibble++) {
       let node = state;
@@ -79,7 +80,6 @@ function buildTransitions(children: Int32Array): void {
 }
 
 assignCodes();
-buildTransitions(buildTree());
 
 /** Most bytes that `length` bytes of Huffman code decode to. */
 export function huffmanDecodedMax(length: number): number {
@@ -91,6 +91,8 @@ export function huffmanDecodedMax(length: number): number {
  * inside, padding that is longer than seven bits or not all ones). `dst` must hold {@link huffmanDecodedMax} bytes.
  */
 export function huffmanDecode(src: Uint8Array, start: number, end: number, dst: Uint8Array): number {
+  // Built when the first code comes: a short command may see none.
+  if (accepting[0] === 0) buildTransitions();
   let state = 0;
   let at = 0;
   for (let i = start; i < end; i++) {

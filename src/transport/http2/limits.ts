@@ -25,8 +25,8 @@ export const STREAM_WINDOW_BYTES = 1_048_576;
 export const CONNECTION_WINDOW_BYTES = 8_388_608;
 
 /**
- * {@link STREAM_WINDOW_BYTES} where whoever sends is trusted or was asked for what it sends: members, and servers. Far
- * away much is under way at any time, 8 MiB at 40 MB a second and 200 ms; grpc-go's windows grow as far.
+ * {@link STREAM_WINDOW_BYTES} where the sender is trusted or was asked for its data: members, and servers. Far away
+ * much is under way at any time, 8 MiB at 40 MB a second and 200 ms; grpc-go's windows grow as far.
  */
 export const FAR_STREAM_WINDOW_BYTES = 16_777_216;
 
@@ -69,6 +69,9 @@ export const IDLE_FRAMES_PER_SECOND = 1000;
 /** Bytes collected for one flush; beyond that the buffer is written at once, so that it stays in the cache. */
 export const FLUSH_BYTES = 262_144;
 
+/** Bytes of long messages that a connection hands to the system in one turn: about half a millisecond. */
+export const TURN_BYTES_MAX = 524_288;
+
 /** First output buffer of a connection, and the largest that is kept for the next turn. */
 export const OUT_BYTES_INITIAL = 4096;
 export const OUT_BYTES_KEPT = 65_536;
@@ -86,7 +89,7 @@ export const BACKLOG_BYTES_HIGH = 262_144;
 /** Unsent bytes with which reading stops altogether: acknowledgements and resets alone can drive it there. */
 export const BACKLOG_BYTES_STOP = 2_097_152;
 
-/** Bytes queued on a stream beyond which its sender is told to wait, and below which it may go on. */
+/** Bytes queued on a stream beyond which its sender has to wait, and below which it may go on. */
 export const STREAM_QUEUE_BYTES_HIGH = 131_072;
 export const STREAM_QUEUE_BYTES_LOW = 32_768;
 

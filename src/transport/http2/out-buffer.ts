@@ -1,7 +1,8 @@
 /**
- * The one output buffer of a connection. Frames are appended by whoever has something to say and leave together in one
- * `write`; long pieces of messages are not copied in but referred to, and take their place as it leaves. The bytes given to `write` belong to the byte stream until it has sent them: the buffer is used again only
- * if the stream had nothing left afterwards, which is the usual case.
+ * The one output buffer of a connection. The frames of all streams are appended and leave together in one `write`; long
+ * pieces of messages are not copied in but referred to, and take their place as it leaves. The bytes given to `write` belong
+ * to the byte stream until it has sent them: the buffer is used again only if the stream had nothing left afterwards, which
+ * is the usual case.
  */
 import type { ByteStream } from '../../platform/index.js';
 import { giveBlockBack } from '../../stdx/index.js';
@@ -14,6 +15,7 @@ import {
   OUT_BYTES_KEPT,
   OUT_BYTES_SHARED,
   OUT_SHARED_MAX,
+  TURN_BYTES_MAX,
 } from './limits.js';
 
 /** Buffers of `OUT_BYTES_SHARED` bytes that no connection uses. */
@@ -44,11 +46,16 @@ export class OutBuffer implements Flushable {
   readonly #referred: Uint8Array[] = [];
   readonly #positions: number[] = [];
   #referredBytes = 0;
+  /** Referred to since the last flush. */
+  #turnBytes = 0;
+  readonly #onNextTurn: () => void;
   /** Blocks that pieces lie in: of what is not written yet, and of what the stream has not sent yet. */
   #blocks: Uint8Array[] = [];
   #blocksOnWay: Uint8Array[] = [];
 
-  constructor(stream: ByteStream, queue: FlushQueue) {
+  /** `onNextTurn` is called when {@link isTurnOver} ends, unless the stream's drain event is still to come. */
+  constructor(stream: ByteStream, queue: FlushQueue, onNextTurn: () => void) {
+    this.#onNextTurn = onNextTurn;
     this.#own = new Uint8Array(OUT_BYTES_INITIAL);
     this.buf = this.#own;
     this.#stream = stream;
@@ -60,6 +67,11 @@ export class OutBuffer implements Flushable {
     return this.len + this.#referredBytes + this.#stream.bufferedBytes;
   }
 
+  /** Long messages should wait although the peer keeps up, so that others get the event loop. */
+  get isTurnOver(): boolean {
+    return this.#turnBytes >= TURN_BYTES_MAX;
+  }
+
   reserve(count: number): void {
     if (!this.#scheduled) {
       this.#scheduled = true;
@@ -68,12 +80,13 @@ export class OutBuffer implements Flushable {
     if (this.len + count > this.buf.length) this.#makeRoom(count);
   }
 
-  /** Appends bytes that nobody changes any more, without a copy. */
+  /** Appends bytes that do not change any more, without a copy. */
   refer(piece: Uint8Array): void {
     this.reserve(0);
     this.#referred.push(piece);
     this.#positions.push(this.len);
     this.#referredBytes += piece.length;
+    this.#turnBytes += piece.length;
     if (this.#referredBytes >= FLUSH_BYTES) this.#write();
   }
 
@@ -86,6 +99,9 @@ export class OutBuffer implements Flushable {
     this.beforeFlush?.();
     this.#scheduled = false;
     this.#write();
+    const wasOver = this.isTurnOver;
+    this.#turnBytes = 0;
+    if (wasOver && !this.congested) this.#onNextTurn();
   }
 
   /** Flushes and closes the stream in order; nothing is written afterwards. */
@@ -113,7 +129,8 @@ export class OutBuffer implements Flushable {
   }
 
   #makeRoom(count: number): void {
-    if (this.len >= FLUSH_BYTES) this.#write();
+    // A larger buffer would be garbage after one write, and V8 marks its whole heap every few dozen megabytes of those.
+    if (this.len >= OUT_BYTES_KEPT) this.#write();
     const need = this.len + count;
     if (need <= this.buf.length) return;
     const { buf, len } = this;

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { frame, type RawFrame, uint32 } from '../../../tests/support/transport/raw-peer.js';
 import { ServerFixture } from '../../../tests/support/transport/server-fixture.js';
-import { concatBytes, PieceWriter, Prng } from '../../stdx/index.js';
+import { concatBytes, equalBytes, PieceWriter, Prng } from '../../stdx/index.js';
+import type { StreamCall } from '../grpc/call.js';
 import { FrameType } from './frame.js';
 import { UNSENT_BYTES_MAX, WINDOW_BYTES_LIMIT } from './limits.js';
 
@@ -69,7 +70,7 @@ test('answers in pieces arrive whole, though their memory is used again as soon 
       if (prng.chance(0.4)) received.take(f.frames());
     }
     received.take(f.send(windowUpdate(100_000_000)));
-    // What is written while the peer reads leaves in a later turn.
+    // Writes while the peer reads leave in a later turn.
     for (let frames = f.frames(); frames.length > 0; frames = f.frames()) received.take(frames);
     for (const [id, bytes] of expected) assert.deepEqual(received.of(id), bytes, `round ${round}, ${id}`);
   }
@@ -90,4 +91,40 @@ test('who prepares a long answer waits while much is unsent', () => {
   assert.equal(calls, 0);
   for (let i = 0; i < 5 && calls === 0; i++) f.send(windowUpdate(100_000));
   assert.deepEqual([calls, second!.hasRoom], [1, true]);
+});
+
+test('a stream has long messages among short ones, and holds up no other call', () => {
+  const seed = Number(process.env['SEED'] ?? 12);
+  console.log(`SEED=${seed}`);
+  const prng = new Prng(seed);
+  for (let round = 0; round < 20; round++) {
+    const f = new ServerFixture();
+    f.send(f.peer.opening(WIDE));
+    f.sendUnread(f.peer.call(1, new Uint8Array(1), LATER), f.peer.call(3, new Uint8Array(1), LATER));
+    const [stream, other] = f.log.later as [StreamCall, StreamCall];
+    const received = new Received();
+    const expected: Uint8Array[] = [];
+    for (let i = 0; i < 20; i++) {
+      const parts: Uint8Array[] = [];
+      if (prng.chance(0.5)) {
+        stream.sendPieces(write(prng, parts).finish());
+      } else {
+        parts.push(prng.bytes(prng.pick([1, 3000, 100_000])));
+        stream.send(parts[0]!, 0, parts[0]!.length);
+      }
+      const message = concatBytes(parts);
+      expected.push(Uint8Array.of(0), uint32(message.length), message);
+      if (prng.chance(0.3)) f.sendUnread(windowUpdate(prng.between(1, 300_000)));
+      if (prng.chance(0.3)) received.take(f.frames());
+    }
+    if (round === 0) {
+      const long = new Uint8Array(UNSENT_BYTES_MAX + 1);
+      stream.sendPieces([{ bytes: long, block: undefined }]);
+      expected.push(Uint8Array.of(0), uint32(long.length), long);
+    }
+    assert.equal(other.hasRoom, true);
+    received.take(f.send(windowUpdate(100_000_000)));
+    for (let frames = f.frames(); frames.length > 0; frames = f.frames()) received.take(frames);
+    assert.ok(equalBytes(received.of(1), concatBytes(expected)), `round ${round}`);
+  }
 });

@@ -24,6 +24,13 @@ function chunkFor(bytes: number, lastBytes: number): Uint8Array {
   return freeChunks.pop() ?? new Uint8Array(CHUNK_BYTES);
 }
 
+/**
+ * Which bytes of the connection a queue counts among. A long answer is bounded by itself, and others like it wait for it. A
+ * long message of a stream, of which there is one at a time, holds up nobody: its caller may want an answer before it reads on.
+ */
+export const QueueContent = { SHORT: 0, LONG_ANSWER: 1, LONG_MESSAGE: 2 } as const;
+export type QueueContent = (typeof QueueContent)[keyof typeof QueueContent];
+
 interface Chunk {
   bytes: Uint8Array;
   /** Filled here, and used again; what was given is neither. */
@@ -34,8 +41,7 @@ interface Chunk {
 
 export class SendQueue {
   bytes = 0;
-  /** Holds a long answer, which counts apart. */
-  isLong = false;
+  content: QueueContent = QueueContent.SHORT;
   readonly #chunks: Chunk[] = [];
   /** Read position in the first chunk, write position in the last. */
   #head = 0;
@@ -60,7 +66,7 @@ export class SendQueue {
     }
   }
 
-  /** Appends bytes that nobody changes any more; `block` is given back once they have been sent. */
+  /** Appends bytes that do not change any more; `block` is given back once they have been sent. */
   give(bytes: Uint8Array, block?: Uint8Array): void {
     if (bytes.length === 0) return;
     // Whatever was copied in before ends where it is filled to.

@@ -8,11 +8,11 @@
  * opens many streams and no window costs no time.
  */
 import type { ByteWriter, Piece } from '../../stdx/index.js';
-import { assert, copyBytes, putUint32BE } from '../../stdx/index.js';
+import { copyBytes, lengthOfPieces, putUint32BE } from '../../stdx/index.js';
 import { Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from './frame.js';
 import { FLUSH_BYTES, STREAM_QUEUE_BYTES_LOW, WINDOW_BYTES_DEFAULT } from './limits.js';
 import type { OutBuffer } from './out-buffer.js';
-import { SendQueue } from './send-queue.js';
+import { QueueContent, SendQueue } from './send-queue.js';
 import type { Http2Stream } from './stream.js';
 
 /** Compressed-flag and length in front of each gRPC message. */
@@ -24,10 +24,8 @@ export class Sender {
   window = WINDOW_BYTES_DEFAULT;
   /** The peer's SETTINGS_MAX_FRAME_SIZE. */
   frameBytesMax = 16_384;
-  /** All streams' queues together, but for those of long answers. */
-  queuedBytes = 0;
-  /** Queued of long answers, which are bounded by themselves: short ones must not wait for what they cannot cause. */
-  longBytes = 0;
+  /** Bytes of all streams' queues together, by {@link QueueContent}. */
+  readonly #queued = [0, 0, 0];
   /** HEADERS or DATA were sent; the ping policy clears it. */
   active = false;
   readonly #sendable = new Set<Http2Stream>();
@@ -38,11 +36,21 @@ export class Sender {
     this.out = out;
   }
 
+  /** All streams' queues together, but for those of long messages: short ones must not wait for what they cannot cause. */
+  get queuedBytes(): number {
+    return this.#queued[QueueContent.SHORT]!;
+  }
+
+  /** Queued of long answers. */
+  get longBytes(): number {
+    return this.#queued[QueueContent.LONG_ANSWER]!;
+  }
+
   get unsentBytes(): number {
     return this.queuedBytes + this.longBytes + this.out.backlogBytes;
   }
 
-  /** Whether `count` bytes of DATA can go as one frame at once. */
+  /** True if `count` bytes of DATA can go as one frame at once. */
   fits(stream: Http2Stream, count: number): boolean {
     return (
       count <= this.frameBytesMax &&
@@ -97,18 +105,19 @@ export class Sender {
     if (endStream) stream.localClosed = true;
   }
 
-  /** {@link message}, given in pieces that nobody changes any more: they go to the system without a copy. */
-  pieces(stream: Http2Stream, pieces: readonly Piece[]): void {
-    let bytes = 0;
-    for (const piece of pieces) bytes += piece.bytes.length;
+  /** {@link message}, given in pieces that do not change any more: they go to the system without a copy. */
+  pieces(stream: Http2Stream, pieces: readonly Piece[], content: QueueContent): void {
+    const bytes = lengthOfPieces(pieces);
     const prefix = this.#prefix;
     putUint32BE(prefix, 1, bytes);
-    assert(stream.queue === undefined, 'a long answer is the only message of its stream');
-    stream.queue = new SendQueue();
-    stream.queue.push(prefix, 0, MESSAGE_PREFIX_BYTES);
-    for (const piece of pieces) stream.queue.give(piece.bytes, piece.block);
-    stream.queue.isLong = true;
-    this.longBytes += MESSAGE_PREFIX_BYTES + bytes;
+    stream.queue ??= new SendQueue();
+    const { queue } = stream;
+    this.#countMore(queue, -queue.bytes);
+    queue.content = content;
+    this.#countMore(queue, queue.bytes);
+    queue.push(prefix, 0, MESSAGE_PREFIX_BYTES);
+    for (const piece of pieces) queue.give(piece.bytes, piece.block);
+    this.#countMore(queue, MESSAGE_PREFIX_BYTES + bytes);
     this.streamOpened(stream);
   }
 
@@ -116,7 +125,7 @@ export class Sender {
   data(stream: Http2Stream, bytes: Uint8Array): void {
     stream.queue ??= new SendQueue();
     stream.queue.push(bytes, 0, bytes.length);
-    this.queuedBytes += bytes.length;
+    this.#countMore(stream.queue, bytes.length);
     this.streamOpened(stream);
   }
 
@@ -136,7 +145,7 @@ export class Sender {
     this.#frame32(FrameType.WINDOW_UPDATE, streamId, increment);
   }
 
-  /** Whether a sender of many messages should wait for `drained`. */
+  /** True if a sender of many messages should wait for `drained`. */
   shouldWait(stream: Http2Stream): boolean {
     if (stream.queuedBytes < stream.queueBytesHigh) return false;
     stream.wantsDrain = true;
@@ -153,7 +162,7 @@ export class Sender {
   /** Forgets what is queued for a stream that is over. */
   drop(stream: Http2Stream): void {
     if (stream.queue === undefined) return;
-    this.#countLess(stream.queue, stream.queue.bytes);
+    this.#countMore(stream.queue, -stream.queue.bytes);
     stream.queue.clear();
     stream.queue = undefined;
     this.#sendable.delete(stream);
@@ -173,7 +182,7 @@ export class Sender {
   #serve(): void {
     // A stream that has more to send moves to the set's end, where this same iteration finds it again.
     for (const stream of this.#sendable) {
-      if (this.window <= 0 || this.out.congested) return;
+      if (this.window <= 0 || this.out.congested || this.out.isTurnOver) return;
       this.#sendable.delete(stream);
       const queue = stream.queue;
       if (queue === undefined || stream.sendWindow <= 0) continue;
@@ -196,16 +205,15 @@ export class Sender {
     queue.moveTo(out, n);
     this.window -= n;
     stream.sendWindow -= n;
-    this.#countLess(queue, n);
+    this.#countMore(queue, -n);
     this.active = true;
   }
 
-  #countLess(queue: SendQueue, bytes: number): void {
-    if (queue.isLong) this.longBytes -= bytes;
-    else this.queuedBytes -= bytes;
+  #countMore(queue: SendQueue, bytes: number): void {
+    this.#queued[queue.content]! += bytes;
   }
 
-  /** In as many frames as can go at once, if nobody waits before it; the rest waits in the stream's queue. */
+  /** In as many frames as can go at once, if nothing waits before it; the rest waits in the stream's queue. */
   #sendLong(stream: Http2Stream, message: Uint8Array, start: number, end: number, endStream: boolean): void {
     const prefix = this.#prefix;
     putUint32BE(prefix, 1, end - start);
@@ -226,7 +234,7 @@ export class Sender {
     stream.queue ??= new SendQueue();
     stream.queue.push(prefix, 0, prefixBytes, end - at);
     stream.queue.push(message, at, end);
-    this.queuedBytes += prefixBytes + end - at;
+    this.#countMore(stream.queue, prefixBytes + end - at);
     if (endStream) stream.endPending = true;
     this.streamOpened(stream);
   }

@@ -21,7 +21,7 @@ const SettingId = {
 const SETTING_BYTES = 6;
 const UNLIMITED = 0xffffffff;
 
-export type Role = 'server' | 'client';
+export type Side = 'server' | 'client';
 
 export interface PeerSettings {
   headerTableBytes: number;
@@ -47,7 +47,7 @@ export function readSettings(
   buf: Uint8Array,
   start: number,
   end: number,
-  role: Role,
+  role: Side,
   settings: PeerSettings,
 ): number {
   if ((end - start) % SETTING_BYTES !== 0) return ErrorCode.FRAME_SIZE_ERROR;
@@ -59,7 +59,7 @@ export function readSettings(
   return ErrorCode.NO_ERROR;
 }
 
-function applySetting(id: number, value: number, role: Role, settings: PeerSettings): number {
+function applySetting(id: number, value: number, role: Side, settings: PeerSettings): number {
   switch (id) {
     case SettingId.HEADER_TABLE_SIZE:
       settings.headerTableBytes = value;
@@ -83,7 +83,7 @@ function applySetting(id: number, value: number, role: Role, settings: PeerSetti
 }
 
 export interface OwnSettings {
-  readonly role: Role;
+  readonly role: Side;
   readonly maxConcurrentStreams: number;
   readonly streamWindowBytes: number;
 }

@@ -1,14 +1,15 @@
 /** `defrag`: gives what is free in a stopped member's database back to the disk. */
 import { existsSync } from 'node:fs';
-import { CommandError } from '../../ctl/command-error.js';
 import { LmdbBackend } from '../../node/lmdb-backend.js';
 import { CorruptBackendError } from '../../node/lmdb-check.js';
 import { DiskError, databaseSizeFields, defragmentationFields, durationText } from '../../platform/index.js';
+import { CommandError } from '../../tool/command-error.js';
 import type { Call, Command } from '../command.js';
 import { DATA_DIR_FLAG, lockFolders, memberFolders, WAL_DIR_FLAG } from '../data-dir/folders.js';
 
 export const defrag: Command = {
   operands: '',
+  example: 'defrag --data-dir /var/lib/quoin',
   flags: [DATA_DIR_FLAG, WAL_DIR_FLAG],
   required: ['data-dir'],
   async run(call) {

@@ -1,6 +1,7 @@
 /** `export`: the state of a stopped member as a snapshot file, which Quoin and etcd restore. */
-import { CommandError } from '../../ctl/command-error.js';
+
 import { bytesText } from '../../platform/index.js';
+import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Command, flag } from '../command.js';
 import { FOLDER_FLAGS, memberFolders } from '../data-dir/folders.js';
 import { StoppedMember } from '../data-dir/stopped-member.js';
@@ -15,6 +16,7 @@ export const NEWEST_LOG_FLAG = flag(
 
 export const exportSnapshot: Command = {
   operands: '<filename> --data-dir {data dir}',
+  example: 'export backup.db --data-dir /var/lib/quoin',
   flags: [
     flag(
       'database-only',
@@ -47,9 +49,9 @@ export const exportSnapshot: Command = {
         revision: machine.store.revision,
         'applied-index': machine.appliedIndex,
       });
-      if (entriesLeftOut === 0) return;
+      if (entriesLeftOut.length === 0) return;
       call.log.log('warn', 'entries at the end of the log are not known to be committed and were left out', {
-        entries: entriesLeftOut,
+        entries: entriesLeftOut.length,
         advice: 'if this member has the newest log of a stopped cluster, give --newest-log',
       });
     } finally {

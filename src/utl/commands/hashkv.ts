@@ -1,10 +1,10 @@
 /** `hashkv`: the hash of the keys in a snapshot file or a stopped member's data, as a running member would compute it. */
 import { statSync } from 'node:fs';
-import { CommandError } from '../../ctl/command-error.js';
 import { ToolFlagError } from '../../flags/pflag.js';
 import { Store } from '../../mvcc/index.js';
 import { importSnapshot } from '../../snapshot-file/index.js';
 import { MemoryBackend } from '../../storage/index.js';
+import { CommandError } from '../../tool/command-error.js';
 import { type Call, type Command, flag } from '../command.js';
 import { memberFolders, WAL_DIR_FLAG } from '../data-dir/folders.js';
 import { StoppedMember } from '../data-dir/stopped-member.js';
@@ -15,6 +15,7 @@ const RECORDS_PER_STEP = 10_000;
 
 export const hashKv: Command = {
   operands: '<filename or data directory>',
+  example: 'hashkv backup.db',
   flags: [flag('rev', 'uint', 0, 'The revision up to which to hash; 0 for the newest'), WAL_DIR_FLAG],
   async run(call) {
     checkFormat(call.format);

@@ -2,7 +2,7 @@
  * `migrate`: makes a stopped member's data fit another version of the server. All versions of Quoin so far read and write
  * the same files, whatever version of etcd's API they speak, so what is left to do is to say whether the data would start.
  */
-import { CommandError } from '../../ctl/command-error.js';
+import { CommandError } from '../../tool/command-error.js';
 import { API_VERSION } from '../../wire/index.js';
 import { badArguments, type Command, flag } from '../command.js';
 import { DATA_DIR_FLAG, memberFolders, WAL_DIR_FLAG } from '../data-dir/folders.js';
@@ -13,6 +13,7 @@ const MINOR = Number(API_VERSION.split('.')[1]);
 
 export const migrate: Command = {
   operands: '',
+  example: 'migrate --data-dir /var/lib/quoin --target-version 3.5',
   flags: [
     DATA_DIR_FLAG,
     flag('force', 'bool', false, 'Accepted for the sake of etcdutl; nothing here needs force'),

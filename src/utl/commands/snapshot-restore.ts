@@ -7,7 +7,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { CommandError } from '../../ctl/command-error.js';
 import { ConfigError } from '../../embed/config/config-error.js';
 import { parseInitialCluster } from '../../embed/config/endpoints.js';
 import { parseMemberUrls, UrlError } from '../../embed/config/urls.js';
@@ -25,6 +24,7 @@ import { EMPTY_CONF_STATE, NOBODY } from '../../raft/index.js';
 import { BootstrapError, type FirstStart, firstStart } from '../../server/index.js';
 import { type Imported, importSnapshot, SnapshotError } from '../../snapshot-file/index.js';
 import { type DataDir, openDataDir, Wal } from '../../storage/index.js';
+import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { checkedBoltFile, integrityError, openSnapshot } from '../snapshot-input.js';
 
@@ -44,6 +44,7 @@ const MAP_BYTES_DEFAULT = 10_737_418_240;
 
 export const snapshotRestore: Command = {
   operands: '<filename> --data-dir {output dir} [options]',
+  example: 'snapshot restore backup.db --data-dir restored.etcd',
   flags: [
     flag('bump-revision', 'uint', 0, 'How much to increase the latest revision after restore'),
     flag('data-dir', 'string', '', "Path of the data directory to make ('${name}.etcd' if none given)"),
@@ -146,7 +147,7 @@ async function newCluster(flags: RestoreFlags, log: LogSink): Promise<FirstStart
   }
 }
 
-/** What the operator can mend is an error of the command; everything else is a bug. */
+/** Errors that the operator can mend are errors of the command; everything else is a bug. */
 function commandErrorOf(error: unknown): unknown {
   const isExpected =
     error instanceof BootstrapError ||

@@ -1,12 +1,14 @@
 /** `snapshot status`: what is in a file. */
-import { humanBytes } from '../../ctl/print/size.js';
+
 import { readSnapshotStatus, type SnapshotStatus } from '../../snapshot-file/index.js';
+import { humanBytes } from '../../tool/size.js';
 import { badArguments, type Command } from '../command.js';
 import { checkFormat, type Field, numberField, printFields } from '../output.js';
 import { checkedBoltFile, integrityError, openSnapshot } from '../snapshot-input.js';
 
 export const snapshotStatus: Command = {
   operands: '<filename>',
+  example: 'snapshot status backup.db --write-out=table',
   flags: [],
   async run(call) {
     checkFormat(call.format);

@@ -1,5 +1,5 @@
 /** `verify`: whether a stopped member's data is sound; if not, what is damaged, where, and what mends it. */
-import { CommandError } from '../../ctl/command-error.js';
+import { CommandError } from '../../tool/command-error.js';
 import type { Command } from '../command.js';
 import { FOLDER_FLAGS, lockFolders, type MemberFolders, memberFolders } from '../data-dir/folders.js';
 import { checkFormat } from '../output.js';
@@ -17,6 +17,7 @@ interface Report {
 
 export const verify: Command = {
   operands: '--data-dir {data dir}',
+  example: 'verify --data-dir /var/lib/quoin',
   flags: FOLDER_FLAGS,
   required: ['data-dir'],
   async run(call) {

@@ -3,6 +3,7 @@ import type { Command } from '../command.js';
 
 export const version: Command = {
   operands: '',
+  example: 'version',
   flags: [],
   async run({ program }) {
     // Scripts take the version of etcd's tool for that of the API.

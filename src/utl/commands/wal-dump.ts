@@ -1,21 +1,25 @@
 /** `wal dump`: the entries of a stopped member's log. */
-import { CommandError } from '../../ctl/command-error.js';
-import { arrayJson, jsonText, objectJson } from '../../ctl/print/json.js';
-import { Output } from '../../ctl/print/output.js';
+
 import { NODE_CRC32 } from '../../node/checksum.js';
 import { NodeDisk } from '../../node/disk.js';
 import { DiskError } from '../../platform/index.js';
 import type { Entry } from '../../raft/index.js';
+import type { EntryFormat } from '../../server/index.js';
 import { CorruptWalError } from '../../storage/index.js';
 import { recoverWal } from '../../storage/wal/recovery.js';
+import { CommandError } from '../../tool/command-error.js';
+import { arrayJson, jsonText, objectJson } from '../../tool/json.js';
+import { Output } from '../../tool/output.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { FOLDER_FLAGS, lockFolders, memberFolders } from '../data-dir/folders.js';
 import { ReadOnlyDisk } from '../data-dir/read-only-disk.js';
+import { LogFormat } from '../log/entry-format.js';
 import { ENTRY_KINDS, type EntryWords, entryWords } from '../log/entry-words.js';
 import { checkFormat } from '../output.js';
 
 export const walDump: Command = {
   operands: '--data-dir {data dir}',
+  example: 'wal dump --data-dir /var/lib/quoin --from 1000 --kind put,txn',
   flags: [
     ...FOLDER_FLAGS,
     flag('from', 'uint', 0, 'First index to print'),
@@ -33,32 +37,41 @@ export const walDump: Command = {
     if (unknown !== undefined) {
       throw badArguments(`unknown kind ${JSON.stringify(unknown)}: there are ${ENTRY_KINDS.join(', ')}`);
     }
-    const { entries, problem } = await readEntries(call);
-    const words = entries.map(entryWords).filter(({ kind }) => kinds.length === 0 || kinds.includes(kind));
+    const { entries, format, problem } = await readEntries(call);
+    const all = entries.map((entry) => entryWords(entry, format));
+    const words = all.filter(({ kind }) => kinds.length === 0 || kinds.includes(kind));
     print(words, call.format);
     if (problem !== undefined) throw new CommandError(problem);
   },
 };
 
-/** What the log holds, up to a damage if there is one. */
-async function readEntries(call: Call): Promise<{ entries: Entry[]; problem: string | undefined }> {
+interface FoundEntries {
+  readonly entries: readonly Entry[];
+  readonly format: EntryFormat;
+  readonly problem: string | undefined;
+}
+
+/** The log's entries, up to a damage if there is one. */
+async function readEntries(call: Call): Promise<FoundEntries> {
   const folders = memberFolders(call.text('data-dir'), call.text('wal-dir'));
   const lock = await lockFolders(folders, call, { isReader: true });
   const from = call.number('from');
   const to = call.number('to') === 0 ? Number.POSITIVE_INFINITY : call.number('to');
   const entries: Entry[] = [];
+  const format = new LogFormat();
   try {
     await recoverWal(new ReadOnlyDisk(new NodeDisk()), folders.walDir, NODE_CRC32, (records) => {
+      format.note(records);
       for (const entry of records.entries) {
         // A later leader's entries replace what others had in that place.
         while (entries.length > 0 && entries.at(-1)!.index >= entry.index) entries.pop();
         if (entry.index >= from && entry.index <= to) entries.push(entry);
       }
     });
-    return { entries, problem: undefined };
+    return { entries, format: format.present, problem: undefined };
   } catch (error) {
     if (error instanceof CorruptWalError || error instanceof DiskError)
-      return { entries, problem: error.message };
+      return { entries, format: format.present, problem: error.message };
     throw error;
   } finally {
     await lock.release();

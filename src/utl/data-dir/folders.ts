@@ -1,10 +1,10 @@
 /** The folders of a member that does not run, as its flags name them. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { CommandError } from '../../ctl/command-error.js';
-import { fileProblem } from '../../ctl/file-problem.js';
 import type { ToolFlag } from '../../flags/pflag.js';
 import { DataDirInUseError, DataDirLock, type DataDirLockOptions } from '../../node/data-dir-lock.js';
+import { CommandError } from '../../tool/command-error.js';
+import { fileProblem } from '../../tool/file-problem.js';
 import { type Call, flag } from '../command.js';
 
 export interface MemberFolders {

@@ -3,7 +3,6 @@
  * behind it. Nothing is written where the data lies.
  */
 import { existsSync } from 'node:fs';
-import { CommandError } from '../../ctl/command-error.js';
 import { Cluster } from '../../membership/index.js';
 import { type BackendReader, CorruptStoreError, Store } from '../../mvcc/index.js';
 import { NODE_CRC32 } from '../../node/checksum.js';
@@ -12,19 +11,16 @@ import { NodeDisk } from '../../node/disk.js';
 import { CorruptBackendError } from '../../node/lmdb-check.js';
 import { LmdbFileReader } from '../../node/lmdb-reader.js';
 import { DiskError } from '../../platform/index.js';
-import {
-  type ConfState,
-  decodeConfChange,
-  EMPTY_CONF_STATE,
-  type Entry,
-  EntryKind,
-} from '../../raft/index.js';
+import { type ConfState, EMPTY_CONF_STATE, type Entry, EntryKind } from '../../raft/index.js';
+import type { EntryFormat } from '../../server/index.js';
 import { readIdentity, readStatePoint, StateMachine } from '../../state-machine/index.js';
-import { CorruptWalError, MemoryBackend, OverlayBackend } from '../../storage/index.js';
+import { CorruptWalError, MemoryBackend, OverlayBackend, PackedReader } from '../../storage/index.js';
 import { recoverWal } from '../../storage/wal/recovery.js';
 import type { Replay } from '../../storage/wal/replay.js';
+import { CommandError } from '../../tool/command-error.js';
 import { HeaderEncoder, ReplicatedRequestView } from '../../wire/index.js';
 import type { Call } from '../command.js';
+import { entryFormatOf } from '../log/entry-format.js';
 import { lockFolders, type MemberFolders } from './folders.js';
 import { ReadOnlyDisk } from './read-only-disk.js';
 
@@ -39,18 +35,22 @@ export class StoppedMember {
   /** All of the state, as a server's backend would hold it. */
   readonly backend: OverlayBackend;
   /** Entries at the log's end that are not known to be committed, and are no part of the state. */
-  readonly entriesLeftOut: number;
+  readonly entriesLeftOut: readonly Entry[];
+  /** Undefined if the log was not read. */
+  readonly log: Pick<Replay, 'hardState' | 'metadata'> | undefined;
   readonly #file: LmdbFileReader | undefined;
   readonly #lock: DataDirLock;
 
   private constructor(
     state: Pick<StoppedMember, 'machine' | 'backend' | 'entriesLeftOut'>,
+    log: Replay | undefined,
     file: LmdbFileReader | undefined,
     lock: DataDirLock,
   ) {
     this.machine = state.machine;
     this.backend = state.backend;
     this.entriesLeftOut = state.entriesLeftOut;
+    this.log = log;
     this.#file = file;
     this.#lock = lock;
   }
@@ -66,8 +66,8 @@ export class StoppedMember {
     try {
       const log = entries === 'none' ? undefined : await readLog(folders.walDir);
       file = openDatabase(folders.backendPath, log?.marker.index ?? 0);
-      const state = await restoreState(file ?? new MemoryBackend(), log, entries);
-      return new StoppedMember(state, file, lock);
+      const state = await restoreState(new PackedReader(file ?? new MemoryBackend()), log, entries);
+      return new StoppedMember(state, log, file, lock);
     } catch (error) {
       file?.close();
       await lock.release();
@@ -120,9 +120,9 @@ async function restoreState(
   store.restore();
   const identity = log?.metadata ?? readIdentity(base) ?? { clusterId: 0n, memberId: 0n };
   const header = new HeaderEncoder(identity.clusterId, identity.memberId);
-  const machine = new StateMachine(store, new Cluster(), header);
+  const machine = new StateMachine(store, new Cluster(), header, log?.metadata?.protocol);
   machine.restore(backend);
-  if (log === undefined) return { machine, backend, entriesLeftOut: 0 };
+  if (log === undefined) return { machine, backend, entriesLeftOut: [] };
   if (machine.identity === undefined) machine.claim(identity);
   if (machine.appliedIndex < log.marker.index) {
     throw new CommandError(
@@ -130,7 +130,10 @@ async function restoreState(
     );
   }
   const entries = log.entries.filter(({ index }) => index > machine.appliedIndex);
-  const applier = new Applier(machine);
+  const applier = new Applier(
+    machine,
+    entryFormatOf(log.metadata!, () => machine.version.minor, machine.protocol),
+  );
   let applied = 0;
   for (const entry of entries) {
     const isCommitted =
@@ -140,7 +143,7 @@ async function restoreState(
     applied++;
   }
   await store.flush((tx) => machine.persist(tx));
-  return { machine, backend, entriesLeftOut: entries.length - applied };
+  return { machine, backend, entriesLeftOut: entries.slice(applied) };
 }
 
 /** Its own log is a majority: what is durable there is committed. */
@@ -150,25 +153,27 @@ function isOnlyVoter({ voters, votersOutgoing }: ConfState, memberId: bigint): b
 
 class Applier {
   readonly #machine: StateMachine;
+  readonly #format: EntryFormat;
   readonly #request = new ReplicatedRequestView();
 
-  constructor(machine: StateMachine) {
+  constructor(machine: StateMachine, format: EntryFormat) {
     this.#machine = machine;
+    this.#format = format;
   }
 
   apply(entry: Entry): void {
     const machine = this.#machine;
     if (entry.kind !== EntryKind.NORMAL) {
-      machine.applyConfChange(entry, decodeConfChange(entry.kind, entry.data), () => this.#confState());
-    } else if (entry.data.length === 0) {
+      machine.applyConfChange(entry, this.#format.decodeChange(entry), () => this.#confState());
+    } else if (entry.data.length === 0 || !this.#format.decodeRequest(entry, this.#request)) {
       machine.applyEmpty(entry);
     } else {
-      this.#request.decode(entry.data);
       machine.apply(entry, this.#request, undefined);
+      while (machine.isBusy) machine.goOn(undefined);
     }
   }
 
-  /** Members change one at a time, so the configuration is who they are. */
+  /** Members change one at a time, so the configuration follows from their list. */
   #confState(): ConfState {
     const members = this.#machine.cluster.list();
     const idsOf = (isLearner: boolean): bigint[] =>

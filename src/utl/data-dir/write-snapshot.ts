@@ -1,11 +1,11 @@
 /** Writes a state as a snapshot file of etcd's: whole under its name, or not at all. */
 import { createHash } from 'node:crypto';
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
-import { CommandError } from '../../ctl/command-error.js';
-import { fileProblem } from '../../ctl/file-problem.js';
 import type { BackendReader } from '../../mvcc/index.js';
 import { syncDirOf } from '../../node/lmdb-environment.js';
 import { SnapshotFileWriter } from '../../snapshot-file/index.js';
+import { CommandError } from '../../tool/command-error.js';
+import { fileProblem } from '../../tool/file-problem.js';
 
 const RECORDS_PER_STEP = 10_000;
 const BYTES_PER_STEP = 4 * 1024 * 1024;

@@ -1,8 +1,9 @@
 /** Entries of the log for people, and as JSON. Passwords and tokens are left out of both. */
 
-import { goQuoted } from '../../ctl/print/go-text.js';
-import { jsonText, messageJson, objectJson } from '../../ctl/print/json.js';
-import { type ConfChangeStep, decodeConfChange, type Entry, EntryKind } from '../../raft/index.js';
+import { type ConfChange, type ConfChangeStep, type Entry, EntryKind } from '../../raft/index.js';
+import type { EntryFormat } from '../../server/index.js';
+import { goQuoted } from '../../tool/go-text.js';
+import { jsonText, messageJson, objectJson } from '../../tool/json.js';
 import {
   AlarmRequest,
   AuthDisableRequest,
@@ -28,6 +29,7 @@ import {
   MemberAttributes,
   MemberChange,
   type MessageType,
+  ProtocolChange,
   PutRequest,
   ReplicatedRequestView,
   RequestKind,
@@ -41,7 +43,7 @@ export interface EntryWords {
   readonly term: number;
   /** `put`, `txn`, `auth-enable`, `conf-change`, `empty`. */
   readonly kind: string;
-  /** On whose behalf; empty for none. */
+  /** The user of the request; empty for none. */
   readonly user: string;
   readonly text: string;
   /** The request as JSON; undefined for none. */
@@ -62,6 +64,7 @@ const MESSAGES: Readonly<Record<RequestKind, MessageType<never>>> = {
   [RequestKind.CLUSTER_VERSION]: ClusterVersion,
   [RequestKind.DOWNGRADE_TARGET]: DowngradeTarget,
   [RequestKind.STATE_HASH]: StateHash,
+  [RequestKind.PROTOCOL_CHANGE]: ProtocolChange,
   [RequestKind.AUTH_ENABLE]: AuthEnableRequest,
   [RequestKind.AUTH_DISABLE]: AuthDisableRequest,
   [RequestKind.AUTHENTICATE]: TokenIssue,
@@ -82,14 +85,17 @@ const VALUE_BYTES_SHOWN = 48;
 
 const request = new ReplicatedRequestView();
 
-/** Throws MalformedError if no version of Quoin wrote the entry. */
-export function entryWords(entry: Entry): EntryWords {
+/** Throws MalformedError if no member of a cluster with that format wrote the entry. */
+export function entryWords(entry: Entry, format: EntryFormat): EntryWords {
   const { index, term, kind, data } = entry;
-  if (kind !== EntryKind.NORMAL) return { index, term, kind: 'conf-change', user: '', ...changeWords(entry) };
-  if (data.length === 0) return { index, term, kind: 'empty', user: '', text: '', json: undefined };
-  request.decode(data);
+  if (kind !== EntryKind.NORMAL) {
+    return { index, term, kind: 'conf-change', user: '', ...changeWords(format.decodeChange(entry)) };
+  }
+  if (data.length === 0 || !format.decodeRequest(entry, request)) {
+    return { index, term, kind: 'empty', user: '', text: '', json: undefined };
+  }
   const type = MESSAGES[request.kind] as MessageType<Record<string, unknown>>;
-  const message = type.decode(data, request.requestStart, request.requestEnd);
+  const message = type.decodeUnchecked(request.buf, request.requestStart, request.requestEnd);
   const shown = { ...message };
   for (const name of Object.keys(SECRETS)) if (name in shown) shown[name] = '';
   const json = messageJson(type, shown);
@@ -114,8 +120,7 @@ function kindName(kind: RequestKind): string {
   return name.toLowerCase().replaceAll('_', '-');
 }
 
-function changeWords({ kind, data }: Entry): Pick<EntryWords, 'text' | 'json'> {
-  const { changes, context } = decodeConfChange(kind, data);
+function changeWords({ changes, context }: ConfChange): Pick<EntryWords, 'text' | 'json'> {
   const stepText = ({ type, nodeId }: ConfChangeStep): string => `${type} ${nodeId.toString(16)}`;
   const { peerUrls, isPromotion } = MemberChange.decode(context);
   const steps = changes.map(stepText).join(', ');

@@ -3,9 +3,15 @@ import { existsSync } from 'node:fs';
 import { type BackendReader, Store, type StoreBuilder, TABLES, type Table } from '../../mvcc/index.js';
 import { CorruptBackendError } from '../../node/lmdb-check.js';
 import { LmdbFileReader } from '../../node/lmdb-reader.js';
-import { readIdentity, readStatePoint } from '../../state-machine/index.js';
+import {
+  LONG_ROLES_KEY,
+  LONG_USERS_KEY,
+  readIdentity,
+  readStatePoint,
+  unpackRecords,
+} from '../../state-machine/index.js';
 import { decodeUtf8, EMPTY_BYTES, equalBytes, MalformedError, toHex } from '../../stdx/index.js';
-import { OverlayBackend } from '../../storage/index.js';
+import { OverlayBackend, PackedReader } from '../../storage/index.js';
 import { AlarmMember, LeaseRecord, Member, Role, User } from '../../wire/index.js';
 import { DAMAGES_MAX, type Damage } from './damage.js';
 
@@ -13,7 +19,7 @@ export interface DatabaseReport {
   readonly damages: readonly Damage[];
   /** Of a sound one. */
   readonly state: DatabaseState | undefined;
-  /** Whether there is a file. */
+  /** True if there is a file. */
   readonly exists: boolean;
 }
 
@@ -52,16 +58,18 @@ export function checkDatabase(path: string): DatabaseReport {
 }
 
 class DatabaseCheck {
-  readonly #reader: LmdbFileReader;
+  readonly #file: LmdbFileReader;
+  readonly #reader: BackendReader;
   readonly #path: string;
   readonly #store: Store;
   readonly #builder: StoreBuilder;
   readonly #damages: Damage[] = [];
 
   constructor(reader: LmdbFileReader, path: string) {
-    this.#reader = reader;
+    this.#file = reader;
+    this.#reader = new PackedReader(reader);
     this.#path = path;
-    this.#store = new Store(new OverlayBackend(reader), { hashSeed: 1 });
+    this.#store = new Store(new OverlayBackend(this.#reader), { hashSeed: 1 });
     this.#builder = this.#store.builder();
   }
 
@@ -73,10 +81,12 @@ class DatabaseCheck {
   }
 
   #checkTable(table: Table): void {
-    this.#reader.scan(table, EMPTY_BYTES, undefined, (key, value) => {
+    const check = (key: Uint8Array, value: Uint8Array): boolean => {
       this.#attempt('database', () => this.#checkRecord(table, key, value), `${table} ${nameOf(key)}`);
       return this.#damages.length < DAMAGES_MAX;
-    });
+    };
+    // Bytes that cannot be read as a list of records end the list.
+    this.#attempt('database', () => this.#reader.scan(table, EMPTY_BYTES, undefined, check), table);
   }
 
   #checkRecord(table: Table, key: Uint8Array, value: Uint8Array): void {
@@ -124,14 +134,13 @@ class DatabaseCheck {
   }
 
   #attempt<T>(part: Damage['part'], check: () => T, record = ''): T | undefined {
-    const { offset } = this.#reader;
     try {
       return check();
     } catch (error) {
-      // What is damaged may run into any assertion; only what the system says is no finding.
+      // A damaged file may run into any assertion; only an error of the system is no finding.
       if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error;
       const problem = (error as Error).message;
-      const place = part === 'index' ? undefined : offset;
+      const place = part === 'index' ? undefined : this.#file.offset;
       this.#damages.push({ part, file: this.#path, offset: place, record, problem });
       return undefined;
     }
@@ -142,6 +151,8 @@ const META_KEYS = [
   'applied',
   'identity',
   'conf_state',
+  'cluster_version',
+  'protocol_changed_at',
   'downgrade',
   'scheduledCompactRev',
   'finishedCompactRev',
@@ -171,8 +182,11 @@ function checkOther(table: Exclude<Table, 'key'>, key: Uint8Array, value: Uint8A
 function checkAuth(key: Uint8Array, value: Uint8Array): void {
   const letter = String.fromCharCode(key[0]!);
   const name = key.subarray(1);
-  if (letter === 'u') must(equalBytes(User.decode(value).name, name), 'the user has another name');
+  if (letter === 'u') must(equalBytes(User.decodeUnchecked(value).name, name), 'the user has another name');
   else if (letter === 'r') must(equalBytes(Role.decode(value).name, name), 'the role has another name');
+  else if (equalBytes(key, LONG_USERS_KEY))
+    for (const user of unpackRecords(value)) User.decodeUnchecked(user);
+  else if (equalBytes(key, LONG_ROLES_KEY)) for (const role of unpackRecords(value)) Role.decode(role);
   else must(letter === 'e', 'no version writes such a record');
 }
 

@@ -3,15 +3,17 @@ import { NODE_CRC32 } from '../../node/checksum.js';
 import { NodeDisk } from '../../node/disk.js';
 import { DiskError } from '../../platform/index.js';
 import type { Entry } from '../../raft/index.js';
+import type { EntryFormat } from '../../server/index.js';
 import { MalformedError } from '../../stdx/index.js';
 import { CorruptWalError } from '../../storage/index.js';
 import { type Recovery, recoverWal } from '../../storage/wal/recovery.js';
 import { ReadOnlyDisk } from '../data-dir/read-only-disk.js';
+import { LogFormat } from '../log/entry-format.js';
 import { entryWords } from '../log/entry-words.js';
 import { DAMAGES_MAX, type Damage } from './damage.js';
 
 export interface LogReport {
-  /** What it says; undefined if it is damaged. */
+  /** Undefined if it is damaged. */
   readonly log: Recovery | undefined;
   readonly damages: readonly Damage[];
   /** The last entry that can be read. */
@@ -21,14 +23,16 @@ export interface LogReport {
 export async function checkLog(walDir: string): Promise<LogReport> {
   const damages: Damage[] = [];
   let last: Entry | undefined;
+  const format = new LogFormat();
   try {
     const log = await recoverWal(
       new ReadOnlyDisk(new NodeDisk()),
       walDir,
       NODE_CRC32,
       (records, file, offset) => {
+        format.note(records);
         for (const entry of records.entries) {
-          const problem = problemOf(entry);
+          const problem = problemOf(entry, format.present);
           if (problem !== undefined && damages.length < DAMAGES_MAX) {
             damages.push({ part: 'log', file, offset, record: `entry ${entry.index}`, problem });
           }
@@ -51,9 +55,9 @@ export async function checkLog(walDir: string): Promise<LogReport> {
   }
 }
 
-function problemOf(entry: Entry): string | undefined {
+function problemOf(entry: Entry, format: EntryFormat): string | undefined {
   try {
-    entryWords(entry);
+    entryWords(entry, format);
     return undefined;
   } catch (error) {
     if (error instanceof MalformedError) return error.message;

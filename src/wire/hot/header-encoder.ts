@@ -24,11 +24,9 @@ export class HeaderEncoder {
     const buf = out.buf;
     const ids = this.#ids;
     const start = out.len;
-    let at = start;
-    buf[at++] = TAG_HEADER;
-    at++;
-    for (let i = 0; i < ids.length; i++) buf[at++] = ids[i]!;
-    out.len = at;
+    buf[start] = TAG_HEADER;
+    buf.set(ids, start + 2);
+    out.len = start + 2 + ids.length;
     if (revision !== 0) {
       buf[out.len++] = TAG_REVISION;
       out.varint(revision);

@@ -35,7 +35,9 @@ export function decodeTxnRequest(buf: Uint8Array, start: number, end: number): T
 }
 
 function readTxn(reader: ByteReader, depth: number): TxnRequest {
-  if (depth > MESSAGE_DEPTH_MAX) throw new MalformedError('proto: exceeded maximum recursion depth');
+  // Its compares and operations lie one deeper: nothing may pass here that the table codec refuses.
+  if (depth + (reader.done ? 0 : 1) > MESSAGE_DEPTH_MAX)
+    throw new MalformedError('proto: exceeded maximum recursion depth');
   let compare = NO_COMPARES as Compare[];
   let success = NO_OPS as RequestOp[];
   let failure = NO_OPS as RequestOp[];
@@ -93,7 +95,7 @@ function readOp(reader: ByteReader, depth: number): RequestOp {
   while (reader.pos < end) {
     const key = readKey(reader, 'RequestOp');
     if ((key & 7) === WIRE_LENGTH && key <= 0x22) {
-      if (++members > 1) return readOpByTable(reader, start, end);
+      if (++members > 1) return readOpByTable(reader, start, depth);
       enter(reader);
       if (key === 0x0a) requestRange = readRange(buf, reader.pos, reader.end);
       else if (key === 0x12) requestPut = readPut(buf, reader.pos, reader.end);
@@ -109,9 +111,11 @@ function readOp(reader: ByteReader, depth: number): RequestOp {
 }
 
 /** Starts over, since the last member wins and equal members merge. */
-function readOpByTable(reader: ByteReader, start: number, end: number): RequestOp {
-  reader.pos = end;
-  return RequestOp.decode(reader.buf, start, end);
+function readOpByTable(reader: ByteReader, start: number, depth: number): RequestOp {
+  reader.pos = start;
+  const op = RequestOp.blank();
+  RequestOp.readInto(op, reader, depth);
+  return op;
 }
 
 function bytesOf(buf: Uint8Array, start: number, end: number): Uint8Array {

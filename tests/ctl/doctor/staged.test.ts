@@ -1,54 +1,14 @@
 /** Troubles staged with real members in this process, and found by the command as it is typed. */
 import assert from 'node:assert/strict';
-import { PassThrough, Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
-import { runCtl } from '../../../src/ctl/run-ctl.js';
-import { Terminal } from '../../../src/ctl/terminal.js';
 import { connect } from '../../../src/exports/client.js';
 import { type RunningServer, type ServerOptions, startServer } from '../../../src/exports/server.js';
 import { AlarmAction, AlarmType } from '../../../src/wire/index.js';
 import { freePort, TestAuthority } from '../../harness/index.js';
+import { SlowProxy } from '../../world/slow-proxy.js';
 import { ClosedPort } from '../closed-port.js';
 import { until } from '../until.js';
-
-interface Diagnosis {
-  readonly code: number;
-  readonly findings: readonly { readonly code: string; readonly subjects: readonly string[] }[];
-  readonly members: readonly { readonly name: string; readonly role: string }[];
-}
-
-async function run(...argv: string[]): Promise<{ readonly code: number; readonly output: string }> {
-  const [output, errors] = [new PassThrough(), new PassThrough()];
-  const told = text(errors);
-  const shown = text(output);
-  const code = await runCtl(argv, new Terminal({ input: Readable.from([]), output, errors }, {}));
-  output.end();
-  errors.end();
-  assert.equal(await told, '');
-  return { code, output: await shown };
-}
-
-async function doctor(endpoints: readonly string[], ...flags: string[]): Promise<Diagnosis> {
-  const { code, output } = await run('doctor', '--json', `--endpoints=${endpoints.join(',')}`, ...flags);
-  const found = JSON.parse(output) as Omit<Diagnosis, 'code'>;
-  const findings = found.findings.filter((finding) => !OF_THE_MACHINE.includes(finding.code));
-  return { ...found, findings, code: findings.length === 0 ? 0 : code };
-}
-
-/** What is so of a busy machine that runs tests, and not staged. */
-const OF_THE_MACHINE = [
-  'heartbeat-too-short',
-  'disk-sync-slow',
-  'disk-commit-slow',
-  'leader-changes',
-  'member-flaps',
-  'clocks-apart',
-];
-
-function codesOf({ findings }: Diagnosis): string[] {
-  return findings.map(({ code }) => code).sort();
-}
+import { codesOf, doctor, run, untilFound } from './diagnosis.js';
 
 const MEMORY: ServerOptions = { memory: true };
 
@@ -143,7 +103,7 @@ test('a database near its quota', async () => {
   await using client = connect(server.endpoints);
   const value = 'x'.repeat(500_000);
   for (let i = 0; i < 7; i++) await client.put(`key${i}`, value);
-  // Sizes are told of what has been flushed.
+  // Sizes are those of flushed data.
   await until(async () => {
     const found = await doctor(server.endpoints);
     return found.code === 1 && codesOf(found).join() === 'quota-nearly-used';
@@ -200,4 +160,39 @@ test('certificates that have ended, or will soon', async () => {
       codes.filter((code) => code !== ''),
     );
   }
+});
+
+test('users, and no login', async () => {
+  await using server = await startServer({ ...MEMORY, flags: { 'bcrypt-cost': 4 } });
+  await run('user', 'add', 'root:secret', `--endpoints=${server.endpoints}`);
+  await run('auth', 'enable', `--endpoints=${server.endpoints}`);
+  assert.deepEqual(codesOf(await doctor(server.endpoints)), ['login-needed']);
+  assert.deepEqual(codesOf(await doctor(server.endpoints, '--user=root:secret')), []);
+});
+
+test('a downgrade that was never ended', async () => {
+  await using server = await startServer(MEMORY);
+  await run('downgrade', 'enable', '3.4', `--endpoints=${server.endpoints}`);
+  await untilFound(server.endpoints, 'downgrade-under-way');
+});
+
+test('a learner that the log does not reach', async (t) => {
+  const ports = [await freePort(), await freePort()];
+  const links = await Promise.all(ports.map((port) => SlowProxy.open(port, 0)));
+  const cut = (): void => {
+    for (const link of links) link.close();
+  };
+  t.after(cut);
+  const [a, b] = links.map(({ port }) => `http://127.0.0.1:${port}`) as [string, string];
+  const behind = (i: number) => ({ 'listen-peer-urls': `http://127.0.0.1:${ports[i]}` });
+  await using leader = await startServer(memberOf('a', a, `a=${a}`, behind(0)));
+  await using client = connect(leader.endpoints);
+  await client.rpc.cluster.memberAdd({ peerUrls: [b], isLearner: true });
+  const isJoinable = async () => /"etcdcluster":"3/.test(await (await fetch(`${a}/version`)).text());
+  await until(isJoinable, "the cluster's version");
+  const joining = { ...behind(1), 'initial-cluster-state': 'existing' };
+  await using _learner = await startServer(memberOf('b', b, `a=${a},b=${b}`, joining));
+  cut();
+  await Promise.all(Array.from({ length: 1500 }, (_, i) => client.put(`key${i}`, 'value')));
+  assert.deepEqual(await untilFound(leader.endpoints, 'learner-lags'), ['b']);
 });

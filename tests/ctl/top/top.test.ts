@@ -68,6 +68,14 @@ test('every window has lines that fit, and the most important columns', () => {
   }
 });
 
+test('binary parts of keys make no prefixes, and a long prefix leaves room for its rate', () => {
+  assert.equal(prefixOf('/load/a\u0001b/c', 2), '/load/');
+  const sample = sampleAt(11, 300, 5);
+  const busy = { prefixes: [{ prefix: 'x'.repeat(200), perSecond: 12 }], problem: '' };
+  const lines = frameLines({ sample, rates: ratesBetween(sample, sample), busy, time: new Date() }, 80);
+  assert.ok(lines.some((line) => /^x+… +~12/.test(line)));
+});
+
 test('the terminal is given back as it was, once', () => {
   let shown = '';
   const output = Object.assign(new EventEmitter(), {

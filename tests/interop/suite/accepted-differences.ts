@@ -113,8 +113,8 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
     accepts: ({ name, what, etcd, quoin }) =>
       name.startsWith('maintenance: ') &&
       isOk(quoin) &&
-      quoin.includes('"version":"3.6"') &&
-      (etcd === quoin.replace('"version":"3.6"', '"version":"<version>"') ||
+      quoin.includes('"version":"3.5"') &&
+      (etcd === quoin.replace('"version":"3.5"', '"version":"<version>"') ||
         (what.includes('CANCEL') && failure(9, 'etcdserver: no inflight downgrade job').test(etcd))),
   },
   {

@@ -20,7 +20,7 @@ import type { Protocol, Setting } from './target.js';
 
 /**
  * `follower` and `other` are the members that did not lead when the cluster was first seen; in a cluster of one all are
- * the same. `joined` is who was added last.
+ * the same. `joined` is the latest addition.
  */
 export type Role = 'leader' | 'follower' | 'other' | 'joined';
 
@@ -31,7 +31,7 @@ export class Cluster {
   readonly setting: Setting;
   readonly #channels = new Map<string, Channel>();
   #roles = new Map<Role, MemberProcess>();
-  /** What stands before each member, if anything does. */
+  /** The proxy before each member, if there is one. */
   readonly #through: ProxyKind | undefined;
   readonly #proxies = new Map<MemberProcess, ProxyProcess>();
 
@@ -64,12 +64,12 @@ export class Cluster {
     return cluster;
   }
 
-  /** A proxy for this member alone, so that cases can choose whom they ask. */
+  /** A proxy for this member alone, so that cases can choose their member. */
   async #standBefore(member: MemberProcess): Promise<void> {
     if (this.#through === undefined) return;
     const flags = [`--endpoints=${member.clientUrl}`];
     if (this.#through === 'grpc-proxy') {
-      // Members say themselves who they are, and which requests are too large.
+      // The member list and the limit of a request are to be the members' own.
       flags.push('--advertise-client-url=', `--max-send-bytes=${2 ** 31 - 1}`);
       if (member.tls !== undefined) {
         const own = (await issuedCertificates()).flags.filter((flag) => /^--(cert|key)-file=/.test(flag));
@@ -79,9 +79,9 @@ export class Cluster {
     this.#proxies.set(member, await ProxyProcess.launch(this.#through, flags));
   }
 
-  /** Looks anew who leads. */
+  /** Finds the leader anew. */
   async assignRoles(): Promise<void> {
-    const leader = await this.processes.leader();
+    const leader = await this.processes.leader(READY_TIMEOUT_MS);
     const rest = this.processes.running.filter((member) => member !== leader);
     this.#roles = new Map<Role, MemberProcess>([
       ['leader', leader],

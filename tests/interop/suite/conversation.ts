@@ -2,6 +2,7 @@
  * One client's calls in one case, written down as they are answered. What is *done* to prepare a case is not written
  * down and must succeed; what is *called* may come out as it likes.
  */
+import { Status } from '../../../src/transport/index.js';
 import type { MessageType } from '../../../src/wire/index.js';
 import type { CallOptions, Channel, ChannelStream, Outcome } from './channel.js';
 import type { Cluster, Role } from './cluster.js';
@@ -13,9 +14,9 @@ import { type Fields, methodOf, toJson } from './rpc.js';
 import type { Target } from './target.js';
 
 export interface Line {
-  /** What was asked. */
+  /** The request. */
   readonly what: string;
-  /** What came of it, in a form that can be compared. */
+  /** The result, in a form that can be compared. */
   readonly text: string;
 }
 
@@ -30,8 +31,6 @@ export interface How extends CallOptions {
 
 /** A message that is late is a difference; one that comes is waited for no longer than it takes. */
 const PATIENCE_MS = 15_000;
-const DEADLINE_EXCEEDED = 4;
-const CANCELLED = 1;
 
 export class Conversation {
   readonly lines: Line[] = [];
@@ -68,9 +67,10 @@ export class Conversation {
     const outcome = await this.#make(name, request, how);
     const { response } = methodOf(name);
     const label = how.label ?? (how.at === undefined ? name : `${name} at ${how.at}`);
-    // Who is first to tell that the time is up, client or server, and whether it ends or cancels the call, is chance.
+    // Client and server may both report that the time is up, and end or cancel the call: which comes first is chance.
     const isGivenUp =
-      how.timeoutMs !== undefined && (outcome.code === DEADLINE_EXCEEDED || outcome.code === CANCELLED);
+      how.timeoutMs !== undefined &&
+      (outcome.code === Status.DEADLINE_EXCEEDED || outcome.code === Status.CANCELLED);
     const text = isGivenUp ? 'given up' : this.#outcome(response, outcome);
     this.lines[at] = { what: `${label} ${shown(request)}`, text };
     return outcome;
@@ -157,9 +157,9 @@ export class Conversation {
     return `OK ${this.normal.answer(type, outcome.answer)}`;
   }
 
-  /** What a deadline, or the own cancellation, is called is partly the client's choice of words. */
+  /** The name of a deadline, or of the own cancellation, is partly the client's choice of words. */
   #failure({ code, message, http }: Outcome): string {
-    const isOwn = http === undefined && (code === DEADLINE_EXCEEDED || code === CANCELLED);
+    const isOwn = http === undefined && (code === Status.DEADLINE_EXCEEDED || code === Status.CANCELLED);
     const text = `${code} ${isOwn ? '' : this.normal.text(message)}`.trimEnd();
     return http === undefined ? text : `${text} [HTTP ${http}]`;
   }

@@ -2,6 +2,7 @@
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { WebSocket } from 'ws';
+import { Status } from '../../../src/transport/index.js';
 import type { RpcMethod } from '../../../src/wire/index.js';
 import {
   type Arrival,
@@ -14,10 +15,8 @@ import {
 } from './channel.js';
 import type { Fields } from './rpc.js';
 
-/** The deadline that a client sets is the server's affair; this one ends a call that nobody answers. */
+/** The deadline that a client sets is the server's affair; this one ends a call that stays unanswered. */
 const DEADLINE_SLACK_MS = 5000;
-const DEADLINE_EXCEEDED = 4;
-const UNAVAILABLE = 14;
 
 interface HttpAnswer {
   readonly status: number;
@@ -47,7 +46,7 @@ export class GatewayChannel implements Channel {
     try {
       answer = await this.exchange('POST', path, body, headersOf(options), timeoutMs);
     } catch (error) {
-      return { code: UNAVAILABLE, message: `no answer: ${(error as Error).message}` };
+      return { code: Status.UNAVAILABLE, message: `no answer: ${(error as Error).message}` };
     }
     return outcomeOf(answer);
   }
@@ -92,7 +91,7 @@ export class GatewayChannel implements Channel {
       return new WebSocketStream(new URL(pathOf(method), this.#url), this.#ca);
     const call = this.#request('POST', pathOf(method), headersOf(options));
     const queue = new ArrivalQueue();
-    call.on('error', (error) => queue.push({ end: { code: UNAVAILABLE, message: error.message } }));
+    call.on('error', (error) => queue.push({ end: { code: Status.UNAVAILABLE, message: error.message } }));
     call.on('response', (response) => readLines(response, queue));
     if (request !== undefined) call.end(JSON.stringify(request));
     return {
@@ -114,7 +113,7 @@ export class GatewayChannel implements Channel {
 class WebSocketStream implements ChannelStream {
   readonly #socket: WebSocket;
   readonly #queue = new ArrivalQueue();
-  /** What is said before the socket is open. */
+  /** Messages from before the socket is open. */
   readonly #early: string[] = [];
 
   constructor(url: URL, ca: Buffer | undefined) {
@@ -177,7 +176,7 @@ function statusOf(body: Fields, http: number): Outcome {
   const shape = body['error'] === undefined ? '' : '{error} ';
   const code = Number(status['code'] ?? -1);
   const message =
-    code === DEADLINE_EXCEEDED ? String(status['message']) : `${shape}${String(status['message'])}`;
+    code === Status.DEADLINE_EXCEEDED ? String(status['message']) : `${shape}${String(status['message'])}`;
   return { code, message, http };
 }
 
@@ -192,7 +191,7 @@ function readLines(response: http.IncomingMessage, queue: ArrivalQueue): void {
     for (const line of lines) takeLine(line, status, queue);
   });
   response.on('error', () =>
-    queue.push({ end: { code: UNAVAILABLE, message: 'connection lost', http: status } }),
+    queue.push({ end: { code: Status.UNAVAILABLE, message: 'connection lost', http: status } }),
   );
   response.on('end', () => {
     takeLine(rest, status, queue);

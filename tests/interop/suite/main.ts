@@ -19,6 +19,8 @@ const { values } = parseArgs({
     through: { type: 'string', default: '' },
     /** Only cases whose name contains this. */
     only: { type: 'string', default: '' },
+    /** Clusters for one case each, beside the shared one; fewer on a busy machine. */
+    'at-once': { type: 'string', default: '3' },
     /** Shows what every case says, too. */
     verbose: { type: 'boolean', default: false },
   },
@@ -51,6 +53,7 @@ const run = new SuiteRun({
   rules: ACCEPTED_DIFFERENCES,
   isWhole: values.only === '',
   isVerbose: values.verbose,
+  freshAtOnce: Number(values['at-once']),
   print: (line) => process.stdout.write(`${line}\n`),
 });
 process.exit((await run.go()) ? 0 : 1);

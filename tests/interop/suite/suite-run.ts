@@ -19,9 +19,6 @@ import {
   type Target,
 } from './target.js';
 
-/** Clusters of their own that are up at the same time, for each program. */
-const FRESH_AT_ONCE = 3;
-
 export interface SuiteOptions {
   readonly cases: readonly Case[];
   readonly members: readonly Members[];
@@ -30,9 +27,11 @@ export interface SuiteOptions {
   readonly rules: readonly AcceptedDifference[];
   /** A proxy of Quoin's that stands before each of its members. */
   readonly through: ProxyKind | undefined;
-  /** Whether no case was left out, so that what is not covered is a fault. */
+  /** True if no case was left out, so that a gap in the coverage is a fault. */
   readonly isWhole: boolean;
   readonly isVerbose: boolean;
+  /** Clusters for one case each that are up at the same time, for each program. */
+  readonly freshAtOnce: number;
   readonly print: (line: string) => void;
 }
 
@@ -48,7 +47,7 @@ export class SuiteRun {
   readonly #options: SuiteOptions;
   readonly #rows: Row[] = [];
   readonly #played = new Set<string>();
-  /** What real etcd was asked and said. */
+  /** Requests to real etcd and its answers. */
   readonly coverage = new Coverage();
 
   constructor(options: SuiteOptions) {
@@ -85,10 +84,11 @@ export class SuiteRun {
       ({ protocol, members }) =>
         (protocol ?? target.protocol) === target.protocol && (members ?? target.members) === target.members,
     );
-    const progress = new Progress(cases.length, this.#options.print);
+    const { freshAtOnce, print } = this.#options;
+    const progress = new Progress(cases.length, print);
     const [expected, found] = await Promise.all([
-      playAll(cases, target, etcd, progress.of('etcd')),
-      playAll(cases, target, quoin, progress.of('quoin')),
+      playAll(cases, target, etcd, freshAtOnce, progress.of('etcd')),
+      playAll(cases, target, quoin, freshAtOnce, progress.of('quoin')),
     ]);
     progress.stop();
     const differences: Difference[] = [];
@@ -154,6 +154,7 @@ async function playAll(
   cases: readonly Case[],
   target: Target,
   player: Player,
+  freshAtOnce: number,
   tell: CaseListener,
 ): Promise<(readonly Line[])[]> {
   const out: (readonly Line[])[] = cases.map(() => []);
@@ -169,6 +170,6 @@ async function playAll(
   const numbered = cases.map((each, i) => [i, each] as const);
   const shared = numbered.filter(([, each]) => !isFresh(each));
   const fresh = numbered.filter(([, each]) => isFresh(each));
-  await Promise.all([lane(shared), ...Array.from({ length: FRESH_AT_ONCE }, () => lane(fresh))]);
+  await Promise.all([lane(shared), ...Array.from({ length: freshAtOnce }, () => lane(fresh))]);
   return out;
 }

@@ -1,6 +1,6 @@
 /**
- * All members of an etcd cluster are stopped, or killed under load, and started again as Quoin: no acknowledged write is
- * missing, whatever each log ends in, and whichever member comes first.
+ * The members of an etcd cluster are started again as Quoin, one after the other while clients write, or all after all were
+ * stopped or killed: no acknowledged write is missing, whatever each log ends in, and whichever member comes first.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -53,28 +53,72 @@ for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
     for (const client of clients) client.close();
     await Promise.all(writers);
 
-    const members = await Promise.all(
-      cluster.members.map(({ name, dataDir, clientPort, peerPort, initialCluster }) =>
-        MemberProcess.prepare('quoin', { name, dataDir, clientPort, peerPort, initialCluster }),
-      ),
-    );
+    const members = await Promise.all(cluster.members.map(asQuoin));
     t.after(() => endAll(members));
     for (const member of members.toReversed()) member.spawn();
     await Promise.all(members.map((member) => member.waitReady()));
     await using client = connect({ endpoints: members.map(({ endpoint }) => endpoint) });
-    for (const written of acknowledged) {
-      for (const [key, value] of written) {
-        const found = (await client.rpc.kv.range({ key: Buffer.from(key) })).kvs[0];
-        // What was under way at the end may have been written, too.
-        assert.ok(Number(Buffer.from(found!.value)) >= Number(value), `${key}: ${value}`);
-      }
-    }
+    for (const written of acknowledged) await assertKept(client, written);
     const { header } = await client.rpc.kv.put({ key: Buffer.from('after'), value: Buffer.from('1') });
     await Promise.all(members.map((member) => connectAndRead(member)));
     const [first, ...others] = await hashes(members, header!.revision);
     for (const hash of others) assert.equal(hash, first);
   });
 }
+
+/** The same member as Quoin; it is not started. */
+function asQuoin({
+  name,
+  dataDir,
+  clientPort,
+  peerPort,
+  initialCluster,
+}: MemberProcess): Promise<MemberProcess> {
+  return MemberProcess.prepare('quoin', { name, dataDir, clientPort, peerPort, initialCluster });
+}
+
+/** Every write that was acknowledged; one under way at the end may have been done, too. */
+async function assertKept(client: Client, acknowledged: ReadonlyMap<string, string>): Promise<void> {
+  for (const [key, value] of acknowledged) {
+    const found = (await client.rpc.kv.range({ key: Buffer.from(key) })).kvs[0];
+    assert.ok(Number(Buffer.from(found!.value)) >= Number(value), `${key}: ${value}`);
+  }
+}
+
+test('three members, one after the other under load', { skip }, async (t) => {
+  const cluster = await ClusterProcess.launch('etcd');
+  t.after(() => cluster.stop());
+  const { members } = cluster;
+  await using client = connect({ endpoints: members.map(({ endpoint }) => endpoint) });
+  const acknowledged = new Map<string, string>();
+  let isOver = false;
+  let failures = 0;
+  const writing = (async (): Promise<void> => {
+    for (let i = 0; !isOver; i++) {
+      const [key, value] = [`${i % 100}`, `${i}`];
+      const put = client.rpc.kv.put(
+        { key: Buffer.from(key), value: Buffer.from(value) },
+        { timeoutMs: 5000 },
+      );
+      await put.then(
+        () => acknowledged.set(key, value),
+        () => failures++,
+      );
+    }
+  })();
+  for (const [i, etcd] of members.entries()) {
+    const before = acknowledged.get('0');
+    assert.ok(await waitUntil(() => acknowledged.get('0') !== before, 60_000, 10));
+    await etcd.stop();
+    members[i] = await asQuoin(etcd);
+    await members[i]!.start();
+  }
+  isOver = true;
+  await writing;
+  await assertKept(client, acknowledged);
+  await cluster.agree();
+  t.diagnostic(`${failures} writes failed while the lead moved`);
+});
 
 async function endAll(members: readonly MemberProcess[]): Promise<void> {
   for (const member of members) if (member.isRunning) await member.kill9();

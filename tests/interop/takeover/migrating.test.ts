@@ -23,7 +23,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
 };
 
 interface Block {
-  /** What stands behind the language. */
+  /** The rest behind the language. */
   readonly note: string;
   readonly lines: readonly string[];
 }
@@ -46,6 +46,8 @@ class Host {
   readonly clientPort: number;
   readonly peerPort: number;
   output = '';
+  /** The others that lines may name. */
+  neighbours: readonly Host[] = [];
   #server: ChildProcess | undefined;
   #log = '';
 
@@ -63,15 +65,20 @@ class Host {
     const own = line
       .replaceAll('$NAME', this.name)
       .replaceAll('/var/lib/', `${this.folder}/`)
-      .replaceAll(/(127\.0\.0\.1|\b[abc]):2379/g, `127.0.0.1:${this.clientPort}`)
-      .replaceAll(/(127\.0\.0\.1|\b[abc]):2380/g, `127.0.0.1:${this.peerPort}`);
+      .replaceAll(/(127\.0\.0\.1|\b[abcd]):2379/g, (_, name) => `127.0.0.1:${this.#named(name).clientPort}`)
+      .replaceAll(/(127\.0\.0\.1|\b[abcd]):2380/g, (_, name) => `127.0.0.1:${this.#named(name).peerPort}`);
     const [program, ...words] = own.split(' ');
     if (program === 'systemctl') return this.stop();
     if (PROGRAMS[program!] !== undefined) return this.serve(program!, words);
     const path = [join(REPOSITORY_ROOT, 'bin'), dirname(PROGRAMS['etcd']!), process.env['PATH']].join(
       delimiter,
     );
-    const env = { PATH: path, ETCDCTL_ENDPOINTS: `http://127.0.0.1:${this.clientPort}` };
+    // etcdctl takes them from one place only.
+    const isTold = own.includes('--endpoints');
+    const env = {
+      PATH: path,
+      ...(!isTold && { ETCDCTL_ENDPOINTS: `http://127.0.0.1:${this.clientPort}` }),
+    };
     const { code, stdout, stderr } = await runCommand('bash', ['-c', own], {
       cwd: this.folder,
       env,
@@ -79,6 +86,10 @@ class Host {
     });
     assert.equal(code, 0, `${line}: ${stderr}`);
     this.output = stdout;
+  }
+
+  #named(name: string): Host {
+    return this.neighbours.find((host) => host.name === name) ?? this;
   }
 
   serve(program: string, words: readonly string[]): void {
@@ -116,7 +127,8 @@ describe('docs/MIGRATING.md', { skip }, () => {
   const hosts: Host[] = [];
   after(() => Promise.all(hosts.map((host) => host.stop())));
 
-  async function makeHosts(...names: string[]): Promise<Host[]> {
+  /** `program` runs on each, on `/var/lib/PROGRAM`. */
+  async function makeHosts(program: 'etcd' | 'quoin', ...names: string[]): Promise<Host[]> {
     const made = await Promise.all(names.map((name) => Host.make(name)));
     hosts.push(...made);
     const cluster = made.map(({ name, peerPort }) => `${name}=http://127.0.0.1:${peerPort}`).join(',');
@@ -131,11 +143,11 @@ describe('docs/MIGRATING.md', { skip }, () => {
         peer,
       ];
       const founding = ['--initial-cluster', cluster, '--initial-advertise-peer-urls', peer];
-      host.serve('etcd', [
+      host.serve(program, [
         '--name',
         host.name,
         '--data-dir',
-        join(host.folder, 'etcd'),
+        join(host.folder, program),
         ...urls,
         ...founding,
       ]);
@@ -157,7 +169,7 @@ describe('docs/MIGRATING.md', { skip }, () => {
 
   for (const heading of ['Swap the program of one member', 'Move by a snapshot']) {
     test(heading, async () => {
-      const [host] = (await makeHosts('a')) as [Host];
+      const [host] = (await makeHosts('etcd', 'a')) as [Host];
       const writes: string[] = [];
       await useAll([host], writes);
       const lines = blocksOf(heading).flatMap((block) => block.lines);
@@ -171,10 +183,41 @@ describe('docs/MIGRATING.md', { skip }, () => {
   }
 
   test('Swap the program of three members', async () => {
-    const cluster = await makeHosts('a', 'b', 'c');
+    const cluster = await makeHosts('etcd', 'a', 'b', 'c');
     const writes: string[] = [];
     await useAll(cluster, writes);
     for (const { note, lines } of blocksOf('Swap the program of three members')) {
+      assert.equal(note, 'one at a time');
+      for (const host of cluster) {
+        for (const line of lines) await host.run(line);
+        await useAll(cluster, writes);
+      }
+    }
+    assert.equal(writes.length, 7);
+  });
+
+  test('Join a running cluster', async () => {
+    const cluster = await makeHosts('etcd', 'a', 'b', 'c');
+    const writes: string[] = [];
+    await useAll(cluster, writes);
+    const newcomer = await Host.make('d');
+    hosts.push(newcomer);
+    const all = [...cluster, newcomer];
+    for (const host of all) host.neighbours = all;
+    for (const { note, lines } of blocksOf('Join a running cluster')) {
+      const host = all.find(({ name }) => note === `on ${name}`)!;
+      for (const line of lines) await retried(() => host.run(line));
+      if (host === newcomer) await newcomer.waitReady();
+    }
+    await useAll([cluster[0]!, cluster[1]!, newcomer], writes);
+    assert.equal(writes.length, 2);
+  });
+
+  test('Turn three members of Quoin into etcd’s', async () => {
+    const cluster = await makeHosts('quoin', 'a', 'b', 'c');
+    const writes: string[] = [];
+    await useAll(cluster, writes);
+    for (const { note, lines } of blocksOf("Turn three members of Quoin into etcd's")) {
       if (note === 'on the newest') {
         const newest = cluster.toSorted((a, b) => compareLogs(b.output, a.output))[0]!;
         for (const line of lines) await newest.run(line);
@@ -182,11 +225,22 @@ describe('docs/MIGRATING.md', { skip }, () => {
         continue;
       }
       for (const line of lines) for (const host of cluster) await host.run(line);
-      if (/^(etcd|quoin) /.test(lines.at(-1)!)) await useAll(cluster, writes);
     }
-    assert.equal(writes.length, 3);
+    await useAll(cluster, writes);
+    assert.equal(writes.length, 2);
   });
 });
+
+/** etcd refuses changes of its members for a while after the last one. */
+async function retried(work: () => Promise<void>): Promise<void> {
+  for (const deadline = Date.now() + 60_000; ; await sleep(500)) {
+    try {
+      return await work();
+    } catch (error) {
+      if (Date.now() > deadline) throw error;
+    }
+  }
+}
 
 function compareLogs(a: string, b: string): number {
   const positionOf = (output: string): number[] => {

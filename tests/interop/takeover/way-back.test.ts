@@ -1,4 +1,4 @@
-/** From Quoin's data directories to etcd's: one member, and a cluster of three that is stopped as a whole. */
+/** From Quoin's data directories to etcd's: one member, and a cluster of three, one after the other or stopped as a whole. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
@@ -12,6 +12,7 @@ import {
   runCommand,
   skipWithoutServer,
   tempDir,
+  waitUntil,
 } from '../../harness/index.js';
 import { enableAuth, Load, ROOT } from '../../takeover/load.js';
 import { stateOf } from '../../takeover/state.js';
@@ -59,8 +60,50 @@ describe('etcd starts on what quoinutl export-data-dir makes', { skip }, () => {
     }
   });
 
+  test('of three members that speak its protocol, one after the other while clients write', async (t) => {
+    const cluster = await ClusterProcess.launch('quoin', { flags: ['--peer-protocol=etcd'] });
+    t.after(() => cluster.stop());
+    const { members } = cluster;
+    await using client = connect({ endpoints: members.map(({ endpoint }) => endpoint) });
+    let isOver = false;
+    let written = 0;
+    const writing = (async (): Promise<void> => {
+      for (let i = 1; !isOver; i++) {
+        const request = { key: Buffer.from('counter'), value: Buffer.from(`${i}`) };
+        await client.rpc.kv.put(request, { timeoutMs: 5000 }).then(
+          () => {
+            written = i;
+          },
+          () => {},
+        );
+      }
+    })();
+    for (const [i, quoin] of members.entries()) {
+      const before = written;
+      assert.ok(await waitUntil(() => written > before + 20, 60_000, 10));
+      await quoin.kill9();
+      const dataDir = join(tempDir('exported'), 'data');
+      await utl('export-data-dir', dataDir, '--data-dir', quoin.dataDir);
+      const { name, peerPort, clientPort, initialCluster } = quoin;
+      members[i] = await MemberProcess.prepare('etcd', {
+        name,
+        peerPort,
+        clientPort,
+        initialCluster,
+        dataDir,
+      });
+      await members[i]!.start();
+    }
+    isOver = true;
+    await writing;
+    await cluster.agree();
+    const { kvs } = await client.rpc.kv.range({ key: Buffer.from('counter') });
+    assert.ok(Number(Buffer.from(kvs[0]!.value)) >= written);
+  });
+
   test('of three members, all from the one with the newest log', async (t) => {
-    const cluster = await ClusterProcess.launch('quoin');
+    // etcd could not read the entries of such a log.
+    const cluster = await ClusterProcess.launch('quoin', { flags: ['--peer-protocol=quoin'] });
     t.after(() => cluster.stop());
     {
       await using client = connect({ endpoints: cluster.members.map(({ endpoint }) => endpoint) });

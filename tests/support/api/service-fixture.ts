@@ -8,7 +8,7 @@ import type { Refusal } from '../../../src/wire/index.js';
 import { HeaderEncoder, type MessageType, type RequestKind } from '../../../src/wire/index.js';
 import { CLUSTER_ID, MEMBER_ID, StateMachineFixture } from '../state-machine/state-machine-fixture.js';
 
-/** What a service has answered. */
+/** A service's answer. */
 export class FakeCall implements StreamCall {
   readonly path = '/test';
   readonly timeoutMs = Infinity;
@@ -52,6 +52,11 @@ export class FakeCall implements StreamCall {
     return true;
   }
 
+  sendPieces(pieces: readonly Piece[]): boolean {
+    const message = joinPieces(pieces);
+    return this.send(message, 0, message.length);
+  }
+
   finish(code: number, message: string): void {
     if (this.finished) return;
     this.finished = true;
@@ -87,7 +92,7 @@ export class FakeMember {
   isLearner = false;
   readonly clock = { now: () => 0, defer: (work: () => void): void => work() };
   readonly counters = new MemberCounters();
-  /** The room there is, and who waits for the alarm that there is none. */
+  /** The present room, and the calls that wait for the alarm that there is none. */
   quotaBytes = 2 ** 31;
   readonly raising: (() => void)[] = [];
   readonly guard = {
@@ -114,9 +119,11 @@ export class FakeMember {
     this.transfers.push({ to, done });
   }
 
-  whenCompacted(revision: number, done: (refusal: Refusal | undefined) => void): void {
-    this.compactions.push({ revision, done });
-  }
+  readonly upkeep = {
+    whenCompacted: (revision: number, done: (refusal: Refusal | undefined) => void): void => {
+      this.compactions.push({ revision, done });
+    },
+  };
 }
 
 export class ServiceFixture {

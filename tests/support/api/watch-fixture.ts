@@ -7,7 +7,7 @@ import { WatchableStore } from '../../../src/mvcc/index.js';
 import { NaiveHistory } from '../../../src/mvcc/watch/history.conformance.js';
 import type { Clock, Timer } from '../../../src/platform/index.js';
 import type { ByteWriter } from '../../../src/stdx/index.js';
-import { decodeUtf8, encodeUtf8 } from '../../../src/stdx/index.js';
+import { decodeUtf8, encodeUtf8, joinPieces, type Piece } from '../../../src/stdx/index.js';
 import type { StreamCall } from '../../../src/transport/index.js';
 import { WatchCreateRequest, WatchRequest, WatchResponse } from '../../../src/wire/index.js';
 
@@ -118,6 +118,11 @@ export class FakeCall implements StreamCall {
     return !this.full;
   }
 
+  sendPieces(pieces: readonly Piece[]): boolean {
+    const message = joinPieces(pieces);
+    return this.send(message, 0, message.length);
+  }
+
   finish(code: number, message: string): void {
     this.finished = true;
     this.status = [code, message];
@@ -217,7 +222,7 @@ function writeHeader(out: ByteWriter, revision: number): void {
 
 export const key = (text: string): Uint8Array => encodeUtf8(text);
 
-/** What a test wants to see of a response; defaults left out. */
+/** A response as tests compare it; defaults left out. */
 export function brief(response: WatchResponse): Record<string, unknown> {
   assert.ok(response.header !== undefined, 'every watch response has a header');
   assert.equal(response.header.clusterId, 11n);

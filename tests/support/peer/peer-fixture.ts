@@ -1,4 +1,4 @@
-/** Members that talk over a memory web: each a network, its peer port, and a record of what it was told. */
+/** Members that talk over a memory web: each a network, its peer port, and a record of its messages. */
 
 import type { SnapshotChecksum } from '../../../src/peer/environment.js';
 import { GrpcPeerNetwork, type PeerNetworkOptions } from '../../../src/peer/grpc-peer-network.js';
@@ -31,7 +31,7 @@ export class RecordingLog implements LogSink {
     this.lines.push({ level, message, fields });
   }
 
-  /** How often a message with this error was logged. */
+  /** The number of log lines with this error. */
   count(message: string, error?: string): number {
     return this.lines.filter(
       (line) => line.message === message && (error === undefined || line.fields['error'] === error),
@@ -172,7 +172,7 @@ export class TestMember implements PeerReceiver {
   }
 }
 
-function randomOf(seed: number): PeerNetworkOptions['random'] {
+export function randomOf(seed: number): PeerNetworkOptions['random'] {
   const prng = new Prng(seed);
   return { float: () => prng.float(), bytes: (length) => prng.bytes(length) };
 }

@@ -1,8 +1,10 @@
 /** A follower in a cluster of three whose leader is the test: it is sent what a leader would send. */
 import assert from 'node:assert/strict';
 import { type Entry, EntryKind, type Message, type SnapshotMessage } from '../../../src/raft/index.js';
+import { QuoinEntries } from '../../../src/server/log/quoin-entries.js';
 import type { PeerNetwork, PeerReceiver, SnapshotReader } from '../../../src/server/peer-network.js';
-import { SnapshotBody } from '../../../src/server/snapshot/snapshot-body.js';
+import type { SnapshotFormat } from '../../../src/server/protocol.js';
+import { QUOIN_SNAPSHOTS } from '../../../src/server/snapshot/quoin-snapshots.js';
 import type { BootstrapOptions } from '../../../src/server/start/bootstrap.js';
 import { readStatePoint } from '../../../src/state-machine/index.js';
 import { EMPTY_BYTES, encodeUtf8, type Prng } from '../../../src/stdx/index.js';
@@ -83,17 +85,29 @@ export class FollowerFixture extends MemberFixture {
   network = new KeptNetwork();
   readonly #name: string;
   readonly #options: Partial<BootstrapOptions>;
+  readonly #snapshots: SnapshotFormat | undefined;
 
-  constructor(prng: Prng, name = 'm1', options: Partial<BootstrapOptions> = {}) {
+  /** `snapshots`: how states travel in the cluster, if not as in Quoin's own. */
+  constructor(
+    prng: Prng,
+    name = 'm1',
+    options: Partial<BootstrapOptions> = {},
+    snapshots: SnapshotFormat | undefined = undefined,
+  ) {
     super(prng);
     this.#name = name;
-    this.#options = options;
+    this.#options = { ...options, ...(snapshots !== undefined && { peerProtocol: 'etcd' }) };
+    this.#snapshots = snapshots;
   }
 
-  /** Starts on what disk and backend hold; it never serves, for nobody takes its proposals. */
+  /** Starts on the given disk and backend; it never serves, for its proposals stay unanswered. */
   async run(): Promise<void> {
     this.network = new KeptNetwork();
-    this.ports = { openNetwork: () => this.network };
+    const snapshots = this.#snapshots;
+    this.ports = {
+      openNetwork: () => this.network,
+      ...(snapshots && { etcdProtocol: () => ({ entries: new QuoinEntries(), snapshots }) }),
+    };
     await this.open({ initialCluster: THREE, name: this.#name, ...this.#options });
     void this.member.start();
   }
@@ -153,9 +167,10 @@ export class FollowerFixture extends MemberFixture {
   async chunks(): Promise<Uint8Array[]> {
     const { clusterId } = this.member.options;
     const { index, term } = readStatePoint(this.backend)!;
-    const body = new SnapshotBody(this.backend.snapshot(), { clusterId, index, term }, this.clock, {
-      pauseAfter: () => 0,
-    });
+    const format = this.#snapshots ?? QUOIN_SNAPSHOTS;
+    const header = { clusterId, index, term };
+    const body = format.source(this.backend.snapshot(), header, this.clock, { pauseAfter: () => 0 });
+    await this.finish(body.prepare?.() ?? Promise.resolve());
     const chunks: Uint8Array[] = [];
     for (;;) {
       const chunk = await this.finish(body.next());

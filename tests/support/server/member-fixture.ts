@@ -38,7 +38,7 @@ export const MEMBER_OPTIONS: BootstrapOptions = {
   maxLearners: 1,
 };
 
-/** What came of one request. */
+/** The result of one request. */
 export class Outcome implements Waiter {
   readonly answers: Uint8Array[] = [];
   readonly refusals: string[] = [];
@@ -72,9 +72,9 @@ export class MemberFixture {
   readonly fatal: Error[] = [];
   readonly lines: string[] = [];
   /** The way to others, for the tests that have any. */
-  ports: Pick<BootstrapPorts, 'http' | 'openNetwork'> = {};
+  ports: Pick<BootstrapPorts, 'http' | 'openNetwork' | 'etcdProtocol'> = {};
   readonly #prng: Prng;
-  /** Work of disk and backend that is not told as done yet, in order. */
+  /** Finished work of disk and backend that is not reported yet, in order. */
   #completions: (() => void)[] = [];
 
   constructor(prng: Prng) {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Cluster } from '../../../src/membership/index.js';
 import { Store } from '../../../src/mvcc/index.js';
 import { type Entry, EntryKind } from '../../../src/raft/index.js';
-import { StateMachine } from '../../../src/state-machine/state-machine.js';
+import { type ApplyRules, StateMachine } from '../../../src/state-machine/state-machine.js';
 import { ByteWriter, decodeLatin1, encodeUtf8 } from '../../../src/stdx/index.js';
 import { MemoryBackend } from '../../../src/storage/index.js';
 import {
@@ -57,7 +57,7 @@ export const txnOp = (fields: Partial<TxnRequest>): RequestOp =>
   RequestOp.create({ requestTxn: TxnRequest.create(fields) });
 export const compare = (fields: Texts<Compare>): Compare => fromTexts(Compare, fields);
 
-/** What a reader cares about in a KeyValue. */
+/** A KeyValue as tests compare it. */
 export function shown(kv: KeyValue): string {
   const { createRevision, modRevision, version } = kv;
   return `${decodeLatin1(kv.key)}=${decodeLatin1(kv.value)} ${createRevision}/${modRevision}/${version}`;
@@ -70,11 +70,12 @@ export class StateMachineFixture {
   readonly machine: StateMachine;
   readonly #out = new ByteWriter();
 
-  constructor(backend = new MemoryBackend()) {
+  constructor(backend = new MemoryBackend(), rules: ApplyRules = 'quoin') {
     this.backend = backend;
     this.store = new Store(backend);
     this.store.restore();
-    this.machine = new StateMachine(this.store, this.cluster, new HeaderEncoder(CLUSTER_ID, MEMBER_ID));
+    const header = new HeaderEncoder(CLUSTER_ID, MEMBER_ID);
+    this.machine = new StateMachine(this.store, this.cluster, header, rules);
     this.machine.restore(backend);
   }
 

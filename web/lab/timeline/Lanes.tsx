@@ -51,7 +51,7 @@ export function Lanes(props: {
   const moved = () => `translate(${shift()} 0)`;
   return (
     <>
-      {/* What is not over is drawn without an end, and cut off at the present. */}
+      {/* Open operations are drawn without an end, and cut off at the present. */}
       <g clip-path="url(#lanes-past)">
         <g transform={moved()}>
           <Index each={bars()}>
@@ -119,7 +119,7 @@ function RequestTexts(props: {
   );
 }
 
-/** A leader's span is a full bar, a follower's a line; who campaigns is between. */
+/** A leader's span is a full bar, a follower's a line; a candidate's is between. */
 const BAR_HEIGHTS: Readonly<Record<string, number>> = {
   leader: 7,
   candidate: 4,

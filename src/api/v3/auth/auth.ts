@@ -4,7 +4,7 @@
  */
 import { type Credentials, ROOT } from '../../../auth/index.js';
 import { authReason, wirePermission } from '../../../state-machine/index.js';
-import { EMPTY_BYTES } from '../../../stdx/index.js';
+import { EMPTY_BYTES, encodeUtf8 } from '../../../stdx/index.js';
 import type { MethodHandler, ServerCall } from '../../../transport/index.js';
 import {
   AuthDisableRequest,
@@ -73,9 +73,25 @@ function proposeAs<T>(
   propose(context, call, kind, body, 0, body.length);
 }
 
+/** {@link proposeAs} for a new user or role: what would end the members of etcd's must not come into the log. */
+function proposeNamed<T extends { readonly name: string }>(
+  context: ApiContext,
+  call: ServerCall,
+  kind: RequestKind,
+  type: MessageType<T>,
+  request: T,
+): void {
+  const isTooLong = encodeUtf8(request.name).length > context.machine.protocol.nameBytesMax;
+  if (isTooLong) refuse(call, Reason.TOO_LARGE);
+  else proposeAs(context, call, kind, type, request);
+}
+
 function changes(context: ApiContext): Methods {
   const change = <T>(kind: RequestKind, type: MessageType<T>): MethodHandler =>
     unaryMethod(context, type, (call, request) => proposeAs(context, call, kind, type, request));
+  const roleAdd = unaryMethod(context, AuthRoleAddRequest, (call, request) =>
+    proposeNamed(context, call, RequestKind.AUTH_ROLE_ADD, AuthRoleAddRequest, request),
+  );
   return [
     ['/etcdserverpb.Auth/AuthEnable', change(RequestKind.AUTH_ENABLE, AuthEnableRequest)],
     ['/etcdserverpb.Auth/AuthDisable', change(RequestKind.AUTH_DISABLE, AuthDisableRequest)],
@@ -85,7 +101,7 @@ function changes(context: ApiContext): Methods {
       '/etcdserverpb.Auth/UserRevokeRole',
       change(RequestKind.AUTH_USER_REVOKE_ROLE, AuthUserRevokeRoleRequest),
     ],
-    ['/etcdserverpb.Auth/RoleAdd', change(RequestKind.AUTH_ROLE_ADD, AuthRoleAddRequest)],
+    ['/etcdserverpb.Auth/RoleAdd', roleAdd],
     ['/etcdserverpb.Auth/RoleDelete', change(RequestKind.AUTH_ROLE_DELETE, AuthRoleDeleteRequest)],
     [
       '/etcdserverpb.Auth/RoleGrantPermission',
@@ -111,7 +127,7 @@ function afterBarrier(
   });
 }
 
-/** Root may look at everybody, and everybody at himself (`isOwn`). */
+/** Root may look at all users, and each user at itself (`isOwn`). */
 function lookRefusal(
   context: ApiContext,
   caller: Credentials | undefined,
@@ -209,7 +225,7 @@ function passwords(context: ApiContext): Methods {
     const ready =
       request.options?.noPassword === true ? { ...request, password: '' } : await hashed(call, request);
     if (ready === undefined || call.finished) return;
-    proposeAs(context, call, RequestKind.AUTH_USER_ADD, AuthUserAddRequest, ready);
+    proposeNamed(context, call, RequestKind.AUTH_USER_ADD, AuthUserAddRequest, ready);
   });
   const userChangePassword = unaryMethod(context, AuthUserChangePasswordRequest, async (call, request) => {
     // Without a password, what the client says is its hash is taken for it, as in etcd.

@@ -1,7 +1,7 @@
 /**
- * On whose behalf a call is made: the user of its token, in metadata `token` or else `authorization` (with or without
- * `Bearer `); without a token, the user whom the certificate of the connection names. Nobody, if there is neither; that
- * nobody may do anything once auth is on is for the permissions to say.
+ * The user of a call: that of its token, in metadata `token` or else `authorization` (with or without `Bearer `); without a
+ * token, the user whom the certificate of the connection names. With neither there is none, and permissions refuse the call
+ * once auth is on.
  */
 import type { AuthRefusal, Credentials } from '../../../auth/index.js';
 import { authReason } from '../../../state-machine/index.js';
@@ -16,6 +16,37 @@ export function tokenOf(call: ServerCall): string | undefined {
   return token?.startsWith(BEARER) === true ? token.slice(BEARER.length) : token;
 }
 
+/** By etcd's protocol a promotion is passed on with a token: the leader does not see the caller's certificate. */
+export function withTokenForLeader(
+  context: ApiContext,
+  call: ServerCall,
+  next: (token: string | undefined) => void,
+): void {
+  const { machine, member, logins } = context;
+  const token = tokenOf(call);
+  const isMissing =
+    token === undefined && machine.auth.enabled && machine.protocol.isEtcds && !member.isLeader;
+  const caller = isMissing ? certifiedCaller(context, call) : undefined;
+  if (caller === undefined) return next(token);
+  void logins
+    .vouchFor(caller)
+    .then((outcome) => (typeof outcome === 'string' ? next(outcome) : refuse(call, outcome)));
+}
+
+/** Decides about a change of the members that another member has passed on, with its caller's token. */
+export function judgeAdmin(
+  context: Pick<ApiContext, 'machine' | 'logins'>,
+  token: string | undefined,
+  done: (refusal: Refusal | undefined) => void,
+): void {
+  const { auth, permissions } = context.machine;
+  if (!auth.enabled) return done(undefined);
+  if (token === undefined) return done(authReason(permissions.admin(undefined)));
+  context.logins.identify(token, (caller) => {
+    done(caller === undefined ? Reason.INVALID_AUTH_TOKEN : authReason(permissions.admin(caller)));
+  });
+}
+
 /**
  * The user whom the call's certificate names, with present permissions. Not for calls by a gateway: there the
  * certificate is the gateway's (etcd's rule, and its mark).
@@ -26,7 +57,7 @@ export function certifiedCaller(context: ApiContext, call: ServerCall): Credenti
   return { user, revision: context.machine.auth.revision };
 }
 
-/** Goes on once the caller is known; a token that speaks for nobody ends the call. Without auth tokens do not count. */
+/** Goes on once the caller is known; an invalid token ends the call. Without auth tokens do not count. */
 export function identify(
   context: ApiContext,
   call: ServerCall,
@@ -95,7 +126,7 @@ export function watchRefusal(
 
 /**
  * Holds a stream's messages back until its token is known, which may take a moment on the member that sees it first; then
- * `open` takes the stream over, and gets them. A token that speaks for nobody is for each request to find out.
+ * `open` takes the stream over, and gets them. With an unknown token each request is refused by itself.
  */
 export function whenTokenKnown(context: ApiContext, call: StreamCall, open: () => void): void {
   const token = context.machine.auth.enabled ? tokenOf(call) : undefined;

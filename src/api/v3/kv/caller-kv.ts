@@ -1,12 +1,19 @@
 /**
- * What a service does with keys on behalf of a caller whose call is about something else: a lock, an election. All of it
- * goes with the caller's rights, so that nobody reaches a key through a lock that he could not reach by himself.
+ * Changes of keys on behalf of a caller whose call is about something else: a lock, an election. All of it goes with
+ * the caller's rights, so that no key is reached through a lock that its caller could not reach directly.
  *
  * A refusal ends the call in etcd's words, but with code 2: there these services are clients of the server they run in,
  * and errors that clients hold have lost their code (all but those of deadlines).
  */
 import type { Credentials } from '../../../auth/index.js';
-import { authReason, checkTxn, isReadOnlyTxn } from '../../../state-machine/index.js';
+import {
+  Answer,
+  atOnce,
+  authReason,
+  checkTxn,
+  contestedProposal,
+  isReadOnlyTxn,
+} from '../../../state-machine/index.js';
 import { type ServerCall, Status } from '../../../transport/index.js';
 import {
   Compare,
@@ -26,6 +33,7 @@ import {
 } from '../../../wire/index.js';
 import { certifiedCaller, tokenOf } from '../auth/credentials.js';
 import { type ApiContext, emptyScratch } from '../context.js';
+import { refusalBefore } from '../propose.js';
 
 export type TxnContinuation = (answer: TxnResponse) => void;
 export type RefusalContinuation = (refusal: Refusal) => void;
@@ -63,7 +71,7 @@ export class CallerKv {
     this.#propose(RequestKind.TXN, body, (answer) => done(TxnResponse.decode(answer)), refused);
   }
 
-  /** A new lease, which nobody keeps alive but the caller. */
+  /** A new lease, which the caller alone keeps alive. */
   grant(ttlSeconds: number, done: (lease: bigint) => void): void {
     const request = this.context.member.leases.prepareGrant({ id: 0n, ttl: ttlSeconds });
     const body = LeaseGrantRequest.toBytes(request);
@@ -83,7 +91,7 @@ export class CallerKv {
         const authRefusal = machine.permissions.txn(caller, request);
         if (authRefusal !== undefined) return refused(authReason(authRefusal));
         const scratch = emptyScratch(this.context);
-        const refusal = machine.readTxn(request, scratch);
+        const refusal = atOnce(machine.readTxn(request, new Answer(scratch)));
         // A copy: the answer that is made of this one is encoded into the same scratch.
         if (refusal === undefined) done(TxnResponse.decode(scratch.buf.slice(0, scratch.len)));
         else refused(refusal);
@@ -98,6 +106,10 @@ export class CallerKv {
     refused: RefusalContinuation,
   ): void {
     this.#identify((caller) => {
+      const refusal =
+        refusalBefore(this.context, kind, caller) ??
+        contestedProposal(this.context.machine, kind, caller, body, 0, body.length);
+      if (refusal !== undefined) return refused(refusal);
       const waiter = {
         reply: (message: Uint8Array, start: number, end: number) => done(message.slice(start, end)),
         finish: (code: number, message: string) => refused({ code, message }),

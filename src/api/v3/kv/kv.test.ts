@@ -203,9 +203,9 @@ test('one large answer does not stay in memory', () => {
   const fixture = setUp();
   const large = 'v'.repeat(1_000_000);
   for (let i = 0; i < 6; i++) accepted(fixture.state.put({ key: `l${i}`, value: large }));
-  const all = rangeOp({ key: '\0', rangeEnd: '\0', serializable: true });
-  const { responses } = fixture.call(TXN, TxnRequest, { success: [all] }).answer(TxnResponse);
-  assert.equal(responses[0]!.responseRange!.count, 8);
+  const each = Array.from({ length: 6 }, (_, i) => rangeOp({ key: `l${i}`, serializable: true }));
+  const { responses } = fixture.call(TXN, TxnRequest, { success: each }).answer(TxnResponse);
+  assert.equal(responses[5]!.responseRange!.kvs[0]!.value.length, large.length);
   assert.ok(fixture.context.scratch.buf.length > 6_000_000);
   const one = fixture.call(RANGE, RangeRequest, range({ key: 'a', serializable: true }));
   assert.deepEqual(kvsOf(one), ['a=1 2/2/1']);

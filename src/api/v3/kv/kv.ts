@@ -21,12 +21,13 @@ import {
   RequestKind,
   type TxnRequest,
 } from '../../../wire/index.js';
-import { type ApiContext, admit, emptyScratch, refuse, refuseMalformed } from '../context.js';
+import { type ApiContext, admit, refuse, refuseMalformed } from '../context.js';
 import { propose } from '../propose.js';
 import { whenReadable } from '../when-readable.js';
 import { RangeMethod } from './range.js';
 import { rangeStreamService } from './range-stream.js';
 import { ReadQueue } from './read-queue.js';
+import { answerReadTxn } from './read-txn.js';
 import { withinQuota } from './within-quota.js';
 
 const putView = new PutRequestView();
@@ -69,7 +70,11 @@ function txn(
   if (!admit(context, call) || !withinQuota(context, call, costOfTxn(request))) return;
   const refusal = checkTxn(request, context.options.maxTxnOps);
   if (refusal !== undefined) return refuse(call, refusal);
-  if (!isReadOnlyTxn(request)) return propose(context, call, RequestKind.TXN, buf, start, end);
+  if (!isReadOnlyTxn(request)) {
+    if (!context.machine.outlivesRanges(request))
+      return propose(context, call, RequestKind.TXN, buf, start, end);
+    return proposeWithRanges(context, call, request, buf.slice(start, end));
+  }
   whenReadable(context, call, isSerializableTxn(request), (caller) => {
     const { permissions } = context.machine;
     const authRefusal = permissions.txn(caller, request) ?? permissions.upToDate(caller);
@@ -79,14 +84,20 @@ function txn(
   });
 }
 
-function answerReadTxn(context: ApiContext, queue: ReadQueue, call: ServerCall, request: TxnRequest): void {
-  if (call.finished) return;
-  const { machine } = context;
-  const scratch = emptyScratch(context);
-  const refusal = machine.readTxn(request, scratch);
-  queue.spend(scratch.len);
-  if (refusal !== undefined) refuse(call, refusal);
-  else call.reply(scratch.buf, 0, scratch.len);
+/** The other members would change the keys even if this one finds that a range cannot be answered. */
+function proposeWithRanges(
+  context: ApiContext,
+  call: ServerCall,
+  request: TxnRequest,
+  body: Uint8Array,
+): void {
+  whenReadable(context, call, false, (caller) => {
+    const { machine } = context;
+    // Rights first: the other refusal tells which way the compares went.
+    const refusal = authReason(machine.permissions.txn(caller, request)) ?? machine.checkTxn(request);
+    if (refusal !== undefined) refuse(call, refusal);
+    else propose(context, call, RequestKind.TXN, body, 0, body.length);
+  });
 }
 
 function compact(context: ApiContext, call: ServerCall, buf: Uint8Array, start: number, end: number): void {
@@ -96,7 +107,7 @@ function compact(context: ApiContext, call: ServerCall, buf: Uint8Array, start: 
   const waiter: Waiter = {
     reply(message, from, to) {
       const answer = message.slice(from, to);
-      context.member.whenCompacted(request.revision, (refusal) => {
+      context.member.upkeep.whenCompacted(request.revision, (refusal) => {
         if (refusal !== undefined) refuse(call, refusal);
         else call.reply(answer, 0, answer.length);
       });

@@ -2,9 +2,9 @@
 import { RangePage, type RangeRun } from '../../../mvcc/index.js';
 import { endRange } from '../../../state-machine/index.js';
 import { PieceWriter } from '../../../stdx/index.js';
-import { type ServerCall, Status } from '../../../transport/index.js';
+import type { ServerCall } from '../../../transport/index.js';
 import { Reason } from '../../../wire/index.js';
-import { type ApiContext, refuse } from '../context.js';
+import { ANSWER_TOO_LONG, type ApiContext, refuse } from '../context.js';
 import { ANSWER_BYTES_MAX, RANGE_SLICE_BYTES, RANGE_SLICE_VISITS } from '../limits.js';
 import type { LongRead, ReadQueue } from './read-queue.js';
 
@@ -55,7 +55,7 @@ export class LongRange implements LongRead {
     }
     const isOver = run.step(slice, this.#pieces.out, this.#pieces);
     if (this.#pieces.bytes > ANSWER_BYTES_MAX) {
-      call.finish(Status.RESOURCE_EXHAUSTED, 'grpc: trying to send message larger than max');
+      refuse(call, ANSWER_TOO_LONG);
       return false;
     }
     if (isOver) this.#end();

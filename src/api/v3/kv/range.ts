@@ -26,6 +26,7 @@ const query = new RangeQuery();
 /** The first piece of any range. */
 const start = new RangePage(RANGE_START_BYTES, RANGE_START_VISITS);
 
+/** The state machine's `fillQuery` for a view: one function for both shapes would slow the most frequent request down. */
 function fillQuery(): void {
   query.keyBuf = view.buf;
   query.keyStart = view.keyStart;
@@ -76,7 +77,13 @@ export class RangeMethod {
       const caller = knownCaller(context, call);
       if (caller !== undefined) return this.#answerInTurn(call, buf, from, end, caller);
     }
-    whenReadable(context, call, view.serializable, (caller) => {
+    this.#answerWhenReadable(call, buf, from, end);
+  }
+
+  // Closures stand in methods of their own: V8 allocates their variables on entry, also where none is made.
+
+  #answerWhenReadable(call: ServerCall, buf: Uint8Array, from: number, end: number): void {
+    whenReadable(this.#context, call, view.serializable, (caller) => {
       // Other requests have used the view meanwhile.
       view.decode(buf, from, end);
       this.#answerInTurn(call, buf, from, end, caller);
@@ -94,11 +101,22 @@ export class RangeMethod {
     if (view.rangeEndEnd === view.rangeEndStart || !this.#queue.isTurnOver) {
       return this.#answer(call, buf, from, end, caller, 0);
     }
-    this.#queue.postpone(() => {
+    this.#queue.postpone(this.#answerLater(call, buf, from, end, caller, 0));
+  }
+
+  #answerLater(
+    call: ServerCall,
+    buf: Uint8Array,
+    from: number,
+    end: number,
+    caller: Credentials | undefined,
+    attempts: number,
+  ): () => void {
+    return () => {
       if (call.finished) return;
       view.decode(buf, from, end);
-      this.#answer(call, buf, from, end, caller, 0);
-    });
+      this.#answer(call, buf, from, end, caller, attempts);
+    };
   }
 
   /** `attempts`: how often it was begun before. */
@@ -124,10 +142,7 @@ export class RangeMethod {
       else call.reply(scratch.buf, 0, scratch.len);
       return;
     }
-    const again = (): void => {
-      view.decode(buf, from, end);
-      this.#answer(call, buf, from, end, caller, attempts + 1);
-    };
+    const again = this.#answerLater(call, buf, from, end, caller, attempts + 1);
     const parts = { context, queue: this.#queue, call, run, again };
     this.#queue.add(new LongRange(parts, scratch.buf, scratch.len));
   }

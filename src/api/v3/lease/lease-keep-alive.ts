@@ -3,7 +3,7 @@
  * way, are renewed together. A client with ten thousand leases sends them all on one stream.
  */
 
-import type { StreamCall } from '../../../transport/index.js';
+import { Status, type StreamCall } from '../../../transport/index.js';
 import { LeaseKeepAliveRequest, Reason, type Refusal } from '../../../wire/index.js';
 import { refusalNow } from '../auth/credentials.js';
 import { type ApiContext, emptyScratch, refuse, refuseMalformedMessage } from '../context.js';
@@ -114,7 +114,7 @@ export class KeepAliveStream implements LeaderDependent {
   #finish(refusal: Refusal | undefined): void {
     if (this.#isEnded) return;
     this.#end();
-    if (refusal === undefined) this.#call.finish(0, '');
+    if (refusal === undefined) this.#call.finish(Status.OK, '');
     else refuse(this.#call, refusal);
   }
 

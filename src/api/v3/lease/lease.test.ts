@@ -5,6 +5,7 @@ import { ManualClock } from '../../../../tests/support/manual-clock.js';
 import type { LeaseTimeToLive } from '../../../server/index.js';
 import { encodeUtf8 } from '../../../stdx/index.js';
 import {
+  encodeLeaseKeys,
   LeaseGrantRequest,
   LeaseKeepAliveRequest,
   LeaseKeepAliveResponse,
@@ -128,7 +129,11 @@ test('the time to live, of a lease and of none, or why it cannot be told', () =>
   const f = new LeaseFixture();
   const ask = () => f.call('/etcdserverpb.Lease/LeaseTimeToLive', LeaseTimeToLiveRequest, { id: 5n });
   const calls = [ask(), ask(), ask()];
-  f.leases.questions[0]!({ ttl: 7, grantedTtl: 10, keys: [encodeUtf8('a')] });
+  f.leases.questions[0]!({
+    ttl: 7,
+    grantedTtl: 10,
+    keys: [{ bytes: encodeLeaseKeys([encodeUtf8('a')]), block: undefined }],
+  });
   f.leases.questions[1]!({ ttl: -1, grantedTtl: 0, keys: [] });
   f.leases.questions[2]!(Reason.NO_LEADER);
   const { header, ...known } = calls[0]!.answer(LeaseTimeToLiveResponse);

@@ -1,6 +1,7 @@
 /** etcdserverpb.Lease: keys that vanish unless someone keeps them alive. */
 import { authReason, LEASE_GRANT_COST } from '../../../state-machine/index.js';
-import type { MethodHandler } from '../../../transport/index.js';
+import { lengthOfPieces, type Piece } from '../../../stdx/index.js';
+import type { MethodHandler, ServerCall } from '../../../transport/index.js';
 import {
   LeaseGrantRequest,
   LeaseLeasesRequest,
@@ -12,12 +13,36 @@ import {
   type ResponseHeader,
 } from '../../../wire/index.js';
 import { identify, refusalNow, whenTokenKnown } from '../auth/credentials.js';
-import { type ApiContext, admit, refuse } from '../context.js';
+import { ANSWER_TOO_LONG, type ApiContext, admit, emptyScratch, refuse } from '../context.js';
 import { withinQuota } from '../kv/within-quota.js';
 import { LeaderMonitor } from '../leader-monitor.js';
+import { ANSWER_BYTES_MAX } from '../limits.js';
 import { propose } from '../propose.js';
 import { replyWith, unaryMethod } from '../unary.js';
 import { KeepAliveStream } from './lease-keep-alive.js';
+
+/** Keys of so many bytes in sum are copied into the answer. */
+const COPIED_BYTES_MAX = 4096;
+
+/** Sends an answer whose keys are encoded. */
+function replyWithKeys(
+  context: ApiContext,
+  call: ServerCall,
+  answer: LeaseTimeToLiveResponse,
+  keys: readonly Piece[],
+): void {
+  const bytes = lengthOfPieces(keys);
+  const scratch = emptyScratch(context);
+  LeaseTimeToLiveResponse.encode(scratch, answer);
+  if (bytes <= COPIED_BYTES_MAX) {
+    for (const piece of keys) scratch.raw(piece.bytes);
+    call.reply(scratch.buf, 0, scratch.len);
+  } else if (scratch.len + bytes > ANSWER_BYTES_MAX) {
+    refuse(call, ANSWER_TOO_LONG);
+  } else {
+    call.replyPieces([{ bytes: scratch.finish(), block: undefined }, ...keys]);
+  }
+}
 
 export function leaseService(context: ApiContext): [string, MethodHandler][] {
   const { member, machine } = context;
@@ -33,10 +58,15 @@ export function leaseService(context: ApiContext): [string, MethodHandler][] {
     const body = LeaseGrantRequest.toBytes(member.leases.prepareGrant(request));
     propose(context, call, RequestKind.LEASE_GRANT, body, 0, body.length);
   });
-  const revoke = unaryMethod(context, LeaseRevokeRequest, (call, request) => {
-    const body = LeaseRevokeRequest.toBytes(request);
-    propose(context, call, RequestKind.LEASE_REVOKE, body, 0, body.length);
-  });
+  const revoke = unaryMethod(
+    context,
+    LeaseRevokeRequest,
+    (call, request) => {
+      const body = LeaseRevokeRequest.toBytes(request);
+      propose(context, call, RequestKind.LEASE_REVOKE, body, 0, body.length);
+    },
+    { needs: 'user' },
+  );
   const timeToLive = unaryMethod(context, LeaseTimeToLiveRequest, (call, { id, keys }) => {
     identify(context, call, (caller) => {
       const refusal = keys ? permissions.readLeaseKeys(caller, id) : permissions.anyUser(caller);
@@ -44,7 +74,7 @@ export function leaseService(context: ApiContext): [string, MethodHandler][] {
       member.leases.timeToLive(id, keys, (answer) => {
         if (call.finished) return;
         if ('message' in answer) refuse(call, answer);
-        else replyWith(context, call, LeaseTimeToLiveResponse, { header: header(), id, ...answer });
+        else replyWithKeys(context, call, { header: header(), id, ...answer, keys: [] }, answer.keys);
       });
     });
   });

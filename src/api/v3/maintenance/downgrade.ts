@@ -27,7 +27,7 @@ function minorOf(text: string): { readonly major: number; readonly minor: number
 function invalid({ machine, options }: ApiContext, version: string): Refusal | undefined {
   const target = minorOf(version);
   if (target === undefined) return Reason.DOWNGRADE_BAD_FORMAT;
-  const own = minorOf(options.version);
+  const own = minorOf(machine.version.orOf(options.version));
   if (own === undefined || target.major !== own.major || target.minor !== own.minor - 1) {
     return Reason.DOWNGRADE_BAD_TARGET;
   }
@@ -36,8 +36,8 @@ function invalid({ machine, options }: ApiContext, version: string): Refusal | u
 
 export function downgradeMethod(context: ApiContext, header: () => ResponseHeader): MethodHandler {
   const { member } = context;
-  const own = minorOf(context.options.version);
   const succeed = (call: ServerCall): void => {
+    const own = minorOf(context.machine.version.orOf(context.options.version));
     const version = own === undefined ? '' : `${own.major}.${own.minor}`;
     replyWith(context, call, DowngradeResponse, { header: header(), version });
   };

@@ -69,7 +69,7 @@ function statusMethod(context: ApiContext, backend: MaintainedBackend): MethodHa
       errors: errorsOf(context),
       dbSizeInUse: inUseBytes,
       isLearner: member.isLearner,
-      storageVersion: context.options.version.replace(/\.\d+$/, '.0'),
+      storageVersion: context.machine.version.orOf(context.options.version),
       dbSizeQuota: member.guard.quota.bytes,
       downgradeInfo: { enabled: target.enabled, targetVersion: target.version },
     });

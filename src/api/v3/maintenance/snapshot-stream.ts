@@ -6,9 +6,8 @@
 import type { BackendSnapshot } from '../../../mvcc/index.js';
 import type { Clock, Timer } from '../../../platform/index.js';
 import { SnapshotFileWriter } from '../../../snapshot-file/index.js';
-import { ByteWriter } from '../../../stdx/index.js';
+import { BLOCK_BYTES, ByteWriter, copyBytes, copyOf, type Piece, takeBlock } from '../../../stdx/index.js';
 import { Status, type StreamCall } from '../../../transport/index.js';
-import { SnapshotResponse } from '../../../wire/index.js';
 import {
   SNAPSHOT_BLOB_BYTES,
   SNAPSHOT_MEASURE_RECORDS,
@@ -30,8 +29,9 @@ export interface SnapshotStreamListener {
   onEnd(sentBytes: number, isWhole: boolean): void;
 }
 
-/** The version of the file's schema. Files are of etcd 3.5's, which says nothing of it. */
-const SCHEMA_VERSION = '';
+/** Of a SnapshotResponse. It has no version: files are of etcd 3.5's schema, which says nothing of one. */
+const FIELD_REMAINING_BYTES = 2;
+const BLOB_TAG = 0x1a;
 
 export class SnapshotStream {
   readonly #call: StreamCall;
@@ -40,9 +40,11 @@ export class SnapshotStream {
   readonly #digest: Digest;
   readonly #listener: SnapshotStreamListener;
   readonly #writer: SnapshotFileWriter;
-  /** Pages that wait to be sent. */
-  readonly #pages = new ByteWriter(SNAPSHOT_SLICE_BYTES * 2);
-  readonly #message = new ByteWriter(SNAPSHOT_BLOB_BYTES + 64);
+  /** Pages are gathered in blocks, from which they go to the system without another copy. */
+  #block = takeBlock();
+  #blockFill = 0;
+  readonly #unsent: Piece[] = [];
+  readonly #envelope = new ByteWriter(32);
   #isMeasured = false;
   #isWritten = false;
   #sentBytes = 0;
@@ -94,52 +96,60 @@ export class SnapshotStream {
       if (this.#isMeasured) this.#listener.onMeasured(this.#writer.fileBytes);
       return this.#schedule();
     }
-    if (!this.#isWritten) {
-      const { length } = this.#pages.view();
+    if (!this.#isWritten && this.#unsent.length === 0) {
       this.#isWritten = this.#writer.write(SNAPSHOT_SLICE_RECORDS, SNAPSHOT_SLICE_BYTES, this.#take);
-      this.#digest.update(this.#pages.buf.subarray(length, this.#pages.len));
+      if (this.#isWritten) this.#closeBlock();
     }
-    this.#sendBlobs();
-    if (!this.#isWritten || this.#pages.len > 0) {
+    while (!this.#isCongested && this.#unsent.length > 0) {
+      const blob = this.#unsent.shift()!;
+      this.#sentBytes += blob.bytes.length;
+      this.#send(blob);
+    }
+    if (!this.#isWritten || this.#unsent.length > 0) {
       if (this.#isCongested) this.#armStall();
       else this.#schedule();
       return;
     }
-    this.#send(this.#digest.digest());
+    this.#send({ bytes: this.#digest.digest(), block: undefined });
     this.#call.finish(Status.OK, '');
     this.end(true);
   }
 
-  readonly #take = (pages: Uint8Array): void => this.#pages.raw(pages);
-
-  /** Sends what there is in whole blobs; the rest, which the next slice completes, stays. */
-  #sendBlobs(): void {
-    const pages = this.#pages;
-    let at = 0;
-    while (
-      !this.#isCongested &&
-      (pages.len - at >= SNAPSHOT_BLOB_BYTES || (this.#isWritten && at < pages.len))
-    ) {
-      const end = Math.min(at + SNAPSHOT_BLOB_BYTES, pages.len);
-      this.#sentBytes += end - at;
-      this.#send(pages.buf.subarray(at, end));
-      at = end;
+  readonly #take = (pages: Uint8Array): void => {
+    for (let at = 0; at < pages.length; ) {
+      if (this.#blockFill === BLOCK_BYTES) {
+        this.#closeBlock();
+        this.#block = takeBlock();
+        this.#blockFill = 0;
+      }
+      const count = Math.min(pages.length - at, BLOCK_BYTES - this.#blockFill);
+      copyBytes(this.#block, this.#blockFill, pages, at, at + count);
+      this.#blockFill += count;
+      at += count;
     }
-    pages.buf.copyWithin(0, at, pages.len);
-    pages.len -= at;
-    if (pages.len === 0) pages.resetWithin(SNAPSHOT_SLICE_BYTES * 2);
+  };
+
+  /** Cuts the block into blobs, with the last of which it goes back to its pool. */
+  #closeBlock(): void {
+    const pages = this.#block.subarray(0, this.#blockFill);
+    this.#digest.update(pages);
+    for (let at = 0; at < pages.length; at += SNAPSHOT_BLOB_BYTES) {
+      const end = at + SNAPSHOT_BLOB_BYTES;
+      this.#unsent.push({
+        bytes: pages.subarray(at, end),
+        block: end < pages.length ? undefined : this.#block,
+      });
+    }
   }
 
-  #send(blob: Uint8Array): void {
-    const message = this.#message;
-    message.reset();
-    SnapshotResponse.encode(message, {
-      header: undefined,
-      remainingBytes: this.#writer.fileBytes - this.#sentBytes,
-      blob,
-      version: SCHEMA_VERSION,
-    });
-    if (!this.#call.send(message.buf, 0, message.len)) this.#isCongested = true;
+  #send(blob: Piece): void {
+    const envelope = this.#envelope;
+    envelope.reset();
+    envelope.intField(FIELD_REMAINING_BYTES, this.#writer.fileBytes - this.#sentBytes);
+    envelope.byte(BLOB_TAG);
+    envelope.varint(blob.bytes.length);
+    const head = { bytes: copyOf(envelope.buf, 0, envelope.len), block: undefined };
+    if (!this.#call.sendPieces([head, blob])) this.#isCongested = true;
   }
 
   /** A client that does not read must not keep the backend from using its free pages. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { FakeCall } from '../../../../tests/support/api/service-fixture.js';
 import { BoltFile, bytesSource } from '../../../bolt/index.js';
 import type { BackendSnapshot } from '../../../mvcc/index.js';
@@ -17,7 +17,7 @@ import { SnapshotStream } from './snapshot-stream.js';
 
 const newSha256 = () => createHash('sha256');
 
-/** Runs deferred work when it is told to. */
+/** Runs deferred work on demand. */
 class ManualClock {
   readonly #work: (() => void)[] = [];
   readonly timers = new Map<() => void, number>();
@@ -129,16 +129,17 @@ test('a caller that goes away lets go of the view at once', async () => {
   assert.deepEqual([views(), ends(), clock.timers.size], [0, 1, 0]);
 });
 
-/** The service on a machine that has applied up to 5, and a backend that has committed as much as it is told. */
+/** The service on a machine that has applied up to 5, and a backend with a given commit. */
 async function service(isRoot: boolean) {
   const backend = new MemoryBackend();
   const clock = new ManualClock();
   const commit = (index: number): Promise<void> =>
     backend.commit((tx) => tx.put('meta', encodeUtf8('applied'), Uint8Array.of(index, 1)));
   await commit(4);
+  const upkeep = { commitBackend: mock.fn() };
   const context = {
     log: { log: () => {} },
-    member: { clock, counters: new MemberCounters(), hasLeader: true, isLearner: true },
+    member: { clock, upkeep, counters: new MemberCounters(), hasLeader: true, isLearner: true },
     machine: {
       appliedIndex: 5,
       auth: { enabled: !isRoot },
@@ -162,12 +163,13 @@ async function service(isRoot: boolean) {
     }
     clock.run();
   };
-  return { begin, pass, commit };
+  return { begin, pass, commit, upkeep };
 }
 
 test('the file holds what was applied before the call', async () => {
-  const { begin, pass, commit } = await service(true);
+  const { begin, pass, commit, upkeep } = await service(true);
   const call = begin();
+  assert.equal(upkeep.commitBackend.mock.callCount(), 1, 'it does not wait for the next interval');
   for (let i = 0; i < 5; i++) pass();
   assert.deepEqual([call.messages.length, call.status], [0, undefined]);
   await commit(5);

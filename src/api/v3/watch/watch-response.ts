@@ -2,9 +2,9 @@
  * WatchResponse: 1 header, 2 watch_id, 3 created, 4 canceled, 5 compact_revision, 6 cancel_reason, 7 fragment,
  * 11 events. Written by hand into one scratch buffer for all streams; events are copied as they were encoded once.
  */
-import type { EventPieces } from '../../../mvcc/index.js';
+import type { EventPieces, LongEvents } from '../../../mvcc/index.js';
 import { ByteWriter } from '../../../stdx/index.js';
-import type { ServerCall } from '../../../transport/index.js';
+import type { ServerCall, StreamCall } from '../../../transport/index.js';
 import type { WatchTimes } from './watch-times.js';
 
 const FIELD_WATCH_ID = 2;
@@ -15,6 +15,8 @@ const FIELD_CANCEL_REASON = 6;
 const FIELD_FRAGMENT = 7;
 /** Tag and value of `fragment`. */
 const FRAGMENT_FIELD_BYTES = 2;
+/** More than a response has beside its events. */
+const ENVELOPE_BYTES_MAX = 64;
 
 /** A scratch buffer that grew beyond this for one response is let go. */
 const SCRATCH_BYTES_KEPT_MAX = 4 * 1024 * 1024;
@@ -111,6 +113,28 @@ export class WatchResponses {
     }
     events.writeTo(out);
     return this.#send(call);
+  }
+
+  /** Bytes of events that a response has room for if its watcher allows it to be split. */
+  get partBytes(): number {
+    return this.#fragmentBytes - ENVELOPE_BYTES_MAX;
+  }
+
+  /** {@link events}, as they were put together in pieces. */
+  longEvents(
+    call: StreamCall,
+    watchIdField: Uint8Array,
+    revision: number,
+    { count, parts }: LongEvents,
+  ): boolean {
+    let hasRoom = true;
+    this.#times?.noteEvents(count);
+    for (const [index, part] of parts.entries()) {
+      const out = this.#begin(watchIdField, revision);
+      out.boolField(FIELD_FRAGMENT, index < parts.length - 1);
+      hasRoom = call.sendPieces([{ bytes: out.finish(), block: undefined }, ...part]);
+    }
+    return hasRoom;
   }
 
   #sendFragments(call: ServerCall, watchIdField: Uint8Array, revision: number, events: EventPieces): boolean {

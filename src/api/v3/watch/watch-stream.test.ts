@@ -318,6 +318,44 @@ test('a single event is never split, and parts stay below the limit where they c
   assert.ok(call.sentBytes[1]! < FRAGMENT_BYTES);
 });
 
+test('a revision of very many events is one response, or parts in a row', () => {
+  const f = new WatchFixture();
+  const names = Array.from({ length: 5000 }, (_, i) => key(`k${'.'.repeat(1000)}${i}`));
+  const value = new Uint8Array(1);
+  f.history.txn(names.map((name) => ({ kind: 'put', key: name, value })));
+  const call = f.open();
+  for (const fragment of [false, true, true]) f.create(call, { key: key('k'), rangeEnd: key('l'), fragment });
+  call.take();
+  call.sentBytes.length = 0;
+  f.history.txn(names.map((name) => ({ kind: 'delete', key: name })));
+  for (let i = 0; i < 3; i++) f.history.put('k', String(i));
+  f.clock.turns();
+  const responses = call.take();
+  const long = responses.filter(({ events }) => events.length > 3);
+  assert.deepEqual(
+    long.map(({ watchId, fragment }) => [watchId, fragment]),
+    [
+      [0, false],
+      ...[1, 2].flatMap((id) => [
+        [id, true],
+        [id, true],
+        [id, false],
+      ]),
+    ],
+  );
+  // Clients lose what comes between the parts.
+  const places = long.map((response) => responses.indexOf(response));
+  for (const first of [1, 4]) assert.equal(places[first + 2], places[first]! + 2);
+  for (const id of [0, 1, 2]) {
+    const events = responses.filter(({ watchId }) => watchId === id).flatMap((response) => response.events);
+    assert.deepEqual(
+      events.map(({ kv }) => kv!.key),
+      [...names, key('k'), key('k'), key('k')],
+    );
+  }
+  for (const response of long) assert.equal(response.header!.clusterId, 11n);
+});
+
 test('half-close does not end the stream; the end of the call frees everything', () => {
   const f = new WatchFixture();
   const call = f.open({ hasleader: 'true' });

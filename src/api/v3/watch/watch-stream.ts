@@ -3,16 +3,24 @@
  * from the watchable store; when the client reads too slowly, the stream stops taking them (and requests) until the
  * transport drains, and the store lets its watchers fall behind.
  */
-import type { EventPieces, WatchableStore, Watcher, WatchReader, WatchSink } from '../../../mvcc/index.js';
+import type {
+  EventPieces,
+  LongEvents,
+  WatchableStore,
+  Watcher,
+  WatchReader,
+  WatchSink,
+} from '../../../mvcc/index.js';
 import { EVENT_DELETE, EVENT_PUT } from '../../../mvcc/index.js';
 import type { Clock, Random, Timer } from '../../../platform/index.js';
-import { compareBytes, copyOf, MalformedError } from '../../../stdx/index.js';
+import { compareBytes, copyOf, lengthOfPieces, MalformedError } from '../../../stdx/index.js';
 import type { StreamCall } from '../../../transport/index.js';
 import { Status } from '../../../transport/index.js';
 import type { WatchCreateRequest } from '../../../wire/index.js';
 import { FilterType } from '../../../wire/index.js';
+import { ANSWER_TOO_LONG, refuse } from '../context.js';
 import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.js';
-import { WATCH_QUEUE_BYTES_HIGH } from '../limits.js';
+import { ANSWER_BYTES_MAX, WATCH_QUEUE_BYTES_HIGH } from '../limits.js';
 import { decodeWatchRequest } from './watch-request.js';
 import type { WatchResponses } from './watch-response.js';
 import { encodeWatchIdField } from './watch-response.js';
@@ -61,6 +69,15 @@ class StreamWatcher implements WatchSink {
   deliver(revision: number, events: EventPieces): void {
     this.quiet = false;
     this.reader.sendEvents(this, revision, events);
+  }
+
+  get partBytes(): number | undefined {
+    return this.mayFragment ? this.reader.partBytes : undefined;
+  }
+
+  deliverLong(revision: number, events: LongEvents): void {
+    this.quiet = false;
+    this.reader.sendLongEvents(this, revision, events);
   }
 
   compacted(compactRevision: number): void {
@@ -117,6 +134,19 @@ export class WatchStream implements WatchReader, LeaderDependent {
     this.#sent(responses.events(this.#call, watcher.idField, revision, events, watcher.mayFragment));
   }
 
+  get partBytes(): number {
+    return this.#parts.responses.partBytes;
+  }
+
+  sendLongEvents(watcher: StreamWatcher, revision: number, events: LongEvents): void {
+    if (events.parts.some((part) => lengthOfPieces(part) > ANSWER_BYTES_MAX)) {
+      this.#end();
+      refuse(this.#call, ANSWER_TOO_LONG);
+      return;
+    }
+    this.#sent(this.#parts.responses.longEvents(this.#call, watcher.idField, revision, events));
+  }
+
   /** The watcher stays registered: until its client cancels it, it is one that has not caught up. */
   sendCompacted(watcher: StreamWatcher, compactRevision: number): void {
     this.#sent(this.#parts.responses.compacted(this.#call, watcher.idField, compactRevision));
@@ -150,7 +180,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     const id = requestedId === 0n ? this.#takeId() : requestedId;
     const watcher = new StreamWatcher(this, id, request);
     this.#watchers.set(id, watcher);
-    // Its first event comes in a later turn, behind the response that tells the client its id.
+    // Its first event comes in a later turn, behind the response with the watch's id.
     watcher.watcher = store.watch(
       {
         key,

@@ -68,7 +68,7 @@ const LOOKS = {
 } as const;
 
 const REMEDIES = {
-  closed: 'Start it on its host.',
+  closed: 'The end of its log says why, such as a full disk. Start it on its host.',
   silent: 'Look at its log, and start it anew.',
   refused:
     'If it serves by TLS, name it with https://, and give --cacert the authority that vouches for it and, if it asks for them, --cert and --key.',

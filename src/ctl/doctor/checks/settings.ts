@@ -1,6 +1,6 @@
 /** Settings that differ where members should be alike, or do not fit the network. */
 import { parseDuration } from '../../../flags/go-flags.js';
-import { humanBytes } from '../../print/size.js';
+import { humanBytes } from '../../../tool/size.js';
 import { type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { quotaOf } from './space.js';

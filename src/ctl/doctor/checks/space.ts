@@ -1,5 +1,5 @@
 /** Databases near their quota, and files that are mostly empty. */
-import { humanBytes } from '../../print/size.js';
+import { humanBytes } from '../../../tool/size.js';
 import { answeringAt } from '../commands.js';
 import { type Facts, leaderOf, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';

@@ -175,7 +175,7 @@ list.add(
     await history(t);
     const hashes: unknown[] = [];
     for (const at of ['leader', 'follower', 'other'] as const) {
-      // What is read with a barrier is applied.
+      // A read with a barrier sees applied state.
       await t.do('KV/Range', { key: 'a' }, { at });
       hashes.push((await t.do('Maintenance/HashKV', {}, { at }))['hash']);
     }
@@ -237,8 +237,10 @@ list.add(
     const version = await otherVersion(t, -1);
     const ask = (action: string): Promise<unknown> =>
       t.call('Maintenance/Downgrade', { action, version }, { label: `${action} the version below` });
-    for (const action of ['VALIDATE', 'ENABLE', 'VALIDATE', 'ENABLE', 'CANCEL', 'VALIDATE'])
-      await ask(action);
+    for (const action of ['VALIDATE', 'ENABLE']) await ask(action);
+    // The leader looks at the members' versions every four seconds.
+    await sleep(4500);
+    for (const action of ['VALIDATE', 'ENABLE', 'CANCEL', 'VALIDATE']) await ask(action);
   },
   { fixture: 'fresh' },
 );
@@ -252,7 +254,9 @@ list.add('downgrades to other versions than the one below', async (t) => {
 
 /** A version that many minor versions from the cluster's. */
 async function otherVersion(t: Conversation, distance: number): Promise<string> {
-  const [major, minor] = String((await t.do('Maintenance/Status'))['version'])
+  // Members may be of a later version than their cluster; the first ones to say so are of 3.6.
+  const { storageVersion, version } = await t.do('Maintenance/Status');
+  const [major, minor] = String(storageVersion || version)
     .split('.')
     .map(Number);
   return `${major}.${minor! + distance}.0`;

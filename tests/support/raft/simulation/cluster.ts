@@ -24,7 +24,7 @@ const FIRST_INDEX = 3;
 /** Rounds in which a healed cluster must agree; a round is a tick of every node and all that follows from it. */
 const SETTLING_ROUNDS_MAX = 400;
 
-/** How often messages may be answered by messages in one such round. */
+/** The greatest number of messages that answer messages in one such round. */
 const EXCHANGES_MAX = 20_000;
 
 type Action = () => void;
@@ -75,6 +75,7 @@ export class Cluster {
       heartbeatTicks: 1,
       readOnly: 'safe' as const,
       disableProposalForwarding: false,
+      opensTermWithEntry: true,
       disableConfChangeValidation: false,
       applied: bootstrap?.index ?? 0,
       random: () => this.#prng.float(),
@@ -258,7 +259,7 @@ export class Cluster {
         node.step({ kind: 'tick' });
         node.saveImage();
       } else if (node.raft !== null) {
-        // Who was removed and does not know would campaign for ever; its operator switches it off.
+        // A removed node that does not know it would campaign for ever; its operator switches it off.
         node.crash(node.writes.length);
       }
     }
@@ -302,7 +303,7 @@ export class Cluster {
     return this.#members().every((id) => this.#nodes.get(id)!.applied >= index);
   }
 
-  /** What distinguishes one run from another: equal seeds must give equal strings. */
+  /** The fingerprint of a run: equal seeds must give equal strings. */
   digest(): string {
     return [...this.#nodes.values()]
       .map((node) => `${node.id}:${node.applied}/${node.raft?.term ?? '-'}/${node.raft?.lastIndex ?? '-'}`)

@@ -47,6 +47,7 @@ export function addNodes(env: Environment, testCase: Case): string | null {
     asyncStorageWrites: flag(testCase, 'async-storage-writes'),
     disableProposalForwarding: flag(testCase, 'disable-proposal-forwarding'),
     stepDownOnRemoval: flag(testCase, 'step-down-on-removal'),
+    opensTermWithEntry: true,
     disableConfChangeValidation: flag(testCase, 'disable-conf-change-validation'),
     applied: index,
     random: env.random,

@@ -1,0 +1,19 @@
+/** The router's rows, and answers that many endpoints share. */
+import type { HttpRequest, HttpResponse, Respond } from '../../platform/index.js';
+
+/** One row of the router: a path, or everything below one that ends with a slash. */
+export type Endpoint = readonly [path: string, answer: (request: HttpRequest, respond: Respond) => void];
+
+/** Of every answer in plain text. */
+export const TEXT_HEADERS = {
+  'Content-Type': 'text/plain; charset=utf-8',
+  'X-Content-Type-Options': 'nosniff',
+};
+
+export const METHOD_NOT_ALLOWED: HttpResponse = {
+  status: 405,
+  headers: { ...TEXT_HEADERS, Allow: 'GET' },
+  body: 'Method Not Allowed\n',
+};
+
+export const NOT_FOUND: HttpResponse = { status: 404, headers: TEXT_HEADERS, body: '404 page not found\n' };

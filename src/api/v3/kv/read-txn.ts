@@ -1,0 +1,115 @@
+/**
+ * A transaction that only reads: answered in place, or if it reads very many keys slice by slice, all of them at the revision at
+ * which it was begun.
+ */
+import { Answer, atOnce, OVERTAKEN, type Slices } from '../../../state-machine/index.js';
+import { ByteWriter } from '../../../stdx/index.js';
+import type { ServerCall } from '../../../transport/index.js';
+import { Reason, type Refusal, type TxnRequest } from '../../../wire/index.js';
+import { ANSWER_TOO_LONG, type ApiContext, emptyScratch, refuse } from '../context.js';
+import { ANSWER_BYTES_MAX, RANGE_SLICED_ATTEMPTS } from '../limits.js';
+import type { LongRead, ReadQueue } from './read-queue.js';
+
+const OWN_BYTES = 4096;
+
+/** No revision of users and roles: what was begun without auth ends once it is on. */
+const WITHOUT_AUTH = -1;
+
+/** True if it may look at more keys than it names. */
+function hasIntervals({ compare, success, failure }: TxnRequest): boolean {
+  return (
+    compare.some(({ rangeEnd }) => rangeEnd.length > 0) ||
+    success.some(({ requestRange }) => requestRange!.rangeEnd.length > 0) ||
+    failure.some(({ requestRange }) => requestRange!.rangeEnd.length > 0)
+  );
+}
+
+/** Answers it now, or at least begins to. Its caller may read what it asks for. */
+export function answerReadTxn(
+  context: ApiContext,
+  queue: ReadQueue,
+  call: ServerCall,
+  request: TxnRequest,
+): void {
+  if (call.finished) return;
+  if (hasIntervals(request)) {
+    const read = new LongTxn(context, call, request);
+    if (read.step()) queue.add(read);
+    queue.spend(read.firstBytes);
+    return;
+  }
+  const scratch = emptyScratch(context);
+  const refusal = atOnce(context.machine.readTxn(request, new Answer(scratch)));
+  queue.spend(scratch.len);
+  if (refusal !== undefined) refuse(call, refusal);
+  else call.reply(scratch.buf, 0, scratch.len);
+}
+
+class LongTxn implements LongRead {
+  readonly #context: ApiContext;
+  readonly #call: ServerCall;
+  readonly #request: TxnRequest;
+  readonly #authRevision: number;
+  #attempts = 0;
+  #answer = new Answer(new ByteWriter(OWN_BYTES));
+  #work: Slices<Refusal | undefined>;
+  #compactedRevision: number;
+
+  constructor(context: ApiContext, call: ServerCall, request: TxnRequest) {
+    this.#context = context;
+    this.#call = call;
+    this.#request = request;
+    this.#authRevision = authRevisionOf(context);
+    this.#work = context.machine.readTxn(request, this.#answer);
+    this.#compactedRevision = context.machine.store.compactedRevision;
+  }
+
+  /** Its cost so far. */
+  get firstBytes(): number {
+    return this.#answer.bytes;
+  }
+
+  step(): boolean {
+    const call = this.#call;
+    if (call.finished) return false;
+    if (authRevisionOf(this.#context) !== this.#authRevision) {
+      refuse(call, Reason.AUTH_OLD_REVISION);
+      return false;
+    }
+    const { store } = this.#context.machine;
+    if (store.compactedRevision !== this.#compactedRevision) return this.#beginAgain();
+    store.beginSlice();
+    const step = this.#work.next();
+    if (step.done !== true) return this.#isWithinBounds();
+    if (step.value === OVERTAKEN) return this.#beginAgain();
+    this.#end(step.value);
+    return false;
+  }
+
+  #beginAgain(): boolean {
+    const { machine } = this.#context;
+    this.#answer = new Answer(new ByteWriter(OWN_BYTES));
+    this.#compactedRevision = machine.store.compactedRevision;
+    this.#work = machine.readTxn(this.#request, this.#answer);
+    // Compactions without a pause must not keep it from its end.
+    if (++this.#attempts < RANGE_SLICED_ATTEMPTS) return true;
+    this.#end(atOnce(this.#work));
+    return false;
+  }
+
+  #isWithinBounds(): boolean {
+    if (this.#answer.bytes <= ANSWER_BYTES_MAX) return true;
+    refuse(this.#call, ANSWER_TOO_LONG);
+    return false;
+  }
+
+  #end(refusal: Refusal | undefined): void {
+    if (refusal !== undefined) refuse(this.#call, refusal);
+    else if (this.#isWithinBounds()) this.#call.replyPieces(this.#answer.finish());
+  }
+}
+
+function authRevisionOf(context: ApiContext): number {
+  const { auth } = context.machine;
+  return auth.enabled ? auth.revision : WITHOUT_AUTH;
+}

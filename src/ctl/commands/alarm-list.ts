@@ -1,0 +1,12 @@
+import { badArguments, type Command } from '../command.js';
+import { alarmView } from '../print/alarm-view.js';
+
+export const alarmList: Command = {
+  operands: '',
+  example: 'alarm list',
+  async run(call) {
+    if (call.args.length > 0) throw badArguments('alarm list command accepts no arguments');
+    const { maintenance } = (await call.connect()).rpc;
+    call.print(alarmView(await maintenance.alarm({})));
+  },
+};

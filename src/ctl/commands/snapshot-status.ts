@@ -1,0 +1,12 @@
+import { badArguments, type Command } from '../command.js';
+import { runUtility } from '../utility.js';
+
+export const snapshotStatus: Command = {
+  operands: '<file>',
+  example: 'snapshot status backup.db --write-out=table',
+  async run(call) {
+    call.terminal.note('Deprecated: Use `quoinutl snapshot status` instead.\n');
+    if (call.args.length !== 1) throw badArguments('snapshot status requires exactly one argument');
+    await runUtility(call, ['snapshot', 'status', ...call.args]);
+  },
+};

@@ -1,0 +1,26 @@
+/** Alarms: those that are raised, or those that were ended. */
+import { AlarmResponse, AlarmType } from '../../wire/index.js';
+import { field, headerFields } from './fields.js';
+import { messageFormats, type View } from './view.js';
+
+export function alarmView(answer: AlarmResponse): View {
+  return {
+    ...messageFormats(AlarmResponse, answer),
+    simple(out) {
+      for (const { memberId, alarm } of answer.alarms)
+        out.line(`memberID:${memberId} alarm:${nameOf(alarm)} `);
+    },
+    fields(out) {
+      headerFields(out, answer.header);
+      for (const { memberId, alarm } of answer.alarms) {
+        field(out, 'MemberID', memberId);
+        field(out, 'AlarmType', nameOf(alarm));
+        out.line();
+      }
+    },
+  };
+}
+
+function nameOf(alarm: number): string {
+  return Object.entries(AlarmType).find(([, number]) => number === alarm)?.[0] ?? String(alarm);
+}

@@ -1,0 +1,32 @@
+/** A leader's upkeep besides the state: which protocol the members speak, and which version of it. */
+import { systemClock } from '../node/clock.js';
+import { NodeHttpClient } from '../node/http-client.js';
+import type { ReloadingFiles } from '../node/tls/reloading-files.js';
+import type { LogSink } from '../platform/index.js';
+import { type MemberQuestions, ProtocolMonitor, VersionMonitor } from '../server/index.js';
+import type { ServerConfig } from './config/server-config.js';
+import type { OpenMember } from './open-member.js';
+
+/** Returns what ends it. */
+export function startProtocolUpkeep(
+  { peerProtocol }: ServerConfig,
+  { member, network, etcdVersion }: OpenMember,
+  tls: ReloadingFiles,
+  log: LogSink,
+): () => void {
+  // There are none to ask before the cluster speaks as etcd's do.
+  const questions: Pick<MemberQuestions, 'versions'> = {
+    versions: (peer, done) =>
+      network.questions === undefined ? done(undefined) : network.questions.versions(peer, done),
+  };
+  const versions = new VersionMonitor(member, questions, { clock: systemClock, sink: log }, etcdVersion);
+  versions.start();
+  if (peerProtocol !== 'etcd') return () => versions.stop();
+  const http = new NodeHttpClient(tls);
+  const protocol = new ProtocolMonitor(member, { clock: systemClock, http, sink: log });
+  protocol.start();
+  return () => {
+    versions.stop();
+    protocol.stop();
+  };
+}

@@ -1,0 +1,117 @@
+import { ByteReader, crc32c, MalformedError } from '../../stdx/index.js';
+import { keyFieldBytes } from '../records/key-value.js';
+import { putRevisionKey, TOMBSTONE_KEY_BYTES } from '../records/revision-key.js';
+import { addRestored } from '../restored-entry.js';
+import type { StoreState } from '../state.js';
+import { EntryFlag, IMAGE_VERSION, ORDER, UNKNOWN_VERSION } from './image-format.js';
+
+/** The backend's compactions: the last one that was scheduled, and the last one that is finished; −1 for none. */
+export interface Compactions {
+  readonly scheduled: number;
+  readonly finished: number;
+}
+
+/** Fills a new log and index with an image. Its chunks are what was written, each whole: a checksum has said so. */
+export class ImageReader {
+  readonly #state: StoreState;
+  readonly #compactions: Compactions;
+  readonly #reader = new ByteReader();
+  #entries = 0;
+  #order: Uint32Array | undefined;
+  #ordered = 0;
+  #main = 0;
+  #lastMain = 0;
+  #isBegun = false;
+
+  constructor(state: StoreState, compactions: Compactions) {
+    this.#state = state;
+    this.#compactions = compactions;
+  }
+
+  /** Entries that it has given so far. */
+  get entries(): number {
+    return this.#entries;
+  }
+
+  add(chunk: Uint8Array): void {
+    const reader = this.#reader;
+    reader.reset(chunk);
+    if (!this.#isBegun) {
+      this.#isBegun = true;
+      this.#readHead();
+    }
+    if (chunk[0] === ORDER) this.#readOrder();
+    else while (!reader.done) this.#readEntry();
+  }
+
+  #readOrder(): void {
+    const reader = this.#reader;
+    // All keys are known by now.
+    this.#order ??= new Uint32Array(this.#state.index.table.idBound);
+    for (reader.byte(); !reader.done; ) this.#order[this.#ordered++] = reader.uvarint();
+  }
+
+  /** The ids of its keys in the order of the keys. */
+  get order(): Uint32Array | undefined {
+    return this.#order;
+  }
+
+  /** After the last chunk. */
+  finish(): void {
+    if (this.#main !== this.#lastMain || this.#ordered !== this.#order?.length)
+      throw new MalformedError('the image has no end');
+  }
+
+  #readHead(): void {
+    const reader = this.#reader;
+    const { scheduled, finished } = this.#compactions;
+    if (reader.uvarint() !== IMAGE_VERSION) throw new MalformedError('it has another format');
+    const compacted = reader.uvarint() - 1;
+    if (scheduled !== compacted || finished !== compacted)
+      throw new MalformedError('something was compacted since');
+    this.#lastMain = reader.uvarint();
+    const sub = reader.uvarint();
+    const key = new Uint8Array(TOMBSTONE_KEY_BYTES);
+    const length = putRevisionKey(key, 0, this.#lastMain, sub, reader.uvarint() === 1);
+    const record = this.#state.backend.get('key', key.subarray(0, length));
+    if (record === undefined || crc32c(record, 0, 0, record.length) !== reader.uvarint())
+      throw new MalformedError('it is of another database');
+  }
+
+  #readEntry(): void {
+    const reader = this.#reader;
+    const { index } = this.#state;
+    const { table } = index;
+    const flags = reader.byte();
+    const isDelete = (flags & EntryFlag.DELETE) !== 0;
+    const main = this.#main + reader.uvarint();
+    const sub = (flags & EntryFlag.SUB) === 0 ? 0 : reader.uvarint();
+    this.#main = main;
+    this.#entries++;
+    let id: number;
+    let previous = -1;
+    if ((flags & EntryFlag.NEW_KEY) !== 0) {
+      const length = reader.uvarint();
+      const start = reader.pos;
+      reader.pos += length;
+      id = index.add(index.hash(reader.buf, start, reader.pos), reader.buf, start, reader.pos);
+    } else {
+      // Ids are given in the order in which keys are added.
+      id = reader.uvarint();
+      previous = table.seq(id);
+    }
+    const kvLength = isDelete ? keyFieldBytes(table.keyLength(id)) : reader.uvarint();
+    addRestored(this.#state, id, isDelete, main, sub, previous, kvLength);
+    if (isDelete) table.setLife(id, 0, 0, 0, 0);
+    else if ((flags & EntryFlag.NEWEST) === 0) table.setLife(id, 0, UNKNOWN_VERSION, 0, 0);
+    else this.#readLife(id, main, (flags & EntryFlag.LEASED) !== 0);
+  }
+
+  #readLife(id: number, main: number, isLeased: boolean): void {
+    const reader = this.#reader;
+    const version = reader.uvarint();
+    const createRevision = main - reader.uvarint();
+    const leaseLow = isLeased ? reader.uvarint() : 0;
+    this.#state.index.table.setLife(id, createRevision, version, leaseLow, isLeased ? reader.uvarint() : 0);
+  }
+}

@@ -1,0 +1,25 @@
+import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
+import type { StoreState } from './state.js';
+
+/**
+ * Adds a record of the backend to log and counts, as its key's newest so far. `previous` is the number of the one before it, −1 for
+ * none. The caller sets the key's life afterwards.
+ */
+export function addRestored(
+  state: StoreState,
+  id: number,
+  isDelete: boolean,
+  main: number,
+  sub: number,
+  previous: number,
+  kvLength: number,
+): void {
+  const { log } = state;
+  const { table } = state.index;
+  const wasLive = table.version(id) !== 0;
+  const seq = log.append(id, isDelete, main, sub, previous, 0, 0, kvLength);
+  table.setNewest(id, main, sub, seq, 0, 0, kvLength);
+  if (wasLive === isDelete) state.keyCount += isDelete ? -1 : 1;
+  state.sizeBytes += (isDelete ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES) + kvLength;
+  state.revision = main;
+}

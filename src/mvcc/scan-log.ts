@@ -1,0 +1,57 @@
+/** The changes of revisions in their order, as watchers that are behind read them. */
+import type { RevisionRecord } from './commit-listener.js';
+import { SCANNED_IN_REVISION_MAX } from './limits.js';
+import type { LogRecord } from './records/log-record.js';
+import type { StoreState } from './state.js';
+
+/** Where a scan goes on within a revision: the number of the entry in the log, 0 at its beginning. */
+export interface ScanPlace {
+  seq: number;
+}
+
+export interface ScanBounds {
+  readonly to: number;
+  readonly recordsMax: number;
+  readonly bytesMax: number;
+}
+
+/** See `Store.scanRevisions`. */
+export function scanLog(
+  state: StoreState,
+  record: LogRecord,
+  from: number,
+  { to, recordsMax, bytesMax }: ScanBounds,
+  visit: (record: RevisionRecord) => void,
+  place: ScanPlace | undefined,
+): number {
+  const { log } = state;
+  const isWithin = place !== undefined && place.seq > 0;
+  let records = 0;
+  let bytes = 0;
+  let inRevision = 0;
+  let main = isWithin ? from : 0;
+  for (
+    let seq = log.seekFrom(isWithin ? place.seq : log.firstFrom(from));
+    seq < log.end;
+    seq = log.seekFrom(seq + 1)
+  ) {
+    if (log.main > to) break;
+    const isFull =
+      log.main === main ? inRevision >= SCANNED_IN_REVISION_MAX : records >= recordsMax || bytes >= bytesMax;
+    if (isFull && (log.main !== main || place !== undefined)) {
+      if (place !== undefined) place.seq = log.main === main ? seq : 0;
+      record.seq = -1;
+      return log.main;
+    }
+    if (log.main !== main) inRevision = 0;
+    main = log.main;
+    record.load(seq);
+    records++;
+    inRevision++;
+    bytes += record.end - record.start;
+    visit(record);
+  }
+  if (place !== undefined) place.seq = 0;
+  record.seq = -1;
+  return to + 1;
+}

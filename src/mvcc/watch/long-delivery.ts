@@ -1,0 +1,127 @@
+/**
+ * A share of very many events for one watcher that catches up, such as those of a delete of a million keys: all of a
+ * revision belong in one response, but that is put together in slices, in pieces that need not be copied again. What
+ * several watchers get lies in memory once.
+ */
+import { lengthOfPieces, type Piece, PieceWriter } from '../../stdx/index.js';
+import { EventPieces } from './event-pieces.js';
+import type { EventSegment } from './event-segment.js';
+import type { WatchHistory } from './history.js';
+import {
+  LONG_EVENTS_PER_STEP_MAX,
+  PREVIOUS_VALUES_PER_STEP_MAX,
+  RESPONSE_BYTES_MAX,
+  RESPONSE_BYTES_TARGET,
+  SCAN_BYTES_PER_STEP_MAX,
+} from './limits.js';
+import type { PreviousValues } from './previous-values.js';
+import { type Watcher, WatcherState } from './watcher.js';
+
+export class LongDelivery {
+  readonly watcher: Watcher;
+  deliveredEventCount = 0;
+  readonly #history: WatchHistory;
+  readonly #previous: PreviousValues;
+  readonly #pieces = new EventPieces();
+  /** Of the next event. */
+  #segment: EventSegment;
+  #at = 0;
+  /** Of the last event. */
+  #revision = 0;
+  /** The response at hand: its finished parts, the one that is being written, and the first of its events. */
+  #parts: (readonly Piece[])[] = [];
+  #partsBytes = 0;
+  #writer = new PieceWriter();
+  #from = 0;
+
+  /** `segment` has the first of the pending events, or one before it. */
+  constructor(watcher: Watcher, segment: EventSegment, history: WatchHistory, previous: PreviousValues) {
+    this.watcher = watcher;
+    this.#segment = segment;
+    this.#history = history;
+    this.#previous = previous;
+  }
+
+  /**
+   * Does a slice. True when it is over: the watcher is gone, everything is delivered, or the reader is congested. Then
+   * events are left pending, and `watcher.next` is where they begin.
+   */
+  step(): boolean {
+    const { watcher } = this;
+    if (watcher.state !== WatcherState.LAGGING) return true;
+    const { prevKv } = watcher.spec;
+    const pieces = this.#pieces;
+    const eventsMax = prevKv ? PREVIOUS_VALUES_PER_STEP_MAX : LONG_EVENTS_PER_STEP_MAX;
+    pieces.clear();
+    this.#previous.beginResponse();
+    while (this.#at < watcher.pendingCount) {
+      if (pieces.count >= eventsMax || pieces.bytes >= SCAN_BYTES_PER_STEP_MAX) break;
+      const index = watcher.pendingAt(this.#at);
+      while (index >= this.#segment.base + this.#segment.count) this.#segment = this.#segment.next!;
+      const segment = this.#segment;
+      const place = index - segment.base;
+      const revision = segment.revisions[place]!;
+      if (revision !== this.#revision) {
+        if (this.#bytes + pieces.bytes >= RESPONSE_BYTES_TARGET) {
+          this.#append(pieces);
+          watcher.next = revision;
+          if (!this.#deliver()) return true;
+          pieces.clear();
+        }
+        this.#revision = revision;
+      }
+      if (prevKv) this.#previous.push(pieces, segment, place);
+      else pieces.push(segment.buf, segment.starts[place]!, segment.starts[place + 1]!);
+      this.#at++;
+    }
+    this.#append(pieces);
+    if (this.#at < watcher.pendingCount && this.#writer.bytes <= RESPONSE_BYTES_MAX) return false;
+    watcher.clearPending();
+    this.#deliver();
+    return true;
+  }
+
+  /** Of the response at hand. */
+  get #bytes(): number {
+    return this.#partsBytes + this.#writer.bytes;
+  }
+
+  #append(pieces: EventPieces): void {
+    const { sink, spec } = this.watcher;
+    const partBytes = sink.partBytes ?? Number.POSITIVE_INFINITY;
+    for (let from = 0; from < pieces.count; ) {
+      let to = from;
+      let bytes = this.#writer.bytes;
+      while (to < pieces.count && bytes + pieces.bytesAt(to) < partBytes) bytes += pieces.bytesAt(to++);
+      if (to === from && bytes > 0) {
+        this.#endPart();
+        continue;
+      }
+      if (to === from) to++;
+      // Previous values are encoded where the next ones will be.
+      pieces.writePieces(this.#writer, from, to, !spec.prevKv);
+      from = to;
+    }
+  }
+
+  #endPart(): void {
+    const part = this.#writer.finish();
+    this.#parts.push(part);
+    this.#partsBytes += lengthOfPieces(part);
+    this.#writer = new PieceWriter();
+  }
+
+  /** False if the watcher takes no more. */
+  #deliver(): boolean {
+    const { watcher } = this;
+    this.#endPart();
+    const count = this.#at - this.#from;
+    const parts = this.#parts;
+    this.#parts = [];
+    this.#partsBytes = 0;
+    this.#from = this.#at;
+    this.deliveredEventCount += count;
+    watcher.sink.deliverLong!(this.#history.revision, { count, parts });
+    return watcher.state === WatcherState.LAGGING && watcher.sink.reader.ready;
+  }
+}

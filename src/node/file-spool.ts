@@ -1,0 +1,41 @@
+/** A file that is written front to back, then read, and gone when it is closed or the process ends. */
+import { unlinkSync } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import type { BoltSource } from '../bolt/index.js';
+import { ReadAhead } from './read-ahead.js';
+
+export class FileSpool implements BoltSource {
+  readonly #handle: FileHandle;
+  readonly #bytes: ReadAhead;
+  sizeBytes = 0;
+
+  private constructor(path: string, handle: FileHandle) {
+    this.#bytes = new ReadAhead(() => handle.fd, path);
+    this.#handle = handle;
+  }
+
+  /** Rejects with the system's error if there is no room for it at `path`. */
+  static async open(path: string): Promise<FileSpool> {
+    const handle = await open(path, 'w+', 0o600);
+    // Without a name the file is gone after a crash, too.
+    unlinkSync(path);
+    return new FileSpool(path, handle);
+  }
+
+  async write(chunk: Uint8Array): Promise<void> {
+    for (let at = 0; at < chunk.length; ) {
+      const { bytesWritten } = await this.#handle.write(chunk, at, chunk.length - at, this.sizeBytes);
+      at += bytesWritten;
+      this.sizeBytes += bytesWritten;
+    }
+  }
+
+  read(offset: number, length: number): Uint8Array {
+    return this.#bytes.read(offset, length, this.sizeBytes);
+  }
+
+  /** Waits for what is being written. */
+  discard(): Promise<void> {
+    return this.#handle.close();
+  }
+}

@@ -1,0 +1,47 @@
+/** Reads of a file that mostly follow one another: these are served from blocks, the others one by one. */
+import { readSync } from 'node:fs';
+
+const BLOCK_BYTES = 256 * 1024;
+
+export class ReadAhead {
+  /** Asked each time: a file that is closed has none, and another one may get its number. */
+  readonly #descriptor: () => number;
+  /** For the error if there are fewer bytes than asked for. */
+  readonly #path: string;
+  /** Never written to again: what was read stays as it is. */
+  #block: Uint8Array = new Uint8Array(0);
+  #blockStart = 0;
+  /** The last read, which a next one may repeat or follow. */
+  #lastStart = -1;
+  #lastEnd = -1;
+
+  constructor(descriptor: () => number, path: string) {
+    this.#descriptor = descriptor;
+    this.#path = path;
+  }
+
+  /** The bytes `[offset, offset + length)` of a file of `sizeBytes`. */
+  read(offset: number, length: number, sizeBytes: number): Uint8Array {
+    const isNext = offset >= this.#lastStart && offset <= this.#lastEnd;
+    this.#lastStart = offset;
+    this.#lastEnd = offset + length;
+    const at = offset - this.#blockStart;
+    if (at >= 0 && at + length <= this.#block.length) return this.#block.subarray(at, at + length);
+    const blockBytes = Math.min(BLOCK_BYTES, sizeBytes - offset);
+    if (!isNext || length >= blockBytes) return this.#readWhole(offset, length);
+    this.#block = this.#readWhole(offset, blockBytes);
+    this.#blockStart = offset;
+    return this.#block.subarray(0, length);
+  }
+
+  #readWhole(offset: number, length: number): Uint8Array {
+    const bytes = new Uint8Array(length);
+    let got = 0;
+    while (got < length) {
+      const count = readSync(this.#descriptor(), bytes, got, length - got, offset + got);
+      if (count === 0) throw new Error(`read ${this.#path}: it has become shorter while it was read`);
+      got += count;
+    }
+    return bytes;
+  }
+}

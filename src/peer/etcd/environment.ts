@@ -1,0 +1,27 @@
+/** The common parts of the network. */
+import type { Clock, HttpCaller, Random } from '../../platform/index.js';
+import type { FlushQueue } from '../../transport/index.js';
+import type { PeerCounterTable } from '../peer-counters.js';
+import type { PeerLog } from '../peer-log.js';
+import type { Requests } from './requests.js';
+
+export interface EtcdSelf {
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+  /** This member's URLs, as advertised. */
+  readonly peerUrls: readonly string[];
+}
+
+export interface EtcdPeerEnvironment {
+  readonly self: EtcdSelf;
+  /** `major.minor.patch` of the etcd release that this member passes for. */
+  readonly version: () => string;
+  readonly http: HttpCaller;
+  readonly requests: Requests;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: PeerLog;
+  readonly counters: PeerCounterTable;
+  readonly flushQueue: FlushQueue;
+  readonly electionMs: number;
+}

@@ -1,0 +1,114 @@
+/** The links to all members and guests. */
+import type { Message } from '../../raft/index.js';
+import type { PeerReceiver } from '../../server/index.js';
+import { assert } from '../../stdx/index.js';
+import type { AddressBook } from '../address-book.js';
+import { LostPeers } from '../lost-peers.js';
+import type { Members } from './admission.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import { EtcdLink, type LinkOwner } from './etcd-link.js';
+
+export class EtcdLinks implements LinkOwner, Members {
+  readonly #env: EtcdPeerEnvironment;
+  readonly #book: AddressBook;
+  readonly #links = new Map<bigint, EtcdLink>();
+  readonly #lost: LostPeers;
+  #receiver: PeerReceiver | undefined;
+  #isStopped = false;
+
+  constructor(env: EtcdPeerEnvironment, book: AddressBook) {
+    this.#env = env;
+    this.#book = book;
+    this.#lost = new LostPeers(env.clock, (peer) => {
+      if (!this.#isStopped) this.#receiver?.unreachable(peer);
+    });
+  }
+
+  start(receiver: PeerReceiver): void {
+    this.#receiver = receiver;
+    this.connectMembers();
+  }
+
+  /** Asks for the streams of members that are not asked yet. */
+  connectMembers(): void {
+    if (this.#receiver === undefined || this.#isStopped) return;
+    for (const id of this.#book.members()) this.linkTo(id)?.listen();
+  }
+
+  send(message: Message): void {
+    if (this.#isStopped) return;
+    assert(message.kind !== 'snapshot', 'snapshots have a method of their own');
+    // There is no way to refuse a read; the caller will ask again.
+    if (message.kind === 'read-index-response' && message.reject) return;
+    if (this.linkTo(message.to)?.send(message) === true) return;
+    this.#env.counters.of(message.to).failedSends++;
+    this.onUnreachable(message.to);
+  }
+
+  /** The link to a member, or to a guest that is to be answered; made if need be. */
+  linkTo(id: bigint): EtcdLink | undefined {
+    const known = this.#links.get(id);
+    if (known !== undefined) return known;
+    if (this.#isStopped || this.#book.isRemoved(id) || this.#book.urlsOf(id).length === 0) return undefined;
+    const link = new EtcdLink(id, this.#env, this);
+    this.#links.set(id, link);
+    return link;
+  }
+
+  programOf(id: bigint): 'quoin' | 'etcd' | undefined {
+    return this.#links.get(id)?.program;
+  }
+
+  connectedSince(id: bigint): number | undefined {
+    return this.#links.get(id)?.connectedSince;
+  }
+
+  disconnect(id: bigint): void {
+    const link = this.#links.get(id);
+    if (link === undefined) return;
+    this.#links.delete(id);
+    link.stop();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const link of this.#links.values()) link.stop();
+    this.#links.clear();
+  }
+
+  isRemoved(id: bigint): boolean {
+    return this.#book.isRemoved(id);
+  }
+
+  isMember(id: bigint): boolean {
+    return this.#book.isMember(id);
+  }
+
+  isVouchedFor(id: bigint, url: string): boolean {
+    return this.#book.isVouchedFor(id, url);
+  }
+
+  urlsOf(peer: bigint): readonly string[] {
+    return this.#book.urlsOf(peer);
+  }
+
+  onHeardOf(id: bigint, peerUrls: readonly string[]): void {
+    const forgotten = this.#book.announce(id, peerUrls);
+    if (forgotten !== undefined && this.#book.urlsOf(forgotten).length === 0) this.disconnect(forgotten);
+    this.#links.get(id)?.wake();
+  }
+
+  /** Messages for another member, from one that was removed, or about the arrival of a state are not delivered. */
+  onMessage(message: Message): void {
+    if (this.#isStopped || message.to !== this.#env.self.memberId || message.kind === 'snapshot') return;
+    if (!this.#book.isRemoved(message.from)) this.#receiver?.receive(message);
+  }
+
+  onUnreachable(peer: bigint): void {
+    this.#lost.add(peer);
+  }
+
+  onRemoved(): void {
+    if (!this.#isStopped) this.#receiver?.removed();
+  }
+}

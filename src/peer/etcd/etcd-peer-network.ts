@@ -1,0 +1,139 @@
+/**
+ * The way to the other members, whether they are of Quoin's or of etcd's: etcd's protocol over HTTP/1.1.
+ *
+ * Each member asks every other for two streams and is asked for two; the answers to these requests never end, and carry
+ * messages. What finds no stream goes as a request of its own, and so do states. The promises are those of
+ * `grpc-peer-network.ts`, but for one: proposals and answers share a stream with heartbeats.
+ */
+import type { Clock, HttpCaller, LogSink, Random } from '../../platform/index.js';
+import type { Message, SnapshotMessage } from '../../raft/index.js';
+import type {
+  LeaseForwarder,
+  MemberQuestions,
+  Peer,
+  PeerReceiver,
+  SnapshotReader,
+} from '../../server/index.js';
+import { assert } from '../../stdx/index.js';
+import { FlushQueue, type ServiceTable } from '../../transport/index.js';
+import { AddressBook } from '../address-book.js';
+import { PeerCounterTable } from '../peer-counters.js';
+import { PeerLog } from '../peer-log.js';
+import { refusal } from './admission.js';
+import { Answers, type ClusterView } from './answers.js';
+import type { EtcdPeerEnvironment, EtcdSelf } from './environment.js';
+import { EtcdLinks } from './etcd-links.js';
+import type { IncomingRequest, Respond } from './incoming-request.js';
+import { Questions } from './questions.js';
+import { serveMessage, serveProbe, serveStream } from './raft-endpoints.js';
+import { Requests } from './requests.js';
+import { States } from './states.js';
+
+export interface EtcdPeerNetworkOptions {
+  readonly self: EtcdSelf;
+  /** `major.minor.patch` of the etcd release that this member passes for: not above the cluster's, or that would rise. */
+  readonly version: () => string;
+  /** Known before any configuration is: of a member that joins, the others. */
+  readonly remotes: readonly Peer[];
+  readonly http: HttpCaller;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: LogSink;
+  readonly electionMs: number;
+}
+
+export class EtcdPeerNetwork {
+  /** None by HTTP/2. */
+  readonly services: ServiceTable = new Map();
+  readonly messageBytesMax = 0;
+  readonly counters = new PeerCounterTable();
+  /** Questions about leases go to the leader, others to any member. */
+  readonly leases: LeaseForwarder;
+  readonly questions: MemberQuestions;
+  /** This member's own version. */
+  readonly version: () => string;
+  readonly #env: EtcdPeerEnvironment;
+  readonly #book = new AddressBook();
+  readonly #links: EtcdLinks;
+  readonly #states: States;
+  readonly #answers: Answers;
+  #receiver: PeerReceiver | undefined;
+  #isStopped = false;
+
+  constructor(options: EtcdPeerNetworkOptions) {
+    const { clock, log, remotes } = options;
+    this.version = options.version;
+    this.#env = {
+      ...options,
+      requests: new Requests(options),
+      log: new PeerLog(clock, log),
+      counters: this.counters,
+      flushQueue: new FlushQueue(clock),
+    };
+    this.#book.setRemotes(remotes);
+    this.#links = new EtcdLinks(this.#env, this.#book);
+    this.#states = new States(this.#env, this.#links);
+    this.#answers = new Answers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
+    const questions = new Questions(this.#env, (peer) => this.#links.linkTo(peer)?.url);
+    this.leases = questions;
+    this.questions = questions;
+  }
+
+  start(receiver: PeerReceiver): void {
+    assert(this.#receiver === undefined, 'a network is started once');
+    this.#receiver = receiver;
+    this.#states.start(receiver);
+    this.#links.start(receiver);
+  }
+
+  setPeers(peers: readonly Peer[]): void {
+    const before = this.#book.members();
+    this.#book.setPeers(peers);
+    for (const id of before) if (!this.#book.isMember(id)) this.#links.disconnect(id);
+    this.#links.connectMembers();
+  }
+
+  setRemoved(ids: ReadonlySet<bigint>): void {
+    this.#book.setRemoved(ids);
+    for (const id of ids) this.#links.disconnect(id);
+    this.#states.endRemoved();
+  }
+
+  send(message: Message): void {
+    this.#links.send(message);
+  }
+
+  sendSnapshot(message: SnapshotMessage, body: SnapshotReader, done: (ok: boolean) => void): void {
+    this.#states.send(message, body, this.#links.linkTo(message.to)?.url, done);
+  }
+
+  programOf(peer: bigint): 'quoin' | 'etcd' | undefined {
+    return this.#links.programOf(peer);
+  }
+
+  connectedSince(peer: bigint): number | undefined {
+    return this.#links.connectedSince(peer);
+  }
+
+  /** Answers a request at the peer port; false if it is none of the network's. */
+  serve(request: IncomingRequest, respond: Respond, view: ClusterView): boolean {
+    const { path } = request;
+    // A message taken now would be lost without a word.
+    if (this.#isStopped) respond(refusal(this.#env, 503, 'the member has stopped'));
+    else if (path === '/raft/probing') serveProbe(this.#env, respond);
+    else if (path === '/raft') serveMessage(this.#env, this.#links, request, respond);
+    else if (path === '/raft/snapshot') this.#states.serve(request, respond);
+    else if (path.startsWith('/raft/stream/')) serveStream(this.#env, this.#links, request, respond);
+    else return this.#answers.serve(request, respond, view);
+    return true;
+  }
+
+  stop(): void {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    this.#states.stop();
+    this.#links.stop();
+    this.#env.requests.stop();
+    this.#env.http.close();
+  }
+}

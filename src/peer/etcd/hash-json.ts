@@ -1,0 +1,40 @@
+/** A checksum of the keys as etcd's members ask for it, and answer, in JSON. */
+import { decodeUtf8, encodeUtf8 } from '../../stdx/index.js';
+import type { StateHash } from '../../wire/index.js';
+
+function parsed(bytes: Uint8Array): Record<string, unknown> | undefined {
+  try {
+    const value: unknown = JSON.parse(decodeUtf8(bytes, 0, bytes.length));
+    return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function integerOf(value: unknown): number | undefined {
+  return typeof value === 'number' && Number.isSafeInteger(value) ? value : undefined;
+}
+
+export function hashRequest(revision: number): Uint8Array {
+  return encodeUtf8(JSON.stringify({ revision }));
+}
+
+/** The revision that is asked for; 0 is the present one. */
+export function revisionAsked(bytes: Uint8Array): number | undefined {
+  const request = parsed(bytes);
+  const revision = integerOf(request?.['revision'] ?? 0);
+  return request === undefined || revision === undefined || revision < 0 ? undefined : revision;
+}
+
+export function hashAnswer({ revision, hash, compactRevision }: StateHash): string {
+  return JSON.stringify({ header: { revision }, hash, compact_revision: compactRevision });
+}
+
+/** The answer says the revision that the member is at, which may be beyond the one that was asked for. */
+export function hashOf(bytes: Uint8Array, revision: number): StateHash | undefined {
+  const answer = parsed(bytes);
+  const hash = integerOf(answer?.['hash'] ?? 0);
+  const compactRevision = integerOf(answer?.['compact_revision'] ?? 0);
+  if (answer === undefined || hash === undefined || compactRevision === undefined) return undefined;
+  return { revision, compactRevision, hash };
+}

@@ -1,0 +1,27 @@
+/** Requests at the peer port and their answers, as far as the network needs them. */
+import type { BytesWriter, HttpRequest, HttpResponse } from '../../platform/index.js';
+import { concatBytes } from '../../stdx/index.js';
+
+export type IncomingRequest = Pick<HttpRequest, 'method' | 'path' | 'header' | 'readBody' | 'onGone'>;
+
+export type Answer = HttpResponse<BytesWriter>;
+
+export type Respond = (answer: Answer) => void;
+
+/** Reads a body as a whole; undefined if it is longer than `bytesMax`. */
+export function readWhole(
+  request: IncomingRequest,
+  bytesMax: number,
+  done: (body: Uint8Array | undefined) => void,
+): void {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  request.readBody({
+    onChunk(chunk) {
+      length += chunk.length;
+      if (length <= bytesMax) chunks.push(chunk);
+      else chunks.length = 0;
+    },
+    onEnd: () => done(length <= bytesMax ? concatBytes(chunks) : undefined),
+  });
+}

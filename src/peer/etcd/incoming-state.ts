@@ -1,0 +1,141 @@
+/**
+ * One state on its way in. What comes while the member writes is written next, in one piece; the sender is held back once
+ * much waits.
+ */
+import type { BodyFlow } from '../../platform/index.js';
+import type { SnapshotMessage } from '../../raft/index.js';
+import type { SnapshotWriter } from '../../server/index.js';
+import { MalformedError } from '../../stdx/index.js';
+import { answerHeaders, refusal } from './admission.js';
+import { ArrivedBytes } from './arrived-bytes.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import type { IncomingRequest, Respond } from './incoming-request.js';
+import { SNAPSHOT_HEAD_BYTES_MAX, SNAPSHOT_WAITING_BYTES } from './limits.js';
+import { readMessage } from './read-message.js';
+import { LENGTH_BYTES } from './write-message.js';
+
+export interface IncomingStateOwner {
+  beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined;
+  onEnd(state: IncomingState, ok: boolean): void;
+}
+
+export class IncomingState {
+  readonly from: bigint;
+  /** On the clock of the environment. */
+  readonly began: number;
+  readonly #env: EtcdPeerEnvironment;
+  readonly #owner: IncomingStateOwner;
+  readonly #respond: Respond;
+  readonly #flow: BodyFlow;
+  readonly #bytes = new ArrivedBytes();
+  /** Of raft's message, once it is known. */
+  #headBytes: number | undefined;
+  #writer: SnapshotWriter | undefined;
+  #isWriting = false;
+  #hasEnded = false;
+  #isOver = false;
+
+  constructor(
+    from: bigint,
+    request: IncomingRequest,
+    respond: Respond,
+    env: EtcdPeerEnvironment,
+    owner: IncomingStateOwner,
+  ) {
+    this.from = from;
+    this.began = env.clock.now();
+    this.#env = env;
+    this.#owner = owner;
+    this.#respond = respond;
+    request.onGone = () => this.end(500, 'the sender is gone');
+    this.#flow = request.readBody({
+      onChunk: (chunk) => {
+        if (this.#isOver) return;
+        this.#bytes.push(chunk);
+        if (this.#isWriting && this.#bytes.length >= SNAPSHOT_WAITING_BYTES) this.#flow.pause();
+        else this.#proceed();
+      },
+      onEnd: () => {
+        this.#hasEnded = true;
+        this.#proceed();
+      },
+    });
+  }
+
+  /** Ends it without success; the sender learns it if it still listens. */
+  end(status: number, reason: string): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#env.log.warn(`snapshot from ${this.from}`, 'failed to receive a snapshot', {
+      'remote-peer-id': this.from,
+      error: reason,
+    });
+    this.#writer?.abort();
+    this.#respond(refusal(this.#env, status, reason));
+    // Further chunks are read and forgotten.
+    this.#flow.resume();
+    this.#owner.onEnd(this, false);
+  }
+
+  #proceed(): void {
+    if (this.#isOver || this.#isWriting) return;
+    try {
+      if (this.#writer === undefined && !this.#begin()) return;
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
+      return this.end(400, `malformed snapshot: ${error.message}`);
+    }
+    const writer = this.#writer;
+    if (writer === undefined || this.#isOver) return;
+    if (this.#bytes.length > 0) {
+      const chunk = this.#bytes.take(this.#bytes.length);
+      this.#await(writer.write(chunk), 'writing the snapshot', () => this.#proceed());
+    } else if (this.#hasEnded) {
+      this.#await(writer.finish(), 'finishing the snapshot', () => this.#succeed());
+    }
+  }
+
+  /** Reads what comes before the state; false if it has not come yet, or is refused. */
+  #begin(): boolean {
+    const bytes = this.#bytes;
+    if (this.#headBytes === undefined) {
+      if (bytes.length < LENGTH_BYTES) return this.#missing();
+      this.#headBytes = bytes.takeNumber(SNAPSHOT_HEAD_BYTES_MAX);
+    }
+    if (bytes.length < this.#headBytes) return this.#missing();
+    const message = readMessage(bytes.read(this.#headBytes));
+    if (message?.kind !== 'snapshot' || message.to !== this.#env.self.memberId) {
+      throw new MalformedError('no snapshot for this member');
+    }
+    this.#writer = this.#owner.beginSnapshot(message);
+    if (this.#writer === undefined) this.end(503, 'the member cannot take a snapshot now');
+    return this.#writer !== undefined;
+  }
+
+  #missing(): false {
+    if (this.#hasEnded) throw new MalformedError('it ends early');
+    return false;
+  }
+
+  #await(work: Promise<void>, doing: string, then: () => void): void {
+    this.#isWriting = true;
+    work.then(
+      () => {
+        this.#isWriting = false;
+        if (this.#isOver) return;
+        this.#flow.resume();
+        then();
+      },
+      (error: unknown) => {
+        this.#isWriting = false;
+        this.end(500, `${doing}: ${String(error)}`);
+      },
+    );
+  }
+
+  #succeed(): void {
+    this.#isOver = true;
+    this.#respond({ status: 204, headers: answerHeaders(this.#env), body: '' });
+    this.#owner.onEnd(this, true);
+  }
+}

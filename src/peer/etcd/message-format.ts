@@ -1,0 +1,40 @@
+/** Numbers and words of etcd's raft messages. */
+import { encodeUtf8, MalformedError, putUint32BE, readUint32BE } from '../../stdx/index.js';
+
+export const Type = {
+  PROP: 2,
+  APP: 3,
+  APP_RESP: 4,
+  VOTE: 5,
+  VOTE_RESP: 6,
+  SNAP: 7,
+  HEARTBEAT: 8,
+  HEARTBEAT_RESP: 9,
+  TRANSFER_LEADER: 13,
+  TIMEOUT_NOW: 14,
+  READ_INDEX: 15,
+  READ_INDEX_RESP: 16,
+  PRE_VOTE: 17,
+  PRE_VOTE_RESP: 18,
+} as const;
+
+/** In a request for a vote: the present leader asked for this campaign. */
+export const CAMPAIGN_TRANSFER = encodeUtf8('CampaignTransfer');
+
+/** Key of an entry in a message. */
+export const ENTRIES = 0x3a;
+
+const CONTEXT_BYTES = 8;
+
+/** The context of heartbeats and reads: 8 bytes as a number. */
+export function contextBytes(context: bigint): Uint8Array {
+  const bytes = new Uint8Array(CONTEXT_BYTES);
+  putUint32BE(bytes, 0, Number(context >> 32n));
+  putUint32BE(bytes, 4, Number(context & 0xffffffffn));
+  return bytes;
+}
+
+export function contextOf(bytes: Uint8Array): bigint {
+  if (bytes.length !== CONTEXT_BYTES) throw new MalformedError('a context that is not of 8 bytes');
+  return (BigInt(readUint32BE(bytes, 0)) << 32n) | BigInt(readUint32BE(bytes, 4));
+}

@@ -1,0 +1,70 @@
+/** Messages to a peer that reads no stream: each is a request of its own. */
+import type { Message } from '../../raft/index.js';
+import { concatBytes, PieceWriter } from '../../stdx/index.js';
+import { requestHeaders } from './admission.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import { DIAL_MS, POSTS_MAX, POSTS_WAITING_MAX } from './limits.js';
+import type { AnswerDone } from './requests.js';
+import { writeMessage } from './write-message.js';
+
+const NO_CONTENT = 204;
+
+export interface PostLaneOwner {
+  readonly url: string | undefined;
+  /** A message may be lost. */
+  onFailed(reason: string): void;
+}
+
+export class PostLane {
+  readonly #env: EtcdPeerEnvironment;
+  readonly #owner: PostLaneOwner;
+  readonly #waiting: Message[] = [];
+  /** Kept, since a new one would take a whole block for a message. */
+  readonly #pieces = new PieceWriter();
+  #underWay = 0;
+  #isStopped = false;
+
+  constructor(env: EtcdPeerEnvironment, owner: PostLaneOwner) {
+    this.#env = env;
+    this.#owner = owner;
+  }
+
+  /** Takes a message; false if too many wait already. */
+  send(message: Message): boolean {
+    if (this.#waiting.length >= POSTS_WAITING_MAX) return false;
+    this.#waiting.push(message);
+    this.#postNext();
+    return true;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#waiting.length = 0;
+  }
+
+  #postNext(): void {
+    if (this.#underWay >= POSTS_MAX) return;
+    const message = this.#waiting.shift();
+    if (message === undefined) return;
+    const { url } = this.#owner;
+    if (url === undefined) this.#owner.onFailed('nobody knows where the peer is');
+    else this.#post(url, message);
+  }
+
+  #post(server: string, message: Message): void {
+    writeMessage(this.#pieces, message, false);
+    const body = concatBytes(this.#pieces.take());
+    const headers = { ...requestHeaders(this.#env), 'Content-Type': 'application/protobuf' };
+    const done: AnswerDone = (answer) => {
+      this.#underWay--;
+      if (this.#isStopped) return;
+      if (typeof answer === 'string') this.#owner.onFailed(answer);
+      else if (answer.status !== NO_CONTENT) this.#owner.onFailed(`status ${answer.status}`);
+      this.#postNext();
+    };
+    this.#underWay++;
+    this.#env.counters.of(message.to).sentBytes += body.length;
+    const request = { method: 'POST', server, path: '/raft', headers, body, sharesConnection: true } as const;
+    this.#env.requests.send(request, this.#env.electionMs + DIAL_MS, done);
+  }
+}

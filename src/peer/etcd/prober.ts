@@ -1,0 +1,41 @@
+/** Measures how long a peer takes to answer, now and then. */
+import type { Timer } from '../../platform/index.js';
+import { EMPTY_BYTES } from '../../stdx/index.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import { PROBE_MS } from './limits.js';
+
+export class Prober {
+  readonly #env: EtcdPeerEnvironment;
+  readonly #peer: bigint;
+  readonly #urlOf: () => string | undefined;
+  #timer: Timer;
+
+  constructor(peer: bigint, env: EtcdPeerEnvironment, urlOf: () => string | undefined) {
+    this.#peer = peer;
+    this.#env = env;
+    this.#urlOf = urlOf;
+    this.#timer = this.#wait();
+  }
+
+  stop(): void {
+    this.#timer.cancel();
+  }
+
+  #wait(): Timer {
+    return this.#env.clock.setTimer(PROBE_MS, () => {
+      this.#timer = this.#wait();
+      const server = this.#urlOf();
+      if (server !== undefined) this.#probe(server);
+    });
+  }
+
+  #probe(server: string): void {
+    const { clock, counters, requests } = this.#env;
+    const began = clock.now();
+    const request = { method: 'GET', server, path: '/raft/probing', headers: {}, body: EMPTY_BYTES } as const;
+    requests.send({ ...request, sharesConnection: true }, PROBE_MS, (answer) => {
+      if (typeof answer === 'string' || answer.status !== 200) return;
+      counters.of(this.#peer).roundTripSeconds.observe((clock.now() - began) / 1000);
+    });
+  }
+}

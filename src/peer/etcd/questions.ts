@@ -1,0 +1,183 @@
+/** Questions to other members about leases, members, versions and checksums. */
+import type {
+  LeaseForwarder,
+  LeaseTimeToLive,
+  MemberQuestions,
+  MemberVersions,
+  PromotionOutcome,
+} from '../../server/index.js';
+import { decodeUtf8, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
+import {
+  decodeTimeToLive,
+  LeaseKeepAliveRequest,
+  LeaseKeepAliveResponse,
+  LeaseTimeToLiveRequest,
+  Reason,
+  type StateHash,
+} from '../../wire/index.js';
+import { CALL_TIMEOUT_FACTOR } from '../limits.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import { hashOf, hashRequest } from './hash-json.js';
+import { unwrapped, wrapped } from './lease-envelope.js';
+import { HASH_MS, PROMOTION_MS } from './limits.js';
+import type { WholeAnswer } from './requests.js';
+
+const OK = 200;
+const NOT_FOUND = 404;
+const PRECONDITION_FAILED = 412;
+
+const PROTOBUF = { 'Content-Type': 'application/protobuf' };
+const JSON_TYPE = { 'Content-Type': 'application/json' };
+
+interface Question {
+  readonly method: 'GET' | 'POST';
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Uint8Array;
+  readonly timeoutMs: number;
+}
+
+export class Questions implements LeaseForwarder, MemberQuestions {
+  readonly #env: EtcdPeerEnvironment;
+  readonly #urlOf: (peer: bigint) => string | undefined;
+
+  /** `urlOf` gives a peer's URL. */
+  constructor(env: EtcdPeerEnvironment, urlOf: (peer: bigint) => string | undefined) {
+    this.#env = env;
+    this.#urlOf = urlOf;
+  }
+
+  renew(leader: bigint, ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void {
+    const ttls: number[] = new Array(ids.length).fill(0);
+    let left = ids.length;
+    if (left === 0) return this.#env.clock.defer(() => done(ttls));
+    let isAnswered = true;
+    ids.forEach((id, i) => {
+      this.#renewOne(leader, id, (ttl) => {
+        if (ttl === undefined) isAnswered = false;
+        else ttls[i] = ttl;
+        if (--left === 0) done(isAnswered ? ttls : undefined);
+      });
+    });
+  }
+
+  #renewOne(leader: bigint, id: bigint, done: (ttl: number | undefined) => void): void {
+    const body = LeaseKeepAliveRequest.toBytes({ id });
+    this.#ask(leader, { ...this.#leaseQuestion, path: '/leases', body }, (answer) => {
+      if (answer?.status === NOT_FOUND) return done(0);
+      done(answer?.status === OK ? decoded(answer.body, LeaseKeepAliveResponse)?.ttl : undefined);
+    });
+  }
+
+  timeToLive(
+    leader: bigint,
+    id: bigint,
+    keys: boolean,
+    done: (answer: LeaseTimeToLive | undefined) => void,
+  ): void {
+    const body = wrapped(LeaseTimeToLiveRequest.toBytes({ id, keys }));
+    this.#ask(leader, { ...this.#leaseQuestion, path: '/leases/internal', body }, (answer) => {
+      if (answer?.status === NOT_FOUND) return done({ ttl: -1, grantedTtl: 0, keys: [] });
+      const found = answer?.status === OK ? decodedWrapped(answer.body) : undefined;
+      done(found && { ...found, keys: [{ bytes: found.keys, block: undefined }] });
+    });
+  }
+
+  get #leaseQuestion(): Pick<Question, 'method' | 'headers' | 'timeoutMs'> {
+    return { method: 'POST', headers: PROTOBUF, timeoutMs: CALL_TIMEOUT_FACTOR * this.#env.electionMs };
+  }
+
+  promote(
+    leader: bigint,
+    learner: bigint,
+    token: string | undefined,
+    done: (outcome: PromotionOutcome | undefined) => void,
+  ): void {
+    const path = `/members/promote/${learner}`;
+    const question = {
+      method: 'POST',
+      path,
+      headers: token === undefined ? {} : { Authorization: token },
+      body: EMPTY_BYTES,
+      timeoutMs: PROMOTION_MS,
+    } as const;
+    this.#ask(leader, question, (answer) => done(answer && outcomeOf(answer)));
+  }
+
+  hashKv(peer: bigint, revision: number, done: (hash: StateHash | undefined) => void): void {
+    const headers = { ...JSON_TYPE, 'X-Etcd-Cluster-ID': this.#env.self.clusterId.toString(16) };
+    const path = '/members/hashkv';
+    const question = {
+      method: 'GET',
+      path,
+      headers,
+      body: hashRequest(revision),
+      timeoutMs: HASH_MS,
+    } as const;
+    this.#ask(peer, question, (answer) => {
+      done(answer?.status === OK ? hashOf(answer.body, revision) : undefined);
+    });
+  }
+
+  versions(peer: bigint, done: (versions: MemberVersions | undefined) => void): void {
+    const timeoutMs = CALL_TIMEOUT_FACTOR * this.#env.electionMs;
+    const question = { method: 'GET', path: '/version', headers: {}, body: EMPTY_BYTES, timeoutMs } as const;
+    this.#ask(peer, question, (answer) => done(answer?.status === OK ? versionsOf(answer.body) : undefined));
+  }
+
+  /** `done` is called once, later; with undefined if there is no answer. */
+  #ask(peer: bigint, question: Question, done: (answer: WholeAnswer | undefined) => void): void {
+    const server = this.#urlOf(peer);
+    if (server === undefined) {
+      this.#env.clock.defer(() => done(undefined));
+      return;
+    }
+    const { method, path, headers, body, timeoutMs } = question;
+    const request = { method, server, path, headers, body, sharesConnection: timeoutMs < PROMOTION_MS };
+    this.#env.requests.send(request, timeoutMs, (answer) => {
+      if (typeof answer !== 'string') return done(answer);
+      this.#env.log.warn(`ask ${peer} ${path}`, 'a peer does not answer', {
+        'remote-peer-id': peer,
+        path,
+        error: answer,
+      });
+      done(undefined);
+    });
+  }
+}
+
+function decoded<T>(body: Uint8Array, type: { decode(bytes: Uint8Array): T }): T | undefined {
+  try {
+    return type.decode(body);
+  } catch (error) {
+    if (!(error instanceof MalformedError)) throw error;
+    return undefined;
+  }
+}
+
+function decodedWrapped(body: Uint8Array): ReturnType<typeof decodeTimeToLive> | undefined {
+  return decoded(body, {
+    decode: (bytes) => {
+      const message = unwrapped(bytes);
+      return decodeTimeToLive(message, 0, message.length);
+    },
+  });
+}
+
+/** Undefined if it does not lead, or gave up. */
+function outcomeOf({ status, body }: WholeAnswer): PromotionOutcome | undefined {
+  if (status === OK) return { refusal: undefined };
+  if (status === NOT_FOUND) return { refusal: Reason.MEMBER_NOT_FOUND };
+  if (status !== PRECONDITION_FAILED) return undefined;
+  const isReady = !decodeUtf8(body, 0, body.length).includes(Reason.LEARNER_NOT_READY.message);
+  return { refusal: isReady ? Reason.MEMBER_NOT_LEARNER : Reason.LEARNER_NOT_READY };
+}
+
+const VERSION = /"etcdserver"\s*:\s*"(\d+\.\d+\.\d+)[^"]*"/;
+const CLUSTER_VERSION = /"etcdcluster"\s*:\s*"(\d+\.\d+\.\d+)"/;
+
+function versionsOf(body: Uint8Array): MemberVersions | undefined {
+  const text = decodeUtf8(body, 0, body.length);
+  const server = VERSION.exec(text)?.[1];
+  return server === undefined ? undefined : { server, cluster: CLUSTER_VERSION.exec(text)?.[1] };
+}

@@ -1,0 +1,213 @@
+/**
+ * One stream of another member that this one reads: the endless answer to a request, which is made anew whenever the
+ * stream is lost, at the peer's URLs in turn.
+ */
+import type { HttpCall, Timer } from '../../platform/index.js';
+import type { Message } from '../../raft/index.js';
+import { MalformedError } from '../../stdx/index.js';
+import { BackOff } from '../back-off.js';
+import { REFUSED_RETRY_MS } from '../limits.js';
+import { idOf, requestHeaders } from './admission.js';
+import { AppendStreamReader } from './append-stream.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import { DIAL_MS, DOUBT_MS, SILENCE_MS } from './limits.js';
+import { MessageStreamReader } from './message-stream.js';
+import { RefusalText } from './refusal-text.js';
+import type { StreamKind } from './stream-sender.js';
+
+export interface ListenerOwner {
+  /** The peer's URLs, best first; may change. */
+  urls(): readonly string[];
+  onMessage(message: Message): void;
+  onOpen(url: string): void;
+  onLost(wasOpen: boolean, reason: string): void;
+  /** Nothing came for too long, not even signs of life; `onLost` follows. */
+  onSilent(reason: string): void;
+  /** The member at the URL refuses us as removed. */
+  onRemoved(url: string): void;
+}
+
+const SILENT = 'nothing was heard for too long';
+const NOT_YET: readonly number[] = [404, 503];
+const GONE = 410;
+
+export class StreamListener {
+  readonly #kind: StreamKind;
+  readonly #peer: bigint;
+  readonly #env: EtcdPeerEnvironment;
+  readonly #owner: ListenerOwner;
+  readonly #backOff: BackOff;
+  /** The present attempt or stream; handlers of an earlier one are recognized by it. */
+  #call: HttpCall | undefined;
+  #openSince: number | undefined;
+  #heardAt = 0;
+  #urlIndex = 0;
+  #timer: Timer | undefined;
+  #mayWake = false;
+  #isStopped = false;
+
+  constructor(kind: StreamKind, peer: bigint, env: EtcdPeerEnvironment, owner: ListenerOwner) {
+    this.#kind = kind;
+    this.#peer = peer;
+    this.#env = env;
+    this.#owner = owner;
+    this.#backOff = new BackOff(env.random, env.electionMs / 2);
+    this.#ask();
+  }
+
+  get openSince(): number | undefined {
+    return this.#openSince;
+  }
+
+  /** The peer has given a sign of life: an attempt that waits is made at once. */
+  wake(): void {
+    if (!this.#mayWake) return;
+    this.#backOff.reset();
+    this.#ask();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#mayWake = false;
+    this.#timer?.cancel();
+    this.#openSince = undefined;
+    this.#call?.destroy();
+    this.#call = undefined;
+  }
+
+  #ask(): void {
+    this.#timer?.cancel();
+    this.#mayWake = false;
+    const urls = this.#owner.urls();
+    const url = urls[this.#urlIndex % Math.max(1, urls.length)];
+    if (url === undefined) {
+      this.#retryIn(REFUSED_RETRY_MS);
+      return;
+    }
+    const { self, http, clock, electionMs } = this.#env;
+    const stream = new StreamAnswer(this.#peer, self.memberId, this.#kind, (message) =>
+      this.#owner.onMessage(message),
+    );
+    const call: HttpCall = http.call(
+      {
+        method: 'GET',
+        server: url,
+        path: `/raft/stream/${this.#kind}/${self.memberId.toString(16)}`,
+        headers: {
+          ...requestHeaders(this.#env),
+          'X-Raft-To': this.#peer.toString(16),
+          'X-Server-Program': 'quoin',
+        },
+        body: new Uint8Array(0),
+        sharesConnection: false,
+      },
+      {
+        onHead: (status, header) => {
+          stream.status = status;
+          if (status !== 200) return;
+          if (idOf(header('x-etcd-cluster-id')) === self.clusterId) this.#open(call, url);
+          else this.#lose(call, 'the answer is of another cluster');
+        },
+        onData: (chunk) => this.#read(call, stream, chunk),
+        onEnd: (problem) => this.#ended(call, url, stream, problem),
+      },
+    );
+    this.#call = call;
+    this.#timer = clock.setTimer(electionMs + DIAL_MS, () => this.#lose(call, 'no answer in time'));
+  }
+
+  #open(call: HttpCall, url: string): void {
+    if (this.#call !== call) return;
+    this.#openSince = this.#env.clock.now();
+    this.#heardAt = this.#openSince;
+    this.#timer?.cancel();
+    this.#watch(call);
+    this.#owner.onOpen(url);
+  }
+
+  /** Gives up a silent stream. After a pause of the process its timers fire before arrived bytes are read. */
+  #watch(call: HttpCall, isDoubted = false): void {
+    const { clock } = this.#env;
+    const leftMs = SILENCE_MS - (clock.now() - this.#heardAt);
+    if (leftMs > 0) {
+      this.#timer = clock.setTimer(leftMs, () => this.#watch(call));
+    } else if (isDoubted) {
+      this.#owner.onSilent(SILENT);
+      this.#lose(call, SILENT);
+    } else {
+      this.#timer = clock.setTimer(DOUBT_MS, () => this.#watch(call, true));
+    }
+  }
+
+  #read(call: HttpCall, stream: StreamAnswer, chunk: Uint8Array): void {
+    if (this.#call !== call) return;
+    this.#heardAt = this.#env.clock.now();
+    const counters = this.#env.counters.of(this.#peer);
+    try {
+      stream.push(chunk);
+      if (stream.status === 200) counters.receivedBytes += chunk.length;
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
+      counters.failedReceives++;
+      this.#lose(call, `malformed stream: ${error.message}`);
+    }
+  }
+
+  #ended(call: HttpCall, url: string, { status, refusal }: StreamAnswer, problem: string | undefined): void {
+    if (this.#call !== call) return;
+    if (status === 0 || status === 200) {
+      this.#lose(call, problem ?? 'the peer closed the stream');
+      return;
+    }
+    this.#env.log.warn(`${this.#peer} refuses: ${refusal}`, 'a peer refuses this member', {
+      'local-member-id': this.#env.self.memberId,
+      'remote-peer-id': this.#peer,
+      status,
+      error: refusal,
+    });
+    // A peer that has not started yet, or not heard of this member, will have, soon.
+    this.#lose(call, refusal, NOT_YET.includes(status) ? undefined : REFUSED_RETRY_MS);
+    if (status === GONE) this.#owner.onRemoved(url);
+  }
+
+  #lose(call: HttpCall, reason: string, retryMs?: number): void {
+    if (this.#call !== call) return;
+    const since = this.#openSince;
+    this.#call = undefined;
+    this.#openSince = undefined;
+    this.#timer?.cancel();
+    call.destroy();
+    if (since === undefined) this.#urlIndex++;
+    else this.#env.counters.of(this.#peer).disconnections++;
+    if (since !== undefined && this.#env.clock.now() - since >= this.#env.electionMs) this.#backOff.reset();
+    // A stream that is given and broken again is no reason to hurry.
+    this.#mayWake = retryMs === undefined && since === undefined;
+    this.#retryIn(retryMs ?? this.#backOff.next());
+    this.#owner.onLost(since !== undefined, reason);
+  }
+
+  #retryIn(ms: number): void {
+    if (!this.#isStopped) this.#timer = this.#env.clock.setTimer(ms, () => this.#ask());
+  }
+}
+
+/** The answer to one request: a stream, or why there is none. */
+class StreamAnswer {
+  status = 0;
+  readonly #reader: { push(chunk: Uint8Array): void };
+  readonly #refusal = new RefusalText();
+
+  constructor(peer: bigint, self: bigint, kind: StreamKind, onMessage: (message: Message) => void) {
+    this.#reader =
+      kind === 'msgapp' ? new AppendStreamReader(peer, self, onMessage) : new MessageStreamReader(onMessage);
+  }
+
+  push(chunk: Uint8Array): void {
+    if (this.status === 200) this.#reader.push(chunk);
+    else this.#refusal.push(chunk);
+  }
+
+  get refusal(): string {
+    return String(this.#refusal) || `status ${this.status}`;
+  }
+}

@@ -1,0 +1,133 @@
+/** A stream that another member reads: the messages of a turn leave together. */
+import type { BytesWriter, Timer } from '../../platform/index.js';
+import type { AppendMessage, Message } from '../../raft/index.js';
+import { PieceWriter } from '../../stdx/index.js';
+import type { Flushable } from '../../transport/index.js';
+import { APPEND_SIGN_OF_LIFE, AppendStreamWriter } from './append-stream.js';
+import { CommitNews } from './commit-news.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import { SIGN_OF_LIFE_MS, STALL_MS, STREAM_QUEUE_BYTES_MAX } from './limits.js';
+import { MESSAGE_SIGN_OF_LIFE } from './message-stream.js';
+import { writeMessage } from './write-message.js';
+
+/** `msgapp` carries appends alone, `message` all else, and appends while there is no other. */
+export type StreamKind = 'msgapp' | 'message';
+
+export class StreamSender implements Flushable {
+  readonly kind: StreamKind;
+  readonly openSince: number;
+  readonly #peer: bigint;
+  readonly #env: EtcdPeerEnvironment;
+  readonly #writer: BytesWriter;
+  readonly #onStalled: (sender: StreamSender) => void;
+  readonly #pieces = new PieceWriter();
+  readonly #appends = new AppendStreamWriter();
+  readonly #news: CommitNews;
+  #isDue = false;
+  #timer: Timer;
+  /** All bytes written, those of them that have left, and when the last ones did. */
+  #writtenBytes = 0;
+  #leftBytes = 0;
+  #leftAt: number;
+  #isOver = false;
+
+  /** `onStalled`: the reader takes nothing any more. */
+  constructor(
+    kind: StreamKind,
+    peer: bigint,
+    writer: BytesWriter,
+    env: EtcdPeerEnvironment,
+    onStalled: (sender: StreamSender) => void,
+  ) {
+    this.kind = kind;
+    this.#peer = peer;
+    this.#writer = writer;
+    this.#env = env;
+    this.#onStalled = onStalled;
+    this.openSince = env.clock.now();
+    this.#leftAt = this.openSince;
+    this.#news = new CommitNews(env.clock, (message) => this.#writeAppend(message));
+    this.#timer = env.clock.setTimer(SIGN_OF_LIFE_MS, () => this.#look());
+    this.#signOfLife();
+  }
+
+  /** Takes a message; false if too much waits already. */
+  send(message: Message): boolean {
+    const pieces = this.#pieces;
+    if (pieces.bytes + this.#writer.bufferedBytes > STREAM_QUEUE_BYTES_MAX) return false;
+    if (this.kind === 'msgapp' && message.kind === 'append') {
+      this.#news.send(message, this.#appends.isContinuedBy(message));
+      return true;
+    }
+    writeMessage(pieces, message, true);
+    this.#due();
+    return true;
+  }
+
+  /** The peer asks something for its clients: they wait for entries to be committed. */
+  hurry(): void {
+    this.#news.hurry();
+  }
+
+  #writeAppend(message: AppendMessage): void {
+    this.#appends.write(this.#pieces, message);
+    this.#due();
+  }
+
+  #due(): void {
+    if (!this.#isDue) this.#env.flushQueue.add(this);
+    this.#isDue = true;
+  }
+
+  flush(): void {
+    this.#isDue = false;
+    if (!this.#isOver) this.#write(this.#pieces.take());
+  }
+
+  /** Sends what waits, then ends it. */
+  end(): void {
+    if (this.#isOver) return;
+    this.#news.release();
+    this.flush();
+    this.#isOver = true;
+    this.#news.stop();
+    this.#timer.cancel();
+    this.#writer.end();
+  }
+
+  /** Closes it at once: its reader will ask for another. */
+  close(): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#news.stop();
+    this.#timer.cancel();
+    this.#writer.destroy();
+  }
+
+  #write(pieces: readonly Uint8Array[]): void {
+    let bytes = 0;
+    for (const piece of pieces) bytes += piece.length;
+    this.#writtenBytes += bytes;
+    this.#env.counters.of(this.#peer).sentBytes += bytes;
+    this.#writer.writeAll(pieces);
+  }
+
+  #signOfLife(): void {
+    this.#write([this.kind === 'msgapp' ? APPEND_SIGN_OF_LIFE : MESSAGE_SIGN_OF_LIFE]);
+  }
+
+  #look(): void {
+    const now = this.#env.clock.now();
+    const { bufferedBytes } = this.#writer;
+    const leftBytes = this.#writtenBytes - bufferedBytes;
+    if (leftBytes > this.#leftBytes || bufferedBytes === 0) {
+      this.#leftBytes = leftBytes;
+      this.#leftAt = now;
+    } else if (now - this.#leftAt >= STALL_MS) {
+      this.#onStalled(this);
+      return;
+    }
+    this.#signOfLife();
+    this.#timer = this.#env.clock.setTimer(SIGN_OF_LIFE_MS, () => this.#look());
+  }
+}

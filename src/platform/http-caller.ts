@@ -1,0 +1,43 @@
+/** Outgoing HTTP/1.1 requests whose bodies and answers flow. */
+export interface HttpCaller {
+  /**
+   * Begins a request. `handlers.onEnd` is called once, later than this returns, whatever happens, unless the call is
+   * destroyed.
+   */
+  call(request: OutgoingRequest, handlers: HttpCallHandlers): HttpCall;
+  /** Closes the connections that are kept for later requests. */
+  close(): void;
+}
+
+export interface OutgoingRequest {
+  readonly method: 'GET' | 'POST';
+  /** Where the server is: a URL without a path. */
+  readonly server: string;
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  /** Without it the body is written to the call, by and by; it has no length then. */
+  readonly body?: Uint8Array;
+  /** For short requests: a connection that an earlier one has left, or a new one that is kept. */
+  readonly sharesConnection: boolean;
+}
+
+export interface HttpCallHandlers {
+  /** Names of headers in lower case. */
+  onHead(status: number, header: (name: string) => string | undefined): void;
+  /** The chunk belongs to the receiver. */
+  onData(chunk: Uint8Array): void;
+  /** After {@link HttpCall.write} returned false: there is room again. */
+  onDrain?(): void;
+  /** `problem` is undefined if the whole answer has come. */
+  onEnd(problem: string | undefined): void;
+}
+
+export interface HttpCall {
+  /** False when the server reads too slowly. The bytes must not change any more. */
+  write(bytes: Uint8Array): boolean;
+  endBody(): void;
+  /** Bytes of the body that the system has not taken yet. */
+  readonly bufferedBytes: number;
+  /** Closes the connection; no handler is called any more. */
+  destroy(): void;
+}

@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Proposals } from '../proposals.js';
+import { Publication } from './publication.js';
+
+const ATTRIBUTES = { memberId: 5n, name: 'm', clientUrls: ['http://m:2379'] };
+
+function publication(isKnownAtFirst: boolean) {
+  const proposals = new Proposals(0);
+  let isKnown = isKnownAtFirst;
+  const one = new Publication(proposals, ATTRIBUTES, () => isKnown);
+  one.begin();
+  return { one, proposals, learn: () => void (isKnown = true) };
+}
+
+test('a joiner whose announcement comes back inside a state need not announce itself again', () => {
+  const { one, learn } = publication(false);
+  one.noteInstalled();
+  assert.equal(one.isDone, false, 'the state is older');
+  learn();
+  one.noteInstalled();
+  assert.equal(one.isDone, true);
+});
+
+test('a member that was there before waits for its own entry: the state may be older than its start', () => {
+  const { one, proposals } = publication(true);
+  one.noteInstalled();
+  assert.equal(one.isDone, false);
+  proposals.take(1)!.reply(new Uint8Array(0), 0, 0);
+  assert.equal(one.isDone, true);
+});

@@ -1,0 +1,105 @@
+/**
+ * Finds the protocol of a running cluster, asked at the peer ports before this member joins. Members of etcd's answer
+ * probes, those of a cluster of Quoin's own know no such path; and etcd's say which version they have agreed upon.
+ */
+import type { Member as ClusterMember } from '../../membership/index.js';
+import type { HttpClient, LogSink } from '../../platform/index.js';
+import { ASK_ABOUT_DOWNGRADE_MS, ASK_TO_JOIN_MS } from '../limits.js';
+import type { MemberVersions } from '../peer-network.js';
+
+/** Of 3.x: what this member can speak. */
+const MINOR_MIN = 5;
+const MINOR_MAX = 7;
+
+/** The version of a cluster that was only just begun. */
+const UNDECIDED_MINOR = 0;
+
+const VERSION = /^3\.(\d{1,4})\.\d+/;
+
+/**
+ * Where a member of Quoin's says which protocol its operator wants, as long as its log may hold Quoin's own words. Members of
+ * the first releases know no such path.
+ */
+export const WANTED_PROTOCOL_PATH = '/quoin/peer-protocol';
+
+/** Rejects if the member at `peerUrl` does not answer. */
+export async function speaksEtcd(peerUrl: string, http: HttpClient): Promise<boolean> {
+  // A joiner may be sent entries from before the change, and must know how to read them.
+  if ((await http.get(`${peerUrl}${WANTED_PROTOCOL_PATH}`, ASK_TO_JOIN_MS)).status === 200) return false;
+  const { status } = await http.get(`${peerUrl}/raft/probing`, ASK_TO_JOIN_MS);
+  if (status === 200) return true;
+  if (status === 404) return false;
+  throw new Error(`${peerUrl}/raft/probing: status ${status}`);
+}
+
+/** Rejects, with the reason, if the cluster of `others` is of a version that this member cannot speak. */
+export async function fetchVersions(
+  others: readonly ClusterMember[],
+  http: HttpClient,
+  log: LogSink,
+): Promise<MemberVersions> {
+  const answers = await Promise.all(others.map((member) => versionsOf(member, http, log)));
+  const known = answers.filter((answer) => answer !== undefined);
+  const agreed = Math.max(-1, ...known.map(({ cluster }) => cluster ?? -1));
+  if (agreed < 0) throw new Error('no member knows the version of the cluster');
+  const server = Math.min(...known.map((answer) => answer.server));
+  // Until a version is agreed upon, it will be the lowest of all members.
+  const minor = agreed === UNDECIDED_MINOR ? server : agreed;
+  if (minor < MINOR_MIN) throw new Error(`its version 3.${minor} is too low; 3.${MINOR_MIN} is the first`);
+  if (minor > MINOR_MAX) throw new Error(`its version 3.${minor} is too high; 3.${MINOR_MAX} is the last`);
+  if (minor === MINOR_MIN && server === MINOR_MIN && (await isBeingDowngraded(others, http))) {
+    throw new Error(`it is being downgraded to a version below 3.${MINOR_MIN}`);
+  }
+  return {
+    server: `3.${server}.0`,
+    cluster: agreed === UNDECIDED_MINOR ? undefined : `3.${agreed}.0`,
+  };
+}
+
+/** Minors of the version of a member's program, and of what it knows of the cluster's. */
+interface Minors {
+  readonly server: number;
+  readonly cluster: number | undefined;
+}
+
+async function versionsOf(
+  { id, peerUrls }: ClusterMember,
+  http: HttpClient,
+  log: LogSink,
+): Promise<Minors | undefined> {
+  for (const url of peerUrls) {
+    const address = `${url}/version`;
+    try {
+      const { status, body } = await http.get(address, ASK_TO_JOIN_MS);
+      if (status !== 200) throw new Error(`status ${status}`);
+      const { etcdserver, etcdcluster } = Object(JSON.parse(body)) as Record<string, unknown>;
+      const server = minorOf(etcdserver);
+      if (server === undefined) throw new Error('the answer has no version');
+      return { server, cluster: minorOf(etcdcluster) };
+    } catch (error) {
+      log.log('warn', 'failed to get version', {
+        'remote-member-id': id,
+        address,
+        error: (error as Error).message,
+      });
+    }
+  }
+  return undefined;
+}
+
+function minorOf(version: unknown): number | undefined {
+  const minor = VERSION.exec(String(version))?.[1];
+  return minor === undefined ? undefined : Number(minor);
+}
+
+/** The first answer counts, for it takes a majority to give one; without it no downgrade can have begun lately. */
+async function isBeingDowngraded(others: readonly ClusterMember[], http: HttpClient): Promise<boolean> {
+  const asked = others.flatMap(({ peerUrls }) =>
+    peerUrls.map(async (url) => {
+      const { status, body } = await http.get(`${url}/downgrade/enabled`, ASK_ABOUT_DOWNGRADE_MS);
+      if (status !== 200) throw new Error(`status ${status}`);
+      return body.trim() === 'true';
+    }),
+  );
+  return Promise.any(asked).catch(() => false);
+}

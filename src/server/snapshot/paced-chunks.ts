@@ -1,0 +1,58 @@
+/** Hands a state out in chunks for the network: each in a turn of its own, at the pace that clients leave it. */
+import type { Clock } from '../../platform/index.js';
+import { EMPTY_BYTES } from '../../stdx/index.js';
+import { SNAPSHOT_CHUNK_BYTES } from '../limits.js';
+import type { SnapshotPace } from './snapshot-pace.js';
+
+export class PacedChunks {
+  readonly #clock: Clock;
+  readonly #pace: Pick<SnapshotPace, 'pauseAfter'>;
+  readonly #read: () => Uint8Array | undefined;
+  /** The piece at hand, and how much of it has been handed out. */
+  #piece: Uint8Array = EMPTY_BYTES;
+  #at = 0;
+  /** Of the chunk that was handed out last. */
+  #chunkBytes = 0;
+
+  /**
+   * `read` returns the next piece, of any size, which stays as it is until the next call; an empty one if there is more to be
+   * done first, undefined at the end.
+   */
+  constructor(clock: Clock, pace: Pick<SnapshotPace, 'pauseAfter'>, read: () => Uint8Array | undefined) {
+    this.#clock = clock;
+    this.#pace = pace;
+    this.#read = read;
+  }
+
+  next(): Promise<Uint8Array | undefined> {
+    return new Promise((resolve, reject) => {
+      const read = (): void => {
+        try {
+          const chunk = this.#next();
+          if (chunk?.length === 0) this.#clock.defer(read);
+          else resolve(chunk);
+        } catch (error) {
+          reject(error as Error);
+        }
+      };
+      const pauseMs = this.#pace.pauseAfter(this.#chunkBytes);
+      // A turn of its own for each slice, however fast the chunks are asked for.
+      if (pauseMs < 1) this.#clock.defer(read);
+      else this.#clock.setTimer(pauseMs, read);
+    });
+  }
+
+  #next(): Uint8Array | undefined {
+    if (this.#at === this.#piece.length) {
+      const piece = this.#read();
+      if (piece === undefined) return undefined;
+      this.#piece = piece;
+      this.#at = 0;
+    }
+    const end = Math.min(this.#at + SNAPSHOT_CHUNK_BYTES, this.#piece.length);
+    const chunk = this.#piece.subarray(this.#at, end);
+    this.#at = end;
+    this.#chunkBytes = chunk.length;
+    return chunk;
+  }
+}

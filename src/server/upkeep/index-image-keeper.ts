@@ -1,0 +1,71 @@
+/** Writes an image of the store's index when a start would have to read much without it, beside traffic. */
+import type { ImageWriter, Store } from '../../mvcc/index.js';
+import { type Clock, durationText, type LogSink, type Timer } from '../../platform/index.js';
+import type { IndexImageFile } from '../../storage/index.js';
+import { INDEX_IMAGE_INTERVAL_MS, INDEX_IMAGE_SLICE_ENTRIES } from '../limits.js';
+import type { BackgroundWork } from './background-work.js';
+
+export interface IndexImageKeeperParts {
+  readonly store: Pick<Store, 'images'>;
+  readonly file: Pick<IndexImageFile, 'write'>;
+  readonly clock: Clock;
+  readonly background: Pick<BackgroundWork, 'run'>;
+  readonly sink: LogSink;
+}
+
+/** Not an error: the next attempt is under way already, or nobody wants one any more. */
+class GivenUp extends Error {}
+
+export class IndexImageKeeper {
+  readonly #parts: IndexImageKeeperParts;
+  #timer: Timer | undefined;
+  #writing: Promise<void> | undefined;
+  #stopped = false;
+
+  constructor(parts: IndexImageKeeperParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#timer = this.#parts.clock.setTimer(INDEX_IMAGE_INTERVAL_MS, () => {
+      this.#writing = this.#writeIfDue().finally(() => {
+        this.#writing = undefined;
+        if (!this.#stopped) this.start();
+      });
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    this.#timer?.cancel();
+    await this.#writing;
+  }
+
+  async #writeIfDue(): Promise<void> {
+    const { store, file, clock, sink } = this.#parts;
+    const { images } = store;
+    const writer = images.isDue ? images.begin() : undefined;
+    if (writer === undefined) return;
+    const began = clock.now();
+    try {
+      await file.write(() => this.#next(writer, () => store.images === images && !writer.isStale));
+      images.noteSaved(writer);
+      const took = durationText(clock.now() - began);
+      sink.log('info', 'saved an image of the index', { entries: writer.entries, took });
+    } catch (error) {
+      if (error instanceof GivenUp) return;
+      // A start takes longer without it; whoever needs the disk more will say what is wrong with it.
+      sink.log('warn', 'failed to save an image of the index', { error: (error as Error).message });
+    }
+  }
+
+  /** The next chunk, made in a turn of its own. */
+  #next(writer: ImageWriter, isWanted: () => boolean): Promise<Uint8Array | undefined> {
+    return new Promise((resolve, reject) => {
+      this.#parts.background.run(() => {
+        if (this.#stopped || !isWanted()) reject(new GivenUp());
+        else resolve(writer.next(INDEX_IMAGE_SLICE_ENTRIES));
+      });
+    });
+  }
+}

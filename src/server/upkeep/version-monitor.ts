@@ -1,0 +1,107 @@
+/**
+ * The version of a cluster with members of etcd's: its leader asks the others now and then which version they are of, and has
+ * the cluster agree on the lowest. It rises by itself, and falls only while a downgrade is under way.
+ */
+import type { Clock, LogSink, Timer } from '../../platform/index.js';
+import { ClusterVersion, DowngradeTarget, RequestKind } from '../../wire/index.js';
+import type { Member } from '../member.js';
+import type { MemberQuestions } from '../peer-network.js';
+import { MINOR_MIN } from '../start/etcd-version.js';
+
+/** As often as etcd does. */
+const INTERVAL_MS = 4000;
+/** While there is no version yet: nobody can join before. */
+const FIRST_INTERVAL_MS = 100;
+
+export class VersionMonitor {
+  readonly #member: Pick<Member, 'isLeader' | 'propose' | 'machine' | 'options'>;
+  readonly #questions: Pick<MemberQuestions, 'versions'>;
+  readonly #clock: Clock;
+  readonly #sink: LogSink;
+  /** This member's own version. */
+  readonly #ownVersion: () => string;
+  #timer: Timer | undefined;
+
+  constructor(
+    member: Pick<Member, 'isLeader' | 'propose' | 'machine' | 'options'>,
+    questions: Pick<MemberQuestions, 'versions'>,
+    ports: { readonly clock: Clock; readonly sink: LogSink },
+    ownVersion: () => string,
+  ) {
+    this.#member = member;
+    this.#questions = questions;
+    this.#clock = ports.clock;
+    this.#sink = ports.sink;
+    this.#ownVersion = ownVersion;
+  }
+
+  start(): void {
+    const { isEtcds } = this.#member.machine.protocol;
+    const isMissing = isEtcds && this.#member.machine.version.text === '';
+    this.#timer = this.#clock.setTimer(isMissing ? FIRST_INTERVAL_MS : INTERVAL_MS, () => {
+      this.start();
+      if (this.#member.isLeader && this.#member.machine.protocol.isEtcds) this.#ask();
+    });
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  #ask(): void {
+    const { machine, options } = this.#member;
+    const others = machine.cluster.list().filter(({ id }) => id !== options.memberId);
+    const minors = [minorOf(this.#ownVersion())!];
+    let answers = 0;
+    const decide = (): void => {
+      // While a member does not say its version, the lowest is unknown.
+      if (++answers > others.length && minors.length === answers) this.#decide(minors);
+    };
+    for (const { id } of others) {
+      this.#questions.versions(id, (versions) => {
+        const minor = versions === undefined ? undefined : minorOf(versions.server);
+        if (minor !== undefined) minors.push(minor);
+        decide();
+      });
+    }
+    decide();
+  }
+
+  #decide(minors: readonly number[]): void {
+    if (!this.#member.isLeader) return;
+    const { version, downgrade } = this.#member.machine;
+    const lowest = Math.min(...minors);
+    const { enabled, version: wanted } = downgrade.target;
+    const target = enabled ? minorOf(wanted) : undefined;
+    // No member of Quoin's could follow, and a leader of etcd 3.5 does not go ahead of its members either.
+    if (target !== undefined && target < MINOR_MIN) return;
+    if (target !== undefined && target < version.minor) return this.#setVersion(target);
+    if (target !== undefined && minors.every((minor) => minor === target)) return this.#endDowngrade();
+    if (target === undefined && lowest > version.minor) this.#setVersion(lowest);
+  }
+
+  #setVersion(minor: number): void {
+    const { text } = this.#member.machine.version;
+    const version = `3.${minor}.0`;
+    this.#sink.log('info', text === '' ? 'setting up initial cluster version' : 'updating cluster version', {
+      from: text,
+      to: version,
+    });
+    this.#propose(RequestKind.CLUSTER_VERSION, ClusterVersion.toBytes({ version }));
+  }
+
+  #endDowngrade(): void {
+    this.#sink.log('info', 'the cluster has been downgraded', { version: this.#member.machine.version.text });
+    this.#propose(RequestKind.DOWNGRADE_TARGET, DowngradeTarget.toBytes({ enabled: false, version: '' }));
+  }
+
+  /** A lost question comes again with the next interval. */
+  #propose(kind: RequestKind, body: Uint8Array): void {
+    this.#member.propose(kind, body, 0, body.length, { reply: () => {}, finish: () => {} });
+  }
+}
+
+function minorOf(version: string): number | undefined {
+  const match = /^v?3\.(\d+)\./.exec(version);
+  return match === null ? undefined : Number(match[1]);
+}

@@ -1,0 +1,146 @@
+/**
+ * A connection between two machines. It may be cut by a fault, of which each end learns, or not; a process that ends
+ * leaves it closed, and a power failure leaves the other end waiting.
+ */
+import type { SimNetwork } from '../network/sim-network.js';
+import { ByteFlow, type FlowOwner } from './byte-flow.js';
+import type { ConnectionEnd, WebProcess } from './connection-end.js';
+
+/** How long the ends take to notice that it was cut. */
+const NOTICE_MS_MAX = 100;
+/** As a server sets them: silence, and ten questions without an answer. */
+const CLIENT_KEEP_ALIVE_MS = 15_000;
+const SERVER_KEEP_ALIVE_MS = 40_000;
+/** A close that overtakes what was sent before it. */
+const RESET_CHANCE = 0.3;
+/** Of lost packets: the others are sent again. */
+const CUT_CHANCE = 0.25;
+const REPEAT_MS_MAX = 400;
+
+/** The machines that a connection may reach. */
+export interface Machines {
+  readonly network: SimNetwork;
+  /** True without power. */
+  isDark(address: number): boolean;
+  /** The process that accepts connections there. */
+  processAt(address: number): WebProcess | undefined;
+}
+
+export class Connection implements FlowOwner {
+  readonly network: SimNetwork;
+  readonly client: ConnectionEnd;
+  readonly server: ConnectionEnd;
+  /** From the client to the server. */
+  readonly up: ByteFlow;
+  readonly down: ByteFlow;
+  readonly #machines: Machines;
+
+  constructor(machines: Machines, client: WebProcess, server: number) {
+    this.#machines = machines;
+    this.network = machines.network;
+    this.client = this.#end(client.machine.address, client);
+    this.server = this.#end(server, undefined);
+    this.up = new ByteFlow(this, this.client, this.server);
+    this.down = new ByteFlow(this, this.server, this.client);
+    client.ends.add(this.client);
+  }
+
+  #end(address: number, process: WebProcess | undefined): ConnectionEnd {
+    const end: ConnectionEnd = {
+      address,
+      process,
+      isClosed: false,
+      onLost: undefined,
+      abandon: (hasPower) => {
+        if (hasPower) return this.close(end);
+        this.#leave(end);
+        this.#loseLate(this.#otherThan(end));
+      },
+    };
+    return end;
+  }
+
+  /** Sends bytes from one end to the other, through the faults that the seed has drawn for messages. */
+  send(from: ConnectionEnd, bytes: number, arrive: () => void, delayMs = 0): void {
+    const { prng, options, counts, isHealthy } = this.network;
+    const flow = from === this.client ? this.up : this.down;
+    const isLost = !isHealthy && options.lossChance > 0 && prng.chance(options.lossChance);
+    if (isLost) counts.messagesLost++;
+    if (isLost && prng.chance(CUT_CHANCE)) this.cut();
+    flow.send(bytes, arrive, delayMs + (isLost ? prng.float() * REPEAT_MS_MAX : 0));
+  }
+
+  /** Nothing passes any more. Each end learns of it soon, or has to find out. */
+  cut(): void {
+    const { prng, options } = this.network;
+    this.up.break();
+    this.down.break();
+    for (const end of [this.client, this.server]) {
+      if (prng.chance((1 + options.reportChance) / 2)) {
+        end.process?.machine.later(prng.float() * NOTICE_MS_MAX, 'reset', () => this.lose(end, 'ECONNRESET'));
+      } else {
+        this.#loseLate(end);
+      }
+    }
+  }
+
+  /** The system finds out by its own signs of life, if the process has not by then. */
+  #loseLate(end: ConnectionEnd): void {
+    if (end.isClosed) return;
+    const ms = end === this.client ? CLIENT_KEEP_ALIVE_MS : SERVER_KEEP_ALIVE_MS;
+    end.process?.machine.later(ms, 'keep-alive', () => this.lose(end, 'ETIMEDOUT'));
+  }
+
+  #otherThan(end: ConnectionEnd): ConnectionEnd {
+    return end === this.client ? this.server : this.client;
+  }
+
+  /** The process closes its end. The other one learns of it behind what was sent before, or in its place. */
+  close(end: ConnectionEnd): void {
+    if (!this.#leave(end)) return;
+    const other = this.#otherThan(end);
+    const flow = end === this.client ? this.up : this.down;
+    if (other.isClosed) return;
+    if (this.network.prng.chance(RESET_CHANCE)) flow.drop();
+    if (other.process !== undefined || end === this.client) {
+      flow.send(0, () => this.lose(other, 'the connection was closed'));
+    }
+  }
+
+  /** Both ends are done with it. */
+  finish(): void {
+    this.#leave(this.client);
+    this.#leave(this.server);
+    this.up.break();
+    this.down.break();
+  }
+
+  /** An end learns that the connection is lost. */
+  lose(end: ConnectionEnd, problem: string): void {
+    if (this.#leave(end)) end.onLost?.(problem);
+  }
+
+  #leave(end: ConnectionEnd): boolean {
+    if (end.isClosed) return false;
+    end.isClosed = true;
+    end.process?.ends.delete(end);
+    return true;
+  }
+
+  isPassable(from: ConnectionEnd, to: ConnectionEnd): boolean {
+    const { network } = this;
+    if (network.isCut(from.address, to.address) || this.#machines.isDark(to.address)) return false;
+    if (to.process !== undefined) return true;
+    // A connection is made by a word from both.
+    if (network.isCut(to.address, from.address)) return false;
+    to.process = this.#machines.processAt(to.address);
+    to.process?.ends.add(to);
+    return true;
+  }
+
+  onUnexpected(from: ConnectionEnd): void {
+    const problem = this.server.process === undefined ? 'ECONNREFUSED' : 'ECONNRESET';
+    const ms = this.network.transitMs(this.#otherThan(from).address, from.address, 0);
+    from.process?.machine.later(ms, 'reset', () => this.lose(from, problem));
+  }
+}

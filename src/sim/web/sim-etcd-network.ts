@@ -1,0 +1,129 @@
+/** The network of a life whose members speak as etcd's do: a server's own, between simulated machines. */
+import {
+  type ClusterView,
+  EtcdPeerNetwork,
+  type EtcdPeerNetworkOptions,
+  type IncomingRequest,
+  type Respond,
+} from '../../peer/index.js';
+import type { Message, SnapshotMessage } from '../../raft/index.js';
+import type { NetworkIdentity, PeerReceiver, SnapshotReader } from '../../server/index.js';
+import type { StateMachine } from '../../state-machine/index.js';
+import type { FaultCounts } from '../fault-counts.js';
+import type { Machine } from '../network/machine.js';
+import { toJson } from '../network/sim-http.js';
+import type { ConnectionEnd, WebProcess } from './connection-end.js';
+import { SimHttpCaller } from './sim-http-caller.js';
+import type { SimWeb } from './sim-web.js';
+
+export interface SimEtcdNetworkParts
+  extends Pick<EtcdPeerNetworkOptions, 'clock' | 'random' | 'log' | 'electionMs'> {
+  readonly web: SimWeb;
+  readonly machine: Machine;
+  readonly self: NetworkIdentity;
+  /** This member's own URLs. */
+  readonly peerUrls: readonly string[];
+  /** For answers about the cluster; undefined before the member takes part. */
+  readonly state: () => StateMachine | undefined;
+  /** Sees all messages that the member sends. */
+  readonly eavesdrop: (message: Message) => void;
+}
+
+class ServingProcess implements WebProcess {
+  readonly machine: Machine;
+  readonly ends = new Set<ConnectionEnd>();
+  serve: (request: IncomingRequest, respond: Respond) => void = () => {};
+
+  constructor(machine: Machine) {
+    this.machine = machine;
+  }
+}
+
+export class SimEtcdNetwork extends EtcdPeerNetwork {
+  readonly #web: SimWeb;
+  readonly #process: WebProcess;
+  readonly #counts: FaultCounts;
+  readonly #memberId: bigint;
+  #removed: ReadonlySet<bigint> = new Set();
+  readonly #eavesdrop: (message: Message) => void;
+
+  constructor({ web, machine, self, peerUrls, state, eavesdrop, ...options }: SimEtcdNetworkParts) {
+    const process = new ServingProcess(machine);
+    const { clusterId, memberId, remotes, etcdVersion: version } = self;
+    const http = new SimHttpCaller(web, process);
+    super({ ...options, self: { clusterId, memberId, peerUrls }, remotes, version, http });
+    this.#web = web;
+    this.#memberId = memberId;
+    this.#process = process;
+    this.#counts = web.network.counts;
+    this.#eavesdrop = eavesdrop;
+    const view: ClusterView = {
+      members: () => toJson(state()?.cluster.list() ?? []),
+      clusterVersion: () => state()?.version.text ?? '',
+      // Every caller may promote in the simulator.
+      judgeAdmin: (_token, done) => done(undefined),
+    };
+    process.serve = (request, respond) => {
+      if (!this.serve(request, respond, view)) respond({ status: 404, headers: {}, body: '' });
+    };
+    web.listen(process);
+  }
+
+  override start(receiver: PeerReceiver): void {
+    const { leases, answers } = receiver;
+    const { deliveries } = this.#web;
+    super.start({
+      receive: (message) => {
+        this.#guard(() => deliveries.received(message, this.#memberId, this.#removed));
+        receiver.receive(message);
+      },
+      unreachable: (peer) => {
+        deliveries.reported(this.#memberId, peer);
+        receiver.unreachable(peer);
+      },
+      beginSnapshot: (message) => receiver.beginSnapshot(message),
+      removed: () => receiver.removed(),
+      ...(leases !== undefined && { leases }),
+      ...(answers !== undefined && { answers }),
+    });
+  }
+
+  override setRemoved(ids: ReadonlySet<bigint>): void {
+    this.#removed = ids;
+    super.setRemoved(ids);
+  }
+
+  /** A violation is not the member's own error. */
+  #guard(check: () => void): void {
+    try {
+      check();
+    } catch (error) {
+      this.#web.network.fail(error as Error);
+    }
+  }
+
+  override send(message: Message): void {
+    this.#counts.messages++;
+    this.#eavesdrop(message);
+    // Such an answer has no form among etcd's, and the asker asks again.
+    const isUnspoken = message.kind === 'read-index-response' && message.reject;
+    if (!isUnspoken) this.#web.deliveries.sent(message, this.#web.network.queue.now);
+    super.send(message);
+  }
+
+  override sendSnapshot(message: SnapshotMessage, body: SnapshotReader, done: (ok: boolean) => void): void {
+    this.#counts.snapshotsSent++;
+    this.#eavesdrop(message);
+    super.sendSnapshot(message, body, (ok) => {
+      if (ok) this.#counts.snapshotsDelivered++;
+      else this.#counts.snapshotsBroken++;
+      done(ok);
+    });
+  }
+
+  /** Its process is gone; without power its system is, too. */
+  die(hasPower: boolean): void {
+    this.#web.deliveries.forget(this.#memberId);
+    this.#web.end(this.#process, hasPower);
+  }
+}

@@ -1,0 +1,48 @@
+/** The machines of a run as HTTP/1.1 reaches them, over the links of the simulated network and with their faults. */
+import { Deliveries } from '../check/deliveries.js';
+import type { SimNetwork } from '../network/sim-network.js';
+import { Connection, type Machines } from './connection.js';
+import type { WebProcess } from './connection-end.js';
+
+export class SimWeb implements Machines {
+  readonly network: SimNetwork;
+  readonly deliveries = new Deliveries();
+  readonly #processes = new Map<number, WebProcess>();
+  /** Machines without power: they do not even refuse. */
+  readonly #dark = new Set<number>();
+
+  constructor(network: SimNetwork) {
+    this.network = network;
+  }
+
+  listen(process: WebProcess): void {
+    this.#processes.set(process.machine.address, process);
+  }
+
+  processAt(address: number): WebProcess | undefined {
+    return this.#processes.get(address);
+  }
+
+  isDark(address: number): boolean {
+    return this.#dark.has(address);
+  }
+
+  /** The machine has power again. */
+  lightUp(address: number): void {
+    this.#dark.delete(address);
+  }
+
+  /** Undefined if there is no such host. */
+  dial(client: WebProcess, url: string): Connection | undefined {
+    const address = this.network.addressOf(url);
+    return address === undefined ? undefined : new Connection(this, client, address);
+  }
+
+  /** The process is over. Its system closes what it has left open, unless the power has failed. */
+  end(process: WebProcess, hasPower: boolean): void {
+    const { address } = process.machine;
+    if (this.#processes.get(address) === process) this.#processes.delete(address);
+    if (!hasPower) this.#dark.add(address);
+    for (const end of [...process.ends]) end.abandon(hasPower);
+  }
+}

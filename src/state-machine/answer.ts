@@ -1,0 +1,113 @@
+/**
+ * The body of an answer as it is written: short parts one after the other in `out`, and between them long ones, in pieces that
+ * are never copied together.
+ */
+import { type ByteWriter, copyOf, type Piece, varintLength } from '../stdx/index.js';
+import { beginLength, endLength, type Refusal } from '../wire/index.js';
+
+/** Of an entry that took several slices. */
+export interface LongOutcome {
+  readonly refusal: Refusal | undefined;
+  /** The answer, if a caller waits for it. */
+  readonly pieces: readonly Piece[];
+}
+
+interface Insertion {
+  /** The place in `out` behind which it belongs. */
+  at: number;
+  readonly pieces: readonly Piece[];
+}
+
+export class Answer {
+  readonly out: ByteWriter;
+  readonly #insertions: Insertion[] = [];
+  #insertedBytes = 0;
+
+  constructor(out: ByteWriter) {
+    this.out = out;
+  }
+
+  /** Empties it; memory beyond `capacityMax` is given back. */
+  resetWithin(capacityMax: number): void {
+    this.out.resetWithin(capacityMax);
+    this.#insertions.length = 0;
+    this.#insertedBytes = 0;
+  }
+
+  get bytes(): number {
+    return this.out.len + this.#insertedBytes;
+  }
+
+  insert(pieces: readonly Piece[]): void {
+    for (const { bytes } of pieces) this.#insertedBytes += bytes.length;
+    if (pieces.length > 0) this.#insertions.push({ at: this.out.len, pieces });
+  }
+
+  /** Appends another answer as a whole, which is not used any more. */
+  append(other: Answer): void {
+    const { out } = other;
+    let from = 0;
+    for (const { at, pieces } of other.#insertions) {
+      this.out.raw(out.buf, from, at);
+      this.insert(pieces);
+      from = at;
+    }
+    this.out.raw(out.buf, from, out.len);
+  }
+
+  /** Leaves room for the length of what follows, as `beginLength` does. */
+  begin(): number {
+    return beginLength(this.out);
+  }
+
+  end(start: number): void {
+    const { out } = this;
+    const inserted = this.#insertions.length === 0 ? 0 : this.#insertedSince(start);
+    if (inserted === 0) return endLength(out, start);
+    const written = out.len - start;
+    const extra = varintLength(written + inserted) - 1;
+    out.reserve(extra);
+    out.buf.copyWithin(start + extra, start, out.len);
+    out.len = start - 1;
+    out.varint(written + inserted);
+    out.len += written;
+    for (const insertion of this.#insertions) if (insertion.at >= start) insertion.at += extra;
+  }
+
+  #insertedSince(start: number): number {
+    let bytes = 0;
+    for (const { at, pieces } of this.#insertions) {
+      if (at >= start) for (const piece of pieces) bytes += piece.bytes.length;
+    }
+    return bytes;
+  }
+
+  /** Appends all of it to `to`, long parts as well. */
+  writeTo(to: ByteWriter): void {
+    const { out } = this;
+    let from = 0;
+    for (const { at, pieces } of this.#insertions) {
+      to.raw(out.buf, from, at);
+      for (const { bytes } of pieces) to.raw(bytes);
+      from = at;
+    }
+    to.raw(out.buf, from, out.len);
+  }
+
+  /** All of it behind `head`; the answer may be used again. */
+  finish(head?: ByteWriter): readonly Piece[] {
+    const { out } = this;
+    const pieces: Piece[] = head === undefined ? [] : [{ bytes: head.finish(), block: undefined }];
+    let from = 0;
+    const copyTo = (to: number): void => {
+      if (to > from) pieces.push({ bytes: copyOf(out.buf, from, to), block: undefined });
+      from = to;
+    };
+    for (const insertion of this.#insertions) {
+      copyTo(insertion.at);
+      for (const piece of insertion.pieces) pieces.push(piece);
+    }
+    copyTo(out.len);
+    return pieces;
+  }
+}

@@ -1,0 +1,110 @@
+/** Finds the pack that a record is in, if it is in one. */
+import {
+  CHANGES_SPAN,
+  PACK_BYTES_MAX,
+  PACK_KEY_BYTES,
+  PackCursor,
+  putPackKey,
+  REVISIONS_SPAN,
+} from './pack.js';
+
+/** Calls `isWanted` with the beginning of each block that the revision may be in, until it returns true; then that. */
+export function someBlock(
+  main: number,
+  sub: number,
+  isWanted: (startMain: number, startSub: number) => boolean,
+): boolean {
+  let last = -1;
+  for (let span = 1; span <= REVISIONS_SPAN; span *= 2) {
+    const start = main - (main % span);
+    if (start === last) continue;
+    last = start;
+    if (isWanted(start, 0)) return true;
+  }
+  // The block of changes from the first one on begins where the whole revision does.
+  last = 0;
+  for (let span = 2; sub > 1 && span <= CHANGES_SPAN; span *= 2) {
+    const start = sub - (sub % span);
+    if (start === last || start === 0) continue;
+    last = start;
+    if (isWanted(main, start)) return true;
+  }
+  return false;
+}
+
+export class PackFinder {
+  readonly #findPack: (key: Uint8Array) => Uint8Array | undefined;
+  readonly #key = new Uint8Array(PACK_KEY_BYTES);
+  /** At the record that was found last. */
+  readonly cursor = new PackCursor();
+  /** Where that one's pack begins. */
+  main = 0;
+  sub = 0;
+  /** Revisions in the block of the last one: its neighbours' are like it. */
+  #likelySpan = 1;
+  /** A copy of that pack: who reads in order finds the next record in it. */
+  readonly #kept = new Uint8Array(PACK_BYTES_MAX);
+  #isKept = false;
+
+  constructor(findPack: (key: Uint8Array) => Uint8Array | undefined) {
+    this.#findPack = findPack;
+  }
+
+  /** The pack found last may have changed. */
+  forget(): void {
+    this.#isKept = false;
+  }
+
+  /** True if a pack has the record. */
+  find(main: number, sub: number): boolean {
+    if (this.#isKept && this.#isInKept(main, sub)) return true;
+    const likely = main - (main % this.#likelySpan);
+    if (this.#isAt(likely, 0, main, sub)) return true;
+    const isFound = someBlock(main, sub, (startMain, startSub) => {
+      return (startMain !== likely || startSub > 0) && this.#isAt(startMain, startSub, main, sub);
+    });
+    if (isFound && this.sub === 0) this.#likelySpan = spanOf(main, this.main);
+    return isFound;
+  }
+
+  #isInKept(main: number, sub: number): boolean {
+    if (main < this.main || main >= this.main + REVISIONS_SPAN) return false;
+    if (this.#goTo(main, sub)) return true;
+    this.cursor.rewind();
+    return this.#goTo(main, sub);
+  }
+
+  /** Looks for the record from the next one on. */
+  #goTo(main: number, sub: number): boolean {
+    const { cursor } = this;
+    while (cursor.next()) if (cursor.main === main && cursor.sub === sub) return true;
+    return false;
+  }
+
+  #isAt(startMain: number, startSub: number, main: number, sub: number): boolean {
+    this.#isKept = false;
+    putPackKey(this.#key, 0, startMain, startSub);
+    const pack = this.#findPack(this.#key);
+    if (pack === undefined) return false;
+    this.cursor.reset(pack, startMain);
+    if (!this.#goTo(main, sub)) return false;
+    // A reader that jumps about will not come back to it.
+    if (startMain >= this.main && startMain - this.main <= 2 * REVISIONS_SPAN) this.#keep(pack);
+    this.main = startMain;
+    this.sub = startSub;
+    return true;
+  }
+
+  #keep(pack: Uint8Array): void {
+    this.#kept.set(pack);
+    this.cursor.moveTo(this.#kept);
+    this.#isKept = true;
+  }
+}
+
+/** The least power of two to whose multiple `start` one comes from `main`. */
+function spanOf(main: number, start: number): number {
+  let span = 1;
+  while (main - (main % span) !== start) span *= 2;
+  return span;
+}

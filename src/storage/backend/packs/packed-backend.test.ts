@@ -1,0 +1,225 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  type BackendReader,
+  type BackendTransaction,
+  putRevisionKey,
+  TOMBSTONE_KEY_BYTES,
+} from '../../../mvcc/index.js';
+import { compareBytes, crc32c, Prng, toHex } from '../../../stdx/index.js';
+import { backendConformance } from '../backend.conformance.js';
+import { MemoryBackend } from '../memory-backend.js';
+import { isPackKey } from './pack.js';
+import { PackedBackend } from './packed-backend.js';
+
+const EMPTY: Uint8Array = new Uint8Array(0);
+
+backendConformance('packed', async () => {
+  const inner = new MemoryBackend();
+  return {
+    backend: new PackedBackend(inner, () => true),
+    reopen: async () => new PackedBackend(inner, () => true),
+    dispose: async () => {},
+  };
+});
+
+function keyOf(main: number, sub: number, isDelete = false): Uint8Array {
+  const key = new Uint8Array(TOMBSTONE_KEY_BYTES);
+  return key.subarray(0, putRevisionKey(key, 0, main, sub, isDelete));
+}
+
+function lineOf(key: Uint8Array, value: Uint8Array): string {
+  return `${toHex(key)} ${value.length} ${crc32c(value)}`;
+}
+
+function linesOf(
+  reader: BackendReader,
+  from = EMPTY,
+  to?: Uint8Array,
+  max = Number.POSITIVE_INFINITY,
+): string[] {
+  const lines: string[] = [];
+  reader.scan('key', from, to, (key, value) => lines.push(lineOf(key, value)) < max);
+  return lines;
+}
+
+/** The assertions' own report would take minutes over thousands of lines. */
+function assertSame(found: readonly string[], expected: readonly string[], what: string): void {
+  const at = expected.findIndex((line, i) => line !== found[i]);
+  const place = at < 0 ? expected.length : at;
+  assert.equal(found[place]?.slice(0, 60), expected[place]?.slice(0, 60), `${what}, record ${place}`);
+}
+
+function packsIn(backend: BackendReader): number {
+  let packs = 0;
+  backend.scan('key', EMPTY, undefined, (key) => {
+    if (isPackKey(key)) packs++;
+    return true;
+  });
+  return packs;
+}
+
+/** What a store does with its records: new ones at the end, older ones deleted in order. */
+class Model {
+  readonly prng: Prng;
+  readonly #bytesMax: number;
+  records: { readonly key: Uint8Array; readonly value: Uint8Array; readonly line: string }[] = [];
+  #main = 1;
+
+  constructor(prng: Prng, bytesMax: number) {
+    this.prng = prng;
+    this.#bytesMax = bytesMax;
+    this.#main = prng.between(1, 1000);
+  }
+
+  putSome(tx: BackendTransaction, revisions: number): void {
+    for (let i = 0; i < revisions; i++) {
+      const changes = this.prng.chance(0.05) ? this.prng.between(2, 90) : 1;
+      for (let sub = 0; sub < changes; sub++) {
+        const key = keyOf(this.#main, sub, this.prng.chance(0.2));
+        const value = this.prng.bytes(this.prng.below(this.#bytesMax));
+        tx.put('key', key, value);
+        this.records.push({ key, value, line: lineOf(key, value) });
+      }
+      this.#main += this.prng.chance(0.1) ? this.prng.between(1, 40) : 1;
+    }
+  }
+
+  deleteSome(tx: BackendTransaction, share: number): void {
+    const end = this.records.length * this.prng.float();
+    this.records = this.records.filter(({ key }, i) => {
+      if (i >= end || !this.prng.chance(share)) return true;
+      tx.delete('key', key);
+      return false;
+    });
+  }
+
+  lines(from = EMPTY, to?: Uint8Array): string[] {
+    return this.records
+      .filter(({ key }) => compareBytes(key, from) >= 0 && (to === undefined || compareBytes(key, to) < 0))
+      .map(({ line }) => line);
+  }
+}
+
+for (const bytesMax of [30, 400, 3000]) {
+  test(`is read as if there were no packs, with records of up to ${bytesMax} bytes`, async () => {
+    const seed = Number(process.env['SEED'] ?? 20261223);
+    console.log(`SEED=${seed}`);
+    const model = new Model(new Prng(seed + bytesMax), bytesMax);
+    const { prng } = model;
+    const inner = new MemoryBackend();
+    let backend = new PackedBackend(inner, () => true);
+    let packsMax = 0;
+    for (let round = 0; round < 60; round++) {
+      const commits: Promise<void>[] = [];
+      for (let c = prng.between(1, 3); c > 0; c--) {
+        commits.push(
+          backend.commit((tx) => {
+            model.putSome(tx, prng.below(80));
+            if (prng.chance(0.5)) model.deleteSome(tx, prng.pick([0.02, 0.5, 1]));
+          }),
+        );
+      }
+      await Promise.all(commits);
+      packsMax = Math.max(packsMax, packsIn(inner));
+      if (prng.chance(0.1)) backend = new PackedBackend(inner, () => true);
+      assertSame(linesOf(backend), model.lines(), `round ${round}`);
+      for (let i = 0; i < 4 && model.records.length > 0; i++) {
+        const { key, value } = prng.pick(model.records);
+        assert.deepEqual(backend.get('key', key)?.slice(), value, toHex(key));
+        const from = prng.chance(0.5) ? key : Uint8Array.of(...key, 0);
+        const to = prng.chance(0.5) ? undefined : prng.pick(model.records).key;
+        assertSame(linesOf(backend, from, to), model.lines(from, to), `from ${toHex(from)}`);
+        assert.equal(linesOf(backend, from, undefined, 2).length, Math.min(2, model.lines(from).length));
+      }
+    }
+    assert.ok(packsMax > 10, `${packsMax} packs`);
+  });
+}
+
+test('small neighbours take a twentieth of the records', async () => {
+  const inner = new MemoryBackend();
+  const backend = new PackedBackend(inner, () => true);
+  await backend.commit((tx) => {
+    for (let main = 2; main < 3202; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
+  });
+  let records = 0;
+  inner.scan('key', EMPTY, undefined, () => ++records > 0);
+  assert.ok(records < 160, `${records} records`);
+});
+
+test('without leave to pack, records stand as the first release writes them', async () => {
+  const inner = new MemoryBackend();
+  const backend = new PackedBackend(inner);
+  await backend.commit((tx) => {
+    for (let main = 2; main < 300; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
+  });
+  assert.equal(packsIn(inner), 0);
+  backend.mayPack = () => true;
+  await backend.commit((tx) => {
+    for (let main = 300; main < 600; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
+    for (let main = 2; main < 300; main += 2) tx.delete('key', keyOf(main, 0));
+  });
+  assert.ok(packsIn(inner) > 5);
+  assert.equal(linesOf(backend).length, 598 - 149);
+});
+
+test('a damaged pack is named', async () => {
+  const inner = new MemoryBackend();
+  const backend = new PackedBackend(inner, () => true);
+  await backend.commit((tx) => {
+    for (let main = 1; main < 200; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
+  });
+  let name = EMPTY;
+  inner.scan('key', EMPTY, undefined, (key) => {
+    name = key.slice();
+    return !isPackKey(key);
+  });
+  const pack = inner.get('key', name)!.slice();
+  await inner.commit((tx) => tx.put('key', name, pack.subarray(0, pack.length - 1)));
+  assert.throws(() => linesOf(backend), new RegExp(`record ${toHex(name)} of the key table`));
+});
+
+test('without leave to pack there are no commits in parts, whose mark the first release does not know', () => {
+  const backend = new PackedBackend(new MemoryBackend());
+  assert.equal(typeof backend.commitInParts, 'undefined');
+  backend.mayPack = () => true;
+  assert.equal(typeof backend.commitInParts, 'function');
+});
+
+test('a record that comes late, as the stand-in for a bumped revision does, is read in its place', async () => {
+  for (let late = 64; late < 110; late++) {
+    for (const isApart of [false, true]) {
+      const write = async (backend: PackedBackend | MemoryBackend): Promise<string[]> => {
+        const staged = await backend.stage();
+        const putLate = (tx: BackendTransaction): void =>
+          tx.put('key', keyOf(late, 0, true), Uint8Array.of(0));
+        await Promise.all([
+          staged.commit((tx) => {
+            for (let main = 2; main < 110; main++)
+              if (main !== late) tx.put('key', keyOf(main, 0), Uint8Array.of(main));
+            if (!isApart) putLate(tx);
+          }),
+          isApart && staged.commit(putLate),
+        ]);
+        for (let main = 2; main < 110; main++) assert.ok(staged.get('key', keyOf(main, 0, main === late)));
+        return linesOf(staged);
+      };
+      const packed = new PackedBackend(new MemoryBackend(), () => true);
+      assertSame(await write(packed), await write(new MemoryBackend()), `revision ${late}`);
+    }
+  }
+});
+
+test('a commit that is heard late, as from the file before a defragmentation, brings nothing back', async () => {
+  const inner = new MemoryBackend();
+  const backend = new PackedBackend(inner, () => true);
+  const commit = inner.commit.bind(inner);
+  inner.commit = (fill) => commit(fill).then(() => new Promise(() => {}));
+  void backend.commit((tx) => {
+    for (let main = 2; main < 64; main++) tx.put('key', keyOf(main, 0), Uint8Array.of(main));
+  });
+  inner.commit = commit;
+  for (const main of [40, 41]) await backend.commit((tx) => tx.delete('key', keyOf(main, 0)));
+  assert.equal(backend.get('key', keyOf(40, 0)), undefined);
+});

@@ -1,0 +1,104 @@
+/** The records of one content of a backend, in packs where that is worthwhile. */
+import {
+  type BackendReader,
+  type BackendTransaction,
+  isRevisionKey,
+  mainOfRevisionKey,
+  REVISION_KEY_BYTES,
+  subOfRevisionKey,
+} from '../../../mvcc/index.js';
+import { PackEditor } from './pack-editor.js';
+import { PackedReader } from './packed-reader.js';
+import { RecordPacker } from './record-packer.js';
+
+/** Packs as a commit leaves them, by where they begin; an empty one is deleted. */
+type Packs = Map<number | string, Uint8Array>;
+
+function placeOf(main: number, sub: number): number | string {
+  return sub === 0 ? main : `${main}/${sub}`;
+}
+
+export class PackedContent {
+  readonly reader: PackedReader;
+  readonly #inner: BackendReader;
+  readonly #mayPack: () => boolean;
+  readonly #packer = new RecordPacker();
+  readonly #editor: PackEditor;
+  /** Of commits that are under way, in their order. */
+  #underWay: readonly Packs[] = [];
+
+  constructor(inner: BackendReader, mayPack: () => boolean) {
+    this.#inner = inner;
+    this.#mayPack = mayPack;
+    this.reader = new PackedReader(inner);
+    this.#editor = new PackEditor((key) => this.#findPack(key));
+  }
+
+  /** Runs `commit`, and remembers the packs that it fills until they can be read. */
+  commit(commit: (packs: Packs) => Promise<void>): Promise<void> {
+    const packs: Packs = new Map();
+    this.#underWay = [...this.#underWay, packs];
+    const forget = (): void => {
+      this.reader.forget();
+      // Earlier ones are in the content, too, though the file before a defragmentation may not have said so yet.
+      this.#underWay = this.#underWay.slice(this.#underWay.indexOf(packs) + 1);
+    };
+    try {
+      return commit(packs).finally(forget);
+    } catch (error) {
+      this.#underWay = this.#underWay.filter((other) => other !== packs);
+      throw error;
+    }
+  }
+
+  /** Has `fill` write a transaction, or with `isWhole` false a part of one. */
+  fill<T>(
+    tx: BackendTransaction,
+    packs: Packs,
+    fill: (tx: BackendTransaction) => T,
+    isWhole: (result: T) => boolean,
+  ): T {
+    const note = (main: number, sub: number, pack: Uint8Array): void =>
+      void packs.set(placeOf(main, sub), pack);
+    const packer = this.#packer;
+    const editor = this.#editor;
+    const mayPack = this.#mayPack();
+    packer.begin(tx, note);
+    editor.begin(tx, note);
+    try {
+      const result = fill({
+        put(table, key, value) {
+          if (table !== 'key' || !mayPack || !isRevisionKey(key)) return tx.put(table, key, value);
+          if (packer.isLate(mainOfRevisionKey(key))) {
+            packer.end(false);
+            editor.unpackAround(key);
+            return tx.put(table, key, value);
+          }
+          const isDelete = key.length > REVISION_KEY_BYTES;
+          packer.put(mainOfRevisionKey(key), subOfRevisionKey(key), isDelete, value, 0, value.length);
+        },
+        ...(mayPack && { putRevision: (...record) => packer.put(...record) }),
+        delete(table, key) {
+          packer.end(false);
+          if (table !== 'key' || !isRevisionKey(key) || !editor.delete(key)) tx.delete(table, key);
+        },
+      });
+      packer.end(isWhole(result));
+      editor.end();
+      return result;
+    } catch (error) {
+      packer.forget();
+      editor.forget();
+      throw error;
+    }
+  }
+
+  #findPack(key: Uint8Array): Uint8Array | undefined {
+    const place = placeOf(mainOfRevisionKey(key), subOfRevisionKey(key));
+    for (let i = this.#underWay.length - 1; i >= 0; i--) {
+      const pack = this.#underWay[i]!.get(place);
+      if (pack !== undefined) return pack.length === 0 ? undefined : pack;
+    }
+    return this.#inner.get('key', key);
+  }
+}

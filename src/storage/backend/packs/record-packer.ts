@@ -1,0 +1,186 @@
+/** Gathers the records of a transaction into packs, as far as they are small and whole blocks. */
+import { type BackendTransaction, putRevisionKey, TOMBSTONE_KEY_BYTES } from '../../../mvcc/index.js';
+import { ByteWriter } from '../../../stdx/index.js';
+import {
+  CHANGES_SPAN,
+  ENTRY_HEADER_BYTES_MAX,
+  PACK_BYTES_MAX,
+  PACK_KEY_BYTES,
+  putPackKey,
+  REVISIONS_SPAN,
+} from './pack.js';
+
+/** A revision may have a million changes. */
+const GATHERED_MAX = 1024;
+/** Packs are made in buffers of this size, which live until they are committed. */
+const BUFFER_BYTES = 64 * 1024;
+/** A writer makes room for the longest varint, whatever the number. */
+const VARINT_BYTES_MAX = 10;
+const ROOM_BYTES = PACK_KEY_BYTES + PACK_BYTES_MAX + VARINT_BYTES_MAX;
+
+/** A place between revisions: all that is before it has been put, or nothing that is behind it. */
+interface Place {
+  main: number;
+  sub: number;
+}
+
+/** Told of each pack; the bytes stay unchanged until the transaction has committed. */
+export type NotePack = (main: number, sub: number, pack: Uint8Array) => void;
+
+export class RecordPacker {
+  /** The last record that was handed on. What its block has before it is not known. */
+  readonly #before: Place = { main: Number.POSITIVE_INFINITY, sub: 0 };
+  /** Records that wait for their block to be complete, in order. */
+  readonly #mains: number[] = [];
+  readonly #subs: number[] = [];
+  readonly #areDeletes: boolean[] = [];
+  /** Where they lie: `buf[start, end)`. */
+  readonly #bufs: Uint8Array[] = [];
+  readonly #starts: number[] = [];
+  readonly #ends: number[] = [];
+  readonly #until: Place = { main: 0, sub: 0 };
+  #out = new ByteWriter(BUFFER_BYTES);
+  #tx!: BackendTransaction;
+  #notePack!: NotePack;
+
+  begin(tx: BackendTransaction, notePack: NotePack): void {
+    this.#tx = tx;
+    this.#notePack = notePack;
+  }
+
+  /** True if a later revision has been put. */
+  isLate(main: number): boolean {
+    const last = this.#mains.at(-1) ?? this.#before.main;
+    return main < last && last !== Number.POSITIVE_INFINITY;
+  }
+
+  /** Records come in the order of their revisions; `buf` stays unchanged until the transaction has committed. */
+  put(main: number, sub: number, isDelete: boolean, buf: Uint8Array, start: number, end: number): void {
+    const count = this.#mains.length;
+    if (count > 0) {
+      const isSameGroup =
+        main - (main % REVISIONS_SPAN) === this.#mains[0]! - (this.#mains[0]! % REVISIONS_SPAN);
+      if (!isSameGroup || count === GATHERED_MAX) this.#close(main, sub);
+    } else if (this.#before.main > main) {
+      this.#before.main = main;
+      this.#before.sub = sub;
+    }
+    this.#mains.push(main);
+    this.#subs.push(sub);
+    this.#areDeletes.push(isDelete);
+    this.#bufs.push(buf);
+    this.#starts.push(start);
+    this.#ends.push(end);
+  }
+
+  /** Hands on what waits; with `isWhole` no more changes of the last revision will come. */
+  end(isWhole: boolean): void {
+    const last = this.#mains.length - 1;
+    if (last < 0) return;
+    const main = this.#mains[last]!;
+    if (isWhole) this.#close(main + 1, 0);
+    else this.#close(main, this.#subs[last]! + 1);
+  }
+
+  /** Hands on all that waits: the next record will be at or behind that place. */
+  #close(untilMain: number, untilSub: number): void {
+    const mains = this.#mains;
+    const last = mains.length - 1;
+    this.#until.main = untilMain;
+    this.#until.sub = untilSub;
+    this.#writeRevisions(0, last + 1, mains[0]! - (mains[0]! % REVISIONS_SPAN), REVISIONS_SPAN);
+    this.#before.main = mains[last]!;
+    this.#before.sub = this.#subs[last]!;
+    this.forget();
+  }
+
+  /** Drops what waits. */
+  forget(): void {
+    this.#mains.length = 0;
+    this.#subs.length = 0;
+    this.#areDeletes.length = 0;
+    this.#bufs.length = 0;
+    this.#starts.length = 0;
+    this.#ends.length = 0;
+  }
+
+  /** Records `from` to `to` are those of so many revisions from `start` on. */
+  #writeRevisions(from: number, to: number, start: number, span: number): void {
+    if (to - from < 2) return this.#writeAlone(from, to);
+    const isWhole = start > this.#before.main && start + span <= this.#until.main;
+    if (isWhole && this.#fit(from, to)) return this.#writePack(from, to, start, 0);
+    if (span === 1) return this.#writeChanges(from, to);
+    const half = start + span / 2;
+    let middle = from;
+    while (middle < to && this.#mains[middle]! < half) middle++;
+    this.#writeRevisions(from, middle, start, span / 2);
+    this.#writeRevisions(middle, to, half, span / 2);
+  }
+
+  /** All are of one revision. */
+  #writeChanges(from: number, to: number): void {
+    const span = CHANGES_SPAN;
+    for (let at = from; at < to; ) {
+      const start = this.#subs[at]! - (this.#subs[at]! % span);
+      let end = at;
+      while (end < to && this.#subs[end]! < start + span) end++;
+      this.#writeBlock(at, end, start, span);
+      at = end;
+    }
+  }
+
+  #writeBlock(from: number, to: number, start: number, span: number): void {
+    if (to - from < 2) return this.#writeAlone(from, to);
+    const main = this.#mains[from]!;
+    const isBegun = main < this.#before.main || (main === this.#before.main && start <= this.#before.sub);
+    const isOpen = main === this.#until.main && start + span > this.#until.sub;
+    if (!isBegun && !isOpen && this.#fit(from, to)) return this.#writePack(from, to, main, start);
+    const half = start + span / 2;
+    let middle = from;
+    while (middle < to && this.#subs[middle]! < half) middle++;
+    this.#writeBlock(from, middle, start, span / 2);
+    this.#writeBlock(middle, to, half, span / 2);
+  }
+
+  #writeAlone(from: number, to: number): void {
+    for (let at = from; at < to; at++) {
+      const out = this.#outWith(TOMBSTONE_KEY_BYTES);
+      const start = out.len;
+      out.len = putRevisionKey(out.buf, start, this.#mains[at]!, this.#subs[at]!, this.#areDeletes[at]!);
+      const value = this.#bufs[at]!.subarray(this.#starts[at], this.#ends[at]);
+      this.#tx.put('key', out.buf.subarray(start, out.len), value);
+    }
+  }
+
+  #fit(from: number, to: number): boolean {
+    let bytes = 0;
+    for (let at = from; at < to; at++) {
+      bytes += this.#ends[at]! - this.#starts[at]! + ENTRY_HEADER_BYTES_MAX;
+      if (bytes > PACK_BYTES_MAX) return false;
+    }
+    return true;
+  }
+
+  #writePack(from: number, to: number, startMain: number, startSub: number): void {
+    const out = this.#outWith(ROOM_BYTES);
+    const keyStart = out.len;
+    const start = putPackKey(out.buf, keyStart, startMain, startSub);
+    out.len = start;
+    for (let at = from; at < to; at++) {
+      const recordStart = this.#starts[at]!;
+      const recordEnd = this.#ends[at]!;
+      out.varint((this.#mains[at]! - startMain) * 2 + (this.#areDeletes[at]! ? 1 : 0));
+      out.varint(this.#subs[at]!);
+      out.varint(recordEnd - recordStart);
+      out.raw(this.#bufs[at]!, recordStart, recordEnd);
+    }
+    const pack = out.buf.subarray(start, out.len);
+    this.#tx.put('key', out.buf.subarray(keyStart, start), pack);
+    this.#notePack(startMain, startSub, pack);
+  }
+
+  #outWith(room: number): ByteWriter {
+    if (this.#out.len + room > BUFFER_BYTES) this.#out = new ByteWriter(BUFFER_BYTES);
+    return this.#out;
+  }
+}

@@ -1,0 +1,13 @@
+/** The reason why a file could not be had, in the words of Go's programs. */
+export function fileProblem(error: unknown): string {
+  const { code, message } = error as NodeJS.ErrnoException;
+  const known: Readonly<Record<string, string>> = {
+    ENOENT: 'no such file or directory',
+    EACCES: 'permission denied',
+    EISDIR: 'is a directory',
+    ENOTDIR: 'not a directory',
+    EEXIST: 'file exists',
+    ENOSPC: 'no space left on device',
+  };
+  return known[code ?? ''] ?? message;
+}

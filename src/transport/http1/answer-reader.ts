@@ -1,0 +1,136 @@
+/** Reads the answer to one request by HTTP/1.1 (RFC 9112) on a connection that carries no other. */
+import { concatBytes, decodeLatin1, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
+import { ChunkedBody } from './chunked-body.js';
+
+/** Of a status line and its headers. */
+const HEAD_BYTES_MAX = 16_384;
+
+const CR = 13;
+const LF = 10;
+
+const STATUS_LINE = /^HTTP\/1\.[01] ([1-9]\d\d)(?: |$)/;
+const HEADER_NAME = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/;
+
+export interface AnswerHandlers {
+  /** Names of headers in lower case. */
+  onHead(status: number, header: (name: string) => string | undefined): void;
+  /** Views of the bytes that were read. */
+  onData(bytes: Uint8Array): void;
+}
+
+/** Where the empty line behind the headers ends; -1 if it has not come. */
+function endOfHead(bytes: Uint8Array, from: number): number {
+  for (let at = bytes.indexOf(LF, from); at >= 0; at = bytes.indexOf(LF, at + 1)) {
+    if (at >= 3 && bytes[at - 1] === CR && bytes[at - 2] === LF && bytes[at - 3] === CR) return at + 1;
+  }
+  return -1;
+}
+
+/** Of a line, so much that it can be known. */
+function quoted(line: string): string {
+  return JSON.stringify(line.slice(0, 300));
+}
+
+function linesOf(head: Uint8Array): readonly string[] {
+  const lines = decodeLatin1(head).split('\r\n');
+  if (lines.some((line) => /[\r\n\0]/.test(line)))
+    throw new MalformedError('a line that does not end by CR and LF');
+  return lines;
+}
+
+function headersOf(lines: readonly string[]): ReadonlyMap<string, string> {
+  const headers = new Map<string, string>();
+  for (const line of lines) {
+    const colon = line.indexOf(':');
+    const key = line.slice(0, Math.max(0, colon)).toLowerCase();
+    const value = line.slice(colon + 1).trim();
+    if (!HEADER_NAME.test(key)) throw new MalformedError('a line that is no header');
+    const before = headers.get(key);
+    headers.set(key, before === undefined ? value : `${before},${value}`);
+  }
+  return headers;
+}
+
+export class AnswerReader {
+  readonly #handlers: AnswerHandlers;
+  /** The head so far. */
+  #head: Uint8Array = EMPTY_BYTES;
+  #isBody = false;
+  #chunks: ChunkedBody | undefined;
+  /** Bytes of a body without chunks that are still to come: of one without a length, those up to the connection's end. */
+  #left = Number.POSITIVE_INFINITY;
+
+  constructor(handlers: AnswerHandlers) {
+    this.#handlers = handlers;
+  }
+
+  /** The answer has come as a whole. One without a length and without chunks never has: its connection's end is its own. */
+  get isOver(): boolean {
+    return this.#isBody && (this.#chunks?.isOver ?? this.#left === 0);
+  }
+
+  /** The connection's end is the answer's. */
+  get endsWithConnection(): boolean {
+    return this.#isBody && this.#chunks === undefined && this.#left === Number.POSITIVE_INFINITY;
+  }
+
+  /** Reads what comes next; what follows the answer is dropped. Throws MalformedError. */
+  push(bytes: Uint8Array): void {
+    const start = this.#isBody ? 0 : this.#readHeads(bytes);
+    if (start === undefined) return;
+    if (this.#chunks !== undefined) {
+      this.#chunks.read(bytes, start, (from, to) => this.#give(bytes, from, to));
+    } else if (this.#left > 0 && start < bytes.length) {
+      const end = Math.min(bytes.length, start + this.#left);
+      this.#left -= end - start;
+      this.#give(bytes, start, end);
+    }
+  }
+
+  #give(bytes: Uint8Array, from: number, to: number): void {
+    this.#handlers.onData(new Uint8Array(bytes.buffer, bytes.byteOffset + from, to - from));
+  }
+
+  /** Where the body begins in `bytes`; undefined if its head is not there yet. */
+  #readHeads(bytes: Uint8Array): number | undefined {
+    for (let start = 0; ; ) {
+      const before = this.#head.length;
+      const head = concatBytes([this.#head, bytes.subarray(start, start + HEAD_BYTES_MAX)]);
+      const end = endOfHead(head, Math.max(0, before - 3));
+      if (end < 0) {
+        if (head.length >= HEAD_BYTES_MAX) throw new MalformedError('a head that is too long');
+        this.#head = head;
+        return undefined;
+      }
+      this.#head = EMPTY_BYTES;
+      start += end - before;
+      // Heads of the hundreds announce others.
+      if (this.#begin(linesOf(head.subarray(0, end - 4)))) return start;
+    }
+  }
+
+  #begin([first = '', ...lines]: readonly string[]): boolean {
+    const status = Number(STATUS_LINE.exec(first)?.[1] ?? 0);
+    if (status === 0) throw new MalformedError(`no answer by HTTP/1.1, but ${quoted(first)}`);
+    const headers = headersOf(lines);
+    if (status === 101) throw new MalformedError('another protocol, which nobody asked for');
+    if (status < 200) return false;
+    this.#isBody = true;
+    this.#measure(status, headers.get('transfer-encoding'), headers.get('content-length'));
+    this.#handlers.onHead(status, (name) => headers.get(name));
+    return true;
+  }
+
+  #measure(status: number, coding: string | undefined, length: string | undefined): void {
+    if (status === 204 || status === 304) {
+      this.#left = 0;
+    } else if (coding !== undefined) {
+      if (coding.toLowerCase() !== 'chunked' || length !== undefined)
+        throw new MalformedError('a body that is coded in another way than by chunks');
+      this.#chunks = new ChunkedBody();
+    } else if (length !== undefined) {
+      if (!/^\d{1,15}$/.test(length)) throw new MalformedError('a length that is no number');
+      this.#left = Number(length);
+    }
+  }
+}

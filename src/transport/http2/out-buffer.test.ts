@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ManualClock } from '../../../tests/support/manual-clock.js';
+import type { ByteStream } from '../../platform/index.js';
+import { FlushQueue } from './flush-queue.js';
+import { TURN_BYTES_MAX } from './limits.js';
+import { OutBuffer } from './out-buffer.js';
+import { QueueContent } from './send-queue.js';
+import { Sender } from './sender.js';
+import { Http2Stream } from './stream.js';
+
+class OpenStream extends Http2Stream {
+  writeEnd(): void {}
+  drained(): void {}
+}
+
+test('a long answer takes several turns also where the peer takes everything at once', () => {
+  const clock = new ManualClock();
+  let written = 0;
+  const write = (bytes: Uint8Array): void => void (written += bytes.length);
+  const peer = { bufferedBytes: 0, write, writeAll: (pieces: Uint8Array[]) => pieces.forEach(write) };
+  const out = new OutBuffer(peer as unknown as ByteStream, new FlushQueue(clock), () => sender.pump());
+  const sender: Sender = new Sender(out);
+  sender.window = 2 ** 30;
+  const bytes = new Uint8Array(10 * TURN_BYTES_MAX);
+  sender.pieces(new OpenStream(1, 2 ** 30, 0), [{ bytes, block: undefined }], QueueContent.LONG_ANSWER);
+  assert.ok(written < 2 * TURN_BYTES_MAX, `${written} bytes in the first turn`);
+  while (clock.runDeferred());
+  assert.ok(written > bytes.length, `${written} bytes in all`);
+});

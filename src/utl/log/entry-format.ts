@@ -1,0 +1,58 @@
+/**
+ * The words of a stopped member's log: Quoin's own, those of a cluster that speaks as etcd's do, or first the ones and then
+ * the others.
+ */
+import { EtcdEntries } from '../../etcd-log/index.js';
+import type { Entry } from '../../raft/index.js';
+import type { EntryFormat } from '../../server/index.js';
+import { QuoinEntries } from '../../server/log/quoin-entries.js';
+import { type Changeable, ChangingEntries } from '../../server/protocol-change/changing-entries.js';
+import { isProtocolChange } from '../../server/protocol-change/proposal-words.js';
+import { LogProtocol } from '../../state-machine/index.js';
+import type { WalMetadata } from '../../storage/index.js';
+import type { Records } from '../../storage/wal/record.js';
+
+/** Of a member with the usual election time-out. */
+const LEASE_TTL_MIN = 2;
+/** From 3.6 on a cluster may have more learners than one. */
+const MINOR_OF_LEARNERS = 6;
+
+/** `minor`: of the version that the cluster speaks at the entry at hand. `protocol` says where the words change. */
+export function entryFormatOf(
+  { memberId, protocol: name }: WalMetadata,
+  minor: () => number,
+  protocol: Changeable,
+): EntryFormat {
+  const learnersMax = (proposed = Number.MAX_SAFE_INTEGER): number =>
+    minor() < MINOR_OF_LEARNERS ? 1 : proposed;
+  const etcd = new EtcdEntries({ memberId, leaseTtlMin: LEASE_TTL_MIN, learnersMax });
+  // Of a log that has changed, the newest segment says etcd's, and older ones may be there still.
+  const isEtcds = name === 'etcd' && protocol.changedAt === 0;
+  return isEtcds ? etcd : new ChangingEntries(protocol, new QuoinEntries(), etcd);
+}
+
+/** Finds the format of entries as their log is read from the beginning. */
+export class LogFormat {
+  readonly #protocol = new LogProtocol(false);
+  #format: EntryFormat = new QuoinEntries();
+
+  /** The format of all that was read. */
+  get present(): EntryFormat {
+    return this.#format;
+  }
+
+  note({ header, entries }: Pick<Records, 'header' | 'entries'>): void {
+    if (header !== undefined)
+      this.#format = entryFormatOf(header.metadata, () => MINOR_OF_LEARNERS, this.#protocol);
+    // Entries of a later leader may replace the one that said so.
+    const first = entries[0]?.index ?? Number.POSITIVE_INFINITY;
+    if (first <= this.#protocol.changedAt) this.#protocol.changedAt = 0;
+    if (!this.#protocol.isEtcds) this.#noteChange(entries);
+  }
+
+  #noteChange(entries: readonly Entry[]): void {
+    if (this.#format instanceof EtcdEntries) return;
+    const change = entries.find(isProtocolChange);
+    if (change !== undefined) this.#protocol.apply(change.index);
+  }
+}

@@ -1,0 +1,100 @@
+/** Troubles that take members as processes: their command lines, signals, limits and files. */
+import assert from 'node:assert/strict';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { startServer } from '../../../src/exports/server.js';
+import {
+  ClusterProcess,
+  freePort,
+  MemberProcess,
+  REPOSITORY_ROOT,
+  runCommand,
+  skipWithoutServer,
+  tempDir,
+} from '../../harness/index.js';
+import { run, untilFound } from './diagnosis.js';
+
+const skip = skipWithoutServer('quoin');
+
+/** Gives a member the data of a backup of its own, in which one key has this value. */
+async function restore(member: MemberProcess, value: string): Promise<void> {
+  await using server = await startServer({ memory: true });
+  const file = join(tempDir('backup'), 'backup.db');
+  await run('put', 'key', value, `--endpoints=${server.endpoints}`);
+  await run('snapshot', 'save', file, `--endpoints=${server.endpoints}`);
+  const flags = member
+    .flags()
+    .filter((flag) => /^--(name|data-dir|initial-cluster|initial-advertise-peer-urls)=/.test(flag));
+  const { code, stderr } = await runCommand(
+    join(REPOSITORY_ROOT, 'bin/quoinutl'),
+    ['snapshot', 'restore', file, ...flags],
+    { timeoutMs: 60_000 },
+  );
+  assert.equal(code, 0, stderr);
+}
+
+describe('a cluster with one odd member', { skip }, () => {
+  let cluster: ClusterProcess;
+  let odd: MemberProcess;
+  const find = (code: string, ...flags: string[]) =>
+    untilFound([cluster.members[0]!.endpoint], code, ...flags);
+  before(async () => {
+    cluster = await ClusterProcess.prepare('quoin');
+    odd = cluster.members[2]!;
+    odd.addFlags('--max-txn-ops=64');
+    for (const member of cluster.members) await restore(member, member === odd ? 'other' : 'same');
+    await cluster.start();
+  });
+  after(() => cluster.stop());
+
+  test('restored from another backup', async () => assert.deepEqual(await find('hashes-differ'), [odd.name]));
+
+  test('started with another limit', async () => assert.equal((await find('settings-differ')).length, 3));
+
+  test('whose leadership goes round', async () => {
+    for (let i = 0; i < 5; i++) {
+      const { memberId } = (await cluster.status((await cluster.followers())[0]!, 30_000))!;
+      await run('move-leader', memberId.toString(16), `--endpoints=${cluster.endpoints}`);
+    }
+    await find('leader-changes');
+  });
+
+  test('that hangs', async (t) => {
+    odd.pause();
+    t.after(() => odd.resume());
+    assert.deepEqual(await find('member-silent', '--command-timeout=2s'), [odd.name]);
+  });
+
+  test('that dies again and again', async () => {
+    for (let i = 0; i < 6; i++) {
+      await odd.kill9();
+      await odd.start();
+    }
+    assert.deepEqual(await find('member-flaps'), [odd.name]);
+  });
+
+  test('that alone serves by TLS', async () => {
+    const url = `https://127.0.0.1:${await freePort()}`;
+    await odd.kill9();
+    odd.addFlags(
+      '--auto-tls',
+      `--listen-client-urls=${odd.clientUrl},${url}`,
+      `--advertise-client-urls=${url}`,
+    );
+    await odd.start();
+    await find('schemes-differ', '--command-timeout=1s');
+  });
+});
+
+test('clients that use up the descriptors', { skip: skip || process.platform !== 'linux' }, async (t) => {
+  const launcher = ['sh', '-c', 'ulimit -n 1000 && exec "$0" "$@"'];
+  const member = await MemberProcess.launch('quoin', { launcher });
+  t.after(() => member.kill9());
+  for (let i = 0; i < 790; i++) {
+    const socket = connect(member.clientPort, '127.0.0.1').on('error', () => {});
+    t.after(() => socket.destroy());
+    await new Promise((resolve) => socket.once('connect', resolve));
+  }
+  await untilFound([member.endpoint], 'descriptors-nearly-used');
+});

@@ -1,0 +1,76 @@
+/** Breaches that only members who speak as etcd's do can commit: between them, in their log, and in their states. */
+import type { ClusterMutant } from './cluster-mutants.js';
+
+export const ETCD_MUTANTS: readonly ClusterMutant[] = [
+  {
+    name: 'a stream that replaces another loses the last messages without a word',
+    patches: [
+      {
+        file: 'peer/etcd/etcd-link',
+        find: 'if (replaced !== undefined)',
+        replace: 'if (false)',
+      },
+    ],
+  },
+  {
+    name: 'a member that was removed is answered',
+    patches: [
+      {
+        file: 'peer/etcd/admission',
+        find: `if (members.isRemoved(from))
+        return refusal(env, 403,`,
+        replace: `if (false)
+        return refusal(env, 403,`,
+      },
+      {
+        file: 'peer/etcd/etcd-links',
+        find: 'if (!this.#book.isRemoved(message.from))',
+        replace: 'if (true)',
+      },
+    ],
+  },
+  {
+    name: 'a proposal is delivered twice',
+    patches: [
+      {
+        file: 'peer/etcd/etcd-links',
+        find: 'this.#receiver?.receive(message);',
+        replace: `{
+            this.#receiver?.receive(message);
+            if (message.kind === 'propose') this.#receiver?.receive(message);
+        }`,
+      },
+    ],
+  },
+  {
+    name: 'an answer to a heartbeat loses the round of reads that it is for',
+    patches: [
+      {
+        file: 'peer/etcd/read-message',
+        find: 'echo <= MAX_SAFE ? Number(echo) : 0, echo };',
+        replace: '0, echo };',
+      },
+    ],
+  },
+  {
+    name: 'a state that was cut is taken for a whole one',
+    patches: [
+      {
+        file: 'etcd-snapshot/database-sink',
+        find: 'this.#staging.put(table, key, value);',
+        replace: "if (table !== 'key' || this.count < 20) this.#staging.put(table, key, value);",
+      },
+    ],
+  },
+  {
+    name: "another member's request is taken for one's own",
+    patches: [
+      {
+        file: 'etcd-log/request-id',
+        find: 'return found === owner ?',
+        replace: 'return found >= 0 ?',
+      },
+      { file: 'server/member', find: 'new Proposals(random(), ', replace: 'new Proposals(random() % 1, ' },
+    ],
+  },
+];
