@@ -1,0 +1,86 @@
+/**
+ * A million keys in real etcd and in Quoin: puts and gets of random ones, and ranges of ten thousand.
+ *
+ * usage: npm run bench:keys -- [--keys 1000000] [--value-bytes 100] [--rounds 5] [--etcd PATH] [--quoin PATH] [--only WORD] [--json FILE]
+ *
+ * All clients are in this process and use the same processors as the servers.
+ */
+import { parseArgs } from 'node:util';
+import { call, encodeRange, PUT, RANGE } from '../src/bench/index.js';
+import { encodeUtf8, Prng } from '../src/stdx/index.js';
+import { closedLoop, fillWith } from './closed-calls.js';
+import { type Load, measure, report, withPair } from './paired-loads.js';
+import { readRange } from './range-reader.js';
+
+const { values: flags } = parseArgs({
+  options: {
+    keys: { type: 'string', default: '1000000' },
+    'value-bytes': { type: 'string', default: '100' },
+    rounds: { type: 'string', default: '5' },
+    etcd: { type: 'string' },
+    quoin: { type: 'string' },
+    only: { type: 'string', default: '' },
+    json: { type: 'string' },
+  },
+});
+
+const KEYS = Number(flags.keys);
+const VALUE = new Uint8Array(Number(flags['value-bytes'])).fill(0x76);
+const CLIENTS = 256;
+const CALLS = 60_000;
+const RANGE_KEYS = 10_000;
+
+const prng = new Prng(1);
+const FIRST_KEY = encodeUtf8('/registry/keys/00000000');
+
+function keyOf(i: number): Uint8Array {
+  const key = FIRST_KEY.slice();
+  for (let at = key.length - 1, rest = i; rest > 0; at--, rest = Math.floor(rest / 10)) key[at]! += rest % 10;
+  return key;
+}
+
+const anyKey = (): Uint8Array => keyOf(prng.below(KEYS));
+
+const LOADS: readonly Load[] = [
+  {
+    name: 'put of a random key',
+    run: (contender) =>
+      closedLoop(contender, CLIENTS, CALLS, (connection) =>
+        call(connection, PUT, { key: anyKey(), value: VALUE }),
+      ),
+  },
+  {
+    name: 'get of a random key',
+    run: (contender) =>
+      closedLoop(contender, CLIENTS, CALLS, (connection) => call(connection, RANGE, { key: anyKey() })),
+  },
+  {
+    name: `range of ${RANGE_KEYS} keys`,
+    run: (contender) =>
+      closedLoop(contender, 4, 200, (connection) => {
+        const key = keyOf(prng.below(KEYS - RANGE_KEYS));
+        const rangeEnd = encodeUtf8('/registry/keys0');
+        const request = encodeRange({
+          key,
+          rangeEnd,
+          limit: RANGE_KEYS,
+          serializable: false,
+          keysOnly: false,
+          countOnly: false,
+        });
+        return readRange(connection, request);
+      }),
+  },
+];
+
+try {
+  const { etcd, quoin, json } = flags;
+  await withPair({ etcd, quoin, members: 1 }, async (pair) => {
+    for (const contender of pair) await fillWith(contender, KEYS, (i) => ({ key: keyOf(i), value: VALUE }));
+    const loads = LOADS.filter(({ name }) => name.includes(flags.only));
+    report(await measure(pair, loads, Number(flags.rounds)), json);
+  });
+} catch (error) {
+  console.error(`bench:keys: ${error instanceof Error ? error.message : String(error)}`);
+  process.exitCode = 1;
+}

@@ -1,0 +1,73 @@
+/**
+ * The pulse of a server, taken in a thread of its own: a get of one key every two milliseconds, serializable, so that nothing
+ * but the server's event loop can hold it up.
+ */
+import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
+import { encodeRange, parseEndpoint, RANGE_PATH } from '../src/bench/index.js';
+import { connectForLoad } from '../src/cmd/bench-connect.js';
+import { encodeUtf8 } from '../src/stdx/index.js';
+
+const PERIOD_MS = 2;
+
+export class Pulse {
+  readonly #worker: Worker;
+  #taken: ((ms: number) => void) | undefined;
+
+  private constructor(worker: Worker) {
+    this.#worker = worker;
+    worker.on('message', (ms: number) => this.#taken?.(ms));
+  }
+
+  /** Begins to take it. */
+  static async of(endpoint: string): Promise<Pulse> {
+    const worker = new Worker(new URL(import.meta.url), { workerData: endpoint });
+    const pulse = new Pulse(worker);
+    await pulse.takeLongestMs();
+    return pulse;
+  }
+
+  /** The longest wait since the last call; one that is not over yet is waited for. */
+  takeLongestMs(): Promise<number> {
+    return new Promise((resolve) => {
+      this.#taken = resolve;
+      this.#worker.postMessage('take');
+    });
+  }
+
+  async stop(): Promise<void> {
+    await this.#worker.terminate();
+  }
+}
+
+async function beat(endpoint: string): Promise<void> {
+  const connection = await connectForLoad(parseEndpoint(endpoint)!);
+  const request = encodeRange({
+    key: encodeUtf8('pulse'),
+    rangeEnd: new Uint8Array(0),
+    limit: 0,
+    serializable: true,
+    keysOnly: false,
+    countOnly: false,
+  });
+  let longestMs = 0;
+  let isAsked = false;
+  const next = (): void => {
+    const sentMs = performance.now();
+    connection.unary(RANGE_PATH, request, undefined, (status, text) => {
+      if (status !== 0) throw new Error(`a get failed: ${status} ${text}`);
+      longestMs = Math.max(longestMs, performance.now() - sentMs);
+      if (isAsked) {
+        isAsked = false;
+        parentPort!.postMessage(longestMs);
+        longestMs = 0;
+      }
+      setTimeout(next, PERIOD_MS);
+    });
+  };
+  parentPort!.on('message', () => {
+    isAsked = true;
+  });
+  next();
+}
+
+if (!isMainThread) await beat(workerData as string);
