@@ -14,15 +14,23 @@ function isExternal(id, importer) {
   return EXTERNAL.includes(id) && !/[\\/]prom-client[\\/]/.test(importer ?? '');
 }
 
-const PROGRAMS = {
-  quoin: 'cmd/quoin',
-  quoinutl: 'cmd/quoinutl',
-  'quoin-bench': 'cmd/quoin-bench',
-  // bin/quoin needs it before the program is there.
-  debugger: 'node/debugger',
+const PROGRAMS = { quoinutl: 'cmd/quoinutl', 'quoin-bench': 'cmd/quoin-bench' };
+/** bin/quoin needs `debugger` before the program is there. */
+const MEMBER = { quoin: 'cmd/quoin', debugger: 'node/debugger' };
+/** CommonJS, since an ES module's import of one of Node.js's loads all that it could export. Lines stay, for the log's `caller`. */
+const MEMBER_OUTPUT = {
+  format: 'cjs',
+  entryFileNames: '[name].cjs',
+  chunkFileNames: 'member/[name].cjs',
+  dynamicImportInCjs: false,
+  comments: false,
+  codeSplitting: {
+    groups: [
+      { name: 'version', test: /[\\/]print-version\.js$/ },
+      { name: 'member', test: /[\\/]run-member\.js$/ },
+    ],
+  },
 };
-/** Started by `quoin`, and bundled apart from it: a piece that both share would be one more file for a member to load. */
-const PROXIES = { 'quoin-proxy': 'cmd/quoin-proxy' };
 /** People wait for it to start, again and again. */
 const TOOL = { quoinctl: 'cmd/quoinctl', 'compiled-file': 'node/compiled-file' };
 /** A short command is one file, without blanks, which is compiled here; names stay, for traces. */
@@ -63,22 +71,25 @@ export async function bundlePrograms(root) {
   await replaceFolder(root, async (fresh) => {
     const input = { ...inputsOf(root, PROGRAMS, 'js'), ...inputsOf(root, FACES, 'js') };
     await build(root, fresh, input, { format: 'esm', chunkFileNames: 'shared/[name]-[hash].js' });
-    await bundleProxies(root, fresh);
+    await bundleMember(root, fresh);
     await bundleTool(root, fresh);
   });
 }
 
-function bundleProxies(root, folder) {
-  const output = { format: 'esm', chunkFileNames: 'shared/proxy-[name]-[hash].js' };
-  return build(root, folder, inputsOf(root, PROXIES, 'js'), output);
+async function bundleMember(root, folder) {
+  await build(root, folder, inputsOf(root, MEMBER, 'js'), MEMBER_OUTPUT);
+  await compile(root, join(folder, 'member/member.cjs'));
+}
+
+async function compile(root, file) {
+  const { compileFile } = await import(join(root, 'dist/src/node/compiled-file.js'));
+  await compileFile(file);
 }
 
 /** Modules of which nothing is used are left out, whatever they do when they are loaded: here that is to fill tables. */
 async function bundleTool(root, folder) {
   await build(root, folder, inputsOf(root, TOOL, 'js'), TOOL_OUTPUT, [], { moduleSideEffects: false });
-  const start = join(folder, 'shared', `${TOOL_START}.cjs`);
-  const { compileFile } = await import(join(root, 'dist/src/node/compiled-file.js'));
-  await compileFile(start);
+  await compile(root, join(folder, 'shared', `${TOOL_START}.cjs`));
 }
 
 /** All that is published: besides, the library for CommonJS, its types, and what the licences of others ask for. */
@@ -87,7 +98,7 @@ export async function bundlePackage(root) {
     const faces = inputsOf(root, FACES, 'js');
     const esm = { format: 'esm', chunkFileNames: 'shared/[name]-[hash].js' };
     const modules = await build(root, fresh, { ...inputsOf(root, PROGRAMS, 'js'), ...faces }, esm);
-    await bundleProxies(root, fresh);
+    await bundleMember(root, fresh);
     await bundleTool(root, fresh);
     const chunkFileNames = 'shared/[name]-[hash].cjs';
     await build(root, fresh, faces, { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames });
