@@ -12,10 +12,12 @@ export const YOUNG_HALF_BYTES = 4 * 1024 * 1024;
 const GROW = '--semi-space-growth-factor=2';
 const STAY = '--semi-space-growth-factor=1';
 
-/** The size of one of the two halves. */
+/** The size of one of the two halves. The size of the whole would mislead: V8 gives the empty half back at times. */
 export function youngHalfBytes(): number {
   const space = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space');
-  return (space?.space_size ?? 0) / 2;
+  const usable = (space?.space_used_size ?? 0) + (space?.space_available_size ?? 0);
+  // Pages have headers.
+  return 2 ** Math.round(Math.log2(usable));
 }
 
 /**
