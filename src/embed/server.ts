@@ -19,7 +19,7 @@ import {
   WatchTimes,
   watchService,
 } from '../api/index.js';
-import { newSha256 } from '../node/checksum.js';
+import { newSha256 } from '../node/background-sha256.js';
 import { systemClock } from '../node/clock.js';
 import { gunzip } from '../node/gunzip.js';
 import { createHttpServer } from '../node/http-server.js';

@@ -25,7 +25,7 @@ import {
 } from '../mvcc/index.js';
 import type { DiskErrorCode } from '../platform/index.js';
 import { DiskError } from '../platform/index.js';
-import { assert, copyOf } from '../stdx/index.js';
+import { assert, copyOf, EMPTY_BYTES } from '../stdx/index.js';
 import { LastKeys } from './last-keys.js';
 import { CorruptBackendError, checkLmdbFile } from './lmdb-check.js';
 import { prepareLmdbFiles } from './lmdb-files.js';
@@ -61,12 +61,17 @@ interface EnvironmentStats extends TreeStats {
   readonly lastPageNumber: number;
 }
 
-/** Values as they are. The library reads into a shared buffer whose `length` lies, so the size comes separately. */
-const ENCODER = {
-  encode: (value: Uint8Array): Uint8Array => value,
-  decode: (shared: Uint8Array, size: number): Uint8Array =>
-    new Uint8Array(shared.buffer, shared.byteOffset, size),
-};
+/** To ask an array for its buffer is a call into V8's runtime, and it is nearly always the same array. */
+let lastRead = { shared: EMPTY_BYTES, buffer: EMPTY_BYTES.buffer, offset: 0 };
+
+/** The library reads into a shared array whose `length` lies, so the size comes separately. */
+function viewOfRead(shared: Uint8Array, size: number): Uint8Array {
+  if (shared !== lastRead.shared) lastRead = { shared, buffer: shared.buffer, offset: shared.byteOffset };
+  return new Uint8Array(lastRead.buffer, lastRead.offset, size);
+}
+
+/** Values as they are. */
+const ENCODER = { encode: (value: Uint8Array): Uint8Array => value, decode: viewOfRead };
 const STORE_OPTIONS = {
   encoding: 'custom',
   encoder: ENCODER,
@@ -449,8 +454,7 @@ function getFrom(
   } catch (error) {
     throw toBackendError(error, path);
   }
-  // The library's buffer has a falsified length; what it read is `lastSize` bytes long.
-  return bytes === undefined ? undefined : new Uint8Array(bytes.buffer, bytes.byteOffset, store.lastSize);
+  return bytes === undefined ? undefined : viewOfRead(bytes, store.lastSize);
 }
 
 function scanFrom(

@@ -115,7 +115,8 @@ export class Sender {
     this.#countMore(queue, -queue.bytes);
     queue.content = content;
     this.#countMore(queue, queue.bytes);
-    queue.push(prefix, 0, MESSAGE_PREFIX_BYTES);
+    // A chunk that is copied into would be cut off behind these few bytes.
+    queue.give(prefix.slice(0, MESSAGE_PREFIX_BYTES));
     for (const piece of pieces) queue.give(piece.bytes, piece.block);
     this.#countMore(queue, MESSAGE_PREFIX_BYTES + bytes);
     this.streamOpened(stream);

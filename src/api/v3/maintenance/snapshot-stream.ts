@@ -10,15 +10,19 @@ import { BLOCK_BYTES, ByteWriter, copyBytes, copyOf, type Piece, takeBlock } fro
 import { Status, type StreamCall } from '../../../transport/index.js';
 import {
   SNAPSHOT_BLOB_BYTES,
+  SNAPSHOT_HASH_POLL_MS,
   SNAPSHOT_MEASURE_RECORDS,
   SNAPSHOT_SLICE_BYTES,
   SNAPSHOT_SLICE_RECORDS,
   SNAPSHOT_STALL_MS,
+  SNAPSHOT_UNHASHED_BYTES_MAX,
 } from '../limits.js';
 
 /** A running SHA-256. */
 export interface Digest {
   update(bytes: Uint8Array): void;
+  /** What another thread has still to hash, if one does. The digest is taken when this is 0. */
+  readonly backlogBytes?: number;
   digest(): Uint8Array;
 }
 
@@ -37,7 +41,9 @@ export class SnapshotStream {
   readonly #call: StreamCall;
   readonly #view: BackendSnapshot;
   readonly #clock: Clock;
-  readonly #digest: Digest;
+  readonly #newDigest: (fileBytes: number) => Digest;
+  /** There once the file is measured. */
+  #digest: Digest | undefined;
   readonly #listener: SnapshotStreamListener;
   readonly #writer: SnapshotFileWriter;
   /** Pages are gathered in blocks, from which they go to the system without another copy. */
@@ -45,7 +51,6 @@ export class SnapshotStream {
   #blockFill = 0;
   readonly #unsent: Piece[] = [];
   readonly #envelope = new ByteWriter(32);
-  #isMeasured = false;
   #isWritten = false;
   #sentBytes = 0;
   #isCongested = false;
@@ -57,13 +62,13 @@ export class SnapshotStream {
     call: StreamCall,
     view: BackendSnapshot,
     clock: Clock,
-    digest: Digest,
+    newDigest: (fileBytes: number) => Digest,
     listener: SnapshotStreamListener,
   ) {
     this.#call = call;
     this.#view = view;
     this.#clock = clock;
-    this.#digest = digest;
+    this.#newDigest = newDigest;
     this.#listener = listener;
     this.#writer = new SnapshotFileWriter(view);
     call.onCancel = () => this.end();
@@ -91,11 +96,9 @@ export class SnapshotStream {
 
   #work(): void {
     if (this.#ended || this.#isCongested) return;
-    if (!this.#isMeasured) {
-      this.#isMeasured = this.#writer.measure(SNAPSHOT_MEASURE_RECORDS);
-      if (this.#isMeasured) this.#listener.onMeasured(this.#writer.fileBytes);
-      return this.#schedule();
-    }
+    const digest = this.#digest;
+    if (digest === undefined) return this.#measure();
+    if ((digest.backlogBytes ?? 0) > SNAPSHOT_UNHASHED_BYTES_MAX) return this.#awaitDigest();
     if (!this.#isWritten && this.#unsent.length === 0) {
       this.#isWritten = this.#writer.write(SNAPSHOT_SLICE_RECORDS, SNAPSHOT_SLICE_BYTES, this.#take);
       if (this.#isWritten) this.#closeBlock();
@@ -110,9 +113,23 @@ export class SnapshotStream {
       else this.#schedule();
       return;
     }
-    this.#send({ bytes: this.#digest.digest(), block: undefined });
+    if ((digest.backlogBytes ?? 0) > 0) return this.#awaitDigest();
+    this.#send({ bytes: digest.digest(), block: undefined });
     this.#call.finish(Status.OK, '');
     this.end(true);
+  }
+
+  #measure(): void {
+    if (this.#writer.measure(SNAPSHOT_MEASURE_RECORDS)) {
+      this.#digest = this.#newDigest(this.#writer.fileBytes);
+      this.#listener.onMeasured(this.#writer.fileBytes);
+    }
+    this.#schedule();
+  }
+
+  #awaitDigest(): void {
+    if (this.#isCongested) this.#armStall();
+    else this.#clock.setTimer(SNAPSHOT_HASH_POLL_MS, () => this.#work());
   }
 
   readonly #take = (pages: Uint8Array): void => {
@@ -132,7 +149,7 @@ export class SnapshotStream {
   /** Cuts the block into blobs, with the last of which it goes back to its pool. */
   #closeBlock(): void {
     const pages = this.#block.subarray(0, this.#blockFill);
-    this.#digest.update(pages);
+    this.#digest!.update(pages);
     for (let at = 0; at < pages.length; at += SNAPSHOT_BLOB_BYTES) {
       const end = at + SNAPSHOT_BLOB_BYTES;
       this.#unsent.push({

@@ -13,7 +13,7 @@ import { SnapshotResponse } from '../../../wire/index.js';
 import type { ApiContext } from '../context.js';
 import { SNAPSHOT_BLOB_BYTES, SNAPSHOT_STALL_MS, SNAPSHOT_STREAMS_MAX } from '../limits.js';
 import { snapshotService } from './snapshot.js';
-import { SnapshotStream } from './snapshot-stream.js';
+import { type Digest, SnapshotStream } from './snapshot-stream.js';
 
 const newSha256 = () => createHash('sha256');
 
@@ -46,7 +46,7 @@ class SlowCall extends FakeCall {
   }
 }
 
-async function fixture() {
+async function fixture(newDigest: () => Digest = newSha256) {
   const backend = new MemoryBackend();
   await backend.commit((tx) => {
     for (let i = 0; i < 3000; i++) tx.put('key', encodeUtf8(`k${i}`), new Uint8Array(100).fill(i));
@@ -65,7 +65,7 @@ async function fixture() {
   const clock = new ManualClock();
   const call = new SlowCall();
   let ends = 0;
-  const stream = new SnapshotStream(call, counted, clock, newSha256(), {
+  const stream = new SnapshotStream(call, counted, clock, newDigest, {
     onMeasured: () => {},
     onEnd: () => void ends++,
   });
@@ -201,4 +201,23 @@ test('with auth on, the state is for root alone', async () => {
   pass();
   assert.match(call.status!, /^7 etcdserver: permission denied/);
   assert.equal(call.messages.length, 0);
+});
+
+test('pages wait for a hash that is far behind, and the end for all of it', async () => {
+  const digest = Object.assign(newSha256(), { backlogBytes: Infinity });
+  const { clock, call, ends } = await fixture(() => digest);
+  const goOnWith = (backlogBytes: number): void => {
+    digest.backlogBytes = backlogBytes;
+    const due = [...clock.timers.keys()];
+    clock.timers.clear();
+    for (const fire of due) fire();
+    clock.run();
+  };
+  goOnWith(Infinity);
+  assert.equal(call.messages.length, 0);
+  goOnWith(1);
+  const blobs = call.messages.length;
+  assert.deepEqual([blobs > 0, ends()], [true, 0]);
+  goOnWith(0);
+  assert.deepEqual([call.messages.length, call.status, ends()], [blobs + 1, '0', 1]);
 });

@@ -11,7 +11,7 @@ import { type Digest, SnapshotStream } from './snapshot-stream.js';
 
 export interface SnapshotServiceParts {
   readonly backend: Backend;
-  newSha256(): Digest;
+  readonly newSha256: (fileBytes: number) => Digest;
 }
 
 const sizeFields = (bytes: number): Readonly<Record<string, unknown>> => ({
@@ -34,7 +34,7 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
       return;
     }
     const began = clock.now();
-    new SnapshotStream(call, parts.backend.snapshot(), clock, parts.newSha256(), {
+    new SnapshotStream(call, parts.backend.snapshot(), clock, parts.newSha256, {
       onMeasured: (bytes) =>
         context.log.log('info', 'sending database snapshot to client', sizeFields(bytes)),
       onEnd: (sentBytes, isWhole) => {

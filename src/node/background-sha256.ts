@@ -1,0 +1,91 @@
+/**
+ * A running SHA-256 in a thread of the pool: it is a fifth of a snapshot's work. Node.js hashes only whole messages there, so this
+ * calls the OpenSSL that Node.js exports to addons. A worker thread would need a heap of its own, and ends the process without one.
+ */
+import { createHash, type Hash } from 'node:crypto';
+import { createRequire } from 'node:module';
+import { assert, ByteWriter } from '../stdx/index.js';
+
+/** Less is hashed sooner than the library is loaded. */
+export const BACKGROUND_BYTES_MIN = 16 * 1024 * 1024;
+/** OpenSSL's SHA256_CTX takes 112. */
+const CONTEXT_BYTES = 256;
+const DIGEST_BYTES = 32;
+const BUFFER_BYTES = 256 * 1024;
+
+interface OpenSsl {
+  init(context: Uint8Array): number;
+  update(
+    context: Uint8Array,
+    bytes: Uint8Array,
+    length: number,
+    done: (error: unknown, code: number) => void,
+  ): void;
+  final(digest: Uint8Array, context: Uint8Array): number;
+}
+
+let openSsl: OpenSsl | undefined;
+
+/** Undefined where this Node.js does not export it, or koffi has no binary. */
+function loadOpenSsl(): OpenSsl | undefined {
+  try {
+    const koffi = createRequire(import.meta.url)('koffi') as typeof import('koffi');
+    const program = koffi.load(null);
+    const update = program.func('int SHA256_Update(void *, const void *, size_t)');
+    return {
+      init: program.func('int SHA256_Init(void *)'),
+      update: (...args) => update.async(...args),
+      final: program.func('int SHA256_Final(void *, void *)'),
+    };
+  } catch {
+    return undefined;
+  }
+}
+
+export class BackgroundSha256 {
+  readonly #library: OpenSsl;
+  readonly #context = new Uint8Array(CONTEXT_BYTES);
+  #waiting = new ByteWriter(BUFFER_BYTES);
+  /** The thread's, as the context is, while it is not empty. */
+  #hashing = new ByteWriter(BUFFER_BYTES);
+
+  constructor(library: OpenSsl) {
+    this.#library = library;
+    assert(library.init(this.#context) === 1, 'a hash begins');
+  }
+
+  /** Given, and not hashed yet. */
+  get backlogBytes(): number {
+    return this.#waiting.len + this.#hashing.len;
+  }
+
+  /** Takes a copy. */
+  update(bytes: Uint8Array): void {
+    this.#waiting.raw(bytes, 0, bytes.length);
+    this.#hashWaiting();
+  }
+
+  digest(): Uint8Array {
+    assert(this.backlogBytes === 0, 'all is hashed before the digest is taken');
+    const digest = new Uint8Array(DIGEST_BYTES);
+    assert(this.#library.final(digest, this.#context) === 1, 'a hash ends');
+    return digest;
+  }
+
+  #hashWaiting(): void {
+    if (this.#hashing.len > 0 || this.#waiting.len === 0) return;
+    [this.#hashing, this.#waiting] = [this.#waiting, this.#hashing];
+    this.#library.update(this.#context, this.#hashing.buf, this.#hashing.len, (error, code) => {
+      assert(!error && code === 1, 'bytes are hashed');
+      this.#hashing.reset();
+      this.#hashWaiting();
+    });
+  }
+}
+
+/** A running SHA-256 for so many bytes. */
+export function newSha256(bytes: number): BackgroundSha256 | Hash {
+  if (bytes < BACKGROUND_BYTES_MIN) return createHash('sha256');
+  openSsl ??= loadOpenSsl();
+  return openSsl === undefined ? createHash('sha256') : new BackgroundSha256(openSsl);
+}
