@@ -52,12 +52,12 @@ export const READ_COST_COUNTED = 4096;
 export const RANGE_START_BYTES = 60 * 1024;
 export const RANGE_START_VISITS = 1000;
 
-/** A slice of those that are longer, one slice a turn: some milliseconds where the keys are in no cache. */
-export const RANGE_SLICE_BYTES = 512 * 1024;
-export const RANGE_SLICE_VISITS = 2048;
+/** A slice of those that are longer, one slice a turn: about half a millisecond, since a put takes several turns. */
+export const RANGE_SLICE_BYTES = 192 * 1024;
+export const RANGE_SLICE_VISITS = 512;
 
 /** After so many slices a long read lets others pass: about eight megabytes. */
-export const SLICES_IN_A_ROW = 16;
+export const SLICES_IN_A_ROW = 48;
 
 /** Attempts to read a range that compactions overtake, before it is read in one turn. */
 export const RANGE_SLICED_ATTEMPTS = 3;
