@@ -4,7 +4,7 @@ import type { Clock } from '../platform/index.js';
 import { PacedChunks, type SnapshotPace, type SnapshotSource } from '../server/index.js';
 import { SnapshotFileWriter } from '../snapshot-file/index.js';
 import { ByteWriter } from '../stdx/index.js';
-import { MEASURE_RECORDS, PAGES_BYTES_KEPT, SLICE_BYTES, SLICE_RECORDS } from './limits.js';
+import { MEASURE_BYTES, MEASURE_RECORDS, PAGES_BYTES_KEPT, SLICE_BYTES, SLICE_RECORDS } from './limits.js';
 
 export class DatabaseSource implements SnapshotSource {
   readonly #view: BackendSnapshot;
@@ -38,7 +38,7 @@ export class DatabaseSource implements SnapshotSource {
     do {
       await new Promise<void>((resolve) => this.#clock.defer(resolve));
       this.#assertOpen();
-    } while (!this.#writer.measure(MEASURE_RECORDS));
+    } while (!this.#writer.measure(MEASURE_RECORDS, MEASURE_BYTES));
   }
 
   next(): Promise<Uint8Array | undefined> {

@@ -4,9 +4,13 @@ import { type FileHandle, open } from 'node:fs/promises';
 import type { BoltSource } from '../bolt/index.js';
 import { ReadAhead } from './read-ahead.js';
 
+/** Left to the system, gigabytes would be written at once, and a log on the same disk would wait for seconds. */
+const UNSYNCED_BYTES_MAX = 4 * 1024 * 1024;
+
 export class FileSpool implements BoltSource {
   readonly #handle: FileHandle;
   readonly #bytes: ReadAhead;
+  #syncedBytes = 0;
   sizeBytes = 0;
 
   private constructor(path: string, handle: FileHandle) {
@@ -28,6 +32,9 @@ export class FileSpool implements BoltSource {
       at += bytesWritten;
       this.sizeBytes += bytesWritten;
     }
+    if (this.sizeBytes - this.#syncedBytes < UNSYNCED_BYTES_MAX) return;
+    this.#syncedBytes = this.sizeBytes;
+    await this.#handle.datasync();
   }
 
   read(offset: number, length: number): Uint8Array {

@@ -266,3 +266,14 @@ test('a file with flipped bits and no hash is refused, or gives a store: never a
   }
   assert.ok(refused > 50, `${refused} files were refused`);
 });
+
+test('the first pass, too, ends a slice at its bytes', async () => {
+  const backend = new MemoryBackend();
+  await backend.commit((tx) => {
+    for (let main = 2; main < 22; main++) tx.put('key', compactionMark(main), new Uint8Array(1000));
+  });
+  const writer = new SnapshotFileWriter(backend.snapshot());
+  let slices = 0;
+  while (!writer.measure(1000, 2000)) slices++;
+  assert.equal(slices, 10);
+});

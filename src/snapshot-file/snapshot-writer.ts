@@ -27,9 +27,9 @@ export class SnapshotFileWriter {
     this.#walk = new ViewWalk(view);
   }
 
-  /** The first pass: looks at `recordsMax` records; true when it is through. */
-  measure(recordsMax: number): boolean {
-    if (!this.#walk.step(recordsMax, Infinity, this.#measuring)) return false;
+  /** The first pass: looks at `recordsMax` records, of about `bytesMax` bytes, which may come from the disk; true when it is through. */
+  measure(recordsMax: number, bytesMax = Infinity): boolean {
+    if (!this.#walk.step(recordsMax, bytesMax, this.#measuring)) return false;
     this.#layout.finish();
     this.#walk.restart();
     return true;

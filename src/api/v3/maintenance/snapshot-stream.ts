@@ -120,7 +120,7 @@ export class SnapshotStream {
   }
 
   #measure(): void {
-    if (this.#writer.measure(SNAPSHOT_MEASURE_RECORDS)) {
+    if (this.#writer.measure(SNAPSHOT_MEASURE_RECORDS, SNAPSHOT_SLICE_BYTES)) {
       this.#digest = this.#newDigest(this.#writer.fileBytes);
       this.#listener.onMeasured(this.#writer.fileBytes);
     }
