@@ -70,5 +70,8 @@ export const HASHED_BYTES_MAX = 8 * 1024 ** 3;
  * seconds' worth. An image takes some 10 bytes a record, and each key once.
  */
 export const UNIMAGED_RECORDS_MAX = 500_000;
-export const UNIMAGED_BYTES_MAX = 1024 ** 3;
+export const UNIMAGED_BYTES_MAX = 512 * 1024 ** 2;
 export const UNIMAGED_SHARE_MAX = 1 / 8;
+
+/** Of large values a smaller share is worth an image: once they take several times its bytes. */
+export const UNIMAGED_BYTES_PER_ENTRY_MAX = 128;

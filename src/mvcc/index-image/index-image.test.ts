@@ -169,5 +169,7 @@ test('an image is worthwhile when a start would take seconds longer, and much of
   assert.equal(isWorthwhile(400_000, 400_000, GIGABYTE / 2), false);
   assert.equal(isWorthwhile(600_000, 600_000, GIGABYTE / 8), true);
   assert.equal(isWorthwhile(20_000, 20_000, 2 * GIGABYTE), true);
-  assert.equal(isWorthwhile(600_000, 6_000_000, 8 * GIGABYTE), false);
+  assert.equal(isWorthwhile(600_000, 6_000_000, 4 * GIGABYTE), false);
+  assert.equal(isWorthwhile(200_000, 4_000_000, 16 * GIGABYTE), true);
+  assert.equal(isWorthwhile(4_000_000, 100_000_000, 16 * GIGABYTE), false);
 });

@@ -1,5 +1,10 @@
 import type { Compaction } from '../compaction.js';
-import { UNIMAGED_BYTES_MAX, UNIMAGED_RECORDS_MAX, UNIMAGED_SHARE_MAX } from '../limits.js';
+import {
+  UNIMAGED_BYTES_MAX,
+  UNIMAGED_BYTES_PER_ENTRY_MAX,
+  UNIMAGED_RECORDS_MAX,
+  UNIMAGED_SHARE_MAX,
+} from '../limits.js';
 import type { StoreState } from '../state.js';
 import { ImageWriter } from './image-writer.js';
 
@@ -44,6 +49,7 @@ export class IndexImages {
 
 /** `unimaged` of `all` records, which have `sizeBytes`, would have to be read. */
 export function isWorthwhile(unimaged: number, all: number, sizeBytes: number): boolean {
-  if (unimaged <= all * UNIMAGED_SHARE_MAX) return false;
-  return unimaged > UNIMAGED_RECORDS_MAX || unimaged * (sizeBytes / all) > UNIMAGED_BYTES_MAX;
+  const bytes = unimaged * (sizeBytes / all);
+  if (unimaged <= all * UNIMAGED_SHARE_MAX && bytes <= all * UNIMAGED_BYTES_PER_ENTRY_MAX) return false;
+  return unimaged > UNIMAGED_RECORDS_MAX || bytes > UNIMAGED_BYTES_MAX;
 }
