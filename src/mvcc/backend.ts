@@ -34,7 +34,8 @@ export interface BackendTransaction {
     start: number,
     end: number,
   ): void;
-  delete(table: Table, key: Uint8Array): void;
+  /** The value has at least `valueBytesMin` bytes, which may spare the backend a search. */
+  delete(table: Table, key: Uint8Array, valueBytesMin?: number): void;
 }
 
 export interface Backend extends BackendReader {

@@ -41,6 +41,7 @@ export class Compaction {
   /** Revision keys to delete, in slots of 18 bytes, and the length of each. */
   #deletes = new Uint8Array(0);
   readonly #deleteLengths = new Uint8Array(PENDING_DELETES_MAX);
+  readonly #deleteValueBytes = new Uint32Array(PENDING_DELETES_MAX);
   #deleteCount = 0;
   #isScheduleDirty = false;
   /** The last pass that is through in memory; persisted with the next flush. */
@@ -113,7 +114,7 @@ export class Compaction {
   flush(tx: BackendTransaction): () => void {
     for (let i = 0; i < this.#deleteCount; i++) {
       const at = i * TOMBSTONE_KEY_BYTES;
-      tx.delete('key', this.#deletes.subarray(at, at + this.#deleteLengths[i]!));
+      tx.delete('key', this.#deletes.subarray(at, at + this.#deleteLengths[i]!), this.#deleteValueBytes[i]);
     }
     if (this.#deleteCount > 0) this.#deletes = new Uint8Array(0);
     this.#deleteCount = 0;
@@ -213,6 +214,7 @@ export class Compaction {
     }
     const at = this.#deleteCount * TOMBSTONE_KEY_BYTES;
     const end = putRevisionKey(this.#deletes, at, log.main, log.sub, log.isDelete);
+    this.#deleteValueBytes[this.#deleteCount] = log.isDelete ? 0 : log.kvLength;
     this.#deleteLengths[this.#deleteCount++] = end - at;
   }
 

@@ -87,9 +87,9 @@ class Model {
 
   deleteSome(tx: BackendTransaction, share: number): void {
     const end = this.records.length * this.prng.float();
-    this.records = this.records.filter(({ key }, i) => {
+    this.records = this.records.filter(({ key, value }, i) => {
       if (i >= end || !this.prng.chance(share)) return true;
-      tx.delete('key', key);
+      tx.delete('key', key, i % 2 === 0 ? value.length : 0);
       return false;
     });
   }
@@ -222,4 +222,18 @@ test('a commit that is heard late, as from the file before a defragmentation, br
   inner.commit = commit;
   for (const main of [40, 41]) await backend.commit((tx) => tx.delete('key', keyOf(main, 0)));
   assert.equal(backend.get('key', keyOf(40, 0)), undefined);
+});
+
+test('a record too large for a pack is deleted without a read', async (t) => {
+  const inner = new MemoryBackend();
+  const backend = new PackedBackend(inner, () => true);
+  await backend.commit((tx) => {
+    for (let main = 1; main < 100; main++)
+      tx.put('key', keyOf(main, 0), new Uint8Array(main === 50 ? 2001 : 10));
+  });
+  const get = t.mock.method(inner, 'get');
+  await backend.commit((tx) => tx.delete('key', keyOf(50, 0), 2001));
+  assert.equal(get.mock.callCount(), 0);
+  await backend.commit((tx) => tx.delete('key', keyOf(40, 0), 10));
+  assert.equal(linesOf(backend).length, 97);
 });

@@ -7,6 +7,7 @@ import {
   REVISION_KEY_BYTES,
   subOfRevisionKey,
 } from '../../../mvcc/index.js';
+import { PACK_BYTES_MAX } from './pack.js';
 import { PackEditor } from './pack-editor.js';
 import { PackedReader } from './packed-reader.js';
 import { RecordPacker } from './record-packer.js';
@@ -78,9 +79,11 @@ export class PackedContent {
           packer.put(mainOfRevisionKey(key), subOfRevisionKey(key), isDelete, value, 0, value.length);
         },
         ...(mayPack && { putRevision: (...record) => packer.put(...record) }),
-        delete(table, key) {
+        delete(table, key, valueBytesMin = 0) {
           packer.end(false);
-          if (table !== 'key' || !isRevisionKey(key) || !editor.delete(key)) tx.delete(table, key);
+          // The search for a pack may have to wait for the disk, in the main thread.
+          const mayBePacked = table === 'key' && isRevisionKey(key) && valueBytesMin <= PACK_BYTES_MAX;
+          if (!mayBePacked || !editor.delete(key)) tx.delete(table, key);
         },
       });
       packer.end(isWhole(result));
