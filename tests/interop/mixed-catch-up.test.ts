@@ -1,9 +1,17 @@
 /** A member that has missed more than the log keeps is sent the whole state by the other kind, and goes on as an equal. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually, findServer, httpGet, metricSum, parseMetrics, versionOf } from '../harness/index.js';
+import {
+  eventually,
+  findServer,
+  httpGet,
+  metricSum,
+  parseMetrics,
+  sleep,
+  versionOf,
+} from '../harness/index.js';
 import { untilEqual } from '../mixed/equality.js';
-import { MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.js';
+import { ELECTION_MS, MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.js';
 
 const ROOT = { name: 'root', password: 'secret' };
 const MISSED_PUTS = 120;
@@ -25,6 +33,8 @@ for (const [sender, receiver] of [
       const [leader, lagging] = [cluster.first(sender), cluster.first(receiver)];
       await cluster.processes.lead(leader);
       await lagging.kill9();
+      // Quoin keeps the log for a follower until raft counts it as inactive, which takes up to an election time-out.
+      if (sender === 'quoin') await sleep(2 * ELECTION_MS);
       const { kv, lease, auth } = cluster.at(leader);
       const { id } = await lease.grant({ ttl: 3600 });
       for (let i = 0; i < MISSED_PUTS; i++) await kv.put({ key: `key${i % 7}`, lease: id });

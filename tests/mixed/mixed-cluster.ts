@@ -12,11 +12,13 @@ import {
 
 export const skipWithoutBoth = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 
+/** Long, since a busy machine must not move the lead by itself. */
+export const ELECTION_MS = 3000;
+
 const FLAGS = [
   // Else each change of members waits until all have been connected for five seconds.
   '--strict-reconfig-check=false',
-  // A busy machine must not move the lead by itself.
-  '--election-timeout=3000',
+  `--election-timeout=${ELECTION_MS}`,
   '--bcrypt-cost=4',
 ];
 const CHANNEL = { 'grpc.max_reconnect_backoff_ms': 200, 'grpc.initial_reconnect_backoff_ms': 20 };
