@@ -96,6 +96,11 @@ export class InvalidValueError extends EtcdError {
   }
 }
 
+/** The deadline came before the request was sent. */
+export function deadlineExceeded(): EtcdError {
+  return new EtcdError(Status.DEADLINE_EXCEEDED, 'context deadline exceeded');
+}
+
 /** An option or argument that cannot be meant. */
 export function invalidArgument(message: string): EtcdError {
   return new EtcdError(Status.INVALID_ARGUMENT, message, { reason: 'INVALID_ARGUMENT' });

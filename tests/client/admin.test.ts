@@ -149,7 +149,7 @@ const auth: Scenarios = {
     const before = await root.put('open/a', 'before');
     await using watch = root.prefix('open/').watch();
     await watch.started;
-    // Past the backend's next commit: how etcd 3.4 replays changes of rights is not the subject here.
+    // Past the backend's next commit, so that no replay of the log brings the token back.
     await sleep(500);
     await stage.member.stop('SIGKILL');
     await stage.member.start();

@@ -9,7 +9,7 @@ import {
   type ServerOptions,
   type StreamCall,
 } from '../../src/transport/index.js';
-import { PutResponse, RangeResponse } from '../../src/wire/index.js';
+import { AuthenticateResponse, PutResponse, RangeResponse } from '../../src/wire/index.js';
 
 /** The treatment of one request. */
 export type Act =
@@ -23,6 +23,7 @@ export type Act =
 const HEADER = { clusterId: 1n, memberId: 2n, revision: 7, raftTerm: 1 };
 const ANSWERS: Readonly<Record<string, Uint8Array>> = {
   Range: RangeResponse.toBytes(RangeResponse.create({ header: HEADER })),
+  Authenticate: AuthenticateResponse.toBytes(AuthenticateResponse.create({ token: 'issued' })),
   Put: PutResponse.toBytes(PutResponse.create({ header: HEADER })),
 };
 
@@ -101,6 +102,7 @@ function optionsOf(server: () => ScriptedServer): ServerOptions {
     services: new Map<string, MethodHandler>([
       ['/etcdserverpb.KV/Range', unary],
       ['/etcdserverpb.KV/Put', unary],
+      ['/etcdserverpb.Auth/Authenticate', unary],
       ['/etcdserverpb.Watch/Watch', stream],
     ]),
     clock: systemClock,

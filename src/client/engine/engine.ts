@@ -9,7 +9,7 @@ import { Discovery, type FindEndpoints } from './discovery.js';
 import { type Endpoint, parseEndpoint } from './endpoint.js';
 import type { Link, LinkOptions } from './link.js';
 import { Links } from './links.js';
-import { Login, type User } from './login.js';
+import { AUTHENTICATE_PATH, Login, type User } from './login.js';
 import type { ClientPorts } from './ports.js';
 import { StreamCall, type StreamHandlers } from './stream-call.js';
 import { type Decode, UnaryCall } from './unary-call.js';
@@ -30,7 +30,7 @@ export interface EngineOptions extends LinkOptions {
 }
 
 const AUTHENTICATE: MethodTraits = {
-  path: '/etcdserverpb.Auth/Authenticate',
+  path: AUTHENTICATE_PATH,
   isRepeatable: true,
   needsLeader: true,
   isOpenEnded: false,

@@ -15,6 +15,17 @@ const REQUIRE_LEADER = ['hasleader', 'true'] as const;
 const NONE: Metadata = Object.freeze([]);
 const LEADER: Metadata = Object.freeze([REQUIRE_LEADER]);
 
+export const AUTHENTICATE_PATH = '/etcdserverpb.Auth/Authenticate';
+
+/** Of a login. It shows no token: etcd 3.4 refuses the login of a caller whose token has expired. */
+export function loginMetadata(requireLeader: boolean, extra: Metadata | undefined): Metadata {
+  return joined(requireLeader ? LEADER : NONE, extra);
+}
+
+function joined(own: Metadata, extra: Metadata | undefined): Metadata {
+  return extra === undefined || extra.length === 0 ? own : [...own, ...extra];
+}
+
 /** Asks a server for a token. */
 export type Authenticate = (user: User) => Promise<string>;
 
@@ -49,8 +60,7 @@ export class Login {
   }
 
   metadata(requireLeader: boolean, extra: Metadata | undefined): Metadata {
-    const own = requireLeader ? this.#withLeader : this.#plain;
-    return extra === undefined || extra.length === 0 ? own : [...own, ...extra];
+    return joined(requireLeader ? this.#withLeader : this.#plain, extra);
   }
 
   /** Logs in, unless that was done since the request that was made with `used`. */

@@ -1,13 +1,14 @@
 /** One request and its answer, over as many attempts as it takes and may take. */
 import type { Timer } from '../../platform/index.js';
 import { type ClientCall, Status } from '../../transport/index.js';
-import { CancelledError, EtcdError } from '../errors.js';
+import { CancelledError, deadlineExceeded, EtcdError } from '../errors.js';
 import { RETRY_MS_MAX, RETRY_MS_MIN } from '../limits.js';
 import { reasonOf } from '../reasons.js';
 import type { CallHost } from './call-host.js';
 import type { CallOptions, MethodTraits } from './call-options.js';
 import { isMemberUnfit, mayHaveBeenDone, nextStep } from './fate.js';
 import type { Link } from './link.js';
+import { AUTHENTICATE_PATH, loginMetadata } from './login.js';
 import type { CallTrace } from './ports.js';
 
 /** Makes the answer of its bytes, which it may keep. */
@@ -75,9 +76,14 @@ export class UnaryCall<A> {
     this.#attempt();
   }
 
+  /** A login must not wait for a login: that may be itself. */
+  get #isLogin(): boolean {
+    return this.#method.path === AUTHENTICATE_PATH;
+  }
+
   #attempt(): void {
     const engine = this.#engine;
-    if (engine.login.isNeeded && !this.#method.path.endsWith('/Authenticate')) {
+    if (engine.login.isNeeded && !this.#isLogin) {
       this.#logIn();
       return;
     }
@@ -90,7 +96,10 @@ export class UnaryCall<A> {
     }
     this.#link = link;
     this.#token = engine.login.token;
-    const fields = engine.login.metadata(requireLeader ?? this.#method.needsLeader, metadata);
+    const needsLeader = requireLeader ?? this.#method.needsLeader;
+    const fields = this.#isLogin
+      ? loginMetadata(needsLeader, metadata)
+      : engine.login.metadata(needsLeader, metadata);
     const leftMs = this.#deadlineAt === 0 ? this.#timeoutMs : this.#deadlineAt - engine.ports.clock.now();
     this.#wire = connection.unary(
       this.#method.path,
@@ -138,7 +147,8 @@ export class UnaryCall<A> {
       return;
     }
     if (this.#link !== undefined && isMemberUnfit(reason)) this.#engine.links.rest(this.#link);
-    const step = nextStep(failure, isRepeatable, this.#engine.login.hasUser && this.#logins < LOGINS_MAX);
+    const canLogIn = this.#engine.login.hasUser && !this.#isLogin && this.#logins < LOGINS_MAX;
+    const step = nextStep(failure, isRepeatable, canLogIn);
     if (step === 'give-up') {
       // The deadline came while an earlier refusal was being waited out: that says more.
       this.#fail(
@@ -155,12 +165,25 @@ export class UnaryCall<A> {
 
   #logIn(): void {
     this.#logins++;
+    // The login serves other calls, too, and has a deadline of its own.
+    const leftMs = this.#leftMs();
+    if (leftMs !== Number.POSITIVE_INFINITY) {
+      this.#timer = this.#engine.ports.clock.setTimer(leftMs, () => this.#fail(deadlineExceeded()));
+    }
     this.#engine.login.renew(this.#token).then(
       () => {
+        this.#timer?.cancel();
         if (!this.#hasEnded) this.#attempt();
       },
       (error: unknown) => this.#fail(error),
     );
+  }
+
+  /** Until the deadline, which is set now if there was no attempt yet. */
+  #leftMs(): number {
+    const now = this.#engine.ports.clock.now();
+    if (this.#deadlineAt === 0) this.#deadlineAt = now + this.#timeoutMs;
+    return Math.max(0, this.#deadlineAt - now);
   }
 
   #retry(): void {
@@ -181,8 +204,7 @@ export class UnaryCall<A> {
       return;
     }
     const { clock } = engine.ports;
-    if (this.#deadlineAt === 0) this.#deadlineAt = clock.now() + this.#timeoutMs;
-    const waitMs = Math.min(engine.offlineMs, this.#deadlineAt - clock.now());
+    const waitMs = Math.min(engine.offlineMs, this.#leftMs());
     const retry = (): boolean => {
       if (this.#hasEnded) return true;
       const isReady = engine.isClosed || (link ?? engine.links.pick())?.connection !== undefined;
@@ -192,7 +214,7 @@ export class UnaryCall<A> {
       return true;
     };
     engine.links.wait(retry);
-    this.#timer = clock.setTimer(Math.max(0, waitMs), () => {
+    this.#timer = clock.setTimer(waitMs, () => {
       engine.links.stopWaiting(retry);
       this.#fail(this.#lastError ?? engine.unreachableError(link));
     });

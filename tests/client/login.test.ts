@@ -1,0 +1,41 @@
+/** Logins against a server that refuses or ignores them. */
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { connect } from '../../src/exports/client.js';
+import { Reason } from '../../src/wire/index.js';
+import { failureOf } from './scenarios.js';
+import { type Act, ScriptedServer } from './scripted-server.js';
+
+/** A call that waits for ever fails its test. */
+const BOUNDED = { timeout: 30_000 };
+
+async function stage(t: TestContext, script: readonly Act[]) {
+  const server = await ScriptedServer.start(script);
+  const client = connect({ endpoints: server.endpoint, user: { name: 'ann', password: 'a' }, timeoutMs: 0 });
+  t.after(() => {
+    client.close();
+    server.close();
+  });
+  return { server, client };
+}
+
+test('a login does not show the token that was refused', BOUNDED, async (t) => {
+  const { server, client } = await stage(t, ['answer', Reason.INVALID_AUTH_TOKEN]);
+  await client.put('a', '1');
+  assert.deepEqual(server.requests, ['Authenticate', 'Put', 'Authenticate', 'Put']);
+  const tokens = server.metadata.filter((field) => field.startsWith('token'));
+  assert.deepEqual(tokens, ['token: issued', 'token: issued']);
+});
+
+test('a login that is refused for a token fails, and the next call tries anew', BOUNDED, async (t) => {
+  const { server, client } = await stage(t, [Reason.INVALID_AUTH_TOKEN]);
+  assert.equal((await failureOf(client.put('a', '1')))['reason'], 'INVALID_AUTH_TOKEN');
+  await client.put('a', '1');
+  assert.deepEqual(server.requests, ['Authenticate', 'Authenticate', 'Put']);
+});
+
+test('a call waits for a login no longer than its own deadline', BOUNDED, async (t) => {
+  const { client } = await stage(t, ['ignore']);
+  const error = await failureOf(client.put('a', '1', { timeoutMs: 200 }));
+  assert.deepEqual([error['reason'], error['mayHaveBeenDone']], ['DEADLINE_EXCEEDED', false]);
+});
