@@ -140,9 +140,12 @@ async function checkLibrary(
   await run(project, 'node', tsc, ...common, ...bundler, 'typed.mts');
 }
 
+/** Fixed versions, so that a release of theirs does not fail the gate. Vite is Vitest's peer. */
+const RUNNERS = ['jest@30.5.2', 'vite@8.3.4', 'vitest@4.1.12'];
+
 /** The examples of the documentation, by the three test runners that they are for. */
 async function checkExamples(project: string): Promise<void> {
-  await run(project, 'npm', 'install', '--no-audit', '--no-fund', 'vitest', 'jest');
+  await run(project, 'npm', 'install', '--no-audit', '--no-fund', ...RUNNERS);
   cpSync(join(REPOSITORY_ROOT, 'examples'), join(project, 'examples'), { recursive: true });
   await run(project, 'node', '--test', 'examples/node-test.test.mjs');
   await run(project, 'npx', 'vitest', 'run', 'examples/vitest.test.ts');
