@@ -40,8 +40,9 @@ export class PackFinder {
   /** Where that one's pack begins. */
   main = 0;
   sub = 0;
-  /** Revisions in the block of the last one: its neighbours' are like it. */
-  #likelySpan = 1;
+  /** Revisions, and changes of one, in the blocks found last: other blocks are like them. */
+  #likelyRevisions = 1;
+  #likelyChanges = CHANGES_SPAN;
   /** A copy of that pack: who reads in order finds the next record in it. */
   readonly #kept = new Uint8Array(PACK_BYTES_MAX);
   #isKept = false;
@@ -58,13 +59,20 @@ export class PackFinder {
   /** True if a pack has the record. */
   find(main: number, sub: number): boolean {
     if (this.#isKept && this.#isInKept(main, sub)) return true;
-    const likely = main - (main % this.#likelySpan);
-    if (this.#isAt(likely, 0, main, sub)) return true;
+    const likelySub = sub - (sub % this.#likelyChanges);
+    const likelyMain = likelySub > 0 ? main : main - (main % this.#likelyRevisions);
+    return this.#isAt(likelyMain, likelySub, main, sub) || this.#search(main, sub, likelyMain, likelySub);
+  }
+
+  /** Looks in all places but the one that was tried. */
+  #search(main: number, sub: number, triedMain: number, triedSub: number): boolean {
     const isFound = someBlock(main, sub, (startMain, startSub) => {
-      return (startMain !== likely || startSub > 0) && this.#isAt(startMain, startSub, main, sub);
+      return (startMain !== triedMain || startSub !== triedSub) && this.#isAt(startMain, startSub, main, sub);
     });
-    if (isFound && this.sub === 0) this.#likelySpan = spanOf(main, this.main);
-    return isFound;
+    if (!isFound) return false;
+    if (this.sub === 0) this.#likelyRevisions = nearestSpan(this.#likelyRevisions, main, this.main);
+    this.#likelyChanges = nearestSpan(this.#likelyChanges, sub, this.sub);
+    return true;
   }
 
   #isInKept(main: number, sub: number): boolean {
@@ -102,9 +110,9 @@ export class PackFinder {
   }
 }
 
-/** The least power of two to whose multiple `start` one comes from `main`. */
-function spanOf(main: number, start: number): number {
-  let span = 1;
-  while (main - (main % span) !== start) span *= 2;
+/** The power of two nearest to `span` with which the block of `at` begins at `start`. */
+function nearestSpan(span: number, at: number, start: number): number {
+  while (at - (at % span) > start) span *= 2;
+  while (at - (at % span) < start) span /= 2;
   return span;
 }

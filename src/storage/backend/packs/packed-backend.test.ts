@@ -11,6 +11,7 @@ import { backendConformance } from '../backend.conformance.js';
 import { MemoryBackend } from '../memory-backend.js';
 import { isPackKey } from './pack.js';
 import { PackedBackend } from './packed-backend.js';
+import { PackedReader } from './packed-reader.js';
 
 const EMPTY: Uint8Array = new Uint8Array(0);
 
@@ -237,3 +238,28 @@ test('a record too large for a pack is deleted without a read', async (t) => {
   await backend.commit((tx) => tx.delete('key', keyOf(40, 0), 10));
   assert.equal(linesOf(backend).length, 97);
 });
+
+for (const [writer, changes] of [
+  ['single puts', 1],
+  ['transactions', 96],
+] as const) {
+  test(`a record of ${writer} is found by one look into the database`, async () => {
+    const inner = new MemoryBackend();
+    const keys = Array.from({ length: 4800 }, (_, i) => keyOf(32 + Math.floor(i / changes), i % changes));
+    await new PackedBackend(inner, () => true).commit((tx) => {
+      for (const key of keys) tx.put('key', key, new Uint8Array(150));
+    });
+    let looks = 0;
+    const reader = new PackedReader({
+      get(table, key) {
+        looks++;
+        return inner.get(table, key);
+      },
+      scan: (...args) => inner.scan(...args),
+    });
+    const prng = new Prng(1);
+    for (let i = 0; i < 1000; i++)
+      assert.equal(reader.get('key', keys[prng.below(keys.length)]!)?.length, 150);
+    assert.ok(looks < 1100, `${looks} looks for 1000 records`);
+  });
+}
