@@ -44,26 +44,26 @@ export function checkDeleteRange(request: DeleteRangeRequest): Refusal | undefin
 export function checkTxn(request: TxnRequest, opsMax: number): Refusal | undefined {
   const refusal = checkTxnFields(request, opsMax);
   if (refusal !== undefined) return refusal;
-  for (const branch of [request.success, request.failure]) {
-    if (mayRepeat(branch) && changesOf(branch) === undefined) return Reason.DUPLICATE_KEY;
-  }
-  return undefined;
+  return repeatsKey(request.success) || repeatsKey(request.failure) ? Reason.DUPLICATE_KEY : undefined;
 }
 
-/** False of most: one operation changes no key twice. */
-function mayRepeat(ops: readonly RequestOp[]): boolean {
-  return ops.length > 1 || ops[0]?.requestTxn !== undefined;
+function repeatsKey(ops: readonly RequestOp[]): boolean {
+  // Most branches are one operation, which changes no key twice.
+  if (ops.length === 0 || (ops.length === 1 && ops[0]!.requestTxn === undefined)) return false;
+  return changesOf(ops) === undefined;
 }
 
 function checkTxnFields(request: TxnRequest, opsMax: number): Refusal | undefined {
   const ops = Math.max(request.compare.length, request.success.length, request.failure.length);
   if (ops > opsMax) return Reason.TOO_MANY_OPS;
   if (request.compare.some((compare: Compare) => compare.key.length === 0)) return Reason.EMPTY_KEY;
-  for (const branch of [request.success, request.failure]) {
-    for (const op of branch) {
-      const refusal = checkOp(op, opsMax - ops);
-      if (refusal !== undefined) return refusal;
-    }
+  return checkOps(request.success, opsMax - ops) ?? checkOps(request.failure, opsMax - ops);
+}
+
+function checkOps(ops: readonly RequestOp[], opsLeft: number): Refusal | undefined {
+  for (let i = 0; i < ops.length; i++) {
+    const refusal = checkOp(ops[i]!, opsLeft);
+    if (refusal !== undefined) return refusal;
   }
   return undefined;
 }

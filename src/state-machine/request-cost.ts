@@ -20,7 +20,8 @@ export function costOfTxn(request: TxnRequest): number {
 
 function costOfOps(ops: readonly RequestOp[]): number {
   let cost = 0;
-  for (const { requestPut, requestTxn } of ops) {
+  for (let i = 0; i < ops.length; i++) {
+    const { requestPut, requestTxn } = ops[i]!;
     if (requestPut !== undefined) cost += costOfPut(requestPut.key.length, requestPut.value.length);
     else if (requestTxn !== undefined) cost += costOfTxn(requestTxn);
   }

@@ -2,13 +2,21 @@
 
 export const EMPTY_BYTES: Uint8Array = new Uint8Array(0);
 
-/** Copies below this many bytes are faster as a loop than as a `set` of a `subarray`. */
-const LOOP_COPY_BYTES_MAX = 24;
+/** Copies up to this many bytes are faster as a loop than as a `set` of a `subarray`, which is garbage, too. */
+const LOOP_COPY_BYTES_MAX = 48;
 
 /** Copies `src[start, end)` to `dst` at `at`. The ranges must not overlap in one buffer. */
 export function copyBytes(dst: Uint8Array, at: number, src: Uint8Array, start: number, end: number): void {
   if (end - start <= LOOP_COPY_BYTES_MAX) {
-    for (let i = start, j = at; i < end; i++, j++) dst[j] = src[i]!;
+    let i = start;
+    let j = at;
+    for (; i + 4 <= end; i += 4, j += 4) {
+      dst[j] = src[i]!;
+      dst[j + 1] = src[i + 1]!;
+      dst[j + 2] = src[i + 2]!;
+      dst[j + 3] = src[i + 3]!;
+    }
+    for (; i < end; i++, j++) dst[j] = src[i]!;
   } else if (start === 0 && end === src.length) {
     dst.set(src, at);
   } else {

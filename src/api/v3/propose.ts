@@ -28,10 +28,23 @@ export function propose(
   waiter: Waiter = call,
 ): void {
   const { member, machine } = context;
-  if (!machine.auth.enabled) {
-    const refusal = contestedProposal(machine, kind, undefined, buf, start, end);
-    return refusal === undefined ? member.propose(kind, buf, start, end, waiter) : refuse(call, refusal);
-  }
+  if (machine.auth.enabled) return proposeAsCaller(context, call, kind, buf, start, end, waiter);
+  const refusal = contestedProposal(machine, kind, undefined, buf, start, end);
+  if (refusal === undefined) member.propose(kind, buf, start, end, waiter);
+  else refuse(call, refusal);
+}
+
+/** A function of its own: V8 allocates what a closure captures on entry, whichever branch is taken. */
+function proposeAsCaller(
+  context: ApiContext,
+  call: ServerCall,
+  kind: RequestKind,
+  buf: Uint8Array,
+  start: number,
+  end: number,
+  waiter: Waiter,
+): void {
+  const { member, machine } = context;
   identify(context, call, (caller) => {
     const refusal =
       refusalBefore(context, kind, caller) ?? contestedProposal(machine, kind, caller, buf, start, end);

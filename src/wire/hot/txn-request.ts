@@ -18,9 +18,6 @@ import { DeleteRangeRequestView } from './delete-range-request.js';
 import { PutRequestView } from './put-request.js';
 import { RangeRequestView } from './range-request.js';
 
-const NO_COMPARES: readonly Compare[] = Object.freeze([]);
-const NO_OPS: readonly RequestOp[] = Object.freeze([]);
-
 const put = new PutRequestView();
 const range = new RangeRequestView();
 const deletion = new DeleteRangeRequestView();
@@ -38,34 +35,38 @@ function readTxn(reader: ByteReader, depth: number): TxnRequest {
   // Its compares and operations lie one deeper: nothing may pass here that the table codec refuses.
   if (depth + (reader.done ? 0 : 1) > MESSAGE_DEPTH_MAX)
     throw new MalformedError('proto: exceeded maximum recursion depth');
-  let compare = NO_COMPARES as Compare[];
-  let success = NO_OPS as RequestOp[];
-  let failure = NO_OPS as RequestOp[];
+  let compare: Compare[] | undefined;
+  let success: RequestOp[] | undefined;
+  let failure: RequestOp[] | undefined;
   const end = reader.end;
   while (reader.pos < end) {
     const key = readKey(reader, 'TxnRequest');
     switch (key) {
       case 0x0a:
         enter(reader);
-        if (compare === NO_COMPARES) compare = [];
-        compare.push(readCompare(reader));
+        compare = appended(compare, readCompare(reader));
         break;
       case 0x12:
         enter(reader);
-        if (success === NO_OPS) success = [];
-        success.push(readOp(reader, depth + 1));
+        success = appended(success, readOp(reader, depth + 1));
         break;
       case 0x1a:
         enter(reader);
-        if (failure === NO_OPS) failure = [];
-        failure.push(readOp(reader, depth + 1));
+        failure = appended(failure, readOp(reader, depth + 1));
         break;
       default:
         unknownOrWrong(reader, key, TXN_FIELDS);
     }
     reader.end = end;
   }
-  return { compare, success, failure };
+  return { compare: compare ?? [], success: success ?? [], failure: failure ?? [] };
+}
+
+/** Most lists have one item, and the first push to an empty array makes room for seventeen. */
+function appended<T>(list: T[] | undefined, item: T): T[] {
+  if (list === undefined) return [item];
+  list.push(item);
+  return list;
 }
 
 const TXN_FIELDS: readonly string[] = ['', 'Compare', 'Success', 'Failure'];

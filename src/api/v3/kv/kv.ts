@@ -70,11 +70,13 @@ function txn(
   if (!admit(context, call) || !withinQuota(context, call, costOfTxn(request))) return;
   const refusal = checkTxn(request, context.options.maxTxnOps);
   if (refusal !== undefined) return refuse(call, refusal);
-  if (!isReadOnlyTxn(request)) {
-    if (!context.machine.outlivesRanges(request))
-      return propose(context, call, RequestKind.TXN, buf, start, end);
+  if (isReadOnlyTxn(request)) return readTxn(context, queue, call, request);
+  if (context.machine.outlivesRanges(request))
     return proposeWithRanges(context, call, request, buf.slice(start, end));
-  }
+  propose(context, call, RequestKind.TXN, buf, start, end);
+}
+
+function readTxn(context: ApiContext, queue: ReadQueue, call: ServerCall, request: TxnRequest): void {
   whenReadable(context, call, isSerializableTxn(request), (caller) => {
     const { permissions } = context.machine;
     const authRefusal = permissions.txn(caller, request) ?? permissions.upToDate(caller);

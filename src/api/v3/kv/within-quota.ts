@@ -9,10 +9,13 @@ import { type ApiContext, refuse } from '../context.js';
  * asks for alarms then sees it.
  */
 export function withinQuota(context: ApiContext, call: ServerCall, costBytes: number): boolean {
-  const { guard } = context.member;
-  if (guard.quota.hasRoomFor(costBytes)) return true;
-  guard.raiseNoSpace(() => {
+  if (context.member.guard.quota.hasRoomFor(costBytes)) return true;
+  refuseForSpace(context, call);
+  return false;
+}
+
+function refuseForSpace(context: ApiContext, call: ServerCall): void {
+  context.member.guard.raiseNoSpace(() => {
     if (!call.finished) refuse(call, Reason.NO_SPACE);
   });
-  return false;
 }

@@ -1,6 +1,6 @@
 /** Gathers the records of a transaction into packs, as far as they are small and whole blocks. */
 import { type BackendTransaction, putRevisionKey, TOMBSTONE_KEY_BYTES } from '../../../mvcc/index.js';
-import { ByteWriter } from '../../../stdx/index.js';
+import { ByteWriter, EMPTY_BYTES } from '../../../stdx/index.js';
 import {
   CHANGES_SPAN,
   ENTRY_HEADER_BYTES_MAX,
@@ -30,7 +30,8 @@ export type NotePack = (main: number, sub: number, pack: Uint8Array) => void;
 export class RecordPacker {
   /** The last record that was handed on. What its block has before it is not known. */
   readonly #before: Place = { main: Number.POSITIVE_INFINITY, sub: 0 };
-  /** Records that wait for their block to be complete, in order. */
+  /** Records that wait for their block to be complete, in order. The arrays are never cut: they would grow anew. */
+  #count = 0;
   readonly #mains: number[] = [];
   readonly #subs: number[] = [];
   readonly #areDeletes: boolean[] = [];
@@ -50,13 +51,13 @@ export class RecordPacker {
 
   /** True if a later revision has been put. */
   isLate(main: number): boolean {
-    const last = this.#mains.at(-1) ?? this.#before.main;
+    const last = this.#count > 0 ? this.#mains[this.#count - 1]! : this.#before.main;
     return main < last && last !== Number.POSITIVE_INFINITY;
   }
 
   /** Records come in the order of their revisions; `buf` stays unchanged until the transaction has committed. */
   put(main: number, sub: number, isDelete: boolean, buf: Uint8Array, start: number, end: number): void {
-    const count = this.#mains.length;
+    const count = this.#count;
     if (count > 0) {
       const isSameGroup =
         main - (main % REVISIONS_SPAN) === this.#mains[0]! - (this.#mains[0]! % REVISIONS_SPAN);
@@ -65,17 +66,18 @@ export class RecordPacker {
       this.#before.main = main;
       this.#before.sub = sub;
     }
-    this.#mains.push(main);
-    this.#subs.push(sub);
-    this.#areDeletes.push(isDelete);
-    this.#bufs.push(buf);
-    this.#starts.push(start);
-    this.#ends.push(end);
+    const at = this.#count++;
+    this.#mains[at] = main;
+    this.#subs[at] = sub;
+    this.#areDeletes[at] = isDelete;
+    this.#bufs[at] = buf;
+    this.#starts[at] = start;
+    this.#ends[at] = end;
   }
 
   /** Hands on what waits; with `isWhole` no more changes of the last revision will come. */
   end(isWhole: boolean): void {
-    const last = this.#mains.length - 1;
+    const last = this.#count - 1;
     if (last < 0) return;
     const main = this.#mains[last]!;
     if (isWhole) this.#close(main + 1, 0);
@@ -85,7 +87,7 @@ export class RecordPacker {
   /** Hands on all that waits: the next record will be at or behind that place. */
   #close(untilMain: number, untilSub: number): void {
     const mains = this.#mains;
-    const last = mains.length - 1;
+    const last = this.#count - 1;
     this.#until.main = untilMain;
     this.#until.sub = untilSub;
     this.#writeRevisions(0, last + 1, mains[0]! - (mains[0]! % REVISIONS_SPAN), REVISIONS_SPAN);
@@ -96,12 +98,8 @@ export class RecordPacker {
 
   /** Drops what waits. */
   forget(): void {
-    this.#mains.length = 0;
-    this.#subs.length = 0;
-    this.#areDeletes.length = 0;
-    this.#bufs.length = 0;
-    this.#starts.length = 0;
-    this.#ends.length = 0;
+    this.#bufs.fill(EMPTY_BYTES, 0, this.#count);
+    this.#count = 0;
   }
 
   /** Records `from` to `to` are those of so many revisions from `start` on. */
