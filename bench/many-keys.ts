@@ -6,8 +6,15 @@
  * All clients are in this process and use the same processors as the servers.
  */
 import { parseArgs } from 'node:util';
-import { call, encodeRange, PUT, RANGE } from '../src/bench/index.js';
-import { encodeUtf8, Prng } from '../src/stdx/index.js';
+import {
+  callUnary,
+  encodePut,
+  encodeRange,
+  type LoadConnection,
+  PUT_PATH,
+  RANGE_PATH,
+} from '../src/bench/index.js';
+import { EMPTY_BYTES, encodeUtf8, Prng } from '../src/stdx/index.js';
 import { closedLoop, fillWith } from './closed-calls.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';
 import { readRange } from './range-reader.js';
@@ -41,18 +48,26 @@ function keyOf(i: number): Uint8Array {
 
 const anyKey = (): Uint8Array => keyOf(prng.below(KEYS));
 
+const WHOLE_RECORDS = { serializable: false, keysOnly: false, countOnly: false };
+
+/** The answer is not decoded: the clients would take more of the processors than the server. */
+async function getAnyKey(connection: LoadConnection): Promise<void> {
+  const request = encodeRange({ key: anyKey(), rangeEnd: EMPTY_BYTES, limit: 0, ...WHOLE_RECORDS });
+  const answer = await callUnary(connection, RANGE_PATH, request);
+  if (answer.length < FIRST_KEY.length + VALUE.length) throw new Error('a key is missing');
+}
+
 const LOADS: readonly Load[] = [
   {
     name: 'put of a random key',
     run: (contender) =>
       closedLoop(contender, CLIENTS, CALLS, (connection) =>
-        call(connection, PUT, { key: anyKey(), value: VALUE }),
+        callUnary(connection, PUT_PATH, encodePut(anyKey(), VALUE)),
       ),
   },
   {
     name: 'get of a random key',
-    run: (contender) =>
-      closedLoop(contender, CLIENTS, CALLS, (connection) => call(connection, RANGE, { key: anyKey() })),
+    run: (contender) => closedLoop(contender, CLIENTS, CALLS, getAnyKey),
   },
   {
     name: `range of ${RANGE_KEYS} keys`,
@@ -60,15 +75,7 @@ const LOADS: readonly Load[] = [
       closedLoop(contender, 4, 200, (connection) => {
         const key = keyOf(prng.below(KEYS - RANGE_KEYS));
         const rangeEnd = encodeUtf8('/registry/keys0');
-        const request = encodeRange({
-          key,
-          rangeEnd,
-          limit: RANGE_KEYS,
-          serializable: false,
-          keysOnly: false,
-          countOnly: false,
-        });
-        return readRange(connection, request);
+        return readRange(connection, encodeRange({ key, rangeEnd, limit: RANGE_KEYS, ...WHOLE_RECORDS }));
       }),
   },
 ];
