@@ -31,6 +31,12 @@ test('a compiled file is a module like others', async () => {
   assert.equal(sum.of(20, 2), 42);
 });
 
+test('a file whose compiled code is missing is loaded all the same', () => {
+  const path = fileWith('plain.cjs', 'module.exports = 42;');
+  assert.equal(loadCompiled(path), false);
+  assert.equal(createRequire(path)(path), 42);
+});
+
 test('another process takes it over, and does without it under other flags', async () => {
   const path = fileWith('loaded.cjs', "console.log('loaded');");
   await compileFile(path);

@@ -2,7 +2,7 @@
  * A CommonJS file that was compiled beforehand, into `FILE.v8`: to compile a large one takes a short command longer than all
  * the rest of its run. V8 takes over code of its own version and flags only, and else compiles the file as ever.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire, Module } from 'node:module';
 import { dirname } from 'node:path';
 import { Script } from 'node:vm';
@@ -33,7 +33,9 @@ export async function compileFile(path: string): Promise<void> {
 
 /** Loads the file as `require` does, and for later calls of it. False if V8 had to compile it. */
 export function loadCompiled(path: string): boolean {
-  const script = scriptOf(path, readFileSync(compiledOf(path)));
+  // Tools that make images smaller leave out files of unknown kinds.
+  const compiled = existsSync(compiledOf(path)) ? readFileSync(compiledOf(path)) : undefined;
+  const script = scriptOf(path, compiled);
   const require = createRequire(path);
   const module = new Module(path);
   module.filename = path;
@@ -41,5 +43,5 @@ export function loadCompiled(path: string): boolean {
   const run = script.runInThisContext() as Wrapper;
   run(module.exports, require, module, path, dirname(path));
   module.loaded = true;
-  return script.cachedDataRejected !== true;
+  return script.cachedDataRejected === false;
 }
