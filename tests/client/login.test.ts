@@ -39,3 +39,9 @@ test('a call waits for a login no longer than its own deadline', BOUNDED, async 
   const error = await failureOf(client.put('a', '1', { timeoutMs: 200 }));
   assert.deepEqual([error['reason'], error['mayHaveBeenDone']], ['DEADLINE_EXCEEDED', false]);
 });
+
+test('nor does a stream', BOUNDED, async (t) => {
+  const { client } = await stage(t, ['ignore']);
+  const blobs = client.maintenance.snapshot({ timeoutMs: 200 })[Symbol.asyncIterator]();
+  assert.equal((await failureOf(blobs.next()))['reason'], 'DEADLINE_EXCEEDED');
+});

@@ -4,7 +4,7 @@
  */
 import type { Timer } from '../../platform/index.js';
 import { type ClientStream, Status } from '../../transport/index.js';
-import { CancelledError, EtcdError } from '../errors.js';
+import { CancelledError, deadlineExceeded, EtcdError } from '../errors.js';
 import { RETRY_MS_MAX, RETRY_MS_MIN } from '../limits.js';
 import { reasonOf } from '../reasons.js';
 import type { CallHost } from './call-host.js';
@@ -165,8 +165,15 @@ export class StreamCall {
 
   #logIn(): void {
     this.#logins++;
+    // The login serves other calls, too, and has a deadline of its own.
+    if (this.#deadlineAt !== Number.POSITIVE_INFINITY) {
+      const { clock } = this.#host.ports;
+      const leftMs = Math.max(0, this.#deadlineAt - clock.now());
+      this.#timer = clock.setTimer(leftMs, () => this.#end(deadlineExceeded()));
+    }
     this.#host.login.renew(this.#token).then(
       () => {
+        this.#timer?.cancel();
         if (!this.#hasEnded) this.#open();
       },
       (error: EtcdError) => this.#end(error),
