@@ -75,6 +75,12 @@ export class AuthStore {
   readonly #granted = new Map<string, Granted>();
   #enabled = false;
   #revision = 1;
+  #switchCount = 0;
+
+  /** How often auth was enabled or disabled in this process. */
+  get switchCount(): number {
+    return this.#switchCount;
+  }
 
   get enabled(): boolean {
     return this.#enabled;
@@ -102,12 +108,14 @@ export class AuthStore {
     if (root === undefined) return 'root-user-missing';
     if (!root.roles.includes(ROOT)) return 'root-role-missing';
     this.#enabled = true;
+    this.#switchCount++;
     return undefined;
   }
 
   disable(): void {
     if (!this.#enabled) return;
     this.#enabled = false;
+    this.#switchCount++;
     this.#changed();
   }
 

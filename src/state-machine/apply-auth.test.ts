@@ -156,3 +156,18 @@ test('what the backend holds brings everything back, and only changes are writte
     [true, applied.auth.revision, applied.auth.users(), applied.auth.roles()],
   );
 });
+
+test('auth that is enabled and disabled between two commits leaves its record, as in etcd', async () => {
+  const backend = new MemoryBackend();
+  const auth = new AuthStore();
+  const root = { name: 'root', passwordHash: HASH, noPassword: false, roles: ['root'] };
+  auth.restore(false, 1, [root], []);
+  const persisted = new PersistedAuth(auth);
+  const record = (): Uint8Array | undefined => backend.get('auth', encodeUtf8('eauthEnabled'));
+  await backend.commit((tx) => persisted.write(tx));
+  assert.equal(record(), undefined);
+  assert.equal(auth.enable(), undefined);
+  auth.disable();
+  await backend.commit((tx) => persisted.write(tx));
+  assert.deepEqual(record(), Uint8Array.of(0));
+});

@@ -123,7 +123,7 @@ export class PersistedAuth {
   readonly #users = new WrittenRecords<User>(USER, LONG_USERS_KEY, encodeUser);
   readonly #roles = new WrittenRecords<Role>(ROLE, LONG_ROLES_KEY, encodeRole);
   #revision = 1;
-  #enabled = false;
+  #switchCount = 0;
 
   constructor(auth: AuthStore) {
     this.#auth = auth;
@@ -150,17 +150,19 @@ export class PersistedAuth {
       return true;
     });
     // Each value is a view that the next read overwrites.
-    this.#enabled = backend.get(TABLE, ENABLED_KEY)?.[0] === 1;
+    const isEnabled = backend.get(TABLE, ENABLED_KEY)?.[0] === 1;
     this.#revision = readRevision(backend.get(TABLE, REVISION_KEY));
-    this.#auth.restore(this.#enabled, this.#revision, users.values(), roles.values());
+    this.#auth.restore(isEnabled, this.#revision, users.values(), roles.values());
+    this.#switchCount = this.#auth.switchCount;
     this.#users.take(users);
     this.#roles.take(roles);
   }
 
   write(tx: BackendTransaction): void {
     const auth = this.#auth;
-    if (auth.enabled !== this.#enabled) {
-      this.#enabled = auth.enabled;
+    // Also if it is as before: the records of all members are the same, whenever each of them commits.
+    if (auth.switchCount !== this.#switchCount) {
+      this.#switchCount = auth.switchCount;
       tx.put(TABLE, ENABLED_KEY, Uint8Array.of(auth.enabled ? 1 : 0));
     }
     if (auth.revision === this.#revision) return;
