@@ -28,6 +28,9 @@ const { steps, acknowledged, interruptions, faults } = result;
 console.log(
   `${steps} members replaced, ${acknowledged} writes acknowledged, ${interruptions} interrupted, ${faults.length} faults`,
 );
-if (faults.length > 0) console.log(`replay: npm run replacement -- --rounds ${values.rounds} --seed ${seed}`);
+if (faults.length > 0) {
+  const flags = `--rounds ${values.rounds} --seed ${seed} --writers ${values.writers}`;
+  console.log(`replay: npm run replacement -- ${flags}${values['peer-tls'] ? ' --peer-tls' : ''}`);
+}
 if (acknowledged === 0) console.log('FAULT no write was acknowledged: the run proved nothing');
 process.exit(faults.length === 0 && acknowledged > 0 ? 0 : 1);
