@@ -66,18 +66,19 @@ function newestSource(folder) {
   return newest;
 }
 
-/** Builds unless the last build is newer than every source. */
+/** Builds unless the last build is newer than every source, and of this Node.js: V8 takes only code that its version compiled. */
 export function ensureBuilt() {
   const mark = join(root, 'dist', '.built');
   const folders = ['src', 'tests', 'bench', 'scripts', 'web']
     .map((name) => join(root, name))
     .filter(existsSync);
   const newest = Math.max(...folders.map(newestSource), statSync(join(root, 'package-lock.json')).mtimeMs);
-  if (existsSync(mark) && statSync(mark).mtimeMs >= newest) return;
+  const isCurrent = existsSync(mark) && statSync(mark).mtimeMs >= newest;
+  if (isCurrent && readFileSync(mark, 'utf8') === process.version) return;
   console.error('Building (tsc -b)...');
   run(process.execPath, [join(root, 'node_modules', 'typescript', 'bin', 'tsc'), '-b']);
   run(process.execPath, [join(root, 'scripts', 'bundle.mjs')]);
-  writeFileSync(mark, '');
+  writeFileSync(mark, process.version);
 }
 
 /** It takes seconds; a start of the server must not wait for one that hangs. */
