@@ -23,7 +23,10 @@ test('memory is given back once after each load, when it has been quiet for a wh
   assert.deepEqual(endsIn([2000, 100, 100, 2000, ...quiet, 700, ...quiet]), [6, 27]);
 });
 
-/** Keeps one of sixteen buffers, so that what is free lies between them; prints the memory before and after. */
+/**
+ * Keeps one of sixteen buffers, so that what is free lies between them; prints the memory before and after. The prompt's own
+ * 80 MiB, which take no pages, may outlive the collection.
+ */
 const PROGRAM = `
   import { readFileSync } from 'node:fs';
   import { promptCollection, trimHeaps } from '${MODULE}';
@@ -33,7 +36,7 @@ const PROGRAM = `
   all = undefined;
   const before = anonymous();
   promptCollection();
-  while (process.memoryUsage().arrayBuffers > 16 * 1024 * 1024) await new Promise((resolve) => setTimeout(resolve, 50));
+  while (process.memoryUsage().arrayBuffers > 96 * 1024 * 1024) await new Promise((resolve) => setTimeout(resolve, 50));
   const trimmed = await trimHeaps();
   console.log(JSON.stringify({ trimmed, given: before - anonymous(), kept: kept.length }));`;
 
