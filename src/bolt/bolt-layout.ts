@@ -1,8 +1,6 @@
 /**
- * The first of two passes of writing a file: learns the sizes of all records, so that the second, `BoltWriter`, can write
- * page after page from the front and never come back. Both must be given the same records.
- *
- * Memory: the first key of each leaf page, about a hundredth of the file.
+ * The first of two passes of writing a file: the first pages say how many there are and where the root is. It learns that from the
+ * sizes of all records, so that the second, `BoltWriter`, never has to come back. Both must be given the same records.
  */
 import { assert, compareBytes } from '../stdx/index.js';
 import { BUCKET_HEADER_BYTES } from './format.js';
@@ -21,16 +19,15 @@ export interface BucketLayout {
 export class BoltLayout {
   readonly pageBytes: number;
   readonly buckets: BucketLayout[] = [];
-  /** The tree of the buckets. Laid out by {@link finish}. */
-  readonly root: TreeLayout;
+  /** Of the tree of the buckets, which comes last. Set by {@link finish}. */
+  rootPage = 0;
   #bucketName: Uint8Array | undefined;
-  #tree: TreeLayout;
+  #tree!: TreeLayout;
+  #nextPage = FIRST_TREE_PAGE;
   #pageCount = 0;
 
   constructor(pageBytes = 4096) {
     this.pageBytes = pageBytes;
-    this.root = new TreeLayout(pageBytes);
-    this.#tree = this.root;
   }
 
   /** Begins the next bucket; names ascend. */
@@ -39,14 +36,14 @@ export class BoltLayout {
     assert(last === undefined || compareBytes(last.name, name) < 0, 'buckets are written in order');
     assert(this.#bucketName === undefined, 'one bucket at a time');
     this.#bucketName = name;
-    this.#tree = new TreeLayout(this.pageBytes);
+    this.#tree = new TreeLayout(this.pageBytes, this.#nextPage);
   }
 
   /** Adds the next record of the bucket; keys ascend. */
   add(key: Uint8Array, valueBytes: number): void {
     assert(key.length > 0 && key.length <= KEY_BYTES_MAX, 'a key is neither empty nor too long');
     assert(valueBytes <= VALUE_BYTES_MAX, 'a value is not too long');
-    this.#tree.add(key, 0, key.length, valueBytes);
+    this.#tree.add(key, valueBytes);
   }
 
   endBucket(): void {
@@ -57,17 +54,17 @@ export class BoltLayout {
     tree.finish();
     // bbolt's own rule, so that it never finds an inline bucket that it would not have made.
     const isInline = tree.inlineBytes - BUCKET_HEADER_BYTES <= this.pageBytes / 4;
+    if (!isInline) this.#nextPage = tree.nextPage;
     this.buckets.push({ name, tree, isInline });
   }
 
   finish(): void {
-    let pages = FIRST_TREE_PAGE;
+    const root = new TreeLayout(this.pageBytes, this.#nextPage);
     for (const { name, tree, isInline } of this.buckets) {
-      this.root.add(name, 0, name.length, isInline ? tree.inlineBytes : BUCKET_HEADER_BYTES);
-      if (!isInline) pages += tree.pageCount;
+      root.add(name, isInline ? tree.inlineBytes : BUCKET_HEADER_BYTES);
     }
-    this.root.finish();
-    this.#pageCount = pages + this.root.pageCount;
+    this.rootPage = root.finish();
+    this.#pageCount = root.nextPage;
   }
 
   /** Pages of the file. */

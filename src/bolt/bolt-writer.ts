@@ -46,7 +46,7 @@ export class BoltWriter {
         putPageHeader(buf, 0, page, PageFlag.META, 0, 0);
         putMeta(buf, PAGE_HEADER_BYTES, {
           pageBytes,
-          root: rootPage(layout),
+          root: layout.rootPage,
           freelist: FREELIST_PAGE,
           pageCount,
           transactionId: FIRST_TRANSACTION + page,
@@ -60,13 +60,13 @@ export class BoltWriter {
     const bucket = this.#bucket();
     assert(compareBytes(bucket.name, name) === 0, 'buckets are those of the layout');
     if (bucket.isInline) this.#inline = new InlineImage(bucket.tree.recordCount, bucket.tree.inlineBytes);
-    else this.#tree = new TreeWriter(bucket.tree, this.#layout.pageBytes, this.#nextPage, this.#sink);
+    else this.#tree = new TreeWriter(this.#layout.pageBytes, this.#nextPage, 0, this.#sink);
   }
 
   /** Adds the next record of the bucket. */
   add(key: Uint8Array, value: Uint8Array): void {
     if (this.#inline !== undefined) this.#inline.add(key, value);
-    else this.#tree!.add(key, value, 0);
+    else this.#tree!.add(key, value);
   }
 
   endBucket(): void {
@@ -75,9 +75,12 @@ export class BoltWriter {
     if (this.#inline !== undefined) {
       value = this.#inline.finish();
     } else {
+      const { layout } = this.#tree!;
       value = new Uint8Array(BUCKET_HEADER_BYTES);
-      putUint64(value, 0, this.#tree!.finish());
-      this.#nextPage += tree.pageCount;
+      putUint64(value, 0, layout.finish());
+      const isAsLaidOut = layout.recordCount === tree.recordCount && layout.nextPage === tree.nextPage;
+      assert(isAsLaidOut, 'records are those of the layout');
+      this.#nextPage = tree.nextPage;
     }
     this.#inline = undefined;
     this.#tree = undefined;
@@ -86,12 +89,12 @@ export class BoltWriter {
 
   /** Writes the last pages. */
   finish(): void {
-    const { buckets, root, pageBytes, pageCount } = this.#layout;
+    const { buckets, rootPage, pageBytes, pageCount } = this.#layout;
     assert(this.#values.length === buckets.length, 'all buckets of the layout are written');
-    const tree = new TreeWriter(root, pageBytes, this.#nextPage, this.#sink);
-    for (const { name, value } of this.#values) tree.add(name, value, BUCKET_ELEMENT);
-    assert(tree.finish() === rootPage(this.#layout), 'the root is where the metas say');
-    assert(this.#nextPage + root.pageCount === pageCount, 'the file is as long as the layout says');
+    const tree = new TreeWriter(pageBytes, this.#nextPage, BUCKET_ELEMENT, this.#sink);
+    for (const { name, value } of this.#values) tree.add(name, value);
+    assert(tree.layout.finish() === rootPage, 'the root is where the metas say');
+    assert(tree.layout.nextPage === pageCount, 'the file is as long as the layout says');
   }
 
   #bucket(): BucketLayout {
@@ -99,12 +102,6 @@ export class BoltWriter {
     assert(bucket !== undefined, 'buckets are those of the layout');
     return bucket;
   }
-}
-
-/** The root of the tree of buckets comes last, and may stretch over several pages. */
-function rootPage({ root, pageCount }: BoltLayout): number {
-  const top = root.branches[root.branches.length - 1] ?? root.leaves;
-  return pageCount - top.runs[top.runs.length - 1]!;
 }
 
 /** The value of a bucket that has no page of its own. */

@@ -1,39 +1,53 @@
 /**
- * How a tree's records are spread over pages, found from sizes alone: leaves are filled one after the other, then
- * branches over them, level by level, up to one root. A record that no page holds gets a leaf of its own with overflow.
+ * How a tree's records are spread over pages, found from sizes alone as they come: leaves are filled one after the other, and a
+ * branch follows its children as soon as it is full, so that the root comes last. A record that no page holds gets a leaf of its own
+ * with overflow. Only the children of one branch of each level are kept.
  */
-import { assert, ByteWriter } from '../stdx/index.js';
+import { copyOf, EMPTY_BYTES } from '../stdx/index.js';
 import { BUCKET_HEADER_BYTES, ELEMENT_BYTES, PAGE_HEADER_BYTES } from './format.js';
 
-/** The greatest count in a page's header; small records in large pages would exceed it otherwise. */
-const ELEMENTS_MAX = 0xfff0;
+/** A branch with one child would be a level for nothing, and bbolt takes it for damage. */
+const CHILDREN_MIN = 2;
 
-/** One level of the tree: how many elements each page has, and over how many pages it stretches. */
-export interface Level {
-  readonly counts: number[];
-  readonly runs: number[];
+export interface Child {
+  /** The first one below it. */
+  readonly key: Uint8Array;
+  readonly id: number;
 }
+
+/** Called for each page in the order of the file; it stretches over `run` pages. */
+export interface PageListener {
+  /** It has the records that were added since the last one, but for one that is being added. */
+  onLeaf(id: number, run: number): void;
+  onBranch(id: number, run: number, children: readonly Child[]): void;
+}
+
+/** Pages that wait for their branch. */
+interface Level {
+  readonly children: Child[];
+  /** Of a branch with all of them. */
+  bytes: number;
+}
+
+const bytesOf = ({ key }: Child): number => ELEMENT_BYTES + key.length;
 
 export class TreeLayout {
   readonly #pageBytes: number;
-  /** The leaves. */
-  readonly leaves: Level = { counts: [], runs: [] };
-  /** From the one above the leaves to the root. Empty if the only leaf is the root. */
-  readonly branches: Level[] = [];
-  readonly #firstKeys = new ByteWriter(1024);
-  /** Where each leaf's first key ends in `#firstKeys`. */
-  readonly #firstKeyEnds: number[] = [];
-  #count = 0;
+  readonly #listener: PageListener | undefined;
+  /** From the leaves upwards. */
+  readonly #levels: Level[] = [];
+  /** Of the leaf at hand. */
+  #firstKey = EMPTY_BYTES;
   #bytes = PAGE_HEADER_BYTES;
-  #recordCount = 0;
   #contentBytes = 0;
+  recordCount = 0;
+  /** The first one behind those that are laid out. */
+  nextPage: number;
 
-  constructor(pageBytes: number) {
+  constructor(pageBytes: number, firstPage: number, listener?: PageListener) {
     this.#pageBytes = pageBytes;
-  }
-
-  get recordCount(): number {
-    return this.#recordCount;
+    this.nextPage = firstPage;
+    this.#listener = listener;
   }
 
   /** Bytes of the bucket's value if the bucket is inline. */
@@ -41,99 +55,64 @@ export class TreeLayout {
     return BUCKET_HEADER_BYTES + PAGE_HEADER_BYTES + this.#contentBytes;
   }
 
-  /** Adds the next record: its key is `buf[keyStart, keyEnd)`. */
-  add(buf: Uint8Array, keyStart: number, keyEnd: number, valueBytes: number): void {
-    const bytes = ELEMENT_BYTES + keyEnd - keyStart + valueBytes;
-    const isFull = this.#bytes + bytes > this.#pageBytes || this.#count === ELEMENTS_MAX;
-    if (isFull && this.#count > 0) this.#endLeaf();
-    if (this.#count === 0) {
-      this.#firstKeys.raw(buf, keyStart, keyEnd);
-      this.#firstKeyEnds.push(this.#firstKeys.len);
-    }
-    this.#count++;
+  add(key: Uint8Array, valueBytes: number): void {
+    const bytes = ELEMENT_BYTES + key.length + valueBytes;
+    if (this.#bytes > PAGE_HEADER_BYTES && this.#bytes + bytes > this.#pageBytes) this.#endLeaf();
+    if (this.#bytes === PAGE_HEADER_BYTES) this.#firstKey = copyOf(key);
     this.#bytes += bytes;
-    this.#recordCount++;
     this.#contentBytes += bytes;
+    this.recordCount++;
   }
 
-  /** All records are there: lays out the branches. An empty tree is one empty leaf. */
-  finish(): void {
-    if (this.#count > 0 || this.leaves.counts.length === 0) this.#endLeaf();
-    // Below each branch of the level at hand: the first leaf, whose first key is the branch's key above.
-    let firstLeaves = this.leaves.counts.map((_, leaf) => leaf);
-    while (firstLeaves.length > 1) {
-      const level: Level = { counts: [], runs: [] };
-      firstLeaves = this.#layOutBranches(firstLeaves, level);
-      this.branches.push(level);
+  /** All records are there. Returns the root's page id; an empty tree is one empty leaf. */
+  finish(): number {
+    this.#endLeaf();
+    for (let height = 0; ; height++) {
+      const level = this.#levels[height]!;
+      if (level.children.length === 1) return level.children[0]!.id;
+      this.#split(height, level.bytes);
+      this.#endBranch(height, level.children.length);
     }
-  }
-
-  /** Pages of the whole tree. */
-  get pageCount(): number {
-    let pages = 0;
-    for (const level of [this.leaves, ...this.branches]) for (const run of level.runs) pages += run;
-    return pages;
-  }
-
-  /** Length of a leaf's first key. */
-  firstKeyBytes(leaf: number): number {
-    return this.#firstKeyEnds[leaf]! - this.#firstKeyStart(leaf);
-  }
-
-  /** Copies a leaf's first key to `into` at `at`. */
-  copyFirstKey(leaf: number, into: Uint8Array, at: number): void {
-    into.set(this.#firstKeys.buf.subarray(this.#firstKeyStart(leaf), this.#firstKeyEnds[leaf]!), at);
-  }
-
-  #firstKeyStart(leaf: number): number {
-    return leaf === 0 ? 0 : this.#firstKeyEnds[leaf - 1]!;
   }
 
   #endLeaf(): void {
-    this.leaves.counts.push(this.#count);
-    this.leaves.runs.push(this.#pagesFor(this.#bytes));
-    this.#count = 0;
+    const id = this.nextPage;
+    const run = this.#take(this.#bytes);
+    this.#listener?.onLeaf(id, run);
     this.#bytes = PAGE_HEADER_BYTES;
+    this.#addChild(0, { key: this.#firstKey, id });
   }
 
-  /** Groups children into branches; returns the first leaf below each branch. */
-  #layOutBranches(children: readonly number[], level: Level): number[] {
-    const starts: number[] = [];
-    let bytes = this.#pageBytes;
-    let count = 0;
-    for (let i = 0; i < children.length; i++) {
-      const size = ELEMENT_BYTES + this.firstKeyBytes(children[i]!);
-      // Two children at least: a branch with one would be a level for nothing, and the tree would never end in a root.
-      if ((bytes + size > this.#pageBytes && count !== 1) || count === ELEMENTS_MAX) {
-        starts.push(i);
-        bytes = PAGE_HEADER_BYTES;
-        count = 0;
-      }
-      bytes += size;
-      count++;
-    }
-    // The last one must not be left with a single child either.
-    if (count === 1 && starts.length > 1) this.#balance(starts, children.length);
-    for (let i = 0; i < starts.length; i++) {
-      const end = starts[i + 1] ?? children.length;
-      let size = PAGE_HEADER_BYTES;
-      for (let k = starts[i]!; k < end; k++) size += ELEMENT_BYTES + this.firstKeyBytes(children[k]!);
-      level.counts.push(end - starts[i]!);
-      level.runs.push(this.#pagesFor(size));
-    }
-    return starts.map((start) => children[start]!);
+  #addChild(height: number, child: Child): void {
+    this.#levels[height] ??= { children: [], bytes: PAGE_HEADER_BYTES };
+    const level = this.#levels[height];
+    const bytesBefore = level.bytes;
+    level.children.push(child);
+    level.bytes += bytesOf(child);
+    this.#split(height, bytesBefore);
   }
 
-  /** Joins the last child to the branch before it, or takes one from there. */
-  #balance(starts: number[], childCount: number): void {
-    const last = starts.length - 1;
-    const before = starts[last]! - starts[last - 1]!;
-    assert(childCount - starts[last]! === 1 && before >= 2, 'only the last branch has a single child');
-    if (before >= 3) starts[last]!--;
-    else starts.pop();
+  /** If `bytes` exceed a page, makes a branch of the children of a level, and leaves enough of them for the next one. */
+  #split(height: number, bytes: number): void {
+    const count = this.#levels[height]!.children.length - CHILDREN_MIN;
+    if (bytes > this.#pageBytes && count >= CHILDREN_MIN) this.#endBranch(height, count);
   }
 
-  #pagesFor(bytes: number): number {
-    return Math.ceil(bytes / this.#pageBytes);
+  #endBranch(height: number, count: number): void {
+    const level = this.#levels[height]!;
+    const children = level.children.splice(0, count);
+    const bytes = children.reduce((sum, child) => sum + bytesOf(child), 0);
+    level.bytes -= bytes;
+    const id = this.nextPage;
+    const run = this.#take(PAGE_HEADER_BYTES + bytes);
+    this.#listener?.onBranch(id, run, children);
+    this.#addChild(height + 1, { key: children[0]!.key, id });
+  }
+
+  /** Gives out the pages for so many bytes, and returns their number. */
+  #take(bytes: number): number {
+    const run = Math.ceil(bytes / this.#pageBytes);
+    this.nextPage += run;
+    return run;
   }
 }

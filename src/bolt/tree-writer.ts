@@ -1,111 +1,81 @@
-/** Writes one tree's pages in order: its leaves as records come, then its branches. */
-import { assert, copyBytes, putUint32LE } from '../stdx/index.js';
+/** Writes one tree's pages as its records come. */
+import { copyBytes, putUint32LE } from '../stdx/index.js';
 import { ELEMENT_BYTES, PAGE_HEADER_BYTES, PageFlag, putPageHeader, putUint64 } from './format.js';
-import type { Level, TreeLayout } from './tree-layout.js';
+import { type Child, type PageListener, TreeLayout } from './tree-layout.js';
 
 /** Takes pages. The view is valid during the call. */
 export type PageSink = (pages: Uint8Array) => void;
 
-export class TreeWriter {
-  readonly #layout: TreeLayout;
+export class TreeWriter implements PageListener {
+  readonly layout: TreeLayout;
   readonly #pageBytes: number;
+  readonly #elementFlags: number;
   readonly #sink: PageSink;
+  /** The records of the leaf at hand stand behind the room of a page: their elements go before them, once it is known how many. */
   #buf: Uint8Array;
-  #nextPage: number;
-  /** Page ids of the level written last. */
-  #ids: number[] = [];
-  #leaf = 0;
-  #index = 0;
-  #contentAt = 0;
+  #end: number;
+  #count = 0;
+  /** Of key and value, for each of them. */
+  readonly #lengths: number[] = [];
 
-  constructor(layout: TreeLayout, pageBytes: number, firstPage: number, sink: PageSink) {
-    this.#layout = layout;
+  constructor(pageBytes: number, firstPage: number, elementFlags: number, sink: PageSink) {
+    this.layout = new TreeLayout(pageBytes, firstPage, this);
     this.#pageBytes = pageBytes;
+    this.#elementFlags = elementFlags;
     this.#sink = sink;
-    this.#buf = new Uint8Array(pageBytes);
-    this.#nextPage = firstPage;
-    this.#beginLeaf();
+    this.#buf = new Uint8Array(3 * pageBytes);
+    this.#end = pageBytes;
   }
 
-  add(key: Uint8Array, value: Uint8Array, elementFlags: number): void {
-    const { counts } = this.#layout.leaves;
-    assert(this.#leaf < counts.length, 'no more records than the layout was given');
+  add(key: Uint8Array, value: Uint8Array): void {
+    this.layout.add(key, value.length);
+    const at = this.#end;
+    this.#end += key.length + value.length;
+    // Only the first record of a leaf can be that long.
+    if (this.#end + this.#pageBytes > this.#buf.length)
+      this.#buf = new Uint8Array(this.#end + 2 * this.#pageBytes);
+    copyBytes(this.#buf, at, key, 0, key.length);
+    this.#buf.set(value, at + key.length);
+    this.#lengths[2 * this.#count] = key.length;
+    this.#lengths[2 * this.#count++ + 1] = value.length;
+  }
+
+  onLeaf(id: number, run: number): void {
     const buf = this.#buf;
-    const element = PAGE_HEADER_BYTES + this.#index * ELEMENT_BYTES;
-    const at = this.#contentAt;
-    const end = at + key.length + value.length;
-    assert(end <= buf.length, 'records are as large as the layout was told');
-    putUint32LE(buf, element, elementFlags);
-    putUint32LE(buf, element + 4, at - element);
-    putUint32LE(buf, element + 8, key.length);
-    putUint32LE(buf, element + 12, value.length);
-    copyBytes(buf, at, key, 0, key.length);
-    copyBytes(buf, at + key.length, value, 0, value.length);
-    this.#contentAt = end;
-    if (++this.#index < counts[this.#leaf]!) return;
-    this.#emit(PageFlag.LEAF, this.#index);
-    this.#leaf++;
-    if (this.#leaf < counts.length) this.#beginLeaf();
-  }
-
-  /** Writes the branches and returns the root's page id. */
-  finish(): number {
-    const { leaves, branches } = this.#layout;
-    if (this.#layout.recordCount === 0) {
-      this.#emit(PageFlag.LEAF, 0);
-      this.#leaf++;
+    const count = this.#count;
+    let at = this.#pageBytes;
+    let element = at - count * ELEMENT_BYTES;
+    const start = element - PAGE_HEADER_BYTES;
+    const end = start + run * this.#pageBytes;
+    putPageHeader(buf, start, id, PageFlag.LEAF, count, run - 1);
+    for (let i = 0; i < count; i++, element += ELEMENT_BYTES) {
+      const keyBytes = this.#lengths[2 * i]!;
+      const valueBytes = this.#lengths[2 * i + 1]!;
+      putUint32LE(buf, element, this.#elementFlags);
+      putUint32LE(buf, element + 4, at - element);
+      putUint32LE(buf, element + 8, keyBytes);
+      putUint32LE(buf, element + 12, valueBytes);
+      at += keyBytes + valueBytes;
     }
-    assert(this.#leaf === leaves.counts.length, 'as many records as the layout was given');
-    // The first leaf below each page of the level beneath.
-    let firstLeaves = leaves.counts.map((_, leaf) => leaf);
-    for (const level of branches) firstLeaves = this.#writeBranches(level, firstLeaves);
-    assert(this.#ids.length === 1, 'a tree has one root');
-    return this.#ids[0]!;
+    buf.fill(0, at, end);
+    this.#count = 0;
+    this.#end = this.#pageBytes;
+    this.#sink(buf.subarray(start, end));
   }
 
-  #writeBranches(level: Level, children: readonly number[]): number[] {
-    const childIds = this.#ids;
-    const firstLeaves: number[] = [];
-    this.#ids = [];
-    let child = 0;
-    for (let i = 0; i < level.counts.length; i++) {
-      const count = level.counts[i]!;
-      this.#begin(level.runs[i]!, count);
-      firstLeaves.push(children[child]!);
-      for (let k = 0; k < count; k++, child++) this.#addChild(k, children[child]!, childIds[child]!);
-      this.#emit(PageFlag.BRANCH, count);
+  onBranch(id: number, run: number, children: readonly Child[]): void {
+    const buf = new Uint8Array(run * this.#pageBytes);
+    putPageHeader(buf, 0, id, PageFlag.BRANCH, children.length, run - 1);
+    let element = PAGE_HEADER_BYTES;
+    let at = element + children.length * ELEMENT_BYTES;
+    for (const child of children) {
+      putUint32LE(buf, element, at - element);
+      putUint32LE(buf, element + 4, child.key.length);
+      putUint64(buf, element + 8, child.id);
+      copyBytes(buf, at, child.key, 0, child.key.length);
+      element += ELEMENT_BYTES;
+      at += child.key.length;
     }
-    assert(child === children.length, 'branches cover the level below');
-    return firstLeaves;
-  }
-
-  #addChild(index: number, firstLeaf: number, id: number): void {
-    const element = PAGE_HEADER_BYTES + index * ELEMENT_BYTES;
-    const keyBytes = this.#layout.firstKeyBytes(firstLeaf);
-    putUint32LE(this.#buf, element, this.#contentAt - element);
-    putUint32LE(this.#buf, element + 4, keyBytes);
-    putUint64(this.#buf, element + 8, id);
-    this.#layout.copyFirstKey(firstLeaf, this.#buf, this.#contentAt);
-    this.#contentAt += keyBytes;
-  }
-
-  #beginLeaf(): void {
-    this.#index = 0;
-    this.#begin(this.#layout.leaves.runs[this.#leaf]!, this.#layout.leaves.counts[this.#leaf]!);
-  }
-
-  #begin(run: number, count: number): void {
-    const bytes = run * this.#pageBytes;
-    if (this.#buf.length === bytes) this.#buf.fill(0);
-    else this.#buf = new Uint8Array(bytes);
-    this.#contentAt = PAGE_HEADER_BYTES + count * ELEMENT_BYTES;
-  }
-
-  #emit(flags: number, count: number): void {
-    const run = this.#buf.length / this.#pageBytes;
-    putPageHeader(this.#buf, 0, this.#nextPage, flags, count, run - 1);
-    this.#sink(this.#buf);
-    this.#ids.push(this.#nextPage);
-    this.#nextPage += run;
+    this.#sink(buf);
   }
 }
