@@ -11,6 +11,7 @@ import type {
 } from '../platform/index.js';
 import { certifiedNameOf } from './certified-socket.js';
 import { addressOf } from './socket-address.js';
+import { SocketWriter } from './socket-writer.js';
 import { writeChunk } from './write-chunk.js';
 
 /** The way of a body over HTTP/1.1. */
@@ -82,6 +83,7 @@ function isTls(socket: Socket): boolean {
 class ResponseWriter implements HttpBodyWriter {
   onDrain: (() => void) | undefined;
   readonly #response: ServerResponse;
+  #writer: SocketWriter | undefined;
 
   constructor(response: ServerResponse) {
     this.#response = response;
@@ -101,7 +103,10 @@ class ResponseWriter implements HttpBodyWriter {
     const { socket } = response;
     if (response.destroyed) return true;
     // Behind an earlier answer on the connection there is no socket yet.
-    if (socket !== null && response.chunkedEncoding) return writeChunk(socket, pieces);
+    if (socket !== null && response.chunkedEncoding) {
+      this.#writer ??= new SocketWriter(socket);
+      return writeChunk(this.#writer, pieces);
+    }
     let hasRoom = true;
     response.cork();
     for (const piece of pieces) hasRoom = response.write(piece);

@@ -6,6 +6,7 @@ import type { Socket } from 'node:net';
 import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../platform/index.js';
 import { MalformedError } from '../stdx/index.js';
 import { AnswerReader } from '../transport/index.js';
+import { SocketWriter } from './socket-writer.js';
 import { LAST_CHUNK, writeChunk } from './write-chunk.js';
 
 /** Visible characters, spaces, and what ISO-8859-1 has beyond ASCII. */
@@ -28,6 +29,7 @@ export class OwnConnectionCall implements HttpCall {
   readonly #givenUp = new AbortController();
   readonly #answer: AnswerReader;
   #socket: Socket | undefined;
+  #writer: SocketWriter | undefined;
   /** Pieces of the body that wait for the connection. */
   #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
@@ -65,7 +67,7 @@ export class OwnConnectionCall implements HttpCall {
 
   write(bytes: Uint8Array): boolean {
     if (this.#isOver) return true;
-    if (this.#socket !== undefined) return writeChunk(this.#socket, [bytes]);
+    if (this.#writer !== undefined) return writeChunk(this.#writer, [bytes]);
     this.#waiting.push(bytes);
     this.#waitingBytes += bytes.length;
     return false;
@@ -89,6 +91,7 @@ export class OwnConnectionCall implements HttpCall {
       return;
     }
     this.#socket = socket;
+    this.#writer = new SocketWriter(socket);
     socket.on('data', (chunk: Buffer) => this.#read(chunk));
     socket.on('end', () =>
       this.#end(this.#answer.endsWithConnection ? undefined : 'the connection was closed'),
@@ -98,7 +101,7 @@ export class OwnConnectionCall implements HttpCall {
     socket.cork();
     socket.write(head, 'latin1');
     if (body !== undefined && body.length > 0) socket.write(body);
-    if (this.#waitingBytes > 0) writeChunk(socket, this.#waiting);
+    if (this.#waitingBytes > 0) writeChunk(this.#writer, this.#waiting);
     if (body === undefined && this.#isBodyOver) socket.write(LAST_CHUNK);
     socket.uncork();
     const hasWaited = this.#waitingBytes > 0;

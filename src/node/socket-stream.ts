@@ -5,6 +5,7 @@
 import type { Socket } from 'node:net';
 import type { ByteStream, ByteStreamHandlers } from '../platform/index.js';
 import { addressOf } from './socket-address.js';
+import { SocketWriter } from './socket-writer.js';
 import { connectionErrorText } from './tls/go-words.js';
 
 /** Until the owner has set its handlers nothing is read, and an early end is kept for it. */
@@ -18,12 +19,14 @@ export class SocketStream implements ByteStream {
   readonly certifiedName: string | undefined;
   #handlers: ByteStreamHandlers = UNSET;
   readonly #socket: Socket;
+  readonly #writer: SocketWriter;
   #closed = false;
   #reason: string | undefined;
 
   /** `head` is what was read from the socket already. */
   constructor(socket: Socket, head?: Uint8Array, certifiedName?: string) {
     this.#socket = socket;
+    this.#writer = new SocketWriter(socket);
     this.certifiedName = certifiedName;
     this.remoteAddress = addressOf(socket);
     socket.setNoDelay(true);
@@ -54,17 +57,11 @@ export class SocketStream implements ByteStream {
   }
 
   write(bytes: Uint8Array): boolean {
-    return this.#socket.write(bytes);
+    return this.#writer.write(bytes);
   }
 
   writeAll(pieces: readonly Uint8Array[]): boolean {
-    const socket = this.#socket;
-    let hasRoom = true;
-    // Corked pieces go to the system in one gathering write, without being joined.
-    socket.cork();
-    for (const piece of pieces) hasRoom = socket.write(piece);
-    socket.uncork();
-    return hasRoom;
+    return this.#writer.writeAll(pieces);
   }
 
   pause(): void {

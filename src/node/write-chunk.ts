@@ -1,5 +1,5 @@
 /** Chunks of a body by HTTP/1.1 (RFC 9112, section 7.1), written to the socket itself: one write each. */
-import type { Socket } from 'node:net';
+import type { SocketWriter } from './socket-writer.js';
 
 /** Longer ones are not copied together: the system gathers their pieces. */
 const JOINED_BYTES_MAX = 16_384;
@@ -8,19 +8,14 @@ const LINE_END = Buffer.from('\r\n');
 export const LAST_CHUNK = Buffer.from('0\r\n\r\n');
 
 /** Writes the pieces as one chunk. False if the other side reads too slowly. */
-export function writeChunk(socket: Socket, pieces: readonly Uint8Array[]): boolean {
+export function writeChunk(socket: SocketWriter, pieces: readonly Uint8Array[]): boolean {
   let length = 0;
   for (const piece of pieces) length += piece.length;
   // An empty chunk would be the last one.
-  if (length === 0) return !socket.writableNeedDrain;
+  if (length === 0) return socket.hasRoom;
   const head = `${length.toString(16)}\r\n`;
   if (length <= JOINED_BYTES_MAX) return socket.write(joined(head, pieces, length));
-  socket.cork();
-  socket.write(head, 'latin1');
-  for (const piece of pieces) socket.write(piece);
-  const hasRoom = socket.write(LINE_END);
-  socket.uncork();
-  return hasRoom;
+  return socket.writeAll([Buffer.from(head, 'latin1'), ...pieces, LINE_END]);
 }
 
 function joined(head: string, pieces: readonly Uint8Array[], length: number): Uint8Array {

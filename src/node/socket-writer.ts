@@ -1,0 +1,65 @@
+/**
+ * Writes to a socket. What the system takes at once, as it nearly always does, goes past the socket's stream, which makes a request
+ * object and a callback for each write and more for each piece of it. The stream gets the rest, and reports all errors.
+ */
+import { writeSync, writevSync } from 'node:fs';
+import type { Socket } from 'node:net';
+
+/** The system's bound on the pieces of one call: libuv would go on after a short write. */
+const PIECES_MAX = 1024;
+
+/** Node.js shows it nowhere else. Sockets have none on Windows, and that of a TLS socket is for what it has encrypted. */
+function descriptorOf(socket: Socket): number {
+  if ('encrypted' in socket) return -1;
+  return (socket as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;
+}
+
+export class SocketWriter {
+  readonly #socket: Socket;
+  readonly #fd: number;
+
+  constructor(socket: Socket) {
+    this.#socket = socket;
+    this.#fd = socket.connecting ? -1 : descriptorOf(socket);
+  }
+
+  get hasRoom(): boolean {
+    return !this.#socket.writableNeedDrain;
+  }
+
+  /** False if the other side reads too slowly: `drain` follows. */
+  write(bytes: Uint8Array): boolean {
+    let written = 0;
+    try {
+      if (this.#isFree) written = writeSync(this.#fd, bytes, 0, bytes.length);
+    } catch {
+      // No room, or an error that the stream meets again.
+    }
+    return written === bytes.length || this.#socket.write(written === 0 ? bytes : bytes.subarray(written));
+  }
+
+  /** {@link write} of pieces that leave together, without being joined. */
+  writeAll(pieces: readonly Uint8Array[]): boolean {
+    let written = 0;
+    try {
+      if (this.#isFree && pieces.length <= PIECES_MAX) written = writevSync(this.#fd, pieces);
+    } catch {
+      // As above.
+    }
+    let next = 0;
+    while (next < pieces.length && written >= pieces[next]!.length) written -= pieces[next++]!.length;
+    if (next === pieces.length) return true;
+    const socket = this.#socket;
+    socket.cork();
+    let hasRoom = socket.write(pieces[next++]!.subarray(written));
+    while (next < pieces.length) hasRoom = socket.write(pieces[next++]!);
+    socket.uncork();
+    return hasRoom;
+  }
+
+  /** Nothing waits in the stream. Once that is not writable its descriptor may be another file's. */
+  get #isFree(): boolean {
+    const socket = this.#socket;
+    return this.#fd >= 0 && socket.writable && socket.writableLength === 0;
+  }
+}
