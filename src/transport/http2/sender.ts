@@ -12,6 +12,7 @@ import { copyBytes, lengthOfPieces, putUint32BE } from '../../stdx/index.js';
 import { Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from './frame.js';
 import { FLUSH_BYTES, STREAM_QUEUE_BYTES_LOW, WINDOW_BYTES_DEFAULT } from './limits.js';
 import type { OutBuffer } from './out-buffer.js';
+import { SendOrder } from './send-order.js';
 import { QueueContent, SendQueue } from './send-queue.js';
 import type { Http2Stream } from './stream.js';
 
@@ -28,7 +29,7 @@ export class Sender {
   readonly #queued = [0, 0, 0];
   /** HEADERS or DATA were sent; the ping policy clears it. */
   active = false;
-  readonly #sendable = new Set<Http2Stream>();
+  readonly #sendable = new SendOrder<Http2Stream>();
   readonly #prefix = new Uint8Array(MESSAGE_PREFIX_BYTES);
   #pumping = false;
 
@@ -181,8 +182,7 @@ export class Sender {
   }
 
   #serve(): void {
-    // A stream that has more to send moves to the set's end, where this same iteration finds it again.
-    for (const stream of this.#sendable) {
+    for (let stream = this.#sendable.first; stream !== undefined; stream = this.#sendable.first) {
       if (this.window <= 0 || this.out.congested || this.out.isTurnOver) return;
       this.#sendable.delete(stream);
       const queue = stream.queue;
@@ -220,7 +220,7 @@ export class Sender {
     putUint32BE(prefix, 1, end - start);
     let prefixBytes = MESSAGE_PREFIX_BYTES;
     let at = start;
-    if (stream.queuedBytes === 0 && this.#sendable.size === 0) {
+    if (stream.queuedBytes === 0 && this.#sendable.first === undefined) {
       for (let count = this.#sendableBytes(stream, prefixBytes + end - at); count >= prefixBytes; ) {
         if (count <= 0 || this.out.congested) break;
         const n = Math.min(count, this.frameBytesMax);

@@ -1,5 +1,6 @@
 /** A stream of any kind (RFC 9113, section 5). Server calls and client calls extend it. */
 import { STREAM_QUEUE_BYTES_HIGH } from './limits.js';
+import type { Place } from './send-order.js';
 import type { SendQueue } from './send-queue.js';
 
 export abstract class Http2Stream {
@@ -19,6 +20,8 @@ export abstract class Http2Stream {
   gone = false;
   /** Message bytes that wait for a window or a slow peer. */
   queue: SendQueue | undefined = undefined;
+  /** Among the streams that could send, while it is one of them. */
+  place: Place<Http2Stream> | undefined = undefined;
   /** Once the queue is empty, `writeEnd` is due. */
   endPending = false;
   /** Bytes in the queue from which on a sender of many messages has to wait. */

@@ -1,0 +1,40 @@
+/**
+ * The streams that wait for their turn to send, first in first out. A `Set` makes a new table every few turns, and each old one points
+ * to the next: once one has grown old, all later ones do, and V8 marks its whole heap every hundred megabytes that are sent.
+ */
+export interface Place<T> {
+  readonly item: T;
+  previous: Place<T> | undefined;
+  next: Place<T> | undefined;
+}
+
+export class SendOrder<T extends { place: Place<T> | undefined }> {
+  #first: Place<T> | undefined;
+  #last: Place<T> | undefined;
+
+  get first(): T | undefined {
+    return this.#first?.item;
+  }
+
+  /** One that waits already keeps its place. */
+  add(item: T): void {
+    if (item.place !== undefined) return;
+    const place: Place<T> = { item, previous: this.#last, next: undefined };
+    if (this.#last === undefined) this.#first = place;
+    else this.#last.next = place;
+    this.#last = place;
+    item.place = place;
+  }
+
+  delete(item: T): void {
+    const { place } = item;
+    if (place === undefined) return;
+    const { previous, next } = place;
+    if (previous === undefined) this.#first = next;
+    else previous.next = next;
+    if (next === undefined) this.#last = previous;
+    else next.previous = previous;
+    place.next = undefined;
+    item.place = undefined;
+  }
+}
