@@ -57,7 +57,20 @@ export interface Backend extends BackendReader {
   close(): Promise<void>;
 }
 
+/** The first records of the table `key`, as far as their lengths are known without reading them. */
+export interface KnownRecords {
+  /** Shows the next ones and returns the key of the last, valid until the next call. Undefined once no more are known. */
+  showMore(visit: (key: Uint8Array, valueBytes: number) => void): Uint8Array | undefined;
+}
+
+/** Values up to this length are whole in an outline, too. */
+export const OUTLINED_BYTES_MAX = 2048;
+
 export interface BackendSnapshot extends BackendReader {
+  /** The same records for callers that need only their lengths: its scans do not read long values, which have any content. */
+  readonly outline?: BackendReader | undefined;
+  /** Of a view that the store has made. For one pass. */
+  readonly known?: KnownRecords | undefined;
   close(): void;
 }
 

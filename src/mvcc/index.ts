@@ -7,7 +7,7 @@ export type {
   StagedBackend,
   Table,
 } from './backend.js';
-export { TABLES } from './backend.js';
+export { OUTLINED_BYTES_MAX, TABLES } from './backend.js';
 export type { CommitListener, CommittedRevision, RevisionRecord } from './commit-listener.js';
 export type { CompactionHash } from './compaction-hashes.js';
 export { HashKvRun } from './hash-kv.js';

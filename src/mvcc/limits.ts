@@ -18,10 +18,14 @@ export const RING_BYTES_PER_LIVE_BYTE = 2;
 export const RING_BYTES_MIN = 8 << 20;
 
 /**
- * The shortest record that an answer refers to instead of copying it. Its slab stays in memory until the answer has left, so
+ * The shortest record, or run of records, that an answer refers to instead of copying it. Its slab stays in memory until the answer has left, so
  * a client that does not read holds at most 64 times of what it has not read.
  */
 export const LENT_BYTES_MIN = 16_384;
+
+/** A range comes into the ring when it is read again, if it has no more keys than this and takes no more of the ring. */
+export const REMEMBERED_READS = 16_384;
+export const REPEATED_RING_SHARE = 1 / 4;
 
 /** Freed slabs kept for reuse: one being filled, one ahead; more would only hold memory. */
 export const SPARE_SLABS_MAX = 2;
@@ -75,3 +79,7 @@ export const UNIMAGED_SHARE_MAX = 1 / 8;
 
 /** Of large values a smaller share is worth an image: once they take several times its bytes. */
 export const UNIMAGED_BYTES_PER_ENTRY_MAX = 128;
+
+/** Lengths of records that are taken from the log before others have their turn, some tenths of a millisecond; one that is read counts as many. */
+export const LENGTHS_AT_ONCE = 4096;
+export const LENGTHS_PER_READ = 8;

@@ -14,7 +14,7 @@
  * The store is deterministic and synchronous but for `flush`; it knows no clock and no request.
  */
 import { assert, type ByteWriter } from '../stdx/index.js';
-import type { Backend, BackendReader, BackendTransaction } from './backend.js';
+import type { Backend, BackendReader, BackendSnapshot, BackendTransaction } from './backend.js';
 import type { CommitListener, RevisionRecord } from './commit-listener.js';
 import { Compaction } from './compaction.js';
 import { type CompactionHash, CompactionHashes } from './compaction-hashes.js';
@@ -28,6 +28,7 @@ import { RangeReader } from './range/range.js';
 import type { RangePage } from './range/range-page.js';
 import type { RangeQuery, RangeStatus } from './range/range-query.js';
 import { beginRange, type RangedParts, type RangeRun } from './range/range-run.js';
+import { knownView } from './record-lengths.js';
 import { leaseOf } from './records/key-value.js';
 import type { KeyValueCursor } from './records/key-value-cursor.js';
 import { LogRecord } from './records/log-record.js';
@@ -470,6 +471,11 @@ export class Store {
    */
   hashKv(revision: number, isLasting = false): HashKvRun {
     return new HashKvRun(() => ({ state: this.#state, hashes: this.#hashes }), revision, isLasting);
+  }
+
+  /** A view of what the backend has committed, to be written as a file. */
+  snapshot(): BackendSnapshot {
+    return knownView(this.#state, this.#compaction);
   }
 
   /** The checksum that a compaction has left behind. */

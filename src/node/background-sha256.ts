@@ -11,7 +11,8 @@ export const BACKGROUND_BYTES_MIN = 16 * 1024 * 1024;
 /** OpenSSL's SHA256_CTX takes 112. */
 const CONTEXT_BYTES = 256;
 const DIGEST_BYTES = 32;
-const BUFFER_BYTES = 256 * 1024;
+/** Holds the backlog that snapshots allow: buffers that grow leave megabytes of garbage, for which V8 marks its heap. */
+const BUFFER_BYTES = 1024 * 1024;
 
 interface OpenSsl {
   init(context: Uint8Array): number;
@@ -48,6 +49,7 @@ export class BackgroundSha256 {
   #waiting = new ByteWriter(BUFFER_BYTES);
   /** The thread's, as the context is, while it is not empty. */
   #hashing = new ByteWriter(BUFFER_BYTES);
+  #next: (() => void) | undefined;
 
   constructor(library: OpenSsl) {
     this.#library = library;
@@ -65,6 +67,12 @@ export class BackgroundSha256 {
     this.#hashWaiting();
   }
 
+  /** Calls back once, when the backlog has become shorter. */
+  whenAdvanced(next: () => void): void {
+    assert(this.backlogBytes > 0, 'there is something to wait for');
+    this.#next = next;
+  }
+
   digest(): Uint8Array {
     assert(this.backlogBytes === 0, 'all is hashed before the digest is taken');
     const digest = new Uint8Array(DIGEST_BYTES);
@@ -79,6 +87,9 @@ export class BackgroundSha256 {
       assert(!error && code === 1, 'bytes are hashed');
       this.#hashing.reset();
       this.#hashWaiting();
+      const next = this.#next;
+      this.#next = undefined;
+      next?.();
     });
   }
 }

@@ -25,11 +25,13 @@ import {
 } from '../mvcc/index.js';
 import type { DiskErrorCode } from '../platform/index.js';
 import { DiskError } from '../platform/index.js';
-import { assert, copyOf, EMPTY_BYTES } from '../stdx/index.js';
+import { assert, copyOf, EMPTY_BYTES, encodeUtf8, must } from '../stdx/index.js';
 import { LastKeys } from './last-keys.js';
 import { CorruptBackendError, checkLmdbFile } from './lmdb-check.js';
 import { prepareLmdbFiles } from './lmdb-files.js';
 import { commitParts, FinishedReader, removeUnfinished } from './lmdb-parts.js';
+import { type HeldTransaction, LmdbSnapshot } from './lmdb-snapshot.js';
+import { LmdbTrees, treeAt } from './lmdb-trees.js';
 
 /** lmdb's limit with pages of 4 KiB. Revision keys have 17 bytes. */
 const KEY_BYTES_MAX = 1978;
@@ -123,6 +125,9 @@ export class LmdbEnvironment {
   path: string;
   readonly #root: RootDatabase<Uint8Array, Uint8Array>;
   readonly #stores: Record<Table, Store>;
+  /** The file, for views to read: by then it may have another name, and the process no descriptor to spare. */
+  readonly #fd: number;
+  readonly #pageBytes: number;
   readonly #snapshots = new Set<LmdbSnapshot>();
   readonly #recorder = new Recorder();
   readonly #lastKeys: LastKeys;
@@ -137,15 +142,18 @@ export class LmdbEnvironment {
   /** With what is there of an unfinished commit. */
   readonly #raw: BackendReader = {
     get: (table, key) => getFrom(this.#stores[table], key, undefined, this.path),
-    scan: (table, from, to, visit) => scanFrom(this.#stores[table], from, to, visit, undefined),
+    scan: (table, from, to, visit) => scanFrom(this.#stores[table], from, to, visit),
   };
 
   private constructor(
     path: string,
     root: RootDatabase<Uint8Array, Uint8Array>,
     stores: Record<Table, Store>,
+    fd: number,
   ) {
     this.path = path;
+    this.#fd = fd;
+    this.#pageBytes = (root.getStats() as EnvironmentStats).root.pageSize;
     this.#root = root;
     this.#stores = stores;
     this.#lastKeys = new LastKeys(stores);
@@ -160,10 +168,12 @@ export class LmdbEnvironment {
     const isNew = !existsSync(path);
     if (!isNew) checkLmdbFile(path);
     let root: RootDatabase<Uint8Array, Uint8Array> | undefined;
+    let fd: number;
     const stores: Partial<Record<Table, Store>> = {};
     try {
       root = open<Uint8Array, Uint8Array>({ path, ...ROOT_OPTIONS });
       for (const table of TABLES) stores[table] = openTable(root, table);
+      fd = openSync(path, 'r');
     } catch (error) {
       await root?.close();
       throw toBackendError(error, path);
@@ -173,7 +183,7 @@ export class LmdbEnvironment {
       chmodSync(`${path}-lock`, 0o600);
       syncDirOf(path);
     }
-    const environment = new LmdbEnvironment(path, root, stores as Record<Table, Store>);
+    const environment = new LmdbEnvironment(path, root, stores as Record<Table, Store>, fd);
     await removeUnfinished(environment.#raw, (fill) => environment.#commit(fill));
     return environment;
   }
@@ -274,10 +284,20 @@ export class LmdbEnvironment {
     // The shared read transaction may have begun earlier in this turn, before the last commit.
     this.#root.resetReadTxn();
     const transaction = this.#root.useReadTransaction() as unknown as Transaction;
-    const snapshot = new LmdbSnapshot(this.#stores, transaction, this.path, () => {
-      this.#snapshots.delete(snapshot);
-      if (!this.isShown) this.#onUnshown?.();
-    });
+    const main = this.#root as unknown as Store;
+    const held: HeldTransaction = {
+      // The library keeps the names of tables with their terminating zero.
+      treeOf: (table) =>
+        treeAt(
+          must(getFrom(main, encodeUtf8(`${table}\0`), transaction, this.path), 'each table has a tree'),
+        ),
+      close: () => {
+        transaction.done();
+        this.#snapshots.delete(snapshot);
+        if (!this.isShown) this.#onUnshown?.();
+      },
+    };
+    const snapshot = new LmdbSnapshot(held, new LmdbTrees(this.#fd, this.#pageBytes, this.path));
     this.#snapshots.add(snapshot);
     return snapshot;
   }
@@ -318,6 +338,7 @@ export class LmdbEnvironment {
     if (this.#closed) return;
     assert(this.#snapshots.size === 0, 'snapshots are closed before their backend');
     this.#closed = true;
+    closeSync(this.#fd);
     await this.#lastCommit.catch(() => undefined);
     await this.#root.close();
   }
@@ -400,44 +421,6 @@ class Recorder implements BackendTransaction {
   }
 }
 
-class LmdbSnapshot implements BackendSnapshot {
-  readonly #reader: BackendReader;
-  readonly #transaction: Transaction;
-  readonly #onClose: () => void;
-  #closed = false;
-
-  constructor(stores: Record<Table, Store>, transaction: Transaction, path: string, onClose: () => void) {
-    this.#transaction = transaction;
-    this.#onClose = onClose;
-    this.#reader = new FinishedReader({
-      get: (table, key) => getFrom(stores[table], key, transaction, path),
-      scan: (table, from, to, visit) => scanFrom(stores[table], from, to, visit, transaction),
-    });
-  }
-
-  get(table: Table, key: Uint8Array): Uint8Array | undefined {
-    assert(!this.#closed, 'read from a closed snapshot');
-    return this.#reader.get(table, key);
-  }
-
-  scan(
-    table: Table,
-    from: Uint8Array,
-    to: Uint8Array | undefined,
-    visit: Parameters<BackendReader['scan']>[3],
-  ): void {
-    assert(!this.#closed, 'read from a closed snapshot');
-    this.#reader.scan(table, from, to, visit);
-  }
-
-  close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    this.#transaction.done();
-    this.#onClose();
-  }
-}
-
 function getFrom(
   store: Store,
   key: Uint8Array,
@@ -462,7 +445,6 @@ function scanFrom(
   from: Uint8Array,
   to: Uint8Array | undefined,
   visit: (key: Uint8Array, value: Uint8Array) => boolean,
-  transaction: Transaction | undefined,
 ): void {
   const options: Record<string, unknown> = {};
   if (from.length > 0) options['start'] = from;
@@ -470,7 +452,6 @@ function scanFrom(
     if (to.length === 0) return;
     options['end'] = to;
   }
-  if (transaction !== undefined) options['transaction'] = transaction;
   for (const { key, value } of store.getRange(options)) {
     if (!visit(key, value)) return;
   }

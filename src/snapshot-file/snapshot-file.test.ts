@@ -34,7 +34,7 @@ const MEMBERS = [member(3n, 'a'), member(IDENTITY.memberId, 'b')];
 const OPTIONS = { identity: IDENTITY, members: MEMBERS, bumpRevision: 0 };
 
 /** A file of what the backend holds, written in slices of the given size. */
-function fileOf(backend: Backend, records: number, bytes: number): Uint8Array {
+function fileOf(backend: Pick<Backend, 'snapshot'>, records: number, bytes: number): Uint8Array {
   const view = backend.snapshot();
   const writer = new SnapshotFileWriter(view);
   while (!writer.measure(records));
@@ -149,6 +149,7 @@ test('a state comes back from its file, whatever the slices', async () => {
     const { backend, store } = await filled(prng);
     const file = fileOf(backend, prng.between(1, 50), prng.between(1, 5000));
     assert.deepEqual(file, fileOf(backend, 1e6, Infinity), `seed ${seed}`);
+    assert.deepEqual(file, fileOf(store, 7, 900), `seed ${seed}: by the lengths that the store knows`);
     const copy = new MemoryBackend();
     const imported = await importSnapshot(open(file), copy, OPTIONS);
     assert.deepEqual([imported.unknownBuckets, imported.revision], [[], store.revision], `seed ${seed}`);

@@ -23,25 +23,29 @@ import {
 export interface BucketVisitor {
   beginBucket(name: Uint8Array): void;
   add(key: Uint8Array, value: Uint8Array): void;
+  /** Asked before the bucket `key` is read on: it may take a slice of records from elsewhere, and returns the key of the last. */
+  addKnown?(): Uint8Array | undefined;
   endBucket(): void;
 }
 
 type WalkedBucket = CopiedBucket | { readonly name: string; readonly records: readonly EtcdRecord[] };
 
 export class ViewWalk {
-  readonly #view: BackendReader;
+  #scanned: BackendReader;
   readonly #buckets: readonly WalkedBucket[];
   #index = 0;
   /** In a copied bucket that has been begun: where to go on in its table. */
   #from: Uint8Array | undefined;
 
-  constructor(view: BackendReader) {
-    this.#view = view;
+  /** The records of copied buckets come from `scanned`, which has those of the view. */
+  constructor(view: BackendReader, scanned: BackendReader) {
+    this.#scanned = scanned;
     this.#buckets = bucketsOf(view);
   }
 
   /** Begins again from the first bucket. */
-  restart(): void {
+  restart(scanned: BackendReader): void {
+    this.#scanned = scanned;
     this.#index = 0;
     this.#from = undefined;
   }
@@ -60,14 +64,23 @@ export class ViewWalk {
         continue;
       }
       if (this.#from === undefined) visitor.beginBucket(encodeUtf8(bucket.name));
-      let last: Uint8Array | undefined;
-      this.#view.scan(bucket.table, this.#from ?? encodeUtf8(bucket.prefix), endOf(bucket), (key, value) => {
-        visitor.add(bucket.prefix === '' ? key : key.subarray(1), value);
-        bytes -= key.length + value.length;
-        if (--records > 0 && bytes > 0) return true;
-        last = copyOf(key);
+      let last = bucket.table === 'key' ? visitor.addKnown?.() : undefined;
+      if (last !== undefined) {
+        this.#from = successorOf(last);
         return false;
-      });
+      }
+      this.#scanned.scan(
+        bucket.table,
+        this.#from ?? encodeUtf8(bucket.prefix),
+        endOf(bucket),
+        (key, value) => {
+          visitor.add(bucket.prefix === '' ? key : key.subarray(1), value);
+          bytes -= key.length + value.length;
+          if (--records > 0 && bytes > 0) return true;
+          last = copyOf(key);
+          return false;
+        },
+      );
       if (last === undefined) {
         visitor.endBucket();
         this.#index++;

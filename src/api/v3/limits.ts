@@ -16,9 +16,8 @@ export const SNAPSHOT_MEASURE_RECORDS = 600;
 /** How long a caller may read nothing of a snapshot, whose view keeps old pages of the backend alive meanwhile. */
 export const SNAPSHOT_STALL_MS = 60_000;
 
-/** How far the hash of a snapshot may fall behind, a millisecond or two of its work, and how long it is then waited for. */
-export const SNAPSHOT_UNHASHED_BYTES_MAX = 2 * 1024 * 1024;
-export const SNAPSHOT_HASH_POLL_MS = 1;
+/** How far the hash of a snapshot may fall behind: half a millisecond of its work. */
+export const SNAPSHOT_UNHASHED_BYTES_MAX = 768 * 1024;
 
 /** Snapshots sent at the same time: each holds a view. */
 export const SNAPSHOT_STREAMS_MAX = 8;

@@ -17,7 +17,6 @@ async function setUp() {
   const sender = new SnapshotSender({
     clusterId: fixture.member.options.clusterId,
     machine: fixture.member.machine,
-    backend: fixture.backend,
     network,
     snapshots: QUOIN_SNAPSHOTS,
     clock: fixture.clock,

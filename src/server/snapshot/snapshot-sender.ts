@@ -3,7 +3,6 @@
  * state is of use; what goes out is a view of the backend once it has that much, which may be newer. Raft does not mind:
  * the follower's answer says how far it got.
  */
-import type { Backend } from '../../mvcc/index.js';
 import { bytesText, type Clock, durationText, type LogSink } from '../../platform/index.js';
 import type { Snapshot, SnapshotMessage } from '../../raft/index.js';
 import { readStatePoint, type StateMachine } from '../../state-machine/index.js';
@@ -16,7 +15,6 @@ import { SnapshotPace, type SnapshotPaceParts } from './snapshot-pace.js';
 export interface SnapshotSenderParts extends SnapshotPaceParts {
   readonly clusterId: bigint;
   readonly machine: StateMachine;
-  readonly backend: Backend;
   readonly network: PeerNetwork;
   readonly snapshots: SnapshotFormat;
   readonly clock: Clock;
@@ -92,8 +90,8 @@ export class SnapshotSender {
   }
 
   #start(message: SnapshotMessage): void {
-    const { backend, clusterId, clock, network, sink, snapshots } = this.#parts;
-    const view = backend.snapshot();
+    const { machine, clusterId, clock, network, sink, snapshots } = this.#parts;
+    const view = machine.store.snapshot();
     const point = must(readStatePoint(view), 'a backend that is durable up to an index says so');
     const announced = { ...message, snapshot: { ...point, data: snapshots.announcement(view) } };
     const header = { clusterId, index: point.index, term: point.term };

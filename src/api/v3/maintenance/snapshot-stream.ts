@@ -10,7 +10,6 @@ import { BLOCK_BYTES, ByteWriter, copyBytes, copyOf, type Piece, takeBlock } fro
 import { Status, type StreamCall } from '../../../transport/index.js';
 import {
   SNAPSHOT_BLOB_BYTES,
-  SNAPSHOT_HASH_POLL_MS,
   SNAPSHOT_MEASURE_RECORDS,
   SNAPSHOT_SLICE_BYTES,
   SNAPSHOT_SLICE_RECORDS,
@@ -23,6 +22,8 @@ export interface Digest {
   update(bytes: Uint8Array): void;
   /** What another thread has still to hash, if one does. The digest is taken when this is 0. */
   readonly backlogBytes?: number;
+  /** Calls back once, when that thread has hashed more. */
+  whenAdvanced?(next: () => void): void;
   digest(): Uint8Array;
 }
 
@@ -129,7 +130,7 @@ export class SnapshotStream {
 
   #awaitDigest(): void {
     if (this.#isCongested) this.#armStall();
-    else this.#clock.setTimer(SNAPSHOT_HASH_POLL_MS, () => this.#work());
+    else this.#digest!.whenAdvanced!(() => this.#schedule());
   }
 
   readonly #take = (pages: Uint8Array): void => {

@@ -142,6 +142,7 @@ async function service(isRoot: boolean) {
     member: { clock, upkeep, counters: new MemberCounters(), hasLeader: true, isLearner: true },
     machine: {
       appliedIndex: 5,
+      store: { snapshot: () => backend.snapshot() },
       auth: { enabled: !isRoot },
       permissions: { admin: () => (isRoot ? undefined : 'permission-denied') },
     },
@@ -204,13 +205,13 @@ test('with auth on, the state is for root alone', async () => {
 });
 
 test('pages wait for a hash that is far behind, and the end for all of it', async () => {
-  const digest = Object.assign(newSha256(), { backlogBytes: Infinity });
+  const waiting: (() => void)[] = [];
+  const whenAdvanced = (next: () => void): void => void waiting.push(next);
+  const digest = Object.assign(newSha256(), { backlogBytes: Infinity, whenAdvanced });
   const { clock, call, ends } = await fixture(() => digest);
   const goOnWith = (backlogBytes: number): void => {
     digest.backlogBytes = backlogBytes;
-    const due = [...clock.timers.keys()];
-    clock.timers.clear();
-    for (const fire of due) fire();
+    for (const next of waiting.splice(0)) next();
     clock.run();
   };
   goOnWith(Infinity);

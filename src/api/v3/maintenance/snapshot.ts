@@ -34,7 +34,7 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
       return;
     }
     const began = clock.now();
-    new SnapshotStream(call, parts.backend.snapshot(), clock, parts.newSha256, {
+    new SnapshotStream(call, context.machine.store.snapshot(), clock, parts.newSha256, {
       onMeasured: (bytes) =>
         context.log.log('info', 'sending database snapshot to client', sizeFields(bytes)),
       onEnd: (sentBytes, isWhole) => {

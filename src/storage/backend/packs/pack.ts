@@ -16,7 +16,7 @@ import { ByteReader, MalformedError } from '../../../stdx/index.js';
 export const PACK_KEY_BYTES = TOMBSTONE_KEY_BYTES;
 const PACK_MARK = 0x70;
 
-/** Two nodes of this size fit a page of 4 KiB; a larger one would have pages of its own, half empty. */
+/** Two nodes of this size fit a page of 4 KiB; a larger one would have pages of its own, half empty. An outline reads it whole. */
 export const PACK_BYTES_MAX = 2000;
 
 /** Beyond its bytes, of a record in a pack. */

@@ -135,6 +135,17 @@ for (const bytesMax of [30, 400, 3000]) {
       }
     }
     assert.ok(packsMax > 10, `${packsMax} packs`);
+    const sliced: string[] = [];
+    for (let from: Uint8Array | undefined = EMPTY; from !== undefined; ) {
+      const start: Uint8Array = from;
+      from = undefined;
+      backend.scan('key', start, undefined, (key, value) => {
+        sliced.push(lineOf(key, value));
+        if (prng.chance(0.3)) from = Uint8Array.of(...key, 0);
+        return from === undefined;
+      });
+    }
+    assertSame(sliced, model.lines(), 'in slices');
   });
 }
 

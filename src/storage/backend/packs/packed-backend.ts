@@ -55,6 +55,7 @@ export class PackedBackend implements ReplaceableBackend {
     return {
       get: (table, key) => reader.get(table, key),
       scan: (...args) => reader.scan(...args),
+      outline: view.outline && new PackedReader(view.outline),
       close: () => view.close(),
     };
   }

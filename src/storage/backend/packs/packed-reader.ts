@@ -10,7 +10,7 @@ import {
   type Table,
   TOMBSTONE_KEY_BYTES,
 } from '../../../mvcc/index.js';
-import { compareBytes, copyOf, MalformedError, toHex } from '../../../stdx/index.js';
+import { compareBytes, copyOf, EMPTY_BYTES, equalBytes, MalformedError, toHex } from '../../../stdx/index.js';
 import { isPackKey, PACK_KEY_BYTES, PackCursor, putPackKey } from './pack.js';
 import { PackFinder, someBlock } from './pack-finder.js';
 
@@ -21,6 +21,8 @@ export class PackedReader implements BackendReader {
   readonly #finder: PackFinder;
   /** The last record that was asked for was in a pack: so is the next one. */
   #arePacked = false;
+  /** The place of a record that stands alone, at which a scan has stopped: the next one goes on there, and no pack spans it. */
+  #stoppedAt = EMPTY_BYTES;
 
   constructor(inner: BackendReader) {
     this.#inner = inner;
@@ -64,9 +66,12 @@ export class PackedReader implements BackendReader {
     if (table !== 'key') return this.#inner.scan(table, from, to, visit);
     const range = new PackRange(from, to, visit);
     if (from.length > 0 && !this.#visitBefore(range)) return;
-    this.#inner.scan(table, from, to, (key, value) =>
-      isPackKey(key) ? range.visitPack(key, value) : visit(key, value),
-    );
+    this.#inner.scan(table, from, to, (key, value) => {
+      if (isPackKey(key)) return range.visitPack(key, value);
+      if (visit(key, value)) return true;
+      this.#stoppedAt = key.slice(0, REVISION_KEY_BYTES);
+      return false;
+    });
   }
 
   /** Visits what packs that begin before the range have of it. False if no more is wanted. */
@@ -74,6 +79,7 @@ export class PackedReader implements BackendReader {
     const { from } = range;
     const place = new Uint8Array(REVISION_KEY_BYTES);
     place.set(from.subarray(0, REVISION_KEY_BYTES));
+    if (equalBytes(place, this.#stoppedAt)) return true;
     const key = new Uint8Array(PACK_KEY_BYTES);
     return !someBlock(mainOfRevisionKey(place), subOfRevisionKey(place), (main, sub) => {
       putPackKey(key, 0, main, sub);

@@ -1,0 +1,62 @@
+/**
+ * Keys and lengths of a view's first records of the table `key`, from the log in memory: a file's layout needs no more, and to
+ * read them from the view takes a quarter of a snapshot's time, and the disk's for a large store. Log and view agree in all that was
+ * committed when the view was made, as long as no compaction removes anything; behind that the caller reads the view.
+ */
+import { must } from '../stdx/index.js';
+import type { BackendReader, BackendSnapshot, KnownRecords } from './backend.js';
+import type { Compaction } from './compaction.js';
+import { LENGTHS_AT_ONCE, LENGTHS_PER_READ } from './limits.js';
+import { putRevisionKey, REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
+import type { StoreState } from './state.js';
+
+/** A view of the store's backend, with what the store knows of its records. */
+export function knownView(state: StoreState, compaction: Compaction): BackendSnapshot {
+  const view = state.backend.snapshot();
+  return {
+    get: (table, key) => view.get(table, key),
+    scan: (...args) => view.scan(...args),
+    outline: view.outline,
+    known: new RecordLengths(state, compaction.finished, view),
+    close: () => view.close(),
+  };
+}
+
+class RecordLengths implements KnownRecords {
+  readonly #state: StoreState;
+  /** The last compaction whose deletions are all in the view. */
+  readonly #compacted: number;
+  readonly #view: BackendReader;
+  readonly #end: number;
+  readonly #tombstoneKey = new Uint8Array(TOMBSTONE_KEY_BYTES);
+  readonly #putKey = this.#tombstoneKey.subarray(0, REVISION_KEY_BYTES);
+  #next = 0;
+
+  constructor(state: StoreState, compacted: number, view: BackendReader) {
+    this.#state = state;
+    this.#compacted = compacted;
+    this.#view = view;
+    this.#end = state.committedSeq;
+  }
+
+  showMore(visit: (key: Uint8Array, valueBytes: number) => void): Uint8Array | undefined {
+    const { log, compactedRevision } = this.#state;
+    if (compactedRevision !== this.#compacted) return undefined;
+    let key: Uint8Array | undefined;
+    for (let work = 0; work < LENGTHS_AT_ONCE; work++) {
+      const seq = log.seekFrom(this.#next);
+      if (seq >= this.#end) break;
+      this.#next = seq + 1;
+      const { isDelete } = log;
+      putRevisionKey(this.#tombstoneKey, 0, log.main, log.sub, isDelete);
+      key = isDelete ? this.#tombstoneKey : this.#putKey;
+      if (isDelete) work += LENGTHS_PER_READ;
+      // The log has the length of a tombstone's event, and imported ones may be worded in any way.
+      visit(
+        key,
+        isDelete ? must(this.#view.get('key', key), 'a view has what was committed').length : log.kvLength,
+      );
+    }
+    return key;
+  }
+}
