@@ -3,8 +3,8 @@
  * key table answers for; otherwise the record's number in the log, as {@link logReference}. References hold until the
  * store changes.
  */
-import { assert, type ByteWriter, copyBytes, type PieceWriter } from '../../stdx/index.js';
-import { LENT_BYTES_MIN } from '../limits.js';
+import { assert, type ByteWriter, copyBytes, EMPTY_BYTES, type PieceWriter } from '../../stdx/index.js';
+import { LENT_BYTES_MIN, REPEATED_RING_SHARE } from '../limits.js';
 import {
   appendKeyOnly,
   FRAME_TAG,
@@ -16,6 +16,7 @@ import {
 } from '../records/key-value.js';
 import type { StoreState } from '../state.js';
 import { type RangeQuery, SORT_BY_VALUE } from './range-query.js';
+import { RepeatedReads } from './repeated-reads.js';
 
 /** Stands for "newest" where a read revision is asked for: every revision is below it. */
 export const NEWEST = Number.POSITIVE_INFINITY;
@@ -29,10 +30,15 @@ function logReference(seq: number): number {
 export class RangeRecords {
   readonly #state: StoreState;
   readonly #span: Span = { start: 0, end: 0 };
+  readonly #reads = new RepeatedReads();
   /** Filled by {@link loadNumbers}, and where the value is by {@link loadValue}. */
   readonly fields = new KeyValueFields();
   /** The revision read at. */
   revision = NEWEST;
+  /** Framed records that follow one another in the ring, and are not appended yet. */
+  #runBuf = EMPTY_BYTES;
+  #runStart = 0;
+  #runEnd = 0;
 
   constructor(state: StoreState) {
     this.#state = state;
@@ -86,6 +92,15 @@ export class RangeRecords {
 
   /** Appends the KeyValue to `out`, which is that of `pieces` if there are any: then long ones are not copied. */
   append(ref: number, query: RangeQuery, out: ByteWriter, pieces?: PieceWriter): void {
+    this.appendToRun(ref, query, out, pieces);
+    this.endRun(out, pieces);
+  }
+
+  /**
+   * {@link append}, at the latest by {@link endRun}, which is due before the store changes: keys that were written, or kept, in their order
+   * are neighbours in the ring, and go together.
+   */
+  appendToRun(ref: number, query: RangeQuery, out: ByteWriter, pieces?: PieceWriter): void {
     if (query.keysOnly) {
       pieces?.makeRoom(framedBytesMax(this.#keyLength(ref), 0));
       this.#appendWithoutValue(ref, query, out);
@@ -94,28 +109,47 @@ export class RangeRecords {
     const source = this.#fetch(ref);
     const length = source.end - source.start;
     const start = source.start - frameBytes(length);
-    if (pieces !== undefined) {
-      if (source.isFramed && length >= LENT_BYTES_MIN) {
-        this.#state.ring.lend(source.buf);
-        pieces.refer(source.buf, start, source.end);
-        return;
-      }
-      pieces.makeRoom(framedBytesMax(0, length));
-    }
-    if (source.isFramed) {
-      out.raw(source.buf, start, source.end);
+    if (source.buf === this.#runBuf && start === this.#runEnd) {
+      this.#runEnd = source.end;
       return;
     }
+    this.endRun(out, pieces);
+    if (source.isFramed) {
+      this.#runBuf = source.buf;
+      this.#runStart = start;
+      this.#runEnd = source.end;
+      return;
+    }
+    pieces?.makeRoom(framedBytesMax(0, length));
     out.byte(FRAME_TAG);
     out.varint(length);
     out.raw(source.buf, source.start, source.end);
   }
 
+  get runBytes(): number {
+    return this.#runEnd - this.#runStart;
+  }
+
+  endRun(out: ByteWriter, pieces?: PieceWriter): void {
+    const { runBytes } = this;
+    if (runBytes === 0) return;
+    if (pieces !== undefined && runBytes >= LENT_BYTES_MIN) {
+      this.#state.ring.lend(this.#runBuf);
+      pieces.refer(this.#runBuf, this.#runStart, this.#runEnd);
+    } else {
+      pieces?.makeRoom(runBytes);
+      out.raw(this.#runBuf, this.#runStart, this.#runEnd);
+    }
+    this.#runBuf = EMPTY_BYTES;
+    this.#runStart = this.#runEnd;
+  }
+
   /**
    * Takes a KeyValue that lies in the backend into the ring, if it is the newest of its key: what is asked for singly is
-   * asked for again. Ranges do not, they would push out everything else.
+   * asked for again.
    */
   keep(ref: number): void {
+    assert(this.runBytes === 0, 'the slab of a run is not given away');
     const { ring, index, log, committedSeq } = this.#state;
     if (ref < 0 || ring.has(index.table.slab(ref))) return;
     ring.release(committedSeq);
@@ -128,6 +162,13 @@ export class RangeRecords {
     putFrame(ring.buf, start, length);
     ring.len = start + length;
     index.table.setPlace(ref, ring.slab, start);
+  }
+
+  /** True if a range should {@link keep} it. */
+  isReadAgain(ref: number): boolean {
+    const { ring, index } = this.#state;
+    if (ref < 0 || ring.has(index.table.slab(ref))) return false;
+    return this.#reads.note(ref, index.table.kvLength(ref), ring.bytesMax * REPEATED_RING_SHARE);
   }
 
   #fetch(ref: number): StoreState['source'] {

@@ -98,6 +98,15 @@ export class RangeReader {
   }
 
   #walk(query: RangeQuery, page: RangePage, out: ByteWriter, pieces?: PieceWriter): void {
+    try {
+      this.#walkInRuns(query, page, out, pieces);
+    } finally {
+      // Also behind a damaged record: the next range must not begin with it.
+      this.#records.endRun(out, pieces);
+    }
+  }
+
+  #walkInRuns(query: RangeQuery, page: RangePage, out: ByteWriter, pieces?: PieceWriter): void {
     const records = this.#records;
     const { index } = this.#state;
     const { tree } = index;
@@ -128,8 +137,12 @@ export class RangeReader {
         count++;
         if (appended >= page.keysMax) continue;
         appended++;
-        records.append(ref, query, out, pieces);
-        isFull = (pieces?.bytes ?? out.len) - bytesBefore >= page.bytesMax;
+        if (!query.keysOnly && records.isReadAgain(ref)) {
+          records.endRun(out, pieces);
+          records.keep(ref);
+        }
+        records.appendToRun(ref, query, out, pieces);
+        isFull = (pieces?.bytes ?? out.len) + records.runBytes - bytesBefore >= page.bytesMax;
       }
     }
     page.count = count;
