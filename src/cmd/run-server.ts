@@ -4,6 +4,7 @@ import type { ResolvedFlags } from '../embed/config/resolved-flags.js';
 import type { ServerConfig } from '../embed/config/server-config.js';
 import { Server } from '../embed/server.js';
 import { JsonLog, LogOutputError } from '../node/json-log.js';
+import { widenOldGeneration } from '../node/old-generation.js';
 import { notifyServiceManager } from '../node/service-manager.js';
 import { returnSpareMemory } from '../node/spare-memory.js';
 import { boundYoungGeneration } from '../node/young-generation.js';
@@ -28,6 +29,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
   const log = openLog(config);
   for (const note of [...flags.notes, ...config.notes]) log.log(note.level, note.message, note.fields);
   boundYoungGeneration();
+  widenOldGeneration();
   returnSpareMemory();
   const server = new Server({
     config,

@@ -8,7 +8,7 @@ const REQUEST_SHARE = 1 / 16;
 const REQUEST_BYTES_MIN = 8 * 1024 * 1024;
 
 /** The machine's, or what the process's control group may have. */
-function memoryBytes(): number {
+export function memoryBytes(): number {
   // Without a limit it is 0, or more than there is.
   const limit = process.constrainedMemory();
   return limit > 0 ? Math.min(limit, totalmem()) : totalmem();

@@ -55,7 +55,7 @@ export interface BodyWriter {
 
 /** Where pieces of bytes are written to, in an endless answer by HTTP/1.1. */
 export interface BytesWriter {
-  /** Pieces that leave together and do not change any more. Returns false when the client reads too slowly. */
+  /** Pieces that leave together; they do not change while bytes are buffered. Returns false when the client reads too slowly. */
   writeAll(pieces: readonly Uint8Array[]): boolean;
   end(): void;
   /** Closes the connection; what is buffered is lost. */

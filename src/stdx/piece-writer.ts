@@ -5,7 +5,8 @@
  * Before a record is written to `out`, {@link makeRoom} begins a new block if it does not fit; a block that grows
  * instead is right, too, but copies what it holds.
  */
-import { BLOCK_BYTES, takeBlock } from './block-pool.js';
+import { assert } from './assert.js';
+import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.js';
 import { ByteWriter } from './byte-writer.js';
 
 /** A block is taken when there is something to write. */
@@ -23,6 +24,8 @@ export class PieceWriter {
   /** Where the piece begins that is being written. */
   #from = 0;
   #cutBytes = 0;
+  /** Of the pieces that were taken last; earlier ones are left to the garbage collector. */
+  #takenBlocks: (Uint8Array | undefined)[] = [];
 
   /** Bytes written so far. */
   get bytes(): number {
@@ -50,13 +53,21 @@ export class PieceWriter {
     return this.#pieces;
   }
 
-  /**
-   * The bytes written since the last call, to be sent. Later ones go into the same block, which is never given back.
-   */
+  /** The bytes written since the last call, to be sent. Later ones go into the same block. */
   take(): readonly Uint8Array[] {
     this.#cut(undefined);
     this.#cutBytes = 0;
-    return this.#pieces.splice(0).map(({ bytes }) => bytes);
+    const pieces = this.#pieces.splice(0);
+    this.#takenBlocks = pieces.map(({ block }) => block);
+    return pieces.map(({ bytes }) => bytes);
+  }
+
+  /** Right after {@link take}: all that was ever taken has been sent, and its memory may be used again. */
+  reuseTaken(): void {
+    assert(this.bytes === 0, 'nothing was written since');
+    for (const block of this.#takenBlocks.splice(0)) if (block !== undefined) giveBlockBack(block);
+    this.out.reset();
+    this.#from = 0;
   }
 
   /** Ends the piece that is being written; `block` if it is the last one there. */

@@ -81,7 +81,9 @@ export class StreamSender implements Flushable {
 
   flush(): void {
     this.#isDue = false;
-    if (!this.#isOver) this.#write(this.#pieces.take());
+    if (this.#isOver) return;
+    this.#write(this.#pieces.take());
+    if (this.#writer.bufferedBytes === 0) this.#pieces.reuseTaken();
   }
 
   /** Sends what waits, then ends it. */

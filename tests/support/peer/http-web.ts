@@ -128,7 +128,7 @@ export class WebCall implements HttpCall, IncomingRequest, BytesWriter {
   }
 
   writeAll(pieces: readonly Uint8Array[]): boolean {
-    for (const piece of pieces) {
+    for (const piece of pieces.map((bytes) => bytes.slice())) {
       if (this.isFrozen) this.bufferedBytes += piece.length;
       else this.pass(() => this.#handlers.onData(piece));
     }

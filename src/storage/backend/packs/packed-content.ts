@@ -7,13 +7,18 @@ import {
   REVISION_KEY_BYTES,
   subOfRevisionKey,
 } from '../../../mvcc/index.js';
+import { giveBlockBack } from '../../../stdx/index.js';
 import { PACK_BYTES_MAX } from './pack.js';
 import { PackEditor } from './pack-editor.js';
 import { PackedReader } from './packed-reader.js';
 import { RecordPacker } from './record-packer.js';
 
-/** Packs as a commit leaves them, by where they begin; an empty one is deleted. */
-type Packs = Map<number | string, Uint8Array>;
+/** What a commit has made. */
+interface Packs {
+  /** As it leaves them, by where they begin; an empty one is deleted. */
+  readonly byPlace: Map<number | string, Uint8Array>;
+  readonly blocks: Uint8Array[];
+}
 
 function placeOf(main: number, sub: number): number | string {
   return sub === 0 ? main : `${main}/${sub}`;
@@ -37,7 +42,7 @@ export class PackedContent {
 
   /** Runs `commit`, and remembers the packs that it fills until they can be read. */
   commit(commit: (packs: Packs) => Promise<void>): Promise<void> {
-    const packs: Packs = new Map();
+    const packs: Packs = { byPlace: new Map(), blocks: [] };
     this.#underWay = [...this.#underWay, packs];
     const forget = (): void => {
       this.reader.forget();
@@ -45,7 +50,9 @@ export class PackedContent {
       this.#underWay = this.#underWay.slice(this.#underWay.indexOf(packs) + 1);
     };
     try {
-      return commit(packs).finally(forget);
+      return commit(packs)
+        .finally(forget)
+        .then(() => packs.blocks.forEach(giveBlockBack));
     } catch (error) {
       this.#underWay = this.#underWay.filter((other) => other !== packs);
       throw error;
@@ -60,11 +67,11 @@ export class PackedContent {
     isWhole: (result: T) => boolean,
   ): T {
     const note = (main: number, sub: number, pack: Uint8Array): void =>
-      void packs.set(placeOf(main, sub), pack);
+      void packs.byPlace.set(placeOf(main, sub), pack);
     const packer = this.#packer;
     const editor = this.#editor;
     const mayPack = this.#mayPack();
-    packer.begin(tx, note);
+    packer.begin(tx, note, packs.blocks);
     editor.begin(tx, note);
     try {
       const result = fill({
@@ -99,7 +106,7 @@ export class PackedContent {
   #findPack(key: Uint8Array): Uint8Array | undefined {
     const place = placeOf(mainOfRevisionKey(key), subOfRevisionKey(key));
     for (let i = this.#underWay.length - 1; i >= 0; i--) {
-      const pack = this.#underWay[i]!.get(place);
+      const pack = this.#underWay[i]!.byPlace.get(place);
       if (pack !== undefined) return pack.length === 0 ? undefined : pack;
     }
     return this.#inner.get('key', key);

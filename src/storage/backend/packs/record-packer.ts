@@ -1,6 +1,6 @@
 /** Gathers the records of a transaction into packs, as far as they are small and whole blocks. */
 import { type BackendTransaction, putRevisionKey, TOMBSTONE_KEY_BYTES } from '../../../mvcc/index.js';
-import { ByteWriter, EMPTY_BYTES } from '../../../stdx/index.js';
+import { ByteWriter, EMPTY_BYTES, takeBlock } from '../../../stdx/index.js';
 import {
   CHANGES_SPAN,
   ENTRY_HEADER_BYTES_MAX,
@@ -12,8 +12,6 @@ import {
 
 /** A revision may have a million changes. */
 const GATHERED_MAX = 1024;
-/** Packs are made in buffers of this size, which live until they are committed. */
-const BUFFER_BYTES = 64 * 1024;
 /** A writer makes room for the longest varint, whatever the number. */
 const VARINT_BYTES_MAX = 10;
 const ROOM_BYTES = PACK_KEY_BYTES + PACK_BYTES_MAX + VARINT_BYTES_MAX;
@@ -40,11 +38,15 @@ export class RecordPacker {
   readonly #starts: number[] = [];
   readonly #ends: number[] = [];
   readonly #until: Place = { main: 0, sub: 0 };
-  #out = new ByteWriter(BUFFER_BYTES);
+  readonly #out = new ByteWriter(0);
+  #blocks!: Uint8Array[];
   #tx!: BackendTransaction;
   #notePack!: NotePack;
 
-  begin(tx: BackendTransaction, notePack: NotePack): void {
+  /** `blocks` gets those that keys and packs are made in: they are free once the transaction has committed. */
+  begin(tx: BackendTransaction, notePack: NotePack, blocks: Uint8Array[]): void {
+    this.#out.buf = EMPTY_BYTES;
+    this.#blocks = blocks;
     this.#tx = tx;
     this.#notePack = notePack;
   }
@@ -178,7 +180,11 @@ export class RecordPacker {
   }
 
   #outWith(room: number): ByteWriter {
-    if (this.#out.len + room > BUFFER_BYTES) this.#out = new ByteWriter(BUFFER_BYTES);
-    return this.#out;
+    const out = this.#out;
+    if (out.len + room <= out.buf.length) return out;
+    out.buf = takeBlock();
+    out.reset();
+    this.#blocks.push(out.buf);
+    return out;
   }
 }

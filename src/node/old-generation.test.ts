@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { test } from 'node:test';
+import { growthPercent } from './old-generation.js';
+
+const MODULE = new URL('./old-generation.js', import.meta.url).href;
+const MIB = 1024 * 1024;
+
+/** What a process asks of V8 at first, and when its heap has become large. */
+function flagsSet(memoryBytes: number, nodeOptions: readonly string[] = []): string[] {
+  const program = `
+    import v8 from 'node:v8';
+    import { syncBuiltinESMExports } from 'node:module';
+    const { setFlagsFromString } = v8;
+    v8.setFlagsFromString = (flag) => {
+      setFlagsFromString(flag);
+      console.log(flag);
+    };
+    syncBuiltinESMExports();
+    (await import('${MODULE}')).widenOldGeneration(${memoryBytes});
+    globalThis.kept = new Array(12_000_000).fill(0);
+    gc();
+    await new Promise((resolve) => setTimeout(resolve, 100));`;
+  const flags = ['--expose-gc', ...nodeOptions, '--input-type=module', '--eval', program];
+  const { stdout, stderr, status } = spawnSync(process.execPath, flags, { encoding: 'utf8' });
+  assert.deepEqual([status, stderr], [0, '']);
+  return stdout.split('\n').filter((line) => line !== '');
+}
+
+test('the room is the same for all small heaps', () => {
+  assert.deepEqual(
+    [4, 16, 32, 64, 100].map((mib) => growthPercent(mib * MIB)),
+    [300, 200, 100, 50, 0],
+  );
+});
+
+test('a heap that has become large is left to V8 again', () => {
+  const flags = flagsSet(4096 * MIB);
+  assert.deepEqual([flags[0], flags.at(-1)], ['--heap-growing-percent=300', '--heap-growing-percent=0']);
+});
+
+test('with little memory, or a size chosen on the command line, nothing is changed', () => {
+  assert.deepEqual(flagsSet(512 * MIB), []);
+  assert.deepEqual(flagsSet(4096 * MIB, ['--max-old-space-size=500']), []);
+});

@@ -1,0 +1,35 @@
+/**
+ * Gives a small heap room between two markings. V8 allows it some 10 MiB, and counts buffers against them: a member under load
+ * marked its heap every 40,000 entries of its log (docs/decisions/0003-young-generation.md).
+ */
+import { constants, PerformanceObserver } from 'node:perf_hooks';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { memoryBytes } from './memory-limit.js';
+
+const ROOM_BYTES = 32 * 1024 * 1024;
+/** With less memory than this the room is worth more than the time. */
+const MEMORY_BYTES_MIN = 1024 ** 3;
+/** Below, V8 allows as much by itself. Above, it would never do so. */
+const PERCENT_MIN = 50;
+const PERCENT_MAX = 300;
+
+/** By how much a heap may grow before it is marked again; 0 leaves it to V8. */
+export function growthPercent(heapBytes: number): number {
+  const percent = Math.round((100 * ROOM_BYTES) / heapBytes);
+  return percent < PERCENT_MIN ? 0 : Math.min(percent, PERCENT_MAX);
+}
+
+/** From now on, for the life of the process. What was chosen for the heap at its start is left to V8. */
+export function widenOldGeneration(memory = memoryBytes()): void {
+  const options = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ');
+  if (memory < MEMORY_BYTES_MIN || /heap[-_]growing|old[-_]space/.test(options)) return;
+  const look = (): void => {
+    setFlagsFromString(`--heap-growing-percent=${growthPercent(getHeapStatistics().used_heap_size)}`);
+  };
+  const collections = new PerformanceObserver((list) => {
+    const entries = list.getEntries() as readonly { readonly detail?: { readonly kind?: number } }[];
+    if (entries.some(({ detail }) => detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR)) look();
+  });
+  collections.observe({ entryTypes: ['gc'] });
+  look();
+}
