@@ -6,24 +6,16 @@
  * All clients but h2load, which reads the snapshots, are in this process. They use the same processors as the servers. Latencies are those that the clients saw.
  */
 import { parseArgs } from 'node:util';
-import { call, Histogram, type LoadConnection, PUT, RANGE, TXN } from '../src/bench/index.js';
+import { call, callUnary, Histogram, type LoadConnection, PUT, RANGE, TXN } from '../src/bench/index.js';
 import { ByteReader, EMPTY_BYTES, encodeUtf8 } from '../src/stdx/index.js';
-import {
-  Compare,
-  CompareResult,
-  CompareTarget,
-  PutRequest,
-  RequestOp,
-  WatchCreateRequest,
-  WatchProgressRequest,
-  WatchRequest,
-} from '../src/wire/index.js';
+import { WatchCreateRequest, WatchProgressRequest, WatchRequest } from '../src/wire/index.js';
 import { sleep, waitUntil } from '../tests/harness/index.js';
 import { closedLoop, fillWith } from './closed-calls.js';
 import { drainAnswers } from './h2load.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';
 import { cpuSeconds } from './process-usage.js';
 import { SteadyPuts } from './steady-puts.js';
+import { encodeUpdate, revisionOfUpdate } from './update-call.js';
 
 const { values: flags } = parseArgs({
   options: {
@@ -53,19 +45,11 @@ function updates(name: string, clients: number, calls: number): Load {
       return closedLoop(contender, clients, calls, async (connection, client) => {
         const key = keys[client]!;
         revisions[client] ??= await revisionOf(connection, key);
-        const answer = await call(connection, TXN, {
-          compare: [
-            Compare.create({
-              key,
-              target: CompareTarget.MOD,
-              result: CompareResult.EQUAL,
-              modRevision: revisions[client]!,
-            }),
-          ],
-          success: [RequestOp.create({ requestPut: PutRequest.create({ key, value: OBJECT }) })],
-        });
-        if (!answer.succeeded) throw new Error(`${contender.label}: somebody else has written ${client}`);
-        revisions[client] = answer.header!.revision;
+        const answer = await callUnary(connection, TXN.path, encodeUpdate(key, revisions[client]!, OBJECT));
+        const revision = revisionOfUpdate(answer);
+        if (revision === undefined)
+          throw new Error(`${contender.label}: somebody else has written ${client}`);
+        revisions[client] = revision;
       });
     },
   };
@@ -203,7 +187,7 @@ const snapshot: Load = {
 };
 
 const LOADS: readonly Load[] = [
-  updates('update, 256 clients', 256, 30_000),
+  updates('update, 256 clients', 256, 60_000),
   updates('update, 1 client', 1, 2000),
   gets,
   progress,
