@@ -35,6 +35,7 @@ export class LeaseDeadlines implements LeaseListener {
   readonly #now: () => number;
   #isPrimary = false;
   #changes = 0;
+  #makesCheckpoints = true;
   /** Up to then a leader may have renewed any lease without a checkpoint. */
   #untoldUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -61,8 +62,20 @@ export class LeaseDeadlines implements LeaseListener {
     return this.#changes;
   }
 
-  /** False while a later leader may be etcd's, which would renew a lease by no more than its last checkpoint, for ever. */
-  makesCheckpoints = true;
+  /**
+   * False while a later leader may be etcd's, which would renew a lease by no more than its last checkpoint, for ever. Those
+   * that were made before are taken back by one of 0.
+   */
+  get makesCheckpoints(): boolean {
+    return this.#makesCheckpoints;
+  }
+
+  set makesCheckpoints(makes: boolean) {
+    if (makes === this.#makesCheckpoints) return;
+    this.#makesCheckpoints = makes;
+    if (this.#isPrimary)
+      for (const lease of this.#lessor.all()) this.#queue.set(lease, this.#nextWake(lease));
+  }
 
   /** The leader may be etcd's now, which tells the log of no renewal. */
   noteUntoldRenewals(): void {
@@ -186,11 +199,10 @@ export class LeaseDeadlines implements LeaseListener {
    * checkpoint behind that would speak of an older state.
    */
   #checkpointAt(lease: Lease): number {
-    if (!this.makesCheckpoints) return Number.POSITIVE_INFINITY;
+    if (lease.checkpointPending || lease.renewalsPending > 0) return Number.POSITIVE_INFINITY;
+    if (!this.#makesCheckpoints) return lease.remainingTtl > 0 ? 0 : Number.POSITIVE_INFINITY;
     const believed = lease.believedTtl;
-    if (lease.checkpointPending || lease.renewalsPending > 0 || believed < CHECKPOINT_TTL_MIN)
-      return Number.POSITIVE_INFINITY;
-    return lease.deadlineMs - believed * 500;
+    return believed < CHECKPOINT_TTL_MIN ? Number.POSITIVE_INFINITY : lease.deadlineMs - believed * 500;
   }
 
   #nextWake(lease: Lease): number {

@@ -44,8 +44,9 @@ class KeeperFixture {
   readonly forwarded: Forwarded[] = [];
   readonly questions: ((answer: LeaseTimeToLive | undefined) => void)[] = [];
   readonly keeper: LeaseKeeper;
+  programOfOthers: 'quoin' | 'etcd' = 'quoin';
 
-  constructor() {
+  constructor(protocol: 'quoin' | 'etcd' = 'quoin') {
     const leases: LeaseForwarder = {
       renew: (leader, ids, done) => void this.forwarded.push({ leader, ids, done }),
       timeToLive: (_leader, _id, _keys, done) => void this.questions.push(done),
@@ -59,7 +60,8 @@ class KeeperFixture {
       },
       schedule: () => {},
       readBarrier: (read) => void this.reads.push(read),
-      network: { leases },
+      entries: { name: protocol },
+      network: { leases, programOf: () => this.programOfOthers },
     });
   }
 
@@ -169,6 +171,38 @@ test('who renews a lease that has ended waits for its revocation', () => {
   assert.deepEqual(answers, []);
   f.applyAll();
   assert.deepEqual(answers, [0]);
+});
+
+test('checkpoints are taken back when a member of etcd comes, which would renew by no more than them', () => {
+  const f = new KeeperFixture('etcd');
+  const { cluster, lessor } = f.state.machine;
+  cluster.add({
+    id: OTHER,
+    name: 'other',
+    peerUrls: ['http://127.0.0.1:2'],
+    clientUrls: [],
+    isLearner: true,
+  });
+  f.lead();
+  f.grant(1n, 100);
+  f.grant(2n, 120);
+  f.pass(50_000);
+  f.applyAll();
+  f.pass(10_000);
+  const believed = (): unknown[] => [1n, 2n].map((id) => lessor.get(id)?.remainingTtl);
+  // The checkpoint of the second is still on its way.
+  assert.deepEqual([believed(), f.proposed.length], [[50, 0], 1]);
+  f.programOfOthers = 'etcd';
+  for (let tick = 0; tick < 2; tick++) {
+    f.pass(100);
+    f.applyAll();
+  }
+  assert.deepEqual(believed(), [0, 0]);
+  f.pass(39_700);
+  assert.deepEqual(f.proposed, []);
+  f.pass(100);
+  f.applyAll();
+  assert.deepEqual(believed(), [undefined, 0]);
 });
 
 test('a lost revocation is tried again', () => {

@@ -200,12 +200,13 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   #lookForEtcds(): void {
     const { entries, network } = this.#parts;
     if (entries?.name !== 'etcd' || network.programOf === undefined) return;
-    this.deadlines.makesCheckpoints = true;
+    let hasEtcds = false;
     for (const { id, isLearner } of this.machine.cluster.list()) {
       const program = id === this.#options.memberId ? 'quoin' : network.programOf(id);
-      if (program === 'etcd') this.deadlines.makesCheckpoints = false;
+      if (program === 'etcd') hasEtcds = true;
       if (program !== 'quoin' && !isLearner) this.deadlines.noteUntoldRenewals();
     }
+    this.deadlines.makesCheckpoints = !hasEtcds;
   }
 
   #changeRole(primaryTerm: number): void {

@@ -83,6 +83,7 @@ export class LeaseNotices {
 
   #checkpoint(leases: readonly Lease[]): void {
     const checkpoints = leases.map((lease) => {
+      if (!this.#deadlines.makesCheckpoints) return { id: lease.id, remainingTtl: 0 };
       const seconds = Math.ceil(this.#deadlines.remainingMs(lease) / 1000);
       return { id: lease.id, remainingTtl: Math.min(Math.max(seconds, 1), lease.ttl) };
     });
