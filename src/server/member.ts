@@ -138,6 +138,7 @@ export class Member {
       leases: this.leases,
       isStopped: () => this.#stopped,
       guard: (work) => this.#guard(work),
+      process: () => this.#process(),
       schedule,
     });
   }

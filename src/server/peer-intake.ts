@@ -24,6 +24,8 @@ export interface PeerIntakeParts {
   guard(work: () => void): void;
   /** Has what follows from it be done after the input at hand. */
   schedule(): void;
+  /** Does what follows from it now. */
+  process(): void;
 }
 
 export class PeerIntake implements PeerReceiver {
@@ -42,12 +44,15 @@ export class PeerIntake implements PeerReceiver {
 
   /** All messages of a turn are stepped first; what follows from them is done once. */
   receive(message: Message, isEtcds = false): void {
-    const { isStopped, guard, reconfiguration, node, schedule } = this.#parts;
+    const { isStopped, guard, reconfiguration, node, schedule, process } = this.#parts;
     if (isStopped()) return;
     guard(() => {
       const taken = isEtcds ? message : reconfiguration.judgeForwarded(message);
       const result = node.step({ kind: 'receive', message: taken });
-      if (message.kind === 'propose' && result !== 'ok') this.#adopt(message, isEtcds);
+      if (message.kind !== 'propose') return;
+      if (result !== 'ok') this.#adopt(message, isEtcds);
+      // What is relayed was worded for the protocol of this moment, which the next entry that is applied may change.
+      else if (node.role !== 'leader') process();
     });
     schedule();
   }

@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EntryKind, type Message } from '../raft/index.js';
+import { PeerIntake, type PeerIntakeParts } from './peer-intake.js';
+
+/** What the intake has done with a forwarded proposal by the time it returns. */
+function stepsOfProposal(role: 'leader' | 'follower'): string[] {
+  const steps: string[] = [];
+  const parts = {
+    node: { role, step: () => (steps.push('step') ? 'ok' : undefined) },
+    reconfiguration: { judgeForwarded: (message: Message) => message },
+    isStopped: () => false,
+    guard: (work: () => void) => work(),
+    schedule: () => steps.push('schedule'),
+    process: () => steps.push('process'),
+  };
+  const entries = [{ kind: EntryKind.NORMAL, data: new Uint8Array([1]) }];
+  const message = { kind: 'propose', from: 2n, to: 1n, term: 0, entries } as Message;
+  new PeerIntake({ electionMs: 1000 }, parts as unknown as PeerIntakeParts).receive(message);
+  return steps;
+}
+
+test('a follower relays a proposal before an entry can change the protocol; a leader gathers them for its turn', () => {
+  assert.deepEqual(stepsOfProposal('follower'), ['step', 'process', 'schedule']);
+  assert.deepEqual(stepsOfProposal('leader'), ['step', 'schedule']);
+});
