@@ -86,6 +86,7 @@ export function callUnary(
   path: string,
   message: Uint8Array,
   metadata?: Metadata,
+  timeoutMs = CALL_TIMEOUT_MS,
 ): Promise<Uint8Array> {
   return new Promise((resolve, reject) => {
     connection.unary(
@@ -96,7 +97,7 @@ export function callUnary(
         if (status === Status.OK) resolve(answer.subarray(start, end));
         else reject(new CallError(status, statusMessage));
       },
-      CALL_TIMEOUT_MS,
+      timeoutMs,
     );
   });
 }

@@ -43,6 +43,7 @@ export class Compaction {
   readonly #deleteLengths = new Uint8Array(PENDING_DELETES_MAX);
   readonly #deleteValueBytes = new Uint32Array(PENDING_DELETES_MAX);
   #deleteCount = 0;
+  #isBlocked = false;
   #isScheduleDirty = false;
   /** The last pass that is through in memory; persisted with the next flush. */
   #passed = -1;
@@ -57,6 +58,11 @@ export class Compaction {
   /** Deletes and marks that wait for a flush. */
   get pendingCount(): number {
     return this.#deleteCount + (this.#isScheduleDirty ? 1 : 0) + (this.#isPassedDirty ? 1 : 0);
+  }
+
+  /** True if the pass cannot go on before a flush, or soon will not. */
+  get needsFlush(): boolean {
+    return this.#isBlocked || this.#deleteCount > PENDING_DELETES_MAX / 2;
   }
 
   get isIdle(): boolean {
@@ -118,6 +124,7 @@ export class Compaction {
     }
     if (this.#deleteCount > 0) this.#deletes = new Uint8Array(0);
     this.#deleteCount = 0;
+    this.#isBlocked = false;
     if (this.#isScheduleDirty) {
       tx.put('meta', SCHEDULED_COMPACT_KEY, revisionValue(this.#state.compactedRevision));
       this.#isScheduleDirty = false;
@@ -187,7 +194,8 @@ export class Compaction {
     const dropped = log.droppedInChunk(first);
     const end = Math.min(log.chunkEnd(first), log.end);
     if (dropped > 0) {
-      if (this.#deleteCount + dropped > PENDING_DELETES_MAX) return 0;
+      this.#isBlocked = this.#deleteCount + dropped > PENDING_DELETES_MAX;
+      if (this.#isBlocked) return 0;
       if (this.#deletes.length === 0) {
         this.#deletes = new Uint8Array(PENDING_DELETES_MAX * TOMBSTONE_KEY_BYTES);
       }

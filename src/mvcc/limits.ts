@@ -23,7 +23,7 @@ export const RING_BYTES_MIN = 8 << 20;
  */
 export const LENT_BYTES_MIN = 16_384;
 
-/** A range comes into the ring when it is read again, if it has no more keys than this and takes no more of the ring. */
+/** A range comes into the ring when it is read again, as far as a table of so many reads remembers it and it takes no more of the ring. */
 export const REMEMBERED_READS = 16_384;
 export const REPEATED_RING_SHARE = 1 / 4;
 
@@ -59,6 +59,9 @@ export const PENDING_DELETES_MAX = 2048;
 
 /** Log entries that compaction looks at for the price of one deletion: a look is a few nanoseconds. */
 export const SCANS_PER_DELETE = 16;
+
+/** Records that it hashes for that price. */
+export const HASHED_PER_DELETE = 8;
 
 /** Checksums of compactions that are kept: etcd's number. */
 export const COMPACTION_HASHES_MAX = 10;

@@ -259,6 +259,30 @@ test('a compaction cut short by a restart goes on; no dead key comes back', asyn
   }
 });
 
+test('a compaction asks for a flush whenever it cannot go on without one', async () => {
+  const backend = new MapBackend();
+  const store = new Store(backend);
+  const flush = async (): Promise<void> => {
+    const flushed = store.flush(() => {});
+    backend.settle(1);
+    await flushed;
+  };
+  // Chunks of the log with few and with many records to remove.
+  for (let i = 0; i < 10_000; i++) txn(store, () => put(store, i < 1900 ? `k${i}` : 'a', 'x'));
+  await flush();
+  store.compact(store.revision);
+  assert.equal(store.needsFlush, false);
+  let flushes = 0;
+  for (let slices = 0; store.compactSome(1000); slices++) {
+    assert.ok(slices < 20, 'it waits without saying so');
+    if (!store.needsFlush) continue;
+    await flush();
+    flushes++;
+  }
+  assert.equal(store.counters.compactedRecords, 8099);
+  assert.ok(flushes >= 4 && flushes <= 5, `${flushes} flushes`);
+});
+
 test('what is superseded before it was flushed never reaches the backend', () => {
   const backend = new MapBackend();
   const store = new Store(backend);

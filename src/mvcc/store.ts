@@ -24,6 +24,7 @@ import { IndexImages } from './index-image/index-images.js';
 import { Interval } from './interval.js';
 import { NO_PAGE } from './key-index/page-pool.js';
 import type { LeaseChangeListener } from './lease-listener.js';
+import { HASHED_PER_DELETE } from './limits.js';
 import { RangeReader } from './range/range.js';
 import type { RangePage } from './range/range-page.js';
 import type { RangeQuery, RangeStatus } from './range/range-query.js';
@@ -424,7 +425,12 @@ export class Store {
     return this.#state.pendingRecords + this.#compaction.pendingCount;
   }
 
-  /** Bytes of the records among them. */
+  /** True if a compaction waits for the next flush. */
+  get needsFlush(): boolean {
+    return this.#compaction.needsFlush;
+  }
+
+  /** Bytes of the records that are pending. */
   get pendingBytes(): number {
     return this.#state.pendingBytes;
   }
@@ -461,7 +467,7 @@ export class Store {
     if (this.isSuspended || this.isFlushingInParts) return true;
     assert(!this.#state.isTxnOpen, 'a compaction stands between transactions');
     // First the checksum of what is there, then the removal.
-    if (this.#compaction.isBetweenPasses && !this.#hashes.step(recordsMax)) return true;
+    if (this.#compaction.isBetweenPasses && !this.#hashes.step(recordsMax * HASHED_PER_DELETE)) return true;
     return this.#compaction.step(recordsMax, this.#hashes.passedRevision);
   }
 

@@ -15,6 +15,7 @@ class FakeMachine {
   readonly store = {
     pendingCount: 0,
     pendingBytes: 0,
+    needsFlush: false,
     flush: (): Promise<void> => {
       this.store.pendingCount = 0;
       this.store.pendingBytes = 0;
@@ -53,6 +54,15 @@ function setUp() {
 async function turn(): Promise<void> {
   for (let i = 0; i < 5; i++) await Promise.resolve();
 }
+
+test('a compaction that waits for a commit does not wait for the interval, too', () => {
+  const { machine, flusher, apply } = setUp();
+  apply(1);
+  assert.equal(machine.commits.length, 0);
+  machine.store.needsFlush = true;
+  flusher.noteChanges();
+  assert.equal(machine.commits.length, 1);
+});
 
 test('changes are committed a while after the first of them, together', async () => {
   const { machine, clock, durable, apply } = setUp();

@@ -1,6 +1,6 @@
 /**
- * Decides when the backend commits: at so many changes or bytes, or so long after the first of them. The write-ahead log
- * makes requests durable; a backend commit only bounds how much of the log a restart replays and lets segments go.
+ * Decides when the backend commits: at so many changes or bytes, when a compaction waits, or so long after the first change.
+ * The write-ahead log makes requests durable; a backend commit only bounds how much of the log a restart replays and lets segments go.
  */
 import type { Clock, Timer } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
@@ -56,7 +56,9 @@ export class BackendFlusher {
   /** After entries were applied or a compaction has worked. */
   noteChanges(): void {
     const store = this.#machine.store;
-    if (store.pendingCount >= this.#options.batchLimit || store.pendingBytes >= BACKEND_PENDING_BYTES) {
+    const isFull =
+      store.pendingCount >= this.#options.batchLimit || store.pendingBytes >= BACKEND_PENDING_BYTES;
+    if (isFull || store.needsFlush) {
       this.flush();
     } else if (this.#timer === undefined && !this.#stopped && this.#isDirty()) {
       this.#timer = this.#clock.setTimer(this.#options.batchMs, () => {

@@ -32,6 +32,8 @@ export class PackedContent {
   readonly #editor: PackEditor;
   /** Of commits that are under way, in their order. */
   #underWay: readonly Packs[] = [];
+  /** The record that was deleted last stood alone: so does the next one. */
+  #wasAlone = false;
 
   constructor(inner: BackendReader, mayPack: () => boolean) {
     this.#inner = inner;
@@ -71,6 +73,7 @@ export class PackedContent {
     const packer = this.#packer;
     const editor = this.#editor;
     const mayPack = this.#mayPack();
+    const deleteFromPack = (key: Uint8Array): boolean => this.#deleteFromPack(key);
     packer.begin(tx, note, packs.blocks);
     editor.begin(tx, note);
     try {
@@ -90,7 +93,7 @@ export class PackedContent {
           packer.end(false);
           // The search for a pack may have to wait for the disk, in the main thread.
           const mayBePacked = table === 'key' && isRevisionKey(key) && valueBytesMin <= PACK_BYTES_MAX;
-          if (!mayBePacked || !editor.delete(key)) tx.delete(table, key);
+          if (!mayBePacked || !deleteFromPack(key)) tx.delete(table, key);
         },
       });
       packer.end(isWhole(result));
@@ -101,6 +104,13 @@ export class PackedContent {
       editor.forget();
       throw error;
     }
+  }
+
+  /** False if no pack has the record. To find one that stands alone takes one look, to find no pack of it up to ten. */
+  #deleteFromPack(key: Uint8Array): boolean {
+    const isAlone = this.#wasAlone && this.#inner.get('key', key) !== undefined;
+    this.#wasAlone = isAlone || !this.#editor.delete(key);
+    return !this.#wasAlone;
   }
 
   #findPack(key: Uint8Array): Uint8Array | undefined {
