@@ -3,6 +3,7 @@ export type { Empty } from './empty.js';
 export { type EnumType, Kind, type MessageCodec } from './field.js';
 export { ResponseHeader } from './header.js';
 export { DeleteRangeRequestView } from './hot/delete-range-request.js';
+export { GuardedPutView } from './hot/guarded-put.js';
 export { HeaderEncoder } from './hot/header-encoder.js';
 export { PutRequestView } from './hot/put-request.js';
 export { RangeRequestView } from './hot/range-request.js';

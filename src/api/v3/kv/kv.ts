@@ -16,6 +16,7 @@ import {
   CompactionRequest,
   DeleteRangeRequestView,
   decodeTxnRequest,
+  GuardedPutView,
   PutRequestView,
   Reason,
   RequestKind,
@@ -31,13 +32,17 @@ import { answerReadTxn } from './read-txn.js';
 import { withinQuota } from './within-quota.js';
 
 const putView = new PutRequestView();
+const guardedPutView = new GuardedPutView();
 const deleteView = new DeleteRangeRequestView();
+
+function costOfView({ keyStart, keyEnd, valueStart, valueEnd }: PutRequestView): number {
+  return costOfPut(keyEnd - keyStart, valueEnd - valueStart);
+}
 
 function put(context: ApiContext, call: ServerCall, buf: Uint8Array, start: number, end: number): void {
   putView.decode(buf, start, end);
   if (!admit(context, call)) return;
-  const cost = costOfPut(putView.keyEnd - putView.keyStart, putView.valueEnd - putView.valueStart);
-  if (!withinQuota(context, call, cost)) return;
+  if (!withinQuota(context, call, costOfView(putView))) return;
   if (putView.keyEnd === putView.keyStart) return refuse(call, Reason.EMPTY_KEY);
   if (putView.ignoreValue && putView.valueEnd !== putView.valueStart)
     return refuse(call, Reason.VALUE_PROVIDED);
@@ -66,6 +71,11 @@ function txn(
   start: number,
   end: number,
 ): void {
+  if (context.options.maxTxnOps > 0 && guardedPutView.decode(buf, start, end)) {
+    // Its form passes all static checks.
+    if (!admit(context, call) || !withinQuota(context, call, costOfView(guardedPutView.put))) return;
+    return propose(context, call, RequestKind.TXN, buf, start, end);
+  }
   const request = decodeTxnRequest(buf, start, end);
   if (!admit(context, call) || !withinQuota(context, call, costOfTxn(request))) return;
   const refusal = checkTxn(request, context.options.maxTxnOps);

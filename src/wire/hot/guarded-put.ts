@@ -1,0 +1,86 @@
+/**
+ * Kubernetes' write by offsets: a TxnRequest that puts one key if a revision of it is a given one, and else perhaps reads it.
+ * Only the fields of that, in their order, are known here; any other transaction is for `decodeTxnRequest`.
+ */
+import { ByteReader, MalformedError } from '../../stdx/index.js';
+import { CompareTarget } from '../rpc-kv.js';
+import { PutRequestView } from './put-request.js';
+
+/** Keys of the fields, as they stand in the bytes. */
+const Key = {
+  COMPARE: 0x0a,
+  SUCCESS: 0x12,
+  FAILURE: 0x1a,
+  OP_RANGE: 0x0a,
+  OP_PUT: 0x12,
+  RANGE_KEY: 0x0a,
+  TARGET: 0x10,
+  COMPARED_KEY: 0x1a,
+  CREATE_REVISION: 0x28,
+  MOD_REVISION: 0x30,
+} as const;
+
+export class GuardedPutView {
+  /** The key that is compared; never empty. */
+  keyStart = 0;
+  keyEnd = 0;
+  /** Which of its revisions is to equal `revision`: that of its creation, or of its last change. */
+  isOfCreation = false;
+  revision = 0;
+  /** Has a key, and none of the options but a lease. */
+  readonly put = new PutRequestView();
+  readonly #reader = new ByteReader();
+
+  /** Reads `buf[start, end)`; false if that is anything else, or malformed. */
+  decode(buf: Uint8Array, start: number, end: number): boolean {
+    const reader = this.#reader;
+    reader.reset(buf, start, end);
+    try {
+      return this.#readCompare() && this.#readPut() && (reader.done || this.#skipGet());
+    } catch (error) {
+      if (error instanceof MalformedError) return false;
+      throw error;
+    }
+  }
+
+  #readCompare(): boolean {
+    const reader = this.#reader;
+    const end = this.#enter(Key.COMPARE);
+    if (end < 0 || reader.byte() !== Key.TARGET) return false;
+    const target = reader.byte();
+    this.isOfCreation = target === CompareTarget.CREATE;
+    if (!this.isOfCreation && target !== CompareTarget.MOD) return false;
+    this.keyEnd = this.#enter(Key.COMPARED_KEY);
+    this.keyStart = reader.pos;
+    if (this.keyEnd <= this.keyStart) return false;
+    reader.pos = this.keyEnd;
+    if (reader.byte() !== (this.isOfCreation ? Key.CREATE_REVISION : Key.MOD_REVISION)) return false;
+    this.revision = reader.varint();
+    return reader.pos === end;
+  }
+
+  #readPut(): boolean {
+    const reader = this.#reader;
+    const end = this.#enter(Key.SUCCESS);
+    if (end < 0 || this.#enter(Key.OP_PUT) !== end) return false;
+    const { put } = this;
+    put.decode(reader.buf, reader.pos, end);
+    reader.pos = end;
+    return put.keyEnd > put.keyStart && !put.prevKv && !put.ignoreValue && !put.ignoreLease;
+  }
+
+  /** The range of one key, with which the request ends. */
+  #skipGet(): boolean {
+    const { end } = this.#reader;
+    const isGet = this.#enter(Key.FAILURE) === end && this.#enter(Key.OP_RANGE) === end;
+    return isGet && this.#enter(Key.RANGE_KEY) === end && !this.#reader.done;
+  }
+
+  /** The end of the field that comes next, at whose content the reader then is; −1 if it is another. */
+  #enter(key: number): number {
+    const reader = this.#reader;
+    if (reader.done || reader.byte() !== key) return -1;
+    const length = reader.length();
+    return reader.pos + length;
+  }
+}
