@@ -51,3 +51,37 @@ test('a batch that takes longer than expected is counted and logged, its entries
   assert.deepEqual([puts!.kind, puts!.success, puts!.seconds.count], [RequestKind.PUT, true, 4]);
   assert.ok(Math.abs(puts!.seconds.sum - 0.202) < 1e-9);
 });
+
+/** Applies so many awaited entries of that size, each of which takes that long; returns how many each turn has answered. */
+function answersByTurn(count: number, bytes: number, takesMs: number): number[] {
+  const clock = new ManualClock();
+  const machine = {
+    apply: () => void clock.advance(takesMs),
+    alarms: { list: () => [] },
+    store: { beginSlice: () => {}, isSliceOver: false },
+  } as unknown as StateMachine;
+  const sink: LogSink = { log: () => {} };
+  const counters = new MemberCounters();
+  const parts = { node: {} as RaftNode, machine, clock, sink, counters, entries: new QuoinEntries() };
+  const proposals = new Proposals(0);
+  const turns = [0];
+  const waiter = { reply: () => void turns[turns.length - 1]!++, finish: () => assert.fail('refused') };
+  for (let i = 0; i < count; i++) proposals.add(RequestKind.PUT, new Uint8Array(bytes), 0, bytes, waiter);
+  let isDue = false;
+  const applier = new Applier(parts, proposals, {} as Reconfiguration, {}, () => {
+    isDue = true;
+  });
+  applier.apply(proposals.takeBatch().map(({ kind, data }, i) => ({ index: i + 1, term: 1, kind, data })));
+  for (clock.runDeferred(); isDue; clock.runDeferred()) {
+    isDue = false;
+    turns.push(0);
+    applier.goOn();
+  }
+  return turns;
+}
+
+test('a batch is applied in several turns if it has many answers, or long entries that take their time', () => {
+  assert.deepEqual(answersByTurn(300, 10, 0), [128, 128, 44]);
+  assert.deepEqual(answersByTurn(5, 4096, 0), [5]);
+  assert.deepEqual(answersByTurn(5, 4096, 1), [2, 2, 1]);
+});

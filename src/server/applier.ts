@@ -8,7 +8,13 @@ import type { StateMachine } from '../state-machine/index.js';
 import { ByteWriter, joinPieces } from '../stdx/index.js';
 import { type Refusal, ReplicatedRequestView } from '../wire/index.js';
 import { AppliedLog } from './applied-log.js';
-import { ANSWER_BYTES_KEPT, WARNING_APPLY_MS_DEFAULT } from './limits.js';
+import {
+  ANSWER_BYTES_KEPT,
+  SLICE_ANSWERS,
+  SLICE_MS,
+  TIMED_ENTRY_BYTES,
+  WARNING_APPLY_MS_DEFAULT,
+} from './limits.js';
 import type { MemberCounters } from './member-counters.js';
 import type { MemberObserver } from './member-parts.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
@@ -33,6 +39,8 @@ export interface ApplierOptions {
 }
 
 const NO_ENTRIES: readonly Entry[] = [];
+
+const isLong = ({ data }: Entry): boolean => data.length >= TIMED_ENTRY_BYTES;
 
 export class Applier {
   readonly #node: RaftNode;
@@ -59,6 +67,8 @@ export class Applier {
   #began: number | undefined;
   #isMembershipChanged = false;
   #hasFinished = false;
+  /** Callers that the slice at hand has answered. */
+  #answers = 0;
 
   /** `next` is called in a later turn when there is something to {@link goOn} with. */
   constructor(
@@ -123,8 +133,10 @@ export class Applier {
 
   #work(entries: readonly Entry[]): readonly Entry[] {
     const { store } = this.#machine;
-    this.#began ??= this.#clock.now();
+    const sliceBegan = this.#clock.now();
+    this.#began ??= sliceBegan;
     store.beginSlice();
+    this.#answers = 0;
     let count = 0;
     while (count < entries.length) {
       const entry = entries[count]!;
@@ -132,7 +144,8 @@ export class Applier {
       if (!isApplied) break;
       count++;
       this.#observer?.applied(entry, store.revision);
-      if (store.isSliceOver) break;
+      if (store.isSliceOver || this.#answers === SLICE_ANSWERS) break;
+      if (isLong(entry) && this.#clock.now() - sliceBegan >= SLICE_MS) break;
     }
     const isAll = count === entries.length;
     this.#rest = isAll ? NO_ENTRIES : entries.slice(count);
@@ -206,6 +219,7 @@ export class Applier {
       this.#noteRequest(request, refusal);
       return true;
     }
+    this.#answers++;
     const answer = this.#answer;
     answer.resetWithin(ANSWER_BYTES_KEPT);
     const refusal = machine.apply(entry, request, answer);

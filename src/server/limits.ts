@@ -16,6 +16,13 @@ export const PROPOSAL_BYTES_MAX = 256 * 1024 * 1024;
 export const BATCH_ENTRIES_MAX = 8192;
 export const BATCH_BYTES_MAX = 8 * 1024 * 1024;
 
+/** Answers after which the rest of a batch waits until they have left: their callers then work while it is applied. */
+export const SLICE_ANSWERS = 128;
+
+/** A slice also ends after so long, as code that V8 has not compiled yet needs it; the clock is asked behind long entries only. */
+export const SLICE_MS = 2;
+export const TIMED_ENTRY_BYTES = 2048;
+
 /** Backend transactions under way; a third would only pile up memory behind the same disk. */
 export const BACKEND_COMMITS_MAX = 2;
 
