@@ -4,7 +4,7 @@
  *
  * Half-open intervals over bytes, disjoint, apart and ascending; a single key `k` is `[k, k + 0x00)`.
  */
-import { compareBytes, compareSlices } from '../stdx/index.js';
+import { compareBytes, compareSlices, successorOf } from '../stdx/index.js';
 
 interface ByteInterval {
   readonly start: Uint8Array;
@@ -16,15 +16,9 @@ export function isOpenEnd(rangeEnd: Uint8Array): boolean {
   return rangeEnd.length === 1 && rangeEnd[0] === 0;
 }
 
-function successor(key: Uint8Array): Uint8Array {
-  const next = new Uint8Array(key.length + 1);
-  next.set(key);
-  return next;
-}
-
 /** Reads `key, rangeEnd` as requests and permissions write intervals. */
 function intervalOf(key: Uint8Array, rangeEnd: Uint8Array): ByteInterval {
-  if (rangeEnd.length === 0) return { start: key, end: successor(key) };
+  if (rangeEnd.length === 0) return { start: key, end: successorOf(key) };
   return { start: key, end: isOpenEnd(rangeEnd) ? undefined : rangeEnd };
 }
 

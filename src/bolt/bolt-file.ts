@@ -5,10 +5,10 @@
  *
  * Memory: the pages on the way to the present record.
  */
-import { compareSlices } from '../stdx/index.js';
+import { compareSlices, readUint64LE } from '../stdx/index.js';
 import { BoltCursor } from './bolt-cursor.js';
 import { CorruptBoltError } from './errors.js';
-import { BUCKET_ELEMENT, BUCKET_HEADER_BYTES, readUint64 } from './format.js';
+import { BUCKET_ELEMENT, BUCKET_HEADER_BYTES } from './format.js';
 import { BUCKET_DEPTH_MAX } from './limits.js';
 import { Page } from './page.js';
 import { PageReader } from './page-reader.js';
@@ -42,7 +42,7 @@ export class BoltFile {
   bucketAt(parent: BoltCursor): BoltCursor {
     const { page, buf, keyEnd: at, valueEnd } = parent;
     if (valueEnd - at < BUCKET_HEADER_BYTES) page.fail('a bucket has no header');
-    const root = readUint64(buf, at);
+    const root = readUint64LE(buf, at);
     if (root !== 0) return new BoltCursor(this.#pages, this.#pages.readPage(root, page));
     const inline = new Page(page.place, buf, at + BUCKET_HEADER_BYTES, valueEnd, 0);
     if (!inline.isLeaf || inline.overflow !== 0) inline.fail('an inline bucket is no single leaf');

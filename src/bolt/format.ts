@@ -11,7 +11,7 @@
  * counts. A bucket is a tree of its own; its value in the tree above is u64 root page, u64 sequence. A small bucket has
  * root 0 and follows inline as the image of a leaf page.
  */
-import { must, putUint32LE, readUint32LE } from '../stdx/index.js';
+import { must, putUint32LE, readUint32LE, readUint64LE } from '../stdx/index.js';
 
 export const PAGE_HEADER_BYTES = 16;
 export const ELEMENT_BYTES = 16;
@@ -32,15 +32,6 @@ const TWO_32 = 4294967296;
 const CHECKSUM_AT = 56;
 /** The page id of a freelist that is not stored. */
 const NO_FREELIST = 0xffff_ffff_ffff_ffffn;
-
-export function readUint16(buf: Uint8Array, at: number): number {
-  return buf[at]! | (buf[at + 1]! << 8);
-}
-
-/** Exact up to 2^53, which no page id of a readable file exceeds; rounded beyond. */
-export function readUint64(buf: Uint8Array, at: number): number {
-  return readUint32LE(buf, at) + readUint32LE(buf, at + 4) * TWO_32;
-}
 
 export function putUint16(buf: Uint8Array, at: number, value: number): void {
   buf[at] = value;
@@ -95,10 +86,10 @@ export function decodeMeta(buf: Uint8Array, at: number): Meta | undefined {
   if (readBigUint64(buf, at + CHECKSUM_AT) !== fnv1a64(buf, at, at + CHECKSUM_AT)) return undefined;
   return {
     pageBytes: readUint32LE(buf, at + 8),
-    root: readUint64(buf, at + 16),
-    freelist: readBigUint64(buf, at + 32) === NO_FREELIST ? undefined : readUint64(buf, at + 32),
-    pageCount: readUint64(buf, at + 40),
-    transactionId: readUint64(buf, at + 48),
+    root: readUint64LE(buf, at + 16),
+    freelist: readBigUint64(buf, at + 32) === NO_FREELIST ? undefined : readUint64LE(buf, at + 32),
+    pageCount: readUint64LE(buf, at + 40),
+    transactionId: readUint64LE(buf, at + 48),
   };
 }
 

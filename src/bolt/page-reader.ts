@@ -1,5 +1,5 @@
 /** Finds the newest valid meta and reads pages by id, within the bounds that it gives. */
-import { assert, readUint32LE } from '../stdx/index.js';
+import { assert, readUint16LE, readUint32LE, readUint64LE } from '../stdx/index.js';
 import { CorruptBoltError } from './errors.js';
 import {
   decodeMeta,
@@ -8,8 +8,6 @@ import {
   type Meta,
   PAGE_HEADER_BYTES,
   PageFlag,
-  readUint16,
-  readUint64,
 } from './format.js';
 import { PAGE_BYTES_MAX, PAGE_BYTES_MIN } from './limits.js';
 import { Page } from './page.js';
@@ -57,17 +55,17 @@ export class PageReader {
     const fail = (detail: string): never => {
       throw new CorruptBoltError(freelist, pageBytes, detail);
     };
-    if (readUint64(buf, 0) !== freelist || readUint16(buf, 8) !== PageFlag.FREELIST)
+    if (readUint64LE(buf, 0) !== freelist || readUint16LE(buf, 8) !== PageFlag.FREELIST)
       fail('it is no freelist');
     let at = PAGE_HEADER_BYTES;
-    let count = readUint16(buf, 10);
+    let count = readUint16LE(buf, 10);
     if (count === FREELIST_COUNT_ELSEWHERE) {
-      count = readUint64(buf, at);
+      count = readUint64LE(buf, at);
       at += 8;
     }
     if (at + count * 8 > buf.length) fail('it lists more pages than it has room for');
     const ids: number[] = [];
-    for (let i = 0; i < count; i++) ids.push(readUint64(buf, at + 8 * i));
+    for (let i = 0; i < count; i++) ids.push(readUint64LE(buf, at + 8 * i));
     return ids;
   }
 

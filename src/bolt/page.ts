@@ -1,7 +1,7 @@
 /** One page with its overflow, whose header and elements have been checked against its own bounds. */
-import { readUint32LE } from '../stdx/index.js';
+import { readUint16LE, readUint32LE, readUint64LE } from '../stdx/index.js';
 import { CorruptBoltError } from './errors.js';
-import { ELEMENT_BYTES, PAGE_HEADER_BYTES, PageFlag, readUint16, readUint64 } from './format.js';
+import { ELEMENT_BYTES, PAGE_HEADER_BYTES, PageFlag } from './format.js';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from './limits.js';
 
 /** The source of a page: the file, or a bucket's inline image in a page of it. */
@@ -29,11 +29,11 @@ export class Page {
     this.start = start;
     this.end = end;
     if (end - start < PAGE_HEADER_BYTES) this.fail('it is too short for a page');
-    if (readUint64(buf, start) !== id) this.fail('its header says that it is another page');
-    const flags = readUint16(buf, start + 8);
+    if (readUint64LE(buf, start) !== id) this.fail('its header says that it is another page');
+    const flags = readUint16LE(buf, start + 8);
     if (flags !== PageFlag.LEAF && flags !== PageFlag.BRANCH) this.fail('it is neither branch nor leaf');
     this.isLeaf = flags === PageFlag.LEAF;
-    this.count = readUint16(buf, start + 10);
+    this.count = readUint16LE(buf, start + 10);
     this.overflow = readUint32LE(buf, start + 12);
     this.#contentStart = start + PAGE_HEADER_BYTES + this.count * ELEMENT_BYTES;
     if (this.#contentStart > end) this.fail('it has more elements than it has room for');
@@ -53,7 +53,7 @@ export class Page {
       out.keyStart = at + readUint32LE(buf, at);
       out.keyEnd = out.keyStart + readUint32LE(buf, at + 4);
       out.valueEnd = out.keyEnd;
-      out.child = readUint64(buf, at + 8);
+      out.child = readUint64LE(buf, at + 8);
     }
     if (out.keyStart < this.#contentStart || out.valueEnd > this.end) {
       this.fail('an element points beyond the page');

@@ -18,7 +18,11 @@ test('hashes side by side are those of Node.js, also of a buffer that is used ag
       if (i % 7 === 0) await nextTurn();
     }
     assert.throws(() => actual.digest(), /all is hashed/);
-    while (actual.backlogBytes > 0) await nextTurn();
+    while (actual.backlogBytes > 0) {
+      const before: number = actual.backlogBytes;
+      await new Promise<void>((resolve) => actual.whenAdvanced(resolve));
+      assert.ok(actual.backlogBytes < before);
+    }
     assert.deepEqual(actual.digest(), new Uint8Array(expected.digest()));
   };
   await Promise.all([2, 65, 1000, 4099].map(hashPieces));

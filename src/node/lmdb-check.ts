@@ -3,14 +3,23 @@
  * a crash of the process (SIGSEGV, SIGBUS) at the first read that meets it. This reader walks the trees from the newest
  * meta page, level by level so that the file is read in ascending order, and checks what keeps lmdb within bounds: page
  * numbers, page kinds, node offsets, key order, that no page is used twice or free and used at once.
- *
- * The layout (lmdb data version 2, little-endian, 64-bit): a page begins with its number u64, transaction u64, pad u16,
- * flags u16, and the bounds u16 u16 of its free space; a meta page goes on with magic u32, version u32, address u64,
- * map size u64, the roots of the free list and of the main tree, last page u64, transaction u64. Contents of values are
- * not covered: lmdb keeps no checksums.
+ * Contents of values are not covered: lmdb keeps no checksums.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { compareSlices } from '../stdx/index.js';
+import {
+  KEY_BYTES_AT,
+  NODE_FLAGS_AT,
+  NODE_HEADER_BYTES,
+  NodeFlag,
+  OFFSETS_BYTES_AT,
+  PAGE_FLAGS_AT,
+  PAGE_HEADER_BYTES,
+  PageFlag,
+  TREE_BYTES,
+  TREE_DEPTH_AT,
+  TREE_ROOT_AT,
+} from './lmdb-layout.js';
 
 /** A database file whose structure is damaged. */
 export class CorruptBackendError extends Error {
@@ -35,14 +44,9 @@ const READ_PAGES_MAX = 256;
 
 const META_PAGES = 2;
 const META_BYTES = 168;
-const PAGE_HEADER_BYTES = 24;
-const NODE_HEADER_BYTES = 8;
-const TREE_BYTES = 48;
 const MAGIC = 0xbeefc0de;
 const DATA_VERSION = 2;
 const NO_PAGE = 0xffffffffffffffffn;
-const PageFlag = { BRANCH: 1, LEAF: 2, OVERFLOW: 4, META: 8 } as const;
-const NodeFlag = { BIG: 1, TREE: 2, DUPLICATES: 4 } as const;
 
 interface Tree {
   readonly name: string;
@@ -141,11 +145,11 @@ class FileCheck {
   }
 
   #readTree(view: DataView, at: number, name: string, page: number): Tree {
-    const root = view.getBigUint64(at + 40, true);
+    const root = view.getBigUint64(at + TREE_ROOT_AT, true);
     return {
       name,
-      root: root === NO_PAGE ? undefined : this.#number(view, at + 40, page),
-      depth: view.getUint16(at + 6, true),
+      root: root === NO_PAGE ? undefined : this.#number(view, at + TREE_ROOT_AT, page),
+      depth: view.getUint16(at + TREE_DEPTH_AT, true),
       integerKeys: (view.getUint16(at + 4, true) & 8) !== 0,
     };
   }
@@ -200,11 +204,11 @@ class FileCheck {
 
   #checkPage(tree: Tree, page: number, view: DataView, base: number, isLeaf: boolean, below: number[]): void {
     if (this.#number(view, base, page) !== page) this.#fail(page, 'the page carries another number');
-    const kind = view.getUint16(base + 18, true) & 0x2f;
+    const kind = view.getUint16(base + PAGE_FLAGS_AT, true) & 0x2f;
     if (kind !== (isLeaf ? PageFlag.LEAF : PageFlag.BRANCH)) {
       this.#fail(page, `page of kind ${kind} where tree '${tree.name}' has a ${isLeaf ? 'leaf' : 'branch'}`);
     }
-    const lower = view.getUint16(base + 20, true);
+    const lower = view.getUint16(base + OFFSETS_BYTES_AT, true);
     const upper = view.getUint16(base + 22, true);
     const room = this.#pageBytes - PAGE_HEADER_BYTES;
     if (lower > upper || upper > room || lower % 2 !== 0)
@@ -216,7 +220,7 @@ class FileCheck {
       const node = view.getUint16(base + PAGE_HEADER_BYTES + i * 2, true);
       if (node < upper || node + NODE_HEADER_BYTES > room) this.#fail(page, `node ${i} is out of bounds`);
       const at = base + PAGE_HEADER_BYTES + node;
-      const keyBytes = view.getUint16(at + 6, true);
+      const keyBytes = view.getUint16(at + KEY_BYTES_AT, true);
       const end = node + NODE_HEADER_BYTES + keyBytes;
       if (end > room) this.#fail(page, `key ${i} is out of bounds`);
       if (isLeaf) this.#checkLeafNode(tree, page, view, at, room - end);
@@ -228,7 +232,7 @@ class FileCheck {
   }
 
   #childOf(view: DataView, at: number): number {
-    return view.getUint32(at, true) + view.getUint16(at + 4, true) * 4294967296;
+    return view.getUint32(at, true) + view.getUint16(at + NODE_FLAGS_AT, true) * 4294967296;
   }
 
   #checkOrder(tree: Tree, page: number, view: DataView, left: number, right: number): void {
@@ -241,8 +245,8 @@ class FileCheck {
       const bytes = new Uint8Array(view.buffer);
       const leftKey = left + NODE_HEADER_BYTES;
       const rightKey = right + NODE_HEADER_BYTES;
-      const leftEnd = leftKey + view.getUint16(left + 6, true);
-      const rightEnd = rightKey + view.getUint16(right + 6, true);
+      const leftEnd = leftKey + view.getUint16(left + KEY_BYTES_AT, true);
+      const rightEnd = rightKey + view.getUint16(right + KEY_BYTES_AT, true);
       order = compareSlices(bytes, leftKey, leftEnd, bytes, rightKey, rightEnd);
     }
     if (order >= 0) this.#fail(page, 'keys are out of order');
@@ -250,8 +254,8 @@ class FileCheck {
 
   #checkLeafNode(tree: Tree, page: number, view: DataView, at: number, room: number): void {
     const size = view.getUint32(at, true);
-    const flags = view.getUint16(at + 4, true);
-    const keyBytes = view.getUint16(at + 6, true);
+    const flags = view.getUint16(at + NODE_FLAGS_AT, true);
+    const keyBytes = view.getUint16(at + KEY_BYTES_AT, true);
     const value = at + NODE_HEADER_BYTES + keyBytes;
     if ((flags & NodeFlag.DUPLICATES) !== 0)
       this.#fail(page, 'a node with duplicates, which are never written');

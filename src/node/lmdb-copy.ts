@@ -3,13 +3,16 @@
  * large stays so. A view is copied in slices; commits go on meanwhile and are noted, and follow the view into the copy in
  * their order. For the last of them commits are held back, for as long as one takes; then the copy takes over.
  */
-import { type BackendTransaction, TABLES, type Table } from '../mvcc/index.js';
-import { assert, EMPTY_BYTES } from '../stdx/index.js';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { type BackendReader, type BackendTransaction, TABLES, type Table } from '../mvcc/index.js';
+import { assert, EMPTY_BYTES, Slab, successorOf } from '../stdx/index.js';
 import type { LmdbEnvironment } from './lmdb-environment.js';
 
-/** Of one slice: some milliseconds of this thread's time. */
+/** Of one commit, which is read in several turns. */
 const SLICE_BYTES = 1024 * 1024;
 const SLICE_RECORDS = 2000;
+const TURN_RECORDS = 500;
+const SLAB_SIZES = { first: 64 * 1024, others: SLICE_BYTES, pieceMax: 64 * 1024 };
 /** Bytes that may be noted while the view is copied; there is no use in a copy that never catches up. */
 const NOTED_BYTES_MAX = 256 * 1024 * 1024;
 /** Noted changes are written without holding commits back as long as there are more than these, so often. */
@@ -34,6 +37,7 @@ export class CopyAbandonedError extends Error {}
 export class LmdbCopy {
   readonly #from: LmdbEnvironment;
   readonly #to: LmdbEnvironment;
+  readonly #slab = new Slab(SLAB_SIZES);
   #noted: Change[] = [];
   #notedBytes = 0;
   #held: HeldCommit[] | undefined;
@@ -141,13 +145,7 @@ export class LmdbCopy {
         let from: Uint8Array | undefined = EMPTY_BYTES;
         while (from !== undefined) {
           const slice: Change[] = [];
-          let bytes = 0;
-          view.scan(table, from, undefined, (key, value) => {
-            slice.push({ table, key: key.slice(), value: value.slice() });
-            bytes += key.length + value.length;
-            return bytes < SLICE_BYTES && slice.length < SLICE_RECORDS;
-          });
-          from = successor(slice[slice.length - 1]?.key);
+          from = await this.#readSlice(view, table, from, slice);
           if (slice.length > 0) await this.#to.commit((tx) => write(tx, slice));
           this.#check();
         }
@@ -155,6 +153,35 @@ export class LmdbCopy {
     } finally {
       view.close();
     }
+  }
+
+  /** Fills `slice`; returns the key to go on from, if there may be more. */
+  async #readSlice(
+    view: BackendReader,
+    table: Table,
+    first: Uint8Array,
+    slice: Change[],
+  ): Promise<Uint8Array | undefined> {
+    let from = first;
+    let bytes = 0;
+    while (bytes < SLICE_BYTES && slice.length < SLICE_RECORDS) {
+      await nextTurn();
+      this.#check();
+      const before = slice.length;
+      view.scan(table, from, undefined, (key, value) => {
+        slice.push({ table, key: this.#keep(key), value: this.#keep(value) });
+        bytes += key.length + value.length;
+        return bytes < SLICE_BYTES && slice.length - before < TURN_RECORDS;
+      });
+      if (slice.length === before) return undefined;
+      from = successorOf(slice[slice.length - 1]!.key);
+    }
+    return from;
+  }
+
+  #keep(bytes: Uint8Array): Uint8Array {
+    this.#slab.begin(bytes.length).raw(bytes);
+    return this.#slab.finish();
   }
 
   async #writeNoted(): Promise<void> {
@@ -172,12 +199,4 @@ function write(tx: BackendTransaction, changes: readonly Change[]): void {
     if (value === undefined) tx.delete(table, key);
     else tx.put(table, key, value);
   }
-}
-
-/** The least key behind `key`. */
-function successor(key: Uint8Array | undefined): Uint8Array | undefined {
-  if (key === undefined) return undefined;
-  const next = new Uint8Array(key.length + 1);
-  next.set(key);
-  return next;
 }

@@ -1,24 +1,30 @@
 /**
- * Walks trees of a database file without lmdb (lmdb-check.ts describes the layout). The library takes a call into C, a copy and
+ * Walks trees of a database file without lmdb (lmdb-layout.ts describes the layout). The library takes a call into C, a copy and
  * several objects for each record; here leaves that follow one another in the file are read at once, and their records shown where
  * they lie. The pages of a tree must not change meanwhile: its member has stopped, or a read transaction keeps them.
  */
 import { readSync } from 'node:fs';
-import { compareSlices, EMPTY_BYTES, readUint32LE } from '../stdx/index.js';
+import {
+  compareSlices,
+  EMPTY_BYTES,
+  readUint16LE,
+  readUint32LE,
+  readUint64LE,
+  successorOf,
+} from '../stdx/index.js';
 import { CorruptBackendError } from './lmdb-check.js';
-
-const PAGE_HEADER_BYTES = 24;
-const PAGE_FLAGS_AT = 18;
-/** Of the bytes that the offsets of a page's nodes take. */
-const OFFSETS_BYTES_AT = 20;
-const NODE_HEADER_BYTES = 8;
-const NODE_FLAGS_AT = 4;
-const KEY_BYTES_AT = 6;
-const TREE_DEPTH_AT = 6;
-const TREE_ROOT_AT = 40;
-const PageFlag = { BRANCH: 1, LEAF: 2 } as const;
-const NODE_FLAG_BIG = 1;
-const TWO_32 = 4294967296;
+import {
+  KEY_BYTES_AT,
+  NODE_FLAGS_AT,
+  NODE_HEADER_BYTES,
+  NodeFlag,
+  OFFSETS_BYTES_AT,
+  PAGE_FLAGS_AT,
+  PAGE_HEADER_BYTES,
+  PageFlag,
+  TREE_DEPTH_AT,
+  TREE_ROOT_AT,
+} from './lmdb-layout.js';
 
 /** Two megabytes: the branches of a database of some hundred. */
 const BRANCHES_KEPT = 512;
@@ -58,7 +64,7 @@ class ScanMemory {
 
 /** Of the record at `at` that the main tree has for each table, and a meta page for the main tree. */
 export function treeAt(record: Uint8Array, at = 0): LmdbTree {
-  return { root: readUint64(record, at + TREE_ROOT_AT), depth: readUint16(record, at + TREE_DEPTH_AT) };
+  return { root: readUint64LE(record, at + TREE_ROOT_AT), depth: readUint16LE(record, at + TREE_DEPTH_AT) };
 }
 
 export class LmdbTrees {
@@ -79,10 +85,8 @@ export class LmdbTrees {
 
   /** As a backend's get. */
   get(tree: LmdbTree, key: Uint8Array): Uint8Array | undefined {
-    const behind = new Uint8Array(key.length + 1);
-    behind.set(key);
     let found: Uint8Array | undefined;
-    this.scan(tree, key, behind, (_, value) => {
+    this.scan(tree, key, successorOf(key), (_, value) => {
       found = value;
       return false;
     });
@@ -140,14 +144,14 @@ export class LmdbTrees {
     for (let i = mayBeBefore ? firstNodeFrom(buf, page, count, scan.from) : 0; i < count; i++) {
       const node = nodeOf(buf, page, i);
       const keyStart = node + NODE_HEADER_BYTES;
-      const keyEnd = keyStart + readUint16(buf, node + KEY_BYTES_AT);
+      const keyEnd = keyStart + readUint16LE(buf, node + KEY_BYTES_AT);
       const size = readUint32LE(buf, node);
-      const isBig = (buf[node + NODE_FLAGS_AT]! & NODE_FLAG_BIG) !== 0;
+      const isBig = (buf[node + NODE_FLAGS_AT]! & NodeFlag.BIG) !== 0;
       if (keyEnd + (isBig ? 8 : size) > pageEnd) this.#fail(number, 'a record ends outside its page');
       if (to !== undefined && compareSlices(buf, keyStart, keyEnd, to, 0, to.length) >= 0) return false;
       this.offset = memory.firstPage * this.#pageBytes + node;
       const value = isBig
-        ? this.#bigValue(scan, readUint64(buf, keyEnd), size)
+        ? this.#bigValue(scan, readUint64LE(buf, keyEnd), size)
         : buf.subarray(keyEnd, keyEnd + size);
       if (!scan.visit(keyOf(memory, keyStart, keyEnd), value)) return false;
     }
@@ -203,9 +207,9 @@ export class LmdbTrees {
 
   /** The nodes of the page at `at`, which must be the one that was asked for. */
   #countOf(buf: Uint8Array, at: number, number: number, flag: number): number {
-    const offsetsBytes = readUint16(buf, at + OFFSETS_BYTES_AT);
+    const offsetsBytes = readUint16LE(buf, at + OFFSETS_BYTES_AT);
     const isSound =
-      readUint64(buf, at) === number &&
+      readUint64LE(buf, at) === number &&
       (buf[at + PAGE_FLAGS_AT]! & flag) !== 0 &&
       PAGE_HEADER_BYTES + offsetsBytes <= this.#pageBytes;
     if (!isSound) this.#fail(number, 'not the page that its tree has here');
@@ -217,14 +221,6 @@ export class LmdbTrees {
   }
 }
 
-function readUint16(buf: Uint8Array, at: number): number {
-  return buf[at]! | (buf[at + 1]! << 8);
-}
-
-function readUint64(buf: Uint8Array, at: number): number {
-  return readUint32LE(buf, at) + readUint32LE(buf, at + 4) * TWO_32;
-}
-
 function holds({ firstPage, pageCount }: ScanMemory, page: number): boolean {
   return page >= firstPage && page < firstPage + pageCount;
 }
@@ -234,12 +230,12 @@ function follows(page: number, next: number): boolean {
 }
 
 function nodeOf(buf: Uint8Array, page: number, index: number): number {
-  return page + PAGE_HEADER_BYTES + readUint16(buf, page + PAGE_HEADER_BYTES + index * 2);
+  return page + PAGE_HEADER_BYTES + readUint16LE(buf, page + PAGE_HEADER_BYTES + index * 2);
 }
 
 function childOf(branch: Uint8Array, index: number): number {
   const node = nodeOf(branch, 0, index);
-  return readUint32LE(branch, node) + readUint16(branch, node + NODE_FLAGS_AT) * TWO_32;
+  return readUint32LE(branch, node) + readUint16LE(branch, node + NODE_FLAGS_AT) * 2 ** 32;
 }
 
 function keyOf({ leaves, keys }: ScanMemory, start: number, end: number): Uint8Array {
@@ -254,7 +250,7 @@ function keyOf({ leaves, keys }: ScanMemory, start: number, end: number): Uint8A
 function compareNode(buf: Uint8Array, page: number, index: number, key: Uint8Array): number {
   const node = nodeOf(buf, page, index);
   const start = node + NODE_HEADER_BYTES;
-  return compareSlices(buf, start, start + readUint16(buf, node + KEY_BYTES_AT), key, 0, key.length);
+  return compareSlices(buf, start, start + readUint16LE(buf, node + KEY_BYTES_AT), key, 0, key.length);
 }
 
 /** Of a leaf. */

@@ -5,6 +5,7 @@
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { memoryBytes } from './memory-limit.js';
+import { nodeOptions } from './node-options.js';
 
 const ROOM_BYTES = 32 * 1024 * 1024;
 /** With less memory than this the room is worth more than the time. */
@@ -21,8 +22,7 @@ export function growthPercent(heapBytes: number): number {
 
 /** From now on, for the life of the process. What was chosen for the heap at its start is left to V8. */
 export function widenOldGeneration(memory = memoryBytes()): void {
-  const options = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ');
-  if (memory < MEMORY_BYTES_MIN || /heap[-_]growing|old[-_]space/.test(options)) return;
+  if (memory < MEMORY_BYTES_MIN || /heap[-_]growing|old[-_]space/.test(nodeOptions())) return;
   const look = (): void => {
     setFlagsFromString(`--heap-growing-percent=${growthPercent(getHeapStatistics().used_heap_size)}`);
   };

@@ -1,13 +1,14 @@
 /**
- * Keeps V8's young generation small: halves of 4 MiB instead of 16 to 64. With large ones a small heap is marked again and again,
+ * Keeps V8's young generation small: halves of 8 MiB instead of 16 to 64. With large ones a small heap is marked again and again,
  * which costs more than the scavenges that are saved (docs/decisions/0003-young-generation.md).
  *
  * A process cannot give itself the option `--max-semi-space-size`, but may say by which factor a half grows the next time.
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { nodeOptions } from './node-options.js';
 
-export const YOUNG_HALF_BYTES = 4 * 1024 * 1024;
+export const YOUNG_HALF_BYTES = 8 * 1024 * 1024;
 
 const GROW = '--semi-space-growth-factor=2';
 const STAY = '--semi-space-growth-factor=1';
@@ -26,8 +27,7 @@ export function youngHalfBytes(): number {
  */
 export function boundYoungGeneration(bytes = YOUNG_HALF_BYTES): void {
   setFlagsFromString(GROW);
-  const options = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ');
-  if (/semi[-_]space/.test(options)) return;
+  if (/semi[-_]space/.test(nodeOptions())) return;
   let mayGrow = true;
   // V8 also shrinks it when little happens, so that it may have to grow again.
   const look = (): void => {

@@ -2,7 +2,7 @@
 import { Cluster } from '../membership/index.js';
 import type { BackendReader } from '../mvcc/index.js';
 import { Downgrade, nameOfRecord, Persisted, unpackRecords } from '../state-machine/index.js';
-import { compareBytes, copyOf, encodeUtf8 } from '../stdx/index.js';
+import { compareBytes, copyOf, encodeUtf8, successorOf } from '../stdx/index.js';
 import {
   COPIED_BUCKETS,
   type CopiedBucket,
@@ -91,13 +91,6 @@ export class ViewWalk {
     }
     return this.#index === this.#buckets.length;
   }
-}
-
-/** The smallest key above `key`. */
-function successorOf(key: Uint8Array): Uint8Array {
-  const next = new Uint8Array(key.length + 1);
-  next.set(key);
-  return next;
 }
 
 function endOf({ prefix }: CopiedBucket): Uint8Array | undefined {

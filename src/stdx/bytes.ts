@@ -66,6 +66,13 @@ export function copyOf(src: Uint8Array, start = 0, end = src.length): Uint8Array
   return out;
 }
 
+/** The least byte string behind `key`. */
+export function successorOf(key: Uint8Array): Uint8Array {
+  const next = new Uint8Array(key.length + 1);
+  next.set(key);
+  return next;
+}
+
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   let length = 0;
   for (const part of parts) length += part.length;

@@ -13,9 +13,18 @@ export {
   decodeLatin1,
   EMPTY_BYTES,
   equalBytes,
+  successorOf,
   toHex,
 } from './bytes.js';
 export { crc32c } from './crc32c.js';
+export {
+  putUint32BE,
+  putUint32LE,
+  readUint16LE,
+  readUint32BE,
+  readUint32LE,
+  readUint64LE,
+} from './fixed-width.js';
 export { Status } from './grpc-status.js';
 export { decodeLossless, encodeLossless } from './lossless-text.js';
 export { mergeSorted } from './merge-sort.js';
@@ -23,5 +32,4 @@ export { joinPieces, lengthOfPieces, type Piece, PieceWriter } from './piece-wri
 export { Prng } from './prng.js';
 export { RecentMap } from './recent-map.js';
 export { Slab, type SlabSizes } from './slab.js';
-export { putUint32BE, putUint32LE, readUint32BE, readUint32LE } from './uint32.js';
 export { decodeUtf8, encodeUtf8, isUtf8 } from './utf8.js';

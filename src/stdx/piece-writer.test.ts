@@ -72,3 +72,25 @@ test('what is taken stays as it is while the same block is written on', () => {
   assert.equal(first[0]!.buffer, second[0]!.buffer);
   assert.deepEqual(writer.take(), []);
 });
+
+test('what was taken stays as it is until its writer is told to use the memory again', () => {
+  const writer = new PieceWriter();
+  const write = (byte: number): Uint8Array => {
+    const part = new Uint8Array(BLOCK_BYTES / 2 + 1).fill(byte);
+    writer.makeRoom(part.length);
+    writer.out.raw(part);
+    return part;
+  };
+  const first = write(1);
+  const early = writer.take();
+  const parts = [write(2), write(3)];
+  const taken = writer.take();
+  assert.deepEqual([early, taken], [[first], parts]);
+  writer.reuseTaken();
+  assert.equal(takeBlock().buffer, taken[0]!.buffer, 'a full block is given back');
+  const next = write(4);
+  assert.throws(() => writer.reuseTaken(), /nothing was written since/);
+  const [again] = writer.take();
+  assert.deepEqual(again, next);
+  assert.equal(again!.buffer, taken[1]!.buffer, 'the open one is filled from its beginning');
+});

@@ -5,7 +5,7 @@
  */
 import { type BackendSnapshot, TABLES } from '../../../mvcc/index.js';
 import { isAppliedRecord, isIdentityRecord } from '../../../state-machine/index.js';
-import { crc32c, EMPTY_BYTES, encodeUtf8 } from '../../../stdx/index.js';
+import { crc32c, EMPTY_BYTES, encodeUtf8, successorOf } from '../../../stdx/index.js';
 
 export class BackendHash {
   readonly #view: BackendSnapshot;
@@ -33,9 +33,7 @@ export class BackendHash {
       return left > 0;
     });
     if (last !== undefined) {
-      // The least key behind the last one.
-      this.#from = new Uint8Array(last.length + 1);
-      this.#from.set(last);
+      this.#from = successorOf(last);
       return false;
     }
     const next = TABLES[++this.#tableIndex];

@@ -9,15 +9,16 @@
  * The value has for each record: the distance of its revision to the first, doubled, and 1 more for a tombstone; the number of the
  * change in its revision; its length; itself. All numbers are varints.
  */
-import { putRevisionKey, TOMBSTONE_KEY_BYTES } from '../../../mvcc/index.js';
-import { ByteReader, MalformedError } from '../../../stdx/index.js';
+import { OUTLINED_BYTES_MAX, putRevisionKey, TOMBSTONE_KEY_BYTES } from '../../../mvcc/index.js';
+import { assert, ByteReader, MalformedError } from '../../../stdx/index.js';
 
 /** As long as a tombstone's key. */
 export const PACK_KEY_BYTES = TOMBSTONE_KEY_BYTES;
 const PACK_MARK = 0x70;
 
-/** Two nodes of this size fit a page of 4 KiB; a larger one would have pages of its own, half empty. An outline reads it whole. */
+/** Two nodes of this size fit a page of 4 KiB; a larger one would have pages of its own, half empty. */
 export const PACK_BYTES_MAX = 2000;
+assert(PACK_BYTES_MAX <= OUTLINED_BYTES_MAX, 'an outline reads a pack whole');
 
 /** Beyond its bytes, of a record in a pack. */
 export const ENTRY_HEADER_BYTES_MAX = 1 + 5 + 2;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { putUint32BE, putUint32LE, readUint32BE, readUint32LE } from './fixed-width.js';
 import { Prng } from './prng.js';
-import { putUint32BE, putUint32LE, readUint32BE, readUint32LE } from './uint32.js';
 
 test('reads and writes what a DataView does', () => {
   const prng = new Prng(1);

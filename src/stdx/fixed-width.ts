@@ -1,4 +1,13 @@
-/** Unsigned 32-bit numbers within bytes, little-endian (LE) and big-endian (BE). The writers return where they end. */
+/** Unsigned numbers within bytes, little-endian (LE) and big-endian (BE). The writers return where they end. */
+
+export function readUint16LE(buf: Uint8Array, at: number): number {
+  return buf[at]! | (buf[at + 1]! << 8);
+}
+
+/** Exact up to 2^53, rounded beyond. */
+export function readUint64LE(buf: Uint8Array, at: number): number {
+  return readUint32LE(buf, at) + readUint32LE(buf, at + 4) * 2 ** 32;
+}
 
 export function readUint32LE(buf: Uint8Array, at: number): number {
   return (buf[at]! | (buf[at + 1]! << 8) | (buf[at + 2]! << 16) | (buf[at + 3]! << 24)) >>> 0;

@@ -1,0 +1,21 @@
+/**
+ * The layout of lmdb's file (data version 2, little-endian, 64-bit). A page begins with its number u64, transaction u64, pad u16,
+ * flags u16, and the bounds u16 u16 of its free space; a meta page goes on with magic u32, version u32, address u64, map size u64,
+ * the roots of the free list and of the main tree, last page u64, transaction u64.
+ */
+
+export const PAGE_HEADER_BYTES = 24;
+export const PAGE_FLAGS_AT = 18;
+/** Of the bytes that the offsets of a page's nodes take. */
+export const OFFSETS_BYTES_AT = 20;
+export const PageFlag = { BRANCH: 1, LEAF: 2, OVERFLOW: 4, META: 8 } as const;
+
+export const NODE_HEADER_BYTES = 8;
+export const NODE_FLAGS_AT = 4;
+export const KEY_BYTES_AT = 6;
+export const NodeFlag = { BIG: 1, TREE: 2, DUPLICATES: 4 } as const;
+
+/** The record that describes a tree. */
+export const TREE_BYTES = 48;
+export const TREE_DEPTH_AT = 6;
+export const TREE_ROOT_AT = 40;
