@@ -1,0 +1,103 @@
+/**
+ * The least that a durable server of this design does: it writes the bytes of each put and transaction to a file, all that came
+ * meanwhile with one synced write, and then answers, always the same. It has no raft, no checksum, no store and no database, and reads
+ * no request. What it reaches beside etcd, Quoin cannot pass. It takes a member's place in the benches: `--quoin bench/floor`.
+ */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { PUT_PATH, RANGE_PATH, STATUS, TXN_PATH } from '../src/bench/index.js';
+import { NodeDisk } from '../src/node/disk.js';
+import { ByteWriter } from '../src/stdx/index.js';
+import type { MethodHandler, ServerCall, StreamCall } from '../src/transport/index.js';
+import { Event, StatusResponse, TxnResponse, WatchResponse } from '../src/wire/index.js';
+import { answering, HEADER, KEY_VALUE, PUT_ANSWER, RANGE_ANSWER, serveBare } from './bare-server.js';
+
+/** Written before it is used, as a segment of the log is, and then round and round. */
+const FILE_BYTES = 64 * 1024 * 1024;
+const ZEROS = new Uint8Array(256 * 1024);
+
+const { values: flags } = parseArgs({
+  options: { 'data-dir': { type: 'string' }, 'listen-client-urls': { type: 'string' } },
+  strict: false,
+});
+const folder = String(flags['data-dir']);
+mkdirSync(folder, { recursive: true });
+const file = await new NodeDisk().create(join(folder, 'log'), 'durable');
+for (let at = 0; at < FILE_BYTES; at += ZEROS.length) {
+  await new Promise((resolve) => file.write(ZEROS, at, resolve));
+}
+
+class Batch {
+  readonly bytes = new ByteWriter();
+  calls: ServerCall[] = [];
+  answers: Uint8Array[] = [];
+}
+
+let gathering = new Batch();
+let writing = new Batch();
+let isBusy = false;
+let offset = 0;
+/** Watches that have not had their one event. */
+let watching: StreamCall[] = [];
+
+function write(): void {
+  isBusy = gathering.calls.length > 0;
+  if (!isBusy) return;
+  [gathering, writing] = [writing, gathering];
+  const { bytes, calls, answers } = writing;
+  if (offset + bytes.len > FILE_BYTES) offset = 0;
+  file.write(bytes.view(), offset, (error) => {
+    if (error !== undefined) throw error;
+    offset += bytes.len;
+    for (const [i, call] of calls.entries()) call.reply(answers[i]!, 0, answers[i]!.length);
+    for (const watch of watching) watch.send(EVENT, 0, EVENT.length);
+    watching = [];
+    bytes.reset();
+    writing.calls = [];
+    writing.answers = [];
+    setImmediate(write);
+  });
+}
+
+function logging(answer: Uint8Array): MethodHandler {
+  return {
+    kind: 'unary',
+    handle(call, buf, start, end) {
+      gathering.bytes.raw(buf, start, end);
+      gathering.calls.push(call);
+      gathering.answers.push(answer);
+      if (!isBusy) setImmediate(write);
+      isBusy = true;
+    },
+  };
+}
+
+const watchAnswer = (fields: Partial<WatchResponse>): Uint8Array =>
+  WatchResponse.toBytes(WatchResponse.create({ header: HEADER, ...fields }));
+/** The key of a WatchRequest's first field. */
+const CREATE_REQUEST = 0x0a;
+const CREATED = watchAnswer({ created: true });
+const PROGRESS = watchAnswer({ watchId: -1 });
+const EVENT = watchAnswer({ events: [Event.create({ kv: KEY_VALUE })] });
+
+function watch(call: StreamCall): void {
+  call.onMessage = (buf, start) => {
+    const isNew = buf[start] === CREATE_REQUEST;
+    if (isNew) watching.push(call);
+    const answer = isNew ? CREATED : PROGRESS;
+    call.send(answer, 0, answer.length);
+  };
+}
+
+const status = StatusResponse.create({ header: HEADER, leader: HEADER.memberId, version: 'floor' });
+await serveBare(
+  Number(new URL(String(flags['listen-client-urls'])).port),
+  new Map<string, MethodHandler>([
+    [RANGE_PATH, answering(RANGE_ANSWER)],
+    [PUT_PATH, logging(PUT_ANSWER)],
+    [TXN_PATH, logging(TxnResponse.toBytes(TxnResponse.create({ header: HEADER, succeeded: true })))],
+    [STATUS.path, answering(StatusResponse.toBytes(status))],
+    ['/etcdserverpb.Watch/Watch', { kind: 'stream', handle: watch }],
+  ]),
+);
