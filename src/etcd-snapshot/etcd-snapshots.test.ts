@@ -82,7 +82,7 @@ test('what does not fit its announcement, or is damaged, is refused and leaves n
     [/of another term/, () => follower.deliver(announced({ term: 1 }), chunks)],
     [/the members in the database are not those/, () => follower.deliver(announced({ confState }), chunks)],
     [/page \d+/, () => follower.deliver(message, [bent])],
-    [/the file is cut/, () => follower.deliver(message, chunks.slice(0, -1))],
+    [/the file is cut/, () => follower.deliver(message, [file.subarray(0, -4096)])],
     [/it is no bbolt file/, () => follower.deliver(message, [new Uint8Array(100)])],
     [
       /given up/,

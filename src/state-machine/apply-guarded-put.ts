@@ -1,30 +1,48 @@
 /** Kubernetes' write, where it succeeds, without the objects that a transaction is read into. All else is in `apply-txn.ts`. */
 import type { Store } from '../mvcc/index.js';
 import type { ByteWriter } from '../stdx/index.js';
-import { beginLength, endLength, type GuardedPutView } from '../wire/index.js';
+import { beginLength, endLength, GuardedPutView, type ReplicatedRequestView } from '../wire/index.js';
 import type { LeaseTable } from './apply-kv.js';
-import { writeInnerHeader } from './response.js';
+import { type HeaderWriter, writeInnerHeader } from './response.js';
 
-/** Makes the put a revision of the store; false, with nothing changed, if its compare fails or its lease is not there. */
-export function applyGuardedPut(store: Store, leases: LeaseTable, request: GuardedPutView): boolean {
-  const { buf, keyStart, keyEnd, valueStart, valueEnd, lease } = request.put;
-  const kv = store.find(buf, request.keyStart, request.keyEnd);
-  const revision = (request.isOfCreation ? kv?.createRevision : kv?.modRevision) ?? 0;
-  if (revision !== request.revision || (lease !== 0n && !leases.has(lease))) return false;
-  store.begin();
-  store.put(buf, keyStart, keyEnd, buf, valueStart, valueEnd, lease);
-  store.end();
-  return true;
-}
+export class GuardedPuts {
+  readonly #store: Store;
+  readonly #leases: LeaseTable;
+  readonly #header: HeaderWriter;
+  readonly #view = new GuardedPutView();
 
-/** Fields 2 and 3 of its TxnResponse. */
-export function writeGuardedPutAnswer(out: ByteWriter, revision: number): void {
-  out.boolField(2, true);
-  out.byte(0x1a);
-  const op = beginLength(out);
-  out.byte(0x12);
-  const put = beginLength(out);
-  writeInnerHeader(out, revision);
-  endLength(out, put);
-  endLength(out, op);
+  constructor(store: Store, leases: LeaseTable, header: HeaderWriter) {
+    this.#store = store;
+    this.#leases = leases;
+    this.#header = header;
+  }
+
+  /** False, with nothing changed, if the transaction has another form, its compare fails or its lease is not there. */
+  apply(txn: ReplicatedRequestView, term: number, out: ByteWriter | undefined): boolean {
+    const store = this.#store;
+    const view = this.#view;
+    if (!view.decode(txn.buf, txn.requestStart, txn.requestEnd)) return false;
+    const { buf, keyStart, keyEnd, valueStart, valueEnd, lease } = view.put;
+    const kv = store.find(buf, view.keyStart, view.keyEnd);
+    const stored = (view.isOfCreation ? kv?.createRevision : kv?.modRevision) ?? 0;
+    if (stored !== view.revision || (lease !== 0n && !this.#leases.has(lease))) return false;
+    store.begin();
+    store.put(buf, keyStart, keyEnd, buf, valueStart, valueEnd, lease);
+    const revision = store.end();
+    if (out !== undefined) this.#answer(out, revision, term);
+    return true;
+  }
+
+  /** A TxnResponse {1 header, 2 succeeded, 3 {2 PutResponse}}. */
+  #answer(out: ByteWriter, revision: number, term: number): void {
+    this.#header.write(out, revision, term);
+    out.boolField(2, true);
+    out.byte(0x1a);
+    const op = beginLength(out);
+    out.byte(0x12);
+    const put = beginLength(out);
+    writeInnerHeader(out, revision);
+    endLength(out, put);
+    endLength(out, op);
+  }
 }

@@ -17,7 +17,6 @@ import {
   DeleteRangeRequestView,
   DowngradeTarget,
   decodeTxnRequest,
-  GuardedPutView,
   LeaseExpiry,
   LeaseGrantRequest,
   LeaseRevokeRequest,
@@ -37,7 +36,7 @@ import { Alarms } from './alarms.js';
 import { Answer, type LongOutcome } from './answer.js';
 import { applyAuth, isAuthKind, type LoginListener, loginToken, NO_LOGINS } from './apply-auth.js';
 import { type ConfChangeOutcome, changeMembers, NO_CHANGE } from './apply-conf-change.js';
-import { applyGuardedPut, writeGuardedPutAnswer } from './apply-guarded-put.js';
+import { GuardedPuts } from './apply-guarded-put.js';
 import {
   atOnce,
   checkPutNow,
@@ -108,7 +107,7 @@ export class StateMachine {
   readonly #persistedAuth = new PersistedAuth(this.auth);
   readonly #entryPermissions: EntryPermissions;
   readonly #put = new PutRequestView();
-  readonly #guardedPut = new GuardedPutView();
+  readonly #guardedPuts: GuardedPuts;
   readonly #delete = new DeleteRangeRequestView();
   readonly #prev = new ByteWriter(4096);
   /** An answer without its header. */
@@ -126,6 +125,7 @@ export class StateMachine {
     this.protocol = new LogProtocol(rules === 'etcd');
     this.store = store;
     this.#newest = { store, revision: 0 };
+    this.#guardedPuts = new GuardedPuts(store, this.lessor, header);
     this.cluster = cluster;
     this.#header = header;
     this.#persisted = new Persisted(cluster);
@@ -296,7 +296,7 @@ export class StateMachine {
         this.#applyDeleteRange(buf, start, end, out);
         return undefined;
       case RequestKind.TXN:
-        if (this.#appliesGuardedPut(buf, start, end, out)) return undefined;
+        if (this.#guardedPuts.apply(request, this.#appliedTerm, out)) return undefined;
         return this.#applyTxn(decodeTxnRequest(buf, start, end), out);
       case RequestKind.COMPACTION:
         return this.#applyCompaction(CompactionRequest.decode(buf, start, end).revision, out);
@@ -389,16 +389,6 @@ export class StateMachine {
     if (out === undefined) return;
     this.#header.write(out, revision, this.#entryTerm);
     out.intField(2, deleted);
-  }
-
-  #appliesGuardedPut(buf: Uint8Array, start: number, end: number, out: ByteWriter | undefined): boolean {
-    const { store } = this;
-    const request = this.#guardedPut;
-    if (!request.decode(buf, start, end) || !applyGuardedPut(store, this.lessor, request)) return false;
-    if (out === undefined) return true;
-    this.#header.write(out, store.revision, this.#appliedTerm);
-    writeGuardedPutAnswer(out, store.revision);
-    return true;
   }
 
   #applyTxn(request: TxnRequest, out: ByteWriter | undefined): Refusal | undefined {
