@@ -1,7 +1,7 @@
 /** Clients with leases, under crashes and faults of disks, network and clocks: no lease ends early. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { simulate } from '../../src/sim/index.js';
+import { test } from '../support/unhooked-test.js';
 import { environment } from './environment.js';
 
 const MINUTES = 0.5;

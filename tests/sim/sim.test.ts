@@ -1,7 +1,7 @@
 /** A few seeds of the simulator, that it is deterministic, and that it notices what it must. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { type ObservedWorld, type SimulationResult, simulate } from '../../src/sim/index.js';
+import { test } from '../support/unhooked-test.js';
 import { CLUSTER_MUTANTS } from './cluster-mutants.js';
 import { environment, etcdEnvironment } from './environment.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';

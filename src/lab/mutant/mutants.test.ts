@@ -1,6 +1,6 @@
 /** Each rule that can be switched off is one that something rests on: with it the scenario is sound, without it it is not. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { test } from '../../../tests/support/unhooked-test.js';
 import { LabRun } from '../run/lab-run.js';
 import type { LabAction } from '../script/action.js';
 import { MUTANT_NAMES, type MutantName } from '../script/mutant-name.js';

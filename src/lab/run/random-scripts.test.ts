@@ -3,7 +3,7 @@
  * (`tests/lab`).
  */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { test } from '../../../tests/support/unhooked-test.js';
 import { decodeFragment, encodeScript } from '../script/link.js';
 import { RANDOM_SCRIPT_MS, randomScript } from '../script/random-script.js';
 import { LabRun } from './lab-run.js';

@@ -1,6 +1,5 @@
 /** Every scenario of the gallery comes out as its text says, and every broken rule is noticed. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import {
   decodeFragment,
   encodeScript,
@@ -8,6 +7,7 @@ import {
   type LabScript,
   type LabView,
 } from '../../../src/lab/index.js';
+import { test } from '../../../tests/support/unhooked-test.js';
 import { galleryTexts } from '../i18n/en/gallery.js';
 import { SCENARIOS } from './scenarios.js';
 
