@@ -178,7 +178,10 @@ export const COMPARED_BYTES_MAX = 8 * 1024 ** 3;
 export const RECORDS_STRETCH_MS = 4;
 export const RECORDS_PER_STEP = 32;
 
-/** Records hashed at a time for that, and the pause after them: a few percent of a core, so that no request waits. */
+/** Of its pause, behind a stretch in which a compaction has only read: etcd hashes as it removes, without pauses of its own. */
+export const COMPACTION_READING_PAUSE_SHARE = 0.25;
+
+/** Records hashed at a time for a comparison, and the pause after them: a few percent of a core, so that no request waits. */
 export const COMPARISON_RECORDS = 500;
 export const COMPARISON_PAUSE_MS = 20;
 

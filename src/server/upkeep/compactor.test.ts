@@ -10,6 +10,8 @@ class FakeStore {
   compactedRevision = -1;
   finishedCompactRevision = -1;
   slices = 0;
+  /** Slices before those, which only read. */
+  readingSlices = 0;
   readonly steps: number[] = [];
   readonly counters = new StoreCounters();
 
@@ -20,7 +22,9 @@ class FakeStore {
 
   compactSome(recordsMax: number): boolean {
     this.steps.push(recordsMax);
-    if (this.slices > 0) {
+    if (this.readingSlices > 0) {
+      this.readingSlices--;
+    } else if (this.slices > 0) {
       this.slices--;
       this.counters.compactedRecords += recordsMax;
     }
@@ -56,6 +60,15 @@ test('removals are done in slices with a pause before each, and told of for the 
   compactor.noteChanges();
   clock.advance(1000);
   assert.equal(store.steps.length, 4, 'entries without a compaction change nothing');
+});
+
+test('the pause behind a slice that has only read is a quarter as long', () => {
+  const { store, clock, compactor } = setUp();
+  store.compact(5, 2);
+  store.readingSlices = 4;
+  compactor.noteChanges();
+  clock.advance(29);
+  assert.deepEqual([store.steps.length, store.slices], [5, 1]);
 });
 
 test('a compaction during another one is seen', () => {

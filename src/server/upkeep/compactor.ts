@@ -5,6 +5,7 @@
 import type { Store } from '../../mvcc/index.js';
 import type { Clock, Timer } from '../../platform/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
+import { COMPACTION_READING_PAUSE_SHARE } from '../limits.js';
 import { MemberCounters } from '../member-counters.js';
 import { workAtStretch } from './stretch.js';
 
@@ -110,17 +111,18 @@ export class Compactor {
     for (const { done } of waiting) done(Reason.STOPPED);
   }
 
-  #arm(): void {
+  #arm(pauseMs = this.#options.compactionSleepMs): void {
     if (this.#timer !== undefined || this.#stopped || !this.#working) return;
-    this.#timer = this.#clock.setTimer(this.#options.compactionSleepMs, () => {
+    this.#timer = this.#clock.setTimer(pauseMs, () => {
       this.#timer = undefined;
-      this.#work();
+      const hasRemoved = this.#work();
       this.#onChanges();
-      this.#arm();
+      this.#arm(this.#options.compactionSleepMs * (hasRemoved ? 1 : COMPACTION_READING_PAUSE_SHARE));
     });
   }
 
-  #work(): void {
+  /** True if records were removed. */
+  #work(): boolean {
     const { compactedRecords } = this.#store.counters;
     const began = this.#clock.now();
     this.#beganAt ??= began;
@@ -136,12 +138,13 @@ export class Compactor {
       this.#counters.compactionPauseMs.observe(now - began);
       this.#counters.indexPauseMs.observe(now - began);
     }
-    if (this.#working) return;
+    if (this.#working) return hasWorked;
     this.#tookMs = now - this.#beganAt;
     if (hasWorked || this.#beganAt < began) {
       this.#counters.compactionTotalMs.observe(now - this.#beganAt);
       this.#counters.compactedAt = this.#clock.wallTime();
     }
     this.#beganAt = undefined;
+    return hasWorked;
   }
 }
