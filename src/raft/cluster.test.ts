@@ -39,6 +39,10 @@ test('who was promoted, does not know it and has the longest log can be elected'
   run(133953379);
 });
 
+test('a learner that campaigned as a voter follows a leader of a lower term in the end', () => {
+  run(258223950);
+});
+
 test('the same seed gives the same run', () => {
   for (const seed of [FROM, FROM + 1]) assert.equal(run(seed).digest(), run(seed).digest());
 });

@@ -50,12 +50,14 @@ function receiveHigher(raft: RaftCore, message: TermMessage): boolean {
 
 /**
  * A message of a term that is over has no effect, but sometimes an answer: a deposed leader must learn of our term, for
- * with pre-vote or check-quorum no other message would carry it, and we could not follow it either.
+ * with pre-vote or check-quorum no other message would carry it, and we could not follow it either. Nor
+ * would one of a node that cannot campaign, such as a voter that has become a learner.
  */
 function receiveLower(raft: RaftCore, message: TermMessage): void {
   const { id, term, config } = raft;
   const { kind, from } = message;
-  if ((config.checkQuorum || config.preVote) && (kind === 'heartbeat' || kind === 'append')) {
+  const isOnlyWay = config.checkQuorum || config.preVote || !raft.promotable;
+  if (isOnlyWay && (kind === 'heartbeat' || kind === 'append')) {
     raft.sendAfterAppend({
       kind: 'append-response',
       from: id,
