@@ -5,7 +5,7 @@
  * usage: npm run bench:compaction -- [--overwrites 300000] [--rounds 3] [--etcd PATH] [--quoin PATH] [--json FILE]
  */
 import { parseArgs } from 'node:util';
-import { call, callUnary, type LoadConnection, STATUS } from '../src/bench/index.js';
+import { COMPACT, call, callUnary, type LoadConnection, STATUS } from '../src/bench/index.js';
 import { encodeUtf8 } from '../src/stdx/index.js';
 import { CompactionRequest } from '../src/wire/index.js';
 import { sleep } from '../tests/harness/index.js';
@@ -34,7 +34,7 @@ const TIMEOUT_MS = 300_000;
 async function compactAll(connection: LoadConnection): Promise<void> {
   const { header } = await call(connection, STATUS, {});
   const request = CompactionRequest.toBytes({ revision: header!.revision, physical: true });
-  await callUnary(connection, '/etcdserverpb.KV/Compact', request, undefined, TIMEOUT_MS);
+  await callUnary(connection, COMPACT.path, request, undefined, TIMEOUT_MS);
 }
 
 function compactionOf(valueBytes: number): Load {

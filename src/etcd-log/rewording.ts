@@ -4,22 +4,7 @@
  * here while etcd takes the last; and fields that only lenient decoders pass over.
  */
 import { ByteReader, MalformedError } from '../stdx/index.js';
-import { MESSAGE_DEPTH_MAX, RequestKind } from '../wire/index.js';
-
-/** Keys of the fields, as they stand in the bytes. */
-const Key = {
-  COMPARE: 0x0a,
-  SUCCESS: 0x12,
-  FAILURE: 0x1a,
-  OP_RANGE: 0x0a,
-  OP_PUT: 0x12,
-  OP_DELETE: 0x1a,
-  OP_TXN: 0x22,
-  RANGE_END: 0x12,
-  COMPARE_RANGE_END: 0x202,
-  /** Of no field. */
-  NONE: 0,
-} as const;
+import { MESSAGE_DEPTH_MAX, RequestKind, TxnKey } from '../wire/index.js';
 
 const reader = new ByteReader();
 
@@ -28,7 +13,7 @@ export function needsRewording(kind: RequestKind, buf: Uint8Array, start: number
   reader.reset(buf, start, end);
   try {
     if (kind === RequestKind.TXN) return inTxn(end, 0);
-    return inFields(end, kind === RequestKind.DELETE_RANGE ? Key.RANGE_END : Key.NONE);
+    return inFields(end, kind === RequestKind.DELETE_RANGE ? TxnKey.RANGE_END : TxnKey.NONE);
   } catch (error) {
     if (error instanceof MalformedError) return true;
     throw error;
@@ -86,9 +71,9 @@ function inTxn(end: number, depth: number): boolean {
   if (depth > MESSAGE_DEPTH_MAX) return true;
   while (reader.pos < end) {
     const key = nextKey();
-    if (key === Key.COMPARE) {
-      if (inFields(enter(), Key.COMPARE_RANGE_END)) return true;
-    } else if (key === Key.SUCCESS || key === Key.FAILURE) {
+    if (key === TxnKey.COMPARE) {
+      if (inFields(enter(), TxnKey.COMPARE_RANGE_END)) return true;
+    } else if (key === TxnKey.SUCCESS || key === TxnKey.FAILURE) {
       if (inOp(enter(), depth + 1)) return true;
     } else {
       skip(key);
@@ -100,11 +85,11 @@ function inTxn(end: number, depth: number): boolean {
 function inOp(end: number, depth: number): boolean {
   if (reader.pos === end) return false;
   const key = nextKey();
-  if (key === Key.OP_RANGE || key === Key.OP_DELETE) {
-    if (inFields(enter(), Key.RANGE_END)) return true;
-  } else if (key === Key.OP_PUT) {
-    if (inFields(enter(), Key.NONE)) return true;
-  } else if (key === Key.OP_TXN) {
+  if (key === TxnKey.OP_RANGE || key === TxnKey.OP_DELETE) {
+    if (inFields(enter(), TxnKey.RANGE_END)) return true;
+  } else if (key === TxnKey.OP_PUT) {
+    if (inFields(enter(), TxnKey.NONE)) return true;
+  } else if (key === TxnKey.OP_TXN) {
     if (inTxn(enter(), depth)) return true;
   } else {
     skip(key);

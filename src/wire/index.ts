@@ -7,6 +7,7 @@ export { GuardedPutView } from './hot/guarded-put.js';
 export { HeaderEncoder } from './hot/header-encoder.js';
 export { PutRequestView } from './hot/put-request.js';
 export { RangeRequestView } from './hot/range-request.js';
+export { TxnKey } from './hot/txn-keys.js';
 export { decodeTxnRequest } from './hot/txn-request.js';
 export { Event, EventType, KeyValue } from './kv.js';
 export { decodeTimeToLive, encodeLeaseKeys, LEASE_KEY_FIELD } from './lease-keys.js';

@@ -5,20 +5,7 @@
 import { ByteReader, MalformedError } from '../../stdx/index.js';
 import { CompareTarget } from '../rpc-kv.js';
 import { PutRequestView } from './put-request.js';
-
-/** Keys of the fields, as they stand in the bytes. */
-const Key = {
-  COMPARE: 0x0a,
-  SUCCESS: 0x12,
-  FAILURE: 0x1a,
-  OP_RANGE: 0x0a,
-  OP_PUT: 0x12,
-  RANGE_KEY: 0x0a,
-  TARGET: 0x10,
-  COMPARED_KEY: 0x1a,
-  CREATE_REVISION: 0x28,
-  MOD_REVISION: 0x30,
-} as const;
+import { TxnKey } from './txn-keys.js';
 
 export class GuardedPutView {
   /** The key that is compared; never empty. */
@@ -45,24 +32,24 @@ export class GuardedPutView {
 
   #readCompare(): boolean {
     const reader = this.#reader;
-    const end = this.#enter(Key.COMPARE);
-    if (end < 0 || reader.byte() !== Key.TARGET) return false;
+    const end = this.#enter(TxnKey.COMPARE);
+    if (end < 0 || reader.byte() !== TxnKey.TARGET) return false;
     const target = reader.byte();
     this.isOfCreation = target === CompareTarget.CREATE;
     if (!this.isOfCreation && target !== CompareTarget.MOD) return false;
-    this.keyEnd = this.#enter(Key.COMPARED_KEY);
+    this.keyEnd = this.#enter(TxnKey.COMPARED_KEY);
     this.keyStart = reader.pos;
     if (this.keyEnd <= this.keyStart) return false;
     reader.pos = this.keyEnd;
-    if (reader.byte() !== (this.isOfCreation ? Key.CREATE_REVISION : Key.MOD_REVISION)) return false;
+    if (reader.byte() !== (this.isOfCreation ? TxnKey.CREATE_REVISION : TxnKey.MOD_REVISION)) return false;
     this.revision = reader.varint();
     return reader.pos === end;
   }
 
   #readPut(): boolean {
     const reader = this.#reader;
-    const end = this.#enter(Key.SUCCESS);
-    if (end < 0 || this.#enter(Key.OP_PUT) !== end) return false;
+    const end = this.#enter(TxnKey.SUCCESS);
+    if (end < 0 || this.#enter(TxnKey.OP_PUT) !== end) return false;
     const { put } = this;
     put.decode(reader.buf, reader.pos, end);
     reader.pos = end;
@@ -72,8 +59,8 @@ export class GuardedPutView {
   /** The range of one key, with which the request ends. */
   #skipGet(): boolean {
     const { end } = this.#reader;
-    const isGet = this.#enter(Key.FAILURE) === end && this.#enter(Key.OP_RANGE) === end;
-    return isGet && this.#enter(Key.RANGE_KEY) === end && !this.#reader.done;
+    const isGet = this.#enter(TxnKey.FAILURE) === end && this.#enter(TxnKey.OP_RANGE) === end;
+    return isGet && this.#enter(TxnKey.RANGE_KEY) === end && !this.#reader.done;
   }
 
   /** The end of the field that comes next, at whose content the reader then is; −1 if it is another. */
