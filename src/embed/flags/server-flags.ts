@@ -202,8 +202,20 @@ const ROWS: readonly Row[] = [
   // Compaction, checks, features
   ['auto-compaction-mode', 'string', 'periodic', 'works', 'periodic or revision.'],
   ['auto-compaction-retention', 'string', '0', 'works', 'How much history to keep; 0 switches it off.'],
-  ['compaction-batch-limit', 'int', '0', 'works', 'Revisions removed at a time; 0 means 1000.'],
-  ['compaction-sleep-interval', 'duration', '0', 'works', 'Pause between removals; 0 means 10ms.'],
+  [
+    'compaction-batch-limit',
+    'int',
+    '0',
+    'works',
+    'Revisions removed before a pause, which comes only between groups of up to 2,048; 0 means 1000.',
+  ],
+  [
+    'compaction-sleep-interval',
+    'duration',
+    '0',
+    'works',
+    'Pause between removals, a quarter of it while their checksum is taken; 0 means 10ms.',
+  ],
   ['corrupt-check-time', 'duration', '0s', 'works', 'How often members compare their states; 0 means 5m.'],
   [
     'compact-hash-check-time',
