@@ -1,7 +1,7 @@
 /** Quoin's transport without anything behind it, for the servers that Quoin is measured against. */
 import { gunzipSync } from 'node:zlib';
 import { systemClock } from '../src/node/clock.js';
-import { listenClient } from '../src/node/listener.js';
+import { listenClient } from '../src/node/net/listener.js';
 import { encodeUtf8 } from '../src/stdx/index.js';
 import {
   FlushQueue,

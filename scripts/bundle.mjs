@@ -45,7 +45,7 @@ const TOOL_OUTPUT = {
     groups: [
       {
         name: TOOL_START,
-        test: /[\\/]src[\\/](?:ctl[\\/](?:run-ctl|commands[\\/]get)|exports[\\/]rpc-client)\.js$/,
+        test: /[\\/]src[\\/](?:ctl[\\/](?:run-ctl|commands[\\/]get)|node[\\/]client[\\/]rpc-client)\.js$/,
       },
     ],
   },

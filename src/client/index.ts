@@ -66,7 +66,7 @@ export {
   SNAPSHOT,
   WATCH,
 } from './rpc/methods.js';
-export type { Rpcs, Service } from './rpc/rpc.js';
+export { Rpcs, type Service } from './rpc/rpc.js';
 export type { Difference, Follow, Step } from './watch/follow.js';
 export type { Change, DeleteChange, PutChange, Revision, Watch } from './watch/watch.js';
 export { type Watcher, WatchHub, type WatchSink } from './watch/watch-hub.js';

@@ -1,7 +1,7 @@
 /** Connections for the load generator and for scripts: the transport's client half on Node's sockets. */
 import type { Endpoint, LoadConnection, LoadTls } from '../bench/index.js';
 import { systemClock } from '../node/clock.js';
-import { connected, connectedByTls } from '../node/connector.js';
+import { connected, connectedByTls } from '../node/net/connector.js';
 import { ReloadingFiles } from '../node/tls/reloading-files.js';
 import { settingsToConnect } from '../node/tls/settings.js';
 import type { LogSink } from '../platform/index.js';

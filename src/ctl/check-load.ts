@@ -1,6 +1,6 @@
 /** The common part of both checks: named loads, and a prefix of their own that is empty before and after. */
 import { rangeOfPrefix } from '../client/index.js';
-import type { RpcClient } from '../exports/rpc-client.js';
+import type { RpcClient } from '../node/client/rpc-client.js';
 import { CommandError } from '../tool/command-error.js';
 import type { Call } from './command.js';
 import { InterruptedError } from './terminal.js';

@@ -1,8 +1,8 @@
 /** A command of the tool, and its arguments when it runs. */
-import type { Client } from '../exports/client.js';
-import type { RpcClient } from '../exports/rpc-client.js';
+import type { Client } from '../client/index.js';
 import { Arguments } from '../flags/arguments.js';
 import type { ParsedCommand, ToolFlag } from '../flags/pflag.js';
+import type { RpcClient } from '../node/client/rpc-client.js';
 import type { HttpClient } from '../platform/index.js';
 import { CommandError } from '../tool/command-error.js';
 import { Output } from '../tool/output.js';

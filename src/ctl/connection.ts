@@ -1,8 +1,9 @@
 /** The client that a command talks through, made of the global flags when it is first asked for. */
 import { accessSync, constants } from 'node:fs';
-import type { Client, ClientOptions } from '../exports/client.js';
-import { connectRpc, type RpcClient } from '../exports/rpc-client.js';
+import type { Client } from '../client/index.js';
 import type { ToolFlagValue } from '../flags/pflag.js';
+import type { ClientOptions } from '../node/client/client-options.js';
+import { connectRpc, type RpcClient } from '../node/client/rpc-client.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import type { HttpClient } from '../platform/index.js';
 import { CommandError } from '../tool/command-error.js';
@@ -33,7 +34,7 @@ export class Connection {
   /** With locks and elections, which take longer to load. */
   wholeClient(): Promise<Client> {
     return (this.#wholeClient ??= this.#open().then(async (options) => {
-      const { connect } = await import('../exports/client.js');
+      const { connect } = await import('../node/client/connect.js');
       return connect(options);
     }));
   }
@@ -57,7 +58,7 @@ export class Connection {
 
   /** With the same files as the client. */
   async http(): Promise<HttpClient> {
-    const { NodeHttpClient } = await import('../node/http-client.js');
+    const { NodeHttpClient } = await import('../node/http/http-client.js');
     return new NodeHttpClient(await openFiles(tlsOptions(this.#settings, this.#given) ?? {}));
   }
 
@@ -128,7 +129,7 @@ export async function endpointsOf(settings: Settings, terminal: Terminal): Promi
   const domain = settings.get('discovery-srv') as string;
   const listed = settings.get('endpoints') as readonly string[];
   if (domain === '') return listed;
-  const { findByServiceRecords } = await import('../exports/service-records.js');
+  const { findByServiceRecords } = await import('../node/client/service-records.js');
   const name = settings.get('discovery-srv-name') as string;
   let found: string[];
   try {

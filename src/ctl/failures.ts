@@ -1,5 +1,5 @@
 /** Failed requests, in etcdctl's words. */
-import type { EtcdError } from '../exports/client.js';
+import type { EtcdError } from '../client/index.js';
 import { CommandError } from '../tool/command-error.js';
 
 /** By its shape: the class is loaded with the client only. */

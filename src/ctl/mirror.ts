@@ -1,7 +1,7 @@
 /** Copies keys to another cluster, and then each change, in the source's order and with its transactions. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Draft, rangeOfPrefix } from '../client/index.js';
-import type { RpcClient } from '../exports/rpc-client.js';
+import type { RpcClient } from '../node/client/rpc-client.js';
 import { CommandError } from '../tool/command-error.js';
 import { rawBytes } from '../tool/raw-text.js';
 import { type Event, EventType, type KeyValue, type RequestOp } from '../wire/index.js';

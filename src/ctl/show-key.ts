@@ -1,5 +1,5 @@
 import { encodeKey } from '../client/index.js';
-import type { RpcClient } from '../exports/rpc-client.js';
+import type { RpcClient } from '../node/client/rpc-client.js';
 import type { Call } from './command.js';
 import { rangeView } from './print/kv-views.js';
 

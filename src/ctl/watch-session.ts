@@ -1,8 +1,7 @@
 /** One watch that outlives connections: it goes on behind the last change that came. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Draft } from '../client/index.js';
-import type { MessageStream } from '../exports/client.js';
-import type { RpcClient } from '../exports/rpc-client.js';
+import type { Draft, MessageStream } from '../client/index.js';
+import type { RpcClient } from '../node/client/rpc-client.js';
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from '../wire/index.js';
 import { isEtcdError, isPassing } from './failures.js';
 

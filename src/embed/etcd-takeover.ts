@@ -17,14 +17,14 @@ import {
   type TakenLog,
   takeState,
   unneededUpTo,
-} from '../etcd-dir/index.js';
+} from '../formats/index.js';
 import { FileBoltSource } from '../node/bolt-source.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { DataDirLock } from '../node/data-dir-lock.js';
 import { NodeDisk } from '../node/disk.js';
 import { tryLockFile } from '../node/file-lock.js';
-import { LmdbBackend } from '../node/lmdb-backend.js';
-import { syncDirOf } from '../node/lmdb-environment.js';
+import { LmdbBackend } from '../node/lmdb/backend.js';
+import { syncDirOf } from '../node/lmdb/environment.js';
 import { systemRandom } from '../node/random.js';
 import { DiskError, durationText, type LogSink } from '../platform/index.js';
 import type { Entry, HardState } from '../raft/index.js';

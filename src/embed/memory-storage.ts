@@ -1,5 +1,5 @@
 /** A disk and a backend that are gone with the server: for tests, and for programs that need a store while they run. */
-import { MemorySpool } from '../etcd-snapshot/index.js';
+import { MemorySpool } from '../server/index.js';
 import { MemoryBackend, MemoryDisk, openDataDir } from '../storage/index.js';
 import type { OpenStorage, ServedBackend } from './storage.js';
 

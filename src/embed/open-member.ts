@@ -1,16 +1,15 @@
 /** The member with what is durable of it, and its way to the others: everything up to the point where it can take part. */
 import { createHash } from 'node:crypto';
-import { EtcdEntries } from '../etcd-log/index.js';
-import { EtcdSnapshots } from '../etcd-snapshot/index.js';
+import { EtcdEntries } from '../formats/index.js';
 import { Store, WatchableStore } from '../mvcc/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemClock } from '../node/clock.js';
-import { resolveHost } from '../node/host-resolver.js';
-import { NodeHttpClient } from '../node/http-client.js';
+import { NodeHttpClient } from '../node/http/http-client.js';
 import { openJwtSigner } from '../node/jwt.js';
 import { requestBytesMax } from '../node/memory-limit.js';
+import { resolveHost } from '../node/net/host-resolver.js';
+import { NodeServiceResolver } from '../node/net/service-resolver.js';
 import { systemRandom } from '../node/random.js';
-import { NodeServiceResolver } from '../node/service-resolver.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import {
   type Disk,
@@ -23,6 +22,7 @@ import {
 import {
   BackgroundWork,
   bootstrapMember,
+  EtcdSnapshots,
   IndexImageKeeper,
   Logins,
   type Member,

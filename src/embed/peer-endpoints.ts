@@ -9,9 +9,9 @@ import {
   TEXT_HEADERS,
   versionEndpoint,
 } from '../api/index.js';
-import { encodeMemberJson } from '../etcd-log/index.js';
+import { encodeMemberJson } from '../formats/index.js';
 import type { Member } from '../membership/index.js';
-import type { HttpHandler } from '../node/http-server.js';
+import type { HttpHandler } from '../node/http/http-server.js';
 import type { ClusterView } from '../peer/index.js';
 import type { ServedPeerNetwork } from './peer-network.js';
 

@@ -3,10 +3,10 @@
 import type { Socket } from 'node:net';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemClock } from '../node/clock.js';
-import { type ConnectTarget, connect, connectByTls } from '../node/connector.js';
-import { dial } from '../node/dial.js';
-import { NodeHttpCaller } from '../node/http-caller.js';
-import type { HttpAnswer } from '../node/http-exchange.js';
+import { NodeHttpCaller } from '../node/http/http-caller.js';
+import type { HttpAnswer } from '../node/http/http-exchange.js';
+import { type ConnectTarget, connect, connectByTls } from '../node/net/connector.js';
+import { dial } from '../node/net/dial.js';
 import { systemRandom } from '../node/random.js';
 import { secure } from '../node/tls/connector.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';

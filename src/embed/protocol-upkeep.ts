@@ -1,6 +1,6 @@
 /** A leader's upkeep besides the state: which protocol the members speak, and which version of it. */
 import { systemClock } from '../node/clock.js';
-import { NodeHttpClient } from '../node/http-client.js';
+import { NodeHttpClient } from '../node/http/http-client.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import type { LogSink } from '../platform/index.js';
 import { type MemberQuestions, ProtocolMonitor, VersionMonitor } from '../server/index.js';

@@ -22,9 +22,9 @@ import {
 import { newSha256 } from '../node/background-sha256.js';
 import { systemClock } from '../node/clock.js';
 import { gunzip } from '../node/gunzip.js';
-import { createHttpServer } from '../node/http-server.js';
+import { createHttpServer } from '../node/http/http-server.js';
 import { requestBytesMax } from '../node/memory-limit.js';
-import { OpenConnections } from '../node/open-connections.js';
+import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
 import { fileDescriptorLimit } from '../node/runtime-metrics.js';
 import type { LogSink } from '../platform/index.js';

@@ -1,8 +1,8 @@
 /** Where a member keeps its data: in folders on a disk, or in memory for as long as it runs. */
 import { dirname, join, resolve } from 'node:path';
-import type { OpenSpool } from '../etcd-snapshot/index.js';
 import type { ReplaceableBackend } from '../mvcc/index.js';
 import type { Disk, LogSink } from '../platform/index.js';
+import type { OpenSpool } from '../server/index.js';
 import { type DataDir, IndexImageFile, openDataDir, PackedBackend } from '../storage/index.js';
 import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
@@ -71,7 +71,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
       import('../node/data-dir-lock.js'),
       import('../node/data-dir-permission.js'),
       import('../node/disk.js'),
-      import('../node/lmdb-backend.js'),
+      import('../node/lmdb/backend.js'),
       import('../node/checksum.js'),
     ]);
   const disk = new NodeDisk();

@@ -6,9 +6,6 @@
  *     await using client = connect({ endpoints: ['127.0.0.1:2379'] });
  *     await client.put('greeting', 'hello');
  */
-import { Client } from '../client/index.js';
-import { type ClientOptions, settled } from './client-options.js';
-
 export {
   type Access,
   type Alarm,
@@ -78,11 +75,7 @@ export {
   type WatchOptions,
 } from '../client/index.js';
 
-export type { ClientOptions, TlsOptions } from './client-options.js';
-export type { OpenTelemetryApi } from './open-telemetry.js';
-export type { ServiceRecords } from './service-records.js';
-
-/** Returns at once; the first request connects. */
-export function connect(options: ClientOptions | string | readonly string[] = {}): Client {
-  return new Client(...settled(options));
-}
+export type { ClientOptions, TlsOptions } from '../node/client/client-options.js';
+export { connect } from '../node/client/connect.js';
+export type { OpenTelemetryApi } from '../node/client/open-telemetry.js';
+export type { ServiceRecords } from '../node/client/service-records.js';

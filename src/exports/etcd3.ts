@@ -14,8 +14,8 @@ import { KVClient } from '../etcd3/rpc/kv-client.js';
 import { LeaseClient } from '../etcd3/rpc/lease-client.js';
 import { MaintenanceClient } from '../etcd3/rpc/maintenance-client.js';
 import { WatchClient } from '../etcd3/rpc/watch-client.js';
+import { nodePorts } from '../node/client/node-ports.js';
 import { TlsPems } from '../node/tls/tls-pems.js';
-import { nodePorts } from './node-ports.js';
 
 export { ComparatorBuilder, comparator, compareTarget } from '../etcd3/builders/comparator-builder.js';
 export { DeleteBuilder } from '../etcd3/builders/delete-builder.js';

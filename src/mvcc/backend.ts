@@ -1,6 +1,6 @@
 /**
  * The store's durable home: a few ordered tables of byte strings. The port is owned here, its implementations are
- * `storage/backend/memory-backend.ts` (simulator, browser) and `node/lmdb-backend.ts`; one conformance suite holds both.
+ * `storage/backend/memory-backend.ts` (simulator, browser) and `node/lmdb/backend.ts`; one conformance suite holds both.
  *
  * Reads see committed transactions only: writers keep an overlay of what is not committed yet.
  */

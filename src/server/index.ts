@@ -30,9 +30,11 @@ export type {
   SnapshotSource,
 } from './protocol.js';
 export type { ReadContinuation } from './read-barrier.js';
+export { EtcdSnapshots } from './snapshot/etcd-snapshots.js';
 export { PacedChunks } from './snapshot/paced-chunks.js';
 export type { SnapshotHeader } from './snapshot/snapshot-format.js';
 export type { SnapshotPace } from './snapshot/snapshot-pace.js';
+export { MemorySpool, type OpenSpool, type Spool } from './snapshot/spool.js';
 export { type SnapshotIntakeParts, type StagedState, StateStaging } from './snapshot/state-staging.js';
 export {
   type BootstrapOptions,

@@ -1,7 +1,7 @@
 /** A server that does to each request what the test says, to see what the client makes of it. */
 import { createServer, type Socket } from 'node:net';
 import { systemClock } from '../../src/node/clock.js';
-import { SocketStream } from '../../src/node/socket-stream.js';
+import { SocketStream } from '../../src/node/net/socket-stream.js';
 import {
   type MethodHandler,
   type ServerCall,

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { Store } from '../../src/mvcc/index.js';
 import { NODE_CRC32 } from '../../src/node/checksum.js';
 import { NodeDisk } from '../../src/node/disk.js';
-import { LmdbBackend } from '../../src/node/lmdb-backend.js';
+import { LmdbBackend } from '../../src/node/lmdb/backend.js';
 import { IndexImageFile, PackedBackend } from '../../src/storage/index.js';
 import { get, MemberProcess, put, RawClient } from '../harness/index.js';
 

@@ -1,8 +1,8 @@
 /** The simulator's surroundings. */
 import { createHash } from 'node:crypto';
-import { EtcdEntries } from '../../src/etcd-log/index.js';
-import { EtcdSnapshots, MemorySpool } from '../../src/etcd-snapshot/index.js';
+import { EtcdEntries } from '../../src/formats/index.js';
 import type { ClusterProtocol, EtcdSelf } from '../../src/server/index.js';
+import { EtcdSnapshots, MemorySpool } from '../../src/server/index.js';
 import type { SimulationInput } from '../../src/sim/index.js';
 
 export const environment = {

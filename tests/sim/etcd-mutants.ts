@@ -56,7 +56,7 @@ export const ETCD_MUTANTS: readonly ClusterMutant[] = [
     name: 'a state that was cut is taken for a whole one',
     patches: [
       {
-        file: 'etcd-snapshot/database-sink',
+        file: 'server/snapshot/database-sink',
         find: 'this.#staging.put(table, key, value);',
         replace: "if (table !== 'key' || this.count < 20) this.#staging.put(table, key, value);",
       },
@@ -66,7 +66,7 @@ export const ETCD_MUTANTS: readonly ClusterMutant[] = [
     name: "another member's request is taken for one's own",
     patches: [
       {
-        file: 'etcd-log/request-id',
+        file: 'formats/entry/request-id',
         find: 'return found === owner ?',
         replace: 'return found >= 0 ?',
       },

@@ -60,7 +60,7 @@ export async function withPatches<T>(
     const load = (name: string): Promise<unknown> =>
       import(pathToFileURL(join(folder, name, 'index.js')).href);
     const patched = (await load('sim')) as Pick<PatchedSimulator, 'simulate'>;
-    const forms = { ...((await load('etcd-log')) as object), ...((await load('etcd-snapshot')) as object) };
+    const forms = { ...((await load('formats')) as object), ...((await load('server')) as object) };
     const etcdEnvironment = etcdEnvironmentOf(forms as EtcdForms);
     return await use({ simulate: patched.simulate, environment, etcdEnvironment });
   } finally {

@@ -2,7 +2,7 @@
 import { createServer } from 'node:http';
 import { systemClock } from '../../src/node/clock.js';
 import { gunzip } from '../../src/node/gunzip.js';
-import { type Listener, listenClient } from '../../src/node/listener.js';
+import { type Listener, listenClient } from '../../src/node/net/listener.js';
 import {
   FlushQueue,
   RECV_MESSAGE_BYTES_DEFAULT,

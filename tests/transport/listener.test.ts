@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { connect as connectSocket } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { systemClock } from '../../src/node/clock.js';
-import { connect } from '../../src/node/connector.js';
+import { connect } from '../../src/node/net/connector.js';
 import { ClientConnection } from '../../src/transport/index.js';
 import { freePort, sleep, waitUntil } from '../harness/index.js';
 import { type EchoServer, startEchoServer } from './echo-server.js';

@@ -1,8 +1,8 @@
 /** A snapshot file that is the same each time: puts, a deletion, a lease, a user and a member. */
 import { createHash } from 'node:crypto';
+import { SnapshotFileWriter } from '../../src/formats/index.js';
 import { Cluster } from '../../src/membership/index.js';
 import { Store } from '../../src/mvcc/index.js';
-import { SnapshotFileWriter } from '../../src/snapshot-file/index.js';
 import { Persisted } from '../../src/state-machine/index.js';
 import { concatBytes, copyOf, EMPTY_BYTES, encodeUtf8 } from '../../src/stdx/index.js';
 import { MemoryBackend } from '../../src/storage/index.js';

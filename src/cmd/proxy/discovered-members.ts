@@ -1,6 +1,6 @@
 /** The members that a domain's SRV records name, as etcd's proxies look for them. */
-import { connectedByTls } from '../../node/connector.js';
-import { NodeServiceResolver } from '../../node/service-resolver.js';
+import { connectedByTls } from '../../node/net/connector.js';
+import { NodeServiceResolver } from '../../node/net/service-resolver.js';
 import { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import { settingsToConnect } from '../../node/tls/settings.js';
 import type { LogSink } from '../../platform/index.js';

@@ -1,6 +1,6 @@
 /** The members behind a gRPC proxy, and the connections to them. */
 import { Client, Engine, type EngineOptions } from '../../client/index.js';
-import { nodePorts } from '../../exports/node-ports.js';
+import { nodePorts } from '../../node/client/node-ports.js';
 import { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import { settingsToConnect } from '../../node/tls/settings.js';
 import type { LogSink } from '../../platform/index.js';

@@ -3,7 +3,7 @@ import { type Endpoint, METHOD_NOT_ALLOWED, metricsEndpoint } from '../../api/in
 import { CallMetrics } from '../../api/metrics/call-metrics.js';
 import type { Exposition } from '../../api/metrics/exposition.js';
 import { EtcdError } from '../../client/index.js';
-import { NodeHttpClient } from '../../node/http-client.js';
+import { NodeHttpClient } from '../../node/http/http-client.js';
 import { RuntimeMetrics } from '../../node/runtime-metrics.js';
 import type { HttpResponse } from '../../platform/index.js';
 import type { ProxyCounters } from '../../proxy/index.js';

@@ -1,7 +1,7 @@
 /** The ports for callers of the gRPC proxy, and for its monitoring. */
 import { type MemberUrl, parseMemberUrl } from '../../embed/config/urls.js';
 import { HeldListeners, type Serving } from '../../embed/listeners/held-listeners.js';
-import { OpenConnections } from '../../node/open-connections.js';
+import { OpenConnections } from '../../node/net/open-connections.js';
 import { fileDescriptorLimit } from '../../node/runtime-metrics.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import type { LogSink } from '../../platform/index.js';

@@ -1,13 +1,13 @@
 /** `quoin gateway start`. */
 import { createServer } from 'node:net';
-import { bind } from '../../node/bind-address.js';
 import { systemClock } from '../../node/clock.js';
-import { dial } from '../../node/dial.js';
-import { addressesOf } from '../../node/host-resolver.js';
-import { OpenConnections } from '../../node/open-connections.js';
+import { bind } from '../../node/net/bind-address.js';
+import { dial } from '../../node/net/dial.js';
+import { addressesOf } from '../../node/net/host-resolver.js';
+import { OpenConnections } from '../../node/net/open-connections.js';
+import { SocketStream } from '../../node/net/socket-stream.js';
 import { systemRandom } from '../../node/random.js';
 import { fileDescriptorLimit } from '../../node/runtime-metrics.js';
-import { SocketStream } from '../../node/socket-stream.js';
 import type { LogSink } from '../../platform/index.js';
 import { addressOf, Gateway, type Target } from '../../proxy/index.js';
 import { CommandLineError, type Settings } from './command-line.js';

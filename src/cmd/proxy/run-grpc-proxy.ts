@@ -6,7 +6,7 @@ import type { Serving } from '../../embed/listeners/held-listeners.js';
 import { answerHttp2 } from '../../embed/listeners/http2-exchange.js';
 import { systemClock } from '../../node/clock.js';
 import { gunzip } from '../../node/gunzip.js';
-import { createHttpServer } from '../../node/http-server.js';
+import { createHttpServer } from '../../node/http/http-server.js';
 import { requestBytesMax } from '../../node/memory-limit.js';
 import type { LogSink } from '../../platform/index.js';
 import { GrpcProxy, ListedProxies, ProxyCounters, Registration, Upstream } from '../../proxy/index.js';

@@ -1,4 +1,4 @@
-import type { RpcClient } from '../../exports/rpc-client.js';
+import type { RpcClient } from '../../node/client/rpc-client.js';
 import { badArguments, type Command } from '../command.js';
 import { isEtcdError } from '../failures.js';
 

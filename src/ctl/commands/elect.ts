@@ -1,4 +1,4 @@
-import type { Client } from '../../exports/client.js';
+import type { Client } from '../../client/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { isEtcdError } from '../failures.js';

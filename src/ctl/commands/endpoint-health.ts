@@ -1,4 +1,4 @@
-import type { RpcClient } from '../../exports/rpc-client.js';
+import type { RpcClient } from '../../node/client/rpc-client.js';
 import { CommandError } from '../../tool/command-error.js';
 import { goQuoted } from '../../tool/go-text.js';
 import { arrayJson, jsonText, objectJson } from '../../tool/json.js';

@@ -1,5 +1,5 @@
-import type { RpcClient } from '../../exports/rpc-client.js';
 import type { Arguments } from '../../flags/arguments.js';
+import type { RpcClient } from '../../node/client/rpc-client.js';
 import { CommandError } from '../../tool/command-error.js';
 import { type KeyValue, type RangeRequest, RangeResponse, SortOrder, SortTarget } from '../../wire/index.js';
 import { badArguments, type Command, option } from '../command.js';

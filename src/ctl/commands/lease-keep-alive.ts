@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RpcClient } from '../../exports/rpc-client.js';
+import type { RpcClient } from '../../node/client/rpc-client.js';
 import { CommandError } from '../../tool/command-error.js';
 import type { LeaseKeepAliveResponse } from '../../wire/index.js';
 import { badArguments, type Call, type Command, option } from '../command.js';

@@ -1,4 +1,4 @@
-import type { Client, Lock } from '../../exports/client.js';
+import type { Client, Lock } from '../../client/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { isEtcdError } from '../failures.js';

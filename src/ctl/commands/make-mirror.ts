@@ -1,4 +1,4 @@
-import { connectRpc } from '../../exports/rpc-client.js';
+import { connectRpc } from '../../node/client/rpc-client.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { checkUsable, tlsOf, userOf } from '../connection.js';
 import { Mirror } from '../mirror.js';

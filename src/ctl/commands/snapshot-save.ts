@@ -1,5 +1,5 @@
 import { open, rename, rm } from 'node:fs/promises';
-import type { RpcClient } from '../../exports/rpc-client.js';
+import type { RpcClient } from '../../node/client/rpc-client.js';
 import { CommandError } from '../../tool/command-error.js';
 import { fileProblem } from '../../tool/file-problem.js';
 import { badArguments, type Command } from '../command.js';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ReadStream, WriteStream } from 'node:tty';
-import type { RpcClient } from '../../exports/rpc-client.js';
+import type { RpcClient } from '../../node/client/rpc-client.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { openProbe } from '../doctor/open-probe.js';

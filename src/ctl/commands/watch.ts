@@ -1,6 +1,6 @@
-import type { RpcClient } from '../../exports/rpc-client.js';
 import { Arguments } from '../../flags/arguments.js';
 import { parseToolFlags, ToolFlagError } from '../../flags/pflag.js';
+import type { RpcClient } from '../../node/client/rpc-client.js';
 import { CommandError } from '../../tool/command-error.js';
 import { goQuoted } from '../../tool/go-text.js';
 import type { Event, WatchResponse } from '../../wire/index.js';

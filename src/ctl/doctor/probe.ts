@@ -1,9 +1,9 @@
 /** The questions that can be asked of one endpoint. What is not answered is undefined: that, too, is a fact. */
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import type { EtcdError } from '../../client/index.js';
 import { parseEndpoint } from '../../client/index.js';
-import type { EtcdError } from '../../exports/client.js';
-import type { RpcClient } from '../../exports/rpc-client.js';
+import type { RpcClient } from '../../node/client/rpc-client.js';
 import type { HttpClient } from '../../platform/index.js';
 import type { MemberListResponse, StatusResponse } from '../../wire/index.js';
 import { isEtcdError } from '../failures.js';

@@ -6,7 +6,7 @@ import type { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { connect as connectByTls } from 'node:tls';
 import type { Endpoint } from '../../client/index.js';
-import { dial } from '../../node/dial.js';
+import { dial } from '../../node/net/dial.js';
 import type { CertificateFacts, EndpointFacts } from './facts.js';
 
 export type Reached = Pick<EndpointFacts, 'state' | 'problem' | 'certificate'>;

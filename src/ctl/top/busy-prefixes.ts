@@ -4,7 +4,7 @@
  */
 
 import { decodeKey } from '../../client/index.js';
-import type { RpcClient } from '../../exports/rpc-client.js';
+import type { RpcClient } from '../../node/client/rpc-client.js';
 import { isEtcdError } from '../failures.js';
 
 /** Of the interval. */

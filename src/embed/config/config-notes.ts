@@ -1,5 +1,5 @@
 /** Notes on the configuration at start: flags without effect, and settings that are allowed but not wise. */
-import { CAN_REUSE_PORT } from '../../node/listener.js';
+import { CAN_REUSE_PORT } from '../../node/net/listener.js';
 import { SERVER_FLAGS } from '../flags/server-flags.js';
 import type { Endpoints } from './endpoints.js';
 import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';

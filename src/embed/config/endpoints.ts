@@ -1,5 +1,5 @@
 /** The addresses at which a member listens, those that it announces, and the members with which its cluster begins. */
-import { defaultHost } from '../../node/default-host.js';
+import { defaultHost } from '../../node/net/default-host.js';
 import { ConfigError } from './config-error.js';
 import type { ResolvedFlags } from './resolved-flags.js';
 import {

@@ -1,6 +1,6 @@
 /** The registry of v3 discovery: whichever of its endpoints answers, asked again and again until one does. */
 import { Client, type ErrorReason, EtcdError, type Keyspace } from '../../client/index.js';
-import { nodePorts } from '../../exports/node-ports.js';
+import { nodePorts } from '../../node/client/node-ports.js';
 import { systemClock } from '../../node/clock.js';
 import { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import { settingsToConnect } from '../../node/tls/settings.js';

@@ -14,8 +14,8 @@ import {
   labEndpoint,
   versionEndpoint,
 } from '../../api/index.js';
-import { readAssetFolder } from '../../node/asset-folder.js';
-import { createHttpServer } from '../../node/http-server.js';
+import { readAssetFolder } from '../../node/http/asset-folder.js';
+import { createHttpServer } from '../../node/http/http-server.js';
 import type { HttpRequest } from '../../platform/index.js';
 import type { HttpCallHandler } from '../../transport/index.js';
 import { API_VERSION } from '../../wire/index.js';

@@ -2,7 +2,7 @@
  * The client ports. With `--listen-client-http-urls` those are for HTTP alone, and the others for gRPC alone, so that
  * neither need be recognized.
  */
-import type { OpenConnections } from '../../node/open-connections.js';
+import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import type { LogSink } from '../../platform/index.js';
 import type { ServerConfig } from '../config/server-config.js';

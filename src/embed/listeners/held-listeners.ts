@@ -5,9 +5,9 @@
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { systemClock } from '../../node/clock.js';
-import { type Listener, listenClient } from '../../node/listener.js';
-import type { OpenConnections } from '../../node/open-connections.js';
-import type { ConnectionHandlers } from '../../node/protocol-choice.js';
+import type { ConnectionHandlers } from '../../node/http/protocol-choice.js';
+import { type Listener, listenClient } from '../../node/net/listener.js';
+import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { Rejection, TlsAcceptorOptions } from '../../node/tls/acceptor.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import type { ByteStream, LogSink } from '../../platform/index.js';

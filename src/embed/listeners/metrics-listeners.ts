@@ -1,6 +1,6 @@
 /** The ports of `--listen-metrics-urls`: health and metrics, for monitoring without access to the client port. */
 import type { Server } from 'node:http';
-import type { OpenConnections } from '../../node/open-connections.js';
+import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import type { LogSink } from '../../platform/index.js';
 import type { ServerConfig } from '../config/server-config.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { test } from 'node:test';
-import { createHttpServer } from '../../node/http-server.js';
+import { createHttpServer } from '../../node/http/http-server.js';
 import type { HttpResponse } from '../../platform/index.js';
 import { OpenAnswers } from './open-answers.js';
 

@@ -1,7 +1,7 @@
 /** The peer port: streams of the other members, and their questions by HTTP. */
 import type { Server } from 'node:http';
-import { createHttpServer } from '../../node/http-server.js';
-import type { OpenConnections } from '../../node/open-connections.js';
+import { createHttpServer } from '../../node/http/http-server.js';
+import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import type { HttpResponse, LogSink } from '../../platform/index.js';
 import type { ServiceTable } from '../../transport/index.js';

@@ -7,7 +7,7 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { must } from '../../stdx/index.js';
-import { addressOf } from '../socket-address.js';
+import { addressOf } from '../net/socket-address.js';
 import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.js';
 import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
 import { closeWith } from './farewell.js';

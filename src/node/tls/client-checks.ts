@@ -2,7 +2,7 @@
  * Checks of a client's certificate beyond its chain, as in etcd: it is not revoked, its name is allowed, and (for
  * members) it comes from where it says.
  */
-import { addressesOf, namesOf } from '../host-resolver.js';
+import { addressesOf, namesOf } from '../net/host-resolver.js';
 import { alternativeNames, commonNameOf, hostMismatchText, isForHost } from './certificate-names.js';
 import type { ParsedCertificate } from './parsed-certificate.js';
 import type { RevocationList } from './revocation-list.js';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EtcdEntries } from '../../etcd-log/index.js';
+import { EtcdEntries } from '../../formats/index.js';
 import { type Entry, EntryKind, type ProposedEntry, type Role } from '../../raft/index.js';
 import { EMPTY_BYTES, encodeUtf8 } from '../../stdx/index.js';
 import {

@@ -1,7 +1,7 @@
 /** `defrag`: gives what is free in a stopped member's database back to the disk. */
 import { existsSync } from 'node:fs';
-import { LmdbBackend } from '../../node/lmdb-backend.js';
-import { CorruptBackendError } from '../../node/lmdb-check.js';
+import { LmdbBackend } from '../../node/lmdb/backend.js';
+import { CorruptBackendError } from '../../node/lmdb/check.js';
 import { DiskError, databaseSizeFields, defragmentationFields, durationText } from '../../platform/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import type { Call, Command } from '../command.js';

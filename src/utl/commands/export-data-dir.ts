@@ -5,10 +5,15 @@
  */
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { FIRST_LOG_FILE, newEtcdLog, newEtcdSnapshot, type Promises } from '../../etcd-dir/index.js';
+import {
+  clusterVersionOf,
+  FIRST_LOG_FILE,
+  newEtcdLog,
+  newEtcdSnapshot,
+  type Promises,
+} from '../../formats/index.js';
 import type { Cluster, Member } from '../../membership/index.js';
 import { NodeDisk } from '../../node/disk.js';
-import { clusterVersionOf } from '../../snapshot-file/index.js';
 import { syncAncestors } from '../../storage/ancestors.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Command, flag } from '../command.js';

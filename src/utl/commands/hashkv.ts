@@ -1,8 +1,8 @@
 /** `hashkv`: the hash of the keys in a snapshot file or a stopped member's data, as a running member would compute it. */
 import { statSync } from 'node:fs';
 import { ToolFlagError } from '../../flags/pflag.js';
+import { importSnapshot } from '../../formats/index.js';
 import { Store } from '../../mvcc/index.js';
-import { importSnapshot } from '../../snapshot-file/index.js';
 import { MemoryBackend } from '../../storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { type Call, type Command, flag } from '../command.js';

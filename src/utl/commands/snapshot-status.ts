@@ -1,6 +1,6 @@
 /** `snapshot status`: what is in a file. */
 
-import { readSnapshotStatus, type SnapshotStatus } from '../../snapshot-file/index.js';
+import { readSnapshotStatus, type SnapshotStatus } from '../../formats/index.js';
 import { humanBytes } from '../../tool/size.js';
 import { badArguments, type Command } from '../command.js';
 import { checkFormat, type Field, numberField, printFields } from '../output.js';

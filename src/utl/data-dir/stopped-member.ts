@@ -8,8 +8,8 @@ import { type BackendReader, CorruptStoreError, Store } from '../../mvcc/index.j
 import { NODE_CRC32 } from '../../node/checksum.js';
 import type { DataDirLock } from '../../node/data-dir-lock.js';
 import { NodeDisk } from '../../node/disk.js';
-import { CorruptBackendError } from '../../node/lmdb-check.js';
-import { LmdbFileReader } from '../../node/lmdb-reader.js';
+import { CorruptBackendError } from '../../node/lmdb/check.js';
+import { LmdbFileReader } from '../../node/lmdb/reader.js';
 import { DiskError } from '../../platform/index.js';
 import { type ConfState, EMPTY_CONF_STATE, type Entry, EntryKind } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';

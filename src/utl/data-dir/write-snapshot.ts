@@ -1,9 +1,9 @@
 /** Writes a state as a snapshot file of etcd's: whole under its name, or not at all. */
 import { createHash } from 'node:crypto';
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
+import { SnapshotFileWriter } from '../../formats/index.js';
 import type { BackendReader } from '../../mvcc/index.js';
-import { syncDirOf } from '../../node/lmdb-environment.js';
-import { SnapshotFileWriter } from '../../snapshot-file/index.js';
+import { syncDirOf } from '../../node/lmdb/environment.js';
 import { CommandError } from '../../tool/command-error.js';
 import { fileProblem } from '../../tool/file-problem.js';
 

@@ -2,7 +2,7 @@
  * The words of a stopped member's log: Quoin's own, those of a cluster that speaks as etcd's do, or first the ones and then
  * the others.
  */
-import { EtcdEntries } from '../../etcd-log/index.js';
+import { EtcdEntries } from '../../formats/index.js';
 import type { Entry } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
 import { QuoinEntries } from '../../server/log/quoin-entries.js';

@@ -1,8 +1,8 @@
 /** Looks over a database: the structure of the file, each record by its form, and the index that a start builds of them. */
 import { existsSync } from 'node:fs';
 import { type BackendReader, Store, type StoreBuilder, TABLES, type Table } from '../../mvcc/index.js';
-import { CorruptBackendError } from '../../node/lmdb-check.js';
-import { LmdbFileReader } from '../../node/lmdb-reader.js';
+import { CorruptBackendError } from '../../node/lmdb/check.js';
+import { LmdbFileReader } from '../../node/lmdb/reader.js';
 import {
   LONG_ROLES_KEY,
   LONG_USERS_KEY,

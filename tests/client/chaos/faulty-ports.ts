@@ -2,7 +2,7 @@
 import type { Client, ClientPorts } from '../../../src/client/index.js';
 import { Client as PureClient } from '../../../src/client/index.js';
 import { systemClock } from '../../../src/node/clock.js';
-import { connected } from '../../../src/node/connector.js';
+import { connected } from '../../../src/node/net/connector.js';
 import { systemRandom } from '../../../src/node/random.js';
 import type { ByteStream, ByteStreamHandlers } from '../../../src/platform/index.js';
 

@@ -5,9 +5,9 @@ import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } fr
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { takeOverEtcdData } from '../../../src/embed/etcd-takeover.js';
-import { EtcdDataError, type EtcdLog, readEtcdLog } from '../../../src/etcd-dir/index.js';
-import { frameAt } from '../../../src/etcd-dir/wal-records.js';
 import { connect } from '../../../src/exports/client.js';
+import { frameAt } from '../../../src/formats/data-dir/wal-records.js';
+import { EtcdDataError, type EtcdLog, readEtcdLog } from '../../../src/formats/index.js';
 import { NodeDisk } from '../../../src/node/disk.js';
 import { Prng } from '../../../src/stdx/index.js';
 import { MemberProcess, skipWithoutServer, tempDir } from '../../harness/index.js';

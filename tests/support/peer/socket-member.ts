@@ -4,7 +4,7 @@ import { parseMemberUrl } from '../../../src/embed/config/urls.js';
 import { PeerListeners } from '../../../src/embed/listeners/peer-listener.js';
 import { peerEndpoints } from '../../../src/embed/peer-endpoints.js';
 import type { PeerNetworkParts, ServedPeerNetwork } from '../../../src/embed/peer-network.js';
-import { createHttpServer } from '../../../src/node/http-server.js';
+import { createHttpServer } from '../../../src/node/http/http-server.js';
 import { ReloadingFiles } from '../../../src/node/tls/reloading-files.js';
 import type { LogSink } from '../../../src/platform/index.js';
 import { EntryKind, type Message, type SnapshotMessage } from '../../../src/raft/index.js';

@@ -3,9 +3,10 @@
  * the end. It is made from a view of the backend while it is sent, so it costs neither disk nor memory to speak of; the
  * work is done in slices between other requests, and stops while the caller reads too slowly.
  */
+
+import { SnapshotFileWriter } from '../../../formats/index.js';
 import type { BackendSnapshot } from '../../../mvcc/index.js';
 import type { Clock, Timer } from '../../../platform/index.js';
-import { SnapshotFileWriter } from '../../../snapshot-file/index.js';
 import { BLOCK_BYTES, ByteWriter, copyBytes, copyOf, type Piece, takeBlock } from '../../../stdx/index.js';
 import { Status, type StreamCall } from '../../../transport/index.js';
 import {

@@ -1,0 +1,141 @@
+/**
+ * The rest of etcd's database besides keys, leases, users and alarms, which are copied: its index and term, and the
+ * members.
+ */
+import type { BoltCursor, BoltFile } from '../../bolt/index.js';
+import { Cluster } from '../../membership/index.js';
+import type { BackendTransaction } from '../../mvcc/index.js';
+import { AgreedVersion, Downgrade } from '../../state-machine/index.js';
+import { copyOf, decodeUtf8, encodeUtf8, MalformedError } from '../../stdx/index.js';
+import { AlarmMember, AlarmType, type DowngradeTarget } from '../../wire/index.js';
+import { idOfText } from '../entry/effects.js';
+import { memberOf, parseMemberJson } from '../entry/member-json.js';
+import { EtcdDataError } from './errors.js';
+
+export interface EtcdDatabase {
+  /** Index and term of the last entry that was applied. */
+  readonly index: number;
+  readonly term: number;
+  readonly cluster: Cluster;
+  /** Minor of the version that all members spoke, or of the files if that is higher: 7 is 3.7. */
+  readonly minor: number;
+  /** Empty in a new cluster. */
+  readonly clusterVersion: string;
+  readonly downgrade: DowngradeTarget;
+}
+
+const MINOR_MIN = 5;
+/** The versions that this has been tried with. */
+const MINOR_MAX = 7;
+
+/** Throws {@link EtcdDataError}, CorruptBoltError or MalformedError. */
+export function readEtcdDatabase(file: BoltFile, path: string): EtcdDatabase {
+  const meta = recordsOf(file, 'meta');
+  const index = numberOf(meta.get('consistent_index'));
+  const term = numberOf(meta.get('term'));
+  if (index === undefined) throw new EtcdDataError(path, 'the database does not say how far it goes');
+  if (term === undefined) {
+    throw new EtcdDataError(path, 'it was written by etcd 3.4 or older: start etcd 3.5 on it first');
+  }
+  const agreed = recordsOf(file, 'cluster');
+  const version = textOf(agreed.get('clusterVersion'));
+  const minor = Math.max(
+    minorOf(version, path),
+    minorOf(textOf(meta.get('storageVersion')), path),
+    MINOR_MIN,
+  );
+  return {
+    index,
+    term,
+    cluster: readCluster(file),
+    minor,
+    clusterVersion: version,
+    downgrade: downgradeOf(agreed.get('downgrade')),
+  };
+}
+
+function downgradeOf(json: Uint8Array | undefined): DowngradeTarget {
+  const text = textOf(json);
+  const { enabled, 'target-version': version }: Record<string, unknown> = text === '' ? {} : parse(text);
+  return { enabled: enabled === true, version: typeof version === 'string' ? version : '' };
+}
+
+function parse(text: string): Record<string, unknown> {
+  try {
+    return Object(JSON.parse(text)) as Record<string, unknown>;
+  } catch {
+    throw new MalformedError('what is said of a downgrade is no JSON');
+  }
+}
+
+/** The rest of the members' agreement: the version they speak, and whether it is to fall. */
+export function writeAgreement(
+  tx: BackendTransaction,
+  { clusterVersion, downgrade }: Pick<EtcdDatabase, 'clusterVersion' | 'downgrade'>,
+): void {
+  const version = new AgreedVersion();
+  version.apply(clusterVersion);
+  version.write(tx);
+  const state = new Downgrade();
+  state.apply(downgrade);
+  state.write(tx);
+}
+
+function readCluster(file: BoltFile): Cluster {
+  const cluster = new Cluster();
+  for (const [id, json] of recordsOf(file, 'members')) {
+    cluster.add(memberOf(idOfText(encodeUtf8(id)), parseMemberJson(json)));
+  }
+  for (const id of recordsOf(file, 'members_removed').keys()) cluster.remove(idOfText(encodeUtf8(id)));
+  return cluster;
+}
+
+/** Throws {@link EtcdDataError}. */
+export function refuseCorruptAlarm(file: BoltFile, path: string): void {
+  const cursor = cursorOf(file, 'alarm');
+  while (cursor?.next() === true) {
+    const { alarm } = AlarmMember.decode(copyOf(cursor.buf, cursor.keyStart, cursor.keyEnd));
+    if (alarm === AlarmType.CORRUPT) {
+      throw new EtcdDataError(
+        path,
+        'the alarm CORRUPT is raised: members differ. Restore a snapshot of a sound one',
+      );
+    }
+  }
+}
+
+/** A new cluster has no version until its leader has looked around. */
+function minorOf(version: string, path: string): number {
+  if (version === '' || version === '3.0.0') return 0;
+  const [, major, minor] = /^(\d+)\.(\d+)\./.exec(version) ?? [];
+  if (major === '3' && Number(minor) <= MINOR_MAX) return Number(minor);
+  throw new EtcdDataError(path, `it was written by etcd ${version}; up to 3.${MINOR_MAX} is known`);
+}
+
+function cursorOf(file: BoltFile, bucket: string): BoltCursor | undefined {
+  return file.bucket(encodeUtf8(bucket));
+}
+
+/** Of a small bucket, by the text of their keys. */
+function recordsOf(file: BoltFile, bucket: string): Map<string, Uint8Array> {
+  const records = new Map<string, Uint8Array>();
+  const cursor = cursorOf(file, bucket);
+  while (cursor?.next() === true) {
+    const { buf, keyStart, keyEnd, valueEnd } = cursor;
+    records.set(decodeUtf8(buf, keyStart, keyEnd), copyOf(buf, keyEnd, valueEnd));
+  }
+  return records;
+}
+
+function textOf(bytes: Uint8Array | undefined): string {
+  return bytes === undefined ? '' : decodeUtf8(bytes, 0, bytes.length);
+}
+
+/** Big-endian, of eight bytes. */
+function numberOf(bytes: Uint8Array | undefined): number | undefined {
+  if (bytes === undefined) return undefined;
+  if (bytes.length !== 8) throw new MalformedError('a number in the bucket meta has not eight bytes');
+  const value = new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0);
+  if (value > BigInt(Number.MAX_SAFE_INTEGER)) throw new MalformedError('an index beyond all bounds');
+  return Number(value);
+}

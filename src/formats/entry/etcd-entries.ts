@@ -1,0 +1,190 @@
+/**
+ * The log of a cluster with members of etcd's: what this member proposes in etcd's words, and what is committed there in
+ * Quoin's. The entries stay as they are, for they are sent on to members of etcd's.
+ */
+import {
+  type ConfChange,
+  type ConfChangeStep,
+  decodeConfChange,
+  type Entry,
+  EntryKind,
+  encodeConfChange,
+  type ProposedEntry,
+} from '../../raft/index.js';
+import {
+  ByteReader,
+  ByteWriter,
+  copyOf,
+  decodeLossless,
+  EMPTY_BYTES,
+  encodeUtf8,
+  equalBytes,
+  Slab,
+  type SlabSizes,
+} from '../../stdx/index.js';
+import {
+  AS_OF_ENTRY,
+  ClusterVersion,
+  type Credentials,
+  DowngradeTarget,
+  encodeReplicatedRequest,
+  type MemberChange,
+  type ReplicatedRequestView,
+  RequestKind,
+  TokenIssue,
+} from '../../wire/index.js';
+import { changeOf, type Effect, effectOfField, effectOfV2 } from './effects.js';
+import { Field, HEADER_TAG, KIND_OF_FIELD, ROOT } from './fields.js';
+import { encodeMemberJson } from './member-json.js';
+import { EtcdRequestView } from './read-request.js';
+import { ownerOf, REQUEST_IDS, readRequestId, writeRequestId } from './request-id.js';
+import { writeRequest } from './write-request.js';
+
+export interface EtcdEntriesOptions {
+  readonly memberId: bigint;
+  /** Shorter times to live are raised to it, by each member that applies a grant. */
+  readonly leaseTtlMin: number;
+  /** The number of learners that there may be now; `proposed` is the limit of a proposer that has said its own. */
+  learnersMax(proposed?: number): number;
+}
+
+const SLAB_SIZES: SlabSizes = { first: 64 * 1024, others: 1024 * 1024, pieceMax: 64 * 1024 };
+
+/** Of the first fields: what is asked all the time is found without a search. */
+const SAME_KINDS = Array.from({ length: 16 }, (_, field) =>
+  field === Field.TXN ? RequestKind.TXN : KIND_OF_FIELD.get(field),
+);
+
+const ROOT_NAME = encodeUtf8(ROOT);
+const OPENING_BRACE = 0x7b;
+
+export class EtcdEntries {
+  readonly name = 'etcd';
+  readonly requestIds = REQUEST_IDS;
+  readonly #options: EtcdEntriesOptions;
+  readonly #owner: number;
+  readonly #view: EtcdRequestView;
+  readonly #slab: Slab;
+
+  constructor(options: EtcdEntriesOptions) {
+    this.#options = options;
+    this.#slab = new Slab(SLAB_SIZES);
+    this.#owner = ownerOf(options.memberId);
+    this.#view = new EtcdRequestView(this.#owner);
+  }
+
+  encodeRequest(
+    kind: RequestKind,
+    requestId: number,
+    credentials: Credentials | undefined,
+    body: Uint8Array,
+    start: number,
+    end: number,
+  ): Uint8Array {
+    const head = { owner: this.#owner, count: requestId, credentials };
+    return writeRequest(this.#slab, kind, head, body, start, end);
+  }
+
+  decodeRequest(entry: Entry, request: ReplicatedRequestView): boolean {
+    const { data } = entry;
+    const view = this.#view;
+    view.decode(data);
+    const same = view.field < SAME_KINDS.length ? SAME_KINDS[view.field] : KIND_OF_FIELD.get(view.field);
+    if (same !== undefined && same !== RequestKind.COMPACTION) {
+      request.buf = data;
+      request.kind = same;
+      request.requestId = view.count;
+      request.hasCredentials = view.userEnd > view.userStart;
+      request.usernameStart = view.userStart;
+      request.usernameEnd = view.userEnd;
+      request.authRevision = view.authRevision;
+      request.requestStart = view.start;
+      request.requestEnd = view.end;
+      return true;
+    }
+    const effect = view.field === 0 ? effectOfV2(data) : this.#effectOf(entry);
+    if (effect === undefined) return false;
+    const [kind, body] = effect;
+    const credentials = this.#credentialsOf(kind, data);
+    request.decode(encodeReplicatedRequest(kind, view.count, credentials, body, 0, body.length));
+    return true;
+  }
+
+  encodeChange(step: ConfChangeStep, context: MemberChange): Uint8Array {
+    const out = new ByteWriter(256);
+    // The first entries of a cluster, which are the same on all its members, have no waiting callers.
+    if (context.requestId > 0) {
+      out.tag(1, 0);
+      writeRequestId(out, this.#owner, context.requestId);
+    }
+    const isRemoval = step.type === 'remove';
+    const member = isRemoval ? EMPTY_BYTES : encodeUtf8(encodeMemberJson({ ...context, id: step.nodeId }));
+    out.raw(encodeConfChange({ transition: 'auto', changes: [step], context: member }, true));
+    return out.finish();
+  }
+
+  decodeChange(entry: Entry): ConfChange {
+    return changeOf(entry, this.#options.learnersMax, this.#requestIdOf(entry.data));
+  }
+
+  /** Quoin's own words never begin with the header, nor do they name a member in JSON. */
+  recognizes({ kind, data }: ProposedEntry): boolean {
+    if (kind === EntryKind.NORMAL) return data[0] === HEADER_TAG[0] && data[1] === HEADER_TAG[1];
+    const { context } = decodeConfChange(kind, data);
+    return context.length === 0 || context[0] === OPENING_BRACE;
+  }
+
+  #requestIdOf(change: Uint8Array): number {
+    const reader = new ByteReader(change);
+    while (!reader.done) {
+      const tag = reader.tag();
+      if (tag === 0x08) return readRequestId(reader, this.#owner);
+      reader.skip(tag);
+    }
+    return 0;
+  }
+
+  /** The proposer's own decisions need no permission here: they are done in the name of root. */
+  #credentialsOf(kind: RequestKind, data: Uint8Array): Credentials | undefined {
+    const { userStart, userEnd, authRevision } = this.#view;
+    if (kind === RequestKind.COMPACTION || kind === RequestKind.LEASE_GRANT)
+      return { username: ROOT_NAME, authRevision };
+    if (userStart === userEnd) return undefined;
+    const username = copyOf(data, userStart, userEnd);
+    // Root may end any lease, also if users and roles have changed since.
+    const isAlways = kind === RequestKind.LEASE_REVOKE && equalBytes(username, ROOT_NAME);
+    return { username, authRevision: isAlways ? Number.MAX_SAFE_INTEGER : authRevision };
+  }
+
+  #effectOf({ data, term }: Entry): Effect | undefined {
+    const { field, start, end } = this.#view;
+    const body = data.subarray(start, end);
+    switch (field) {
+      case Field.COMPACTION:
+        return [RequestKind.COMPACTION, body];
+      case Field.LEASE_REVOKE:
+        return [RequestKind.LEASE_REVOKE, body];
+      case Field.AUTHENTICATE:
+        return [RequestKind.AUTHENTICATE, loginOf(body)];
+      case Field.CLUSTER_VERSION:
+        return [RequestKind.CLUSTER_VERSION, ClusterVersion.toBytes(ClusterVersion.decode(body))];
+      case Field.DOWNGRADE:
+        return [RequestKind.DOWNGRADE_TARGET, DowngradeTarget.toBytes(DowngradeTarget.decode(body))];
+      default:
+        return effectOfField(field, body, term, this.#options.leaseTtlMin);
+    }
+  }
+}
+
+/** {1 name, 2 password, 3 simple token}: valid as of the entry, whatever has changed since the password was checked. */
+function loginOf(body: Uint8Array): Uint8Array {
+  const reader = new ByteReader(body);
+  const login = { name: '', token: '', authRevision: AS_OF_ENTRY };
+  while (!reader.done) {
+    const tag = reader.tag();
+    if (tag === 0x0a) login.name = decodeLossless(reader.bytes());
+    else if (tag === 0x1a) login.token = reader.string();
+    else reader.skip(tag);
+  }
+  return TokenIssue.toBytes(login);
+}

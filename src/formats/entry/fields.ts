@@ -1,0 +1,60 @@
+/** Fields of etcd's InternalRaftRequest. */
+import { RequestKind } from '../../wire/index.js';
+
+export const Field = {
+  /** Of the requests of etcd's version 2; a message only where the request is of version 3. */
+  V2: 2,
+  RANGE: 3,
+  TXN: 6,
+  COMPACTION: 7,
+  LEASE_GRANT: 8,
+  LEASE_REVOKE: 9,
+  LEASE_CHECKPOINT: 11,
+  HEADER: 100,
+  AUTHENTICATE: 1012,
+  CLUSTER_VERSION: 1300,
+  MEMBER_ATTRIBUTES: 1301,
+  DOWNGRADE: 1302,
+} as const;
+
+/** The header's tag, as it stands in the bytes: requests of Quoin's begin with it. */
+export const HEADER_TAG = [0xa2, 0x06] as const;
+
+/** Requests whose bytes are the same in Quoin's log. */
+const SAME_BYTES: readonly (readonly [field: number, kind: RequestKind])[] = [
+  [4, RequestKind.PUT],
+  [5, RequestKind.DELETE_RANGE],
+  [Field.COMPACTION, RequestKind.COMPACTION],
+  [10, RequestKind.ALARM],
+  [1000, RequestKind.AUTH_ENABLE],
+  [1011, RequestKind.AUTH_DISABLE],
+  [1100, RequestKind.AUTH_USER_ADD],
+  [1101, RequestKind.AUTH_USER_DELETE],
+  [1103, RequestKind.AUTH_USER_CHANGE_PASSWORD],
+  [1104, RequestKind.AUTH_USER_GRANT_ROLE],
+  [1105, RequestKind.AUTH_USER_REVOKE_ROLE],
+  [1200, RequestKind.AUTH_ROLE_ADD],
+  [1201, RequestKind.AUTH_ROLE_DELETE],
+  [1203, RequestKind.AUTH_ROLE_GRANT_PERMISSION],
+  [1204, RequestKind.AUTH_ROLE_REVOKE_PERMISSION],
+];
+
+export const KIND_OF_FIELD: ReadonlyMap<number, RequestKind> = new Map(SAME_BYTES);
+export const FIELD_OF_KIND: ReadonlyMap<RequestKind, number> = new Map(
+  SAME_BYTES.map(([field, kind]) => [kind, field]),
+);
+
+/** Reads and tests: nothing follows from them. */
+export const WITHOUT_EFFECT: ReadonlySet<number> = new Set([
+  Field.RANGE,
+  1013,
+  1102,
+  1106,
+  1107,
+  1202,
+  1205,
+  9900,
+]);
+
+/** The user in whose name members act by themselves. */
+export const ROOT = 'root';

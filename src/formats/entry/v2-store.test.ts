@@ -1,0 +1,11 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Cluster } from '../../membership/index.js';
+import { v2StoreOf } from './v2-store.js';
+
+test('the store is JSON with a queue of events of its full length: a shorter one ends etcd', () => {
+  const { Root, WatcherHub } = JSON.parse(v2StoreOf(new Cluster(), '3.5.0'));
+  const { Events, Capacity } = WatcherHub.EventHistory.Queue;
+  assert.deepEqual([Events.length, Capacity], [1000, 1000]);
+  assert.equal(Root.Children['0'].Children.version.Value, '3.5.0');
+});

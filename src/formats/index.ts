@@ -1,0 +1,28 @@
+export { EtcdDataError } from './data-dir/errors.js';
+export { type EtcdDatabase, readEtcdDatabase, writeAgreement } from './data-dir/etcd-database.js';
+export {
+  confStateOf,
+  matchParts,
+  openEtcdDatabase,
+  type TakenLog,
+  takeState,
+  unneededUpTo,
+} from './data-dir/take-over.js';
+export { type EtcdLog, isEtcdLogFile, readEtcdLog } from './data-dir/wal-reader.js';
+export { FIRST_LOG_FILE, newEtcdLog, newEtcdSnapshot, type Promises } from './data-dir/wal-writer.js';
+export { idOfText } from './entry/effects.js';
+export { EtcdEntries, type EtcdEntriesOptions } from './entry/etcd-entries.js';
+export { encodeMemberJson, type MemberJson, memberOf, parseMemberJson } from './entry/member-json.js';
+export { v2StoreOf } from './entry/v2-store.js';
+export { clusterVersionOf } from './snapshot/cluster-version.js';
+export { SnapshotError } from './snapshot/snapshot-error.js';
+export {
+  copyRecords,
+  type Imported,
+  type ImportOptions,
+  importRecords,
+  importSnapshot,
+  type RecordTarget,
+} from './snapshot/snapshot-import.js';
+export { readSnapshotStatus, type SnapshotStatus } from './snapshot/snapshot-status.js';
+export { SnapshotFileWriter } from './snapshot/snapshot-writer.js';

@@ -1,0 +1,63 @@
+/**
+ * Writes a view of the backend as a snapshot file of etcd's, front to back, in slices: one pass to learn the sizes, as far
+ * as it can be without reading the records, and one to write. The SHA-256 that etcd puts behind the file is the caller's.
+ */
+import { BoltLayout, BoltWriter, type PageSink } from '../../bolt/index.js';
+import type { BackendSnapshot } from '../../mvcc/index.js';
+import { type BucketVisitor, ViewWalk } from './view-walk.js';
+
+type View = Omit<BackendSnapshot, 'close'>;
+
+export class SnapshotFileWriter {
+  readonly #view: View;
+  readonly #walk: ViewWalk;
+  readonly #layout = new BoltLayout();
+  readonly #addLength = (key: Uint8Array, valueBytes: number): void => {
+    this.#layout.add(key, valueBytes);
+    this.#records++;
+  };
+  readonly #measuring: BucketVisitor = {
+    beginBucket: (name) => this.#layout.beginBucket(name),
+    add: (key, value) => this.#addLength(key, value.length),
+    addKnown: () => this.#view.known?.showMore(this.#addLength),
+    endBucket: () => this.#layout.endBucket(),
+  };
+  #records = 0;
+  #writer: BoltWriter | undefined;
+
+  /** The view stays open, and unchanged, until the file is written. */
+  constructor(view: View) {
+    this.#view = view;
+    this.#walk = new ViewWalk(view, view.outline ?? view);
+  }
+
+  /** The first pass: looks at `recordsMax` records, of about `bytesMax` bytes, which may come from the disk; true when it is through. */
+  measure(recordsMax: number, bytesMax = Infinity): boolean {
+    if (!this.#walk.step(recordsMax, bytesMax, this.#measuring)) return false;
+    this.#layout.finish();
+    this.#walk.restart(this.#view);
+    return true;
+  }
+
+  /** Bytes of the file; known after the first pass. */
+  get fileBytes(): number {
+    return this.#layout.fileBytes;
+  }
+
+  /** Records of all buckets; known after the first pass. */
+  get recordCount(): number {
+    return this.#records;
+  }
+
+  /**
+   * The second pass: writes about `bytesMax` bytes, more only if a single record is larger; true when the file is complete.
+   * It is always the same sink, whose
+   * views are valid during its call.
+   */
+  write(recordsMax: number, bytesMax: number, sink: PageSink): boolean {
+    this.#writer ??= new BoltWriter(this.#layout, sink);
+    if (!this.#walk.step(recordsMax, bytesMax, this.#writer)) return false;
+    this.#writer.finish();
+    return true;
+  }
+}

@@ -1,0 +1,37 @@
+/** Endpoints by DNS, as etcd's tools find them: `_etcd-client-ssl._tcp` and `_etcd-client._tcp` of a domain. */
+import { NodeServiceResolver } from '../net/service-resolver.js';
+
+export interface ServiceRecords {
+  readonly domain: string;
+  /** Of several clusters in one domain: `_etcd-client-NAME._tcp`. */
+  readonly name?: string;
+  /** DNS servers as `address:port`. Default: the system's. */
+  readonly servers?: readonly string[];
+}
+
+export async function findByServiceRecords({
+  domain,
+  name,
+  servers = [],
+}: ServiceRecords): Promise<string[]> {
+  const resolver = new NodeServiceResolver(servers);
+  const suffix = name === undefined || name === '' ? '' : `-${name}`;
+  const lookups = [
+    ['https', `_etcd-client-ssl${suffix}._tcp.${domain}`],
+    ['http', `_etcd-client${suffix}._tcp.${domain}`],
+  ] as const;
+  const answers = await Promise.allSettled(
+    lookups.map(async ([scheme, record]) => {
+      const found = await resolver.services(record);
+      return found.map(({ host, port }) => `${scheme}://${host}:${port}`);
+    }),
+  );
+  const endpoints = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
+  const failures = answers.flatMap((answer) =>
+    answer.status === 'rejected' ? [(answer.reason as Error).message] : [],
+  );
+  if (endpoints.length === 0 && failures.length > 0) {
+    throw new Error(`dns lookup errors: ${failures.join(' and ')}`);
+  }
+  return endpoints;
+}

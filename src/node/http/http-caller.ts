@@ -1,0 +1,140 @@
+/**
+ * Outgoing requests: short ones, which share connections, by `node:http`, others on the socket itself. How to connect, and
+ * whether by TLS, is the dialler's business.
+ */
+import { Agent, type ClientRequest, type IncomingMessage, type RequestOptions, request } from 'node:http';
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { HttpCall, HttpCaller, HttpCallHandlers, OutgoingRequest } from '../../platform/index.js';
+import { OwnConnectionCall } from '../net/own-connection-call.js';
+
+/** Connects to a server by its URL. Rejects, at once or later, if there is no way. */
+export type HttpDialler = (server: string, signal: AbortSignal) => Promise<Socket>;
+
+/** Short requests to one server at once; more wait. */
+const SHARED_CONNECTIONS_MAX = 4;
+
+/** Members of etcd's close a connection that rests for five seconds; ours close earlier, so that no request meets its end. */
+const REST_MS = 4500;
+
+/** Keeps connections by the server's URL, which `node:http` would not know how to dial. */
+class DiallingAgent extends Agent {
+  readonly #dial: HttpDialler;
+
+  constructor(dial: HttpDialler) {
+    super({ keepAlive: true, maxSockets: SHARED_CONNECTIONS_MAX, timeout: REST_MS });
+    this.#dial = dial;
+  }
+
+  override createConnection(
+    options: object,
+    done?: (error: Error | null, socket: Duplex) => void,
+  ): undefined {
+    const { socketPath } = options as { readonly socketPath: string };
+    this.#dial(socketPath, new AbortController().signal).then(
+      (socket) => done!(null, socket),
+      (error: Error) => done!(error, undefined as never),
+    );
+  }
+}
+
+function hostOf(server: string): string {
+  return /^https?:\/\/([^/]+)/.exec(server)?.[1] ?? 'localhost';
+}
+
+export class NodeHttpCaller implements HttpCaller {
+  readonly #dial: HttpDialler;
+  readonly #agent: DiallingAgent;
+
+  constructor(dial: HttpDialler) {
+    this.#dial = dial;
+    this.#agent = new DiallingAgent(dial);
+  }
+
+  call(outgoing: OutgoingRequest, handlers: HttpCallHandlers): HttpCall {
+    const { method, server, path, body } = outgoing;
+    const headers = { Host: hostOf(server), ...outgoing.headers };
+    if (!outgoing.sharesConnection) {
+      return new OwnConnectionCall((signal) => this.#dial(server, signal), outgoing, headers, handlers);
+    }
+    const options: RequestOptions = {
+      method,
+      path,
+      headers: {
+        ...headers,
+        // Node.js would leave it out of a GET, which etcd's members send with a body.
+        ...(body !== undefined && body.length > 0 && { 'Content-Length': String(body.length) }),
+      },
+      agent: this.#agent,
+      // The server's URL is the name by which the agent knows its connections.
+      socketPath: server,
+    };
+    const call = new NodeHttpCall(request(options), handlers);
+    if (body !== undefined) call.endWith(body);
+    return call;
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+}
+
+class NodeHttpCall implements HttpCall {
+  readonly #request: ClientRequest;
+  readonly #handlers: HttpCallHandlers;
+  #isOver = false;
+
+  constructor(request: ClientRequest, handlers: HttpCallHandlers) {
+    this.#request = request;
+    this.#handlers = handlers;
+    request.on('response', (response) => this.#read(response));
+    request.on('drain', () => {
+      if (!this.#isOver) handlers.onDrain?.();
+    });
+    request.on('error', (error) => this.#end(error.message || String(error)));
+    request.on('close', () => this.#end('the connection was closed'));
+  }
+
+  #read(response: IncomingMessage): void {
+    const { headers, statusCode } = response;
+    response.on('error', (error) => this.#end(error.message));
+    response.on('end', () => this.#end(undefined));
+    if (this.#isOver) return;
+    this.#handlers.onHead(statusCode ?? 0, (name) => {
+      const value = headers[name];
+      return Array.isArray(value) ? value.join(',') : value;
+    });
+    response.on('data', (chunk: Buffer) => {
+      if (this.#isOver) return;
+      this.#handlers.onData(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));
+    });
+  }
+
+  #end(problem: string | undefined): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#handlers.onEnd(problem);
+  }
+
+  get bufferedBytes(): number {
+    return this.#request.writableLength;
+  }
+
+  write(bytes: Uint8Array): boolean {
+    return this.#isOver || this.#request.write(bytes);
+  }
+
+  endBody(): void {
+    if (!this.#isOver) this.#request.end();
+  }
+
+  endWith(body: Uint8Array): void {
+    if (body.length > 0) this.#request.end(body);
+    else this.#request.end();
+  }
+
+  destroy(): void {
+    this.#isOver = true;
+    this.#request.destroy();
+  }
+}

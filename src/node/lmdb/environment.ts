@@ -1,0 +1,458 @@
+/**
+ * One lmdb file, as the backend port sees it. The library gathers all writes of one event-loop turn in one transaction, which a thread of
+ * the pool commits with `fdatasync` before the promise resolves; it takes the address of each value, not a copy.
+ *
+ * Settings that matter, each measured: `overlappingSync` off and `noSync` never, for power failures; values go through
+ * an encoder that does nothing and are read by `getBinaryFast`, or every read would copy twice; `maxReaders` far above
+ * the default of 126, since each snapshot takes a slot. No synchronous transaction may run while asynchronous writes are
+ * outstanding: the library would commit the first half of a batch to let it in.
+ */
+import { chmodSync, closeSync, existsSync, fsyncSync, openSync, statfsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import {
+  type Database,
+  type DatabaseOptions,
+  open,
+  type RootDatabase,
+  type RootDatabaseOptionsWithPath,
+} from 'lmdb';
+import {
+  type BackendReader,
+  type BackendSnapshot,
+  type BackendTransaction,
+  TABLES,
+  type Table,
+} from '../../mvcc/index.js';
+import type { DiskErrorCode } from '../../platform/index.js';
+import { DiskError } from '../../platform/index.js';
+import { assert, copyOf, EMPTY_BYTES, encodeUtf8, must } from '../../stdx/index.js';
+import { CorruptBackendError, checkLmdbFile } from './check.js';
+import { prepareLmdbFiles } from './files.js';
+import { LastKeys } from './last-keys.js';
+import { commitParts, FinishedReader, removeUnfinished } from './parts.js';
+import { type HeldTransaction, LmdbSnapshot } from './snapshot.js';
+import { LmdbTrees, treeAt } from './trees.js';
+
+/** lmdb's limit with pages of 4 KiB. Revision keys have 17 bytes. */
+const KEY_BYTES_MAX = 1978;
+const MAX_READERS = 1024;
+/** With less room than this, a failed commit is blamed on the full disk. */
+const FREE_BYTES_MIN = 1024 * 1024;
+const NOTHING = (): void => {};
+/** For a key that comes after all others of its table. */
+const BEHIND_ALL = { append: true };
+
+/** Parts of the library that its typings leave out. */
+type Store = Omit<Database<Uint8Array, Uint8Array>, 'getBinaryFast' | 'put'> & {
+  put(key: Uint8Array, value: Uint8Array, options?: { readonly append: boolean }): Promise<boolean>;
+  getBinaryFast(key: Uint8Array, options?: { transaction: Transaction }): Uint8Array | undefined;
+  readonly lastSize: number;
+  readKey: (from: Uint8Array, start: number, end: number) => Uint8Array;
+};
+interface Transaction {
+  done(): void;
+}
+interface TreeStats {
+  readonly treeBranchPageCount: number;
+  readonly treeLeafPageCount: number;
+  readonly overflowPages: number;
+}
+interface EnvironmentStats extends TreeStats {
+  readonly root: TreeStats & { readonly pageSize: number };
+  readonly free: TreeStats;
+  readonly lastPageNumber: number;
+}
+
+/** To ask an array for its buffer is a call into V8's runtime, and it is nearly always the same array. */
+let lastRead = { shared: EMPTY_BYTES, buffer: EMPTY_BYTES.buffer, offset: 0 };
+
+/** The library reads into a shared array whose `length` lies, so the size comes separately. */
+function viewOfRead(shared: Uint8Array, size: number): Uint8Array {
+  if (shared !== lastRead.shared) lastRead = { shared, buffer: shared.buffer, offset: shared.byteOffset };
+  return new Uint8Array(lastRead.buffer, lastRead.offset, size);
+}
+
+/** Values as they are. */
+const ENCODER = { encode: (value: Uint8Array): Uint8Array => value, decode: viewOfRead };
+const STORE_OPTIONS = {
+  encoding: 'custom',
+  encoder: ENCODER,
+  keyEncoding: 'binary',
+} as unknown as DatabaseOptions;
+
+const ROOT_OPTIONS = {
+  ...STORE_OPTIONS,
+  noSubdir: true,
+  overlappingSync: false,
+  noMemInit: true,
+  maxReaders: MAX_READERS,
+  maxDbs: TABLES.length + 2,
+} as unknown as Omit<RootDatabaseOptionsWithPath, 'path'>;
+
+function openTable(root: RootDatabase<Uint8Array, Uint8Array>, table: Table): Store {
+  const store = root.openDB<Uint8Array, Uint8Array>(table, STORE_OPTIONS) as unknown as Store;
+  // Keys of a scan as plain bytes; the library would make them Buffers.
+  store.readKey = copyOf;
+  return store;
+}
+
+/** Makes the names in the directory of `path` certain. */
+export function syncDirOf(path: string): void {
+  if (process.platform === 'win32') return;
+  const fd = openSync(dirname(path), 'r');
+  try {
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function toBackendError(error: unknown, path: string): Error {
+  if (error instanceof DiskError) return error;
+  const { message, code } = error as Error & { code?: number };
+  const damaged = /MDB_(INVALID|CORRUPTED|PAGE_NOTFOUND|VERSION_MISMATCH|PANIC)/.test(message);
+  if (damaged) return new CorruptBackendError(path, 0, message);
+  if (isNoSpace(message, path))
+    return new DiskError('ENOSPC', 'open', path, `no space left on device (${message})`);
+  return new Error(`cannot open database ${path}: ${message}${code === undefined ? '' : ` (${code})`}`, {
+    cause: error,
+  });
+}
+
+/** Also the ground of what is staged: a backend has one, or one after the other. */
+export class LmdbEnvironment {
+  /** Where the file is; it may have been moved since it was opened. */
+  path: string;
+  readonly #root: RootDatabase<Uint8Array, Uint8Array>;
+  readonly #stores: Record<Table, Store>;
+  /** The file, for views to read: by then it may have another name, and the process no descriptor to spare. */
+  readonly #fd: number;
+  readonly #pageBytes: number;
+  readonly #snapshots = new Set<LmdbSnapshot>();
+  readonly #recorder = new Recorder();
+  readonly #lastKeys: LastKeys;
+  #lastCommit: Promise<void> = Promise.resolve();
+  /** Transactions that are being written, wait for that, or have failed. */
+  #uncommitted = 0;
+  /** A commit that takes several turns. */
+  #inParts: Promise<void> | undefined;
+  #closed = false;
+  #onUnshown: (() => void) | undefined;
+
+  /** With what is there of an unfinished commit. */
+  readonly #raw: BackendReader = {
+    get: (table, key) => getFrom(this.#stores[table], key, undefined, this.path),
+    scan: (table, from, to, visit) => scanFrom(this.#stores[table], from, to, visit),
+  };
+
+  private constructor(
+    path: string,
+    root: RootDatabase<Uint8Array, Uint8Array>,
+    stores: Record<Table, Store>,
+    fd: number,
+  ) {
+    this.path = path;
+    this.#fd = fd;
+    this.#pageBytes = (root.getStats() as EnvironmentStats).root.pageSize;
+    this.#root = root;
+    this.#stores = stores;
+    this.#lastKeys = new LastKeys(stores);
+  }
+
+  /**
+   * Opens the database at `path` (a file; lmdb keeps `<path>-lock` beside it), or makes it. Rejects with
+   * {@link CorruptBackendError} when the file is damaged.
+   */
+  static async open(path: string): Promise<LmdbEnvironment> {
+    prepareLmdbFiles(path);
+    const isNew = !existsSync(path);
+    if (!isNew) checkLmdbFile(path);
+    let root: RootDatabase<Uint8Array, Uint8Array> | undefined;
+    let fd: number;
+    const stores: Partial<Record<Table, Store>> = {};
+    try {
+      root = open<Uint8Array, Uint8Array>({ path, ...ROOT_OPTIONS });
+      for (const table of TABLES) stores[table] = openTable(root, table);
+      fd = openSync(path, 'r');
+    } catch (error) {
+      await root?.close();
+      throw toBackendError(error, path);
+    }
+    if (isNew) {
+      chmodSync(path, 0o600);
+      chmodSync(`${path}-lock`, 0o600);
+      syncDirOf(path);
+    }
+    const environment = new LmdbEnvironment(path, root, stores as Record<Table, Store>, fd);
+    await removeUnfinished(environment.#raw, (fill) => environment.#commit(fill));
+    return environment;
+  }
+
+  get(table: Table, key: Uint8Array): Uint8Array | undefined {
+    const reader = this.#inParts === undefined ? this.#raw : new FinishedReader(this.#raw);
+    return reader.get(table, key);
+  }
+
+  scan(
+    table: Table,
+    from: Uint8Array,
+    to: Uint8Array | undefined,
+    visit: (key: Uint8Array, value: Uint8Array) => boolean,
+  ): void {
+    const reader = this.#inParts === undefined ? this.#raw : new FinishedReader(this.#raw);
+    reader.scan(table, from, to, visit);
+  }
+
+  commit(fill: (tx: BackendTransaction) => void): Promise<void> {
+    if (this.#inParts === undefined) return this.#commit(fill);
+    fill({
+      put: () => assert(false, 'a commit in parts is alone'),
+      delete: () => assert(false, 'a commit in parts is alone'),
+    });
+    return this.#inParts;
+  }
+
+  /** See the port. */
+  commitInParts(fill: (tx: BackendTransaction) => boolean): Promise<void> {
+    assert(this.#inParts === undefined, 'a commit in parts is alone');
+    this.#inParts = commitParts(fill, (part) => this.#commit(part)).finally(() => {
+      this.#inParts = undefined;
+    });
+    return this.#inParts;
+  }
+
+  #commit(fill: (tx: BackendTransaction) => void): Promise<void> {
+    assert(!this.#closed, 'commit on a closed backend');
+    const recorder = this.#recorder;
+    recorder.begin();
+    const waiting = recorder.count;
+    try {
+      fill(recorder);
+    } catch (error) {
+      recorder.cutTo(waiting);
+      throw error;
+    } finally {
+      recorder.end();
+    }
+    // It goes with those that wait already, or there is nothing to write.
+    if (waiting > 0 || recorder.count === 0) return this.#lastCommit;
+    // The library goes on after a transaction that failed: the next one would bring an applied index without its records.
+    this.#lastCommit =
+      this.#uncommitted++ === 0
+        ? this.#commitRecorded()
+        : this.#lastCommit.then(() => this.#commitRecorded());
+    this.#lastCommit.catch(NOTHING);
+    return this.#lastCommit;
+  }
+
+  async #commitRecorded(): Promise<void> {
+    await this.#write(this.#recorder)?.catch((error: unknown) => commitFailure(error, this.path));
+    this.#uncommitted--;
+  }
+
+  /** Hands a transaction to the library. Returns its promise; undefined if there was nothing to write. */
+  #write(recorder: Recorder): Promise<boolean> | undefined {
+    const { tables, keys, values, count } = recorder;
+    const lastKeys = this.#lastKeys;
+    const promises: Promise<boolean>[] = [];
+    let committed: Promise<boolean> | undefined;
+    for (let i = 0; i < count; i++) {
+      const store = this.#stores[tables[i]!];
+      const key = keys[i]!;
+      const value = values[i];
+      let promise: Promise<boolean>;
+      if (value === undefined) promise = store.remove(key);
+      else if (lastKeys.follows(tables[i]!, key)) promise = store.put(key, value, BEHIND_ALL);
+      else promise = store.put(key, value);
+      if (promise !== committed) promises.push(promise);
+      committed = promise;
+    }
+    // Each appended record has a promise of its own, and all fail together: only then are they worth a handler.
+    committed?.catch(() => {
+      for (const promise of promises) promise.catch(NOTHING);
+    });
+    recorder.cutTo(0);
+    lastKeys.keep();
+    // The library has one more promise for the batch itself, made at the end of this turn, which has no handler: a
+    // failed commit would end the process as an unhandled rejection before it could say why.
+    if (count > 0) setImmediate(() => void this.#root.committed.then(NOTHING, NOTHING));
+    return committed;
+  }
+
+  snapshot(): BackendSnapshot {
+    assert(!this.#closed, 'snapshot of a closed backend');
+    // The shared read transaction may have begun earlier in this turn, before the last commit.
+    this.#root.resetReadTxn();
+    const transaction = this.#root.useReadTransaction() as unknown as Transaction;
+    const main = this.#root as unknown as Store;
+    const held: HeldTransaction = {
+      // The library keeps the names of tables with their terminating zero.
+      treeOf: (table) =>
+        treeAt(
+          must(getFrom(main, encodeUtf8(`${table}\0`), transaction, this.path), 'each table has a tree'),
+        ),
+      close: () => {
+        transaction.done();
+        this.#snapshots.delete(snapshot);
+        if (!this.isShown) this.#onUnshown?.();
+      },
+    };
+    const snapshot = new LmdbSnapshot(held, new LmdbTrees(this.#fd, this.#pageBytes, this.path));
+    this.#snapshots.add(snapshot);
+    return snapshot;
+  }
+
+  size(): { readonly allocatedBytes: number; readonly inUseBytes: number } {
+    this.#root.resetReadTxn();
+    const stats = this.#root.getStats() as EnvironmentStats;
+    let pages = pagesOf(stats) + pagesOf(stats.free) + 2;
+    for (const table of TABLES)
+      pages += pagesOf((this.#stores[table] as unknown as { db: { stat(): TreeStats } }).db.stat());
+    const { pageSize } = stats.root;
+    const inUseBytes = pages * pageSize;
+    return { allocatedBytes: Math.max((stats.lastPageNumber + 1) * pageSize, inUseBytes), inUseBytes };
+  }
+
+  get snapshotCount(): number {
+    return this.#snapshots.size;
+  }
+
+  /** True while snapshots are open. */
+  get isShown(): boolean {
+    return this.#snapshots.size > 0;
+  }
+
+  /** Closes once the last snapshot is closed and what is outstanding has been settled; nothing new may begin. */
+  async retire(): Promise<void> {
+    if (this.isShown) {
+      await new Promise<void>((resolve) => {
+        this.#onUnshown = resolve;
+      });
+    }
+    await this.close();
+  }
+
+  async close(): Promise<void> {
+    if (this.#closed) return;
+    await this.#inParts?.catch(NOTHING);
+    if (this.#closed) return;
+    assert(this.#snapshots.size === 0, 'snapshots are closed before their backend');
+    this.#closed = true;
+    closeSync(this.#fd);
+    await this.#lastCommit.catch(() => undefined);
+    await this.#root.close();
+  }
+}
+
+function pagesOf(stats: TreeStats): number {
+  return stats.treeBranchPageCount + stats.treeLeafPageCount + stats.overflowPages;
+}
+
+/** The library reports that a commit failed, and says why in a promise of its own. */
+async function commitFailure(error: unknown, path: string): Promise<never> {
+  const { commitError } = error as { commitError?: Promise<unknown> };
+  const reason = await commitError?.catch((cause: unknown) => cause);
+  const cause = reason instanceof Error ? reason : (error as Error);
+  const code: DiskErrorCode = isNoSpace(cause.message, path) ? 'ENOSPC' : 'EIO';
+  let detail = cause.message;
+  if (code === 'ENOSPC') detail = `no space left on device (${detail})`;
+  // Room may have been made since: lmdb has no other word for a write that was cut short.
+  else if (detail === 'Input/output error') detail += ', or no space left on device when it was written';
+  const failure = new DiskError(code, 'write', path, detail);
+  failure.cause = cause;
+  throw failure;
+}
+
+/** lmdb calls a short write an input/output error, also when the disk is full. */
+function isNoSpace(message: string, path: string): boolean {
+  return /ENOSPC|No space/.test(message) || (/Input\/output/.test(message) && isDiskFull(path));
+}
+
+function isDiskFull(path: string): boolean {
+  try {
+    const { bavail, bsize } = statfsSync(dirname(path));
+    return bavail * bsize < FREE_BYTES_MIN;
+  } catch {
+    return false;
+  }
+}
+
+/** Collects what is written next. Parallel arrays that are used again: nothing is allocated per operation. */
+class Recorder implements BackendTransaction {
+  readonly tables: Table[] = [];
+  readonly keys: (Uint8Array | undefined)[] = [];
+  readonly values: (Uint8Array | undefined)[] = [];
+  count = 0;
+  #open = false;
+
+  begin(): void {
+    assert(!this.#open, 'a transaction is not filled within another');
+    this.#open = true;
+  }
+
+  end(): void {
+    this.#open = false;
+  }
+
+  put(table: Table, key: Uint8Array, value: Uint8Array): void {
+    this.#add(table, key, value);
+  }
+
+  delete(table: Table, key: Uint8Array): void {
+    this.#add(table, key, undefined);
+  }
+
+  cutTo(count: number): void {
+    this.keys.fill(undefined, count, this.count);
+    this.values.fill(undefined, count, this.count);
+    this.count = count;
+  }
+
+  #add(table: Table, key: Uint8Array, value: Uint8Array | undefined): void {
+    assert(this.#open, 'a transaction is written only while it is filled');
+    assert(
+      key.length > 0 && key.length <= KEY_BYTES_MAX,
+      'backend keys are neither empty nor longer than lmdb allows',
+    );
+    const at = this.count++;
+    this.tables[at] = table;
+    this.keys[at] = key;
+    this.values[at] = value;
+  }
+}
+
+function getFrom(
+  store: Store,
+  key: Uint8Array,
+  transaction: Transaction | undefined,
+  path: string,
+): Uint8Array | undefined {
+  assert(
+    key.length > 0 && key.length <= KEY_BYTES_MAX,
+    'backend keys are neither empty nor longer than lmdb allows',
+  );
+  let bytes: Uint8Array | undefined;
+  try {
+    bytes = transaction === undefined ? store.getBinaryFast(key) : store.getBinaryFast(key, { transaction });
+  } catch (error) {
+    throw toBackendError(error, path);
+  }
+  return bytes === undefined ? undefined : viewOfRead(bytes, store.lastSize);
+}
+
+function scanFrom(
+  store: Store,
+  from: Uint8Array,
+  to: Uint8Array | undefined,
+  visit: (key: Uint8Array, value: Uint8Array) => boolean,
+): void {
+  const options: Record<string, unknown> = {};
+  if (from.length > 0) options['start'] = from;
+  if (to !== undefined) {
+    if (to.length === 0) return;
+    options['end'] = to;
+  }
+  for (const { key, value } of store.getRange(options)) {
+    if (!visit(key, value)) return;
+  }
+}

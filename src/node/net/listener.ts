@@ -1,0 +1,89 @@
+/** One listening address for HTTP/2 and HTTP/1.1, in plain text, by TLS, or both. */
+import { createServer, type Socket } from 'node:net';
+import { type ConnectionHandlers, chooseProtocol, chooseSecurity } from '../http/protocol-choice.js';
+import { TlsAcceptor, type TlsAcceptorOptions } from '../tls/acceptor.js';
+import { bind, type ListenTarget } from './bind-address.js';
+import { hostPort } from './socket-address.js';
+
+/** True if this Node.js can share a port with other processes. */
+export const CAN_REUSE_PORT = canReusePort(process.versions.node);
+
+/** `net` has had the option since 22.12 and 23.1. */
+export function canReusePort(version: string): boolean {
+  const [major, minor] = version.split('.').map(Number) as [number, number];
+  return major > 23 || (major === 23 && minor >= 1) || (major === 22 && minor >= 12);
+}
+
+export interface Listener {
+  /** The port in use (0 for a Unix socket). */
+  readonly port: number;
+  /** `127.0.0.1:2379`, or the path of a socket. */
+  readonly address: string;
+  /** Stops accepting; connections go on, but for those that have not said yet what they are. */
+  close(): Promise<void>;
+}
+
+export interface SecureHandlers extends ConnectionHandlers {
+  readonly tls: TlsAcceptorOptions;
+}
+
+/**
+ * TCP probes silent connections, as at etcd's listeners: gRPC pings, but without this a vanished reader of a watch by
+ * HTTP/1.1 or by a WebSocket would go unnoticed.
+ */
+const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 30_000 };
+
+/**
+ * Plain text, TLS, or both: then the first byte decides. `admit` is asked first, and closes those that it refuses.
+ * Rejects if the address cannot be had.
+ */
+export async function listenClient(
+  target: ListenTarget,
+  plain: ConnectionHandlers | undefined,
+  secure?: SecureHandlers,
+  admit: (socket: Socket) => boolean = () => true,
+): Promise<Listener> {
+  const undecided = new Set<Socket>();
+  const choose = (socket: Socket, handlers: ConnectionHandlers, certifiedName?: string): void => {
+    undecided.add(socket);
+    chooseProtocol(socket, handlers, () => undecided.delete(socket), certifiedName);
+  };
+  const acceptor = secure && new TlsAcceptor(secure.tls, (socket, name) => choose(socket, secure, name));
+  const options = { noDelay: true, pauseOnConnect: false, ...KEEP_ALIVE };
+  const server = createServer(options, (socket) => {
+    if (!admit(socket)) return;
+    if (acceptor === undefined) choose(socket, plain!);
+    else if (plain === undefined) acceptor.accept(socket);
+    else {
+      undecided.add(socket);
+      const decided = (): void => void undecided.delete(socket);
+      chooseSecurity(socket, {
+        onPlain: () => {
+          choose(socket, plain);
+          socket.resume();
+        },
+        onSecure: () => {
+          decided();
+          acceptor.accept(socket);
+        },
+        onGone: decided,
+      });
+    }
+  });
+  await bind(server, target);
+  // A connection that could not be taken (no descriptor was left) is lost; that is no reason to end.
+  server.on('error', () => {});
+  const bound = server.address();
+  const { address, port } =
+    typeof bound === 'object' && bound !== null ? bound : { address: bound ?? '', port: 0 };
+  return {
+    port,
+    address: 'path' in target ? target.path : hostPort(address, port),
+    close: () => {
+      const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+      for (const socket of undecided) socket.destroy();
+      acceptor?.close();
+      return closed;
+    },
+  };
+}

@@ -1,0 +1,76 @@
+/** A view of the backend on its way out as a file of etcd's. */
+
+import { SnapshotFileWriter } from '../../formats/index.js';
+import type { BackendSnapshot } from '../../mvcc/index.js';
+import type { Clock } from '../../platform/index.js';
+import { ByteWriter } from '../../stdx/index.js';
+import type { SnapshotSource } from '../protocol.js';
+import {
+  MEASURE_BYTES,
+  MEASURE_RECORDS,
+  PAGES_BYTES_KEPT,
+  SLICE_BYTES,
+  SLICE_RECORDS,
+} from './database-limits.js';
+import { PacedChunks } from './paced-chunks.js';
+import type { SnapshotPace } from './snapshot-pace.js';
+
+export class DatabaseSource implements SnapshotSource {
+  readonly #view: BackendSnapshot;
+  readonly #clock: Clock;
+  readonly #writer: SnapshotFileWriter;
+  readonly #chunks: PacedChunks;
+  /** The pages at hand, which the next ones overwrite. */
+  readonly #pages = new ByteWriter(PAGES_BYTES_KEPT);
+  #bytes = 0;
+  #isWritten = false;
+  #isClosed = false;
+
+  /** Takes `view` over. */
+  constructor(view: BackendSnapshot, clock: Clock, pace: Pick<SnapshotPace, 'pauseAfter'>) {
+    this.#view = view;
+    this.#clock = clock;
+    this.#writer = new SnapshotFileWriter(view);
+    this.#chunks = new PacedChunks(clock, pace, () => this.#nextPages());
+  }
+
+  get recordCount(): number {
+    return this.#writer.recordCount;
+  }
+
+  get byteCount(): number {
+    return this.#bytes;
+  }
+
+  /** The place of a page depends on the sizes of all records: etcd waits no longer than 5 s for a chunk. */
+  async prepare(): Promise<void> {
+    do {
+      await new Promise<void>((resolve) => this.#clock.defer(resolve));
+      this.#assertOpen();
+    } while (!this.#writer.measure(MEASURE_RECORDS, MEASURE_BYTES));
+  }
+
+  next(): Promise<Uint8Array | undefined> {
+    return this.#chunks.next();
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#view.close();
+  }
+
+  #nextPages(): Uint8Array | undefined {
+    if (this.#isWritten) return undefined;
+    this.#assertOpen();
+    const pages = this.#pages;
+    pages.resetWithin(PAGES_BYTES_KEPT);
+    this.#isWritten = this.#writer.write(SLICE_RECORDS, SLICE_BYTES, (page) => pages.raw(page));
+    this.#bytes += pages.len;
+    return pages.view();
+  }
+
+  #assertOpen(): void {
+    if (this.#isClosed) throw new Error('the snapshot was closed before its end');
+  }
+}

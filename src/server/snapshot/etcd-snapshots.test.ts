@@ -1,0 +1,138 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FollowerFixture } from '../../../tests/support/server/follower-fixture.js';
+import { BoltFile, bytesSource } from '../../bolt/index.js';
+import { readEtcdDatabase } from '../../formats/index.js';
+import type { Snapshot } from '../../raft/index.js';
+import { AgreedVersion, Downgrade, readIdentity } from '../../state-machine/index.js';
+import { concatBytes, decodeUtf8, Prng } from '../../stdx/index.js';
+import { EtcdSnapshots } from './etcd-snapshots.js';
+import { MemorySpool } from './spool.js';
+
+/** The follower's content, and that of the leader's state. */
+const OLD = 30;
+const NEW = 400;
+
+async function openMember(seed: number, name: string, last: number) {
+  const spools: MemorySpool[] = [];
+  const snapshots = new EtcdSnapshots(() => {
+    const spool = new MemorySpool();
+    spools.push(spool);
+    return Promise.resolve(spool);
+  });
+  const member = new FollowerFixture(new Prng(seed), name, { snapshotCount: 1000 }, snapshots);
+  await member.run();
+  await member.feed(last);
+  await member.flushed();
+  return { member, spools, snapshots };
+}
+
+test('a follower takes over a database and goes on from there', async () => {
+  const { member: source } = await openMember(99, 'm2', NEW);
+  const { member: follower } = await openMember(1, 'm1', OLD);
+  const { identity } = follower.member.machine;
+  await follower.finish(follower.deliver(follower.messageAbout(source), await source.chunks()));
+  await follower.until(() => follower.appliedIndex === NEW);
+  assert.equal(follower.digest(), source.digest());
+  assert.deepEqual(readIdentity(follower.backend), identity, 'the backend stays its own');
+  const answers = follower.network.sent.filter((message) => message.kind === 'append-response');
+  assert.deepEqual([answers.at(-1)!.index, answers.at(-1)!.reject], [NEW, false]);
+  await follower.feed(NEW + 100);
+  await source.feed(NEW + 100);
+  assert.equal(follower.digest(), source.digest());
+  follower.store.validate();
+  await follower.close();
+  follower.reopen();
+  await follower.run();
+  await follower.feed(NEW + 100);
+  assert.equal(follower.digest(), source.digest());
+  assert.deepEqual(follower.fatal, []);
+});
+
+test('a database that is ahead of its announcement is taken up as far as it goes', async () => {
+  const { member: source } = await openMember(99, 'm2', NEW);
+  const { member: follower } = await openMember(2, 'm1', OLD);
+  const message = follower.messageAbout(source);
+  const earlier = { ...message, snapshot: { ...message.snapshot, index: NEW - 100 } };
+  await follower.finish(follower.deliver(earlier, await source.chunks()));
+  await follower.until(() => follower.appliedIndex === NEW);
+  await follower.feed(NEW + 10);
+  await source.feed(NEW + 10);
+  assert.equal(follower.digest(), source.digest());
+});
+
+test('what does not fit its announcement, or is damaged, is refused and leaves nothing behind', async () => {
+  const { member: source } = await openMember(99, 'm2', NEW);
+  const chunks = await source.chunks();
+  const { member: follower, spools } = await openMember(3, 'm1', OLD);
+  const before = follower.digest();
+  const message = follower.messageAbout(source);
+  const { snapshot } = message;
+  const announced = (changed: Partial<Snapshot>) => ({ ...message, snapshot: { ...snapshot, ...changed } });
+  const file = concatBytes(chunks);
+  const bent = file.slice();
+  // Of the page with the root of all buckets: its kind.
+  bent[file.length - 4096 + 8]! ^= 1;
+  const confState = { ...snapshot.confState, voters: [...snapshot.confState.voters, 77n] };
+  const cases: [RegExp, () => Promise<unknown>][] = [
+    [
+      /up to entry 400 of term 2, the snapshot to entry 401/,
+      () => follower.deliver(announced({ index: NEW + 1 }), chunks),
+    ],
+    [/of another term/, () => follower.deliver(announced({ term: 1 }), chunks)],
+    [/the members in the database are not those/, () => follower.deliver(announced({ confState }), chunks)],
+    [/page \d+/, () => follower.deliver(message, [bent])],
+    [/the file is cut/, () => follower.deliver(message, [file.subarray(0, -4096)])],
+    [/it is no bbolt file/, () => follower.deliver(message, [new Uint8Array(100)])],
+    [
+      /given up/,
+      async () => {
+        const writer = follower.network.receiver!.beginSnapshot(message)!;
+        for (const chunk of chunks) await writer.write(chunk);
+        const finishing = writer.finish();
+        writer.abort();
+        await finishing;
+      },
+    ],
+  ];
+  for (const [reason, attempt] of cases) {
+    await assert.rejects(follower.finish(attempt()), reason);
+    await follower.until(() => follower.lines.some((line) => line.includes('a snapshot was dropped')));
+    follower.lines.length = 0;
+    assert.equal(await follower.backend.leftover(), undefined, reason.source);
+    assert.equal(spools.at(-1)!.read(0, 1).length, 0, reason.source);
+    assert.equal(follower.digest(), before, reason.source);
+    follower.clock.advance(1000);
+  }
+  await follower.finish(follower.deliver(message, chunks));
+  await follower.until(() => follower.appliedIndex === NEW);
+  assert.equal(follower.digest(), source.digest());
+});
+
+test('the version of the cluster and its downgrade go along', async () => {
+  const { member: source, snapshots } = await openMember(99, 'm2', OLD);
+  const version = new AgreedVersion();
+  version.apply('3.6.0');
+  const downgrade = new Downgrade();
+  downgrade.apply({ enabled: true, version: '3.5.0' });
+  void source.backend.commit((tx) => {
+    version.write(tx);
+    downgrade.write(tx);
+  });
+  await source.until(() => source.backend.get('meta', new TextEncoder().encode('downgrade')) !== undefined);
+  const chunks = await source.chunks();
+  const database = readEtcdDatabase(new BoltFile(bytesSource(concatBytes(chunks))), 'file');
+  assert.deepEqual(
+    [database.clusterVersion, database.downgrade],
+    ['3.6.0', { enabled: true, version: '3.5.0' }],
+  );
+  assert.deepEqual([database.index, database.term], [OLD, 2]);
+  const data = snapshots.announcement(source.backend);
+  const { Root } = JSON.parse(decodeUtf8(data, 0, data.length));
+  assert.equal(Root.Children['0'].Children.version.Value, '3.6.0');
+  const { member: follower } = await openMember(5, 'm1', 0);
+  await follower.finish(follower.deliver(follower.messageAbout(source), chunks));
+  await follower.until(() => follower.appliedIndex === OLD);
+  const { machine } = follower.member;
+  assert.deepEqual([machine.version.text, machine.downgrade.target.version], ['3.6.0', '3.5.0']);
+});

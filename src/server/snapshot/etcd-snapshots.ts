@@ -1,0 +1,45 @@
+/**
+ * States between members of a cluster with members of etcd's: a file of etcd's database, and the members once more in
+ * raft's message, from where etcd up to 3.6 takes them.
+ */
+import { clusterVersionOf, v2StoreOf } from '../../formats/index.js';
+import { Cluster } from '../../membership/index.js';
+import type { BackendReader, BackendSnapshot } from '../../mvcc/index.js';
+import type { Clock } from '../../platform/index.js';
+import { Persisted } from '../../state-machine/index.js';
+import { encodeUtf8 } from '../../stdx/index.js';
+import type { SnapshotFormat, SnapshotSink, SnapshotSource } from '../protocol.js';
+import { DatabaseSink } from './database-sink.js';
+import { DatabaseSource } from './database-source.js';
+import type { SnapshotHeader } from './snapshot-format.js';
+import type { SnapshotPace } from './snapshot-pace.js';
+import type { OpenSpool } from './spool.js';
+import type { SnapshotIntakeParts } from './state-staging.js';
+
+export class EtcdSnapshots implements SnapshotFormat {
+  readonly #openSpool: OpenSpool;
+
+  /** `openSpool` makes room for a database that is to be received: one at a time. */
+  constructor(openSpool: OpenSpool) {
+    this.#openSpool = openSpool;
+  }
+
+  announcement(view: BackendReader): Uint8Array {
+    const cluster = new Cluster();
+    new Persisted(cluster).restore(view);
+    return encodeUtf8(v2StoreOf(cluster, clusterVersionOf(view)));
+  }
+
+  source(
+    view: BackendSnapshot,
+    _header: SnapshotHeader,
+    clock: Clock,
+    pace: Pick<SnapshotPace, 'pauseAfter'>,
+  ): SnapshotSource {
+    return new DatabaseSource(view, clock, pace);
+  }
+
+  sink(parts: SnapshotIntakeParts): SnapshotSink {
+    return new DatabaseSink(parts, this.#openSpool());
+  }
+}

@@ -1,0 +1,34 @@
+/** Room for a database until all of it has come: its pages can only be read then, and in any order. */
+import type { BoltSource } from '../../bolt/index.js';
+import { concatBytes } from '../../stdx/index.js';
+
+export interface Spool extends BoltSource {
+  /** Appends the chunk, which must not change any more. Calls do not overlap, and none comes after the first `read`. */
+  write(chunk: Uint8Array): Promise<void>;
+  /** Removes it, also while something is being written. */
+  discard(): Promise<void>;
+}
+
+export type OpenSpool = () => Promise<Spool>;
+
+/** For members that keep everything in memory. */
+export class MemorySpool implements Spool {
+  #chunks: Uint8Array[] = [];
+  sizeBytes = 0;
+
+  write(chunk: Uint8Array): Promise<void> {
+    this.#chunks.push(chunk);
+    this.sizeBytes += chunk.length;
+    return Promise.resolve();
+  }
+
+  read(offset: number, length: number): Uint8Array {
+    if (this.#chunks.length !== 1) this.#chunks = [concatBytes(this.#chunks)];
+    return this.#chunks[0]!.subarray(offset, offset + length);
+  }
+
+  discard(): Promise<void> {
+    this.#chunks = [];
+    return Promise.resolve();
+  }
+}
