@@ -45,3 +45,18 @@ test('nor does a stream', BOUNDED, async (t) => {
   const blobs = client.maintenance.snapshot({ timeoutMs: 200 })[Symbol.asyncIterator]();
   assert.equal((await failureOf(blobs.next()))['reason'], 'DEADLINE_EXCEEDED');
 });
+
+test('a write outlasts any number of changes of users', BOUNDED, async (t) => {
+  const changed = Reason.AUTH_OLD_REVISION;
+  const byPassword = await stage(t, ['answer', changed, 'answer', changed, 'answer', changed]);
+  await byPassword.client.put('a', '1');
+
+  const server = await ScriptedServer.start([changed, changed, changed, 'answer', changed]);
+  t.after(() => server.close());
+  await using byCertificate = connect(server.endpoint);
+  await byCertificate.put('a', '1');
+  assert.equal(server.requests.length, 4);
+  // A token that was issued elsewhere stays too old.
+  await using byToken = connect({ endpoints: server.endpoint, token: 'old' });
+  assert.equal((await failureOf(byToken.put('a', '1')))['reason'], 'AUTH_OLD_REVISION');
+});

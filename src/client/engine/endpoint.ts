@@ -3,6 +3,9 @@ import { invalidArgument } from '../errors.js';
 
 export const PORT_DEFAULT = 2379;
 
+/** As in Go, an address without a host (`:2379`) means this machine. */
+const THIS_HOST = '127.0.0.1';
+
 export interface Endpoint {
   /** `127.0.0.1:2379`, `[::1]:2379` or `/run/etcd.sock`: for logs, errors and as the key of an endpoint. */
   readonly name: string;
@@ -10,7 +13,7 @@ export interface Endpoint {
   readonly isSecure: boolean;
 }
 
-const TCP = /^(?:(https?):\/\/)?(?:\[([0-9a-fA-F:.%\w]+)\]|([^:/[\]@?#\s]+))(?::(\d{1,5}))?\/?$/;
+const TCP = /^(?:(https?):\/\/)?(?:\[([0-9a-fA-F:.%\w]+)\]|([^:/[\]@?#\s]+)|(?=:\d))(?::(\d{1,5}))?\/?$/;
 const UNIX = /^(unixs?):(?:\/\/)?(.+)$/;
 
 export function parseEndpoint(text: string): Endpoint {
@@ -27,7 +30,7 @@ export function parseEndpoint(text: string): Endpoint {
       `endpoint ${JSON.stringify(text)}: want HOST:PORT, http://HOST:PORT or https://HOST:PORT`,
     );
   }
-  const host = (match[2] ?? match[3])!;
+  const host = match[2] ?? match[3] ?? THIS_HOST;
   const name = match[2] === undefined ? `${host}:${port}` : `[${host}]:${port}`;
   return { name, address: { host, port }, isSecure: match[1] === 'https' };
 }

@@ -76,7 +76,7 @@ export class Link {
 
   async #dial(): Promise<void> {
     let isLate = false;
-    const timeoutMs = this.#options.dialTimeoutMs ?? DIAL_TIMEOUT_MS;
+    const timeoutMs = (this.#options.dialTimeoutMs ?? DIAL_TIMEOUT_MS) || Number.POSITIVE_INFINITY;
     let giveUp: (reason: string) => void = () => {};
     const late = this.#ports.clock.setTimer(timeoutMs, () => {
       isLate = true;

@@ -10,6 +10,7 @@ export interface User {
   readonly password: string;
 }
 
+const TOKEN_FIELDS = /^(token|authorization)$/i;
 const REQUIRE_LEADER = ['hasleader', 'true'] as const;
 /** Frozen: the transport encodes such metadata once. */
 const NONE: Metadata = Object.freeze([]);
@@ -47,6 +48,15 @@ export class Login {
 
   get hasUser(): boolean {
     return this.#user !== undefined;
+  }
+
+  /**
+   * True if a request that met a change of users or roles can simply be sent again. That is so without a token: the server
+   * then identifies the caller by its certificate, each time anew.
+   */
+  survivesAuthChange(extra: Metadata | undefined): boolean {
+    const hasToken = this.#token !== undefined || extra?.some(([name]) => TOKEN_FIELDS.test(name)) === true;
+    return !hasToken;
   }
 
   /** A token must be had first: {@link renew}. */

@@ -147,8 +147,14 @@ export class UnaryCall<A> {
       return;
     }
     if (this.#link !== undefined && isMemberUnfit(reason)) this.#engine.links.rest(this.#link);
-    const canLogIn = this.#engine.login.hasUser && !this.#isLogin && this.#logins < LOGINS_MAX;
-    const step = nextStep(failure, isRepeatable, canLogIn);
+    const { login } = this.#engine;
+    // Users and roles can change any number of times during a call, so only the deadline limits these attempts.
+    const isAuthChange = reason === 'AUTH_OLD_REVISION';
+    const canLogIn = login.hasUser && !this.#isLogin && (isAuthChange || this.#logins < LOGINS_MAX);
+    const step =
+      isAuthChange && login.survivesAuthChange(this.#options.metadata)
+        ? 'retry'
+        : nextStep(failure, isRepeatable, canLogIn);
     if (step === 'give-up') {
       // The deadline came while an earlier refusal was being waited out: that says more.
       this.#fail(

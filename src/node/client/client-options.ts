@@ -54,7 +54,8 @@ function listOf(
   endpoints: string | readonly string[] = ENDPOINT_DEFAULT,
   tls: TlsOptions | undefined,
 ): readonly string[] {
-  const list = typeof endpoints === 'string' ? endpoints.split(',') : endpoints;
+  const list =
+    typeof endpoints === 'string' ? endpoints.split(',').filter((part) => part.trim() !== '') : endpoints;
   return tls === undefined ? list : list.map(byTls);
 }
 
