@@ -5,6 +5,7 @@
  * Names are compared as strings of code points that came from UTF-8, listed in the order of their bytes.
  */
 import { assert, compareBytes, encodeLossless, equalBytes } from '../stdx/index.js';
+import { addAsEtcd } from './permission-order.js';
 import { isGrantable, PermissionSet } from './permission-set.js';
 
 /** The user who must exist to enable auth, and the role that may do everything. */
@@ -216,7 +217,7 @@ export class AuthStore {
     if (!isGrantable(permission.key, permission.rangeEnd)) return 'invalid-management';
     const role = this.#roles.get(name);
     if (role === undefined) return 'role-not-found';
-    const permissions = [...role.permissions];
+    let permissions = [...role.permissions];
     const first = permissions.findIndex(({ key }) => compareBytes(key, permission.key) >= 0);
     const found = permissions[first];
     if (
@@ -226,8 +227,7 @@ export class AuthStore {
     ) {
       permissions[first] = permission;
     } else {
-      const behind = permissions.findIndex(({ key }) => compareBytes(key, permission.key) > 0);
-      permissions.splice(behind < 0 ? permissions.length : behind, 0, permission);
+      permissions = addAsEtcd(permissions, permission, (a, b) => compareBytes(a.key, b.key));
     }
     this.#roles.set(name, { name, permissions });
     this.#changed();

@@ -56,6 +56,8 @@ export class PermissionSet {
 
   constructor(grants: readonly { readonly key: Uint8Array; readonly rangeEnd: Uint8Array }[]) {
     const sorted = grants
+      // etcd stored empty ranges before 3.5.8. They grant nothing.
+      .filter(({ key, rangeEnd }) => isGrantable(key, rangeEnd))
       .map(({ key, rangeEnd }) => intervalOf(key, rangeEnd))
       .sort((a, b) => compareBytes(a.start, b.start));
     const merged: ByteInterval[] = [];
