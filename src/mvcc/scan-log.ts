@@ -36,6 +36,8 @@ export function scanLog(
     seq = log.seekFrom(seq + 1)
   ) {
     if (log.main > to) break;
+    // The empty record of a revision bump is not an event.
+    if (log.kvLength === 0) continue;
     const isFull =
       log.main === main ? inRevision >= SCANNED_IN_REVISION_MAX : records >= recordsMax || bytes >= bytesMax;
     if (isFull && (log.main !== main || place !== undefined)) {

@@ -149,7 +149,13 @@ export class StoreBuilder {
     const isDelete = isTombstoneKey(key);
     this.#reader.reset(value);
     fields.read(this.#reader);
-    if (fields.keyEnd === fields.keyStart) throw new MalformedError('the KeyValue has no key');
+    // `snapshot restore --bump-revision` writes an empty record. As in etcd, it is a put of the empty key, which no request can name.
+    if (value.length === 0 && !isDelete) {
+      fields.createRevision = fields.modRevision = main;
+      fields.version = 1;
+    } else if (fields.keyEnd === fields.keyStart) {
+      throw new MalformedError('the KeyValue has no key');
+    }
     if (!isDelete && (fields.modRevision !== main || fields.version === 0)) {
       throw new MalformedError('the KeyValue is of another revision');
     }

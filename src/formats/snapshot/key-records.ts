@@ -1,9 +1,11 @@
 /**
  * Looks over the records of the bucket `key` on their way into a store, and says what must be put beside them.
  *
- * A store takes its revision from its newest record. Two things of etcd's leave none there: a compaction at a revision
- * whose only record was a tombstone, which etcd 3.5 removes, and `--bump-revision`, which writes an empty record. In both
- * cases a tombstone of a key that never was stands in: at a compacted revision it counts in no hash and shows in no read.
+ * A store takes its revision from its newest record. etcd before 3.5.16 can leave none there: it removes a tombstone at the very
+ * revision of a compaction. A tombstone of a key that never existed then takes its place. At a compacted revision it counts in no
+ * hash and shows in no read.
+ *
+ * The empty record that `--bump-revision` writes is kept, because it counts in etcd's hash for as long as the cluster lives.
  */
 import {
   isRevisionKey,
@@ -13,7 +15,7 @@ import {
   subOfRevisionKey,
   TOMBSTONE_KEY_BYTES,
 } from '../../mvcc/index.js';
-import { ByteReader, ByteWriter, MalformedError, toHex } from '../../stdx/index.js';
+import { ByteReader, ByteWriter, EMPTY_BYTES, MalformedError, toHex } from '../../stdx/index.js';
 import { SnapshotError } from './snapshot-error.js';
 
 /** Tag of a KeyValue's first field, the key. */
@@ -37,47 +39,50 @@ export function compactionMark(main: number): Uint8Array {
   return mark;
 }
 
+type KeyRecord = readonly [key: Uint8Array, value: Uint8Array];
+
 export class KeyRecords {
   readonly #reader = new ByteReader();
   /** Lengths of the keys that are all zeros: another one is not in use. */
   readonly #zeroKeyBytes = new Set<number>();
-  /** Revisions whose record is empty. */
-  readonly #emptyRevisions: number[] = [];
   /** Main revision of the newest record; 1, an empty store's, if there is none. */
   revision = 1;
+  #newestRecord = 0;
 
-  /** True if the store takes the record. Throws SnapshotError if it is none of etcd's. */
-  accept(key: Uint8Array, value: Uint8Array): boolean {
+  /** Throws SnapshotError if etcd would not write such a record. */
+  check(key: Uint8Array, value: Uint8Array): void {
     const main = mainRevisionOf(key);
     if (main === undefined) throw new SnapshotError(`bucket key: ${toHex(key)} is no revision`);
     this.revision = main;
-    if (value.length === 0 && key.length === REVISION_KEY_BYTES) {
-      this.#emptyRevisions.push(main);
-      return false;
-    }
+    this.#newestRecord = main;
+    if (value.length === 0 && key.length === REVISION_KEY_BYTES) return;
     try {
       this.#noteKey(value);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       throw new SnapshotError(`bucket key: the record of revision ${main} is damaged: ${error.message}`);
     }
-    return true;
   }
 
-  /** The records that stand in, once all others were accepted, for a store compacted at `compacted` (−1: never). */
-  standIns(compacted: number): (readonly [key: Uint8Array, value: Uint8Array])[] {
-    const revisions = [...this.#emptyRevisions];
-    if (compacted > this.revision) revisions.push(compacted);
-    this.revision = Math.max(this.revision, compacted);
+  /** Raises the revision by `amount`, as etcdutl does, and returns the record that says so. `current` is the store's revision. */
+  bump(amount: number, current: number): KeyRecord {
+    // etcdutl counts from the newest record, even if the store's revision is higher.
+    const bumped = this.#newestRecord + amount;
+    this.revision = bumped > current ? bumped : current + amount;
+    return [compactionMark(this.revision), EMPTY_BYTES];
+  }
+
+  /** The tombstone that a store compacted at `compacted` needs to keep its revision, if it needs one. */
+  standIn(compacted: number): KeyRecord | undefined {
+    if (compacted <= this.revision) return undefined;
+    this.revision = compacted;
     let keyBytes = 1;
     while (this.#zeroKeyBytes.has(keyBytes)) keyBytes++;
     const value = new ByteWriter(64);
     value.bytesField(1, new Uint8Array(keyBytes));
-    return revisions.map((main) => {
-      const key = new Uint8Array(TOMBSTONE_KEY_BYTES);
-      putRevisionKey(key, 0, main, 0, true);
-      return [key, value.finish()] as const;
-    });
+    const key = new Uint8Array(TOMBSTONE_KEY_BYTES);
+    putRevisionKey(key, 0, compacted, 0, true);
+    return [key, value.finish()];
   }
 
   #noteKey(value: Uint8Array): void {

@@ -8,6 +8,7 @@ import {
   ByteWriter,
   concatBytes,
   copyOf,
+  crc32c,
   decodeUtf8,
   EMPTY_BYTES,
   encodeUtf8,
@@ -188,7 +189,7 @@ test('a bump leaves the keys, hides all old revisions, and goes on behind it', a
     assert.deepEqual([imported.revision, imported.compactRevision], [bumped, bumped], `seed ${seed}`);
     assert.equal(imported.revisionBefore, store.revision, `seed ${seed}`);
     const again = opened(copy);
-    assert.deepEqual([again.revision, again.keyCount], [bumped, store.keyCount], `seed ${seed}`);
+    assert.deepEqual([again.revision, again.keyCount - 1], [bumped, store.keyCount], `seed ${seed}`);
     // The next generation of the file holds as well.
     const next = new MemoryBackend();
     await importSnapshot(open(fileOf(copy, 100, 1e6)), next, OPTIONS);
@@ -220,16 +221,38 @@ test('a compaction behind the newest record keeps its revision: etcd removes the
   assert.deepEqual([store.revision, store.keyCount], [30, 0]);
 });
 
-test("the empty record of etcd's own bump is taken for what it means", async () => {
+test('the empty record of a bump counts in the hash as in etcd, and in no read or watch', async () => {
+  const put = concatBytes([keyValue('k').subarray(0, 3), Uint8Array.of(16, 2, 24, 2, 32, 1)]);
   const { copy } = await importRecords(
     [
-      [compactionMark(2), concatBytes([keyValue('k').subarray(0, 3), Uint8Array.of(16, 2, 24, 2, 32, 1)])],
+      [compactionMark(2), put],
+      [compactionMark(500), EMPTY_BYTES],
       [compactionMark(900), EMPTY_BYTES],
     ],
     [['scheduledCompactRev', compactionMark(900)]],
   );
   const store = opened(copy);
-  assert.deepEqual([store.revision, store.keyCount], [900, 1]);
+  // Of two bumps, etcd's compaction keeps the later one.
+  const expected = crc32c(concatBytes([encodeUtf8('key'), compactionMark(2), put, compactionMark(900)]));
+  assert.deepEqual([store.revision, hashOf(store)], [900, expected]);
+  const keys: number[] = [];
+  store.visitRange(Uint8Array.of(0), Uint8Array.of(0), 0, Infinity, (kv) => keys.push(kv.createRevision) > 0);
+  assert.deepEqual(keys, [2]);
+  store.scanRevisions(900, 900, Infinity, Infinity, () => assert.fail('a bump is not an event'));
+
+  while (store.compactSome(1000)) await store.flush(() => {});
+  await store.flush(() => {});
+  const imaged = new Store(copy, {});
+  const builder = imaged.builder();
+  const writer = store.images.begin()!;
+  for (let chunk = writer.next(20); chunk !== undefined; chunk = writer.next(20))
+    builder.addImage(chunk.slice());
+  imaged.restore(builder);
+  imaged.validate();
+  assert.equal(hashOf(imaged), expected, 'after a start from the index image');
+  const next = new MemoryBackend();
+  await importSnapshot(open(fileOf(store, 100, 1e6)), next, OPTIONS);
+  assert.equal(hashOf(opened(next)), expected, 'in the next snapshot');
 });
 
 test('records that no etcd writes are refused by name', async () => {

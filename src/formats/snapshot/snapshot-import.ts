@@ -80,8 +80,7 @@ export async function copyRecords(
     if (!isBucket(buckets)) throw new SnapshotError(`${JSON.stringify(name)} is no bucket`);
     const copied = COPIED_BUCKETS.find((bucket) => bucket.name === name);
     if (copied !== undefined) {
-      const accept = name === 'key' ? keys : undefined;
-      await copyBucket(file.bucketAt(buckets), copied, accept, batch);
+      await copyBucket(file.bucketAt(buckets), copied, name === 'key' ? keys : undefined, batch);
     } else if (name === 'meta') {
       readMarks(file.bucketAt(buckets), marks);
     } else if (!OTHER_BUCKETS.includes(name)) {
@@ -89,9 +88,13 @@ export async function copyRecords(
     }
   }
   const revisionBefore = Math.max(keys.revision, marks.get(SCHEDULED_COMPACTION) ?? 0);
-  if (bumpRevision > 0) marks.set(SCHEDULED_COMPACTION, revisionBefore + bumpRevision);
+  if (bumpRevision > 0) {
+    batch.add('key', ...keys.bump(bumpRevision, revisionBefore));
+    marks.set(SCHEDULED_COMPACTION, keys.revision);
+  }
   const compactRevision = marks.get(SCHEDULED_COMPACTION) ?? -1;
-  for (const [key, value] of keys.standIns(compactRevision)) batch.add('key', key, value);
+  const standIn = keys.standIn(compactRevision);
+  if (standIn !== undefined) batch.add('key', ...standIn);
   for (const [name, main] of marks) batch.add('meta', encodeUtf8(name), compactionMark(main));
   await batch.flush();
   return { revision: keys.revision, compactRevision, revisionBefore, unknownBuckets };
@@ -114,7 +117,7 @@ async function copyBucket(
       long.push(value);
       continue;
     }
-    if (keys !== undefined && !keys.accept(key, value)) continue;
+    keys?.check(key, value);
     if (name === 'auth' && isFirstAuthRevision(key, value)) continue;
     batch.add(table, prefix === '' ? key : encodePrefixed(prefix, key), value);
     if (batch.isFull) await batch.flush();

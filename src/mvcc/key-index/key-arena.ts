@@ -17,7 +17,7 @@ const EXACT_UNITS_MAX = 256;
 const ADDRESS_MAX = 2 ** 32;
 
 function blockUnits(bytes: number): number {
-  const units = (bytes + 3) >>> UNIT_BYTES_LOG2;
+  const units = (bytes + 3) >>> UNIT_BYTES_LOG2 || 1;
   if (units <= EXACT_UNITS_MAX) return units;
   return 1 << (32 - Math.clz32(units - 1));
 }
@@ -35,9 +35,8 @@ export class KeyArena {
   #next = 1;
   #limit = 0;
 
-  /** Stores a key of at least one byte and returns its address. */
+  /** Stores a key and returns its address. The empty key takes one unit, too. */
   add(buf: Uint8Array, start: number, end: number): number {
-    assert(end > start, 'an empty key has no place in the arena');
     const units = blockUnits(end - start);
     const list = freeListOf(units);
     let address = this.#free[list]!;
@@ -50,7 +49,7 @@ export class KeyArena {
 
   /** Gives back the block of a key of `bytes` bytes. */
   remove(address: number, bytes: number): void {
-    assert(address !== 0 && bytes > 0, 'only a stored key can be freed');
+    assert(address !== 0, 'only a stored key can be freed');
     const list = freeListOf(blockUnits(bytes));
     const segment = this.segments[address >>> SEGMENT_UNITS_LOG2]!;
     const at = (address & UNIT_MASK) << UNIT_BYTES_LOG2;
