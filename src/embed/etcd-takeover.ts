@@ -222,7 +222,7 @@ async function openDatabase(path: string, wal: string): Promise<Parts> {
   const source = new FileBoltSource(path);
   try {
     const { file, database } = openEtcdDatabase(source, path);
-    const etcdLog = await readEtcdLog(new NodeDisk(), wal, unneededUpTo(database));
+    const etcdLog = await readEtcdLog(new NodeDisk(), wal, unneededUpTo(database), dirname(path));
     return { source, file, path, database, etcdLog };
   } catch (error) {
     source.close();

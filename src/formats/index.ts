@@ -1,19 +1,20 @@
 export { EtcdDataError } from './data-dir/errors.js';
 export { type EtcdDatabase, readEtcdDatabase, writeAgreement } from './data-dir/etcd-database.js';
 export {
-  confStateOf,
   matchParts,
   openEtcdDatabase,
   type TakenLog,
   takeState,
   unneededUpTo,
 } from './data-dir/take-over.js';
+export { v2KeysOf } from './data-dir/v2-keys.js';
 export { type EtcdLog, isEtcdLogFile, readEtcdLog } from './data-dir/wal-reader.js';
 export { FIRST_LOG_FILE, newEtcdLog, newEtcdSnapshot, type Promises } from './data-dir/wal-writer.js';
 export { idOfText } from './entry/effects.js';
 export { EtcdEntries, type EtcdEntriesOptions } from './entry/etcd-entries.js';
 export { encodeMemberJson, type MemberJson, memberOf, parseMemberJson } from './entry/member-json.js';
 export { v2StoreOf } from './entry/v2-store.js';
+export { readV2Store, type V2Store } from './entry/v2-store-reader.js';
 export { clusterVersionOf } from './snapshot/cluster-version.js';
 export { SnapshotError } from './snapshot/snapshot-error.js';
 export {

@@ -12,7 +12,13 @@ export type MembershipChange =
   /** Makes a voter of a learner. */
   | { readonly kind: 'promote'; readonly id: bigint }
   | { readonly kind: 'remove'; readonly id: bigint }
-  | { readonly kind: 'update'; readonly id: bigint; readonly peerUrls: readonly string[] };
+  /** `isLearner` changes what the member list shows, never who votes. */
+  | {
+      readonly kind: 'update';
+      readonly id: bigint;
+      readonly peerUrls: readonly string[];
+      readonly isLearner?: boolean;
+    };
 
 export type MembershipProblem =
   | 'id-removed'
@@ -24,8 +30,12 @@ export type MembershipProblem =
   /** Without it the members could never agree on anything again. */
   | 'last-voter';
 
-/** Why the change cannot be made to this list; undefined if it can. The order of the tests is etcd's. */
-export function checkChange(cluster: Cluster, change: MembershipChange): MembershipProblem | undefined {
+/** Why the change cannot be made; undefined if it can. `voters` are Raft's. The order of the checks is etcd's. */
+export function checkChange(
+  cluster: Cluster,
+  change: MembershipChange,
+  voters: readonly bigint[] = cluster.voters().map(({ id }) => id),
+): MembershipProblem | undefined {
   const id = change.kind === 'add' ? change.member.id : change.id;
   if (cluster.isRemoved(id)) return 'id-removed';
   const present = cluster.get(id);
@@ -38,9 +48,7 @@ export function checkChange(cluster: Cluster, change: MembershipChange): Members
     case 'promote':
       return present.isLearner ? undefined : 'not-a-learner';
     case 'remove':
-      return cluster.voters().every((voter) => voter.id === id) && !present.isLearner
-        ? 'last-voter'
-        : undefined;
+      return voters.length === 1 && voters[0] === id ? 'last-voter' : undefined;
     case 'update':
       return isUrlOfAnother(cluster, id, change.peerUrls) ? 'peer-url-exists' : undefined;
     default:
@@ -68,7 +76,10 @@ export function makeChange(cluster: Cluster, change: MembershipChange): void {
     case 'remove':
       return cluster.remove(change.id);
     case 'update':
-      return cluster.amend(change.id, { peerUrls: change.peerUrls });
+      return cluster.amend(change.id, {
+        peerUrls: change.peerUrls,
+        ...(change.isLearner !== undefined && { isLearner: change.isLearner }),
+      });
     default:
       return unreachable(change);
   }

@@ -16,6 +16,13 @@ export class Cluster {
     this.#members.set(member.id, member);
   }
 
+  copy(): Cluster {
+    const copy = new Cluster();
+    for (const member of this.#members.values()) copy.add(member);
+    for (const id of this.#removed) copy.remove(id);
+    return copy;
+  }
+
   /** Forgets all members, to be filled from another state. */
   clear(): void {
     this.#members.clear();

@@ -1,6 +1,6 @@
 /**
  * Changes of the members, the replicated half. Raft must see every conf change entry, and one that is refused as a
- * change of nothing: its configuration and the list of members never disagree.
+ * change of nothing. Its configuration and the member list have the same members.
  */
 import {
   type Cluster,
@@ -51,13 +51,29 @@ function verdictOf(context: MemberChange): Refusal | undefined {
   }
 }
 
-function changeOf(step: ConfChangeStep, context: MemberChange): MembershipChange {
+export interface ChangeSetting {
+  /** Raft's voters before the change. Default: those of the member list. */
+  readonly voters?: readonly bigint[];
+  /** Some etcd releases list a learner as a voter after its URLs were updated, and then refuse to promote it. */
+  readonly updateClearsLearner?: boolean;
+}
+
+function changeOf(
+  step: ConfChangeStep,
+  context: MemberChange,
+  { updateClearsLearner }: ChangeSetting,
+): MembershipChange {
   const id = step.nodeId;
   switch (step.type) {
     case 'remove':
       return { kind: 'remove', id };
     case 'update':
-      return { kind: 'update', id, peerUrls: context.peerUrls };
+      return {
+        kind: 'update',
+        id,
+        peerUrls: context.peerUrls,
+        ...(updateClearsLearner && { isLearner: context.isLearner }),
+      };
     default: {
       if (context.isPromotion) return { kind: 'promote', id };
       const { name, peerUrls, clientUrls, learnersMax } = context;
@@ -69,7 +85,11 @@ function changeOf(step: ConfChangeStep, context: MemberChange): MembershipChange
 }
 
 /** Makes the change to the list of members, or says why not. Leaving a joint configuration changes no member. */
-export function changeMembers(cluster: Cluster, change: ConfChange): ConfChangeOutcome {
+export function changeMembers(
+  cluster: Cluster,
+  change: ConfChange,
+  setting: ChangeSetting = {},
+): ConfChangeOutcome {
   if (isLeaveJoint(change)) return { requestId: 0, refusal: undefined };
   const [step] = change.changes;
   assert(step !== undefined && change.changes.length === 1, 'members are changed one at a time');
@@ -77,8 +97,8 @@ export function changeMembers(cluster: Cluster, change: ConfChange): ConfChangeO
   const { requestId } = context;
   const verdict = verdictOf(context);
   if (verdict !== undefined) return { requestId, refusal: verdict };
-  const intended = changeOf(step, context);
-  const problem = checkChange(cluster, intended);
+  const intended = changeOf(step, context, setting);
+  const problem = checkChange(cluster, intended, setting.voters);
   if (problem !== undefined) return { requestId, refusal: REFUSALS[problem] };
   makeChange(cluster, intended);
   return { requestId, refusal: undefined };

@@ -263,7 +263,7 @@ export class StateMachine {
     switchTo: (allowed: ConfChange) => ConfState,
   ): ConfChangeOutcome {
     this.#advance(entry);
-    const outcome = changeMembers(this.cluster, change);
+    const outcome = changeMembers(this.cluster, change, { ...this.confState, updateClearsLearner: false });
     this.#persisted.confState = switchTo(outcome.refusal === undefined ? change : NO_CHANGE);
     return outcome;
   }

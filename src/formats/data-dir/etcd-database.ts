@@ -16,7 +16,10 @@ export interface EtcdDatabase {
   /** Index and term of the last entry that was applied. */
   readonly index: number;
   readonly term: number;
+  /** The members as the database lists them. The list can be stale: see `membership.ts`. */
   readonly cluster: Cluster;
+  /** Raft's voters as last saved. While etcd replays its log at a start, this is an older configuration. */
+  readonly voters: readonly bigint[];
   /** Minor of the version that all members spoke, or of the files if that is higher: 7 is 3.7. */
   readonly minor: number;
   /** Empty in a new cluster. */
@@ -24,7 +27,7 @@ export interface EtcdDatabase {
   readonly downgrade: DowngradeTarget;
 }
 
-const MINOR_MIN = 5;
+export const MINOR_MIN = 5;
 /** The versions that this has been tried with. */
 const MINOR_MAX = 7;
 
@@ -48,10 +51,16 @@ export function readEtcdDatabase(file: BoltFile, path: string): EtcdDatabase {
     index,
     term,
     cluster: readCluster(file),
+    voters: votersOf(textOf(meta.get('confState'))),
     minor,
     clusterVersion: version,
     downgrade: downgradeOf(agreed.get('downgrade')),
   };
+}
+
+/** The ids are JSON numbers that `JSON.parse` would round. */
+function votersOf(confState: string): bigint[] {
+  return (/"voters":\[([\d,]*)\]/.exec(confState)?.[1]?.match(/\d+/g) ?? []).map(BigInt);
 }
 
 function downgradeOf(json: Uint8Array | undefined): DowngradeTarget {
@@ -68,13 +77,14 @@ function parse(text: string): Record<string, unknown> {
   }
 }
 
-/** The rest of the members' agreement: the version they speak, and whether it is to fall. */
+/** Writes the cluster version and the downgrade state. `agreed` is the version in the v2 store, which takes precedence. */
 export function writeAgreement(
   tx: BackendTransaction,
   { clusterVersion, downgrade }: Pick<EtcdDatabase, 'clusterVersion' | 'downgrade'>,
+  agreed = '',
 ): void {
   const version = new AgreedVersion();
-  version.apply(clusterVersion);
+  version.apply(agreed || clusterVersion);
   version.write(tx);
   const state = new Downgrade();
   state.apply(downgrade);
@@ -105,7 +115,7 @@ export function refuseCorruptAlarm(file: BoltFile, path: string): void {
 }
 
 /** A new cluster has no version until its leader has looked around. */
-function minorOf(version: string, path: string): number {
+export function minorOf(version: string, path: string): number {
   if (version === '' || version === '3.0.0') return 0;
   const [, major, minor] = /^(\d+)\.(\d+)\./.exec(version) ?? [];
   if (major === '3' && Number(minor) <= MINOR_MAX) return Number(minor);

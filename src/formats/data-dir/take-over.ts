@@ -6,23 +6,23 @@
  */
 
 import { BoltFile, type BoltSource, CorruptBoltError } from '../../bolt/index.js';
-import type { Cluster } from '../../membership/index.js';
 import type { Backend } from '../../mvcc/index.js';
-import {
-  type ConfState,
-  EMPTY_CONF_STATE,
-  type Entry,
-  EntryKind,
-  type HardState,
-  sameConfState,
-} from '../../raft/index.js';
+import { type Entry, EntryKind, type HardState } from '../../raft/index.js';
 import { type Identity, Persisted } from '../../state-machine/index.js';
 import { MalformedError } from '../../stdx/index.js';
 import type { SnapshotMarker } from '../../storage/index.js';
 import { SnapshotError } from '../snapshot/snapshot-error.js';
 import { importRecords } from '../snapshot/snapshot-import.js';
 import { EtcdDataError } from './errors.js';
-import { type EtcdDatabase, readEtcdDatabase, refuseCorruptAlarm, writeAgreement } from './etcd-database.js';
+import {
+  type EtcdDatabase,
+  MINOR_MIN,
+  minorOf,
+  readEtcdDatabase,
+  refuseCorruptAlarm,
+  writeAgreement,
+} from './etcd-database.js';
+import { type EtcdMembership, membershipOf } from './membership.js';
 import type { EtcdLog } from './wal-reader.js';
 
 /** Entries that the database has already are kept for members that are behind: as many as etcd keeps, if they are small. */
@@ -32,6 +32,7 @@ const BYTES_KEPT = 16 * 1024 * 1024;
 /** The log of the new directory. */
 export interface TakenLog {
   readonly identity: Identity;
+  readonly membership: EtcdMembership;
   readonly marker: SnapshotMarker;
   readonly hardState: HardState;
   /** Behind the marker, as they are. */
@@ -52,22 +53,23 @@ export function openEtcdDatabase(
   });
 }
 
-/** The entries up to this one are not needed of a log; a member alone has no follower that is behind. */
-export function unneededUpTo({ index, cluster }: EtcdDatabase): number {
-  const kept = cluster.list().length > 1 ? ENTRIES_KEPT : 1;
-  return Math.max(0, index - kept);
+/** The entries up to this index are not needed from the log. */
+export function unneededUpTo({ index }: EtcdDatabase): number {
+  return Math.max(0, index - ENTRIES_KEPT);
 }
 
 /** The log that belongs to the database's state. Throws {@link EtcdDataError} if the two do not belong together. */
 export function matchParts(database: EtcdDatabase, log: EtcdLog, path: string): TakenLog {
   return explained(path, () => {
-    const confState = confStateOf(database.cluster);
     checkContinuity(database, log, path);
-    checkMembers(database, log, confState, path);
-    const { index, term } = markerOf(database, log.entries);
+    const membership = membershipOf(database, log, path);
+    checkMembers(database, log, membership, path);
+    const { confState } = membership;
+    const { index, term } = markerOf(database, log, membership);
     const entries = log.entries.filter((entry) => entry.index > index);
     return {
       identity: { clusterId: log.clusterId, memberId: log.memberId },
+      membership,
       marker: { index, term, confState },
       hardState: { ...log.hardState, commit: Math.max(log.hardState.commit, database.index) },
       entries,
@@ -85,12 +87,17 @@ export async function takeState(
 ): Promise<number> {
   try {
     const { revision } = await importRecords(file, backend, 0);
-    const persisted = new Persisted(database.cluster);
+    const persisted = new Persisted(log.membership.cluster);
     persisted.identity = log.identity;
     persisted.confState = log.marker.confState;
     await backend.commit((tx) => {
-      writeAgreement(tx, database);
-      persisted.write(tx, database.index, database.term);
+      writeAgreement(tx, database, log.membership.clusterVersion);
+      // The marker is the database's last entry unless earlier ones were kept, and has the right term after a restore.
+      persisted.write(
+        tx,
+        database.index,
+        log.marker.index === database.index ? log.marker.term : database.term,
+      );
     });
     return revision;
   } catch (error) {
@@ -111,16 +118,13 @@ function inWords(error: unknown, path: string): unknown {
   return isDamage ? new EtcdDataError(path, (error as Error).message) : error;
 }
 
-/** The voters of a cluster of etcd's: there members change one at a time. */
-export function confStateOf(cluster: Cluster): ConfState {
-  return {
-    ...EMPTY_CONF_STATE,
-    voters: cluster.voters().map(({ id }) => id),
-    learners: cluster.learners().map(({ id }) => id),
-  };
+/** True if no server has run since `snapshot restore`. etcdctl 3.4 leaves the old cluster's term and members in the database. */
+function isFreshlyRestored({ index }: EtcdDatabase, { snapshot, lastIndex, hardState }: EtcdLog): boolean {
+  return hardState.term === 1 && snapshot.index === index && lastIndex === index;
 }
 
-function checkContinuity({ index, term }: EtcdDatabase, log: EtcdLog, path: string): void {
+function checkContinuity(database: EtcdDatabase, log: EtcdLog, path: string): void {
+  const { index, term } = database;
   if (index > log.lastIndex) {
     throw new EtcdDataError(
       path,
@@ -131,7 +135,7 @@ function checkContinuity({ index, term }: EtcdDatabase, log: EtcdLog, path: stri
   if (first > index + 1)
     throw new EtcdDataError(path, `entries ${index + 1} to ${first - 1} are missing in the log`);
   const same = log.entries[index - first];
-  if (same !== undefined && same.term !== term) {
+  if (same !== undefined && same.term !== term && !isFreshlyRestored(database, log)) {
     throw new EtcdDataError(
       path,
       `entry ${index} is of term ${term} in the database, of ${same.term} in the log`,
@@ -139,37 +143,46 @@ function checkContinuity({ index, term }: EtcdDatabase, log: EtcdLog, path: stri
   }
 }
 
-/** The members of the database must be those of raft's configuration: other files may have been put in its place. */
-function checkMembers(
-  { index, cluster }: EtcdDatabase,
-  log: EtcdLog,
-  confState: ConfState,
-  path: string,
-): void {
+function checkMembers(database: EtcdDatabase, log: EtcdLog, membership: EtcdMembership, path: string): void {
+  const { cluster, clusterVersion } = membership;
+  const member = `member ${log.memberId.toString(16)}`;
   if (cluster.isRemoved(log.memberId))
     throw new EtcdDataError(path, 'the member has been removed from its cluster');
   if (cluster.get(log.memberId) === undefined) {
     throw new EtcdDataError(
       path,
-      `member ${log.memberId.toString(16)}, whose log it is, is none of the database`,
+      `${member} has not caught up with its cluster yet: start etcd and wait until it serves`,
     );
   }
-  const { snapshot, entries } = log;
-  const since = entries.filter((entry) => entry.index > snapshot.index && entry.index <= index);
-  const isKnown = snapshot.confState.voters.length > 0 && since.length === index - snapshot.index;
-  const isUnchanged = since.every(({ kind }) => kind === EntryKind.NORMAL);
-  if (isKnown && isUnchanged && !sameConfState(snapshot.confState, confState)) {
-    throw new EtcdDataError(path, 'the members in the database are not those of the log');
+  if (database.cluster.get(log.memberId) === undefined && !isFreshlyRestored(database, log)) {
+    throw new EtcdDataError(
+      path,
+      `the log belongs to ${member}, but the database belongs to another cluster`,
+    );
+  }
+  const minor = minorOf(clusterVersion, path);
+  if (minor > 0 && minor < MINOR_MIN && cluster.list().length > 1) {
+    throw new EtcdDataError(
+      path,
+      `the cluster version is ${clusterVersion}: upgrade all members to etcd 3.5 first`,
+    );
   }
 }
 
-/** The beginning of the new log: behind it no member changes up to the database's state. */
-function markerOf({ index, term }: EtcdDatabase, entries: readonly Entry[]): { index: number; term: number } {
-  const applied = entries.filter((entry) => entry.index <= index);
+/** Where the new log begins. No member changes between that entry and the database's last one. */
+function markerOf(
+  database: EtcdDatabase,
+  log: EtcdLog,
+  { cluster }: EtcdMembership,
+): { index: number; term: number } {
+  if (isFreshlyRestored(database, log)) return log.snapshot;
+  // A single member has no follower to catch up.
+  if (cluster.list().length === 1) return database;
+  const applied = log.entries.filter((entry) => entry.index <= database.index);
   let bytes = 0;
   const isEnough = ({ kind, data }: Entry): boolean => {
     bytes += data.length;
     return kind !== EntryKind.NORMAL || bytes > BYTES_KEPT;
   };
-  return applied[Math.max(applied.findLastIndex(isEnough), 0)] ?? { index, term };
+  return applied[Math.max(applied.findLastIndex(isEnough), 0)] ?? database;
 }

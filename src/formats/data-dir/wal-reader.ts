@@ -1,14 +1,18 @@
 /** Reads etcd's write-ahead log: files named by sequence and first index, read in order and checked as etcd does it. */
-import { type Disk, DiskError, type DiskFile } from '../../platform/index.js';
-import {
-  type ConfState,
-  EMPTY_CONF_STATE,
-  EMPTY_HARD_STATE,
-  type Entry,
-  type HardState,
-} from '../../raft/index.js';
-import { ByteReader, crc32c, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
+import type { Disk } from '../../platform/index.js';
+import { EMPTY_CONF_STATE, EMPTY_HARD_STATE, type Entry, type HardState } from '../../raft/index.js';
+import { copyOf, crc32c, MalformedError } from '../../stdx/index.js';
+import { isClusterEntry } from '../entry/cluster-entries.js';
 import { EtcdDataError } from './errors.js';
+import { readNewestSnapFile, type SnapFile } from './snap-file.js';
+import {
+  contentOf,
+  decodeEntry,
+  decodeHardState,
+  decodeSnapshot,
+  type LoggedSnapshot,
+  numbersOf,
+} from './wal-fields.js';
 import {
   decodeWalRecord,
   frameAt,
@@ -20,13 +24,6 @@ import {
 
 const FILE_NAME = /^([0-9a-f]{16})-([0-9a-f]{16})\.wal$/;
 
-/** A snapshot that the log knows of. */
-export interface LoggedSnapshot {
-  readonly index: number;
-  readonly term: number;
-  readonly confState: ConfState;
-}
-
 export interface EtcdLog {
   readonly clusterId: bigint;
   readonly memberId: bigint;
@@ -36,22 +33,22 @@ export interface EtcdLog {
   /** The newest that is committed. */
   readonly snapshot: LoggedSnapshot;
   readonly lastIndex: number;
+  /** The snapshot file that etcd would start from. */
+  readonly snapFile: SnapFile | undefined;
+  /** The log has every entry from this index on. */
+  readonly firstIndex: number;
+  /** The entries from {@link firstIndex} on that change the members, the cluster version or the v2 store. */
+  readonly clusterEntries: readonly Entry[];
 }
 
 export function isEtcdLogFile(name: string): boolean {
   return FILE_NAME.test(name);
 }
 
-/** Throws {@link EtcdDataError} or DiskError. Entries up to `after` are not kept, and files of nothing else not read. */
-export async function readEtcdLog(disk: Disk, dir: string, after: number): Promise<EtcdLog> {
-  const all = (await disk.list(dir)).filter(isEtcdLogFile);
-  if (all.length === 0) throw new EtcdDataError(dir, 'there is no log');
-  const names = all.slice(
-    Math.max(
-      0,
-      all.findLastIndex((name) => firstIndexOf(name) <= after + 1),
-    ),
-  );
+/** Reads the log in `dir` and the snapshot files in `snapDir`. Throws {@link EtcdDataError} or DiskError. */
+export async function readEtcdLog(disk: Disk, dir: string, after: number, snapDir: string): Promise<EtcdLog> {
+  const names = (await disk.list(dir)).filter(isEtcdLogFile);
+  if (names.length === 0) throw new EtcdDataError(dir, 'there is no log');
   const reader = new LogReader(after);
   for (const [i, name] of names.entries()) {
     const path = `${dir}/${name}`;
@@ -60,25 +57,8 @@ export async function readEtcdLog(disk: Disk, dir: string, after: number): Promi
     if (sequence !== first + i) throw new EtcdDataError(path, 'the log file before it is missing');
     reader.readFile(path, await contentOf(disk, path), i === names.length - 1);
   }
-  return reader.finish(`${dir}/${names.at(-1)!}`);
-}
-
-function firstIndexOf(name: string): number {
-  return Number.parseInt(FILE_NAME.exec(name)![2]!, 16);
-}
-
-async function contentOf(disk: Disk, path: string): Promise<Uint8Array> {
-  let file: DiskFile | undefined;
-  try {
-    file = await disk.open(path, 'read');
-    const bytes = new Uint8Array(await file.size());
-    return bytes.subarray(0, await file.read(bytes, 0));
-  } catch (error) {
-    if (error instanceof DiskError) throw new EtcdDataError(path, error.message);
-    throw error;
-  } finally {
-    await file?.close();
-  }
+  const log = reader.finish(`${dir}/${names.at(-1)!}`);
+  return { ...log, snapFile: await readNewestSnapFile(disk, snapDir, reader.committedSnapshots()) };
 }
 
 class LogReader {
@@ -88,6 +68,8 @@ class LogReader {
   #hardState: HardState = EMPTY_HARD_STATE;
   #snapshots: LoggedSnapshot[] = [];
   #entries: Entry[] = [];
+  #clusterEntries: Entry[] = [];
+  #firstIndex = 0;
   #lastIndex = 0;
 
   constructor(after: number) {
@@ -118,10 +100,14 @@ class LogReader {
     }
   }
 
-  finish(path: string): EtcdLog {
+  committedSnapshots(): LoggedSnapshot[] {
+    return this.#snapshots.filter(({ index }) => index <= this.#hardState.commit);
+  }
+
+  finish(path: string): Omit<EtcdLog, 'snapFile'> {
     if (this.#metadata === undefined) throw new EtcdDataError(path, 'the log does not say whose it is');
     const { commit } = this.#hardState;
-    const snapshot = this.#snapshots.findLast(({ index }) => index <= commit);
+    const snapshot = this.committedSnapshots().at(-1);
     const lastIndex = Math.max(this.#lastIndex, snapshot?.index ?? 0);
     if (commit > lastIndex) {
       throw new EtcdDataError(
@@ -135,6 +121,8 @@ class LogReader {
       entries: this.#entries,
       snapshot: snapshot ?? { index: 0, term: 0, confState: EMPTY_CONF_STATE },
       lastIndex,
+      firstIndex: this.#firstIndex || lastIndex + 1,
+      clusterEntries: this.#clusterEntries,
     };
   }
 
@@ -179,6 +167,7 @@ class LogReader {
   #takeEntry(entry: Entry): string | undefined {
     const { index } = entry;
     const entries = this.#entries;
+    this.#noteClusterEntry(entry);
     this.#lastIndex = index;
     if (index <= this.#after) {
       this.#entries = [];
@@ -200,64 +189,15 @@ class LogReader {
     entries.push(entry);
     return undefined;
   }
-}
 
-/** The first `count` fields, which are numbers. */
-function numbersOf(data: Uint8Array, count: number): bigint[] {
-  const reader = new ByteReader(data);
-  const numbers: bigint[] = Array.from({ length: count }, () => 0n);
-  while (!reader.done) {
-    const tag = reader.tag();
-    if ((tag & 7) === 0 && tag >>> 3 <= count) numbers[(tag >>> 3) - 1] = reader.uvarint64();
-    else reader.skip(tag);
+  #noteClusterEntry(entry: Entry): void {
+    const { index } = entry;
+    if (this.#firstIndex === 0 || index < this.#firstIndex || index > this.#lastIndex + 1) {
+      this.#firstIndex = index;
+      this.#clusterEntries = [];
+    }
+    while ((this.#clusterEntries.at(-1)?.index ?? 0) >= index) this.#clusterEntries.pop();
+    // A copy, because a view would keep the whole file in memory.
+    if (isClusterEntry(entry)) this.#clusterEntries.push({ ...entry, data: copyOf(entry.data) });
   }
-  return numbers;
-}
-
-function decodeHardState(data: Uint8Array): HardState {
-  const [term = 0n, vote = 0n, commit = 0n] = numbersOf(data, 3);
-  return { term: Number(term), vote, commit: Number(commit) };
-}
-
-function decodeEntry(data: Uint8Array): Entry {
-  const reader = new ByteReader(data);
-  let [kind, term, index] = [0, 0, 0];
-  let content = EMPTY_BYTES;
-  while (!reader.done) {
-    const tag = reader.tag();
-    if (tag === 0x08) kind = reader.uvarint();
-    else if (tag === 0x10) term = reader.uvarint();
-    else if (tag === 0x18) index = reader.uvarint();
-    else if (tag === 0x22) content = reader.bytes();
-    else reader.skip(tag);
-  }
-  if (kind !== 0 && kind !== 1)
-    throw new MalformedError(`entry ${index} is of kind ${kind}, which etcd does not write`);
-  return { index, term, kind, data: content };
-}
-
-function decodeSnapshot(data: Uint8Array): LoggedSnapshot {
-  const [index = 0n, term = 0n] = numbersOf(data, 2);
-  const reader = new ByteReader(data);
-  let confState = EMPTY_CONF_STATE;
-  while (!reader.done) {
-    const tag = reader.tag();
-    if (tag === 0x1a) confState = decodeConfState(reader.bytes());
-    else reader.skip(tag);
-  }
-  return { index: Number(index), term: Number(term), confState };
-}
-
-/** Members change one at a time in etcd: there are voters and learners only. */
-function decodeConfState(data: Uint8Array): ConfState {
-  const reader = new ByteReader(data);
-  const lists: Record<number, bigint[]> = { 1: [], 2: [] };
-  while (!reader.done) {
-    const tag = reader.tag();
-    const list = lists[tag >>> 3];
-    if (list === undefined) reader.skip(tag);
-    else if ((tag & 7) === 0) list.push(reader.uvarint64());
-    else for (const packed = new ByteReader(reader.bytes()); !packed.done; ) list.push(packed.uvarint64());
-  }
-  return { ...EMPTY_CONF_STATE, voters: lists[1]!, learners: lists[2]! };
 }

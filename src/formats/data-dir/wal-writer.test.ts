@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EMPTY_CONF_STATE, type Entry, EntryKind } from '../../raft/index.js';
-import { EMPTY_BYTES, Prng } from '../../stdx/index.js';
+import { ByteWriter, EMPTY_BYTES, Prng } from '../../stdx/index.js';
 import { MemoryDisk } from '../../storage/index.js';
 import { readEtcdLog } from './wal-reader.js';
 import { FIRST_LOG_FILE, newEtcdLog, type Promises } from './wal-writer.js';
@@ -13,6 +13,12 @@ const POINT = {
   confState: { ...EMPTY_CONF_STATE, voters: [1n, IDENTITY.memberId], learners: [5n] },
 };
 
+function putOf(body: Uint8Array): Uint8Array {
+  const out = new ByteWriter(body.length + 8);
+  out.bytesField(4, body);
+  return out.finish();
+}
+
 async function readBack(promises?: Promises) {
   const disk = new MemoryDisk();
   await disk.makeDir('wal');
@@ -22,7 +28,7 @@ async function readBack(promises?: Promises) {
     file.write(bytes, 0, (error) => (error === undefined ? resolve() : reject(error))),
   );
   await file.close();
-  return readEtcdLog(disk, 'wal', 0);
+  return readEtcdLog(disk, 'wal', 0, 'wal');
 }
 
 test('a log that begins anew holds its state and no vote', async () => {
@@ -38,7 +44,7 @@ test('a member that goes on keeps its vote and the entries behind its state', as
     index,
     term: index === 43 ? 5 : 4,
     kind: index === 42 ? EntryKind.CONF_CHANGE : EntryKind.NORMAL,
-    data: index === 43 ? EMPTY_BYTES : prng.bytes(2000),
+    data: index === 43 ? EMPTY_BYTES : putOf(prng.bytes(2000)),
   }));
   const hardState = { term: 6, vote: 0xffff_ffff_ffff_fff0n, commit: 41 };
   const log = await readBack({ hardState, entries });

@@ -5,6 +5,7 @@ import { type ConfState, type Entry, type HardState, NOBODY } from '../../raft/i
 import type { Identity, StatePoint } from '../../state-machine/index.js';
 import { ByteWriter, crc32c, EMPTY_BYTES, encodeUtf8 } from '../../stdx/index.js';
 import { v2StoreOf } from '../entry/v2-store.js';
+import { snapFileName } from './snap-file.js';
 import { WalFileWriter, WalRecordType } from './wal-records.js';
 
 /** The name of a log's first file. */
@@ -77,8 +78,7 @@ export function newEtcdSnapshot(
   const content = new ByteWriter(data.length + 16);
   content.intField(1, crc32c(data));
   content.bytesField(2, data);
-  const hex = (value: number): string => value.toString(16).padStart(16, '0');
-  return { name: `${hex(point.term)}-${hex(point.index)}.snap`, content: content.finish() };
+  return { name: snapFileName(point), content: content.finish() };
 }
 
 function encodeConfState({ voters, learners }: ConfState): Uint8Array {

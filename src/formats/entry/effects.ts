@@ -2,7 +2,7 @@
  * The effects of entries of etcd's log that Quoin words in another way. Index and term stay: raft compares nothing else.
  */
 import { type ConfChange, decodeConfChange, type Entry } from '../../raft/index.js';
-import { ByteReader, decodeUtf8, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
+import { ByteReader, decodeLossless, decodeUtf8, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
 import {
   ClusterVersion,
   LeaseCheckpointRequest,
@@ -72,20 +72,31 @@ const ATTRIBUTES_PATH = /^\/0\/members\/([0-9a-f]{1,16})\/attributes$/;
 
 const VERSION_PATH = '/0/version';
 
-/**
- * etcd 3.5 still announces members' names and the cluster's version by requests {2 method, 3 path, 4 value} of its
- * version 2.
- */
-export function effectOfV2(data: Uint8Array): Effect | undefined {
+export interface V2Request {
+  readonly method: string;
+  readonly path: string;
+  readonly value: Uint8Array;
+  readonly isDirectory: boolean;
+}
+
+/** {2 method, 3 path, 4 value, 5 directory} */
+export function decodeV2Request(data: Uint8Array): V2Request {
   const reader = new ByteReader(data);
-  let path = '';
-  let value = EMPTY_BYTES;
+  const request = { method: '', path: '', value: EMPTY_BYTES, isDirectory: false };
   while (!reader.done) {
     const tag = reader.tag();
-    if (tag === 0x1a) path = reader.string();
-    else if (tag === 0x22) value = reader.bytes();
+    if (tag === 0x12) request.method = decodeLossless(reader.bytes());
+    else if (tag === 0x1a) request.path = decodeLossless(reader.bytes());
+    else if (tag === 0x22) request.value = reader.bytes();
+    else if (tag === 0x28) request.isDirectory = reader.uvarint() !== 0;
     else reader.skip(tag);
   }
+  return request;
+}
+
+/** etcd 3.5 still publishes the names of members and the cluster version with v2 requests. */
+export function effectOfV2(data: Uint8Array): Effect | undefined {
+  const { path, value } = decodeV2Request(data);
   if (path === VERSION_PATH) {
     const version = decodeUtf8(value, 0, value.length);
     return [RequestKind.CLUSTER_VERSION, ClusterVersion.toBytes({ version })];

@@ -4,15 +4,16 @@
  */
 import { BoltFile } from '../../bolt/index.js';
 import {
-  confStateOf,
   copyRecords,
   type EtcdDatabase,
   type RecordTarget,
   readEtcdDatabase,
+  readV2Store,
   writeAgreement,
 } from '../../formats/index.js';
+import type { Cluster } from '../../membership/index.js';
 import type { StagedBackend, Table } from '../../mvcc/index.js';
-import { type Snapshot, sameConfState } from '../../raft/index.js';
+import type { Snapshot } from '../../raft/index.js';
 import { Persisted, writeProtocolChange } from '../../state-machine/index.js';
 import { copyOf, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
 import type { SnapshotSink } from '../protocol.js';
@@ -69,15 +70,20 @@ export class DatabaseSink implements SnapshotSink {
       const file = new BoltFile(spool);
       for (const _ of file.check()) await this.#staging.nextTurn();
       const database = readEtcdDatabase(file, 'the snapshot');
-      const snapshot = snapshotOf(database, this.#parts.snapshot);
+      const snapshot = { ...this.#parts.snapshot, data: EMPTY_BYTES };
+      checkPosition(database, snapshot);
+      // etcd takes the members from the message's v2 store, because the list in the database can be stale.
+      const store = readV2Store(this.#parts.snapshot.data);
+      const cluster = store?.cluster ?? database.cluster;
+      checkMembers(cluster, snapshot);
       await copyRecords(file, this.#records, 0);
       await this.#fillBuilder(await this.#staging.settle());
       await this.#staging.load();
-      const persisted = new Persisted(database.cluster);
+      const persisted = new Persisted(cluster);
       persisted.identity = this.#parts.identity;
       persisted.confState = snapshot.confState;
       await this.#staging.complete(snapshot, (tx) => {
-        writeAgreement(tx, database);
+        writeAgreement(tx, database, store?.clusterVersion);
         persisted.write(tx, snapshot.index, snapshot.term);
         // The receiver may not have come to the entry behind which its log has etcd's words.
         writeProtocolChange(tx, snapshot.index);
@@ -107,24 +113,20 @@ export class DatabaseSink implements SnapshotSink {
 }
 
 /**
- * The announcement of the database to raft. A member of etcd's that was started anew may lead before it has read its
- * log up to where its database is: then it announces an earlier entry. The database is what counts, for entries that it
- * has must not be applied to it again; they are committed, so raft may begin behind them.
+ * An etcd member that has just restarted can lead while it still replays its log, and then sends a database that is ahead of the
+ * message. The members at that later entry are unknown, so the snapshot is rejected. The leader retries.
  */
-function snapshotOf({ index, term, cluster }: EtcdDatabase, announced: Snapshot): Snapshot {
-  const confState = confStateOf(cluster);
-  if (index < announced.index || term < announced.term) {
-    throw new MalformedError(
-      `the database goes up to entry ${index} of term ${term}, the snapshot to entry ${announced.index} of term ${announced.term}`,
-    );
-  }
-  if (index === announced.index) {
-    if (term !== announced.term)
-      throw new MalformedError('the database is of another term than the snapshot');
-    if (!sameConfState(confState, announced.confState))
-      throw new MalformedError('the members in the database are not those of the snapshot');
-  }
-  return { index, term, confState, data: EMPTY_BYTES };
+function checkPosition({ index, term }: EtcdDatabase, announced: Snapshot): void {
+  if (index === announced.index && term === announced.term) return;
+  throw new MalformedError(
+    `the database goes up to entry ${index} of term ${term}, the snapshot to entry ${announced.index} of term ${announced.term}`,
+  );
+}
+
+function checkMembers(cluster: Cluster, { confState }: Snapshot): void {
+  const ids = [...confState.voters, ...confState.learners];
+  if (ids.length === cluster.list().length && ids.every((id) => cluster.get(id) !== undefined)) return;
+  throw new MalformedError("the snapshot's member list does not match its Raft configuration");
 }
 
 /** The records on their way into the staged backend, in slices. */

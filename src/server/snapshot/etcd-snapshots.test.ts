@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FollowerFixture } from '../../../tests/support/server/follower-fixture.js';
 import { BoltFile, bytesSource } from '../../bolt/index.js';
-import { readEtcdDatabase } from '../../formats/index.js';
+import { readEtcdDatabase, v2StoreOf } from '../../formats/index.js';
 import type { Snapshot } from '../../raft/index.js';
 import { AgreedVersion, Downgrade, readIdentity } from '../../state-machine/index.js';
-import { concatBytes, decodeUtf8, Prng } from '../../stdx/index.js';
+import { concatBytes, decodeUtf8, encodeUtf8, Prng } from '../../stdx/index.js';
 import { EtcdSnapshots } from './etcd-snapshots.js';
 import { MemorySpool } from './spool.js';
 
@@ -49,16 +49,23 @@ test('a follower takes over a database and goes on from there', async () => {
   assert.deepEqual(follower.fatal, []);
 });
 
-test('a database that is ahead of its announcement is taken up as far as it goes', async () => {
+test('the members come from the message, because the list in the database can be stale', async () => {
   const { member: source } = await openMember(99, 'm2', NEW);
   const { member: follower } = await openMember(2, 'm1', OLD);
   const message = follower.messageAbout(source);
-  const earlier = { ...message, snapshot: { ...message.snapshot, index: NEW - 100 } };
-  await follower.finish(follower.deliver(earlier, await source.chunks()));
+  const cluster = source.member.machine.cluster.copy();
+  cluster.add({ id: 77n, name: 'late', peerUrls: ['http://late:2380'], clientUrls: [], isLearner: false });
+  cluster.remove(78n);
+  // An update of its URLs has made the list show this learner as a voter.
+  const confState = { ...message.snapshot.confState, learners: [77n] };
+  const snapshot = { ...message.snapshot, confState, data: encodeUtf8(v2StoreOf(cluster, '3.6.0')) };
+  await follower.finish(follower.deliver({ ...message, snapshot }, await source.chunks()));
   await follower.until(() => follower.appliedIndex === NEW);
-  await follower.feed(NEW + 10);
-  await source.feed(NEW + 10);
-  assert.equal(follower.digest(), source.digest());
+  const { machine } = follower.member;
+  assert.deepEqual(machine.cluster.get(77n), cluster.get(77n));
+  assert.ok(machine.cluster.isRemoved(78n));
+  assert.deepEqual(machine.confState, confState);
+  assert.equal(machine.version.text, '3.6.0');
 });
 
 test('what does not fit its announcement, or is damaged, is refused and leaves nothing behind', async () => {
@@ -79,8 +86,9 @@ test('what does not fit its announcement, or is damaged, is refused and leaves n
       /up to entry 400 of term 2, the snapshot to entry 401/,
       () => follower.deliver(announced({ index: NEW + 1 }), chunks),
     ],
-    [/of another term/, () => follower.deliver(announced({ term: 1 }), chunks)],
-    [/the members in the database are not those/, () => follower.deliver(announced({ confState }), chunks)],
+    [/the snapshot to entry 300/, () => follower.deliver(announced({ index: NEW - 100 }), chunks)],
+    [/entry 400 of term 1/, () => follower.deliver(announced({ term: 1 }), chunks)],
+    [/does not match its Raft configuration/, () => follower.deliver(announced({ confState }), chunks)],
     [/page \d+/, () => follower.deliver(message, [bent])],
     [/the file is cut/, () => follower.deliver(message, [file.subarray(0, -4096)])],
     [/it is no bbolt file/, () => follower.deliver(message, [new Uint8Array(100)])],

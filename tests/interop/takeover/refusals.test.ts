@@ -85,7 +85,8 @@ describe('a data directory of etcd is refused', { skip }, () => {
     // Behind the last ones there is nothing to tell damage from an unfinished write.
     const end = frames.at(-3)!;
     const short = content.subarray(0, frames.at(-1)! + 64 * 1024);
-    const read = async (): Promise<string> => shown(await readEtcdLog(new NodeDisk(), dirname(log), 0));
+    const read = async (): Promise<string> =>
+      shown(await readEtcdLog(new NodeDisk(), dirname(log), 0, dirname(log)));
     writeFileSync(log, short);
     const sound = await read();
     for (let i = 0; i < FLIPS; i++) {
@@ -128,7 +129,7 @@ describe('a data directory of etcd is refused', { skip }, () => {
     const { dir, log } = copy();
     rmSync(log);
     cpSync(join(other.dataDir, 'member/wal'), join(dir, 'member/wal'), { recursive: true });
-    await refused(dir, /the log ends at \d+|is none of the database/);
+    await refused(dir, /the log ends at \d+|belongs to another cluster/);
   });
 
   test('with members that differ', async () => {
