@@ -1,7 +1,8 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients N]
- * [--guests N] [--slice-keys N] [--twice] [--etcd] [--protocol-change] [--regressions]`.
- * With `--etcd` members speak as etcd's do, with `--protocol-change` from somewhere on, with
+ * [--guests N] [--slice-keys N] [--twice] [--legacy] [--protocol-change] [--regressions]`.
+ * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of release 0.1, and with
+ * `--protocol-change` they migrate from it during the run. With
  * `--slice-keys` a request that looks at more keys takes several slices, between which things happen.
  *
  * Without `--seed` it begins at a seed from the clock. `--twice` runs each seed a second time and compares the
@@ -11,8 +12,8 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { encodeSimLink } from '../src/lab/index.js';
-import { type SimulationResult, simulate } from '../src/sim/index.js';
-import { environment, etcdEnvironment } from '../tests/sim/environment.js';
+import { type SimProtocol, type SimulationResult, simulate } from '../src/sim/index.js';
+import { environment } from '../tests/sim/environment.js';
 import { REGRESSION_SEEDS } from '../tests/sim/regression-seeds.js';
 import { parseSimOptions } from './simulator/options.js';
 import { count, noTotals, printTotals } from './simulator/totals.js';
@@ -25,8 +26,7 @@ interface Job {
   readonly leaseClients?: number;
   readonly guests?: number;
   readonly sliceKeys?: number;
-  readonly isEtcds?: boolean;
-  readonly changesProtocol?: boolean;
+  readonly protocol?: SimProtocol;
 }
 
 /** Which sources a seed belongs to: with others it may be another run. */
@@ -39,17 +39,14 @@ function sourceVersion(): string {
 }
 
 function printReplay(job: Job): void {
-  const { seed, minutes, leaseClients = 0, guests = 0, sliceKeys = 0, isEtcds = false } = job;
-  const { changesProtocol = false } = job;
+  const { seed, minutes, leaseClients = 0, guests = 0, sliceKeys = 0, protocol = 'etcd' } = job;
   const leases = leaseClients > 0 ? ` --lease-clients ${leaseClients}` : '';
   const users = guests > 0 ? ` --guests ${guests}` : '';
   const slices = sliceKeys > 0 ? ` --slice-keys ${sliceKeys}` : '';
-  const protocol = changesProtocol ? ' --protocol-change' : isEtcds ? ' --etcd' : '';
-  console.log(
-    `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${protocol}`,
-  );
-  if (protocol !== '' || sliceKeys > 0) return;
-  const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests });
+  const flag = { etcd: '', legacy: ' --legacy', migrating: ' --protocol-change' }[protocol];
+  console.log(`replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}`);
+  if (protocol === 'migrating' || sliceKeys > 0) return;
+  const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests, protocol });
   console.log(`in the Raft Lab: npm run lab, then open its address with #${link}`);
 }
 
@@ -63,7 +60,7 @@ function printFailure(job: Job, result: SimulationResult): void {
 async function main(): Promise<number> {
   const started = Date.now();
   const options = parseSimOptions(process.argv, started);
-  const { first, seeds, minutes, leaseClients, guests, sliceKeys, isEtcds, changesProtocol } = options;
+  const { first, seeds, minutes, leaseClients, guests, sliceKeys, protocol } = options;
   if (options.workers > 1) {
     const totals = await runWorkers(fileURLToPath(import.meta.url), options);
     if (totals === undefined) return 1;
@@ -78,8 +75,7 @@ async function main(): Promise<number> {
         leaseClients,
         guests,
         sliceKeys,
-        isEtcds,
-        changesProtocol,
+        protocol,
       }));
   const totals = noTotals();
   let current = jobs[0]!;
@@ -90,9 +86,8 @@ async function main(): Promise<number> {
   });
   for (const job of jobs) {
     current = job;
-    const surroundings = job.isEtcds === true || job.changesProtocol === true ? etcdEnvironment : environment;
-    const result = await simulate({ ...job, ...surroundings });
-    const again = options.isTwice ? await simulate({ ...job, ...surroundings }) : result;
+    const result = await simulate({ ...job, ...environment });
+    const again = options.isTwice ? await simulate({ ...job, ...environment }) : result;
     if (result.violation !== undefined || again.hash !== result.hash) {
       printFailure(job, result);
       return 1;

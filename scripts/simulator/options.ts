@@ -1,4 +1,5 @@
 /** The simulator's options, from its command line. */
+import type { SimProtocol } from '../../src/sim/index.js';
 
 export interface SimOptions {
   readonly first: number;
@@ -9,10 +10,7 @@ export interface SimOptions {
   /** Keys in a slice of a long request; 0: as many as on a server. */
   readonly sliceKeys: number;
   readonly isTwice: boolean;
-  /** Members speak as etcd's do. */
-  readonly isEtcds: boolean;
-  /** Members begin with Quoin's own protocol, and go over to etcd's. */
-  readonly changesProtocol: boolean;
+  readonly protocol: SimProtocol;
   /** Processes that share the seeds. */
   readonly workers: number;
   /** Instead of `seeds` from `first` on, the recorded ones that once broke something. */
@@ -37,8 +35,11 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     guests: numberOf(argv, 'guests', 0),
     sliceKeys: numberOf(argv, 'slice-keys', 0),
     isTwice: argv.includes('--twice'),
-    isEtcds: argv.includes('--etcd'),
-    changesProtocol: argv.includes('--protocol-change'),
+    protocol: argv.includes('--protocol-change')
+      ? 'migrating'
+      : argv.includes('--legacy')
+        ? 'legacy'
+        : 'etcd',
     workers: Math.min(seeds, Math.floor(numberOf(argv, 'workers', 1))),
     regressions: argv.includes('--regressions'),
   };
@@ -46,13 +47,13 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
 
 /** The same for a part of the seeds, as words. */
 export function partOf(options: SimOptions, first: number, seeds: number): string[] {
-  const { minutes, leaseClients, guests, sliceKeys, isTwice, isEtcds, changesProtocol } = options;
+  const { minutes, leaseClients, guests, sliceKeys, isTwice, protocol } = options;
   const words = ['--seed', `${first}`, '--seeds', `${seeds}`, '--minutes', `${minutes}`];
   if (leaseClients > 0) words.push('--lease-clients', `${leaseClients}`);
   if (guests > 0) words.push('--guests', `${guests}`);
   if (sliceKeys > 0) words.push('--slice-keys', `${sliceKeys}`);
   if (isTwice) words.push('--twice');
-  if (isEtcds) words.push('--etcd');
-  if (changesProtocol) words.push('--protocol-change');
+  if (protocol === 'legacy') words.push('--legacy');
+  if (protocol === 'migrating') words.push('--protocol-change');
   return words;
 }

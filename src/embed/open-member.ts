@@ -1,6 +1,6 @@
 /** The member with what is durable of it, and its way to the others: everything up to the point where it can take part. */
 import { createHash } from 'node:crypto';
-import { EtcdEntries } from '../formats/index.js';
+import { LEGACY_PROTOCOL } from '../legacy/index.js';
 import { Store, WatchableStore } from '../mvcc/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemClock } from '../node/clock.js';
@@ -22,7 +22,6 @@ import {
 import {
   BackgroundWork,
   bootstrapMember,
-  EtcdSnapshots,
   IndexImageKeeper,
   Logins,
   type Member,
@@ -207,10 +206,8 @@ export async function openMember(
       events,
       http: new NodeHttpClient(peerTls),
       resolveHost,
-      etcdProtocol: (self) => ({
-        entries: new EtcdEntries(self),
-        snapshots: new EtcdSnapshots(storage.openSpool),
-      }),
+      openSpool: storage.openSpool,
+      legacyProtocol: LEGACY_PROTOCOL,
       openNetwork: (self) => {
         const { etcdVersion } = self;
         const parts = { ...self, config, log, tls: peerTls, version: etcdVersion };

@@ -1,6 +1,7 @@
 /** The network between members, on sockets. */
 
 import type { Socket } from 'node:net';
+import { ChangingPeerNetwork, GrpcPeerNetwork } from '../legacy/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemClock } from '../node/clock.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
@@ -10,13 +11,7 @@ import { dial } from '../node/net/dial.js';
 import { systemRandom } from '../node/random.js';
 import { secure } from '../node/tls/connector.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
-import {
-  ChangingPeerNetwork,
-  type ClusterView,
-  EtcdPeerNetwork,
-  GrpcPeerNetwork,
-  type PeerCounterTable,
-} from '../peer/index.js';
+import { type ClusterView, EtcdPeerNetwork, type PeerCounterTable } from '../peer/index.js';
 import type { ByteStream, HttpRequest, LogSink } from '../platform/index.js';
 import type { NetworkIdentity, Peer, PeerNetwork } from '../server/index.js';
 import type { ProtocolName } from '../storage/index.js';

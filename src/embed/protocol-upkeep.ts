@@ -1,9 +1,10 @@
 /** A leader's upkeep besides the state: which protocol the members speak, and which version of it. */
+import { ProtocolMonitor } from '../legacy/index.js';
 import { systemClock } from '../node/clock.js';
 import { NodeHttpClient } from '../node/http/http-client.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import type { LogSink } from '../platform/index.js';
-import { type MemberQuestions, ProtocolMonitor, VersionMonitor } from '../server/index.js';
+import { type MemberQuestions, VersionMonitor } from '../server/index.js';
 import type { ServerConfig } from './config/server-config.js';
 import type { OpenMember } from './open-member.js';
 

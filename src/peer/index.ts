@@ -1,9 +1,16 @@
-export { ChangingPeerNetwork, type ChangingPeerNetworkOptions } from './changing-peer-network.js';
-export type { PeerConnector, SnapshotChecksum } from './environment.js';
+export { AddressBook } from './address-book.js';
+export { BackOff } from './back-off.js';
 export type { ClusterView } from './etcd/answers.js';
 export { EtcdPeerNetwork, type EtcdPeerNetworkOptions } from './etcd/etcd-peer-network.js';
 export type { Answer, IncomingRequest, Respond } from './etcd/incoming-request.js';
-export { GrpcPeerNetwork, type PeerNetworkOptions } from './grpc-peer-network.js';
-export type { Self } from './handshake.js';
-export { PeerCounters, PeerCounterTable, SnapshotCounters } from './peer-counters.js';
-export { readRaftMessage, writeRaftMessage } from './raft-message.js';
+export {
+  ANNOUNCED_URLS_MAX,
+  CALL_ANSWER_BYTES_MAX,
+  CALL_TIMEOUT_FACTOR,
+  REFUSED_RETRY_MS,
+  SNAPSHOT_FINISH_MS,
+  SNAPSHOT_STALL_FACTOR,
+} from './limits.js';
+export { LostPeers } from './lost-peers.js';
+export { noteEnd, PeerCounters, PeerCounterTable, SnapshotCounters } from './peer-counters.js';
+export { PeerLog } from './peer-log.js';

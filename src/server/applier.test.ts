@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../tests/support/manual-clock.js';
+import { etcdEntries } from '../../tests/support/server/entry-format.js';
 import type { LogSink } from '../platform/index.js';
 import { EntryKind, type RaftNode } from '../raft/index.js';
 import type { StateMachine } from '../state-machine/index.js';
-import { RequestKind } from '../wire/index.js';
+import { PutRequest, RequestKind } from '../wire/index.js';
 import { Applier } from './applier.js';
-import { QuoinEntries } from './log/quoin-entries.js';
 import { MemberCounters } from './member-counters.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import { Proposals } from './proposals.js';
@@ -22,9 +22,11 @@ test('a batch that takes longer than expected is counted and logged, its entries
     alarms: { list: () => [] },
     store: { beginSlice: () => {}, isSliceOver: false },
   } as unknown as StateMachine;
-  const format = new QuoinEntries();
+  const format = etcdEntries();
   const parts = { node: {} as RaftNode, machine, clock, sink, counters, entries: format };
-  const applier = new Applier(parts, new Proposals(0), {} as Reconfiguration, { warningApplyMs: 100 });
+  const applier = new Applier(parts, new Proposals(0, etcdEntries()), {} as Reconfiguration, {
+    warningApplyMs: 100,
+  });
   const entries = [1, 2].map((index) => ({
     index,
     term: 1,
@@ -62,11 +64,12 @@ function answersByTurn(count: number, bytes: number, takesMs: number): number[] 
   } as unknown as StateMachine;
   const sink: LogSink = { log: () => {} };
   const counters = new MemberCounters();
-  const parts = { node: {} as RaftNode, machine, clock, sink, counters, entries: new QuoinEntries() };
-  const proposals = new Proposals(0);
+  const parts = { node: {} as RaftNode, machine, clock, sink, counters, entries: etcdEntries() };
+  const proposals = new Proposals(0, etcdEntries());
   const turns = [0];
   const waiter = { reply: () => void turns[turns.length - 1]!++, finish: () => assert.fail('refused') };
-  for (let i = 0; i < count; i++) proposals.add(RequestKind.PUT, new Uint8Array(bytes), 0, bytes, waiter);
+  const body = PutRequest.toBytes(PutRequest.create({ key: new Uint8Array(bytes) }));
+  for (let i = 0; i < count; i++) proposals.add(RequestKind.PUT, body, 0, body.length, waiter);
   let isDue = false;
   const applier = new Applier(parts, proposals, {} as Reconfiguration, {}, () => {
     isDue = true;

@@ -2,13 +2,14 @@ export { type ApplyCount, ApplyCounters } from './apply-counters.js';
 export type { TransferContinuation } from './leadership.js';
 export type { LeaseForwarder, LeaseResponder, LeaseTimeToLive } from './lease/lease-forwarder.js';
 export { LeaseKeeper } from './lease/lease-keeper.js';
+export { ASK_TO_JOIN_MS, SNAPSHOT_CHUNK_BYTES, SNAPSHOT_SLICE_RECORDS } from './limits.js';
 export { StorageGuard } from './log/storage-guard.js';
 export { type LoginOptions, Logins } from './logins.js';
 export { Member, type MemberOptions } from './member.js';
 export { MemberCounters } from './member-counters.js';
 export type { MemberEvents, MemberObserver } from './member-parts.js';
 export type { HostResolver } from './membership/peer-urls.js';
-export { WANTED_PROTOCOL_PATH } from './membership/remote-protocol.js';
+export { promotionRefusal } from './membership/promotion-check.js';
 export {
   type MemberAnswers,
   type MemberQuestions,
@@ -24,15 +25,16 @@ export {
 export type {
   ClusterProtocol,
   EntryFormat,
-  EtcdSelf,
+  LegacyProtocol,
+  LegacyProtocolParts,
   SnapshotFormat,
+  SnapshotHeader,
   SnapshotSink,
   SnapshotSource,
 } from './protocol.js';
 export type { ReadContinuation } from './read-barrier.js';
 export { EtcdSnapshots } from './snapshot/etcd-snapshots.js';
 export { PacedChunks } from './snapshot/paced-chunks.js';
-export type { SnapshotHeader } from './snapshot/snapshot-format.js';
 export type { SnapshotPace } from './snapshot/snapshot-pace.js';
 export { MemorySpool, type OpenSpool, type Spool } from './snapshot/spool.js';
 export { type SnapshotIntakeParts, type StagedState, StateStaging } from './snapshot/state-staging.js';
@@ -49,7 +51,6 @@ export { type FirstStart, firstStart } from './start/first-start.js';
 export { type AutoCompaction, AutoCompactor } from './upkeep/auto-compactor.js';
 export { BackgroundWork } from './upkeep/background-work.js';
 export { IndexImageKeeper } from './upkeep/index-image-keeper.js';
-export { ProtocolMonitor } from './upkeep/protocol-monitor.js';
 export { Quota } from './upkeep/quota.js';
 export { VersionMonitor } from './upkeep/version-monitor.js';
 export type { Waiter } from './waiter.js';

@@ -35,13 +35,6 @@ export const BACKEND_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
 /** Bytes of applied entries that stay in memory, whatever `snapshot-count` says: entries may be 1.5 MiB each. */
 export const LOG_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Requests are encoded into slabs of this size; what is larger gets memory of its own. */
-export const SLAB_BYTES = 1024 * 1024;
-
-/** The first one: a member that only follows proposes hardly anything. */
-export const SLAB_BYTES_FIRST = 64 * 1024;
-export const SLAB_REQUEST_BYTES_MAX = 64 * 1024;
-
 /** Memory that the buffer for answers may keep after a large one. */
 export const ANSWER_BYTES_KEPT = 4 * 1024 * 1024;
 
@@ -68,14 +61,8 @@ export const RESOLVE_HOSTS_MS = 30_000;
 /** Bytes of a state that are sent as one chunk, as etcd's snapshots are: large enough that a chunk's own cost is small. */
 export const SNAPSHOT_CHUNK_BYTES = 64 * 1024;
 
-/** Memory for a frame of a state that is kept for the next one. */
-export const SNAPSHOT_WRITER_BYTES_KEPT = 2 * SNAPSHOT_CHUNK_BYTES;
-
 /** Records read or taken in before others get their turn: well under a millisecond. */
 export const SNAPSHOT_SLICE_RECORDS = 256;
-
-/** A frame holds whole records, so one may be as long as a record; longer ones are damage. */
-export const SNAPSHOT_FRAME_BYTES_MAX = 512 * 1024 * 1024;
 
 /**
  * Bytes read per millisecond while clients wait, 16 MiB a second: a fraction of what a disk takes, so that neither it

@@ -70,7 +70,6 @@ export interface MemberParts {
   /** Undefined if there are no others. */
   readonly network: PeerNetwork | undefined;
   readonly events: MemberEvents;
-  /** Default: Quoin's own. */
-  readonly protocol?: ClusterProtocol | undefined;
+  readonly protocol: ClusterProtocol;
   readonly observer?: MemberObserver | undefined;
 }

@@ -34,7 +34,6 @@ import { Roster } from './membership/roster.js';
 import { PeerIntake } from './peer-intake.js';
 import { NO_NETWORK, type PeerNetwork } from './peer-network.js';
 import { Proposals } from './proposals.js';
-import { completeProtocol } from './quoin-protocol.js';
 import { ReadBarrier, type ReadContinuation } from './read-barrier.js';
 import { isTooLarge } from './request-limit.js';
 import { SnapshotExchange } from './snapshot/snapshot-exchange.js';
@@ -77,8 +76,7 @@ export class Member {
 
   constructor(options: MemberOptions, given: MemberParts) {
     const { counters } = this;
-    const protocol = completeProtocol(given.protocol);
-    const parts = { ...given, ...protocol, counters, network: given.network ?? NO_NETWORK };
+    const parts = { ...given, ...given.protocol, counters, network: given.network ?? NO_NETWORK };
     this.options = options;
     this.machine = parts.machine;
     this.header = parts.header;
@@ -88,7 +86,7 @@ export class Member {
     this.#log = parts.log;
     this.#sink = parts.sink;
     const random = (): number => Math.floor((parts.random.float() * parts.entries.requestIds) / 2);
-    this.#proposals = new Proposals(random(), counters, options.proposalBytesMax, parts.entries);
+    this.#proposals = new Proposals(random(), parts.entries, counters, options.proposalBytesMax);
     this.#reads = new ReadBarrier(BigInt(random()) << 12n, counters, parts.sink);
     this.#network = parts.network;
     this.#leadership = new Leadership(options, parts);

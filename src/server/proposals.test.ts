@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { etcdEntries } from '../../tests/support/server/entry-format.js';
 import { EntryKind } from '../raft/index.js';
 import { encodeUtf8 } from '../stdx/index.js';
-import { Reason, ReplicatedRequestView, RequestKind } from '../wire/index.js';
+import { PutRequest, Reason, ReplicatedRequestView, RequestKind } from '../wire/index.js';
 import { BATCH_ENTRIES_MAX } from './limits.js';
 import { Proposals } from './proposals.js';
 import type { Waiter } from './waiter.js';
@@ -19,20 +20,26 @@ class RecordingWaiter implements Waiter {
   }
 }
 
-function add(proposals: Proposals, text: string, waiter: Waiter | undefined): void {
-  const body = encodeUtf8(`<${text}>`);
+const putOf = (key: string, valueBytes = 0): Uint8Array =>
+  PutRequest.toBytes(PutRequest.create({ key: encodeUtf8(key), value: new Uint8Array(valueBytes) }));
+
+function add(proposals: Proposals, key: string, waiter: Waiter | undefined): void {
+  const body = Uint8Array.of(0xff, ...putOf(key), 0xff);
   proposals.add(RequestKind.PUT, body, 1, body.length - 1, waiter);
 }
 
+const FORMAT = etcdEntries();
+
+/** `body` is the key of the put. */
 function decoded(data: Uint8Array): { id: number; kind: RequestKind; body: string } {
   const view = new ReplicatedRequestView();
-  view.decode(data, 0, data.length);
-  const body = String.fromCharCode(...view.buf.subarray(view.requestStart, view.requestEnd));
-  return { id: view.requestId, kind: view.kind, body };
+  FORMAT.decodeRequest({ index: 1, term: 1, kind: EntryKind.NORMAL, data }, view);
+  const { key } = PutRequest.decode(view.buf, view.requestStart, view.requestEnd);
+  return { id: view.requestId, kind: view.kind, body: String.fromCharCode(...key) };
 }
 
 test('a batch holds the requests in order, with ascending ids and their own bytes', () => {
-  const proposals = new Proposals(1000);
+  const proposals = new Proposals(1000, etcdEntries());
   for (const text of ['a', 'b', 'c']) add(proposals, text, undefined);
   assert.equal(proposals.queuedCount, 3);
   assert.deepEqual(
@@ -44,15 +51,15 @@ test('a batch holds the requests in order, with ascending ids and their own byte
 });
 
 test('the bytes are copied: the caller may reuse its buffer', () => {
-  const proposals = new Proposals(0);
-  const body = encodeUtf8('first');
+  const proposals = new Proposals(0, etcdEntries());
+  const body = putOf('first');
   proposals.add(RequestKind.PUT, body, 0, body.length, undefined);
-  body.set(encodeUtf8('other'));
+  body.set(putOf('other'));
   assert.equal(decoded(proposals.takeBatch()[0]!.data).body, 'first');
 });
 
 test('a waiter is given out once, and only to its own request', () => {
-  const proposals = new Proposals(10);
+  const proposals = new Proposals(10, etcdEntries());
   const waiter = new RecordingWaiter();
   add(proposals, 'x', waiter);
   assert.equal(proposals.take(10), undefined);
@@ -62,7 +69,7 @@ test('a waiter is given out once, and only to its own request', () => {
 });
 
 test('a long queue leaves in batches of bounded length, none lost, none twice', () => {
-  const proposals = new Proposals(0);
+  const proposals = new Proposals(0, etcdEntries());
   const count = 2 * BATCH_ENTRIES_MAX + 5;
   for (let i = 0; i < count; i++) add(proposals, 'x', undefined);
   const ids: number[] = [];
@@ -82,15 +89,15 @@ test('a long queue leaves in batches of bounded length, none lost, none twice', 
 });
 
 test('a batch ends once it is large, but always takes one', () => {
-  const proposals = new Proposals(0);
-  const body = new Uint8Array(5 * 1024 * 1024);
+  const proposals = new Proposals(0, etcdEntries());
+  const body = putOf('k', 5 * 1024 * 1024);
   for (let i = 0; i < 3; i++) proposals.add(RequestKind.PUT, body, 0, body.length, undefined);
   assert.deepEqual([proposals.takeBatch().length, proposals.takeBatch().length], [2, 1]);
 });
 
 test('requests beyond the bound are refused, and taken again once a batch has left', () => {
-  const proposals = new Proposals(0);
-  const body = new Uint8Array(90 * 1024 * 1024);
+  const proposals = new Proposals(0, etcdEntries());
+  const body = putOf('k', 90 * 1024 * 1024);
   for (let i = 0; i < 3; i++) proposals.add(RequestKind.PUT, body, 0, body.length, undefined);
   const refused = new RecordingWaiter();
   add(proposals, 'x', refused);
@@ -103,7 +110,7 @@ test('requests beyond the bound are refused, and taken again once a batch has le
 });
 
 test('requests expire by age; those not proposed yet are not proposed any more', () => {
-  const proposals = new Proposals(0);
+  const proposals = new Proposals(0, etcdEntries());
   const old = new RecordingWaiter();
   const young = new RecordingWaiter();
   add(proposals, 'old', old);
@@ -125,7 +132,7 @@ test('requests expire by age; those not proposed yet are not proposed any more',
 });
 
 test('what was proposed is not forgotten with its waiter', () => {
-  const proposals = new Proposals(0);
+  const proposals = new Proposals(0, etcdEntries());
   const waiter = new RecordingWaiter();
   add(proposals, 'under way', waiter);
   proposals.expire(0, 1000, () => Reason.TIMEOUT);
@@ -136,8 +143,8 @@ test('what was proposed is not forgotten with its waiter', () => {
 });
 
 test('what nobody waits for any more is not proposed, and makes room', () => {
-  const proposals = new Proposals(0);
-  const body = new Uint8Array(90 * 1024 * 1024);
+  const proposals = new Proposals(0, etcdEntries());
+  const body = putOf('k', 90 * 1024 * 1024);
   const calls = Array.from({ length: 3 }, () => ({ reply() {}, finish() {}, finished: false }));
   for (const call of calls) proposals.add(RequestKind.PUT, body, 0, body.length, call);
   calls[1]!.finished = true;
@@ -149,7 +156,7 @@ test('what nobody waits for any more is not proposed, and makes room', () => {
 });
 
 test('what was adopted is passed on in its place, or dropped when it is useless', () => {
-  const proposals = new Proposals(0);
+  const proposals = new Proposals(0, etcdEntries());
   add(proposals, 'own', undefined);
   const data = encodeUtf8('of another member');
   proposals.adopt([{ kind: EntryKind.NORMAL, data }], 300);
@@ -166,7 +173,7 @@ test('what was adopted is passed on in its place, or dropped when it is useless'
 });
 
 test('what is adopted has a bound', () => {
-  const proposals = new Proposals(0);
+  const proposals = new Proposals(0, etcdEntries());
   const data = new Uint8Array(90 * 1024 * 1024);
   const entries = Array.from({ length: 5 }, () => ({ kind: EntryKind.NORMAL, data }));
   proposals.adopt(entries, 1000);
@@ -174,7 +181,7 @@ test('what is adopted has a bound', () => {
 });
 
 test('a waiter that asks again when it expires is not expired in the same breath', () => {
-  const proposals = new Proposals(0);
+  const proposals = new Proposals(0, etcdEntries());
   let asked = 0;
   const again: Waiter = {
     reply() {},
@@ -190,7 +197,7 @@ test('a waiter that asks again when it expires is not expired in the same breath
 });
 
 test('failing everything empties queue and waiters', () => {
-  const proposals = new Proposals(0);
+  const proposals = new Proposals(0, etcdEntries());
   const waiter = new RecordingWaiter();
   add(proposals, 'x', waiter);
   proposals.failAll(Reason.STOPPED);

@@ -7,7 +7,6 @@ import { RecentMap } from '../stdx/index.js';
 import type { Credentials, RequestKind } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
-import { QuoinEntries } from './log/quoin-entries.js';
 import { MemberCounters } from './member-counters.js';
 import type { EntryFormat } from './protocol.js';
 import type { Waiter } from './waiter.js';
@@ -45,14 +44,14 @@ export class Proposals {
   #hasTerms = false;
 
   /**
-   * Ids ascend from `baseId`, a random number below 2^52 that is drawn at each start: ids of other members and of
+   * Ids ascend from `baseId`, a random number that is drawn at each start: ids of other members and of
    * earlier runs, which stand in the same log, must not meet a request that waits here.
    */
   constructor(
     baseId: number,
+    entries: EntryFormat,
     counters: MemberCounters = new MemberCounters(),
     bytesMax: number = PROPOSAL_BYTES_MAX,
-    entries: EntryFormat = new QuoinEntries(),
   ) {
     this.#entries = entries;
     this.#counters = counters;

@@ -1,15 +1,15 @@
 /**
- * The common ground of a cluster's members besides raft: the words of their log, and the form in which they hand over a
- * state. They are etcd's, but for clusters that the first release began, until these go over. A member learns its own when it
- * joins, and its log remembers.
+ * What the members of a cluster must agree on besides Raft: the format of log entries and of snapshots. Both are etcd's,
+ * unless release 0.1 created the cluster. `src/legacy` plugs in that release's formats through {@link LegacyProtocol}.
  */
+
+import type { Member as ClusterMember } from '../membership/index.js';
 import type { BackendReader, BackendSnapshot } from '../mvcc/index.js';
-import type { Clock } from '../platform/index.js';
-import type { ConfChange, ConfChangeStep, Entry, ProposedEntry } from '../raft/index.js';
-import type { Identity } from '../state-machine/index.js';
+import type { Clock, HttpClient } from '../platform/index.js';
+import type { ConfChange, ConfChangeStep, Entry, ProposedEntry, RaftNode } from '../raft/index.js';
+import type { StateMachine } from '../state-machine/index.js';
 import type { Credentials, MemberChange, ReplicatedRequestView, RequestKind } from '../wire/index.js';
 import type { SnapshotReader, SnapshotWriter } from './peer-network.js';
-import type { SnapshotHeader } from './snapshot/snapshot-format.js';
 import type { SnapshotPace } from './snapshot/snapshot-pace.js';
 import type { SnapshotIntakeParts } from './snapshot/state-staging.js';
 
@@ -35,6 +35,13 @@ export interface EntryFormat {
   decodeChange(entry: Entry): ConfChange;
   /** True for what a member of Quoin's has proposed in this format, and in none of the others. */
   recognizes(entry: ProposedEntry): boolean;
+}
+
+/** Identifies a snapshot. */
+export interface SnapshotHeader {
+  readonly clusterId: bigint;
+  readonly index: number;
+  readonly term: number;
 }
 
 /** A state on its way out; the counts are of what was read so far. */
@@ -65,24 +72,33 @@ export interface SnapshotFormat {
   sink(parts: SnapshotIntakeParts): SnapshotSink;
 }
 
-/** Words anew what was proposed before its proposer knew of a change of the words. */
-export interface ProposalWording {
-  /** The entries as the log takes them from now on; undefined if that is as they are, or not up to this member. */
-  fit(entries: readonly ProposedEntry[], proposer: bigint): readonly ProposedEntry[] | undefined;
+/** Rewrites proposals before they enter the log. Only the legacy protocol needs this. */
+export interface ProposalTranscoder {
+  /** Returns the entries as the log must store them, or `entries` itself if nothing changes. */
+  transcode(entries: readonly ProposedEntry[], proposer: bigint): readonly ProposedEntry[];
 }
 
 export interface ClusterProtocol {
   readonly entries: EntryFormat;
-  /** Default: Quoin's own. */
-  readonly snapshots?: SnapshotFormat;
-  /** Of a log that goes over to etcd's words, or may. */
-  readonly words?: ProposalWording | undefined;
+  readonly snapshots: SnapshotFormat;
+  readonly transcoder?: ProposalTranscoder | undefined;
 }
 
-/** The member that is to speak as etcd's do. */
-export interface EtcdSelf extends Identity {
-  /** Shorter times to live of leases are raised to it. */
-  readonly leaseTtlMin: number;
-  /** The number of learners that the cluster may have now. */
-  learnersMax(proposed?: number): number;
+export interface LegacyProtocolParts {
+  readonly machine: StateMachine;
+  readonly node: RaftNode;
+  readonly strictReconfigCheck: boolean;
+  /** Creates etcd's protocol as the given member uses it. */
+  readonly etcdFor: (member: bigint) => ClusterProtocol;
+}
+
+/** The protocol of release 0.1. Without this plug-in, a member can neither open nor join a cluster that uses it. */
+export interface LegacyProtocol {
+  /** Asks a running member whether its cluster uses this protocol. Rejects if the member does not respond. */
+  isUsedAt(peerUrl: string, http: HttpClient): Promise<boolean>;
+  /** Encodes the entry that adds a founding member to a new cluster. */
+  encodeFounder(member: ClusterMember): Uint8Array;
+  /** The format of a stopped member's committed entries, which may include the switch to etcd's format. */
+  formatOf(committed: readonly Entry[], machine: StateMachine, etcd: EntryFormat): EntryFormat;
+  open(parts: LegacyProtocolParts): ClusterProtocol;
 }

@@ -20,13 +20,16 @@ import {
   bootstrapMember,
   type Member,
   type MemberObserver,
+  MemorySpool,
   type RaftChoices,
 } from '../server/index.js';
 import { ByteWriter, encodeUtf8, equalBytes } from '../stdx/index.js';
 import { CRC32C, openDataDir, PackedBackend, type Wal } from '../storage/index.js';
 import type { ServiceTable } from '../transport/index.js';
+import { API_VERSION } from '../wire/index.js';
 import { KnownCallers } from './known-callers.js';
 import type { MemberTuning } from './options.js';
+import { legacyProtocolOf, type SimProtocol } from './protocol.js';
 import { WrappedNode } from './wrapped-node.js';
 
 const DATA_DIR = 'data';
@@ -50,10 +53,7 @@ export interface ProcessPorts {
   readonly sha1: Sha1;
   readonly http: HttpClient;
   readonly openNetwork: BootstrapPorts['openNetwork'];
-  /** If it is there, clusters speak as etcd's do. */
-  readonly etcdProtocol?: BootstrapPorts['etcdProtocol'];
-  /** They do so later; new ones begin with Quoin's own protocol. */
-  readonly changesProtocol?: boolean;
+  readonly protocol: SimProtocol;
   readonly events: BootstrapPorts['events'];
   readonly observer: MemberObserver;
 }
@@ -84,15 +84,14 @@ export interface MemberProcess {
 /** Opens what the machine's disk holds. The member takes part after `member.start()`. */
 export async function openProcess(settings: ProcessSettings, ports: ProcessPorts): Promise<MemberProcess> {
   const { name, tuning, hashSeed } = settings;
-  const { disk, clock, random, sink, sha1, http, openNetwork, etcdProtocol, events, observer } = ports;
-  const packed = etcdProtocol && new PackedBackend(ports.backend);
+  const { disk, clock, random, sink, sha1, http, openNetwork, protocol, events, observer } = ports;
+  const packed = protocol === 'legacy' ? undefined : new PackedBackend(ports.backend);
   const backend = packed ?? ports.backend;
   const folders = await openDataDir(disk, DATA_DIR, { log: sink });
   const store = new Store(backend, { ringBytes: tuning.ringBytes, hashSeed, sliceKeys: tuning.sliceKeys });
   store.restore();
   const { snapshotCount, snapshotCatchupEntries } = tuning;
   const retention = { snapshotCount, snapshotCatchupEntries };
-  const isEtcds = etcdProtocol !== undefined && ports.changesProtocol !== true;
   const options = {
     ...tuning,
     retention,
@@ -104,7 +103,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     initialClusterState: settings.initialClusterState,
     initialClusterToken: 'simulation',
     preVote: settings.preVote ?? true,
-    peerProtocol: isEtcds ? ('etcd' as const) : ('quoin' as const),
+    peerProtocol: protocol === 'etcd' ? ('etcd' as const) : ('quoin' as const),
     ...(settings.raft !== undefined && { raft: settings.raft }),
     // Against an operator's better judgement: safety must not rest on it.
     strictReconfigCheck: false,
@@ -122,7 +121,8 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     sink,
     http,
     openNetwork,
-    etcdProtocol,
+    openSpool: async () => new MemorySpool(),
+    legacyProtocol: legacyProtocolOf(protocol),
     events,
     observer,
     makeNode: (config, log) => {
@@ -156,7 +156,7 @@ function servicesOf(
       simpleTokenTtlMs: TOKEN_TTL_MS,
       random,
     }),
-    options: { maxTxnOps: MAX_TXN_OPS, version: '3.6.0' },
+    options: { maxTxnOps: MAX_TXN_OPS, version: API_VERSION },
     log: { log: () => {} },
     scratch: new ByteWriter(SCRATCH_BYTES),
   };

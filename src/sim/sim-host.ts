@@ -23,12 +23,13 @@ import { MemberCheck } from './check/member-check.js';
 import type { RaftTraffic } from './check/raft-traffic.js';
 import type { EventQueue } from './event-queue.js';
 import type { FaultCounts } from './fault-counts.js';
-import { type MemberProcess, openProcess, type ProcessPorts } from './member-process.js';
+import { type MemberProcess, openProcess } from './member-process.js';
 import type { Machine } from './network/machine.js';
 import { SimPeerNetwork } from './network/peer-network.js';
 import { type ClusterNews, SimHttp } from './network/sim-http.js';
 import type { SimNetwork } from './network/sim-network.js';
 import type { SimulationOptions } from './options.js';
+import type { SimProtocol } from './protocol.js';
 import { SimCall, type SimCallListener } from './sim-call.js';
 import { SimClock } from './sim-clock.js';
 import { SimEtcdNetwork } from './web/sim-etcd-network.js';
@@ -47,7 +48,7 @@ export interface PortWrappers {
 export interface HostParts {
   readonly queue: EventQueue;
   readonly network: SimNetwork;
-  /** Members speak over it if they speak as etcd's do. */
+  /** Carries etcd's peer protocol byte by byte. Without it, members exchange whole Raft messages over `network`. */
   readonly web?: SimWeb | undefined;
   /** The answer of the member at an address to a joiner. */
   readonly newsAt: (address: number) => ClusterNews | undefined;
@@ -59,8 +60,7 @@ export interface HostParts {
   readonly options: Pick<SimulationOptions, 'member' | 'writeMsMax'>;
   readonly counts: FaultCounts;
   readonly sha1: Sha1;
-  readonly etcdProtocol?: ProcessPorts['etcdProtocol'];
-  readonly changesProtocol?: boolean;
+  readonly protocol: SimProtocol;
   readonly wrappers: PortWrappers;
   /** Default: yes. */
   readonly preVote?: boolean;
@@ -251,18 +251,7 @@ export class SimHost implements Machine {
   }
 
   async #open(life: number, firstStart: FirstStart): Promise<void> {
-    const {
-      options,
-      prng,
-      wrappers,
-      sha1,
-      traffic,
-      network,
-      newsAt,
-      observer,
-      etcdProtocol,
-      changesProtocol = false,
-    } = this.#parts;
+    const { options, prng, wrappers, sha1, traffic, network, newsAt, observer, protocol } = this.#parts;
     const { name } = this;
     const trace = observer === undefined ? null : (event: TraceEvent) => observer.trace(this, event);
     const later = (fn: () => void): void => this.later(0, 'wrapper', fn);
@@ -282,9 +271,8 @@ export class SimHost implements Machine {
       random,
       sink: this.#sink(),
       sha1,
-      http: new SimHttp(network, this, newsAt, etcdProtocol !== undefined && !changesProtocol),
-      etcdProtocol,
-      changesProtocol,
+      http: new SimHttp(network, this, newsAt, protocol === 'etcd'),
+      protocol,
       openNetwork: (self) => this.#openNetwork(self, random, firstStart.initialCluster.get(name) ?? []),
       events: {
         onFatal: (error) => this.#onFatal(error),
@@ -328,7 +316,7 @@ export class SimHost implements Machine {
     const { network, web, options } = this.#parts;
     const eavesdrop = (message: Message): void => this.#overhear(message);
     if (web === undefined) {
-      this.#end = new SimPeerNetwork(network, this, self, eavesdrop);
+      this.#end = new SimPeerNetwork(network, this, self, eavesdrop, this.#parts.protocol === 'etcd');
       return this.#end;
     }
     this.#end = new SimEtcdNetwork({

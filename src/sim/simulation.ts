@@ -18,12 +18,12 @@ import { Truth } from './check/truth.js';
 import { EventHash } from './event-hash.js';
 import { EventQueue } from './event-queue.js';
 import { type FaultCounts, noFaults } from './fault-counts.js';
-import type { ProcessPorts } from './member-process.js';
 import { ClusterNemesis } from './nemesis/cluster-nemesis.js';
 import { HostNemesis } from './nemesis/host-nemesis.js';
 import type { ClusterNews } from './network/sim-http.js';
 import { SimNetwork } from './network/sim-network.js';
 import { drawOptions, type SimulationOptions, withSlices } from './options.js';
+import type { SimProtocol } from './protocol.js';
 import { settle } from './settle.js';
 import { type HostObserver, type HostParts, type PortWrappers, SimHost } from './sim-host.js';
 import { Violation } from './violation.js';
@@ -42,10 +42,8 @@ export interface SimulationInput {
   /** Simulated time under faults. */
   readonly minutes: number;
   readonly sha1: Sha1;
-  /** If it is there, members speak as etcd's do: their log and their states are in etcd's words. */
-  readonly etcdProtocol?: ProcessPorts['etcdProtocol'];
-  /** The cluster begins with Quoin's own protocol, and goes over to etcd's on the way. */
-  readonly changesProtocol?: boolean;
+  /** Default: etcd's. */
+  readonly protocol?: SimProtocol;
   /** Called between two events, and waited for; default: {@link settle}. `label`: of the event that has just happened. */
   readonly settle?: (label: string) => Promise<void>;
   readonly wrappers?: PortWrappers;
@@ -131,6 +129,7 @@ const INSISTING_MS_MAX = 1000;
 
 class Simulation {
   readonly #input: SimulationInput;
+  readonly #protocol: SimProtocol;
   readonly #prng: Prng;
   readonly #options: SimulationOptions;
   readonly #hash = new EventHash();
@@ -160,6 +159,7 @@ class Simulation {
 
   constructor(input: SimulationInput) {
     this.#input = input;
+    this.#protocol = input.protocol ?? 'etcd';
     this.#prng = new Prng(input.seed);
     this.#options = withSlices(drawOptions(this.#prng), input.sliceKeys ?? 0);
     const queue = this.#queue;
@@ -168,8 +168,7 @@ class Simulation {
     const { fail } = this;
     const network = new SimNetwork({ queue, prng, counts, options: this.#options.network, fail });
     // During a change both protocols are spoken: there the simulated network passes messages, whatever their form.
-    const isWeb = input.etcdProtocol !== undefined && input.changesProtocol !== true;
-    this.#web = isWeb ? new SimWeb(network) : undefined;
+    this.#web = this.#protocol === 'etcd' ? new SimWeb(network) : undefined;
     this.#hosts = this.#makeHosts(network);
     input.observer?.begins({
       queue,
@@ -215,7 +214,7 @@ class Simulation {
       for (const client of this.#leaseClients) client.start();
       for (const guest of this.#guests) guest.start();
       this.#clusterNemesis.start();
-      if (this.#input.changesProtocol === true) this.#changeProtocol();
+      if (this.#protocol === 'migrating') this.#changeProtocol();
       await this.#runUntil(() => false, this.#input.minutes * 60_000);
       await this.#recover();
       if (this.#violation === undefined) this.#checkAll();
@@ -239,8 +238,7 @@ class Simulation {
       counts: this.#counts,
       raft: { bytesPerMessageMax: this.#options.appendBytesMax },
       sha1: this.#input.sha1,
-      etcdProtocol: this.#input.etcdProtocol,
-      changesProtocol: this.#input.changesProtocol === true,
+      protocol: this.#protocol,
       wrappers: this.#input.wrappers ?? {},
       observer: this.#input.observer,
       fail: this.fail,
@@ -445,7 +443,7 @@ class Simulation {
     for (const record of this.#session.watches) checkWatch(truth, record, open.has(record));
     for (const sample of this.#session.hashes) checkHash(truth, sample);
     this.#rights.check(truth);
-    new OperationCheck(truth, this.#input.etcdProtocol !== undefined).check(this.#session.operations);
+    new OperationCheck(truth, this.#protocol !== 'legacy').check(this.#session.operations);
   }
 
   /** Of all hosts, by time, each line beginning with it. */

@@ -263,6 +263,8 @@ describe('checks of the chosen path, before anything happens', () => {
     test(name, () => {
       const fixture = filled();
       accepted(fixture.compact(3));
+      // Before 3.7, a range that fails does not stop the writes: see the last test.
+      fixture.machine.version.apply('3.7.0');
       const before = fixture.all();
       assert.equal(fixture.txn(request), expected);
       assert.deepEqual([fixture.all(), fixture.store.revision], [before, 6]);
@@ -393,7 +395,7 @@ test('compares are made with the bytes of the key, not its text', () => {
 
 test('beside members of etcd up to 3.6 a transaction changes keys though its range cannot be answered', () => {
   const wanted = (key: string) => ({ success: [putOp({ key }), rangeOp({ key, revision: 99 })] });
-  const own = new StateMachineFixture();
+  const own = new StateMachineFixture(new MemoryBackend(), 'quoin');
   assert.equal(own.txn(wanted('k')), Reason.FUTURE_REVISION.message);
   assert.equal(own.store.revision, 1);
 

@@ -19,13 +19,12 @@ const WITHOUT_KEYS = 2n;
 
 /** The outcome of a revocation whose credentials are of an old revision. */
 function revoke(isEtcds: boolean, id: bigint, user?: string): Refusal | undefined {
-  const state = new StateMachineFixture();
+  const state = new StateMachineFixture(undefined, isEtcds ? 'etcd' : 'quoin');
   const { machine } = state;
   for (const lease of [WITH_KEY, WITHOUT_KEYS])
     state.applyBytes(RequestKind.LEASE_GRANT, LeaseGrantRequest.toBytes({ id: lease, ttl: 60 }));
   const put = PutRequest.create({ key: encodeUtf8('k'), lease: WITH_KEY });
   state.applyBytes(RequestKind.PUT, PutRequest.toBytes(put));
-  if (isEtcds) machine.protocol.apply(machine.appliedIndex);
   for (const name of ['root', 'admin', 'ann']) machine.auth.addUser(name, EMPTY_BYTES, true);
   for (const name of ['root', 'admin']) machine.auth.grantRole(name, 'root');
   machine.auth.enable();

@@ -121,7 +121,7 @@ export class StateMachine {
   #appliedIndex = 0;
   #appliedTerm = 0;
 
-  constructor(store: Store, cluster: Cluster, header: HeaderWriter, rules: ApplyRules = 'quoin') {
+  constructor(store: Store, cluster: Cluster, header: HeaderWriter, rules: ApplyRules = 'etcd') {
     this.protocol = new LogProtocol(rules === 'etcd');
     this.store = store;
     this.#newest = { store, revision: 0 };

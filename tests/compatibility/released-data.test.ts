@@ -1,10 +1,7 @@
-/**
- * Data of the first release opens whole: a member of commit 773cf6a, killed under way. testdata/README.md has its
- * content.
- */
+/** Data directories of releases 0.1 and 0.2 open without loss. testdata/README.md describes them. */
 import assert from 'node:assert/strict';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { brotliDecompressSync } from 'node:zlib';
 import {
@@ -18,70 +15,119 @@ import {
   tempDir,
 } from '../harness/index.js';
 
-const SOURCE = join(REPOSITORY_ROOT, 'tests', 'compatibility', 'testdata', '773cf6a');
-const REVISION = 736;
+const TESTDATA = join(REPOSITORY_ROOT, 'tests', 'compatibility', 'testdata');
 const COMPACTED = 300;
-const HASH = 2575761833;
-const LEASE = 7587848943329873001n;
 
-function unpack(): string {
+interface Release {
+  readonly title: string;
+  readonly commit: string;
+  /** Names, with the peer port if other members must find it there. */
+  readonly members: readonly (readonly [name: string, peerPort?: number])[];
+  readonly revision: number;
+  readonly hash: number;
+  readonly lease: bigint;
+  readonly values: Readonly<Record<string, string>>;
+}
+
+const VALUES = { ключ: 'значение', '/small/1999': 's1999', '/tail/24': 't24' };
+
+const RELEASES: readonly Release[] = [
+  {
+    title: 'one member of release 0.1',
+    commit: '773cf6a',
+    members: [['one']],
+    revision: 736,
+    hash: 2575761833,
+    lease: 7587848943329873001n,
+    values: {},
+  },
+  {
+    title: 'one member of release 0.2',
+    commit: '06c63e9',
+    members: [['one']],
+    revision: 6378,
+    hash: 1212795414,
+    lease: 1001n,
+    values: { ...VALUES, '/a/0': 'after the index' },
+  },
+  {
+    title: 'three members of release 0.2',
+    commit: '06c63e9',
+    members: [
+      ['a', 23182],
+      ['b', 23184],
+      ['c', 23186],
+    ],
+    revision: 2447,
+    hash: 1649541743,
+    lease: 1001n,
+    values: { ...VALUES, '/a/0': 'v360' },
+  },
+];
+
+function unpack(source: string): string {
   const folder = tempDir('released');
-  mkdirSync(join(folder, 'member', 'wal'), { recursive: true });
-  for (const [name, target] of [
-    ['db.br', 'db'],
-    ['0000000000000001.wal.br', 'wal/0000000000000001.wal'],
-  ] as const) {
-    writeFileSync(join(folder, 'member', target), brotliDecompressSync(readFileSync(join(SOURCE, name))));
+  for (const file of readdirSync(source, { recursive: true, encoding: 'utf8' })) {
+    if (!file.endsWith('.br')) continue;
+    const target = join(folder, file.slice(0, -'.br'.length));
+    mkdirSync(dirname(target), { recursive: true });
+    writeFileSync(target, brotliDecompressSync(readFileSync(join(source, file))));
   }
   return folder;
 }
 
-test('data of the first release opens with its keys, history, lease, users and rights', async () => {
-  const dataDir = unpack();
-  // The second start reads what the first one has made of it.
-  for (const start of [1, 2]) {
-    const member = await MemberProcess.launch('quoin', { name: 'one', dataDir });
-    const client = new RawClient(member.endpoint);
-    const ask = async (
-      path: string,
-      type: string,
-      request: Message,
-      token = '',
-    ): Promise<Message | string> => {
-      const answer = await client.unary(
-        `/etcdserverpb.${path}`,
-        encode(`${type}Request`, request),
-        token === '' ? {} : { token },
-      );
-      return answer.code === 0 ? decode(`${type}Response`, answer.body!) : `${answer.code} ${answer.message}`;
-    };
-    const login = async (name: string, password: string): Promise<string> =>
-      String(((await ask('Auth/Authenticate', 'Authenticate', { name, password })) as Message)['token']);
-    const range = (token: string, key: string, revision = 0): Promise<Message | string> =>
-      ask('KV/Range', 'Range', { key: Buffer.from(key), revision }, token);
-    try {
-      assert.equal(await range('', 'big'), '3 etcdserver: user name is empty');
-      const root = await login('root', 'secret');
-      const hash = (await ask('Maintenance/HashKV', 'HashKV', { revision: REVISION }, root)) as Message;
-      assert.equal(Number(hash['hash']), HASH, `start ${start}`);
-      assert.equal(Number((hash['header'] as Message)['revision']), REVISION);
-      const big = (await range(root, 'big')) as Message;
-      assert.equal(((big['kvs'] as Message[])[0]!['value'] as Buffer).length, 700_000);
-      assert.match(String(await range(root, 'big', COMPACTED - 1)), /^11 .*has been compacted/);
-      const lease = (await ask(
-        'Lease/LeaseTimeToLive',
-        'LeaseTimeToLive',
-        { ID: LEASE, keys: true },
-        root,
-      )) as Message;
-      assert.ok(Number(lease['TTL']) > 0 && (lease['keys'] as Buffer[]).length > 0, `start ${start}`);
-      const reader = await login('reader', 'pw');
-      assert.notEqual(typeof (await range(reader, '/a/1')), 'string');
-      assert.equal(await range(reader, 'big'), '7 etcdserver: permission denied');
-    } finally {
-      client.close();
-      await member.stop(start === 1 ? 'SIGKILL' : 'SIGTERM');
+async function check(client: RawClient, release: Release): Promise<void> {
+  const ask = async (path: string, request: Message, token = ''): Promise<Message | string> => {
+    const type = path.split('/')[1]!;
+    const metadata = token === '' ? {} : { token };
+    const answer = await client.unary(`/etcdserverpb.${path}`, encode(`${type}Request`, request), metadata);
+    return answer.code === 0 ? decode(`${type}Response`, answer.body!) : `${answer.code} ${answer.message}`;
+  };
+  const login = async (name: string, password: string): Promise<string> =>
+    String(((await ask('Auth/Authenticate', { name, password })) as Message)['token']);
+  const range = (token: string, key: string, revision = 0): Promise<Message | string> =>
+    ask('KV/Range', { key: Buffer.from(key), revision }, token);
+  // The login goes through the log, so the member has caught up afterwards.
+  const root = await login('root', 'secret');
+  const read = async (key: string): Promise<string> =>
+    String((((await range(root, key)) as Message)['kvs'] as Message[])[0]!['value']);
+  assert.equal(await range('', 'big'), '3 etcdserver: user name is empty');
+  const hash = (await ask('Maintenance/HashKV', { revision: release.revision }, root)) as Message;
+  assert.equal(Number(hash['hash']), release.hash);
+  assert.equal(Number((hash['header'] as Message)['revision']), release.revision);
+  const big = (await range(root, 'big')) as Message;
+  assert.equal(((big['kvs'] as Message[])[0]!['value'] as Buffer).length, 700_000);
+  for (const [key, value] of Object.entries(release.values)) assert.equal(await read(key), value);
+  assert.match(String(await range(root, 'big', COMPACTED - 1)), /^11 .*has been compacted/);
+  const lease = (await ask('Lease/LeaseTimeToLive', { ID: release.lease, keys: true }, root)) as Message;
+  assert.ok(Number(lease['TTL']) > 0 && (lease['keys'] as Buffer[]).length > 0);
+  const reader = await login('reader', 'pw');
+  assert.notEqual(typeof (await range(reader, '/a/1')), 'string');
+  assert.equal(await range(reader, 'big'), '7 etcdserver: permission denied');
+}
+
+for (const release of RELEASES) {
+  test(`the data of ${release.title} opens with its keys, history, lease, users and permissions`, async (t) => {
+    const members: MemberProcess[] = [];
+    t.after(async () => {
+      for (const member of members) {
+        if (member.isRunning) await member.kill9();
+        removeDir(member.dataDir);
+      }
+    });
+    for (const [name, peerPort] of release.members) {
+      const dataDir = unpack(join(TESTDATA, release.commit, name));
+      members.push(await MemberProcess.prepare('quoin', { name, dataDir, ...(peerPort && { peerPort }) }));
     }
-  }
-  removeDir(dataDir);
-});
+    // The second start reads what the first one wrote, and does without the index image.
+    for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
+      await Promise.all(members.map((member) => member.start()));
+      for (const member of members) {
+        const client = new RawClient(member.endpoint);
+        await check(client, release).finally(() => client.close());
+      }
+      await Promise.all(members.map((member) => member.stop(signal)));
+      for (const { dataDir } of members) rmSync(join(dataDir, 'member', 'index'), { force: true });
+    }
+  });
+}

@@ -6,7 +6,8 @@
  */
 import { createServer, type Server } from 'node:net';
 
-const RANGE_DEFAULT = '20000-31999';
+/** Above the peer ports that the data of released versions names (tests/compatibility). */
+const RANGE_DEFAULT = '23200-32699';
 const BLOCK_PORTS = 50;
 const ATTEMPTS = 200;
 const owned: number[] = [];

@@ -32,7 +32,6 @@ test(
       clock: systemClock,
       sink: { log: () => {} },
       http: new NodeHttpClient(),
-      etcdProtocol: () => assert.fail('it is not spoken yet'),
     };
     await assert.rejects(
       firstStart(options, ports),

@@ -5,8 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { REPOSITORY_ROOT } from '../harness/index.js';
 
-/** The first version that others have installed. */
-export const FIRST_RELEASE = '773cf6a';
+/** The commit of each release. */
+export const RELEASES: ReadonlyMap<string, string> = new Map([
+  ['0.1', '773cf6a'],
+  ['0.2', '06c63e9'],
+]);
 
 /** Its server's executable; made once for a machine. Throws if the history or npm's packages are not at hand. */
 export function releasedProgram(commit: string): string {

@@ -1,20 +1,20 @@
 /**
  * Command line of the rolling upgrade. Exit code 0: all promises held; 1: faults.
  *
- *   npm run upgrade -- [--rounds 3] [--seed N] [--from PROGRAM] [--to PROGRAM] [--writers 12]
+ *   npm run upgrade -- [--rounds 3] [--seed N] [--from RELEASE|PROGRAM] [--to PROGRAM] [--writers 12]
  *
- * `--from` is the server of another version; without it the first release is built from the repository's history.
+ * `--from` is a release (0.1, the default, or 0.2), which is built from the repository's history, or the path of a server.
  */
 import { parseArgs } from 'node:util';
 import { findServer } from '../harness/index.js';
-import { FIRST_RELEASE, releasedProgram } from './released-program.js';
+import { RELEASES, releasedProgram } from './released-program.js';
 import { upgradeRounds } from './upgrade-rounds.js';
 
 const { values } = parseArgs({
   options: {
     rounds: { type: 'string', default: '3' },
     seed: { type: 'string' },
-    from: { type: 'string' },
+    from: { type: 'string', default: '0.1' },
     to: { type: 'string' },
     writers: { type: 'string', default: '12' },
   },
@@ -22,8 +22,9 @@ const { values } = parseArgs({
 
 const seed = values.seed === undefined ? Math.floor(Math.random() * 1e6) : Number(values.seed);
 console.log(`seed ${seed}`);
+const commit = RELEASES.get(values.from);
 const result = await upgradeRounds({
-  from: values.from ?? releasedProgram(FIRST_RELEASE),
+  from: commit === undefined ? values.from : releasedProgram(commit),
   to: values.to ?? findServer('quoin')!,
   rounds: Number(values.rounds),
   seed,

@@ -1,6 +1,6 @@
-import { simulate } from '../../src/sim/index.js';
+import { type SimProtocol, simulate } from '../../src/sim/index.js';
 import type { ClusterMutant } from './cluster-mutants.js';
-import { environment, etcdEnvironment } from './environment.js';
+import { environment } from './environment.js';
 import type { Mutant } from './mutants.js';
 import { type PatchedSimulator, withPatches } from './patched-simulator.js';
 
@@ -15,8 +15,7 @@ export interface Search {
   readonly seedsMax?: number;
   readonly leaseClients?: number;
   readonly guests?: number;
-  /** Members speak as etcd's do. */
-  readonly isEtcds?: boolean;
+  readonly protocol?: SimProtocol;
 }
 
 export interface Finding {
@@ -26,10 +25,9 @@ export interface Finding {
 
 async function search(
   simulator: PatchedSimulator,
-  { first, minutes, seedsMax = SEEDS_MAX, leaseClients = 0, guests = 0, isEtcds = false }: Search,
+  { first, minutes, seedsMax = SEEDS_MAX, leaseClients = 0, guests = 0, protocol = 'etcd' }: Search,
   mutant: Mutant | undefined,
 ): Promise<Finding | undefined> {
-  const surroundings = isEtcds ? simulator.etcdEnvironment : simulator.environment;
   for (let seed = first; seed < first + seedsMax; seed++) {
     const wrappers = mutant?.wrappers();
     const clients = { leaseClients, guests };
@@ -37,7 +35,8 @@ async function search(
       seed,
       minutes,
       ...clients,
-      ...surroundings,
+      protocol,
+      ...environment,
       ...(wrappers && { wrappers }),
     });
     if (result.violation !== undefined) return { seeds: seed - first + 1, message: result.violation.message };
@@ -47,7 +46,7 @@ async function search(
 
 /** Tries seeds until one fails. */
 export function findMutant(mutant: Mutant, options: Search): Promise<Finding | undefined> {
-  return search({ simulate, environment, etcdEnvironment }, options, mutant);
+  return search({ simulate }, options, mutant);
 }
 
 export function findClusterMutant(mutant: ClusterMutant, options: Search): Promise<Finding | undefined> {

@@ -1,6 +1,6 @@
 /**
  * Counts the seeds that the simulator needs to notice each mutant: `node dist/tests/sim/find-mutants.js [--rounds N]
- * [--minutes M] [--seeds MOST] [--kind ports|consensus] [--only TEXT] [--etcd]`. Prints a table with the median over the rounds,
+ * [--minutes M] [--seeds MOST] [--kind ports|consensus] [--only TEXT] [--legacy]`. Prints a table with the median over the rounds,
  * each of which begins at another seed.
  */
 import { CLUSTER_MUTANTS } from './cluster-mutants.js';
@@ -19,12 +19,12 @@ async function main(): Promise<void> {
   const rounds = Number(flag('rounds') ?? 5);
   const minutes = Number(flag('minutes') ?? 0.2);
   const seedsMax = Number(flag('seeds') ?? 200);
-  const isEtcds = process.argv.includes('--etcd');
+  const protocol = process.argv.includes('--legacy') ? 'legacy' : 'etcd';
   const ports = MUTANTS.map((mutant): [string, Find] => [
     mutant.name,
     (options) => findMutant(mutant, options),
   ]);
-  const mutants = isEtcds ? [...ETCD_MUTANTS, ...CLUSTER_MUTANTS] : CLUSTER_MUTANTS;
+  const mutants = protocol === 'etcd' ? [...ETCD_MUTANTS, ...CLUSTER_MUTANTS] : CLUSTER_MUTANTS;
   const consensus = mutants.map((mutant): [string, Find] => [
     mutant.name,
     (options) => findClusterMutant(mutant, options),
@@ -36,7 +36,7 @@ async function main(): Promise<void> {
     const seeds: number[] = [];
     let message = 'not found';
     for (let round = 0; round < rounds; round++) {
-      const found = await find({ first: 1 + round * 1000, minutes, seedsMax, isEtcds });
+      const found = await find({ first: 1 + round * 1000, minutes, seedsMax, protocol });
       seeds.push(found?.seeds ?? Number.POSITIVE_INFINITY);
       message = found?.message ?? message;
     }

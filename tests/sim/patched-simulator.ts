@@ -8,7 +8,6 @@ import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { simulate } from '../../src/sim/index.js';
-import { type Environment, type EtcdForms, environment, etcdEnvironmentOf } from './environment.js';
 
 export interface Patch {
   /** Below `src`, without its extension. */
@@ -19,8 +18,6 @@ export interface Patch {
 
 export interface PatchedSimulator {
   readonly simulate: typeof simulate;
-  readonly environment: Environment;
-  readonly etcdEnvironment: Environment;
 }
 
 const SOURCES = fileURLToPath(new URL('../../src', import.meta.url));
@@ -57,12 +54,7 @@ export async function withPatches<T>(
     });
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     for (const patch of patches) applyPatch(folder, patch);
-    const load = (name: string): Promise<unknown> =>
-      import(pathToFileURL(join(folder, name, 'index.js')).href);
-    const patched = (await load('sim')) as Pick<PatchedSimulator, 'simulate'>;
-    const forms = { ...((await load('formats')) as object), ...((await load('server')) as object) };
-    const etcdEnvironment = etcdEnvironmentOf(forms as EtcdForms);
-    return await use({ simulate: patched.simulate, environment, etcdEnvironment });
+    return await use((await import(pathToFileURL(join(folder, 'sim/index.js')).href)) as PatchedSimulator);
   } finally {
     rmSync(folder, { recursive: true });
   }

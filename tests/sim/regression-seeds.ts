@@ -2,55 +2,76 @@
  * Seeds that once broke something, in the simulator of that day: what a seed draws changes whenever the simulator learns a
  * new fault, so each also says what it was about. They are run with every change.
  */
+import type { SimProtocol } from '../../src/sim/index.js';
+
 export interface RegressionSeed {
   readonly seed: number;
   readonly minutes: number;
   readonly leaseClients?: number;
   readonly guests?: number;
   readonly sliceKeys?: number;
-  /** Members speak as etcd's do. */
-  readonly isEtcds?: boolean;
+  /** Default: etcd's. */
+  readonly protocol?: SimProtocol;
   readonly about: string;
 }
 
 export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
-  { seed: 6, minutes: 1, leaseClients: 4, about: 'leases that end while the members are compared' },
-  { seed: 2, minutes: 1, guests: 4, about: 'requests made before auth was on, and carried out after that' },
-  { seed: 1856, minutes: 1, about: 'a compaction without pauses that waits for a slow backend' },
+  {
+    seed: 6,
+    minutes: 1,
+    protocol: 'legacy',
+    leaseClients: 4,
+    about: 'leases that end while the members are compared',
+  },
+  {
+    seed: 2,
+    minutes: 1,
+    protocol: 'legacy',
+    guests: 4,
+    about: 'requests made before auth was on, and carried out after that',
+  },
+  {
+    seed: 1856,
+    minutes: 1,
+    protocol: 'legacy',
+    about: 'a compaction without pauses that waits for a slow backend',
+  },
   {
     seed: 9043,
     minutes: 1,
+    protocol: 'legacy',
     about: 'a leader by the votes of others, which crashed before its own was durable',
   },
-  { seed: 970173011, minutes: 1, guests: 4, about: 'a learner that refuses is no proof of a change' },
+  {
+    seed: 970173011,
+    minutes: 1,
+    protocol: 'legacy',
+    guests: 4,
+    about: 'a learner that refuses is no proof of a change',
+  },
   {
     seed: 76838757,
     minutes: 1,
-    isEtcds: true,
     about: 'a transaction that changes keys though a range of it has just been compacted',
   },
   {
     seed: 50,
     minutes: 1,
-    isEtcds: true,
     about: 'a state for a member that has lost its power, which its sender does not notice',
   },
   {
     seed: 102,
     minutes: 1,
-    isEtcds: true,
     about: 'a stream that replaces another, whose last messages were lost',
   },
   {
     seed: 100118,
     minutes: 0.2,
-    isEtcds: true,
     about: 'a member that had stopped took a message by a request of its own',
   },
   {
     seed: 5001,
     minutes: 0.5,
-    isEtcds: true,
     sliceKeys: 2,
     about: 'a short flush that ends beside one in parts',
   },

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type ObservedWorld, type SimulationResult, simulate } from '../../src/sim/index.js';
 import { test } from '../support/unhooked-test.js';
 import { CLUSTER_MUTANTS } from './cluster-mutants.js';
-import { environment, etcdEnvironment } from './environment.js';
+import { environment } from './environment.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { findClusterMutant, findMutant } from './find-mutant.js';
 import { MUTANTS } from './mutants.js';
@@ -35,23 +35,23 @@ test('what clients see of clusters under crashes, disk and network faults is con
   assert.ok(elections >= SEEDS / 2 && partitions >= SEEDS / 10, 'the seeds contain elections and partitions');
 });
 
-test('clusters that speak as etcd does are consistent, too, and their runs the same each time', async () => {
+test('clusters with the legacy protocol are consistent and deterministic, too', async () => {
   let messages = 0;
   for (let seed = 1; seed <= SEEDS / 2; seed++) {
-    const result = await simulate({ seed, minutes: MINUTES, ...etcdEnvironment });
-    assert.equal(result.violation, undefined, `${report(result)} --etcd`);
+    const result = await simulate({ seed, minutes: MINUTES, protocol: 'legacy', ...environment });
+    assert.equal(result.violation, undefined, `${report(result)} --legacy`);
     messages += result.faults.messages;
     if (seed > 2) continue;
-    const again = await simulate({ seed, minutes: MINUTES, ...etcdEnvironment });
+    const again = await simulate({ seed, minutes: MINUTES, protocol: 'legacy', ...environment });
     assert.equal(again.hash, result.hash);
   }
   assert.ok(messages > 100 * SEEDS, `${messages} messages`);
 });
 
 for (const name of ['a proposal is delivered twice', 'a member that was removed is answered']) {
-  test(`a breach between members that speak as etcd's do is noticed: ${name}`, async () => {
+  test(`a bug in the peer protocol is noticed: ${name}`, async () => {
     const mutant = ETCD_MUTANTS.find((each) => each.name === name)!;
-    const found = await findClusterMutant(mutant, { first: 1, minutes: 0.5, isEtcds: true });
+    const found = await findClusterMutant(mutant, { first: 1, minutes: 0.5 });
     assert.ok(found !== undefined, 'no seed noticed it');
   });
 }

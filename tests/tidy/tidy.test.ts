@@ -13,6 +13,7 @@ const layers = JSON.parse(readFileSync(join(root, 'layers.json'), 'utf8')) as {
   layers: Record<string, string[]>;
   nodeModulesAllowedIn: string[];
   compositionRoots: string[];
+  legacyPluggedInBy: string[];
 };
 
 /** Files may have this many lines; what is listed is a debt that can only shrink. */
@@ -108,7 +109,7 @@ test('arrows point down: a folder imports only what its row allows, through the 
         if (target === `src/${folder}/index.ts` && source.path !== `src/${folder}/index.ts`) {
           problems.push(`${source.path} imports its own index: import the file itself`);
         }
-      } else if (!allowed.includes('*') && !allowed.includes(folder)) {
+      } else if (!allowed.includes(folder)) {
         problems.push(
           `${source.path} imports ${folder}: src/${source.folder} may import ${allowed.join(', ') || 'nothing'}`,
         );
@@ -118,6 +119,34 @@ test('arrows point down: a folder imports only what its row allows, through the 
     }
   }
   assert.deepEqual(problems, []);
+});
+
+/** The files that a source imports by a relative path. */
+function targetsOf({ path, text }: Source): string[] {
+  return importsOf(text)
+    .filter((specifier) => specifier.startsWith('.'))
+    .map((specifier) => resolveImport(path, specifier));
+}
+
+test('layers.json lists only arrows that exist, and each points to an earlier row', () => {
+  const problems: string[] = [];
+  const rows = Object.keys(layers.layers);
+  for (const [folder, row] of Object.entries(layers.layers)) {
+    const own = sources.filter((source) => source.folder === folder && !source.isTest);
+    const imported = new Set(own.flatMap(targetsOf).map((target) => target.split('/')[1]));
+    for (const other of row) {
+      if (!imported.has(other)) problems.push(`${folder} does not import ${other}: remove it from the row`);
+      if (rows.indexOf(other) >= rows.indexOf(folder))
+        problems.push(`${folder} imports ${other}, a later row`);
+    }
+  }
+  assert.deepEqual(problems, []);
+});
+
+test('only the listed files and its own tests import the legacy protocol', () => {
+  const isLegacy = (path: string): boolean => /^(src|tests\/support)\/legacy\//.test(path);
+  const importers = everything.filter((source) => !isLegacy(source.path) && targetsOf(source).some(isLegacy));
+  assert.deepEqual(importers.map(({ path }) => path).sort(), layers.legacyPluggedInBy);
 });
 
 test("the Lab's page knows the engine by its index alone, and no other part of the product", () => {
@@ -137,14 +166,7 @@ test("the Lab's page knows the engine by its index alone, and no other part of t
 
 test('no import cycles, type imports included', () => {
   const graph = new Map<string, string[]>();
-  for (const source of sources) {
-    graph.set(
-      source.path,
-      importsOf(source.text)
-        .filter((specifier) => specifier.startsWith('.'))
-        .map((specifier) => resolveImport(source.path, specifier)),
-    );
-  }
+  for (const source of sources) graph.set(source.path, targetsOf(source));
   const state = new Map<string, 'open' | 'done'>();
   const trail: string[] = [];
   const visit = (path: string): void => {
@@ -225,7 +247,7 @@ test('no leftovers, no machine paths', () => {
 test('the code map in ARCHITECTURE.md has a row for every folder, with what layers.json lets it import', () => {
   const map = readFileSync(join(root, 'docs/ARCHITECTURE.md'), 'utf8');
   const rows = [...map.matchAll(/^\| \d \| `src\/([\w-]+)` \|.*\| ([^|]+) \|$/gm)];
-  const wordsOf = (row: string[]) => (row[0] === '*' ? 'everything' : row.join(', ') || '–');
+  const wordsOf = (row: string[]) => row.join(', ') || '–';
   assert.deepEqual(
     Object.fromEntries(rows.map(([, folder, imports]) => [folder, imports])),
     Object.fromEntries(Object.entries(layers.layers).map(([folder, row]) => [folder, wordsOf(row)])),

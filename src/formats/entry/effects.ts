@@ -1,7 +1,7 @@
 /**
  * The effects of entries of etcd's log that Quoin words in another way. Index and term stay: raft compares nothing else.
  */
-import { type ConfChange, decodeConfChange, type Entry } from '../../raft/index.js';
+import { type ConfChange, decodeConfChange, type Entry, EntryKind, isLeaveJoint } from '../../raft/index.js';
 import { ByteReader, decodeLossless, decodeUtf8, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
 import {
   ClusterVersion,
@@ -115,6 +115,8 @@ export function changeOf(
   requestId = 0,
 ): ConfChange {
   const change = decodeConfChange(kind, data);
+  // Only the Raft Lab enters joint configurations, which Raft leaves by an entry without changes.
+  if (kind === EntryKind.CONF_CHANGE_V2 && isLeaveJoint(change)) return change;
   const [step] = change.changes;
   if (step === undefined) throw new MalformedError('a change of no member');
   const member = change.context.length === 0 ? undefined : parseMemberJson(change.context);

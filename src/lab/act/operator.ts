@@ -1,6 +1,8 @@
 /** The cluster's operator: founds it, and adds, promotes and removes machines through the API of a member. */
+import { encodeMemberJson } from '../../formats/index.js';
 import type { ConfChange } from '../../raft/index.js';
 import { foundingStart, joiningStart, type SimHost } from '../../sim/index.js';
+import { encodeUtf8 } from '../../stdx/index.js';
 import {
   MemberAddRequest,
   MemberChange,
@@ -86,10 +88,12 @@ export class Operator {
   joint(change: 'remove' | 'promote', host: SimHost, stay: boolean): void {
     const id = this.#idOf(host);
     const isPromotion = change === 'promote';
+    const context = MemberChange.create({ id, isPromotion });
+    const { legacyProtocol } = this.#world.script.options;
     this.#propose({
       transition: stay ? 'explicit' : 'implicit',
       changes: [{ type: isPromotion ? 'add-voter' : 'remove', nodeId: id }],
-      context: MemberChange.toBytes(MemberChange.create({ id, isPromotion })),
+      context: legacyProtocol ? MemberChange.toBytes(context) : encodeUtf8(encodeMemberJson(context)),
     });
     if (!isPromotion) this.#retired.add(host);
   }

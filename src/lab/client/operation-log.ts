@@ -4,9 +4,9 @@
  */
 import { type Entry, EntryKind, type ProposedEntry } from '../../raft/index.js';
 import { compareSlices } from '../../stdx/index.js';
-import { ReplicatedRequestView } from '../../wire/index.js';
 import type { MemberView } from '../view/member-view.js';
 import type { OperationView } from '../view/operation-view.js';
+import type { RequestReader } from '../view/request-reader.js';
 import type { NodeProbe, ProbeListener } from '../world/node-probe.js';
 import { type Moment, OpenOperation, type OperationRequest } from './open-operation.js';
 
@@ -20,13 +20,14 @@ export class OperationLog implements ProbeListener {
   /** Those that may still change: open ones, and a few whose entries are still being copied. */
   readonly #watched = new Set<OpenOperation>();
   readonly #byRequestId = new Map<number, OpenOperation>();
-  readonly #request = new ReplicatedRequestView();
+  readonly #requests: RequestReader;
   #views: readonly OperationView[] = [];
   #members: readonly MemberView[] = [];
   /** Called between two steps of an operation that are taken at the same time on a member: committed, applied, answered. */
   readonly #onStep: (member: number) => void;
 
-  constructor(now: () => Moment, onStep: (member: number) => void) {
+  constructor(requests: RequestReader, now: () => Moment, onStep: (member: number) => void) {
+    this.#requests = requests;
     this.#onStep = onStep;
     this.#now = now;
   }
@@ -140,15 +141,15 @@ export class OperationLog implements ProbeListener {
 
   #recognise({ kind, data }: ProposedEntry, member: number): OpenOperation | undefined {
     if (kind !== EntryKind.NORMAL || data.length === 0) return undefined;
-    const request = this.#request;
-    request.decode(data, 0, data.length);
-    const { requestId, requestStart, requestEnd } = request;
+    const request = this.#requests.read(data);
+    if (request === undefined) return undefined;
+    const { buf, requestId, requestStart, requestEnd } = request;
     const known = this.#byRequestId.get(requestId);
     if (known !== undefined || member === 0) return known;
     for (const operation of this.#open) {
       const { body } = operation;
       if (operation.requestId !== 0 || operation.request.via !== member || operation.isRead) continue;
-      if (compareSlices(body, 0, body.length, data, requestStart, requestEnd) !== 0) continue;
+      if (compareSlices(body, 0, body.length, buf, requestStart, requestEnd) !== 0) continue;
       operation.requestId = requestId;
       this.#byRequestId.set(requestId, operation);
       return operation;

@@ -90,6 +90,8 @@ const SCENARIOS: readonly Scenario[] = [
   },
   {
     mutants: ['leader-counts-itself-early'],
+    // With this seed, the power failure loses the unfinished write.
+    seed: 5,
     options: BY_HAND,
     actions: [
       ...at(600, campaign(1)),

@@ -12,6 +12,7 @@ import type { LabEventCause } from '../view/event-view.js';
 import { MemberEyes } from '../view/member-eyes.js';
 import type { MemberView } from '../view/member-view.js';
 import { MessageEyes } from '../view/message-eyes.js';
+import { RequestReader } from '../view/request-reader.js';
 import type { CutView, LabView } from '../view/view.js';
 import { NodeProbe } from '../world/node-probe.js';
 import { History, type TracedEvent } from './history.js';
@@ -21,6 +22,7 @@ export interface RecorderOptions {
   readonly heartbeatMs: number;
   readonly diskMs: number;
   readonly messageMs: number;
+  readonly legacyProtocol: boolean;
 }
 
 /** Of a world without cuts that are known. */
@@ -82,11 +84,15 @@ export class Recorder implements HostObserver {
 
   constructor(options: RecorderOptions) {
     this.#options = options;
+    const requests = new RequestReader(this.directory, options.legacyProtocol);
     this.operations = new OperationLog(
+      requests,
       () => this.now(),
       (member) => this.#rememberMoment(member),
     );
-    this.#entries = new EntryViews(this.directory, (requestId) => this.operations.operationOf(requestId));
+    this.#entries = new EntryViews(this.directory, requests, (requestId) =>
+      this.operations.operationOf(requestId),
+    );
     this.violations = new Violations(this.directory, () => this.now());
   }
 

@@ -40,8 +40,8 @@ export class LabRun extends RecordedRun {
   }
 
   private constructor(script: LabScript) {
-    const { heartbeatMs, diskMs, messageMs, mutants } = script.options;
-    const recorder = new Recorder({ heartbeatMs, diskMs, messageMs });
+    const { mutants } = script.options;
+    const recorder = new Recorder(script.options);
     super(recorder);
     this.#script = script;
     this.#pending = [...script.actions];

@@ -21,6 +21,8 @@ export interface SimRunOptions {
   readonly minutes: number;
   readonly leaseClients?: number;
   readonly guests?: number;
+  /** Default: etcd's. */
+  readonly protocol?: 'etcd' | 'legacy';
   /** Puts something broken between members and their surroundings. */
   readonly wrappers?: PortWrappers;
 }
@@ -49,7 +51,8 @@ export class SimRun extends RecordedRun {
   #isOver = false;
 
   constructor(options: SimRunOptions) {
-    super(new Recorder({ heartbeatMs: HEARTBEAT_MS, diskMs: USUAL_MS, messageMs: USUAL_MS }));
+    const legacyProtocol = options.protocol === 'legacy';
+    super(new Recorder({ heartbeatMs: HEARTBEAT_MS, diskMs: USUAL_MS, messageMs: USUAL_MS, legacyProtocol }));
     this.#options = options;
   }
 

@@ -31,7 +31,7 @@ test('a script comes back from its link as it was, with every kind of action and
   const script = { ...labScript(4_294_967_295, 7, { preVote: false, mutants: ['vote-twice'] }), actions };
   const end = { event: 1234, hash: '0123456789abcdef' };
   const fragment = encodeScript(script, end);
-  assert.match(fragment, /^lab=1\.[0-9a-f]{8}\.[A-Za-z0-9_-]+$/, 'nothing in it needs escaping');
+  assert.match(fragment, /^lab=2\.[0-9a-f]{8}\.[A-Za-z0-9_-]+$/, 'nothing in it needs escaping');
   assert.deepEqual(decodeFragment(`#${fragment}`), { kind: 'script', script, end });
   assert.deepEqual(decodeFragment(fragment), { kind: 'script', script, end });
 });
@@ -77,7 +77,7 @@ test('a damaged link is refused with a reason, whatever was done to it', () => {
 });
 
 test('links of other versions, of no kind, and with a sound checksum over nonsense say what they are', () => {
-  assert.throws(() => decodeFragment('lab=2.00000000.abc'), /of version 2; this Lab reads version 1/);
+  assert.throws(() => decodeFragment('lab=3.00000000.abc'), /of version 3; this Lab reads versions 1 and 2/);
   assert.throws(() => decodeFragment('lab='), /of version \(none\)/);
   assert.throws(() => decodeFragment('lab=1.00000000'), /incomplete/);
   assert.throws(() => decodeFragment('lesson=1'), /no link of the Lab/);
@@ -93,6 +93,7 @@ test('seeds of the simulator have links, too', () => {
     minutes: 0.5,
     leaseClients: 0,
     guests: 0,
+    protocol: 'etcd',
     version: '1a2b3c',
   });
   assert.deepEqual(decodeFragment(encodeSimLink(7, 1, 'v', { leaseClients: 3, guests: 2 })), {
@@ -101,12 +102,25 @@ test('seeds of the simulator have links, too', () => {
     minutes: 1,
     leaseClients: 3,
     guests: 2,
+    protocol: 'etcd',
     version: 'v',
   });
   assert.throws(() => decodeFragment('sim=x,1,v'), /no seed/);
   assert.throws(() => decodeFragment('sim=1,0,v'), /no simulated time/);
   assert.throws(() => decodeFragment('sim=1,100,v'), /no simulated time/);
   assert.throws(() => decodeFragment('sim=1,1,v,-1'), /number of clients/);
+});
+
+test('links in the released forms select the legacy protocol', () => {
+  const script = labScript(7, 5, { legacyProtocol: true });
+  assert.match(encodeScript(script), /^lab=1\./);
+  assert.deepEqual(decodeFragment(encodeScript(script)), { kind: 'script', script, end: undefined });
+  for (const fragment of ['sim=7,1,v', 'sim=7,1,v,3,2']) {
+    const link = decodeFragment(fragment);
+    assert.ok(link.kind === 'sim' && link.protocol === 'legacy');
+    assert.equal(encodeSimLink(link.seed, link.minutes, link.version, link), fragment);
+  }
+  assert.throws(() => decodeFragment('sim=7,1,v,0,0,other'), /unknown protocol/);
 });
 
 test('a script that is none is refused with the reason', () => {

@@ -1,8 +1,13 @@
 /**
- * Scripts and simulator seeds as the fragment of an address: `lab=1.CHECKSUM.PAYLOAD` and `sim=SEED,MINUTES,VERSION`
- * (with the numbers of lease clients and guests behind it, if there are any). The
- * payload is compact JSON as base64url: what equals the default is left out, and an action is an array by number.
+ * Scripts and simulator seeds as URL fragments.
+ *
+ * A script is `lab=2.CHECKSUM.PAYLOAD`. The payload is compact JSON in base64url: defaults are left out, and an action is an
+ * array. Version 1 has the same layout and selects the legacy protocol.
+ *
+ * A seed is `sim=SEED,MINUTES,VERSION,LEASE_CLIENTS,GUESTS,etcd`. Without the last field it selects the legacy protocol, and
+ * the two counts are optional.
  */
+import type { SimProtocol } from '../../sim/index.js';
 import { crc32c, decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../stdx/index.js';
 import { LINK_CHARS_MAX, TITLE_CHARS_MAX } from '../limits.js';
 import type { LabAction } from './action.js';
@@ -28,6 +33,7 @@ export type LabLink =
       readonly minutes: number;
       readonly leaseClients: number;
       readonly guests: number;
+      readonly protocol: LinkedProtocol;
       /** Of the sources whose simulator it was. */
       readonly version: string;
     };
@@ -37,7 +43,10 @@ export class LinkError extends Error {
   override readonly name = 'LinkError';
 }
 
-const VERSION = '1';
+type LinkedProtocol = Exclude<SimProtocol, 'migrating'>;
+
+const VERSION = '2';
+const LEGACY_VERSION = '1';
 const CHECKSUM_DIGITS = 8;
 const HASH = /^[0-9a-f]{16}$/;
 
@@ -90,7 +99,7 @@ function checksumOf(payload: string): string {
 export function encodeScript(script: LabScript, end?: RunEnd): string {
   assertScript(script);
   const { seed, size, options, actions } = script;
-  const changed = changedOptions(options);
+  const changed = changedOptions({ ...options, legacyProtocol: false });
   const packed: Packed = {
     s: seed,
     n: size,
@@ -102,7 +111,7 @@ export function encodeScript(script: LabScript, end?: RunEnd): string {
   };
   const base64 = encodeBase64(encodeUtf8(JSON.stringify(packed)));
   const payload = base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-  return `lab=${VERSION}.${checksumOf(payload)}.${payload}`;
+  return `lab=${options.legacyProtocol ? LEGACY_VERSION : VERSION}.${checksumOf(payload)}.${payload}`;
 }
 
 /** The fragment that replays a seed of the simulator. */
@@ -110,14 +119,15 @@ export function encodeSimLink(
   seed: number,
   minutes: number,
   version: string,
-  { leaseClients = 0, guests = 0 }: SimClients = {},
+  { leaseClients = 0, guests = 0, protocol = 'etcd' }: SimLinkOptions = {},
 ): string {
+  if (protocol === 'etcd') return `sim=${seed},${minutes},${version},${leaseClients},${guests},etcd`;
   const clients = leaseClients > 0 || guests > 0 ? `,${leaseClients},${guests}` : '';
   return `sim=${seed},${minutes},${version}${clients}`;
 }
 
-/** Clients beside the usual ones. */
-export interface SimClients {
+export interface SimLinkOptions {
+  readonly protocol?: LinkedProtocol;
   readonly leaseClients?: number;
   readonly guests?: number;
 }
@@ -132,9 +142,10 @@ function parsePayload(payload: string): Packed {
   return packed as Packed;
 }
 
-function unpack({ s: seed, n: size, o = {}, a = [], e, f: fromEvent, t: title }: Packed): LabLink {
+function unpack(packed: Packed, legacyProtocol: boolean): LabLink {
+  const { s: seed, n: size, o = {}, a = [], e, f: fromEvent, t: title } = packed;
   if (!Array.isArray(a) || !a.every(Array.isArray)) throw new LinkError('the link holds no list of actions');
-  const options = { ...DEFAULT_LAB_OPTIONS, ...o };
+  const options = { ...DEFAULT_LAB_OPTIONS, ...o, legacyProtocol };
   const script = {
     seed,
     size,
@@ -159,8 +170,10 @@ function unpack({ s: seed, n: size, o = {}, a = [], e, f: fromEvent, t: title }:
 
 function decodeScript(text: string): LabLink {
   const [version, checksum, payload, ...rest] = text.split('.');
-  if (version !== VERSION) {
-    throw new LinkError(`the link is of version ${version || '(none)'}; this Lab reads version ${VERSION}`);
+  if (version !== VERSION && version !== LEGACY_VERSION) {
+    throw new LinkError(
+      `the link is of version ${version || '(none)'}; this Lab reads versions ${LEGACY_VERSION} and ${VERSION}`,
+    );
   }
   if (checksum === undefined || payload === undefined || rest.length > 0) {
     throw new LinkError('the link is incomplete');
@@ -169,7 +182,7 @@ function decodeScript(text: string): LabLink {
     throw new LinkError('the link is damaged: a part of it is missing or changed');
   }
   try {
-    return unpack(parsePayload(payload));
+    return unpack(parsePayload(payload), version === LEGACY_VERSION);
   } catch (error) {
     if (error instanceof LinkError) throw error;
     const reason = error instanceof ScriptError ? error.message : 'it cannot be read';
@@ -178,7 +191,8 @@ function decodeScript(text: string): LabLink {
 }
 
 function decodeSim(text: string): LabLink {
-  const [seedText, minutesText, version = '', leaseText = '0', guestText = '0'] = text.split(',');
+  const [seedText, minutesText, version = '', leaseText = '0', guestText = '0', protocol = 'legacy'] =
+    text.split(',');
   const seed = Number(seedText);
   const minutes = Number(minutesText);
   if (!Number.isSafeInteger(seed) || seed < 0) throw new LinkError('the link names no seed of the simulator');
@@ -188,7 +202,8 @@ function decodeSim(text: string): LabLink {
   if (![leaseClients, guests].every((count) => Number.isInteger(count) && count >= 0 && count <= 100)) {
     throw new LinkError('the link names no number of clients');
   }
-  return { kind: 'sim', seed, minutes, leaseClients, guests, version };
+  if (protocol !== 'etcd' && protocol !== 'legacy') throw new LinkError('the link names an unknown protocol');
+  return { kind: 'sim', seed, minutes, leaseClients, guests, protocol, version };
 }
 
 /** Reads a fragment (with or without `#`). @throws LinkError */

@@ -28,6 +28,8 @@ export interface LabOptions {
   readonly snapshotCount: number;
   /** So many entries stay when it is cut, for followers that lag a little. */
   readonly keptEntries: number;
+  /** Uses the formats of release 0.1, with which all runs were recorded up to release 0.2. */
+  readonly legacyProtocol: boolean;
   readonly mutants: readonly MutantName[];
 }
 
@@ -61,6 +63,7 @@ export const DEFAULT_LAB_OPTIONS: LabOptions = {
   smallAppends: false,
   snapshotCount: 10_000,
   keptEntries: 5000,
+  legacyProtocol: false,
   mutants: [],
 };
 

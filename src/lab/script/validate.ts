@@ -73,6 +73,7 @@ const OPTION_CHECKS: Readonly<Record<keyof LabOptions, OptionCheck>> = {
   smallAppends: CHECKS.boolean,
   snapshotCount: (value) => isInteger(value, 1, 1_000_000),
   keptEntries: (value) => isInteger(value, 0, 1_000_000),
+  legacyProtocol: CHECKS.boolean,
   mutants: (value) => Array.isArray(value) && value.every((name) => MUTANT_NAMES.includes(name)),
 };
 

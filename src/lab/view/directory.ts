@@ -25,6 +25,10 @@ export class Directory {
     }
   }
 
+  ids(): Iterable<bigint> {
+    return this.#numbers.keys();
+  }
+
   /** 0 for none, and for a member that is not known. */
   numberOf(raftId: bigint): number {
     return this.#numbers.get(raftId) ?? 0;

@@ -6,11 +6,12 @@ import {
   DeleteRangeRequest,
   MemberAttributes,
   PutRequest,
-  ReplicatedRequestView,
+  type ReplicatedRequestView,
   RequestKind,
 } from '../../wire/index.js';
 import type { Directory } from './directory.js';
 import type { EntryView } from './member-view.js';
+import type { RequestReader } from './request-reader.js';
 import { shownText } from './text.js';
 
 interface Known {
@@ -27,11 +28,12 @@ export class EntryViews {
   readonly #known = new Map<number, Known[]>();
   readonly #directory: Directory;
   readonly #operationOf: (requestId: number) => number;
-  readonly #request = new ReplicatedRequestView();
+  readonly #requests: RequestReader;
 
   /** `operationOf`: which of the Lab's operations made a request. */
-  constructor(directory: Directory, operationOf: (requestId: number) => number) {
+  constructor(directory: Directory, requests: RequestReader, operationOf: (requestId: number) => number) {
     this.#directory = directory;
+    this.#requests = requests;
     this.#operationOf = operationOf;
   }
 
@@ -52,9 +54,8 @@ export class EntryViews {
     if (kind !== EntryKind.NORMAL) {
       return { index, term, kind: 'conf-change', summary: this.#confChange(entry), operation: 0 };
     }
-    if (data.length === 0) return { index, term, kind: 'empty', summary: '', operation: 0 };
-    const request = this.#request;
-    request.decode(data, 0, data.length);
+    const request = data.length === 0 ? undefined : this.#requests.read(data);
+    if (request === undefined) return { index, term, kind: 'empty', summary: '', operation: 0 };
     const operation = this.#operationOf(request.requestId);
     return { index, term, ...this.#describe(request), operation };
   }

@@ -24,7 +24,8 @@ const TIE_BREAK_MS = 0.01;
 /** How unlike two writes of a disk are. */
 const DISK_SPREAD = 0.2;
 
-function tuningOf({ heartbeatMs, electionMs, snapshotCount, keptEntries }: LabOptions): MemberTuning {
+function tuningOf(options: LabOptions): MemberTuning {
+  const { heartbeatMs, electionMs, snapshotCount, keptEntries, legacyProtocol } = options;
   return {
     heartbeatMs,
     electionMs,
@@ -37,7 +38,7 @@ function tuningOf({ heartbeatMs, electionMs, snapshotCount, keptEntries }: LabOp
     ringBytes: 1 << 20,
     watchLogBytes: 1 << 18,
     progressNotifyMs: 5000,
-    writesEachAcknowledgement: true,
+    writesEachAcknowledgement: legacyProtocol,
   };
 }
 
@@ -103,6 +104,7 @@ export class LabWorld implements ObservedWorld {
       options: { member: { ...tuningOf(options), ...tuning }, writeMsMax: options.diskMs },
       counts,
       sha1,
+      protocol: options.legacyProtocol ? 'legacy' : 'etcd',
       wrappers: wrappersOf(options.mutants),
       preVote: options.preVote,
       raft: {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
-import { append } from '../../../tests/support/peer/peer-fixture.js';
+import { append } from '../../../tests/support/peer/recorders.js';
 import type { AppendMessage } from '../../raft/index.js';
 import { CommitNews } from './commit-news.js';
 import { ASKING_MS } from './limits.js';

@@ -10,7 +10,7 @@ import {
   RecordingWriter,
   randomOf,
   snapshotOf,
-} from '../../../tests/support/peer/peer-fixture.js';
+} from '../../../tests/support/peer/recorders.js';
 import type { Message, SnapshotMessage } from '../../raft/index.js';
 import type { PeerReceiver } from '../../server/index.js';
 import { concatBytes, PieceWriter, Prng } from '../../stdx/index.js';

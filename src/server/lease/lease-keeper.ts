@@ -38,7 +38,7 @@ export interface LeaseKeeperParts {
   readonly clock: Clock;
   readonly proposals: Pick<Proposals, 'add'>;
   /** Default: Quoin's own. */
-  readonly entries?: Pick<EntryFormat, 'name'>;
+  readonly entries: Pick<EntryFormat, 'name'>;
   /** Asks for a turn, in which what was added is proposed. */
   readonly schedule: () => void;
   readonly readBarrier: (read: ReadContinuation) => void;
@@ -83,7 +83,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
       this.#leaseClock.read(clock.now()),
     );
     this.#ids = new LeaseIds(options.memberId, clock.wallTime());
-    const isEtcds = (): boolean => parts.entries?.name === 'etcd';
+    const isEtcds = (): boolean => parts.entries.name === 'etcd';
     const propose: Proposer = (kind, body, waiter) => {
       // Entries of etcd's do not name the term in which they hold: they must not go on to another leader.
       if (isEtcds()) proposals.add(kind, body, 0, body.length, waiter, rootOf(machine), this.#primaryTerm);
@@ -199,7 +199,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   /** Any voter may lead without this member's knowing, and one that it has not heard from may be etcd's. */
   #lookForEtcds(): void {
     const { entries, network } = this.#parts;
-    if (entries?.name !== 'etcd' || network.programOf === undefined) return;
+    if (entries.name !== 'etcd' || network.programOf === undefined) return;
     let hasEtcds = false;
     for (const { id, isLearner } of this.machine.cluster.list()) {
       const program = id === this.#options.memberId ? 'quoin' : network.programOf(id);

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { etcdEntries } from '../../../tests/support/server/entry-format.js';
 import { Proposals } from '../proposals.js';
 import { Publication } from './publication.js';
 
 const ATTRIBUTES = { memberId: 5n, name: 'm', clientUrls: ['http://m:2379'] };
 
 function publication(isKnownAtFirst: boolean) {
-  const proposals = new Proposals(0);
+  const proposals = new Proposals(0, etcdEntries());
   let isKnown = isKnownAtFirst;
   const one = new Publication(proposals, ATTRIBUTES, () => isKnown);
   one.begin();

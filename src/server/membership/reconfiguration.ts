@@ -39,9 +39,9 @@ import {
 import type { MemberCounters } from '../member-counters.js';
 import type { PeerNetwork, PromotionOutcome } from '../peer-network.js';
 import type { Proposals } from '../proposals.js';
-import type { EntryFormat, ProposalWording } from '../protocol.js';
+import type { EntryFormat, ProposalTranscoder } from '../protocol.js';
 import type { ReadContinuation } from '../read-barrier.js';
-import { PromotionJudge } from './promotion-judge.js';
+import { promotionRefusal } from './promotion-check.js';
 
 export interface ReconfigurationOptions {
   readonly clusterId: bigint;
@@ -62,7 +62,7 @@ export interface ReconfigurationParts {
   readonly sink: LogSink;
   readonly counters: MemberCounters;
   readonly entries: EntryFormat;
-  readonly words?: ProposalWording | undefined;
+  readonly transcoder?: ProposalTranscoder | undefined;
   /** Calls back when this member has applied all that is committed now. */
   readBarrier(read: ReadContinuation): void;
   /** Has what was proposed be taken up soon. */
@@ -97,7 +97,6 @@ const STRICT_EXPLANATIONS: Readonly<Record<StrictProblem, string>> = {
 export class Reconfiguration {
   readonly #options: ReconfigurationOptions;
   readonly #parts: ReconfigurationParts;
-  readonly #judge: PromotionJudge;
   /** The first is under way. */
   #orders: Order[] = [];
   #retry: Timer | undefined;
@@ -106,7 +105,6 @@ export class Reconfiguration {
   constructor(options: ReconfigurationOptions, parts: ReconfigurationParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#judge = new PromotionJudge(parts.node, parts.machine, options.strictReconfigCheck);
   }
 
   /** Adds a member; `done` gets it. */
@@ -164,9 +162,9 @@ export class Reconfiguration {
 
   /** An entry of etcd's carries no verdict: the leader gives it before it proposes. */
   #promoteAsLeader(id: bigint, done: ReconfigurationContinuation, token?: string): void {
-    const { node, network, readBarrier } = this.#parts;
+    const { node, machine, network, readBarrier } = this.#parts;
     if (node.role === 'leader') {
-      const refusal = this.#judge.refusalOf(id);
+      const refusal = promotionRefusal(node, machine.cluster, id, this.#options.strictReconfigCheck);
       if (refusal === undefined) return this.#promote(id, done);
       this.#countPromotion(refusal);
       return done(refusal);
@@ -203,14 +201,9 @@ export class Reconfiguration {
     refusedPromotions.set(refusal.message, (refusedPromotions.get(refusal.message) ?? 0) + 1);
   }
 
-  /**
-   * The proposals as a leader takes them from this member: with its verdict on promotions. A change may wait among the
-   * proposals when its caller has given up.
-   */
+  /** Returns the proposals as the log must store them. With etcd's entry format they need no change. */
   judge(entries: readonly ProposedEntry[], proposer = this.#options.memberId): readonly ProposedEntry[] {
-    const worded = this.#parts.words?.fit(entries, proposer);
-    if (worded !== undefined) return worded;
-    return this.#parts.entries.name === 'etcd' ? entries : this.#judge.judge(entries);
+    return this.#parts.transcoder?.transcode(entries, proposer) ?? entries;
   }
 
   /** {@link judge} for what a follower has forwarded. */

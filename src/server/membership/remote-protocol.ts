@@ -1,7 +1,4 @@
-/**
- * Finds the protocol of a running cluster, asked at the peer ports before this member joins. Members of etcd's answer
- * probes, those of a cluster of Quoin's own know no such path; and etcd's say which version they have agreed upon.
- */
+/** Asks the members of a running cluster for their versions before this member joins. */
 import type { Member as ClusterMember } from '../../membership/index.js';
 import type { HttpClient, LogSink } from '../../platform/index.js';
 import { ASK_ABOUT_DOWNGRADE_MS, ASK_TO_JOIN_MS } from '../limits.js';
@@ -15,22 +12,6 @@ const MINOR_MAX = 7;
 const UNDECIDED_MINOR = 0;
 
 const VERSION = /^3\.(\d{1,4})\.\d+/;
-
-/**
- * Where a member of Quoin's says which protocol its operator wants, as long as its log may hold Quoin's own words. Members of
- * the first releases know no such path.
- */
-export const WANTED_PROTOCOL_PATH = '/quoin/peer-protocol';
-
-/** Rejects if the member at `peerUrl` does not answer. */
-export async function speaksEtcd(peerUrl: string, http: HttpClient): Promise<boolean> {
-  // A joiner may be sent entries from before the change, and must know how to read them.
-  if ((await http.get(`${peerUrl}${WANTED_PROTOCOL_PATH}`, ASK_TO_JOIN_MS)).status === 200) return false;
-  const { status } = await http.get(`${peerUrl}/raft/probing`, ASK_TO_JOIN_MS);
-  if (status === 200) return true;
-  if (status === 404) return false;
-  throw new Error(`${peerUrl}/raft/probing: status ${status}`);
-}
 
 /** Rejects, with the reason, if the cluster of `others` is of a version that this member cannot speak. */
 export async function fetchVersions(

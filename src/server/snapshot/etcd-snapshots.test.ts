@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FollowerFixture } from '../../../tests/support/server/follower-fixture.js';
+import { etcdFormats, FollowerFixture } from '../../../tests/support/server/follower-fixture.js';
 import { BoltFile, bytesSource } from '../../bolt/index.js';
 import { readEtcdDatabase, v2StoreOf } from '../../formats/index.js';
 import type { Snapshot } from '../../raft/index.js';
 import { AgreedVersion, Downgrade, readIdentity } from '../../state-machine/index.js';
 import { concatBytes, decodeUtf8, encodeUtf8, Prng } from '../../stdx/index.js';
-import { EtcdSnapshots } from './etcd-snapshots.js';
 import { MemorySpool } from './spool.js';
 
 /** The follower's content, and that of the leader's state. */
@@ -15,16 +14,16 @@ const NEW = 400;
 
 async function openMember(seed: number, name: string, last: number) {
   const spools: MemorySpool[] = [];
-  const snapshots = new EtcdSnapshots(() => {
+  const formats = etcdFormats(() => {
     const spool = new MemorySpool();
     spools.push(spool);
     return Promise.resolve(spool);
   });
-  const member = new FollowerFixture(new Prng(seed), name, { snapshotCount: 1000 }, snapshots);
+  const member = new FollowerFixture(new Prng(seed), name, { snapshotCount: 1000 }, formats);
   await member.run();
   await member.feed(last);
   await member.flushed();
-  return { member, spools, snapshots };
+  return { member, spools, snapshots: formats.snapshots };
 }
 
 test('a follower takes over a database and goes on from there', async () => {

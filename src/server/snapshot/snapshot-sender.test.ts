@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FollowerFixture, KeptNetwork } from '../../../tests/support/server/follower-fixture.js';
+import { etcdFormats, FollowerFixture, KeptNetwork } from '../../../tests/support/server/follower-fixture.js';
 import type { SnapshotMessage } from '../../raft/index.js';
 import { EMPTY_BYTES, Prng } from '../../stdx/index.js';
 import { SNAPSHOT_RETRY_MS, SNAPSHOT_SENDS_MAX } from '../limits.js';
-import { QUOIN_SNAPSHOTS } from './quoin-snapshots.js';
 import { SnapshotSender } from './snapshot-sender.js';
 
 async function setUp() {
@@ -18,7 +17,7 @@ async function setUp() {
     clusterId: fixture.member.options.clusterId,
     machine: fixture.member.machine,
     network,
-    snapshots: QUOIN_SNAPSHOTS,
+    snapshots: etcdFormats().snapshots,
     clock: fixture.clock,
     sink: { log() {} },
     pendingProposals: () => 0,
@@ -30,17 +29,20 @@ async function setUp() {
     assert.ok(snapshot !== null);
     return { kind: 'snapshot', from: 1n, to, term: 2, snapshot };
   };
-  return { fixture, network, reports, sender, message };
+  /** A database is laid out before the network gets it. */
+  const sent = (count: number): Promise<void> => fixture.until(() => network.snapshots.length >= count);
+  return { fixture, network, reports, sender, message, sent };
 }
 
 test('what is offered goes out as a view of the backend, and what becomes of it is told', async () => {
-  const { fixture, network, reports, sender, message } = await setUp();
+  const { fixture, network, reports, sender, message, sent } = await setUp();
   assert.equal(sender.offer()!.index, 50);
   assert.equal(sender.offer()!.data.length, 0);
   sender.send(message(7n));
+  await sent(1);
   assert.equal(network.snapshots.length, 1);
-  const [{ message: sent, body, done }] = network.snapshots as [(typeof network.snapshots)[0]];
-  assert.deepEqual([sent.to, sent.snapshot.index, sent.snapshot.term], [7n, 50, 2]);
+  const [{ message: announced, body, done }] = network.snapshots as [(typeof network.snapshots)[0]];
+  assert.deepEqual([announced.to, announced.snapshot.index, announced.snapshot.term], [7n, 50, 2]);
   // The view stays while the backend goes on.
   await fixture.feed(80);
   await fixture.flushed();
@@ -52,29 +54,31 @@ test('what is offered goes out as a view of the backend, and what becomes of it 
 });
 
 test('it waits until the backend has what was promised, and sends what it has by then', async () => {
-  const { fixture, network, sender, message } = await setUp();
+  const { fixture, network, sender, message, sent } = await setUp();
   await fixture.feed(60);
   const promised = message(7n);
   assert.equal(promised.snapshot.index, 60);
   sender.send(promised);
   assert.equal(network.snapshots.length, 0);
   sender.noteDurable(59);
-  assert.equal(network.snapshots.length, 0);
   await fixture.feed(90);
   await fixture.flushed();
+  assert.equal(network.snapshots.length, 0);
   sender.noteDurable(90);
+  await sent(1);
   assert.equal(network.snapshots[0]!.message.snapshot.index, 90);
   sender.stop();
   await fixture.close();
 });
 
 test('one at a time to each, and few at a time; the others come again', async () => {
-  const { fixture, network, reports, sender, message } = await setUp();
+  const { fixture, network, reports, sender, message, sent } = await setUp();
   sender.send(message(1n));
   sender.send(message(1n));
   assert.deepEqual(reports, [[1n, false]]);
   for (let to = 2n; to <= BigInt(SNAPSHOT_SENDS_MAX) + 1n; to++) sender.send(message(to));
   assert.deepEqual(reports.at(-1), [BigInt(SNAPSHOT_SENDS_MAX) + 1n, false]);
+  await sent(SNAPSHOT_SENDS_MAX);
   assert.equal(network.snapshots.length, SNAPSHOT_SENDS_MAX);
   network.snapshots[0]!.done(false);
   assert.deepEqual(reports.splice(0).at(-1), [1n, false]);
@@ -82,7 +86,7 @@ test('one at a time to each, and few at a time; the others come again', async ()
   assert.deepEqual(reports, [[1n, false]], 'not at once');
   fixture.clock.advance(SNAPSHOT_RETRY_MS);
   sender.send(message(1n));
-  assert.equal(network.snapshots.length, SNAPSHOT_SENDS_MAX + 1);
+  await sent(SNAPSHOT_SENDS_MAX + 1);
   sender.stop();
   for (const { done } of network.snapshots.slice(1)) done(false);
   assert.equal(sender.offer(), null);
@@ -90,8 +94,9 @@ test('one at a time to each, and few at a time; the others come again', async ()
 });
 
 test('a stop lets go of all views and reports nothing any more', async () => {
-  const { fixture, network, reports, sender, message } = await setUp();
+  const { fixture, network, reports, sender, message, sent } = await setUp();
   sender.send(message(1n));
+  await sent(1);
   await fixture.feed(70);
   sender.send({ ...message(2n), snapshot: { ...message(2n).snapshot, data: EMPTY_BYTES } });
   sender.stop();

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MEMBER_OPTIONS, MemberFixture, type Outcome } from '../../../tests/support/server/member-fixture.js';
+import {
+  MEMBER_OPTIONS,
+  MemberFixture,
+  type Outcome,
+  VERSIONS,
+} from '../../../tests/support/server/member-fixture.js';
 import { Prng } from '../../stdx/index.js';
 import { CRC32C, MemoryBackend, Wal } from '../../storage/index.js';
 import { NO_NETWORK, type Peer } from '../peer-network.js';
@@ -86,7 +91,7 @@ test('the members of a new cluster write the same first entries, and wait for on
     };
     await fixture.open({ name, initialCluster: THREE });
     const { clusterId, memberId } = fixture.member.options;
-    assert.deepEqual(identities, [{ clusterId, memberId, protocol: 'quoin', remotes: [] }]);
+    assert.deepEqual(identities, [{ clusterId, memberId, protocol: 'etcd', remotes: [] }]);
     void fixture.member.start();
     for (let i = 0; i < 30; i++) await fixture.step();
     assert.equal(fixture.member.isReady, false);
@@ -135,7 +140,9 @@ test('a joiner begins with the ids it was told and an empty log, and asks again 
   const remotes: (readonly Peer[])[] = [];
   fixture.ports = {
     http: {
-      get: async () => {
+      get: async (url) => {
+        if (url.endsWith('/downgrade/enabled')) return { status: 200, body: 'false', header };
+        if (url.endsWith('/version')) return { status: 200, body: VERSIONS, header };
         asked++;
         return { status: 200, body: json(), header };
       },
@@ -196,7 +203,7 @@ test('a log that was created and never written to begins again, with the same se
       Wal.create(
         fixture.disk,
         MEMBER_OPTIONS.walDir,
-        { clusterId, memberId },
+        { clusterId, memberId, protocol: 'etcd' },
         { checksum: CRC32C, random: new Prng(5) },
       ),
     );
@@ -367,4 +374,9 @@ test('what was acknowledged survives crashes at any moment', async () => {
   const rounds = Number(process.env['QUOIN_ROUNDS'] ?? 8);
   const seeds = given === undefined ? [11, 12] : [Number(given)];
   for (const seed of seeds) await crashOften(seed, rounds);
+});
+
+test('a log in the legacy format is refused without the plug-in', async () => {
+  const fixture = new MemberFixture(new Prng(1));
+  assert.match(await refusal(fixture, { peerProtocol: 'quoin' }), /peer protocol of Quoin 0\.1/);
 });

@@ -2,23 +2,22 @@
  * Brings a member to where it was, or to a beginning. The log decides: where there is one, its ids and the backend's
  * state hold and the settings of the first start are ignored, as in etcd.
  */
+import { EtcdEntries } from '../../formats/index.js';
 import { Cluster, type Member as ClusterMember } from '../../membership/index.js';
 import type { ReplaceableBackend, Store } from '../../mvcc/index.js';
 import type { Disk, Random } from '../../platform/index.js';
 import {
-  type ConfChangeStep,
   DEFAULT_RAFT_CONFIG,
   EMPTY_CONF_STATE,
   type Entry,
   EntryKind,
-  encodeConfChange,
   type LogStorage,
   MemoryStorage,
   NOBODY,
   type RaftConfig,
   RaftNode,
 } from '../../raft/index.js';
-import { holdsState, type Identity, StateMachine } from '../../state-machine/index.js';
+import { holdsState, type LogProtocol, StateMachine } from '../../state-machine/index.js';
 import {
   type Checksum,
   type ProtocolName,
@@ -27,16 +26,15 @@ import {
   type WalMetadata,
   type WalOptions,
 } from '../../storage/index.js';
-import { HeaderEncoder, MemberChange, Member as WireMember } from '../../wire/index.js';
+import { HeaderEncoder, MemberChange } from '../../wire/index.js';
 import { leaseTtlMin } from '../lease/lease-keeper.js';
-import { QuoinEntries } from '../log/quoin-entries.js';
 import { Member, type MemberOptions } from '../member.js';
 import type { MemberEvents, MemberObserver } from '../member-parts.js';
 import type { MemberVersions, Peer, PeerNetwork } from '../peer-network.js';
-import type { ClusterProtocol, EntryFormat } from '../protocol.js';
-import { type Changeable, ChangingEntries } from '../protocol-change/changing-entries.js';
-import { changingProtocol } from '../protocol-change/changing-protocol.js';
+import type { ClusterProtocol, EntryFormat, LegacyProtocol } from '../protocol.js';
+import { EtcdSnapshots } from '../snapshot/etcd-snapshots.js';
 import { recoverStaged } from '../snapshot/snapshot-receiver.js';
+import type { OpenSpool } from '../snapshot/spool.js';
 import { BootstrapError } from './bootstrap-error.js';
 import { etcdVersionOf } from './etcd-version.js';
 import { type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
@@ -52,7 +50,7 @@ export interface BootstrapOptions extends Omit<MemberOptions, 'clusterId' | 'mem
   readonly raft?: RaftChoices;
   /** Sizes of the log's segments; for simulators. */
   readonly segments?: Pick<WalOptions, 'segmentBytesFirst' | 'segmentBytesMax'>;
-  /** The protocol of a new cluster; a joiner learns it. Default: etcd's, if this member knows it. */
+  /** The protocol of a new cluster; a joiner learns it. Default: etcd's. */
   readonly peerProtocol?: ProtocolName;
   /** The release of etcd's to which the cluster may rise, `3.6`; default: the one that it has. */
   readonly peerVersion?: string;
@@ -67,7 +65,7 @@ export type RaftChoices = Partial<
 /** The member's identity, for its network. */
 export interface NetworkIdentity {
   readonly protocol: ProtocolName;
-  readonly logProtocol: Changeable;
+  readonly logProtocol: Pick<LogProtocol, 'isEtcds' | 'changedAt'>;
   /** See `etcd-version.ts`. */
   etcdVersion(): string;
   readonly clusterId: bigint;
@@ -86,6 +84,8 @@ export interface BootstrapPorts extends FirstStartPorts {
   readonly store: Store;
   readonly checksum: Checksum;
   readonly random: Random;
+  /** Makes room for a snapshot that is being received. */
+  readonly openSpool: OpenSpool;
   readonly events: MemberEvents;
   readonly observer?: MemberObserver | undefined;
   /** Makes the node that the member drives. Default: a plain one. */
@@ -114,7 +114,6 @@ export async function bootstrapMember(
   options: BootstrapOptions,
   ports: BootstrapPorts,
 ): Promise<Bootstrapped> {
-  const cluster = new Cluster();
   const isRestart = await Wal.exists(ports.disk, options.walDir);
   if (!isRestart && holdsState(ports.backend)) {
     throw new BootstrapError(`the backend holds data, but there is no write-ahead log in ${options.walDir}`);
@@ -126,12 +125,14 @@ export async function bootstrapMember(
   if (await recoverStaged(ports.backend, recovered.snapshotMarker)) ports.store.reload();
   const { clusterId, memberId, protocol = 'quoin' } = recovered.metadata;
   const header = new HeaderEncoder(clusterId, memberId);
-  const machine = new StateMachine(ports.store, cluster, header, protocol);
+  const machine = new StateMachine(ports.store, new Cluster(), header, protocol);
   machine.restore(ports.backend);
   claimBackend(machine, recovered, options.walDir);
   if (isRestart && options.forceNewCluster === true) {
-    const formatAt = formatOf(options, ports, recovered.metadata, () => machine.version.minor);
-    recovered = await forceNewCluster(wal, recovered, machine, formatAt, ports.sink);
+    const etcd = etcdEntries(options, memberId, () => machine.version.minor);
+    const formatOf = (committed: readonly Entry[]): EntryFormat =>
+      protocol === 'etcd' ? etcd : legacyOf(ports).formatOf(committed, machine, etcd);
+    recovered = await forceNewCluster(wal, recovered, machine, formatOf, ports.sink);
   }
   const log = rebuildLog(recovered, machine, options.walDir);
   const makeNode = ports.makeNode ?? ((config, storage) => new RaftNode(config, storage));
@@ -176,56 +177,42 @@ export async function bootstrapMember(
       remotes,
       etcdVersion,
     }),
-    protocol: protocolOf(options, ports, recovered.metadata, machine, node),
+    protocol: protocolOf(options, ports, protocol, machine, node),
     observer: ports.observer,
   };
   return { member: new Member({ ...options, clusterId, memberId }, parts), node, wal };
 }
 
-/** The format of entries that are not applied yet, by the place where their words change. */
-function formatOf(
-  options: BootstrapOptions,
-  ports: BootstrapPorts,
-  metadata: WalMetadata,
-  minor: () => number,
-): (words: Changeable) => EntryFormat {
-  const quoin = new QuoinEntries();
-  if (ports.etcdProtocol === undefined) return () => quoin;
-  const etcd = etcdProtocol(options, ports, metadata, minor).entries;
-  return (words) => (metadata.protocol === 'etcd' ? etcd : new ChangingEntries(words, quoin, etcd));
+function legacyOf({ legacyProtocol }: BootstrapPorts): LegacyProtocol {
+  if (legacyProtocol !== undefined) return legacyProtocol;
+  throw new BootstrapError(
+    'the cluster uses the peer protocol of Quoin 0.1, which this build does not include',
+  );
 }
 
-/** Undefined for a cluster that can only speak Quoin's own. */
 function protocolOf(
   options: BootstrapOptions,
   ports: BootstrapPorts,
-  { clusterId, protocol }: WalMetadata,
+  name: ProtocolName,
   machine: StateMachine,
   node: RaftNode,
-): ClusterProtocol | undefined {
-  const etcdFor = (memberId: bigint): ClusterProtocol =>
-    etcdProtocol(options, ports, { clusterId, memberId }, () => machine.version.minor);
-  if (protocol === 'etcd') return etcdFor(node.id);
-  return ports.etcdProtocol && changingProtocol(machine, node, etcdFor);
+): ClusterProtocol {
+  const etcdFor = (memberId: bigint): ClusterProtocol => ({
+    entries: etcdEntries(options, memberId, () => machine.version.minor),
+    snapshots: new EtcdSnapshots(ports.openSpool),
+  });
+  if (name === 'etcd') return etcdFor(node.id);
+  return legacyOf(ports).open({ machine, node, etcdFor, strictReconfigCheck: options.strictReconfigCheck });
 }
 
-/** In etcd's clusters one learner at a time was allowed up to 3.5. */
+/** Up to version 3.5, etcd allows one learner at a time. */
 const LEARNERS_BY_OPTION_SINCE = 6;
 
-function etcdProtocol(
-  options: BootstrapOptions,
-  { etcdProtocol: open }: BootstrapPorts,
-  { clusterId, memberId }: Identity,
-  minor: () => number,
-): ClusterProtocol {
-  if (open === undefined) {
-    throw new BootstrapError(
-      "the log is of a cluster with members of etcd's, which cannot be spoken to here",
-    );
-  }
+/** `minor` returns the minor version of the cluster. */
+function etcdEntries(options: BootstrapOptions, memberId: bigint, minor: () => number): EntryFormat {
   const learnersMax = (proposed = options.maxLearners): number =>
     minor() < LEARNERS_BY_OPTION_SINCE ? 1 : proposed;
-  return open({ clusterId, memberId, leaseTtlMin: leaseTtlMin(options), learnersMax });
+  return new EtcdEntries({ memberId, leaseTtlMin: leaseTtlMin(options), learnersMax });
 }
 
 /** Ticks that are left of the shortest first election time-out: a leader there is must have had time for a heartbeat. */
@@ -273,9 +260,8 @@ async function openLog(options: BootstrapOptions, ports: BootstrapPorts): Promis
 
 async function createLog(options: BootstrapOptions, ports: BootstrapPorts): Promise<Recovery> {
   const { metadata: ids, founders, remotes, versions } = await firstStart(options, ports);
-  const wanted = options.peerProtocol ?? (ports.etcdProtocol === undefined ? 'quoin' : 'etcd');
-  const isEtcds = founders.length > 0 && wanted === 'etcd';
-  const metadata: WalMetadata = isEtcds ? { ...ids, protocol: 'etcd' } : ids;
+  const usesEtcdFormat = founders.length > 0 && options.peerProtocol !== 'quoin';
+  const metadata: WalMetadata = usesEtcdFormat ? { ...ids, protocol: 'etcd' } : ids;
   const walOptions = { checksum: ports.checksum, log: ports.sink, random: ports.random, ...options.segments };
   const wal = await Wal.create(ports.disk, options.walDir, metadata, walOptions);
   const empty: RecoveredWal = {
@@ -302,13 +288,13 @@ async function writeFirstEntries(
   ports: BootstrapPorts,
 ): Promise<RecoveredWal> {
   if (founders.length === 0) return empty;
-  const { metadata } = empty;
-  const format =
-    metadata.protocol === 'etcd' ? etcdProtocol(options, ports, metadata, () => 0).entries : undefined;
+  const { protocol, memberId } = empty.metadata;
+  const etcd = etcdEntries(options, memberId, () => 0);
   const entries = founders.map((member, i): Entry => {
-    const step: ConfChangeStep = { type: 'add-voter', nodeId: member.id };
-    const change = { transition: 'auto', changes: [step], context: WireMember.toBytes(member) } as const;
-    const data = format?.encodeChange(step, MemberChange.create(member)) ?? encodeConfChange(change, true);
+    const data =
+      protocol === 'etcd'
+        ? etcd.encodeChange({ type: 'add-voter', nodeId: member.id }, MemberChange.create(member))
+        : legacyOf(ports).encodeFounder(member);
     return { index: i + 1, term: 1, kind: EntryKind.CONF_CHANGE, data };
   });
   const hardState = { term: 1, vote: NOBODY, commit: entries.length };

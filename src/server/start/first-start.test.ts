@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
-import { sha1 } from '../../../tests/support/server/member-fixture.js';
+import { sha1, VERSIONS } from '../../../tests/support/server/member-fixture.js';
 import type { HttpClient, HttpClientAnswer } from '../../platform/index.js';
+import type { LegacyProtocol } from '../protocol.js';
 import { BootstrapError } from './bootstrap-error.js';
 import { type FirstStart, type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
 
@@ -46,7 +47,7 @@ function world(
   const http: HttpClient = {
     get: async (url): Promise<HttpClientAnswer> => {
       asked.push(url);
-      const body = answers[url];
+      const body = answers[url] ?? (url.endsWith('/version') ? VERSIONS : undefined);
       if (body === undefined) throw new Error('connection refused');
       const header = (name: string) => (name === 'x-etcd-cluster-id' ? 'c500b49b62d38d72' : undefined);
       return { status: body === '' ? 503 : Number(/^status (\d+)$/.exec(body)?.[1] ?? 200), body, header };
@@ -117,7 +118,7 @@ test('a joiner finds its id and the cluster’s at the first peer that answers w
     'http://c:1/members': remoteJson(['http://c:1', 'http://a:1', 'http://b:1']),
   });
   const { metadata, founders, remotes } = await firstStart(EXISTING, ports);
-  assert.deepEqual(metadata, { clusterId: 0xc500b49b62d38d72n, memberId: IDS[1] });
+  assert.deepEqual(metadata, { clusterId: 0xc500b49b62d38d72n, memberId: IDS[1], protocol: 'etcd' });
   assert.deepEqual(founders, []);
   assert.deepEqual(
     remotes.map(({ id, peerUrls }) => [id, peerUrls]),
@@ -168,15 +169,14 @@ function etcds(
   answers: Record<string, string> = {},
 ): World {
   const said = versions.map(([etcdserver, etcdcluster]) => JSON.stringify({ etcdserver, etcdcluster }));
-  const ports = world({
+  return world({
     'http://b:1/members': remoteJson(PEERS),
-    'http://b:1/quoin/peer-protocol': 'status 404',
-    'http://b:1/raft/probing': '{"OK":true}',
+    'http://b:1/version': '',
+    'http://c:1/version': '',
     ...(said[0] !== undefined && { 'http://b:1/version': said[0] }),
     ...(said[1] !== undefined && { 'http://c:1/version': said[1] }),
     ...answers,
   });
-  return { ...ports, etcdProtocol: () => assert.fail('it is not spoken yet') };
 }
 
 test('a joiner of a cluster with members of etcd’s learns its protocol and its version', async () => {
@@ -213,13 +213,32 @@ test('a joiner of a cluster with members of etcd’s learns its protocol and its
   }
 });
 
-test('a cluster of Quoin’s own knows nothing of probes', async () => {
-  const own = etcds([['3.6.0', '3.6.0']], { 'http://b:1/raft/probing': 'status 404' });
-  const start = await firstStart(EXISTING, own);
-  assert.deepEqual(start.metadata, { clusterId: 0xc500b49b62d38d72n, memberId: IDS[1] });
-  assert.deepEqual(own.asked.slice(1), ['http://b:1/quoin/peer-protocol', 'http://b:1/raft/probing']);
-  const later = etcds([['3.6.0', '3.6.0']], { 'http://b:1/quoin/peer-protocol': 'etcd' });
-  assert.equal((await firstStart(EXISTING, later)).metadata.protocol, undefined, 'it may be on its way');
+test('a joiner asks the plug-in whether the cluster uses the legacy protocol', async () => {
+  const asking = (isUsedAt: LegacyProtocol['isUsedAt']): World => ({
+    ...etcds([['3.6.0', '3.6.0']]),
+    legacyProtocol: { isUsedAt } as LegacyProtocol,
+  });
+  const legacy = await firstStart(
+    EXISTING,
+    asking(async () => true),
+  );
+  assert.deepEqual(legacy.metadata, { clusterId: 0xc500b49b62d38d72n, memberId: IDS[1] });
+  assert.equal(
+    (
+      await firstStart(
+        EXISTING,
+        asking(async () => false),
+      )
+    ).metadata.protocol,
+    'etcd',
+  );
+  assert.equal(
+    await refusal(
+      EXISTING,
+      asking((url) => Promise.reject(new Error(`${url}: status 503`))),
+    ),
+    'cannot fetch cluster info from peer urls: http://b:1: status 503',
+  );
 });
 
 test('a cluster whose version this member cannot speak is not joined', async () => {
@@ -243,10 +262,6 @@ test('a cluster whose version this member cannot speak is not joined', async () 
   for (const [ports, reason] of cases) {
     assert.equal(await refusal(EXISTING, ports), `incompatible with current running cluster: ${reason}`);
   }
-  assert.equal(
-    await refusal(EXISTING, etcds([], { 'http://b:1/raft/probing': '' })),
-    'cannot fetch cluster info from peer urls: http://b:1/raft/probing: status 503',
-  );
 });
 
 test('URLs are compared by the addresses of their hosts, too', async () => {

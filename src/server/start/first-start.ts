@@ -10,13 +10,14 @@ import {
   type Sha1,
 } from '../../membership/index.js';
 import type { Clock, HttpClient, LogSink } from '../../platform/index.js';
+import { assert } from '../../stdx/index.js';
 import type { WalMetadata } from '../../storage/index.js';
 import { ASK_BEFORE_NEW_MS, ASK_TO_JOIN_MS, RESOLVE_HOSTS_MS } from '../limits.js';
 import { differenceOfUrls, type HostLookup, type HostResolver } from '../membership/peer-urls.js';
 import { fetchRemoteCluster, type RemoteCluster } from '../membership/remote-members.js';
-import { fetchVersions, speaksEtcd } from '../membership/remote-protocol.js';
+import { fetchVersions } from '../membership/remote-protocol.js';
 import type { MemberVersions } from '../peer-network.js';
-import type { ClusterProtocol, EtcdSelf } from '../protocol.js';
+import type { LegacyProtocol } from '../protocol.js';
 import { BootstrapError } from './bootstrap-error.js';
 
 export interface FirstStartOptions {
@@ -38,11 +39,8 @@ export interface FirstStartPorts {
   readonly http?: HttpClient | undefined;
   /** Undefined if URLs are compared as text only. */
   readonly resolveHost?: HostResolver | undefined;
-  /**
-   * Speaks as members of etcd's do; without it only clusters of Quoin's own can be joined, and their protocol is not
-   * looked for.
-   */
-  readonly etcdProtocol?: ((self: EtcdSelf) => ClusterProtocol) | undefined;
+  /** Without it, every cluster is assumed to use etcd's protocol. */
+  readonly legacyProtocol?: LegacyProtocol | undefined;
 }
 
 export interface FirstStart {
@@ -171,15 +169,15 @@ async function join(
   return { metadata: { ...metadata, protocol: 'etcd' }, founders: [], remotes, versions };
 }
 
-/** Undefined if the cluster is one of Quoin's own. */
+/** Undefined if the cluster uses the legacy protocol. */
 async function versionsOfEtcds(
   { peerUrl }: RemoteCluster,
   remotes: readonly ClusterMember[],
-  { http, etcdProtocol, sink }: FirstStartPorts,
+  { http, legacyProtocol, sink }: FirstStartPorts,
 ): Promise<MemberVersions | undefined> {
-  if (http === undefined || etcdProtocol === undefined) return undefined;
+  assert(http !== undefined, 'the members were fetched over HTTP');
   try {
-    if (!(await speaksEtcd(peerUrl, http))) return undefined;
+    if (await legacyProtocol?.isUsedAt(peerUrl, http)) return undefined;
   } catch (error) {
     throw new BootstrapError(`cannot fetch cluster info from peer urls: ${(error as Error).message}`);
   }

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { MemberFixture } from '../../../tests/support/server/member-fixture.js';
-import { type Entry, EntryKind, encodeConfChange } from '../../raft/index.js';
+import { etcdEntries } from '../../../tests/support/server/entry-format.js';
+import { MemberFixture, VERSIONS } from '../../../tests/support/server/member-fixture.js';
+import { type Entry, EntryKind } from '../../raft/index.js';
 import { Prng } from '../../stdx/index.js';
-import { encodeReplicatedRequest, MemberChange, PutRequest, RequestKind } from '../../wire/index.js';
+import { MemberChange, PutRequest, RequestKind } from '../../wire/index.js';
 import { BootstrapError } from './bootstrap-error.js';
 
 const THREE = new Map(['m1', 'm2', 'm3'].map((name) => [name, [`http://${name}:1`]] as const));
@@ -12,16 +13,14 @@ const FOUNDED = THREE.size;
 
 function putEntry(index: number, key: string): Entry {
   const body = PutRequest.toBytes(PutRequest.create({ key: Buffer.from(key), value: Buffer.from('v') }));
-  const data = encodeReplicatedRequest(RequestKind.PUT, index, undefined, body, 0, body.length);
+  const data = etcdEntries().encodeRequest(RequestKind.PUT, index, undefined, body, 0, body.length);
   return { index, term: 2, kind: EntryKind.NORMAL, data };
 }
 
 function changeEntry(index: number, type: 'remove' | 'add-learner', nodeId: bigint, url = ''): Entry {
-  const context = MemberChange.toBytes(
-    MemberChange.create({ id: nodeId, peerUrls: [url], isLearner: type === 'add-learner', learnersMax: 1 }),
-  );
-  const change = { transition: 'auto', changes: [{ type, nodeId }], context } as const;
-  return { index, term: 2, kind: EntryKind.CONF_CHANGE, data: encodeConfChange(change, true) };
+  const member = MemberChange.create({ id: nodeId, peerUrls: [url], isLearner: type === 'add-learner' });
+  const data = etcdEntries().encodeChange({ type, nodeId }, member);
+  return { index, term: 2, kind: EntryKind.CONF_CHANGE, data };
 }
 
 /** One of three members, which has written these entries down and knows `commit` to be committed, and was killed. */
@@ -114,23 +113,23 @@ test('a learner becomes the one voter', async () => {
   const json = `[{"id":1,"peerURLs":["http://m1:1"],"isLearner":true},{"id":9,"peerURLs":["http://m2:1"],"name":"m2","clientURLs":["http://m2:2"]}]`;
   const fixture = new MemberFixture(new Prng(1));
   fixture.ports = {
-    http: { get: async () => ({ status: 200, body: json, header: () => 'c0ffee' }) },
+    http: {
+      get: async (url) => ({
+        status: 200,
+        body: url.endsWith('/version') ? VERSIONS : json,
+        header: () => 'c0ffee',
+      }),
+    },
   };
   const joining = {
     initialCluster: new Map([...THREE].slice(0, 2)),
     initialClusterState: 'existing',
   } as const;
   await fixture.open(joining);
-  const founder = MemberChange.toBytes(
-    MemberChange.create({ id: 9n, name: 'm2', peerUrls: ['http://m2:1'], clientUrls: [] }),
-  );
-  const founding = {
-    transition: 'auto',
-    changes: [{ type: 'add-voter', nodeId: 9n }],
-    context: founder,
-  } as const;
+  const founder = MemberChange.create({ id: 9n, name: 'm2', peerUrls: ['http://m2:1'] });
+  const founding = etcdEntries().encodeChange({ type: 'add-voter', nodeId: 9n }, founder);
   const entries: Entry[] = [
-    { index: 1, term: 1, kind: EntryKind.CONF_CHANGE, data: encodeConfChange(founding, true) },
+    { index: 1, term: 1, kind: EntryKind.CONF_CHANGE, data: founding },
     { ...changeEntry(2, 'add-learner', 1n, 'http://m1:1'), term: 1 },
   ];
   await fixture.finish(

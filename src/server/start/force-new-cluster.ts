@@ -11,8 +11,6 @@ import { changeMembers, type StateMachine } from '../../state-machine/index.js';
 import type { RecoveredWal, Wal } from '../../storage/index.js';
 import { MemberChange } from '../../wire/index.js';
 import type { EntryFormat } from '../protocol.js';
-import type { Changeable } from '../protocol-change/changing-entries.js';
-import { isProtocolChange } from '../protocol-change/proposal-words.js';
 import { BootstrapError } from './bootstrap-error.js';
 
 /** The members as of the last committed entry: the state machine's, and the changes that it has not seen yet. */
@@ -49,16 +47,14 @@ export async function forceNewCluster(
   wal: Wal,
   recovered: RecoveredWal,
   machine: StateMachine,
-  formatAt: (protocol: Changeable) => EntryFormat,
+  formatOf: (committed: readonly Entry[]) => EntryFormat,
   sink: LogSink,
 ): Promise<RecoveredWal> {
   const { memberId, clusterId } = recovered.metadata;
   const commit = Math.max(recovered.hardState.commit, machine.appliedIndex);
   const kept = recovered.entries.filter(({ index }) => index <= commit);
   const dropped = recovered.entries.length - kept.length;
-  const changedAt = kept.find(isProtocolChange)?.index ?? machine.protocol.changedAt;
-  const isEtcds = machine.protocol.isEtcds || changedAt > 0;
-  const format = formatAt({ isEtcds, changedAt });
+  const format = formatOf(kept);
   const cluster = membersAt(machine, kept, format);
   const self = cluster.get(memberId);
   if (self === undefined) {

@@ -1,10 +1,10 @@
 /** The simulated network as one life of a member sees it. */
 
-import { readRaftMessage, writeRaftMessage } from '../../peer/index.js';
+import { readRaftMessage, writeRaftMessage } from '../../legacy/index.js';
 import type { Message, SnapshotMessage } from '../../raft/index.js';
 import type {
   LeaseForwarder,
-  LeaseResponder,
+  MemberQuestions,
   Peer,
   PeerNetwork,
   PeerReceiver,
@@ -25,6 +25,7 @@ export interface Identity {
   readonly remotes: readonly Peer[];
   /** Of its log when it was opened; `etcd`: it does not know Quoin's own words. */
   readonly protocol?: ProtocolName;
+  etcdVersion(): string;
   readonly logProtocol?: { readonly isEtcds: boolean };
 }
 
@@ -44,10 +45,13 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   readonly machine: Machine;
   readonly openedAt: number;
   readonly leases: LeaseForwarder = {
-    renew: (leader, ids, done) => this.#call(leader, done, (there, back) => there.renewForPeer(ids, back)),
+    renew: (leader, ids, done) =>
+      this.#call(leader, done, (there, back) => there.leases?.renewForPeer(ids, back)),
     timeToLive: (leader, id, keys, done) =>
-      this.#call(leader, done, (there, back) => there.timeToLiveForPeer(id, keys, back)),
+      this.#call(leader, done, (there, back) => there.leases?.timeToLiveForPeer(id, keys, back)),
   };
+  /** Undefined with the legacy protocol, where the log carries the responses. */
+  readonly questions: MemberQuestions | undefined;
   readonly #network: SimNetwork;
   readonly #eavesdrop: Eavesdropper;
   readonly #out = new ByteWriter(1024);
@@ -65,7 +69,14 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   readonly #clusterId: bigint;
   readonly #memberId: bigint;
 
-  constructor(network: SimNetwork, machine: Machine, self: Identity, eavesdrop: Eavesdropper) {
+  constructor(
+    network: SimNetwork,
+    machine: Machine,
+    self: Identity,
+    eavesdrop: Eavesdropper,
+    hasQuestions: boolean,
+  ) {
+    this.questions = hasQuestions ? this.#questions(self.etcdVersion) : undefined;
     this.#network = network;
     this.machine = machine;
     this.#self = self;
@@ -144,11 +155,25 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     return since === undefined ? undefined : this.machine.localTime() - (this.#network.queue.now - since);
   }
 
+  /** All simulated members run the same version. */
+  #questions(version: () => string): MemberQuestions {
+    return {
+      promote: (leader, learner, _token, done) =>
+        this.#call(leader, done, (there, back) => there.answers?.promoteForPeer(learner, back)),
+      hashKv: (peer, revision, done) =>
+        this.#call(peer, done, (there, back) =>
+          there.answers?.hashKvForPeer(revision, (hash) => back('message' in hash ? undefined : hash)),
+        ),
+      versions: (peer, done) =>
+        this.#call(peer, done, (_there, back) => back({ server: version(), cluster: version() })),
+    };
+  }
+
   /** A question and its answer, if both arrive. */
   #call<T>(
     peer: bigint,
     done: (answer: T | undefined) => void,
-    ask: (there: LeaseResponder, back: (answer: T | undefined) => void) => void,
+    ask: (there: PeerReceiver, back: (answer: T | undefined) => void) => void,
   ): void {
     const network = this.#network;
     const from = this.machine.address;
@@ -164,7 +189,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     network.queue.after(network.transitMs(from, to, CALL_BYTES), 'call', () => {
       const there = network.isCut(from, to) ? undefined : network.listenerAt(to);
       there?.machine.whenAwake('call', () => {
-        const responder = there.leaseResponder();
+        const responder = there.responder();
         if (responder === undefined) return;
         ask(responder, (answer) => {
           network.queue.after(network.transitMs(to, from, CALL_BYTES), 'call-answer', () => {
@@ -175,8 +200,8 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     });
   }
 
-  leaseResponder(): LeaseResponder | undefined {
-    return this.#stopped ? undefined : this.#receiver?.leases;
+  responder(): PeerReceiver | undefined {
+    return this.#stopped ? undefined : this.#receiver;
   }
 
   /** Its process is gone. */

@@ -3,7 +3,7 @@
  * at one end and decoded at the other. What is under way survives the process that sent it, and reaches whatever life
  * listens at its address when it arrives.
  */
-import type { LeaseResponder, SnapshotWriter } from '../../server/index.js';
+import type { PeerReceiver, SnapshotWriter } from '../../server/index.js';
 import type { Prng } from '../../stdx/index.js';
 import type { EventQueue } from '../event-queue.js';
 import type { FaultCounts } from '../fault-counts.js';
@@ -43,7 +43,7 @@ export interface Listener {
   /** Another member refuses this one's messages, for it was removed. */
   refuse(memberId: bigint): void;
   /** Answers calls to this life; undefined: they stay unanswered. */
-  leaseResponder(): LeaseResponder | undefined;
+  responder(): PeerReceiver | undefined;
   /** Where a snapshot's chunks go; undefined: not now. `bytes` is the encoded message. */
   beginSnapshot(bytes: Uint8Array): SnapshotWriter | undefined;
 }

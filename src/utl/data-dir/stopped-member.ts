@@ -120,7 +120,7 @@ async function restoreState(
   store.restore();
   const identity = log?.metadata ?? readIdentity(base) ?? { clusterId: 0n, memberId: 0n };
   const header = new HeaderEncoder(identity.clusterId, identity.memberId);
-  const machine = new StateMachine(store, new Cluster(), header, log?.metadata?.protocol);
+  const machine = new StateMachine(store, new Cluster(), header, log?.metadata?.protocol ?? 'quoin');
   machine.restore(backend);
   if (log === undefined) return { machine, backend, entriesLeftOut: [] };
   if (machine.identity === undefined) machine.claim(identity);

@@ -3,11 +3,9 @@
  * the others.
  */
 import { EtcdEntries } from '../../formats/index.js';
+import { type Changeable, ChangingEntries, isProtocolChange, QuoinEntries } from '../../legacy/index.js';
 import type { Entry } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
-import { QuoinEntries } from '../../server/log/quoin-entries.js';
-import { type Changeable, ChangingEntries } from '../../server/protocol-change/changing-entries.js';
-import { isProtocolChange } from '../../server/protocol-change/proposal-words.js';
 import { LogProtocol } from '../../state-machine/index.js';
 import type { WalMetadata } from '../../storage/index.js';
 import type { Records } from '../../storage/wal/record.js';

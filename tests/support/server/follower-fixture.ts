@@ -1,20 +1,15 @@
 /** A follower in a cluster of three whose leader is the test: it is sent what a leader would send. */
 import assert from 'node:assert/strict';
 import { type Entry, EntryKind, type Message, type SnapshotMessage } from '../../../src/raft/index.js';
-import { QuoinEntries } from '../../../src/server/log/quoin-entries.js';
 import type { PeerNetwork, PeerReceiver, SnapshotReader } from '../../../src/server/peer-network.js';
-import type { SnapshotFormat } from '../../../src/server/protocol.js';
-import { QUOIN_SNAPSHOTS } from '../../../src/server/snapshot/quoin-snapshots.js';
+import type { EntryFormat, LegacyProtocol, SnapshotFormat } from '../../../src/server/protocol.js';
+import { EtcdSnapshots } from '../../../src/server/snapshot/etcd-snapshots.js';
+import { MemorySpool, type OpenSpool } from '../../../src/server/snapshot/spool.js';
 import type { BootstrapOptions } from '../../../src/server/start/bootstrap.js';
 import { readStatePoint } from '../../../src/state-machine/index.js';
 import { EMPTY_BYTES, encodeUtf8, type Prng } from '../../../src/stdx/index.js';
-import {
-  CompactionRequest,
-  DeleteRangeRequest,
-  encodeReplicatedRequest,
-  PutRequest,
-  RequestKind,
-} from '../../../src/wire/index.js';
+import { CompactionRequest, DeleteRangeRequest, PutRequest, RequestKind } from '../../../src/wire/index.js';
+import { etcdEntries } from './entry-format.js';
 import { MemberFixture } from './member-fixture.js';
 
 export const THREE = new Map(
@@ -56,12 +51,22 @@ export class KeptNetwork implements PeerNetwork {
   stop(): void {}
 }
 
-function request(kind: RequestKind, body: Uint8Array): Uint8Array {
-  return encodeReplicatedRequest(kind, 1, undefined, body, 0, body.length);
+/** The formats that the cluster uses. */
+export interface FollowerFormats {
+  readonly entries: EntryFormat;
+  readonly snapshots: SnapshotFormat;
+  readonly openSpool?: OpenSpool;
+  readonly legacyProtocol?: LegacyProtocol;
+}
+
+export function etcdFormats(openSpool: OpenSpool = async () => new MemorySpool()): FollowerFormats {
+  return { entries: etcdEntries(), snapshots: new EtcdSnapshots(openSpool), openSpool };
 }
 
 /** The entry that every run has at `index`: puts of few keys, sometimes a delete or a compaction. */
-export function entryAt(index: number): Entry {
+function entryAt(index: number, format: EntryFormat): Entry {
+  const request = (kind: RequestKind, body: Uint8Array): Uint8Array =>
+    format.encodeRequest(kind, 1, undefined, body, 0, body.length);
   const key = encodeUtf8(`key ${index % 17}`);
   let data: Uint8Array;
   if (index % 40 === 39) {
@@ -85,28 +90,23 @@ export class FollowerFixture extends MemberFixture {
   network = new KeptNetwork();
   readonly #name: string;
   readonly #options: Partial<BootstrapOptions>;
-  readonly #snapshots: SnapshotFormat | undefined;
+  readonly #formats: FollowerFormats;
 
-  /** `snapshots`: how states travel in the cluster, if not as in Quoin's own. */
-  constructor(
-    prng: Prng,
-    name = 'm1',
-    options: Partial<BootstrapOptions> = {},
-    snapshots: SnapshotFormat | undefined = undefined,
-  ) {
+  constructor(prng: Prng, name = 'm1', options: Partial<BootstrapOptions> = {}, formats = etcdFormats()) {
     super(prng);
     this.#name = name;
-    this.#options = { ...options, ...(snapshots !== undefined && { peerProtocol: 'etcd' }) };
-    this.#snapshots = snapshots;
+    this.#options = { ...options, ...(formats.legacyProtocol && { peerProtocol: 'quoin' }) };
+    this.#formats = formats;
   }
 
   /** Starts on the given disk and backend; it never serves, for its proposals stay unanswered. */
   async run(): Promise<void> {
     this.network = new KeptNetwork();
-    const snapshots = this.#snapshots;
+    const { legacyProtocol, openSpool } = this.#formats;
     this.ports = {
       openNetwork: () => this.network,
-      ...(snapshots && { etcdProtocol: () => ({ entries: new QuoinEntries(), snapshots }) }),
+      legacyProtocol,
+      ...(openSpool && { openSpool }),
     };
     await this.open({ initialCluster: THREE, name: this.#name, ...this.#options });
     void this.member.start();
@@ -125,7 +125,8 @@ export class FollowerFixture extends MemberFixture {
     while (this.appliedIndex < last) {
       const first = Math.max(this.appliedIndex, 3) + 1;
       const entries: Entry[] = [];
-      for (let index = first; index <= Math.min(last, first + 9); index++) entries.push(entryAt(index));
+      for (let index = first; index <= Math.min(last, first + 9); index++)
+        entries.push(entryAt(index, this.#formats.entries));
       const until = entries[entries.length - 1]!.index;
       this.network.receiver!.receive({
         kind: 'append',
@@ -167,7 +168,7 @@ export class FollowerFixture extends MemberFixture {
   async chunks(): Promise<Uint8Array[]> {
     const { clusterId } = this.member.options;
     const { index, term } = readStatePoint(this.backend)!;
-    const format = this.#snapshots ?? QUOIN_SNAPSHOTS;
+    const format = this.#formats.snapshots;
     const header = { clusterId, index, term };
     const body = format.source(this.backend.snapshot(), header, this.clock, { pauseAfter: () => 0 });
     await this.finish(body.prepare?.() ?? Promise.resolve());

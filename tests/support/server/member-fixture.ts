@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { Store } from '../../../src/mvcc/index.js';
 import type { LogSink } from '../../../src/platform/index.js';
 import type { Member } from '../../../src/server/member.js';
+import { MemorySpool } from '../../../src/server/snapshot/spool.js';
 import {
   type BootstrapOptions,
   type BootstrapPorts,
@@ -16,6 +17,9 @@ import { CompactionRequest, PutRequest, PutResponse, RequestKind } from '../../.
 import { ManualClock } from '../manual-clock.js';
 
 export const sha1 = (bytes: Uint8Array): Uint8Array => createHash('sha1').update(bytes).digest();
+
+/** A peer's response at `/version`. */
+export const VERSIONS = '{"etcdserver":"3.5.30","etcdcluster":"3.5.0"}';
 
 export const MEMBER_OPTIONS: BootstrapOptions = {
   name: 'm1',
@@ -72,7 +76,8 @@ export class MemberFixture {
   readonly fatal: Error[] = [];
   readonly lines: string[] = [];
   /** The way to others, for the tests that have any. */
-  ports: Pick<BootstrapPorts, 'http' | 'openNetwork' | 'etcdProtocol'> = {};
+  ports: Pick<BootstrapPorts, 'http' | 'openNetwork' | 'legacyProtocol'> &
+    Partial<Pick<BootstrapPorts, 'openSpool'>> = {};
   readonly #prng: Prng;
   /** Finished work of disk and backend that is not reported yet, in order. */
   #completions: (() => void)[] = [];
@@ -101,6 +106,7 @@ export class MemberFixture {
         random: this.#prng,
         sink,
         events: { onFatal: (error) => void this.fatal.push(error), onRemoved: () => {} },
+        openSpool: async () => new MemorySpool(),
         ...this.ports,
       },
     );

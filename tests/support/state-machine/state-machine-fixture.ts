@@ -70,7 +70,7 @@ export class StateMachineFixture {
   readonly machine: StateMachine;
   readonly #out = new ByteWriter();
 
-  constructor(backend = new MemoryBackend(), rules: ApplyRules = 'quoin') {
+  constructor(backend = new MemoryBackend(), rules: ApplyRules = 'etcd') {
     this.backend = backend;
     this.store = new Store(backend);
     this.store.restore();

@@ -49,6 +49,7 @@ function maintenance(defragmented: Promise<unknown> = Promise.resolve()): Servic
     }),
   );
   fixture.state.cluster.add(SELF);
+  fixture.state.machine.version.apply('3.6.0');
   accepted(fixture.state.put({ key: 'a', value: '1' }));
   return fixture;
 }

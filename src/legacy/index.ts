@@ -1,0 +1,8 @@
+export { FROZEN_LEGACY_PROTOCOL, LEGACY_PROTOCOL } from './legacy-protocol.js';
+export { QuoinEntries } from './log/quoin-entries.js';
+export { type Changeable, ChangingEntries } from './migration/changing-entries.js';
+export { ChangingPeerNetwork } from './migration/changing-peer-network.js';
+export { isProtocolChange } from './migration/proposal-words.js';
+export { ProtocolMonitor } from './migration/protocol-monitor.js';
+export { GrpcPeerNetwork } from './peer/grpc-peer-network.js';
+export { readRaftMessage, writeRaftMessage } from './peer/raft-message.js';

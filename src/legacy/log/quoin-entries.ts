@@ -1,0 +1,53 @@
+/** The entries of clusters that the first release began: a client's bytes are copied once on the way in and not at all on the way out. */
+import { type ConfChange, decodeConfChange, type Entry, encodeConfChange } from '../../raft/index.js';
+import type { EntryFormat } from '../../server/index.js';
+import { Slab } from '../../stdx/index.js';
+import {
+  type Credentials,
+  MemberChange,
+  type ReplicatedRequestView,
+  type RequestKind,
+  replicatedRequestBytes,
+  writeReplicatedRequest,
+} from '../../wire/index.js';
+import { SLAB_BYTES, SLAB_BYTES_FIRST, SLAB_REQUEST_BYTES_MAX } from '../limits.js';
+
+const SLAB_SIZES = { first: SLAB_BYTES_FIRST, others: SLAB_BYTES, pieceMax: SLAB_REQUEST_BYTES_MAX };
+
+export class QuoinEntries implements EntryFormat {
+  readonly name = 'quoin';
+  readonly requestIds = 2 ** 52;
+  readonly #slab = new Slab(SLAB_SIZES);
+
+  encodeRequest(
+    kind: RequestKind,
+    requestId: number,
+    credentials: Credentials | undefined,
+    body: Uint8Array,
+    start: number,
+    end: number,
+  ): Uint8Array {
+    const out = this.#slab.begin(replicatedRequestBytes(requestId, credentials, end - start));
+    writeReplicatedRequest(out, kind, requestId, credentials, body, start, end);
+    return this.#slab.finish();
+  }
+
+  decodeRequest({ data }: Entry, request: ReplicatedRequestView): boolean {
+    request.decode(data, 0, data.length);
+    return true;
+  }
+
+  encodeChange(...[step, context]: Parameters<EntryFormat['encodeChange']>): Uint8Array {
+    const change = { transition: 'auto', changes: [step], context: MemberChange.toBytes(context) } as const;
+    return encodeConfChange(change, true);
+  }
+
+  decodeChange({ kind, data }: Entry): ConfChange {
+    return decodeConfChange(kind, data);
+  }
+
+  /** The caller has asked the others. */
+  recognizes(): boolean {
+    return true;
+  }
+}

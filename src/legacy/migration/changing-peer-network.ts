@@ -1,0 +1,165 @@
+/**
+ * The way between members of a cluster that goes over from Quoin's own protocol to etcd's, or may. Members come to the change in
+ * the log at different times, and some after they were away: so each hears both, and speaks the one that fits its log
+ * and reaches the other.
+ */
+
+import type {
+  ClusterView,
+  EtcdPeerNetwork,
+  IncomingRequest,
+  PeerCounterTable,
+  Respond,
+} from '../../peer/index.js';
+import type { Message, SnapshotMessage } from '../../raft/index.js';
+import type {
+  LeaseForwarder,
+  MemberQuestions,
+  Peer,
+  PeerNetwork,
+  PeerReceiver,
+  SnapshotReader,
+} from '../../server/index.js';
+import type { ServiceTable } from '../../transport/index.js';
+import type { GrpcPeerNetwork } from '../peer/grpc-peer-network.js';
+import { WANTED_PROTOCOL_PATH } from './protocol-probe.js';
+
+export interface ChangingPeerNetworkOptions {
+  readonly quoin: GrpcPeerNetwork;
+  /** Called once, when it is needed. */
+  readonly openEtcd: () => EtcdPeerNetwork;
+  /** Of this member's log: see `state-machine/log-protocol.ts`. */
+  readonly protocol: { readonly isEtcds: boolean; readonly changedAt: number };
+  /** True if the operator wants the change. */
+  readonly isWanted: boolean;
+}
+
+export class ChangingPeerNetwork implements PeerNetwork {
+  readonly services: ServiceTable;
+  readonly messageBytesMax: number;
+  readonly #options: ChangingPeerNetworkOptions;
+  readonly #quoin: GrpcPeerNetwork;
+  #etcd: EtcdPeerNetwork | undefined;
+  #receiver: PeerReceiver | undefined;
+  #peers: readonly Peer[] = [];
+  #removed: ReadonlySet<bigint> = new Set();
+  #isStopped = false;
+
+  constructor(options: ChangingPeerNetworkOptions) {
+    this.#options = options;
+    this.#quoin = options.quoin;
+    this.services = options.quoin.services;
+    this.messageBytesMax = options.quoin.messageBytesMax;
+  }
+
+  /** etcd's half, if this member's log needs it. */
+  get #needed(): EtcdPeerNetwork | undefined {
+    return this.#options.protocol.isEtcds ? this.#wake() : undefined;
+  }
+
+  get counters(): PeerCounterTable {
+    return (this.#needed ?? this.#quoin).counters;
+  }
+
+  get leases(): LeaseForwarder {
+    return (this.#needed ?? this.#quoin).leases;
+  }
+
+  get questions(): MemberQuestions | undefined {
+    return this.#needed?.questions;
+  }
+
+  start(receiver: PeerReceiver): void {
+    this.#receiver = receiver;
+    this.#quoin.start(receiver);
+    this.#startEtcd();
+  }
+
+  setPeers(peers: readonly Peer[]): void {
+    this.#peers = peers;
+    this.#quoin.setPeers(peers);
+    this.#etcd?.setPeers(peers);
+  }
+
+  setRemoved(ids: ReadonlySet<bigint>): void {
+    this.#removed = ids;
+    this.#quoin.setRemoved(ids);
+    this.#etcd?.setRemoved(ids);
+  }
+
+  send(message: Message): void {
+    const { isEtcds } = this.#options.protocol;
+    const etcd = isEtcds ? this.#wake() : this.#etcd;
+    const reaches = (network: GrpcPeerNetwork | EtcdPeerNetwork | undefined): boolean =>
+      network?.connectedSince(message.to) !== undefined;
+    const isByEtcd = reaches(etcd) && this.#isForAll(message) && (isEtcds || !reaches(this.#quoin));
+    if (isByEtcd) etcd?.send(message);
+    else this.#quoin.send(message);
+  }
+
+  /** By etcd's protocol only etcd's words are sent: the peer may know no others. */
+  #isForAll(message: Message): boolean {
+    const { isEtcds, changedAt } = this.#options.protocol;
+    if (message.kind === 'propose') return isEtcds;
+    return message.kind !== 'append' || message.entries.length === 0 || message.entries[0]!.index > changedAt;
+  }
+
+  /** A state goes by the protocol whose form it has. */
+  sendSnapshot(message: SnapshotMessage, body: SnapshotReader, done: (ok: boolean) => void): void {
+    const network = message.snapshot.data.length > 0 ? this.#wake() : this.#quoin;
+    network.sendSnapshot(message, body, done);
+  }
+
+  programOf(peer: bigint): 'quoin' | 'etcd' | undefined {
+    return this.#etcd?.programOf(peer);
+  }
+
+  connectedSince(peer: bigint): number | undefined {
+    const since = [this.#quoin.connectedSince(peer), this.#etcd?.connectedSince(peer)];
+    const known = since.filter((time) => time !== undefined);
+    return known.length === 0 ? undefined : Math.min(...known);
+  }
+
+  /** Answers a request at the peer port; false if it is none of the network's. */
+  serve(request: IncomingRequest, respond: Respond, view: ClusterView): boolean {
+    if (request.path === WANTED_PROTOCOL_PATH) {
+      respond({ status: 200, headers: {}, body: this.#options.isWanted ? 'etcd' : 'quoin' });
+      return true;
+    }
+    // Until this member has come to the change, newcomers are to take the cluster for one of Quoin's.
+    const isForAll = this.#options.protocol.isEtcds;
+    const isFromMember = /^\/raft(\/stream\/.*|\/snapshot)?$/.test(request.path);
+    return (isForAll || isFromMember) && this.#wake().serve(request, respond, view);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#quoin.stop();
+    this.#etcd?.stop();
+  }
+
+  #wake(): EtcdPeerNetwork {
+    if (this.#etcd === undefined) {
+      this.#etcd = this.#options.openEtcd();
+      if (this.#receiver !== undefined) this.#startEtcd();
+      if (this.#isStopped) this.#etcd.stop();
+    }
+    return this.#etcd;
+  }
+
+  #startEtcd(): void {
+    const etcd = this.#etcd;
+    const receiver = this.#receiver;
+    if (etcd === undefined || receiver === undefined) return;
+    etcd.start({
+      receive: (message) => receiver.receive(message, true),
+      beginSnapshot: (message) => receiver.beginSnapshot(message),
+      unreachable: (peer) => receiver.unreachable(peer),
+      removed: () => receiver.removed(),
+      ...(receiver.leases !== undefined && { leases: receiver.leases }),
+      ...(receiver.answers !== undefined && { answers: receiver.answers }),
+    });
+    etcd.setPeers(this.#peers);
+    etcd.setRemoved(this.#removed);
+  }
+}

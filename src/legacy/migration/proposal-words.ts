@@ -1,0 +1,93 @@
+/**
+ * Proposals on their way into a log that goes over to etcd's words. Some were worded before their proposer knew of the change:
+ * the leader, who alone knows where in the log they will stand, words them anew. What a member proposes by itself, and
+ * changes of the members, come again if they are dropped here.
+ */
+import { type Entry, EntryKind, type ProposedEntry, type RaftNode } from '../../raft/index.js';
+import type { EntryFormat } from '../../server/index.js';
+import { copyOf, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
+import { ReplicatedRequestView, RequestKind } from '../../wire/index.js';
+import type { Changeable } from './changing-entries.js';
+
+export interface ProposalWordsParts {
+  readonly node: Pick<RaftNode, 'role' | 'term' | 'unapplied'>;
+  readonly protocol: Changeable;
+  readonly auth: { readonly enabled: boolean };
+  readonly quoin: EntryFormat;
+  /** etcd's words as the member says them: it must know the answer for its own. */
+  readonly etcdOf: (member: bigint) => EntryFormat;
+}
+
+const NOTHING: ProposedEntry = { kind: EntryKind.NORMAL, data: EMPTY_BYTES };
+
+const COMES_AGAIN: ReadonlySet<RequestKind> = new Set([
+  RequestKind.LEASE_EXPIRE,
+  RequestKind.LEASE_CHECKPOINT,
+  RequestKind.STATE_HASH,
+  RequestKind.CLUSTER_VERSION,
+  RequestKind.PROTOCOL_CHANGE,
+]);
+
+/** Quoin's log asks for the right to do it when it is applied, etcd's before it is proposed. */
+const CHECKED_BEFORE: ReadonlySet<RequestKind> = new Set([RequestKind.COMPACTION, RequestKind.LEASE_GRANT]);
+
+/** Of an entry in Quoin's words; in etcd's, none begins so. */
+export function isProtocolChange({ kind, data }: Pick<Entry, 'kind' | 'data'>): boolean {
+  return kind === EntryKind.NORMAL && data[0] === RequestKind.PROTOCOL_CHANGE;
+}
+
+export class ProposalWords {
+  readonly #parts: ProposalWordsParts;
+  readonly #request = new ReplicatedRequestView();
+  /** The term in which this member leads and has looked into its log. */
+  #term = 0;
+  /** The log of that term has the change, which may not be applied yet. */
+  #isInLog = false;
+
+  constructor(parts: ProposalWordsParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns the entries as the log must store them; undefined if they stay in the legacy format. */
+  fit(entries: readonly ProposedEntry[], proposer: bigint): readonly ProposedEntry[] | undefined {
+    const { node, protocol } = this.#parts;
+    // A follower, too: it forwards by etcd's protocol now, and what comes by that goes into the log as it is.
+    if (protocol.isEtcds) return entries.map((entry) => this.#inEtcds(entry, proposer));
+    if (node.role !== 'leader') return undefined;
+    if (this.#term !== node.term) {
+      this.#term = node.term;
+      this.#isInLog = node.unapplied().some(isProtocolChange);
+    }
+    if (this.#isInLog) return entries.map((entry) => this.#inEtcds(entry, proposer));
+    const at = entries.findIndex(isProtocolChange);
+    if (at < 0) return undefined;
+    // Raft may not take them now: the next time the log says whether it did.
+    this.#term = 0;
+    // Changes of the members before it would want the leader's verdict.
+    const before = entries.slice(0, at).map((entry) => (entry.kind === EntryKind.NORMAL ? entry : NOTHING));
+    const behind = entries.slice(at + 1).map((entry) => this.#inEtcds(entry, proposer));
+    return [...before, entries[at]!, ...behind];
+  }
+
+  #inEtcds(entry: ProposedEntry & { readonly isEtcds?: boolean }, proposer: bigint): ProposedEntry {
+    // Adopted, perhaps from a member of etcd's: those do not begin with the header.
+    if (entry.isEtcds === true) return entry;
+    const etcd = this.#parts.etcdOf(proposer);
+    if (entry.data.length === 0 || etcd.recognizes(entry)) return entry;
+    if (entry.kind !== EntryKind.NORMAL) return NOTHING;
+    const request = this.#request;
+    try {
+      this.#parts.quoin.decodeRequest({ ...entry, index: 0, term: 0 }, request);
+    } catch (error) {
+      if (error instanceof MalformedError) return NOTHING;
+      throw error;
+    }
+    const { kind, requestId, buf, requestStart, requestEnd, hasCredentials, authRevision } = request;
+    const isUnchecked = (hasCredentials || this.#parts.auth.enabled) && CHECKED_BEFORE.has(kind);
+    if (COMES_AGAIN.has(kind) || isUnchecked) return NOTHING;
+    const username = copyOf(buf, request.usernameStart, request.usernameEnd);
+    const credentials = hasCredentials ? { username, authRevision } : undefined;
+    const data = etcd.encodeRequest(kind, requestId, credentials, buf, requestStart, requestEnd);
+    return { kind: EntryKind.NORMAL, data };
+  }
+}
