@@ -6,8 +6,8 @@ import type { OpenSpool } from '../server/index.js';
 import { type DataDir, IndexImageFile, openDataDir, PackedBackend } from '../storage/index.js';
 import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
-import { wasLeftByEtcd } from './etcd-leftovers.js';
 import { closingFields } from './start-note.js';
+import { layoutOf, mayNeedTakeover } from './takeover/layout.js';
 
 /** A backend with the parts that serving needs besides the member's. */
 export interface ServedBackend extends ReplaceableBackend {
@@ -77,9 +77,10 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   const disk = new NodeDisk();
   const dataDir = resolve(config.dataDir);
   const walDir = config.walDir === '' ? {} : { walDir: resolve(config.walDir) };
-  if (wasLeftByEtcd(dataDir, walDir.walDir)) {
-    const { takeOverEtcdData } = await import('./etcd-takeover.js');
-    await takeOverEtcdData(dataDir, log, walDir.walDir);
+  const layout = layoutOf(dataDir, config.walDir);
+  if (mayNeedTakeover(layout)) {
+    const { takeOverEtcdData } = await import('./takeover/take-over.js');
+    await takeOverEtcdData(layout, log, LOCK_PATIENCE_MS);
   }
   const folders = await openDataDir(disk, dataDir, { ...walDir, log });
   const problem = dirPermissionProblem(dataDir);
@@ -94,7 +95,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   return {
     disk,
     folders,
-    image: new IndexImageFile(disk, folders.memberDir, NODE_CRC32),
+    image: new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32),
     openBackend: async () => new ServedPackedBackend(await LmdbBackend.open(folders.backendPath)),
     openSpool: async () => {
       const { FileSpool } = await import('../node/file-spool.js');

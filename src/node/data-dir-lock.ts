@@ -1,13 +1,13 @@
 /**
- * One process per data directory and per log directory. On Linux a file `lock` in each of them is locked
- * (docs/decisions/0005-locks-of-folders.md), and for the data directory a socket in the abstract namespace is held besides:
+ * One process per data directory and per log directory. On Linux a file `lock` in `member` and one in the log directory are
+ * locked (docs/decisions/0005-locks-of-folders.md), and for the data directory a socket in the abstract namespace is held besides:
  * that is how Quoin 0.1.0 locks it. macOS and the BSDs open the file with `O_EXLOCK`; Windows has a named pipe.
  */
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { createServer } from 'node:net';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { LogSink } from '../platform/index.js';
 import { tryLockFile } from './file-lock.js';
 
@@ -38,6 +38,7 @@ export interface DataDirLockOptions {
 interface Folder {
   readonly kind: 'data directory' | 'log directory';
   readonly path: string;
+  readonly file: string;
 }
 
 /** The process as the file has it; containers number theirs anew, so the host counts. */
@@ -50,14 +51,17 @@ type Release = () => Promise<void>;
 
 /** `O_EXLOCK` of macOS and the BSDs, which Node does not name. */
 const O_EXLOCK = 0x20;
+const FILE_NAME = 'lock';
 const RETRY_MS = 50;
 /** Bytes of a socket's name, which Node.js 20 fills up with zeros. */
 const SOCKET_NAME_BYTES = 108;
 
 export class DataDirLock {
+  readonly #folders: readonly Folder[];
   readonly #releases: readonly Release[];
 
-  private constructor(releases: readonly Release[]) {
+  private constructor(folders: readonly Folder[], releases: readonly Release[]) {
+    this.#folders = folders;
     this.#releases = releases;
   }
 
@@ -69,7 +73,9 @@ export class DataDirLock {
     const deadline = performance.now() + (options.patienceMs ?? 0);
     for (;;) {
       try {
-        return new DataDirLock(await lockFolders(foldersOf(dir, options.walDir), options));
+        const folders = foldersOf(dir, options.walDir);
+        await retireOldFile(folders, options);
+        return new DataDirLock(folders, await lockFolders(folders, options));
       } catch (error) {
         if (!(error instanceof DataDirInUseError) || performance.now() >= deadline) throw error;
       }
@@ -81,14 +87,41 @@ export class DataDirLock {
   async release(): Promise<void> {
     for (const release of this.#releases) await release();
   }
+
+  /** Releases the lock and removes its files, for directories that etcd may use next. Not for readers. */
+  async remove(): Promise<void> {
+    try {
+      for (const { file } of this.#folders) fs.rmSync(file, { force: true });
+    } catch {
+      // A file that stays does no harm.
+    }
+    await this.release();
+  }
 }
 
+/** The file is in `member`, because restore scripts remove that and expect the data directory to be empty. */
 function foldersOf(dataDir: string, walDir: string | undefined): Folder[] {
-  const folders: Folder[] = [{ kind: 'data directory', path: dataDir }];
-  if (walDir !== undefined && identityOf(walDir) !== identityOf(dataDir)) {
-    folders.push({ kind: 'log directory', path: walDir });
+  const memberDir = join(dataDir, 'member');
+  const home = fs.existsSync(memberDir) ? memberDir : dataDir;
+  const folders: Folder[] = [{ kind: 'data directory', path: dataDir, file: join(home, FILE_NAME) }];
+  if (walDir !== undefined && identityOf(walDir) !== identityOf(home)) {
+    folders.push({ kind: 'log directory', path: walDir, file: join(walDir, FILE_NAME) });
   }
   return folders;
+}
+
+/** Quoin 0.2 has its file in the data directory itself. Rejects if that version is running, and otherwise removes the file. */
+async function retireOldFile(folders: readonly Folder[], options: DataDirLockOptions): Promise<void> {
+  const { path } = folders[0]!;
+  const file = join(path, FILE_NAME);
+  if (!isWritable(file) || folders.some((folder) => identityOf(dirname(folder.file)) === identityOf(path)))
+    return;
+  const releases = await lockFolder({ kind: 'data directory', path, file }, { isReader: true });
+  try {
+    if (options.isReader !== true && isWritable(path)) fs.rmSync(file, { force: true });
+  } finally {
+    for (const release of releases) await release();
+  }
 }
 
 /** Device and inode numbers: the same whatever path leads there. */
@@ -109,7 +142,7 @@ async function lockFolders(folders: readonly Folder[], options: DataDirLockOptio
 }
 
 async function lockFolder(folder: Folder, options: DataDirLockOptions): Promise<Release[]> {
-  const file = join(folder.path, 'lock');
+  const { file } = folder;
   if (process.platform === 'linux') return lockOnLinux(folder, file, options);
   if (process.platform !== 'win32') return lockByOpening(folder, file, options.isReader === true);
   const pipe = createHash('sha256').update(fs.realpathSync(folder.path).toLowerCase()).digest('hex');

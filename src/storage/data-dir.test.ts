@@ -61,6 +61,7 @@ test('directories of a proxy and of etcd are refused', async () => {
   await assert.rejects(openDataDir(proxy, 'data'), /both member and proxy directories exist/);
   const etcd = new MemoryDisk();
   await etcd.makeDir('data/member/snap');
+  await etcd.create('data/member/snap/db', 'buffered');
   await assert.rejects(openDataDir(etcd, 'data'), /was written by etcd/);
   const log = new MemoryDisk();
   await log.makeDir('data/member/wal');

@@ -23,6 +23,9 @@ export interface DataDir {
   readonly hasWal: boolean;
 }
 
+/** If etcd's `member/snap` was a link or a mount point, the takeover leaves the backend on that disk, in this directory. */
+export const DATABASE_DIR_IN_SNAP = 'quoin';
+
 /** Names etcd leaves in a data directory that need no warning. */
 const KNOWN_NAMES = ['member', 'fixtures', 'lock'];
 /** etcd names its log files by sequence and index. */
@@ -55,23 +58,35 @@ export async function openDataDir(disk: Disk, path: string, options: DataDirOpti
   }
   const memberDir = `${path}/member`;
   const walDir = options.walDir ?? `${memberDir}/wal`;
+  const inSnap = `${memberDir}/snap/${DATABASE_DIR_IN_SNAP}`;
+  const snapNames = await listSnapDir(disk, memberDir);
   const dir: DataDir = {
     path,
     memberDir,
     walDir,
-    backendPath: `${memberDir}/db`,
+    backendPath: `${snapNames.includes(DATABASE_DIR_IN_SNAP) ? inSnap : memberDir}/db`,
     hasWal: await Wal.exists(disk, walDir),
   };
-  await refuseEtcdFiles(disk, dir);
+  await refuseEtcdFiles(disk, dir, snapNames);
   // The disk of the data directory may have been replaced, and that of the log not.
   if (!dir.hasWal || !names.includes('member')) await makeDirs(disk, dir);
   return dir;
 }
 
-async function refuseEtcdFiles(disk: Disk, dir: DataDir): Promise<void> {
+/** A failed start of etcd as another user leaves a directory that we cannot read. */
+async function listSnapDir(disk: Disk, memberDir: string): Promise<string[]> {
+  try {
+    return await listOrEmpty(disk, `${memberDir}/snap`);
+  } catch (error) {
+    if (error instanceof DiskError && error.code === 'EACCES') return [];
+    throw error;
+  }
+}
+
+async function refuseEtcdFiles(disk: Disk, dir: DataDir, snapNames: readonly string[]): Promise<void> {
   const foreign = (await listOrEmpty(disk, dir.walDir)).find((name) => ETCD_WAL_NAME.test(name));
-  const hasSnapDir = (await listOrEmpty(disk, dir.memberDir)).includes('snap');
-  if (foreign === undefined && !hasSnapDir) return;
+  // Beside a log of ours, etcd's database is what a failed start of etcd has left.
+  if (foreign === undefined && (dir.hasWal || !snapNames.includes('db'))) return;
   const found = foreign === undefined ? `${dir.memberDir}/snap` : `${dir.walDir}/${foreign}`;
   throw new DataDirError(
     `data directory ${dir.path} was written by etcd (${found}), whose files have another format; ` +

@@ -4,7 +4,7 @@ export { OverlayBackend } from './backend/overlay-backend.js';
 export { PackedBackend } from './backend/packs/packed-backend.js';
 export { PackedReader } from './backend/packs/packed-reader.js';
 export type { DataDir, DataDirOptions } from './data-dir.js';
-export { DataDirError, openDataDir } from './data-dir.js';
+export { DATABASE_DIR_IN_SNAP, DataDirError, openDataDir } from './data-dir.js';
 export { IndexImageFile } from './index-image-file.js';
 export type { DiskFault, MemoryDiskOptions } from './memory-disk.js';
 export { MemoryDisk } from './memory-disk.js';

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { BoltFile, CorruptBoltError } from '../bolt/index.js';
 import { FileBoltSource } from '../node/bolt-source.js';
+import { isLmdbFileStart } from '../node/lmdb/check.js';
 import { CommandError } from '../tool/command-error.js';
 import { fileProblem } from '../tool/file-problem.js';
 
@@ -22,8 +23,19 @@ export function openSnapshot(path: string, operation: 'open' | 'stat'): FileBolt
   }
 }
 
+/** True for `member/db` or a copy of it, which is an lmdb file and not a snapshot. */
+export function isQuoinDatabase(source: FileBoltSource): boolean {
+  return source.sizeBytes >= SECTOR_BYTES && isLmdbFileStart(source.read(0, SECTOR_BYTES));
+}
+
 /** Checks what can be checked of the file before anything is believed. Throws CommandError. */
 export function checkedBoltFile(source: FileBoltSource, check: HashCheck): BoltFile {
+  if (isQuoinDatabase(source)) {
+    throw new CommandError(
+      "this is Quoin's database file, not a snapshot: make one with `quoinutl export FILE --data-dir DIR`, " +
+        'or restore this file with `quoinutl snapshot restore --skip-hash-check`',
+    );
+  }
   if (check !== 'skip') checkHash(source, check);
   try {
     const file = new BoltFile(source);

@@ -30,7 +30,7 @@ describe('a data directory of etcd', { skip: skipWithoutServer('quoin') }, () =>
     assert.deepEqual(await stateOf(member.endpoint, true), recorded.state);
     assert.ok(readdirSync(join(walDir, 'etcd')).some((name) => name.endsWith('.wal')));
 
-    // As if the process had been killed before the last steps.
+    // As if Quoin 0.2 had been killed before the last steps.
     await member.kill9();
     const before = segmentsTo(walDir, join(walDir, 'quoin.new'));
     renameSync(join(dataDir, 'member/etcd'), join(dataDir, 'member.etcd'));
@@ -38,7 +38,7 @@ describe('a data directory of etcd', { skip: skipWithoutServer('quoin') }, () =>
     await member.start();
     assert.deepEqual(await stateOf(member.endpoint, true), recorded.state);
     assert.ok(before > 0 && !existsSync(join(walDir, 'quoin.new')));
-    assert.deepEqual(readdirSync(dataDir).sort(), ['lock', 'member']);
+    assert.deepEqual(readdirSync(dataDir).sort(), ['member']);
   });
 });
 

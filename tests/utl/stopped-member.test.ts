@@ -1,7 +1,7 @@
 /** The offline tool on the data directory of a member that was killed, and of one that runs. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { connect } from '../../src/exports/client.js';
@@ -11,6 +11,7 @@ import {
   REPOSITORY_ROOT,
   runCommand,
   skipWithoutServer,
+  tempDir,
 } from '../harness/index.js';
 
 const utl = (...args: string[]): Promise<CommandResult> =>
@@ -96,3 +97,31 @@ test(
     assert.equal(JSON.parse(stdout).hash, hash);
   },
 );
+
+describe('scripts written for etcd', { skip: skipWithoutServer('quoin') }, () => {
+  test('restore a copy of the database into a directory from which member was removed', async (t) => {
+    const member = await MemberProcess.launch('quoin');
+    t.after(() => member.stop());
+    await using client = connect({ endpoints: [member.endpoint] });
+    await client.put('key', 'value');
+    await member.stop();
+    const { dataDir } = member;
+    const copy = join(tempDir('copy'), 'db');
+    renameSync(join(dataDir, 'member/db'), copy);
+    rmSync(join(dataDir, 'member'), { recursive: true });
+    assert.deepEqual(readdirSync(dataDir), []);
+    writeFileSync(join(dataDir, 'lock'), 'left by Quoin 0.2');
+    assert.match((await utl('snapshot', 'status', copy)).stderr, /Quoin's database file.*quoinutl export/);
+    const { code, stderr } = await utl(
+      'snapshot',
+      'restore',
+      copy,
+      '--skip-hash-check',
+      '--data-dir',
+      dataDir,
+    );
+    assert.equal(code, 0, stderr);
+    await member.start();
+    assert.equal((await client.rpc.kv.range({ key: Buffer.from('key') })).count, 1);
+  });
+});

@@ -317,3 +317,8 @@ class FileCheck {
     }
   }
 }
+
+/** True if `bytes`, the first 28 or more of a file, are those of an lmdb file. */
+export function isLmdbFileStart(bytes: Uint8Array): boolean {
+  return new DataView(bytes.buffer, bytes.byteOffset).getUint32(24, true) === MAGIC;
+}

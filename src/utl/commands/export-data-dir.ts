@@ -3,8 +3,10 @@
  * speaks etcd's protocol keeps its promises there and goes on with the others. Of a cluster of Quoin's own all directories are
  * made from one, the newest, so that no two logs differ.
  */
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { isFileProblem } from '../../embed/takeover/inspect.js';
+import { layoutOf } from '../../embed/takeover/layout.js';
 import {
   clusterVersionOf,
   FIRST_LOG_FILE,
@@ -14,65 +16,106 @@ import {
 } from '../../formats/index.js';
 import type { Cluster, Member } from '../../membership/index.js';
 import { NodeDisk } from '../../node/disk.js';
+import { syncDirOf } from '../../node/lmdb/environment.js';
 import { syncAncestors } from '../../storage/ancestors.js';
 import { CommandError } from '../../tool/command-error.js';
-import { badArguments, type Command, flag } from '../command.js';
+import { badArguments, type Call, type Command, flag } from '../command.js';
 import { FOLDER_FLAGS, memberFolders } from '../data-dir/folders.js';
-import { StoppedMember } from '../data-dir/stopped-member.js';
+import { handBack } from '../data-dir/hand-back.js';
+import { type EntryChoice, StoppedMember } from '../data-dir/stopped-member.js';
 import { writeSnapshotFile } from '../data-dir/write-snapshot.js';
 import { NEWEST_LOG_FLAG } from './export.js';
 
 export const exportDataDir: Command = {
-  operands: '<new data dir> --data-dir {data dir}',
+  operands: '<new data dir | --in-place> --data-dir {data dir}',
   example: 'export-data-dir /var/lib/etcd --data-dir /var/lib/quoin',
   flags: [
     ...FOLDER_FLAGS,
+    flag('in-place', 'bool', false, "Replace Quoin's files by etcd's in --data-dir and --wal-dir"),
     flag('member', 'string', '', 'Name or ID of the member that will use the directory; default: the same'),
     NEWEST_LOG_FLAG,
   ],
   required: ['data-dir'],
   async run(call) {
-    const [target] = call.args;
-    if (target === undefined || call.args.length !== 1) {
-      throw badArguments('export-data-dir requires exactly one argument');
+    const isInPlace = call.is('in-place');
+    if (call.args.length !== (isInPlace ? 0 : 1)) {
+      throw badArguments(
+        isInPlace
+          ? 'export-data-dir --in-place takes no argument'
+          : 'export-data-dir requires exactly one argument',
+      );
     }
-    if (existsSync(target) && readdirSync(target).length > 0) {
-      throw new CommandError(`data-dir ${JSON.stringify(target)} not empty or could not be read`);
-    }
-    const folders = memberFolders(call.text('data-dir'), call.text('wal-dir'));
-    const isNewestLog = call.is('newest-log');
-    const member = await StoppedMember.open(folders, call, isNewestLog ? 'all' : 'committed');
-    try {
-      const { machine } = member;
-      const { voters } = machine.confState;
-      const promises = isNewestLog ? undefined : promisesOf(member);
-      if (voters.length > 1 && !isNewestLog && promises === undefined) {
-        throw new CommandError(
-          `the cluster has ${voters.length} voting members: stop all, take the one whose log is the newest ` +
-            '(quoinutl verify), give --newest-log, and make the directories of all from it with --member',
-        );
-      }
-      const ownId = machine.identity!.memberId;
-      const user = userOf(machine.cluster, call.text('member'), ownId);
-      if (promises !== undefined && user.id !== ownId) {
-        throw new CommandError(
-          'the directory is for this very member, unless all are stopped: then give --newest-log',
-        );
-      }
-      await writeDirectory(resolve(target), member, user, promises);
-      call.log.log('info', 'exported', {
-        path: target,
-        'cluster-id': machine.identity!.clusterId,
-        'member-id': user.id,
-        name: user.name,
-        revision: machine.store.revision,
-        'applied-index': machine.appliedIndex,
-      });
-    } finally {
-      await member.close();
-    }
+    const entries = call.is('newest-log') ? 'all' : 'committed';
+    if (!isInPlace) return exportToNewDirectory(call.args[0]!, call, entries);
+    await handBack(
+      layoutOf(call.text('data-dir'), call.text('wal-dir')),
+      call,
+      async (from, snapDir, walDir) => {
+        const member = await StoppedMember.read(from, entries);
+        try {
+          writeEtcdFiles(member, exportOf(member, call), snapDir, walDir);
+        } finally {
+          await member.close();
+        }
+      },
+    );
   },
 };
+
+/** For whom the directory is made. */
+interface Export {
+  readonly user: Member;
+  readonly promises: Promises | undefined;
+}
+
+async function exportToNewDirectory(target: string, call: Call, entries: EntryChoice): Promise<void> {
+  if (existsSync(target) && readdirSync(target).length > 0) {
+    const isSame = resolve(target) === resolve(call.text('data-dir'));
+    const advice = isSame ? '; to convert it where it is, give --in-place instead' : '';
+    throw new CommandError(`data-dir ${JSON.stringify(target)} not empty or could not be read${advice}`);
+  }
+  const member = await StoppedMember.open(
+    memberFolders(call.text('data-dir'), call.text('wal-dir')),
+    call,
+    entries,
+  );
+  try {
+    const { machine } = member;
+    const wanted = exportOf(member, call);
+    await writeDirectory(resolve(target), member, wanted);
+    call.log.log('info', 'exported', {
+      path: target,
+      'cluster-id': machine.identity!.clusterId,
+      'member-id': wanted.user.id,
+      name: wanted.user.name,
+      revision: machine.store.revision,
+      'applied-index': machine.appliedIndex,
+    });
+  } finally {
+    await member.close();
+  }
+}
+
+function exportOf(member: StoppedMember, call: Call): Export {
+  const { machine } = member;
+  const { voters } = machine.confState;
+  const isNewestLog = call.is('newest-log');
+  const promises = isNewestLog ? undefined : promisesOf(member);
+  if (voters.length > 1 && !isNewestLog && promises === undefined) {
+    throw new CommandError(
+      `the cluster has ${voters.length} voting members: stop all, take the one whose log is the newest ` +
+        '(quoinutl verify), give --newest-log, and make the directories of all from it with --member',
+    );
+  }
+  const ownId = machine.identity!.memberId;
+  const user = userOf(machine.cluster, call.text('member'), ownId);
+  if (promises !== undefined && user.id !== ownId) {
+    throw new CommandError(
+      'the directory is for this very member, unless all are stopped: then give --newest-log',
+    );
+  }
+  return { user, promises };
+}
 
 /** Undefined if etcd could not read the entries: then it cannot go on with the others. */
 function promisesOf({ log, machine, entriesLeftOut }: StoppedMember): Promises | undefined {
@@ -91,32 +134,41 @@ function userOf(cluster: Cluster, wanted: string, ownId: bigint): Member {
   throw new CommandError(`there is no one member ${JSON.stringify(wanted)}; there are ${names.join(', ')}`);
 }
 
-async function writeDirectory(
-  target: string,
-  { machine, backend }: StoppedMember,
-  user: Member,
-  promises: Promises | undefined,
-): Promise<void> {
+/** The files get the name `member` when they are complete: etcd would start an empty cluster on a part of them. */
+async function writeDirectory(target: string, member: StoppedMember, wanted: Export): Promise<void> {
   const existed = existsSync(target);
-  const snapDir = join(target, 'member', 'snap');
-  const walDir = join(target, 'member', 'wal');
-  const { appliedIndex: index, appliedTerm: term, confState } = machine;
-  const point = { index, term, confState };
+  const staged = join(target, 'member.tmp');
+  const [snapDir, walDir] = [join(staged, 'snap'), join(staged, 'wal')];
   try {
     for (const dir of [snapDir, walDir]) mkdirSync(dir, { recursive: true, mode: 0o700 });
-    writeSnapshotFile(backend, join(snapDir, 'db'), false);
-    const { name, content } = newEtcdSnapshot(point, machine.cluster, clusterVersionOf(backend));
-    writeDurably(join(snapDir, name), content);
-    const identity = { clusterId: machine.identity!.clusterId, memberId: user.id };
-    writeDurably(join(walDir, FIRST_LOG_FILE), newEtcdLog(identity, point, promises));
-    for (const path of [join(snapDir, name), join(walDir, FIRST_LOG_FILE)])
-      await syncAncestors(new NodeDisk(), path);
+    writeEtcdFiles(member, wanted, snapDir, walDir);
+    syncDirOf(snapDir);
+    renameSync(staged, join(target, 'member'));
+    await syncAncestors(new NodeDisk(), join(target, 'member'));
   } catch (error) {
-    rmSync(existed ? join(target, 'member') : target, { recursive: true, force: true });
-    throw error;
+    for (const path of existed ? [staged, join(target, 'member')] : [target]) {
+      rmSync(path, { recursive: true, force: true });
+    }
+    throw isFileProblem(error) ? new CommandError(error.message) : error;
   }
+}
+
+function writeEtcdFiles(
+  { machine, backend }: StoppedMember,
+  { user, promises }: Export,
+  snapDir: string,
+  walDir: string,
+): void {
+  const { appliedIndex: index, appliedTerm: term, confState } = machine;
+  const point = { index, term, confState };
+  writeSnapshotFile(backend, join(snapDir, 'db'), false);
+  const { name, content } = newEtcdSnapshot(point, machine.cluster, clusterVersionOf(backend));
+  writeDurably(join(snapDir, name), content);
+  const identity = { clusterId: machine.identity!.clusterId, memberId: user.id };
+  writeDurably(join(walDir, FIRST_LOG_FILE), newEtcdLog(identity, point, promises));
 }
 
 function writeDurably(path: string, content: Uint8Array): void {
   writeFileSync(path, content, { mode: 0o600, flush: true });
+  syncDirOf(path);
 }

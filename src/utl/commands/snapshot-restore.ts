@@ -6,7 +6,8 @@
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
+import type { BoltFile } from '../../bolt/index.js';
 import { ConfigError } from '../../embed/config/config-error.js';
 import { parseInitialCluster } from '../../embed/config/endpoints.js';
 import { parseMemberUrls, UrlError } from '../../embed/config/urls.js';
@@ -26,7 +27,8 @@ import { BootstrapError, type FirstStart, firstStart } from '../../server/index.
 import { type DataDir, openDataDir, Wal } from '../../storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
-import { checkedBoltFile, integrityError, openSnapshot } from '../snapshot-input.js';
+import { withSnapshotOfDatabase } from '../data-dir/database-copy.js';
+import { checkedBoltFile, integrityError, isQuoinDatabase, openSnapshot } from '../snapshot-input.js';
 
 interface RestoreFlags {
   readonly name: string;
@@ -106,14 +108,21 @@ async function restore(path: string, flags: RestoreFlags, log: LogSink): Promise
   const walDir = flags.walDir === '' ? `${dataDir}/member/wal` : flags.walDir;
   const fields = { path, 'wal-dir': walDir, 'data-dir': dataDir };
   log.log('info', 'restoring snapshot', fields);
+  const fill = async (file: BoltFile, backend: LmdbBackend): Promise<void> => {
+    const { metadata: identity, founders: members } = start;
+    const { bumpRevision } = flags;
+    noteImported(await importSnapshot(file, backend, { identity, members, bumpRevision }), flags, log);
+  };
   const source = openSnapshot(path, 'open');
   try {
-    const file = checkedBoltFile(source, flags.skipHashCheck ? 'skip' : 'required');
-    await fillDataDir(dataDir, flags, start, async (backend) => {
-      const { metadata: identity, founders: members } = start;
-      const { bumpRevision } = flags;
-      noteImported(await importSnapshot(file, backend, { identity, members, bumpRevision }), flags, log);
-    });
+    if (flags.skipHashCheck && isQuoinDatabase(source)) {
+      await fillDataDir(dataDir, flags, start, (backend) =>
+        withSnapshotOfDatabase(path, `${backend.path}.snapshot`, log, (file) => fill(file, backend)),
+      );
+    } else {
+      const file = checkedBoltFile(source, flags.skipHashCheck ? 'skip' : 'required');
+      await fillDataDir(dataDir, flags, start, (backend) => fill(file, backend));
+    }
   } catch (error) {
     throw commandErrorOf(error);
   } finally {
@@ -168,9 +177,10 @@ function checkTarget(dataDir: string, walDir: string): void {
   }
 }
 
+/** The file `lock` is what Quoin 0.2 leaves when `member` is removed. */
 function isEmptyDir(path: string): boolean {
   try {
-    return readdirSync(path).length === 0;
+    return readdirSync(path).every((name) => name === 'lock');
   } catch {
     return false;
   }
@@ -204,8 +214,8 @@ async function fillDataDir(
     await createLog(disk, folders, start);
   } catch (error) {
     // All of it was made here.
-    const names = existed ? [folders.memberDir, join(folders.path, 'lock')] : [folders.path];
-    for (const path of [...names, folders.walDir]) rmSync(path, { recursive: true, force: true });
+    const made = existed ? folders.memberDir : folders.path;
+    for (const path of [made, folders.walDir]) rmSync(path, { recursive: true, force: true });
     throw error;
   } finally {
     await lock.release();

@@ -1,6 +1,8 @@
 /** The folders of a member that does not run, as its flags name them. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { type Contents, contentsOf } from '../../embed/takeover/contents.js';
+import { databaseDirOf, layoutOf } from '../../embed/takeover/layout.js';
 import type { ToolFlag } from '../../flags/pflag.js';
 import { DataDirInUseError, DataDirLock, type DataDirLockOptions } from '../../node/data-dir-lock.js';
 import { CommandError } from '../../tool/command-error.js';
@@ -28,25 +30,29 @@ const FOREVER_MS = Number.POSITIVE_INFINITY;
 /** The folders of Quoin's data below `path`. Throws CommandError if there are none. */
 export function memberFolders(path: string, walDir = ''): MemberFolders {
   const memberDir = join(resolve(path), 'member');
-  let names: readonly string[];
+  const layout = layoutOf(path, walDir);
+  let contents: Contents;
   try {
-    names = readdirSync(memberDir);
+    readdirSync(memberDir);
+    contents = contentsOf(layout);
   } catch (error) {
-    throw new CommandError(`${path} is no data directory: open ${memberDir}: ${fileProblem(error)}`);
+    const failed = (error as NodeJS.ErrnoException).path ?? memberDir;
+    throw new CommandError(`${path} is no data directory: open ${failed}: ${fileProblem(error)}`);
   }
-  if (names.includes('snap')) {
+  if (contents === 'etcd') {
     throw new CommandError(`${path} was written by etcd: quoin takes it over when it starts on it`);
   }
-  return {
-    path: resolve(path),
-    walDir: walDir === '' ? join(memberDir, 'wal') : resolve(walDir),
-    backendPath: join(memberDir, 'db'),
-  };
+  if (contents === 'switching') {
+    throw new CommandError(
+      `a switch of ${path} between etcd and Quoin was interrupted: start quoin on it, or run export-data-dir --in-place`,
+    );
+  }
+  return { path: layout.dataDir, walDir: layout.walDir, backendPath: join(databaseDirOf(layout), 'db') };
 }
 
 /** Keeps members out of the folders until it is released. Throws CommandError if one runs there. */
 export async function lockFolders(
-  { path, walDir }: MemberFolders,
+  { path, walDir }: Pick<MemberFolders, 'path' | 'walDir'>,
   call: Pick<Call, 'number'>,
   options: Pick<DataDirLockOptions, 'isReader'> = {},
 ): Promise<DataDirLock> {

@@ -39,13 +39,13 @@ export class StoppedMember {
   /** Undefined if the log was not read. */
   readonly log: Pick<Replay, 'hardState' | 'metadata'> | undefined;
   readonly #file: LmdbFileReader | undefined;
-  readonly #lock: DataDirLock;
+  readonly #lock: DataDirLock | undefined;
 
   private constructor(
     state: Pick<StoppedMember, 'machine' | 'backend' | 'entriesLeftOut'>,
     log: Replay | undefined,
     file: LmdbFileReader | undefined,
-    lock: DataDirLock,
+    lock: DataDirLock | undefined,
   ) {
     this.machine = state.machine;
     this.backend = state.backend;
@@ -61,7 +61,15 @@ export class StoppedMember {
     call: Call,
     entries: EntryChoice = 'committed',
   ): Promise<StoppedMember> {
-    const lock = await lockFolders(folders, call, { isReader: true });
+    return StoppedMember.read(folders, entries, await lockFolders(folders, call, { isReader: true }));
+  }
+
+  /** As `open`, for a caller that has locked the folders. A `lock` that is given is released with the member. */
+  static async read(
+    folders: MemberFolders,
+    entries: EntryChoice,
+    lock?: DataDirLock,
+  ): Promise<StoppedMember> {
     let file: LmdbFileReader | undefined;
     try {
       const log = entries === 'none' ? undefined : await readLog(folders.walDir);
@@ -70,14 +78,14 @@ export class StoppedMember {
       return new StoppedMember(state, log, file, lock);
     } catch (error) {
       file?.close();
-      await lock.release();
+      await lock?.release();
       throw isDamage(error) ? new CommandError(error.message) : error;
     }
   }
 
   async close(): Promise<void> {
     this.#file?.close();
-    await this.#lock.release();
+    await this.#lock?.release();
   }
 }
 

@@ -4,7 +4,9 @@ import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { takeOverEtcdData } from '../../../src/embed/etcd-takeover.js';
+import { inspectTakeover } from '../../../src/embed/takeover/inspect.js';
+import { layoutOf } from '../../../src/embed/takeover/layout.js';
+import { takeOverEtcdData } from '../../../src/embed/takeover/take-over.js';
 import { connect } from '../../../src/exports/client.js';
 import { frameAt } from '../../../src/formats/data-dir/wal-records.js';
 import { EtcdDataError, type EtcdLog, readEtcdLog } from '../../../src/formats/index.js';
@@ -58,7 +60,8 @@ describe('a data directory of etcd is refused', { skip }, () => {
 
   async function refused(dir: string, reason: RegExp): Promise<void> {
     const before = fingerprint(dir);
-    await assert.rejects(takeOverEtcdData(dir, silent), reason);
+    assert.match((await inspectTakeover(dir)).blockers.join(), reason);
+    await assert.rejects(takeOverEtcdData(layoutOf(dir), silent), reason);
     assert.equal(fingerprint(dir), before);
   }
 
@@ -67,6 +70,7 @@ describe('a data directory of etcd is refused', { skip }, () => {
     quoin.spawn();
     assert.equal((await quoin.waitExit(60_000)).code, 1);
     assert.match(quoin.log, /etcd is running on .*: stop it first/);
+    assert.ok((await inspectTakeover(etcd.dataDir)).isEtcdRunning);
     assert.ok(await etcd.isHealthy());
     await etcd.kill9();
   });
