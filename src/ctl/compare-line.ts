@@ -5,6 +5,7 @@ import { CommandError } from '../tool/command-error.js';
 import { goUnquoted } from '../tool/go-text.js';
 import { type Compare, CompareResult, CompareTarget } from '../wire/index.js';
 import { orRefuse, parseInt64 } from './numbers.js';
+import { GO_SPACES } from './words.js';
 
 const INVALID_INPUT = 3;
 
@@ -15,8 +16,9 @@ const OPERATORS: Readonly<Record<string, CompareResult>> = {
   '<': CompareResult.LESS,
 };
 
-const QUOTED = '"(?:[^"\\\\]|\\\\.)*"';
-const FULL = new RegExp(`^\\s*(${QUOTED})\\)\\s*(\\S+)\\s*(${QUOTED})`);
+const QUOTED = '"(?:[^"\\\\]|\\\\[^\\n])*"|`[^`]*`';
+const SPACES = `[${GO_SPACES}]*`;
+const FULL = new RegExp(`^${SPACES}(${QUOTED})\\)${SPACES}([^${GO_SPACES}"\`]+)${SPACES}(${QUOTED})`);
 
 export function parseCompare(line: string): Draft<Compare> {
   const open = line.indexOf('(');
@@ -27,7 +29,7 @@ export function parseCompare(line: string): Draft<Compare> {
   const key = goUnquoted(match[1]!);
   const value = goUnquoted(match[3]!);
   if (key === undefined || value === undefined) throw malformed(line, `; got ${target}("")  ""`);
-  const result = OPERATORS[match[2]!];
+  const result = Object.hasOwn(OPERATORS, match[2]!) ? OPERATORS[match[2]!] : undefined;
   if (result === undefined) throw malformed(line, ` (unknown operator ${match[2]})`);
   return { key, result, ...targetOf(target, value, line) };
 }

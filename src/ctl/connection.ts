@@ -13,6 +13,9 @@ import type { Terminal } from './terminal.js';
 
 export type Settings = ReadonlyMap<string, ToolFlagValue>;
 
+/** gRPC for Go never pings more often, whatever `--keepalive-time` says; etcd closes connections that do. */
+const PING_INTERVAL_MS_MIN = 10_000;
+
 export class Connection {
   readonly #settings: Settings;
   readonly #given: ReadonlySet<string>;
@@ -105,6 +108,7 @@ async function clientOptions(
   const endpoints = await endpointsOf(settings, terminal);
   if (endpoints.length === 0) throw new CommandError('etcdclient: no available endpoints', 2);
   const number = (name: string): number => settings.get(name) as number;
+  const limit = (name: string): number => (number(name) > 0 ? number(name) : Number.POSITIVE_INFINITY);
   const tls = tlsOptions(settings, given);
   const ask = (): Promise<string> => terminal.readPassword('Password: ');
   const user = await userOf(settings.get('user') as string, settings.get('password') as string, ask);
@@ -113,9 +117,9 @@ async function clientOptions(
     endpoints,
     openTelemetry: false,
     timeoutMs: number('command-timeout'),
-    dialTimeoutMs: number('dial-timeout'),
-    pingIntervalMs: number('keepalive-time'),
-    pingTimeoutMs: number('keepalive-timeout'),
+    dialTimeoutMs: limit('dial-timeout'),
+    pingIntervalMs: Math.max(limit('keepalive-time'), PING_INTERVAL_MS_MIN),
+    pingTimeoutMs: limit('keepalive-timeout'),
     ...(number('max-request-bytes') > 0 ? { maxSendMessageBytes: number('max-request-bytes') } : {}),
     ...(number('max-recv-bytes') > 0 ? { maxRecvMessageBytes: number('max-recv-bytes') } : {}),
     ...(token === '' ? {} : { token }),
@@ -124,10 +128,15 @@ async function clientOptions(
   };
 }
 
+/** Templates leave spaces and empty items in such lists. */
+export function listedEndpoints(items: readonly string[]): string[] {
+  return items.map((item) => item.trim()).filter((item) => item !== '');
+}
+
 /** The endpoints of `--endpoints`, or those that DNS has for the domain. */
 export async function endpointsOf(settings: Settings, terminal: Terminal): Promise<readonly string[]> {
   const domain = settings.get('discovery-srv') as string;
-  const listed = settings.get('endpoints') as readonly string[];
+  const listed = listedEndpoints(settings.get('endpoints') as readonly string[]);
   if (domain === '') return listed;
   const { findByServiceRecords } = await import('../node/client/service-records.js');
   const name = settings.get('discovery-srv-name') as string;

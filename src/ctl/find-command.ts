@@ -1,4 +1,6 @@
 /** Which command a command line means: words between flags, each of which may be cut short while it is clear. */
+import { parseToolFlags, ToolFlagError } from '../flags/pflag.js';
+import { commandSuggestion } from '../flags/suggestions.js';
 import type { Command } from './command.js';
 import { GLOBAL_FLAGS } from './global-flags.js';
 
@@ -26,20 +28,32 @@ export function findCommand(program: string, catalog: readonly Listed[], argv: r
   for (;;) {
     at = nextWord(rest, at);
     const word = rest[at];
-    if (word === undefined) return { group: path, rest };
+    if (word === undefined) return { group: path, rest, ...flagProblem(rest) };
     if (word === 'help' && path.length === 0) return findForHelp(program, catalog, rest, at);
     const names = new Set(
       catalog.filter((each) => startsWith(each.path, path)).map((each) => each.path[path.length]!),
     );
     const name = complete([...names], word);
     if (name === undefined) {
-      if (path.length > 0) return { group: path, rest };
-      return { group: path, rest, problem: `unknown command ${JSON.stringify(word)} for "${program}"` };
+      const group = [program, ...path].join(' ');
+      const problem = `unknown command ${JSON.stringify(word)} for "${group}"${commandSuggestion(word, names)}`;
+      return { group: path, rest, problem };
     }
     path.push(name);
     rest.splice(at, 1);
     const command = catalog.find((each) => each.path.length === path.length && startsWith(each.path, path));
     if (command !== undefined) return { command, group: path, rest };
+  }
+}
+
+/** A mistyped flag may have swallowed the command's name, and must not pass for a request for help. */
+function flagProblem(argv: readonly string[]): Pick<Found, 'problem'> {
+  try {
+    parseToolFlags(GLOBAL_FLAGS, argv);
+    return {};
+  } catch (error) {
+    if (!(error instanceof ToolFlagError)) throw error;
+    return { problem: error.message };
   }
 }
 
@@ -52,7 +66,7 @@ function findForHelp(
 ): Found {
   const words = argv.slice(at + 1);
   const found = findCommand(program, catalog, words);
-  if (found.problem !== undefined)
+  if (found.problem !== undefined && found.group.length === 0)
     return { ...found, problem: `unknown help topic ${JSON.stringify(words[0])}` };
   return found.command === undefined ? found : { ...found, rest: ['--help'] };
 }

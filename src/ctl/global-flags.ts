@@ -21,8 +21,8 @@ export const GLOBAL_FLAGS: readonly ToolFlag[] = [
   flag('max-request-bytes', 'int', 0, 'Largest request that is sent; 0 leaves it to the server'),
   flag('max-recv-bytes', 'int', 0, 'Largest answer that is taken; 0 for any'),
   flag('command-timeout', 'duration', 5000, 'How long a short command may take'),
-  flag('dial-timeout', 'duration', 2000, 'How long a connection may take to stand'),
-  flag('keepalive-time', 'duration', 2000, 'Silence after which a server is asked whether it is there'),
+  flag('dial-timeout', 'duration', 2000, 'How long connecting may take; 0 for no limit'),
+  flag('keepalive-time', 'duration', 2000, 'Silence before a server is pinged: 10s at least, 0 for never'),
   flag('keepalive-timeout', 'duration', 6000, 'How long that answer may take'),
   flag('cacert', 'string', '', 'Authorities that vouch for the servers, as a PEM file'),
   flag('cert', 'string', '', "The client's certificate, as a PEM file"),
@@ -37,19 +37,20 @@ export const GLOBAL_FLAGS: readonly ToolFlag[] = [
 
 /** Own names first; those of etcdctl mean the same. */
 const PREFIXES = ['QUOINCTL_', 'ETCDCTL_'];
-/** Known to etcdctl, but no flags. */
-const OTHER_VARIABLES = ['WATCH_KEY', 'WATCH_RANGE_END', 'API'];
+/** Known to etcdctl, but not global flags. */
+const OTHER_VARIABLES = ['WATCH_KEY', 'WATCH_RANGE_END', 'API', 'CLUSTER'];
 
 /** The command line, completed from the environment. `warn` gets a line for each variable without a meaning. */
 export function withEnvironment(
   parsed: ParsedCommand,
   environment: Environment,
   warn: (line: string) => void,
+  inherited: readonly ToolFlag[] = [],
 ): ParsedCommand {
   const values = new Map(parsed.values);
   const given = new Set(parsed.given);
   for (const prefix of PREFIXES) {
-    for (const global of GLOBAL_FLAGS) {
+    for (const global of [...GLOBAL_FLAGS, ...inherited]) {
       const variable = variableOf(prefix, global.name);
       const text = environment[variable];
       if (text === undefined || text === '') continue;

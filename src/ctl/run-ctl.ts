@@ -28,7 +28,7 @@ export async function runCtl(
   const program = { name, path: calledAs };
   const { problem, command, group, rest } = findCommand(name, CATALOG, argv);
   if (problem !== undefined) {
-    terminal.note(`Error: ${problem}\nRun '${name} --help' for usage.\nError: ${problem}`);
+    terminal.note(`Error: ${problem}\nRun '${name} --help' for usage.\nError: ${problem.split('\n')[0]}`);
     return EXIT_ERROR;
   }
   if (command !== undefined) return runCommand(program, command, rest, terminal);
@@ -52,7 +52,7 @@ async function runCommand(
     terminal.note(`Error: ${error.message}\n\nError: ${error.message}`);
     return EXIT_ERROR;
   }
-  if (!parsed.help) return runParsed(program, command, parsed, terminal);
+  if (!parsed.help) return runParsed(program, command, listed, parsed, terminal);
   terminal.output.write(`${commandHelp(program.name, listed, command)}\n`);
   return 0;
 }
@@ -60,14 +60,16 @@ async function runCommand(
 async function runParsed(
   program: Called,
   command: Command,
+  { path }: Listed,
   parsed: ParsedCommand,
   terminal: Terminal,
 ): Promise<number> {
   let connection: Connection | undefined;
   try {
-    const settled = withEnvironment(parsed, terminal.environment, (line) =>
-      terminal.note(`warning: ${line}`),
-    );
+    // In etcdctl `--cluster` belongs to the group `endpoint`, and so has a variable like the global flags.
+    const inherited = path[0] === 'endpoint' ? command.flags?.filter(({ name }) => name === 'cluster') : [];
+    const warn = (line: string): void => terminal.note(`warning: ${line}`);
+    const settled = withEnvironment(parsed, terminal.environment, warn, inherited);
     if (settled.values.get('debug') === true) noteSettings(program.name, settled, terminal);
     connection = new Connection(settled.values, settled.given, terminal);
     await command.run(

@@ -2,7 +2,6 @@
  * Where a command reads and writes: the process's own streams, or a test's. What only some commands need of Node.js is
  * loaded when they do.
  */
-import type { Interface } from 'node:readline';
 import type { ReadStream } from 'node:tty';
 import { fileProblem } from '../tool/file-problem.js';
 import { rawText } from '../tool/raw-text.js';
@@ -25,7 +24,6 @@ export class Terminal {
   readonly output: NodeJS.WritableStream;
   readonly #streams: Streams;
   #input: NodeJS.ReadableStream | undefined;
-  #interface: Interface | undefined;
   #lines: AsyncIterator<string> | undefined;
 
   constructor(streams: Streams, environment: Environment) {
@@ -57,12 +55,8 @@ export class Terminal {
 
   /** The next line of input, or undefined behind the last one. */
   async readLine(): Promise<string | undefined> {
-    if (this.#lines === undefined) {
-      const { createInterface } = await import('node:readline');
-      // Byte by byte: a line need not be UTF-8.
-      this.#interface = createInterface({ input: this.input.setEncoding('latin1'), terminal: false });
-      this.#lines = this.#interface[Symbol.asyncIterator]();
-    }
+    // Byte by byte: a line need not be UTF-8.
+    this.#lines ??= linesOf(this.input.setEncoding('latin1'));
     const { done, value } = await this.#lines.next();
     return done === true ? undefined : rawText(Buffer.from(value, 'latin1'));
   }
@@ -122,9 +116,7 @@ export class Terminal {
 
   /** Input without a reader must not keep the process. */
   close(): void {
-    this.#interface?.close();
-    this.#input?.pause();
-    (this.#input as { unref?: () => void } | undefined)?.unref?.();
+    (this.#input as { destroy?: () => void } | undefined)?.destroy?.();
   }
 }
 
@@ -132,6 +124,20 @@ export interface ProgramEnd {
   readonly code: number;
   /** '' if all was well. */
   readonly problem: string;
+}
+
+/** A line ends at LF or CR LF. A lone CR is data, whereas `readline` would split a value there. */
+async function* linesOf(input: NodeJS.ReadableStream): AsyncGenerator<string> {
+  let begun = '';
+  for await (const piece of input) {
+    const parts = (piece as string).split('\n');
+    for (const part of parts.slice(0, -1)) {
+      yield (begun + part).replace(/\r$/, '');
+      begun = '';
+    }
+    begun += parts.at(-1)!;
+  }
+  if (begun !== '') yield begun;
 }
 
 /** As a shell's user knows it. */

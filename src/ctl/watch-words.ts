@@ -1,7 +1,9 @@
 /** Which keys a watch is for, and what is run for each change: from the arguments, or from the environment. */
 import type { Arguments } from '../flags/arguments.js';
 import { badArguments } from './command.js';
+import { variable } from './global-flags.js';
 import { type KeyRange, keyRange } from './key-range.js';
+import type { Environment } from './terminal.js';
 
 export interface Watched extends KeyRange {
   /** A program and its arguments; empty for none. */
@@ -13,14 +15,20 @@ export interface WatchVariables {
   readonly rangeEnd: string;
 }
 
+export function watchVariables(environment: Environment): WatchVariables {
+  const [key, rangeEnd] = [variable('WATCH_KEY', environment), variable('WATCH_RANGE_END', environment)];
+  if (key === '' && rangeEnd !== '') {
+    throw badArguments(
+      `ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=${JSON.stringify(rangeEnd)}`,
+    );
+  }
+  return { key, rangeEnd };
+}
+
 export function watchedBy(given: Arguments, variables: WatchVariables): Watched {
   const { args, separatorAt } = given;
   const words = args.slice(0, separatorAt);
   const program = separatorAt === undefined ? [] : args.slice(separatorAt);
-  if (variables.key === '' && variables.rangeEnd !== '') {
-    const range = JSON.stringify(variables.rangeEnd);
-    throw badArguments(`ETCDCTL_WATCH_KEY is empty but got ETCDCTL_WATCH_RANGE_END=${range}`);
-  }
   if (separatorAt !== undefined && program.length === 0) {
     throw badArguments('bad number of arguments (found separator --, but no commands)');
   }

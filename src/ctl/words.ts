@@ -4,7 +4,25 @@ import { goUnquoted } from '../tool/go-text.js';
 import { rawText } from '../tool/raw-text.js';
 
 const INVALID_INPUT = 3;
-const WORD = /"(?:[^"\\]|\\.)*"|'[^']*'|[^'"\s]\S*/g;
+/** Only ASCII white space separates words, as in Go's regular expressions. A key may contain U+3000 or U+00A0. */
+const WORD = /"(?:[^"\\]|\\[^\n])*"|'[^']*'|[^'"\t\n\f\r ][^\t\n\f\r ]*/g;
+
+/** The characters of Go's `unicode.IsSpace`, for a regular expression. Unlike `\s`, they include U+0085 and not U+FEFF. */
+export const GO_SPACES = '\\t-\\r \\x85\\xa0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000';
+const GO_SPACE = new RegExp(`[${GO_SPACES}]`);
+
+/** Go's `strings.TrimSpace`. */
+export function trimSpace(text: string): string {
+  let [from, to] = [0, text.length];
+  while (from < to && GO_SPACE.test(text[from]!)) from++;
+  while (from < to && GO_SPACE.test(text[to - 1]!)) to--;
+  return text.slice(from, to);
+}
+
+/** What Go's `Scanf("%s")` reads of a line. */
+export function firstWord(line: string): string {
+  return trimSpace(line).split(GO_SPACE)[0]!;
+}
 
 export function splitWords(line: string): string[] {
   return (line.match(WORD) ?? []).map((word) => {

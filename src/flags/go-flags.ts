@@ -3,6 +3,8 @@
  * `-f v`, a boolean takes a value only after `=`, parsing stops at the first word that is no flag or after `--`, the
  * last occurrence wins.
  */
+import { flagSuggestion } from './suggestions.js';
+
 export type FlagKind = 'string' | 'bool' | 'int' | 'uint' | 'duration' | 'list';
 
 export interface FlagSpec {
@@ -141,7 +143,12 @@ export function parseFlags(specs: ReadonlyMap<string, FlagSpec>, argv: readonly 
         // Arguments behind it are not looked at any more.
         return { given, rest: [], help: true };
       }
-      throw new FlagError(`flag provided but not defined: -${name}`);
+      const current = [...specs.values()].filter(({ status }) => status === 'works' || status === 'accepted');
+      const suggestion = flagSuggestion(
+        name,
+        current.map((each) => each.name),
+      );
+      throw new FlagError(`flag provided but not defined: -${name}${suggestion}`);
     }
     let text: string;
     if (equals >= 0) text = body.slice(equals + 1);

@@ -1,8 +1,9 @@
 /**
  * The grammar of Go's `pflag`, which etcd's tools follow: `--f=v`, `--f v`, `-w=v`, `-w v`, `-wv`; flags and arguments in
- * any order until `--`; a boolean takes a value only behind `=`.
+ * any order until `--`; a boolean takes a value only after `=`; short booleans combine (`-iw json`); a list is a line of CSV.
  */
 import { INTEGER_MAX, parseDuration, parseInteger } from './go-flags.js';
+import { flagSuggestion } from './suggestions.js';
 
 /** A parsed value: a duration is milliseconds, `strings` are the items of comma lists, which may be given repeatedly. */
 export type ToolFlagValue = string | boolean | number | readonly string[];
@@ -31,6 +32,8 @@ export class ToolFlagError extends Error {
   override readonly name = 'ToolFlagError';
 }
 
+const HELP: ToolFlag = { name: 'help', kind: 'bool', short: 'h', default: false, usage: '' };
+
 const TRUE = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
 const FALSE = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
 
@@ -49,10 +52,8 @@ export function parseToolValue(flag: ToolFlag, text: string): ToolFlagValue {
       if (FALSE.has(text)) return false;
       throw invalid('ParseBool', 'invalid syntax');
     case 'uint': {
-      if (!/^(0[xX][0-9a-fA-F]+|0[bB][01]+|0[oO]?[0-7]+|[0-9]+)$/.test(text)) {
-        throw invalid('ParseUint', 'invalid syntax');
-      }
-      const value = /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : Number(text);
+      const value = parseInteger(text, false);
+      if (value === undefined) throw invalid('ParseUint', 'invalid syntax');
       if (!Number.isSafeInteger(value)) throw invalid('ParseUint', 'value out of range');
       return value;
     }
@@ -68,9 +69,24 @@ export function parseToolValue(flag: ToolFlag, text: string): ToolFlagValue {
       const isNumber = /^[+-]?\d+$/.test(text);
       throw refuse(`time: ${isNumber ? 'missing unit in' : 'invalid'} duration ${JSON.stringify(text)}`);
     }
-    case 'strings':
-      return text === '' ? [] : text.split(',');
+    case 'strings': {
+      const items = text === '' ? [] : csvFields(text);
+      if (items === undefined) throw refuse('extraneous or missing " in quoted-field');
+      return items;
+    }
   }
+}
+
+/** The fields of the first line that is not empty; undefined if the quotes are wrong. */
+function csvFields(text: string): string[] | undefined {
+  const field = /(?:"((?:[^"]|"")*)"|([^",\n]*?))(,|\r?\n|\r?$)/y;
+  const line = text.replace(/^(\r?\n)+/, '');
+  const fields: string[] = [];
+  for (let match = field.exec(line); match !== null; match = field.exec(line)) {
+    fields.push(match[2] ?? match[1]!.replaceAll('""', '"'));
+    if (match[3] !== ',') return fields;
+  }
+  return undefined;
 }
 
 /** Parses what follows the command. Throws {@link ToolFlagError}. */
@@ -98,15 +114,13 @@ export function parseToolFlags(flags: readonly ToolFlag[], argv: readonly string
       args.push(word);
       continue;
     }
-    if (word === '-h' || word === '--help') {
-      help = true;
-      continue;
+    for (const { flag, text, shown } of matchFlags([...flags, HELP], word)) {
+      if (flag === HELP) help = parseToolValue(HELP, text ?? 'true') as boolean;
+      else if (text !== undefined) set(flag, text);
+      else if (flag.kind === 'bool') set(flag, 'true');
+      else if (++at < argv.length) set(flag, argv[at]!);
+      else throw new ToolFlagError(`flag needs an argument: ${shown}`);
     }
-    const { flag, text, shown } = matchFlag(flags, word);
-    if (text !== undefined) set(flag, text);
-    else if (flag.kind === 'bool') set(flag, 'true');
-    else if (++at < argv.length) set(flag, argv[at]!);
-    else throw new ToolFlagError(`flag needs an argument: ${shown}`);
   }
   return { values, args, given, separatorAt, help };
 }
@@ -119,19 +133,29 @@ interface FlagMatch {
   readonly shown: string;
 }
 
-function matchFlag(flags: readonly ToolFlag[], word: string): FlagMatch {
-  if (!word.startsWith('--')) {
-    const letter = word[1]!;
-    const flag = flags.find(({ short }) => short === letter);
-    if (flag === undefined) throw new ToolFlagError(`unknown shorthand flag: '${letter}' in ${word}`);
-    const rest = word.slice(2);
-    const text = rest === '' ? undefined : rest.replace(/^=/, '');
-    return { flag, text, shown: `'${letter}' in ${word}` };
-  }
+function matchFlags(flags: readonly ToolFlag[], word: string): FlagMatch[] {
   const equals = word.indexOf('=');
-  const name = word.slice(2, equals < 0 ? undefined : equals);
-  if (name === '') throw new ToolFlagError(`bad flag syntax: ${word}`);
-  const flag = flags.find((known) => known.name === name);
-  if (flag === undefined) throw new ToolFlagError(`unknown flag: --${name}`);
-  return { flag, text: equals < 0 ? undefined : word.slice(equals + 1), shown: `--${name}` };
+  const name = word.slice(word.startsWith('--') ? 2 : 1, equals < 0 ? undefined : equals);
+  const suggestion = (): string =>
+    flagSuggestion(
+      name,
+      flags.map((flag) => flag.name),
+    );
+  if (word.startsWith('--')) {
+    if (name === '' || name.startsWith('-')) throw new ToolFlagError(`bad flag syntax: ${word}`);
+    const flag = flags.find((known) => known.name === name);
+    if (flag === undefined) throw new ToolFlagError(`unknown flag: --${name}${suggestion()}`);
+    return [{ flag, text: equals < 0 ? undefined : word.slice(equals + 1), shown: `--${name}` }];
+  }
+  const matches: FlagMatch[] = [];
+  for (let at = 1; at < word.length; at++) {
+    const shown = `'${word[at]}' in -${word.slice(at)}`;
+    const flag = flags.find(({ short }) => short === word[at]);
+    if (flag === undefined) throw new ToolFlagError(`unknown shorthand flag: ${shown}${suggestion()}`);
+    const rest = word.slice(at + 1);
+    const hasValue = rest.startsWith('=') || (rest !== '' && flag.kind !== 'bool');
+    matches.push({ flag, text: hasValue ? rest.replace(/^=/, '') : undefined, shown });
+    if (hasValue) break;
+  }
+  return matches;
 }

@@ -61,18 +61,19 @@ function hexByte(byte: number): string {
   return byte.toString(16).padStart(2, '0');
 }
 
-/** The text that a quoted one stands for, or undefined if it is malformed. `quoted` includes the quotes. */
+/** The text that a quoted one stands for, or undefined if it is malformed. `quoted` includes the quotes, double or back. */
 export function goUnquoted(quoted: string): Uint8Array | undefined {
+  if (quoted.startsWith('`')) return rawBytes(quoted.slice(1, -1));
   const parts: Uint8Array[] = [];
   const pattern =
-    /\\(?:([abfnrtv\\"'])|x([0-9a-fA-F]{2})|([0-7]{3})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8}))|([^\\"]+)/y;
+    /\\(?:([abfnrtv\\"'])|x([0-9a-fA-F]{2})|([0-3][0-7]{2})|u([0-9a-fA-F]{4})|U([0-9a-fA-F]{8}))|([^\\"]+)/y;
   const body = quoted.slice(1, -1);
   while (pattern.lastIndex < body.length) {
     const match = pattern.exec(body);
     if (match === null) return undefined;
     const [, short, hex, octal, u4, u8, plain] = match;
     const code = Number.parseInt(u4 ?? u8 ?? '0', 16);
-    if (code > 0x10ffff) return undefined;
+    if (code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) return undefined;
     if (plain !== undefined) parts.push(rawBytes(plain));
     else if (short !== undefined) parts.push(Buffer.from(shortMeaning(short)));
     else if (hex !== undefined) parts.push(Buffer.from(hex, 'hex'));

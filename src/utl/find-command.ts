@@ -1,4 +1,5 @@
 /** Which command a command line means: words between flags, each of which may be cut short while it is clear. */
+import { commandSuggestion } from '../flags/suggestions.js';
 import type { Listed } from './command.js';
 import { GLOBAL_FLAGS } from './global-flags.js';
 
@@ -10,6 +11,7 @@ export interface Found {
   readonly rest: readonly string[];
   /** The word that is no command. */
   readonly unknown?: string;
+  readonly suggestion?: string;
 }
 
 export function findCommand(catalog: readonly Listed[], argv: readonly string[]): Found {
@@ -20,9 +22,10 @@ export function findCommand(catalog: readonly Listed[], argv: readonly string[])
     const word = rest[at];
     if (word === undefined) return { group: path, rest };
     const below = catalog.filter((each) => path.every((part, i) => each.path[i] === part));
-    const name = complete([...new Set(below.map((each) => each.path[path.length]!))], word);
+    const names = [...new Set(below.map((each) => each.path[path.length]!))];
+    const name = complete(names, word);
     if (name === undefined)
-      return path.length > 0 ? { group: path, rest } : { group: path, rest, unknown: word };
+      return { group: path, rest, unknown: word, suggestion: commandSuggestion(word, names) };
     path.push(name);
     rest.splice(at, 1);
     const command = below.find((each) => each.path.length === path.length && each.path.at(-1) === name);

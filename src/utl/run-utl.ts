@@ -12,13 +12,20 @@ import { overview, usageOf } from './help.js';
 /** Runs a command line; the exit code. */
 export async function runUtl(argv: readonly string[], program: ProgramName = 'quoinutl'): Promise<number> {
   const isHelp = argv[0] === 'help';
-  const { command, group, rest, unknown } = findCommand(CATALOG, isHelp ? argv.slice(1) : argv);
+  const { command, group, rest, unknown, suggestion } = findCommand(CATALOG, isHelp ? argv.slice(1) : argv);
   if (unknown !== undefined && !isHelp) {
-    const message = `Error: unknown command ${JSON.stringify(unknown)} for "${program}"`;
-    console.error(`${message}\nRun '${program} --help' for usage.\n${message}`);
+    const message = `Error: unknown command ${JSON.stringify(unknown)} for "${[program, ...group].join(' ')}"`;
+    console.error(`${message}${suggestion}\nRun '${program} --help' for usage.\n${message}`);
     return 1;
   }
   if (command === undefined) {
+    try {
+      parseToolFlags(GLOBAL_FLAGS, rest);
+    } catch (error) {
+      if (!(error instanceof ToolFlagError)) throw error;
+      console.error(`Error: ${error.message}\nRun '${program} --help' for usage.\nError: ${error.message}`);
+      return 1;
+    }
     if (unknown !== undefined) console.error(`Unknown help topic [\`${unknown}\`]`);
     console.log(overview(CATALOG, group, program));
     return 0;

@@ -15,6 +15,7 @@ export const ACCEPTED: ReadonlyMap<string, string> = new Map([
   ['role get root --user=root:secret', 'the role root has all keys, and says so, as since 3.7'],
   ['get a --cacert=$KEY', 'the error names the file'],
   ['check datascale --prefix=m/', 'the command to type stands in quotes, as in "check perf"'],
+  ['lease nonsense', 'a mistyped command is an error, so that a script does not go on'],
   ['completion', 'a shell that it cannot serve is an error, not help as if it were a script'],
   ['completion x', 'a shell that it cannot serve is an error, not help as if it were a script'],
   ['completion bash', 'a script of its own, which does not run the program'],

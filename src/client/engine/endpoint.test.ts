@@ -9,3 +9,7 @@ test('an endpoint without a host is this machine', () => {
     assert.throws(() => parseEndpoint(text), { reason: 'INVALID_ARGUMENT' }, text);
   }
 });
+
+test('the path of a URL and the case of its scheme do not matter', () => {
+  assert.deepEqual(parseEndpoint('HTTPS://a:12/v3/?b'), parseEndpoint('https://a:12'));
+});

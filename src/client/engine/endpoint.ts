@@ -14,6 +14,7 @@ export interface Endpoint {
 }
 
 const TCP = /^(?:(https?):\/\/)?(?:\[([0-9a-fA-F:.%\w]+)\]|([^:/[\]@?#\s]+)|(?=:\d))(?::(\d{1,5}))?\/?$/;
+const URL_PARTS = /^(https?:\/\/)([^/?#]+).*$/i;
 const UNIX = /^(unixs?):(?:\/\/)?(.+)$/;
 
 export function parseEndpoint(text: string): Endpoint {
@@ -23,7 +24,9 @@ export function parseEndpoint(text: string): Endpoint {
     const path = unix[2]!;
     return { name: path, address: { path }, isSecure: unix[1] === 'unixs' };
   }
-  const match = TCP.exec(trimmed);
+  // As in etcd's client, only the scheme and the host of a URL count.
+  const bare = trimmed.replace(URL_PARTS, (_, scheme: string, host: string) => scheme.toLowerCase() + host);
+  const match = TCP.exec(bare);
   const port = Number(match?.[4] ?? PORT_DEFAULT);
   if (match === null || port === 0 || port > 65535) {
     throw invalidArgument(

@@ -1,6 +1,7 @@
 /** The command lines of `quoin gateway` and `quoin grpc-proxy`: flags as etcd has them, help, and what is said of mistakes. */
 
 import { parseToolFlags, type ToolFlag, ToolFlagError, type ToolFlagValue } from '../../flags/pflag.js';
+import { commandSuggestion } from '../../flags/suggestions.js';
 import { durationText } from '../../platform/index.js';
 
 export interface ProxyFlag extends ToolFlag {
@@ -65,7 +66,9 @@ export function readCommandLine(command: ProxyCommand, argv: readonly string[]):
   if (verb !== 'start') {
     const isHelp = verb === undefined || verb === '-h' || verb === '--help' || verb === 'help';
     if (isHelp) return overviewOf(command);
-    throw new CommandLineError(`unknown command ${JSON.stringify(verb)} for "quoin ${command.name}"`);
+    throw new CommandLineError(
+      `unknown command ${JSON.stringify(verb)} for "quoin ${command.name}"${commandSuggestion(verb, ['start'])}`,
+    );
   }
   try {
     const { values, help } = parseToolFlags(command.flags, rest);

@@ -1,11 +1,10 @@
 /** TLS on both sides of a proxy, by its flags. */
 
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { commonNameOf } from '../../node/tls/certificate-names.js';
 import { CipherSuiteError, cipherList } from '../../node/tls/cipher-suites.js';
-import { ReloadingFiles } from '../../node/tls/reloading-files.js';
+import { ReloadingFiles, readTlsFile } from '../../node/tls/reloading-files.js';
 import { selfSignedPair } from '../../node/tls/self-signed.js';
 import { settingsToConnect, type TlsVersion, type TlsVersions } from '../../node/tls/settings.js';
 import type { LogSink } from '../../platform/index.js';
@@ -29,7 +28,7 @@ export function tlsToMembers(settings: Settings, log: LogSink): ReloadingFiles |
 
 /** Members take the common name for the user, and all callers would be that one. */
 function checkNobody(certFile: string): void {
-  const name = commonNameOf(new X509Certificate(readFileSync(certFile)));
+  const name = commonNameOf(new X509Certificate(readTlsFile(certFile)));
   if (name !== '') throw new CommandLineError(`cert has non empty Common Name (${name}): ${certFile}`);
 }
 

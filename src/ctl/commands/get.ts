@@ -54,7 +54,7 @@ export const get: Command = {
     const client = await call.connect();
     const answer = await (call.is('stream')
       ? streamedRange(client, request, call.number('command-timeout'))
-      : client.rpc.kv.range(request));
+      : client.rpc.kv.range(request, { requireLeader: !request.serializable }));
     if (call.is('count-only') && call.format !== 'fields') {
       throw badArguments('--count-only is only for `--write-out=fields`');
     }
@@ -74,7 +74,7 @@ async function streamedRange(
 ): Promise<RangeResponse> {
   let { header, more, count } = RangeResponse.create({});
   const kvs: KeyValue[] = [];
-  for await (const piece of rpc.rangeStream(request, { timeoutMs })) {
+  for await (const piece of rpc.rangeStream(request, { timeoutMs, requireLeader: !request.serializable })) {
     for (const kv of piece.kvs) kvs.push(kv);
     header = piece.header ?? header;
     more ||= piece.more;

@@ -10,7 +10,7 @@ export const leaseList: Command = {
   example: 'lease list',
   async run(call) {
     const client = await call.connect();
-    const { header, leases } = await orFail(client.rpc.lease.leases(), 2);
+    const { header, leases } = await orFail(client.rpc.lease.leases({}, { requireLeader: false }), 2);
     call.print({
       ...headerView(header),
       simple(out) {

@@ -1,6 +1,6 @@
 import { connectRpc } from '../../node/client/rpc-client.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
-import { checkUsable, tlsOf, userOf } from '../connection.js';
+import { checkUsable, listedEndpoints, tlsOf, userOf } from '../connection.js';
 import { Mirror } from '../mirror.js';
 
 export const makeMirror: Command = {
@@ -61,7 +61,7 @@ async function connectTo(call: Call, destination: string) {
   const tls = needsTls ? tlsOf(files, false) : undefined;
   if (tls !== undefined) await checkUsable(tls);
   return connectRpc({
-    endpoints: destination.split(','),
+    endpoints: listedEndpoints(destination.split(',')),
     openTelemetry: false,
     ...(user === undefined ? {} : { user }),
     ...(tls === undefined ? {} : { tls }),

@@ -17,7 +17,8 @@ export const memberList: Command = {
       throw new CommandError(`unknown consistency flag ${JSON.stringify(consistency)}`, 4);
     }
     const client = await call.connect();
-    const answer = await client.rpc.cluster.memberList({ linearizable: consistency === 'l' });
+    const linearizable = consistency === 'l';
+    const answer = await client.rpc.cluster.memberList({ linearizable }, { requireLeader: linearizable });
     const rows = answer.members.map(rowOf);
     call.print({
       ...membersView(MemberListResponse, answer, (out) => {

@@ -6,7 +6,7 @@ import type { RequestOp } from '../../wire/index.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { parseCompare } from '../compare-line.js';
 import { txnView } from '../print/kv-views.js';
-import { splitWords } from '../words.js';
+import { splitWords, trimSpace } from '../words.js';
 import { DEL_FLAGS, deleteRequest } from './del.js';
 import { GET_FLAGS, rangeRequest } from './get.js';
 import { PUT_FLAGS, putRequest } from './put.js';
@@ -31,7 +31,11 @@ END`,
     const compare = await block(call, 'compares:', parseCompare);
     const success = await block(call, 'success requests (get, put, del):', parseRequest);
     const failure = await block(call, 'failure requests (get, put, del):', parseRequest);
-    call.print(txnView(await client.rpc.kv.txn({ compare, success, failure })));
+    // As in etcd, a transaction of serializable reads is answered by the member alone.
+    const requireLeader = [...success, ...failure].some(
+      ({ requestRange }) => requestRange?.serializable !== true,
+    );
+    call.print(txnView(await client.rpc.kv.txn({ compare, success, failure }, { requireLeader })));
   },
 };
 
@@ -42,8 +46,9 @@ async function block<T>(call: Call, prompt: string, parse: (line: string) => T |
   for (;;) {
     const line = await call.terminal.readLine();
     if (line === undefined) throw new CommandError('EOF', INVALID_INPUT);
-    if (line.trim() === '') return parsed;
-    parsed.push(await parse(line.trim()));
+    const text = trimSpace(line);
+    if (text === '') return parsed;
+    parsed.push(await parse(text));
   }
 }
 
@@ -51,7 +56,8 @@ async function parseRequest(line: string): Promise<Draft<RequestOp>> {
   const [name, ...words] = splitWords(line);
   if (words.length === 0) throw invalid(`invalid txn compare request: ${line}`);
   const given = (flags: readonly ToolFlag[]): Arguments => new Arguments(parseWords(flags, words, line));
-  switch (name) {
+  // Like every command, these may be abbreviated.
+  switch (['get', 'put', 'del'].find((whole) => name !== '' && whole.startsWith(name!))) {
     case 'get':
       return { requestRange: rangeRequest(given(GET_FLAGS)) };
     case 'put':

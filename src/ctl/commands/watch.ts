@@ -5,10 +5,9 @@ import { CommandError } from '../../tool/command-error.js';
 import { goQuoted } from '../../tool/go-text.js';
 import type { Event, WatchResponse } from '../../wire/index.js';
 import { type Call, type Command, option } from '../command.js';
-import { variable } from '../global-flags.js';
 import { nameOf, watchView } from '../print/watch-view.js';
 import { WatchSession } from '../watch-session.js';
-import { type Watched, watchedBy } from '../watch-words.js';
+import { type Watched, type WatchVariables, watchedBy, watchVariables } from '../watch-words.js';
 import { splitWords } from '../words.js';
 
 const INVALID_INPUT = 3;
@@ -27,12 +26,9 @@ export const watch: Command = {
   example: 'watch --prefix config/ -- ./reload',
   flags: WATCH_FLAGS,
   async run(call) {
-    if (call.is('interactive')) return takeLines(call);
-    const { environment } = call.terminal;
-    const watched = watchedBy(call, {
-      key: variable('WATCH_KEY', environment),
-      rangeEnd: variable('WATCH_RANGE_END', environment),
-    });
+    const variables = watchVariables(call.terminal.environment);
+    if (call.is('interactive')) return takeLines(call, variables);
+    const watched = watchedBy(call, variables);
     const client = await call.connect();
     const note = (line: string): void => call.terminal.note(line);
     await follow(call, sessionOf(client, note, call, watched), watched.program);
@@ -89,14 +85,14 @@ async function runFor(
 }
 
 /** Each line begins another watch; the first that ends, ends the command. */
-async function takeLines(call: Call): Promise<void> {
+async function takeLines(call: Call, variables: WatchVariables): Promise<void> {
   const client = await call.connect();
   const note = (line: string): void => call.terminal.note(line);
   const sessions: WatchSession[] = [];
   const begin = (words: readonly string[]): void | Promise<void> => {
     const given = parsedWords(call, words);
     if (given === undefined) return;
-    const watched = watchedBy(given, { key: '', rangeEnd: '' });
+    const watched = watchedBy(given, variables);
     const session = sessionOf(client, note, given, watched);
     sessions.push(session);
     return follow(call, session, watched.program);
@@ -110,18 +106,18 @@ async function takeLines(call: Call): Promise<void> {
         }
         const words = splitWords(line);
         if (words[0] === 'progress') for (const session of sessions) session.requestProgress();
-        else if (isWatch(call, line, words)) begin(words.slice(1))?.catch(reject);
+        else if (isWatch(call, line, words, variables)) begin(words.slice(1))?.catch(reject);
       }
     };
     readLines().catch(reject);
   });
 }
 
-function isWatch(call: Call, line: string, words: readonly string[]): boolean {
+function isWatch(call: Call, line: string, words: readonly string[], { key }: WatchVariables): boolean {
   const [name] = words;
   if (name === undefined) call.terminal.note(`Invalid command: ${line} (watch and progress supported)`);
   else if (name !== 'watch') call.terminal.note(`Invalid command ${line} (only support watch)`);
-  else if (words.length === 1)
+  else if (words.length === 1 && key === '')
     call.terminal.note(`Invalid command ${line} (command type or key is not provided)`);
   else return true;
   return false;

@@ -1,9 +1,9 @@
 /** The questions that can be asked of one endpoint. What is not answered is undefined: that, too, is a fact. */
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import type { EtcdError } from '../../client/index.js';
 import { parseEndpoint } from '../../client/index.js';
 import type { RpcClient } from '../../node/client/rpc-client.js';
+import { readTlsFile } from '../../node/tls/reloading-files.js';
 import type { HttpClient } from '../../platform/index.js';
 import type { MemberListResponse, StatusResponse } from '../../wire/index.js';
 import { isEtcdError } from '../failures.js';
@@ -87,7 +87,7 @@ export class Probe {
 
   ownCertificates(): CertificateFacts[] {
     return this.#options.certificateFiles.map((path) =>
-      factsOf(new X509Certificate(readFileSync(path)), path),
+      factsOf(new X509Certificate(readTlsFile(path)), path),
     );
   }
 

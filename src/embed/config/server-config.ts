@@ -3,6 +3,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { FlagError, type ParsedFlags, parseFlags } from '../../flags/go-flags.js';
+import { flagSuggestion, similarNames } from '../../flags/suggestions.js';
 import type { JwtOptions } from '../../node/jwt.js';
 import { decodeText, TextError } from '../../node/text.js';
 import type { AutoCompaction } from '../../server/index.js';
@@ -269,8 +270,15 @@ export function readServerConfig(argv: readonly string[], environment: Environme
     throw error;
   }
   if (parsed.help) return { kind: 'help' };
-  if (parsed.rest.length > 0)
-    throw new ConfigError(`${JSON.stringify(parsed.rest[0])} is not a valid flag`, 1);
+  const [word] = parsed.rest;
+  if (word !== undefined) {
+    const [command] = similarNames(word, ['gateway', 'grpc-proxy']);
+    const suggestion =
+      command === undefined
+        ? flagSuggestion(word, ['help', ...KNOWN_FLAGS.keys()])
+        : ` (did you mean "quoin ${command}"?)`;
+    throw new ConfigError(`${JSON.stringify(word)} is not a valid flag${suggestion}`, 1);
+  }
   if (parsed.given.get('version') === true) return { kind: 'version' };
   const file = configFileOf(parsed, environment);
   const flags =

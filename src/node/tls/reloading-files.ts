@@ -117,7 +117,7 @@ export class ReloadingFiles implements TlsSource {
   #readRevoked(): RevocationList | undefined {
     const { crlFile } = this.settings;
     if (crlFile === '' || !asksForCertificate(this.settings)) return undefined;
-    const content = readFile(crlFile);
+    const content = readTlsFile(crlFile);
     try {
       return new RevocationList(content);
     } catch (error) {
@@ -126,19 +126,28 @@ export class ReloadingFiles implements TlsSource {
   }
 }
 
+/** A pipe, such as `<(command)`, can be read once per process. */
+const PIPES_READ = new Map<string, Buffer>();
+
 /** A file that is replaced has another inode, one that is rewritten another time. */
 function looksOf(path: string): string {
   try {
-    const { dev, ino, size, mtimeNs, ctimeNs } = statSync(path, { bigint: true });
+    if (PIPES_READ.has(path)) return 'pipe';
+    const stats = statSync(path, { bigint: true });
+    if (!stats.isFile() && !stats.isDirectory()) return 'pipe';
+    const { dev, ino, size, mtimeNs, ctimeNs } = stats;
     return `${dev}:${ino}:${size}:${mtimeNs}:${ctimeNs}`;
   } catch (error) {
     return (error as NodeJS.ErrnoException).code ?? 'unknown';
   }
 }
 
-function readFile(path: string): Buffer {
+/** Throws {@link TlsFileError}. */
+export function readTlsFile(path: string): Buffer {
   try {
-    return pemBytes(readFileSync(path));
+    const content = PIPES_READ.get(path) ?? pemBytes(readFileSync(path));
+    if (looksOf(path) === 'pipe') PIPES_READ.set(path, content);
+    return content;
   } catch (error) {
     throw new TlsFileError(fileErrorText(path, error));
   }
@@ -151,14 +160,14 @@ interface Pair {
 
 function readPair(certFile: string, keyFile: string): Pair {
   return {
-    cert: { path: certFile, content: readFile(certFile) },
-    key: { path: keyFile, content: readFile(keyFile) },
+    cert: { path: certFile, content: readTlsFile(certFile) },
+    key: { path: keyFile, content: readTlsFile(keyFile) },
   };
 }
 
 /** A file of which a part is passed over would trust no certificate, without a word. */
 function readAuthorities(path: string): { blocks: string[]; pool: AuthorityPool } {
-  const blocks = [...certificateBlocks(readFile(path))];
+  const blocks = [...certificateBlocks(readTlsFile(path))];
   if (blocks.length === 0) throw new TlsFileError(`${path}: no certificate found`);
   try {
     return { blocks, pool: poolOf(blocks) };
