@@ -19,7 +19,7 @@ export async function flushPending(
   assert(!state.isFlushingInParts, 'a flush in parts has the backend to itself');
   const end = state.log.end;
   const isLong =
-    state.pendingRecords > state.sliceKeys * FLUSHED_AT_ONCE_PER_SLICE_KEY &&
+    state.pendingRecords > state.slice.keys * FLUSHED_AT_ONCE_PER_SLICE_KEY &&
     state.backend.commitInParts !== undefined;
   const { committing, onCommitted } = isLong
     ? commitInParts(state, compaction, extra)
@@ -72,7 +72,7 @@ function commitInParts(
   const end = state.log.end;
   let from = state.flushedSeq;
   const committing = state.backend.commitInParts!((tx) => {
-    from = putRecords(state, tx, from, end, state.sliceKeys * FLUSHED_PER_SLICE_KEY);
+    from = putRecords(state, tx, from, end, state.slice.keys * FLUSHED_PER_SLICE_KEY);
     if (from < end) return true;
     for (const [table, key, value] of rest) {
       if (value === undefined) tx.delete(table, key);

@@ -7,6 +7,7 @@ import { RecordSource } from './records/record-source.js';
 import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import { RevisionLog } from './records/revision-log.js';
 import { SlabRing } from './records/slab-ring.js';
+import { SliceBudget } from './slice-budget.js';
 import { StoreCounters } from './store-counters.js';
 import type { StoreOptions } from './store-options.js';
 
@@ -33,9 +34,7 @@ export class StoreState {
   isTxnOpen = false;
   /** The open transaction rests between two slices: all that is read meanwhile is the state before it. */
   isTxnSuspended = false;
-  /** Keys that the slice at hand may still change or look at; below 0 it has taken a little more. */
-  sliceLeft = Number.POSITIVE_INFINITY;
-  readonly sliceKeys: number;
+  readonly slice: SliceBudget;
   /** Changes of the open transaction so far: the next one's sub revision. */
   changes = 0;
 
@@ -57,7 +56,7 @@ export class StoreState {
     this.ring = new SlabRing(this.#ringBytesMax);
     this.source = new RecordSource(this.ring, backend);
     this.counters = options.counters ?? new StoreCounters();
-    this.sliceKeys = options.sliceKeys ?? SLICE_KEYS;
+    this.slice = new SliceBudget(options.sliceKeys ?? SLICE_KEYS);
   }
 
   /**

@@ -187,7 +187,7 @@ class Life {
     this.store.begin();
     this.naive.begin();
     const { keyCount, sizeBytes } = this.store;
-    this.store.beginSlice(this.rng.between(1, 5));
+    this.store.slice.begin(this.rng.between(1, 5));
     const seen: string[] = [];
     const visit = (kv: KeyValueCursor): void => void seen.push(text(kv.buf, kv.keyStart, kv.keyEnd));
     let deleted = this.store.deleteRange(kb, 0, kb.length, eb, 0, eb.length, visit);
@@ -196,10 +196,10 @@ class Life {
       assert.deepEqual([this.store.keyCount, this.store.sizeBytes], [keyCount, sizeBytes]);
       for (let i = 0; i < 3; i++) this.read();
       this.store.resume();
-      this.store.beginSlice(this.rng.between(1, 40));
+      this.store.slice.begin(this.rng.between(1, 40));
       deleted += this.store.deleteMore(visit);
     }
-    this.store.beginSlice(Number.POSITIVE_INFINITY);
+    this.store.slice.begin(Number.POSITIVE_INFINITY);
     const expected = this.naive.live(k, e, Number.POSITIVE_INFINITY).map(({ key }) => key);
     assert.deepEqual(seen, expected);
     assert.equal(deleted, this.naive.deleteRange(k, e));

@@ -11,30 +11,23 @@
  *     flush -> backend transaction (bytes by reference) -> committed: the slab may leave the ring
  *     range -> tree or hash -> key record (an older revision: chain in the log) -> slab or backend -> answer
  *
- * The store is deterministic and synchronous but for `flush`; it knows no clock and no request.
+ * The store is deterministic and synchronous but for `flush`; it knows no clock and no request. This file has the writes and
+ * the maintenance; the reads are in `readable-store.ts`.
  */
-import { assert, type ByteWriter } from '../stdx/index.js';
+import { assert } from '../stdx/index.js';
 import type { Backend, BackendReader, BackendSnapshot, BackendTransaction } from './backend.js';
-import type { CommitListener, RevisionRecord } from './commit-listener.js';
+import type { CommitListener } from './commit-listener.js';
 import { Compaction } from './compaction.js';
 import { type CompactionHash, CompactionHashes } from './compaction-hashes.js';
 import { flushPending } from './flush.js';
 import { HashKvRun } from './hash-kv.js';
 import { IndexImages } from './index-image/index-images.js';
-import { Interval } from './interval.js';
-import { NO_PAGE } from './key-index/page-pool.js';
 import type { LeaseChangeListener } from './lease-listener.js';
 import { HASHED_PER_DELETE } from './limits.js';
-import { RangeReader } from './range/range.js';
-import type { RangePage } from './range/range-page.js';
-import type { RangeQuery, RangeStatus } from './range/range-query.js';
-import { beginRange, type RangedParts, type RangeRun } from './range/range-run.js';
+import type { RangeStatus } from './range/range-query.js';
+import { ReadableStore } from './readable-store.js';
 import { knownView } from './record-lengths.js';
-import { leaseOf } from './records/key-value.js';
-import type { KeyValueCursor } from './records/key-value-cursor.js';
-import { LogRecord } from './records/log-record.js';
-import { StoredKeyValue } from './records/stored-key-value.js';
-import { type ScanPlace, scanLog } from './scan-log.js';
+import type { SliceBudget } from './slice-budget.js';
 import { StoreState } from './state.js';
 import { StoreBuilder } from './store-builder.js';
 import { StoreCounters } from './store-counters.js';
@@ -44,7 +37,7 @@ import { type KeyValueVisitor, WriteTxn } from './write-txn.js';
 /** `compacted` also for the revision of the last compaction itself, as in etcd. */
 export type CompactStatus = RangeStatus;
 
-export class Store {
+export class Store extends ReadableStore {
   readonly counters: StoreCounters;
   readonly #backend: Backend;
   readonly #options: StoreOptions;
@@ -53,31 +46,21 @@ export class Store {
   #images: IndexImages;
   #hashes: CompactionHashes;
   #txn: WriteTxn;
-  #reader: RangeReader;
-  #cursor: StoredKeyValue;
-  #interval: Interval;
-  #scanned: LogRecord;
   #commitListener: CommitListener | undefined;
   #leaseListener: LeaseChangeListener | undefined;
-  readonly #rangedParts = (): RangedParts => {
-    const { revision, compactedRevision, isTxnOpen, isTxnSuspended } = this.#state;
-    return { reader: this.#reader, revision, compactedRevision, isWriting: isTxnOpen && !isTxnSuspended };
-  };
 
   constructor(backend: Backend, options: StoreOptions = {}) {
-    this.counters = options.counters ?? new StoreCounters();
-    this.#options = { ...options, counters: this.counters };
-    const state = new StoreState(backend, this.#options);
+    const complete = { ...options, counters: options.counters ?? new StoreCounters() };
+    const state = new StoreState(backend, complete);
+    super(state);
+    this.counters = complete.counters;
+    this.#options = complete;
     this.#backend = backend;
     this.#state = state;
     this.#compaction = new Compaction(state);
     this.#images = new IndexImages(state, this.#compaction);
     this.#hashes = new CompactionHashes(state);
     this.#txn = new WriteTxn(state);
-    this.#reader = new RangeReader(state);
-    this.#cursor = new StoredKeyValue(state);
-    this.#interval = new Interval(state.index.tree);
-    this.#scanned = new LogRecord(state);
   }
 
   /**
@@ -125,10 +108,7 @@ export class Store {
     this.#txn = new WriteTxn(state);
     this.#txn.commitListener = this.#commitListener;
     this.#txn.leaseListener = this.#leaseListener;
-    this.#reader = new RangeReader(state);
-    this.#cursor = new StoredKeyValue(state);
-    this.#interval = new Interval(state.index.tree);
-    this.#scanned = new LogRecord(state);
+    this.readFrom(state);
   }
 
   /** Reports every revision from now on; to one listener at most. */
@@ -143,38 +123,6 @@ export class Store {
     assert(this.#leaseListener === undefined, 'one listener hears of leases');
     this.#leaseListener = listener;
     this.#txn.leaseListener = listener;
-  }
-
-  /** Visits the live keys that have a lease, in no order. */
-  forEachLeased(visit: (keyId: number, lease: bigint) => void): void {
-    const { table } = this.#state.index;
-    for (let id = 0; id < table.idBound; id++) {
-      if (table.address(id) === 0 || table.version(id) === 0) continue;
-      const lease = leaseOf(table.leaseLow(id), table.leaseHigh(id));
-      if (lease !== 0n) visit(id, lease);
-    }
-  }
-
-  /** A copy of the key that a {@link LeaseChangeListener} knows by its number. */
-  copyKey(keyId: number): Uint8Array {
-    const { index } = this.#state;
-    assert(index.table.version(keyId) > 0, 'the number is that of a live key');
-    return index.keyOf(keyId);
-  }
-
-  /** Shows the bytes of a key with a number. It may be deleted, but not in a revision that is compacted. */
-  showKey(keyId: number, show: (buf: Uint8Array, start: number, end: number) => void): void {
-    this.#state.index.showKey(keyId, show);
-  }
-
-  /** The newest revision that is complete; 1 in an empty store. */
-  get revision(): number {
-    return this.#state.revision;
-  }
-
-  /** The lowest readable revision if something was compacted, else −1. */
-  get compactedRevision(): number {
-    return this.#state.compactedRevision;
   }
 
   /** The last compaction whose garbage is removed and committed, −1 if none: what `physical` waits for. */
@@ -207,21 +155,9 @@ export class Store {
     this.#txn.begin();
   }
 
-  /**
-   * From now on deletions stop at {@link isSliceOver}, after so many keys as the options say. Their transaction is suspended
-   * then, until others have had their turn. Without slices each is done at once.
-   */
-  beginSlice(keys: number = this.#state.sliceKeys): void {
-    this.#state.sliceLeft = keys;
-  }
-
-  get isSliceOver(): boolean {
-    return this.#state.sliceLeft <= 0;
-  }
-
-  /** Counts other work of the slice, by the keys that could have been changed instead. */
-  spendSlice(keys: number): void {
-    this.#state.sliceLeft -= Math.ceil(keys);
+  /** The budget of the current slice. Do not keep it: {@link replace} creates a new one. */
+  get slice(): SliceBudget {
+    return this.#state.slice;
   }
 
   /** At the end of a slice: lets others read, who see the state before the open transaction if there is one. */
@@ -231,7 +167,7 @@ export class Store {
 
   /** Begins the next slice. */
   resume(): void {
-    this.beginSlice();
+    this.slice.begin();
     if (this.isSuspended) this.#txn.resume();
   }
 
@@ -283,11 +219,6 @@ export class Store {
     return this.#txn.deleteMore(visit);
   }
 
-  /** The order of keys that a {@link LeaseChangeListener} knows by their numbers. */
-  compareKeys(a: number, b: number): number {
-    return this.#state.index.compareKeys(a, b);
-  }
-
   /** Deletes the live key with that number. */
   deleteKey(keyId: number): void {
     this.counters.deletes++;
@@ -298,126 +229,6 @@ export class Store {
   /** Closes the transaction, notifies the commit listener, returns the store's revision. */
   end(): number {
     return this.#txn.end();
-  }
-
-  /**
-   * The KeyValue of a key at a readable revision, undefined if it does not live there; at 0, which is usual, the newest, with the
-   * writes of a transaction that is at work.
-   */
-  find(keyBuf: Uint8Array, keyStart: number, keyEnd: number, revision = 0): KeyValueCursor | undefined {
-    const id = this.#state.index.find(keyBuf, keyStart, keyEnd);
-    return id < 0 ? undefined : this.#show(id, revision);
-  }
-
-  #show(id: number, revision: number): KeyValueCursor | undefined {
-    const state = this.#state;
-    if (state.isNewest(revision))
-      return state.index.table.version(id) === 0 ? undefined : this.#cursor.setNewest(id);
-    const seq = state.seqAt(id, revision === 0 ? state.revision : revision);
-    return seq < 0 ? undefined : this.#cursor.setEntry(seq);
-  }
-
-  /** Appends the `kvs` fields (number 2) of a RangeResponse to `out` and sets the outcome in `query`. */
-  range(query: RangeQuery, out: ByteWriter): void {
-    this.#reader.range(query, out);
-  }
-
-  /**
-   * Begins a {@link range} that may be long: appends what `page` allows. If that was all, or if the query's status is not
-   * `ok`, it is over; else the run that is returned goes on with it, in steps that `page` bounds, too.
-   */
-  beginRange(query: RangeQuery, page: RangePage, out: ByteWriter): RangeRun | undefined {
-    if (query.rangeEndEnd === query.rangeEndStart) {
-      this.range(query, out);
-      return undefined;
-    }
-    this.#state.counters.ranges++;
-    return beginRange(this.#rangedParts, query, page, out);
-  }
-
-  /**
-   * Visits the newest KeyValues of an interval in key order until `visit` returns false. `visit` must not call the
-   * store.
-   */
-  forEachInRange(
-    keyBuf: Uint8Array,
-    keyStart: number,
-    keyEnd: number,
-    rangeEndBuf: Uint8Array,
-    rangeEndStart: number,
-    rangeEndEnd: number,
-    visit: (kv: KeyValueCursor) => boolean,
-  ): void {
-    const key = keyBuf.subarray(keyStart, keyEnd);
-    const rangeEnd = rangeEndBuf.subarray(rangeEndStart, rangeEndEnd);
-    if (rangeEnd.length > 0) this.visitRange(key, rangeEnd, 0, Number.POSITIVE_INFINITY, visit);
-    else {
-      const kv = this.find(key, 0, key.length);
-      if (kv !== undefined) visit(kv);
-    }
-  }
-
-  /**
-   * {@link forEachInRange} at a revision as in {@link find}, and of about so many keys. Returns the key to go on from;
-   * undefined if there is no more, or `visit` has returned false.
-   */
-  visitRange(
-    key: Uint8Array,
-    rangeEnd: Uint8Array,
-    revision: number,
-    visitsMax: number,
-    visit: (kv: KeyValueCursor) => boolean,
-  ): Uint8Array | undefined {
-    const state = this.#state;
-    const { tree } = state.index;
-    const isNewest = state.isNewest(revision);
-    const walk = this.#interval;
-    walk.open(key, 0, key.length, rangeEnd, 0, rangeEnd.length);
-    let visits = 0;
-    for (; walk.page !== NO_PAGE; walk.nextLeaf()) {
-      if (visits >= visitsMax) return state.index.keyOf(tree.idAt(walk.page, walk.slot));
-      const count = walk.slotEnd - walk.slot;
-      visits += count;
-      state.sliceLeft -= count;
-      if (isNewest && tree.liveEntries(walk.page) === 0) continue;
-      for (let slot = walk.slot; slot < walk.slotEnd; slot++) {
-        const kv = this.#show(tree.idAt(walk.page, slot), revision);
-        if (kv !== undefined && !visit(kv)) return undefined;
-      }
-    }
-    return undefined;
-  }
-
-  /** The key's value just before revision `main`; undefined without one, or if `main - 1` is compacted. */
-  previous(keyBuf: Uint8Array, keyStart: number, keyEnd: number, main: number): KeyValueCursor | undefined {
-    const state = this.#state;
-    if (main - 1 < state.compactedRevision) return undefined;
-    const id = state.index.find(keyBuf, keyStart, keyEnd);
-    if (id < 0) return undefined;
-    const shown = this.#scanned.seq;
-    // While a scan shows a change of this key, the way back begins there: a hot key's chain may be long.
-    const isShown = shown >= 0 && state.log.seek(shown) && state.log.id === id && state.log.main === main;
-    const seq = isShown ? state.seqAtFrom(shown, main - 1) : state.seqAt(id, main - 1);
-    return seq < 0 ? undefined : this.#cursor.setEntry(seq);
-  }
-
-  /**
-   * Visits all changes of the revisions `from` to `to`, both included, in order. Stops at a revision's boundary once
-   * `recordsMax` or `bytesMax` is reached; with `place`, also within a very large revision. Returns the revision to go on
-   * from (at the end, the one behind `to` or behind the newest). The caller keeps
-   * `from` at or above `compactedRevision`. `visit` may call `previous`, nothing else.
-   */
-  scanRevisions(
-    from: number,
-    to: number,
-    recordsMax: number,
-    bytesMax: number,
-    visit: (record: RevisionRecord) => void,
-    place?: ScanPlace,
-  ): number {
-    assert(from >= this.#state.compactedRevision, 'a scan begins at a readable revision');
-    const bounds = { to: Math.min(to, this.revision), recordsMax, bytesMax };
-    return scanLog(this.#state, this.#scanned, from, bounds, visit, place);
   }
 
   /** Records and marks that are not handed to the backend yet, deletes of compaction included. */

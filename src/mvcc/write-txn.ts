@@ -170,7 +170,7 @@ export class WriteTxn {
     if (isNew) index.tree.insert(id);
     else if (version === 1) index.tree.adjustLive(id, 1);
     if (version === 1) state.keyCount++;
-    state.sliceLeft--;
+    state.slice.left--;
     this.#account(REVISION_KEY_BYTES + length);
   }
 
@@ -206,14 +206,14 @@ export class WriteTxn {
     const { table, tree } = state.index;
     const walk = this.#interval;
     let deleted = 0;
-    while (walk.page !== NO_PAGE && state.sliceLeft > 0) {
+    while (walk.page !== NO_PAGE && state.slice.left > 0) {
       if (tree.liveEntries(walk.page) === 0) {
-        state.sliceLeft--;
+        state.slice.left--;
         walk.nextLeaf();
         continue;
       }
       const { slot: from, slotEnd } = walk;
-      const to = Math.min(slotEnd, from + state.sliceLeft);
+      const to = Math.min(slotEnd, from + state.slice.left);
       let inLeaf = 0;
       for (let slot = from; slot < to; slot++) {
         const id = tree.idAt(walk.page, slot);
@@ -224,7 +224,7 @@ export class WriteTxn {
       }
       tree.adjustLeafLive(walk.page, -inLeaf);
       deleted += inLeaf;
-      state.sliceLeft -= to - from;
+      state.slice.left -= to - from;
       if (to === slotEnd) walk.nextLeaf();
       else walk.slot = to;
     }
@@ -238,7 +238,7 @@ export class WriteTxn {
     if (visit !== undefined) visit(this.#cursor.setNewest(id));
     this.#delete(id);
     index.tree.adjustLive(id, -1);
-    this.#state.sliceLeft--;
+    this.#state.slice.left--;
     return 1;
   }
 

@@ -20,7 +20,7 @@ test('a batch that takes longer than expected is counted and logged, its entries
   const machine = {
     apply: () => void clock.advance(takesMs),
     alarms: { list: () => [] },
-    store: { beginSlice: () => {}, isSliceOver: false },
+    store: { slice: { begin: () => {}, isOver: false } },
   } as unknown as StateMachine;
   const format = etcdEntries();
   const parts = { node: {} as RaftNode, machine, clock, sink, counters, entries: format };
@@ -60,7 +60,7 @@ function answersByTurn(count: number, bytes: number, takesMs: number): number[] 
   const machine = {
     apply: () => void clock.advance(takesMs),
     alarms: { list: () => [] },
-    store: { beginSlice: () => {}, isSliceOver: false },
+    store: { slice: { begin: () => {}, isOver: false } },
   } as unknown as StateMachine;
   const sink: LogSink = { log: () => {} };
   const counters = new MemberCounters();

@@ -5,7 +5,7 @@
 import { type Clock, durationText, type LogSink } from '../platform/index.js';
 import { type Entry, EntryKind, type RaftNode } from '../raft/index.js';
 import type { StateMachine } from '../state-machine/index.js';
-import { ByteWriter, joinPieces } from '../stdx/index.js';
+import { assert, ByteWriter, joinPieces } from '../stdx/index.js';
 import { type Refusal, ReplicatedRequestView } from '../wire/index.js';
 import { AppliedLog } from './applied-log.js';
 import {
@@ -100,12 +100,14 @@ export class Applier {
   apply(entries: readonly Entry[]): readonly Entry[] {
     if (this.#hasFinished) return NO_ENTRIES;
     if (this.#rest.length === 0) return this.#work(entries);
+    assert(entries[0]!.index === this.#rest.at(-1)!.index + 1, 'committed entries arrive without a gap');
     this.#rest = this.#rest.concat(entries);
     return NO_ENTRIES;
   }
 
   /** Does another slice; returns the entries that are applied now. */
   goOn(): readonly Entry[] {
+    assert(this.#rest.length > 0, 'entries are waiting');
     return this.#work(this.#rest);
   }
 
@@ -135,7 +137,7 @@ export class Applier {
     const { store } = this.#machine;
     const sliceBegan = this.#clock.now();
     this.#began ??= sliceBegan;
-    store.beginSlice();
+    store.slice.begin();
     this.#answers = 0;
     let count = 0;
     while (count < entries.length) {
@@ -144,9 +146,10 @@ export class Applier {
       if (!isApplied) break;
       count++;
       this.#observer?.applied(entry, store.revision);
-      if (store.isSliceOver || this.#answers === SLICE_ANSWERS) break;
+      if (store.slice.isOver || this.#answers === SLICE_ANSWERS) break;
       if (isLong(entry) && this.#clock.now() - sliceBegan >= SLICE_MS) break;
     }
+    assert(count < entries.length || !this.#machine.isBusy, 'an entry with slices left stays in the queue');
     const isAll = count === entries.length;
     this.#rest = isAll ? NO_ENTRIES : entries.slice(count);
     if (!isAll) this.#schedule();
@@ -240,6 +243,7 @@ export class Applier {
 
   /** Another slice of the entry that was begun; true if that was the last. */
   #applyMore(entry: Entry): boolean {
+    assert(entry.index === this.#machine.appliedIndex + 1, 'the entry that was begun is resumed');
     const outcome = this.#machine.goOn(this.#isAwaited ? this.#answer : undefined);
     if (outcome === undefined) return false;
     const { refusal, pieces } = outcome;

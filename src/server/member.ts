@@ -1,23 +1,12 @@
 /**
- * One member: drives raft, the log, the state machine and the backend in the one order that is safe, and answers its
- * callers. Everything happens in one thread, in turns: requests of a turn are gathered and proposed together at its end,
- * so a thousand clients cost raft and the disk little more than one.
+ * One member: it connects Raft, the log, the state machine and the backend, and is what the API calls. Everything runs on one
+ * thread. `request-batcher.ts` feeds Raft, and `update-handler.ts` carries out what Raft decides.
  */
 import type { Credentials } from '../auth/index.js';
 import type { Clock, LogSink, Timer } from '../platform/index.js';
-import {
-  type AppendWork,
-  type Entry,
-  type MemoryStorage,
-  type Message,
-  NOBODY,
-  type RaftNode,
-  type RaftStatus,
-  type Snapshot,
-  type Update,
-} from '../raft/index.js';
+import { NOBODY, type NodeId, type RaftNode, type RaftStatus } from '../raft/index.js';
 import type { HeaderWriter, StateMachine } from '../state-machine/index.js';
-import { encodeLossless } from '../stdx/index.js';
+import { assert, encodeLossless } from '../stdx/index.js';
 import type { RequestKind } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { Applier } from './applier.js';
@@ -35,9 +24,11 @@ import { PeerIntake } from './peer-intake.js';
 import { NO_NETWORK, type PeerNetwork } from './peer-network.js';
 import { Proposals } from './proposals.js';
 import { ReadBarrier, type ReadContinuation } from './read-barrier.js';
+import { RequestBatcher } from './request-batcher.js';
 import { isTooLarge } from './request-limit.js';
 import { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import { holdsNewestState, isSoleVoter } from './sole-voter.js';
+import { UpdateHandler } from './update-handler.js';
 import { StateUpkeep } from './upkeep/state-upkeep.js';
 import type { Waiter } from './waiter.js';
 
@@ -54,7 +45,6 @@ export class Member {
   readonly guard: StorageGuard;
   readonly upkeep: StateUpkeep;
   readonly #node: RaftNode;
-  readonly #log: MemoryStorage;
   readonly #sink: LogSink;
   readonly #proposals: Proposals;
   readonly #reads: ReadBarrier;
@@ -66,8 +56,9 @@ export class Member {
   readonly #publication: Publication;
   readonly #roster: Roster;
   readonly #intake: PeerIntake;
+  readonly #updates: UpdateHandler;
+  readonly #batcher: RequestBatcher;
   #tickTimer: Timer | undefined;
-  #turnScheduled = false;
   #stopped = false;
   #failed = false;
   #stopping: Promise<void> | undefined;
@@ -83,7 +74,6 @@ export class Member {
     this.clock = parts.clock;
     this.#events = parts.events;
     this.#node = parts.node;
-    this.#log = parts.log;
     this.#sink = parts.sink;
     const random = (): number => Math.floor((parts.random.float() * parts.entries.requestIds) / 2);
     this.#proposals = new Proposals(random(), parts.entries, counters, options.proposalBytesMax);
@@ -102,7 +92,7 @@ export class Member {
     });
     this.#roster = new Roster(options, parts.clock, parts.network, () => parts.events.onRemoved());
     this.#applier = new Applier(parts, proposals, this.reconfiguration, options, () =>
-      this.#advance(() => this.#noteApplied(this.#applier.goOn())),
+      this.#advance(() => this.#updates.noteApplied(this.#applier.goOn())),
     );
     const isKnown = (): boolean => (parts.machine.cluster.get(options.memberId)?.clientUrls.length ?? 0) > 0;
     this.#publication = new Publication(proposals, options, isKnown);
@@ -127,9 +117,17 @@ export class Member {
     this.#snapshots = new SnapshotExchange(options, { ...parts, keptLogBytes }, (event) =>
       this.#advance(() => void this.#node.step(event)),
     );
-    this.#intake = new PeerIntake(options, {
-      ...parts,
-      proposals,
+    this.#intake = this.#newIntake(parts);
+    this.#updates = this.#newUpdateHandler(parts);
+    this.#batcher = this.#newBatcher();
+  }
+
+  #newIntake({ node, clock, machine }: MemberParts): PeerIntake {
+    return new PeerIntake(this.options, {
+      node,
+      clock,
+      machine,
+      proposals: this.#proposals,
       reconfiguration: this.reconfiguration,
       snapshots: this.#snapshots,
       roster: this.#roster,
@@ -137,7 +135,40 @@ export class Member {
       isStopped: () => this.#stopped,
       guard: (work) => this.#guard(work),
       process: () => this.#process(),
-      schedule,
+      schedule: () => this.#schedule(),
+    });
+  }
+
+  #newUpdateHandler({ node, log, machine }: MemberParts): UpdateHandler {
+    return new UpdateHandler(this.options, {
+      node,
+      log,
+      machine,
+      network: this.#network,
+      writer: this.#writer,
+      applier: this.#applier,
+      reads: this.#reads,
+      snapshots: this.#snapshots,
+      upkeep: this.upkeep,
+      roster: this.#roster,
+      publication: this.#publication,
+      onLeader: (leader) => this.#noteLeader(leader),
+    });
+  }
+
+  #newBatcher(): RequestBatcher {
+    return new RequestBatcher({
+      node: this.#node,
+      clock: this.clock,
+      proposals: this.#proposals,
+      reads: this.#reads,
+      reconfiguration: this.reconfiguration,
+      writer: this.#writer,
+      upkeep: this.upkeep,
+      guard: (work) => {
+        if (!this.#stopped) this.#guard(work);
+      },
+      process: () => this.#process(),
     });
   }
 
@@ -181,6 +212,7 @@ export class Member {
 
   /** Begins to take part; resolves when the member is published and serves. */
   start(): Promise<void> {
+    assert(this.#tickTimer === undefined, 'a member is started once');
     const ready = this.#publication.done();
     this.#network.start(this.#intake);
     this.#roster.update(this.machine.cluster);
@@ -271,7 +303,7 @@ export class Member {
   }
 
   async #finishAll(): Promise<void> {
-    this.#guard(() => this.#noteApplied(this.#applier.finish()));
+    this.#guard(() => this.#updates.noteApplied(this.#applier.finish()));
     this.#quiesce();
     await this.#writer.stop();
     this.#network.stop();
@@ -349,48 +381,16 @@ export class Member {
     this.guard.comparison.tick(this.isLeader);
     this.#writer.sealWhenIdle();
     if (this.#node.hasUpdate()) this.#process();
-    this.#turn();
+    this.#batcher.flush();
   }
 
-  /** Asks for a turn after the input at hand, in which all of it is proposed together. */
   #schedule(): void {
-    if (this.#turnScheduled) return;
-    this.#turnScheduled = true;
-    this.clock.defer(this.#runTurn);
-  }
-
-  readonly #runTurn = (): void => {
-    this.#turnScheduled = false;
-    if (!this.#stopped) this.#guard(this.#turn);
-  };
-
-  readonly #turn = (): void => {
-    this.#askForReads();
-    if (this.#mayPropose()) {
-      const batch = this.#proposals.takeBatch(this.isLeader ? this.term : 0);
-      const entries = this.reconfiguration.judge(batch);
-      // A refused batch had no effect: it waits here for a leader, or for room. One that is lost on its way runs out of time.
-      if (this.#node.step({ kind: 'propose', entries }) !== 'ok') this.#proposals.putBack(batch);
-    }
-    if (this.#node.hasUpdate()) this.#process();
-  };
-
-  /** A leader gathers what arrives during a write of its log into the next one; a follower has nothing to wait for. */
-  #mayPropose(): boolean {
-    if (this.#proposals.queuedCount === 0 || !this.hasLeader) return false;
-    return !this.isLeader || (!this.#writer.busy && !this.upkeep.isBehind);
-  }
-
-  #askForReads(): void {
-    if (this.#reads.isIdle || !this.hasLeader) return;
-    const context = this.#reads.nextContext(this.clock.now());
-    if (context === undefined) return;
-    if (this.#node.step({ kind: 'read-index', context }) !== 'ok') this.#reads.drop(context);
+    this.#batcher.schedule();
   }
 
   /** Carries out what raft wants until it wants no more. */
   #process(): void {
-    while (this.#node.hasUpdate()) this.#carryOut(this.#node.takeUpdate());
+    this.#updates.drain();
     this.#readsAreLocal = !this.#stopped && holdsNewestState(this.#node, this.machine, this.options.memberId);
     // All that earlier leaders committed is applied if an entry of this term stands behind it.
     const isPrimary = this.isLeader && this.machine.appliedTerm === this.term;
@@ -398,91 +398,17 @@ export class Member {
     this.#reads.release(this.machine.appliedIndex);
   }
 
-  #carryOut(update: Update): void {
-    if (update.softState !== null) this.#noteRole(update);
-    for (const message of update.messages) this.#send(message);
-    this.#order(update);
-    for (const { context, index } of update.readStates) this.#reads.confirm(context, index);
-    for (const context of update.readsDropped) this.#reads.drop(context);
-    if (update.committedEntries.length > 0) this.#noteApplied(this.#applier.apply(update.committedEntries));
-  }
-
-  #send(message: Message): void {
-    if (message.kind === 'snapshot') this.#snapshots.send(message);
-    else this.#network.send(message);
-  }
-
-  /** Those of the answers that are for others; raft counts its own. */
-  #sendOthers(messages: readonly Message[]): void {
-    for (const message of messages) if (message.to !== this.options.memberId) this.#send(message);
-  }
-
-  /**
-   * Hands the durable part to the log. What safety needs no write for waits for company; what it acknowledges speaks for the
-   * writes before it and leaves with the last of them.
-   */
-  #order(update: Update): void {
-    const { append, entries, hardState, snapshot } = update;
-    if (snapshot !== null) {
-      this.#applier.abandon();
-      this.#snapshots.accept(snapshot);
-      this.upkeep.noteReplacing(snapshot.index);
-    }
-    const isAcknowledging = append !== null && (append.responses.length > 0 || append.ack !== null);
-    const mustWrite = update.mustSync || entries.length > 0 || snapshot !== null;
-    if (mustWrite || (isAcknowledging && this.#mustWriteFor(append))) {
-      this.#writer.write({ hardState, entries, snapshot, append });
-      return;
-    }
-    if (hardState !== null) this.#writer.setLazyHardState(hardState);
-    if (append === null) return;
-    if (isAcknowledging && this.#writer.busy) this.#writer.follow(append);
-    else this.#acknowledge(append);
-  }
-
-  #mustWriteFor({ responses }: AppendWork): boolean {
-    return this.options.writesEachAcknowledgement === true && (responses.length > 0 || this.#writer.busy);
-  }
-
-  #acknowledge(append: AppendWork): void {
-    this.#sendOthers(append.responses);
-    this.#node.step({ kind: 'persisted', append });
-  }
-
   #onDurable(orders: readonly WriteOrder[]): void {
     if (this.#failed) return;
     this.#guard(() => {
-      for (const { hardState, entries, snapshot, append } of orders) {
-        if (snapshot !== null) this.#install(snapshot);
-        this.#log.append(entries);
-        if (hardState !== null) this.#log.setHardState(hardState);
-        if (append !== null) this.#acknowledge(append);
-      }
+      this.#updates.noteDurable(orders);
       this.#process();
       // Requests that arrived during the write and its answers are proposed now, or after the input that waits.
       if (this.#proposals.queuedCount > 0) this.#schedule();
     });
   }
 
-  /** The snapshot's marker is durable: everything moves over to its state in one step. */
-  #install(snapshot: Snapshot): void {
-    this.#log.installSnapshot(snapshot);
-    this.#snapshots.install();
-    this.upkeep.noteReplaced(snapshot.index);
-    this.#roster.update(this.machine.cluster);
-    this.#publication.noteInstalled();
-  }
-
-  #noteApplied(entries: readonly Entry[]): void {
-    if (this.#applier.takeMembershipChange()) this.#roster.update(this.machine.cluster);
-    const last = entries[entries.length - 1];
-    if (last === undefined) return;
-    this.#node.step({ kind: 'applied', index: last.index });
-    this.upkeep.noteApplied(entries);
-  }
-
-  #noteRole(update: Update): void {
-    const { leader } = update.softState!;
+  #noteLeader(leader: NodeId): void {
     const now = this.clock.now();
     // The leader that was asked for a read index may be gone.
     if (this.#leadership.note(leader, now)) this.#reads.reask(now);

@@ -3,7 +3,7 @@
  * they are applied here, refused, or too old.
  */
 import { EntryKind, type ProposedEntry } from '../raft/index.js';
-import { RecentMap } from '../stdx/index.js';
+import { assert, RecentMap } from '../stdx/index.js';
 import type { Credentials, RequestKind } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { BATCH_BYTES_MAX, BATCH_ENTRIES_MAX, PROPOSAL_BYTES_MAX } from './limits.js';
@@ -58,6 +58,7 @@ export class Proposals {
     this.#bytesMax = bytesMax;
     counters.pendingProposals = () => this.#waiting.size;
     this.#lastId = baseId;
+    assert(baseId >= 0 && baseId <= entries.requestIds / 2, 'half of the request ids are left for this run');
   }
 
   get queuedCount(): number {
@@ -136,7 +137,9 @@ export class Proposals {
       cut++;
     }
     this.#queuedBytes -= bytes;
+    assert(this.#queuedBytes >= 0, 'the queue has counted every entry that leaves it');
     if (cut === queue.length) {
+      assert(this.#queuedBytes === 0, 'an empty queue holds no bytes');
       const batch = this.#queueHead === 0 ? queue : queue.slice(this.#queueHead);
       this.#queue = [];
       this.#queueHead = 0;
@@ -166,6 +169,7 @@ export class Proposals {
 
   /** Has a waiter wait on that was taken; behind younger ones, so that it may be given up a little later than they. */
   wait(requestId: number, waiter: Waiter): void {
+    assert(this.#waiting.get(requestId) === undefined, 'a request has one waiter');
     this.#waiting.add(requestId, waiter);
   }
 

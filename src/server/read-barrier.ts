@@ -4,7 +4,9 @@
  * index. Contexts are never used twice and ascend, so an answer serves exactly the reads that came before its question:
  * one that was asked again is served by whichever answer is first, however far the leader is.
  */
+
 import { durationText, type LogSink } from '../platform/index.js';
+import { assert } from '../stdx/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { MemberCounters } from './member-counters.js';
 
@@ -57,6 +59,10 @@ export class ReadBarrier {
     if (this.#question !== undefined || (this.#waiting.length === 0 && this.#asked.length === 0)) {
       return undefined;
     }
+    assert(
+      (this.#asked.at(-1)?.context ?? 0n) <= this.#context,
+      'rounds are queued in the order of their contexts',
+    );
     const context = ++this.#context;
     this.#question = { context, askedAt: now };
     if (this.#waiting.length > 0) {
@@ -72,6 +78,7 @@ export class ReadBarrier {
     if (context > this.#context) return;
     while (this.#asked.length > 0 && this.#asked[0]!.context <= context) {
       const round = this.#asked.shift()!;
+      assert(round.index === undefined, 'a round is confirmed once');
       round.index = index;
       this.#confirmed.push(round);
     }

@@ -149,16 +149,16 @@ export function* executeQuery(store: Store, range: RangeQuery, answer: Answer): 
   const lengthBefore = out.len;
   firstPage.visits = 0;
   const run = store.beginRange(range, firstPage, out);
-  store.spendSlice(firstPage.visits + (out.len - lengthBefore) / BYTES_PER_VISIT);
+  store.slice.spend(firstPage.visits + (out.len - lengthBefore) / BYTES_PER_VISIT);
   if (run === undefined) return endRange(range, out);
   const pieces = new PieceWriter();
   let isOver = false;
   while (!isOver) {
-    if (store.isSliceOver) yield;
+    if (store.slice.isOver) yield;
     const bytesBefore = pieces.bytes;
     nextPage.visits = 0;
     isOver = run.step(nextPage, pieces.out, pieces);
-    store.spendSlice(nextPage.visits + (pieces.bytes - bytesBefore) / BYTES_PER_VISIT + 1);
+    store.slice.spend(nextPage.visits + (pieces.bytes - bytesBefore) / BYTES_PER_VISIT + 1);
   }
   if (run.isOvertaken) return OVERTAKEN;
   answer.insert(pieces.finish());

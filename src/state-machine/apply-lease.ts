@@ -5,7 +5,14 @@
  */
 import type { Lease, Lessor } from '../lease/index.js';
 import type { BackendReader, BackendTransaction, Store } from '../mvcc/index.js';
-import { compareBytes, EMPTY_BYTES, mergeSorted, type Piece, PieceWriter } from '../stdx/index.js';
+import {
+  type ByteWriter,
+  compareBytes,
+  EMPTY_BYTES,
+  mergeSorted,
+  type Piece,
+  PieceWriter,
+} from '../stdx/index.js';
 import {
   LEASE_KEY_FIELD,
   type LeaseExpiry,
@@ -15,6 +22,7 @@ import {
   Reason,
   type Refusal,
 } from '../wire/index.js';
+import type { ApplyContext } from './apply-context.js';
 import type { Slices } from './apply-kv.js';
 
 /** Keys that are listed before others have their turn: about half a millisecond. */
@@ -23,7 +31,30 @@ const KEYS_LISTED_AT_ONCE = 4096;
 /** More than a key takes in an answer beside its bytes. */
 const KEY_HEAD_BYTES = 8;
 
-export function grantLease(lessor: Lessor, request: LeaseGrantRequest): Refusal | undefined {
+export function applyLeaseGrant(
+  context: ApplyContext,
+  request: LeaseGrantRequest,
+  out: ByteWriter | undefined,
+): Refusal | undefined {
+  const refusal = grantLease(context.lessor, request);
+  if (refusal !== undefined || out === undefined) return refusal;
+  context.writeHeader(out);
+  out.int64Field(2, request.id);
+  out.intField(3, request.ttl);
+  return undefined;
+}
+
+export function* applyLeaseRevoke(
+  context: ApplyContext,
+  id: bigint,
+  out: ByteWriter | undefined,
+): Slices<Refusal | undefined> {
+  const refusal = yield* revokeLease(context.store, context.lessor, id);
+  if (refusal === undefined && out !== undefined) context.writeHeader(out);
+  return refusal;
+}
+
+function grantLease(lessor: Lessor, request: LeaseGrantRequest): Refusal | undefined {
   const status = lessor.grant(request.id, request.ttl);
   if (status === 'ttl-too-large') return Reason.LEASE_TTL_TOO_LARGE;
   if (status === 'exists') return Reason.LEASE_EXISTS;
@@ -31,14 +62,14 @@ export function grantLease(lessor: Lessor, request: LeaseGrantRequest): Refusal 
 }
 
 /** Deletes the keys of a lease, ascending, in one revision, and the lease with them. */
-export function* revokeLease(store: Store, lessor: Lessor, id: bigint): Slices<Refusal | undefined> {
+function* revokeLease(store: Store, lessor: Lessor, id: bigint): Slices<Refusal | undefined> {
   const lease = lessor.get(id);
   if (lease === undefined) return Reason.LEASE_NOT_FOUND;
   // Nothing is written between the slices.
   const keyIds = yield* sortedKeys(store, lease);
   store.begin();
   for (const keyId of keyIds) {
-    if (store.isSliceOver) yield;
+    if (store.slice.isOver) yield;
     store.deleteKey(keyId);
   }
   store.end();

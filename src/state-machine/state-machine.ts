@@ -8,13 +8,12 @@ import { Lessor } from '../lease/index.js';
 import type { Cluster } from '../membership/index.js';
 import type { BackendReader, BackendTransaction, Store } from '../mvcc/index.js';
 import type { ConfChange, ConfState, Entry } from '../raft/index.js';
-import { assert, ByteWriter } from '../stdx/index.js';
+import { assert, type ByteWriter } from '../stdx/index.js';
 import {
   AlarmRequest,
   AlarmResponse,
   ClusterVersion,
   CompactionRequest,
-  DeleteRangeRequestView,
   DowngradeTarget,
   decodeTxnRequest,
   LeaseExpiry,
@@ -22,8 +21,6 @@ import {
   LeaseRevokeRequest,
   LeaseTimes,
   MemberAttributes,
-  PutRequestView,
-  Reason,
   type Refusal,
   type ReplicatedRequestView,
   RequestKind,
@@ -33,38 +30,23 @@ import {
   type TxnRequest,
 } from '../wire/index.js';
 import { Alarms } from './alarms.js';
-import { Answer, type LongOutcome } from './answer.js';
+import type { Answer, LongOutcome } from './answer.js';
 import { applyAuth, isAuthKind, type LoginListener, loginToken, NO_LOGINS } from './apply-auth.js';
 import { type ConfChangeOutcome, changeMembers, NO_CHANGE } from './apply-conf-change.js';
+import { ApplyContext } from './apply-context.js';
 import { GuardedPuts } from './apply-guarded-put.js';
+import { atOnce, type Slices } from './apply-kv.js';
 import {
-  atOnce,
-  checkPutNow,
-  executeDeleteRange,
-  executePut,
-  type KeyInterval,
-  type PutFields,
-  type Slices,
-} from './apply-kv.js';
-import {
+  applyLeaseGrant,
+  applyLeaseRevoke,
   checkpointLeases,
   eachKeyOfLease,
   expireLeases,
-  grantLease,
   persistLeases,
   restoreLeases,
-  revokeLease,
 } from './apply-lease.js';
-import {
-  applyLongTxn,
-  changeByPlainPath,
-  checkTxnPath,
-  choosePlainPath,
-  chooseTxnPath,
-  executePlainPath,
-  readByTxn,
-  type TxnView,
-} from './apply-txn.js';
+import { applyTxn, readByTxn } from './apply-txn.js';
+import { KeyWrites } from './apply-writes.js';
 import { authReason } from './auth-reason.js';
 import { AgreedVersion } from './cluster-version.js';
 import { Downgrade } from './downgrade.js';
@@ -74,15 +56,14 @@ import { Permissions } from './permissions.js';
 import { type Identity, Persisted } from './persisted.js';
 import { PersistedAuth } from './persisted-auth.js';
 import type { HeaderWriter } from './response.js';
+import { checkTxnPath } from './txn/check-path.js';
+import { chooseTxnPath } from './txn/choose-path.js';
 
 /**
  * Before 3.7 only the member that is asked looks at a transaction's outermost ranges: the others change the keys, even if a range
  * asks for a revision that there is not.
  */
 const ETCD_CHECKS_ALL_RANGES = 7;
-
-/** Memory that the buffer for parts of answers may keep after a large one. */
-const PREVIOUS_BYTES_KEPT = 4 * 1024 * 1024;
 
 /** The words in which the log began; see {@link LogProtocol}. */
 export type ApplyRules = 'quoin' | 'etcd';
@@ -102,32 +83,24 @@ export class StateMachine {
   /** Takes checksums of the leader's state, which are to be compared with this one. */
   onStateHash: ((hash: StateHash) => void) | undefined;
   #logins: LoginListener = NO_LOGINS;
-  readonly #header: HeaderWriter;
   readonly #persisted: Persisted;
   readonly #persistedAuth = new PersistedAuth(this.auth);
   readonly #entryPermissions: EntryPermissions;
-  readonly #put = new PutRequestView();
+  readonly #context: ApplyContext;
+  readonly #writes: KeyWrites;
   readonly #guardedPuts: GuardedPuts;
-  readonly #delete = new DeleteRangeRequestView();
-  readonly #prev = new ByteWriter(4096);
-  /** An answer without its header. */
-  readonly #body = new Answer(this.#prev);
-  readonly #newest: TxnView;
-  /** Of the entry at hand. */
-  #entryTerm = 0;
+  /** The index of the last entry that was begun. */
+  #index = 0;
+  /** The term of the entry before that one. */
   #termBefore = 0;
-  /** The rest of an entry that takes several slices. */
-  #rest: Slices<Refusal | undefined> | undefined;
-  #appliedIndex = 0;
-  #appliedTerm = 0;
 
   constructor(store: Store, cluster: Cluster, header: HeaderWriter, rules: ApplyRules = 'etcd') {
     this.protocol = new LogProtocol(rules === 'etcd');
     this.store = store;
-    this.#newest = { store, revision: 0 };
+    this.#context = new ApplyContext(store, this.lessor, header);
+    this.#writes = new KeyWrites(this.#context);
     this.#guardedPuts = new GuardedPuts(store, this.lessor, header);
     this.cluster = cluster;
-    this.#header = header;
     this.#persisted = new Persisted(cluster);
     const { lessor } = this;
     this.permissions = new Permissions(this.auth, {
@@ -149,7 +122,7 @@ export class StateMachine {
   /** Reads the applied index and the members from the backend: at the start, and when its content was replaced. */
   restore(backend: BackendReader): void {
     // An entry that was begun on the state before is never finished.
-    this.#rest = undefined;
+    this.#context.abandon();
     this.#persisted.restore(backend);
     this.#persistedAuth.restore(backend);
     // Passwords and users may have changed: what was agreed upon before does not count any more, as after a restart.
@@ -159,8 +132,8 @@ export class StateMachine {
     this.version.restore(backend);
     this.protocol.restore(backend);
     restoreLeases(backend, this.store, this.lessor);
-    this.#appliedIndex = this.#persisted.appliedIndex;
-    this.#appliedTerm = this.#persisted.appliedTerm;
+    this.#index = this.#persisted.appliedIndex;
+    this.#context.term = this.#persisted.appliedTerm;
   }
 
   /** The cluster and member whose state the backend holds; undefined in an empty one. */
@@ -175,11 +148,11 @@ export class StateMachine {
 
   /** Index and term of the last entry that was applied. */
   get appliedIndex(): number {
-    return this.#appliedIndex;
+    return this.#context.isBusy ? this.#index - 1 : this.#index;
   }
 
   get appliedTerm(): number {
-    return this.#appliedTerm;
+    return this.#context.isBusy ? this.#termBefore : this.#context.term;
   }
 
   /** The voting configuration as of the applied index. */
@@ -189,7 +162,7 @@ export class StateMachine {
 
   /** Adds to a backend transaction what belongs to the store's state at this very index. */
   persist(tx: BackendTransaction): void {
-    this.#persisted.write(tx, this.#appliedIndex, this.#appliedTerm);
+    this.#persisted.write(tx, this.appliedIndex, this.appliedTerm);
     this.#persistedAuth.write(tx);
     this.alarms.write(tx);
     this.downgrade.write(tx);
@@ -200,12 +173,12 @@ export class StateMachine {
 
   /** Takes the entry as applied; entries come in order, each once. */
   #advance(entry: Entry): void {
-    assert(entry.index === this.#appliedIndex + 1, 'entries are applied in order');
-    assert(this.#rest === undefined, 'an entry is applied as a whole before the next one');
-    this.#appliedIndex = entry.index;
-    this.#termBefore = this.#appliedTerm;
-    this.#appliedTerm = entry.term;
-    this.#entryTerm = entry.term;
+    const context = this.#context;
+    assert(entry.index === this.#index + 1, 'entries are applied in order');
+    assert(!context.isBusy, 'an entry is applied as a whole before the next one');
+    this.#index = entry.index;
+    this.#termBefore = context.term;
+    context.term = entry.term;
   }
 
   /**
@@ -213,39 +186,12 @@ export class StateMachine {
    * the state before it, until {@link goOn} has done the rest.
    */
   get isBusy(): boolean {
-    return this.#rest !== undefined;
-  }
-
-  /** Applies what is to be done at once, or its first slice. */
-  #run(slices: Slices<Refusal | undefined>, out: ByteWriter | undefined): Refusal | undefined {
-    const body = this.#body;
-    body.resetWithin(PREVIOUS_BYTES_KEPT);
-    const step = slices.next();
-    if (step.done === true) {
-      if (out !== undefined) body.writeTo(out);
-      return step.value;
-    }
-    this.#rest = slices;
-    this.#appliedIndex--;
-    this.#appliedTerm = this.#termBefore;
-    this.store.suspend();
-    return undefined;
+    return this.#context.isBusy;
   }
 
   /** Does another slice of the entry at hand; returns its outcome if that was the last. `out` is that of {@link apply}. */
   goOn(out: ByteWriter | undefined): LongOutcome | undefined {
-    const slices = this.#rest;
-    assert(slices !== undefined, 'there is an entry to go on with');
-    this.store.resume();
-    const step = slices.next();
-    if (step.done !== true) {
-      this.store.suspend();
-      return undefined;
-    }
-    this.#rest = undefined;
-    this.#appliedIndex++;
-    this.#appliedTerm = this.#entryTerm;
-    return { refusal: step.value, pieces: out === undefined ? [] : this.#body.finish(out) };
+    return this.#context.resume(out);
   }
 
   /** The no-op with which a leader opens its term. */
@@ -288,27 +234,33 @@ export class StateMachine {
       const refusal = this.#entryPermissions.check(request, this.protocol.isEtcds);
       if (refusal !== undefined) return authReason(refusal);
     }
+    const context = this.#context;
     const { buf, requestStart: start, requestEnd: end } = request;
     switch (request.kind) {
       case RequestKind.PUT:
-        return this.#applyPut(buf, start, end, out);
+        return this.#writes.put(buf, start, end, out);
       case RequestKind.DELETE_RANGE:
-        this.#applyDeleteRange(buf, start, end, out);
+        this.#writes.deleteRange(buf, start, end, out);
         return undefined;
-      case RequestKind.TXN:
-        if (this.#guardedPuts.apply(request, this.#appliedTerm, out)) return undefined;
-        return this.#applyTxn(decodeTxnRequest(buf, start, end), out);
+      case RequestKind.TXN: {
+        if (this.#guardedPuts.apply(request, entry.term, out)) return undefined;
+        const txn = decodeTxnRequest(buf, start, end);
+        return applyTxn(context, txn, this.outlivesRanges(txn), out);
+      }
       case RequestKind.COMPACTION:
-        return this.#applyCompaction(CompactionRequest.decode(buf, start, end).revision, out);
+        return this.#writes.compact(CompactionRequest.decode(buf, start, end).revision, out);
       case RequestKind.LEASE_GRANT:
-        return this.#applyLeaseGrant(LeaseGrantRequest.decode(buf, start, end), out);
+        return applyLeaseGrant(context, LeaseGrantRequest.decode(buf, start, end), out);
       case RequestKind.LEASE_REVOKE:
-        return this.#run(this.#applyLeaseRevoke(LeaseRevokeRequest.decode(buf, start, end).id, out), out);
+        return context.run(
+          applyLeaseRevoke(context, LeaseRevokeRequest.decode(buf, start, end).id, out),
+          out,
+        );
       case RequestKind.LEASE_CHECKPOINT:
         checkpointLeases(this.lessor, entry.term, LeaseTimes.decode(buf, start, end));
         return undefined;
       case RequestKind.LEASE_EXPIRE:
-        return this.#run(
+        return context.run(
           expireLeases(this.store, this.lessor, entry.term, LeaseExpiry.decode(buf, start, end)),
           out,
         );
@@ -331,91 +283,6 @@ export class StateMachine {
     }
   }
 
-  #applyPut(buf: Uint8Array, start: number, end: number, out: ByteWriter | undefined): Refusal | undefined {
-    const put = this.#put;
-    put.decode(buf, start, end);
-    const { keyStart, keyEnd, valueStart, valueEnd, lease } = put;
-    const store = this.store;
-    const isPlain = lease === 0n && !put.prevKv && !put.ignoreValue && !put.ignoreLease;
-    if (!isPlain) return this.#applyPutWithOptions({ ...put, keyBuf: buf, valueBuf: buf }, out);
-    store.begin();
-    store.put(buf, keyStart, keyEnd, buf, valueStart, valueEnd, lease);
-    const revision = store.end();
-    if (out !== undefined) this.#header.write(out, revision, this.#appliedTerm);
-    return undefined;
-  }
-
-  #applyPutWithOptions(put: PutFields, out: ByteWriter | undefined): Refusal | undefined {
-    const refusal = checkPutNow(this.store, this.lessor, put);
-    if (refusal !== undefined) return refusal;
-    const prev = put.prevKv && out !== undefined ? this.#prev : undefined;
-    prev?.resetWithin(PREVIOUS_BYTES_KEPT);
-    this.store.begin();
-    executePut(this.store, put, prev);
-    const revision = this.store.end();
-    if (out !== undefined) {
-      this.#header.write(out, revision, this.#appliedTerm);
-      if (prev !== undefined) out.raw(prev.buf, 0, prev.len);
-    }
-    return undefined;
-  }
-
-  #applyDeleteRange(buf: Uint8Array, start: number, end: number, out: ByteWriter | undefined): void {
-    const request = this.#delete;
-    request.decode(buf, start, end);
-    const { keyStart, keyEnd, rangeEndStart, rangeEndEnd } = request;
-    if (rangeEndEnd === rangeEndStart && !request.prevKv) {
-      this.store.begin();
-      const deleted = this.store.deleteRange(buf, keyStart, keyEnd, buf, rangeEndStart, rangeEndEnd);
-      const revision = this.store.end();
-      if (out === undefined) return;
-      this.#header.write(out, revision, this.#appliedTerm);
-      out.intField(2, deleted);
-      return;
-    }
-    const prev = request.prevKv && out !== undefined ? this.#body : undefined;
-    const interval = { buf, keyStart, keyEnd, rangeEndBuf: buf, rangeEndStart, rangeEndEnd };
-    this.#run(this.#deleteRange(interval, prev, out), out);
-  }
-
-  *#deleteRange(
-    interval: KeyInterval,
-    prev: Answer | undefined,
-    out: ByteWriter | undefined,
-  ): Slices<undefined> {
-    this.store.begin();
-    const deleted = yield* executeDeleteRange(this.store, interval, prev);
-    const revision = this.store.end();
-    if (out === undefined) return;
-    this.#header.write(out, revision, this.#entryTerm);
-    out.intField(2, deleted);
-  }
-
-  #applyTxn(request: TxnRequest, out: ByteWriter | undefined): Refusal | undefined {
-    const { store } = this;
-    const path = choosePlainPath(this.#newest, request);
-    const outlives = this.outlivesRanges(request);
-    if (path === undefined || outlives) {
-      const answer = out && {
-        body: this.#body,
-        writeHeader: (revision: number) => this.#header.write(out, revision, this.#entryTerm),
-      };
-      return this.#run(applyLongTxn(this.#newest, this.lessor, request, outlives, answer), out);
-    }
-    const refusal = checkTxnPath(store, this.lessor, path);
-    if (refusal !== undefined) return refusal;
-    const body = this.#prev;
-    body.resetWithin(PREVIOUS_BYTES_KEPT);
-    store.begin();
-    if (out === undefined) changeByPlainPath(store, path);
-    else executePlainPath(this.#newest, path, body);
-    const revision = store.end();
-    if (out === undefined) return undefined;
-    this.#header.write(out, revision, this.#appliedTerm);
-    out.raw(body.buf, 0, body.len);
-    return undefined;
-  }
-
   /** True if most members would change the keys of the transaction even if an outermost range cannot be answered. */
   outlivesRanges({ success, failure }: TxnRequest): boolean {
     if (!this.protocol.isEtcds || this.version.minor >= ETCD_CHECKS_ALL_RANGES) return false;
@@ -425,32 +292,16 @@ export class StateMachine {
 
   /** Why the transaction could not be carried out as things are now. */
   checkTxn(request: TxnRequest): Refusal | undefined {
-    return checkTxnPath(this.store, this.lessor, atOnce(chooseTxnPath(this.#newest, request)));
+    return checkTxnPath(this.store, this.lessor, atOnce(chooseTxnPath(this.#context.newest, request)));
   }
 
   /** Answers a read-only transaction from the present state, whatever happens between the slices. */
   readTxn(request: TxnRequest, answer: Answer): Slices<Refusal | undefined> {
     const { revision } = this.store;
-    const term = this.#appliedTerm;
+    const term = this.appliedTerm;
     return readByTxn({ store: this.store, revision }, this.lessor, request, answer, (out) =>
-      this.#header.write(out, revision, term),
+      this.#context.header.write(out, revision, term),
     );
-  }
-
-  #applyLeaseGrant(request: LeaseGrantRequest, out: ByteWriter | undefined): Refusal | undefined {
-    const refusal = grantLease(this.lessor, request);
-    if (refusal !== undefined || out === undefined) return refusal;
-    this.#header.write(out, this.store.revision, this.#appliedTerm);
-    out.int64Field(2, request.id);
-    out.intField(3, request.ttl);
-    return undefined;
-  }
-
-  *#applyLeaseRevoke(id: bigint, out: ByteWriter | undefined): Slices<Refusal | undefined> {
-    const refusal = yield* revokeLease(this.store, this.lessor, id);
-    if (refusal !== undefined || out === undefined) return refusal;
-    this.#header.write(out, this.store.revision, this.#entryTerm);
-    return undefined;
   }
 
   #applyAuth(entry: Entry, request: ReplicatedRequestView, out: ByteWriter | undefined): Refusal | undefined {
@@ -467,17 +318,9 @@ export class StateMachine {
       nameBytesMax: this.protocol.nameBytesMax,
     });
     if (refusal !== undefined || out === undefined) return refusal;
-    this.#header.write(out, this.store.revision, this.#appliedTerm);
+    this.#context.writeHeader(out);
     if (kind !== RequestKind.AUTHENTICATE) return undefined;
     out.stringField(2, loginToken(TokenIssue.decode(buf, start, end).token, index));
-    return undefined;
-  }
-
-  #applyCompaction(revision: number, out: ByteWriter | undefined): Refusal | undefined {
-    const status = this.store.compact(revision);
-    if (status === 'compacted') return Reason.COMPACTED;
-    if (status === 'future') return Reason.FUTURE_REVISION;
-    if (out !== undefined) this.#header.write(out, this.store.revision, this.#appliedTerm);
     return undefined;
   }
 
@@ -485,7 +328,7 @@ export class StateMachine {
     const alarms = this.alarms.apply(request);
     if ('message' in alarms) return alarms;
     if (out === undefined) return undefined;
-    this.#header.write(out, this.store.revision, this.#appliedTerm);
+    this.#context.writeHeader(out);
     AlarmResponse.encode(out, { header: undefined, alarms });
     return undefined;
   }

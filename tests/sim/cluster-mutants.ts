@@ -182,8 +182,8 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
     replace: 'else if (log.isDelete && log.main <= this.#target) {',
   }),
   mutant('an acknowledgement overtakes the write that it speaks for', {
-    file: 'server/member',
-    find: 'if (isAcknowledging && this.#writer.busy)',
+    file: 'server/update-handler',
+    find: 'if (isAcknowledging && this.#parts.writer.busy)',
     replace: 'if (false)',
   }),
   mutant('members give out the same request ids', {

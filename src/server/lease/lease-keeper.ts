@@ -8,7 +8,7 @@
 import { LeaseClock, LeaseDeadlines, LeaseIds } from '../../lease/index.js';
 import type { Clock } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
-import { encodeUtf8 } from '../../stdx/index.js';
+import { assert, encodeUtf8 } from '../../stdx/index.js';
 import type { Credentials, LeaseGrantRequest } from '../../wire/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
 import { REQUEST_TIMEOUT_BASE_MS } from '../limits.js';
@@ -210,6 +210,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   }
 
   #changeRole(primaryTerm: number): void {
+    assert(primaryTerm === 0 || this.#leader === this.#options.memberId, 'only the leader expires leases');
     this.#lookForEtcds();
     this.deadlines.demote();
     this.#primaryTerm = primaryTerm;

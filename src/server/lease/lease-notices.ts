@@ -2,7 +2,9 @@
  * The leader's entries about leases: which have ended, how much is left of others, which are renewed. Each
  * entry names the leader's term, outside of which it is void.
  */
+
 import type { Lease, LeaseDeadlines } from '../../lease/index.js';
+import { assert } from '../../stdx/index.js';
 import { LeaseExpiry, LeaseTimes, RequestKind } from '../../wire/index.js';
 import { EXPIRIES_IN_FLIGHT_MAX, EXPIRY_KEYS_MAX, EXPIRY_LEASES_MAX, LEASE_TIMES_MAX } from '../limits.js';
 import type { Waiter } from '../waiter.js';
@@ -68,6 +70,7 @@ export class LeaseNotices {
   }
 
   #expire(ended: readonly Lease[]): void {
+    assert(this.#term > 0, 'only the leader expires leases');
     const ids = ended.map(({ id }) => id);
     const entries = this.#endsOneByOne() ? ids.map((id) => [id]) : [ids];
     let left = entries.length;
@@ -75,6 +78,7 @@ export class LeaseNotices {
     for (const ofEntry of entries) {
       this.#send(RequestKind.LEASE_EXPIRE, LeaseExpiry.toBytes({ term: this.#term, ids: ofEntry }), () => {
         if (--left > 0) return;
+        assert(this.#expiriesInFlight > 0, 'an expiry is settled once');
         this.#expiriesInFlight--;
         this.scan();
       });

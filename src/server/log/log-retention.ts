@@ -2,7 +2,9 @@
  * How much of the log is kept: in memory what followers may still ask for, on disk what a restart replays. Entries go
  * once the backend has durably what they did.
  */
+
 import type { Entry, MemoryStorage } from '../../raft/index.js';
+import { assert } from '../../stdx/index.js';
 import type { SnapshotMarker, Wal } from '../../storage/index.js';
 import { FOLLOWER_LOG_BYTES_MAX, FOLLOWER_LOG_SHARE_MAX, LOG_BYTES_MAX } from '../limits.js';
 
@@ -65,6 +67,7 @@ export class LogRetention {
     this.#bytes += bytes;
     this.#totalBytes += bytes;
     const milestone = { index: entries[entries.length - 1]!.index, totalBytes: this.#totalBytes };
+    assert(milestone.index > this.#milestones.at(-1)!.index, 'the applied index rises');
     this.#log.settle(milestone.index);
     if (this.#milestones.length > 1 && this.#totalBytes - this.#lastMileBytes < MILE_BYTES) {
       this.#milestones[this.#milestones.length - 1] = milestone;
@@ -95,6 +98,7 @@ export class LogRetention {
     // A sole member has no followers to catch up.
     const alone = confState.voters.length + confState.learners.length <= 1;
     const cut = Math.min(alone ? index : this.#cutFor(index), this.#log.lastIndex());
+    assert(cut <= index, 'the log keeps every entry that the backend lacks');
     if (cut >= this.#log.firstIndex()) this.#log.compact(cut);
     const above = this.#milestones.findIndex((milestone) => milestone.index > cut);
     const begin = (above < 0 ? this.#milestones.length : above) - 1;
@@ -103,6 +107,7 @@ export class LogRetention {
 
   /** A snapshot is about to replace the log: older markers are worth nothing from now on. */
   noteReplacing(index: number): void {
+    assert(index >= this.#markedIndex, 'snapshot markers never move back');
     this.#markedIndex = index;
     this.#isMarkerLost = false;
   }

@@ -2,8 +2,10 @@
  * Brings raft's log to the disk in the order of the updates, one write at a time: what is ordered while a write is under
  * way goes into the next one (group commit).
  */
+
 import { type Clock, DiskError, durationText, type LogSink, type Timer } from '../../platform/index.js';
 import type { AppendWork, Entry, HardState, Snapshot } from '../../raft/index.js';
+import { assert } from '../../stdx/index.js';
 import type { SnapshotMarker, Wal } from '../../storage/index.js';
 import { DISK_FULL_RETRY_MS, SLOW_WRITE_MS } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
@@ -72,6 +74,7 @@ export class LogWriter {
   }
 
   write(order: WriteOrder): void {
+    assert(order.snapshot === null || order.entries.length === 0, 'a snapshot is written without entries');
     const lazy = this.#lazyHardState;
     this.#lazyHardState = undefined;
     // A lazy hard state is older than the order's own. Without one it must come with the order: a log that holds a conf
@@ -84,6 +87,7 @@ export class LogWriter {
 
   /** Nothing to write, but an acknowledgement of the writes before it: it is done with the last of them that was ordered. */
   follow(append: AppendWork): void {
+    assert(this.busy, 'an acknowledgement follows a write that is not durable yet');
     const last = this.#waiting.length > 0 ? this.#waiting : this.#writing;
     last.push({ hardState: null, entries: [], snapshot: null, append });
   }
@@ -121,6 +125,7 @@ export class LogWriter {
 
   #start(): void {
     if (this.#waiting.length === 0 || this.#stopped) return;
+    assert(!this.#busy && this.#writing.length === 0, 'one write is in progress at a time');
     this.#takeTogether();
     this.#busy = true;
     this.#isProtected = false;
@@ -170,6 +175,7 @@ export class LogWriter {
   }
 
   #finish(): void {
+    assert(this.#busy && this.#writing.length > 0, 'a write completes once');
     const orders = this.#writing;
     this.#writing = [];
     this.#busy = false;
@@ -215,6 +221,7 @@ export class LogWriter {
 function joinEntries(before: readonly Entry[], after: readonly Entry[]): readonly Entry[] {
   if (before.length === 0) return after;
   const first = after[0]!.index;
+  assert(first <= before[before.length - 1]!.index + 1, 'appends leave no gap in the log');
   const kept = before.filter((entry) => entry.index < first);
   return kept.length === 0 ? after : [...kept, ...after];
 }

@@ -28,7 +28,7 @@ import {
   type RaftNode,
 } from '../../raft/index.js';
 import type { ConfChangeOutcome, StateMachine } from '../../state-machine/index.js';
-import { EMPTY_BYTES } from '../../stdx/index.js';
+import { assert, EMPTY_BYTES } from '../../stdx/index.js';
 import { MemberChange, Reason, type Refusal } from '../../wire/index.js';
 import {
   HAND_OVER_MS_MAX,
@@ -250,6 +250,7 @@ export class Reconfiguration {
   }
 
   #begin(order: Order): void {
+    assert(this.#orders[0] === order && !order.isSettled, 'membership changes are made one at a time');
     const problem = this.#options.strictReconfigCheck ? order.check() : undefined;
     if (problem === undefined) return this.#makeWay(order);
     const message = `rejecting member ${order.what} request; ${STRICT_EXPLANATIONS[problem]}`;

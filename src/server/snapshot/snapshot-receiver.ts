@@ -137,6 +137,7 @@ export class SnapshotReceiver {
 
   /** Tells raft of a state. What raft does not want is dropped; nothing is staged again before it is gone. */
   async #handOver(message: SnapshotMessage, state: StagedState): Promise<void> {
+    assert(this.#state === undefined && !this.#isAccepted, 'one snapshot is staged at a time');
     this.#state = state;
     if (!this.#stopped) this.#parts.receive({ ...message, snapshot: state.snapshot });
     if (this.#isAccepted) return;

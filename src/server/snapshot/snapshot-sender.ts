@@ -6,7 +6,7 @@
 import { bytesText, type Clock, durationText, type LogSink } from '../../platform/index.js';
 import type { Snapshot, SnapshotMessage } from '../../raft/index.js';
 import { readStatePoint, type StateMachine } from '../../state-machine/index.js';
-import { EMPTY_BYTES, must } from '../../stdx/index.js';
+import { assert, EMPTY_BYTES, must } from '../../stdx/index.js';
 import { SNAPSHOT_RETRY_MS, SNAPSHOT_SENDS_MAX } from '../limits.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { SnapshotFormat, SnapshotSource } from '../protocol.js';
@@ -93,6 +93,8 @@ export class SnapshotSender {
     const { machine, clusterId, clock, network, sink, snapshots } = this.#parts;
     const view = machine.store.snapshot();
     const point = must(readStatePoint(view), 'a backend that is durable up to an index says so');
+    assert(point.index >= message.snapshot.index, 'the snapshot is at least as new as Raft was told');
+    assert(!this.#sending.has(message.to), 'a peer receives one snapshot at a time');
     const announced = { ...message, snapshot: { ...point, data: snapshots.announcement(view) } };
     const header = { clusterId, index: point.index, term: point.term };
     const source = snapshots.source(view, header, clock, this.#pace);

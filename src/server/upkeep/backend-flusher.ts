@@ -2,8 +2,10 @@
  * Decides when the backend commits: at so many changes or bytes, when a compaction waits, or so long after the first change.
  * The write-ahead log makes requests durable; a backend commit only bounds how much of the log a restart replays and lets segments go.
  */
+
 import type { Clock, Timer } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
+import { assert } from '../../stdx/index.js';
 import type { SnapshotMarker } from '../../storage/index.js';
 import { BACKEND_BACKLOG_BYTES_MAX, BACKEND_COMMITS_MAX, BACKEND_PENDING_BYTES } from '../limits.js';
 import { MemberCounters } from '../member-counters.js';
@@ -122,6 +124,9 @@ export class BackendFlusher {
 
   async #commit(): Promise<void> {
     const { appliedIndex, appliedTerm, confState, store } = this.#machine;
+    assert(!this.#machine.isBusy, 'the backend commits whole entries');
+    assert(!this.#failed, 'nothing is committed after a failure');
+    assert(appliedIndex >= this.#handedIndex, 'the applied index in the backend never moves back');
     const bytes = store.pendingBytes;
     const epoch = this.#epoch;
     const began = this.#clock.now();
@@ -133,6 +138,7 @@ export class BackendFlusher {
       this.#counters.commitSeconds.observe((this.#clock.now() - began) / 1000);
       this.#outstanding--;
       this.#outstandingBytes -= bytes;
+      assert(this.#outstanding >= 0 && this.#outstandingBytes >= 0, 'a commit completes once');
       if (this.#failed) return;
       this.#onDurable({ index: appliedIndex, term: appliedTerm, confState });
     } catch (error) {

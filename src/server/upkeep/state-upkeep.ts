@@ -2,9 +2,11 @@
  * Upkeep of the state after entries were applied: the backend gets it, the log lets go of what the backend has, and
  * compaction removes revisions that cannot be read any more.
  */
+
 import type { Clock } from '../../platform/index.js';
 import type { Entry, MemoryStorage } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
+import { assert } from '../../stdx/index.js';
 import type { Wal } from '../../storage/index.js';
 import { LogRetention, type RetentionOptions } from '../log/log-retention.js';
 import type { MemberCounters } from '../member-counters.js';
@@ -71,6 +73,7 @@ export class StateUpkeep {
       clock,
       flush,
       (marker) => {
+        assert(marker.index <= machine.appliedIndex, 'the backend is never ahead of the state');
         this.#retention.noteDurable(marker);
         this.#leaveOldWords(parts, marker.index, owner);
         this.#compactor.noteCommitted();

@@ -78,7 +78,7 @@ class LongTxn implements LongRead {
     }
     const { store } = this.#context.machine;
     if (store.compactedRevision !== this.#compactedRevision) return this.#beginAgain();
-    store.beginSlice();
+    store.slice.begin();
     const step = this.#work.next();
     if (step.done !== true) return this.#isWithinBounds();
     if (step.value === OVERTAKEN) return this.#beginAgain();

@@ -1,0 +1,76 @@
+/**
+ * Hands requests to Raft once per event-loop iteration: all proposals as one batch, and all linearizable reads as one read index
+ * request. A thousand clients therefore cost Raft and the disk little more than one.
+ */
+import type { Clock } from '../platform/index.js';
+import { NOBODY, type RaftNode } from '../raft/index.js';
+import type { LogWriter } from './log/log-writer.js';
+import type { Reconfiguration } from './membership/reconfiguration.js';
+import type { Proposals } from './proposals.js';
+import type { ReadBarrier } from './read-barrier.js';
+import type { StateUpkeep } from './upkeep/state-upkeep.js';
+
+export interface RequestBatcherParts {
+  readonly node: RaftNode;
+  readonly clock: Clock;
+  readonly proposals: Proposals;
+  readonly reads: ReadBarrier;
+  readonly reconfiguration: Reconfiguration;
+  readonly writer: LogWriter;
+  readonly upkeep: StateUpkeep;
+  /** Runs the work unless the member has stopped, and fails the member if it throws. */
+  guard(work: () => void): void;
+  /** Carries out Raft's updates. */
+  process(): void;
+}
+
+export class RequestBatcher {
+  readonly #parts: RequestBatcherParts;
+  #isScheduled = false;
+
+  constructor(parts: RequestBatcherParts) {
+    this.#parts = parts;
+  }
+
+  /** Flushes after the input of the current event-loop iteration has been read. */
+  schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#parts.clock.defer(this.#run);
+  }
+
+  readonly #run = (): void => {
+    this.#isScheduled = false;
+    this.#parts.guard(this.#flush);
+  };
+
+  readonly #flush = (): void => this.flush();
+
+  /** Hands the queued reads and proposals to Raft now. */
+  flush(): void {
+    const { node, proposals, reconfiguration } = this.#parts;
+    this.#askForReads();
+    if (this.#mayPropose()) {
+      const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0);
+      const entries = reconfiguration.judge(batch);
+      // A refused batch had no effect: it waits here for a leader, or for room. One that is lost on its way runs out of time.
+      if (node.step({ kind: 'propose', entries }) !== 'ok') proposals.putBack(batch);
+    }
+    if (node.hasUpdate()) this.#parts.process();
+  }
+
+  /** A leader gathers what arrives during a write of its log into the next one; a follower has nothing to wait for. */
+  #mayPropose(): boolean {
+    const { node, proposals, writer, upkeep } = this.#parts;
+    if (proposals.queuedCount === 0 || node.leader === NOBODY) return false;
+    return node.role !== 'leader' || (!writer.busy && !upkeep.isBehind);
+  }
+
+  #askForReads(): void {
+    const { node, reads, clock } = this.#parts;
+    if (reads.isIdle || node.leader === NOBODY) return;
+    const context = reads.nextContext(clock.now());
+    if (context === undefined) return;
+    if (node.step({ kind: 'read-index', context }) !== 'ok') reads.drop(context);
+  }
+}

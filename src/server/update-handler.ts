@@ -1,0 +1,132 @@
+/**
+ * Carries out Raft's updates in the one order that is safe. A leader's appends may leave before its own write is durable. An
+ * acknowledgement leaves only after the write that it covers. A snapshot replaces the state only after its marker is durable.
+ */
+import type { AppendWork, Entry, Message, NodeId, Snapshot, Update } from '../raft/index.js';
+import { assert } from '../stdx/index.js';
+import type { Applier } from './applier.js';
+import type { LogWriter, WriteOrder } from './log/log-writer.js';
+import type { MemberOptions, MemberParts } from './member-parts.js';
+import type { Publication } from './membership/publication.js';
+import type { Roster } from './membership/roster.js';
+import type { PeerNetwork } from './peer-network.js';
+import type { ReadBarrier } from './read-barrier.js';
+import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
+import type { StateUpkeep } from './upkeep/state-upkeep.js';
+
+export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | 'machine'> {
+  readonly network: PeerNetwork;
+  readonly writer: LogWriter;
+  readonly applier: Applier;
+  readonly reads: ReadBarrier;
+  readonly snapshots: SnapshotExchange;
+  readonly upkeep: StateUpkeep;
+  readonly roster: Roster;
+  readonly publication: Publication;
+  /** Called when the leader or this member's role has changed. */
+  onLeader(leader: NodeId): void;
+}
+
+export class UpdateHandler {
+  readonly #options: MemberOptions;
+  readonly #parts: UpdateHandlerParts;
+
+  constructor(options: MemberOptions, parts: UpdateHandlerParts) {
+    this.#options = options;
+    this.#parts = parts;
+  }
+
+  /** Carries out updates until Raft has none left. */
+  drain(): void {
+    const { node, machine } = this.#parts;
+    while (node.hasUpdate()) this.#carryOut(node.takeUpdate());
+    assert(machine.appliedIndex <= node.commitIndex, 'only committed entries are applied');
+  }
+
+  #carryOut(update: Update): void {
+    if (update.softState !== null) this.#parts.onLeader(update.softState.leader);
+    for (const message of update.messages) this.#send(message);
+    this.#order(update);
+    for (const { context, index } of update.readStates) this.#parts.reads.confirm(context, index);
+    for (const context of update.readsDropped) this.#parts.reads.drop(context);
+    if (update.committedEntries.length > 0)
+      this.noteApplied(this.#parts.applier.apply(update.committedEntries));
+  }
+
+  #send(message: Message): void {
+    assert(message.to !== this.#options.memberId, 'a member sends no message to itself');
+    if (message.kind === 'snapshot') this.#parts.snapshots.send(message);
+    else this.#parts.network.send(message);
+  }
+
+  /** Those of the answers that are for others; raft counts its own. */
+  #sendOthers(messages: readonly Message[]): void {
+    for (const message of messages) if (message.to !== this.#options.memberId) this.#send(message);
+  }
+
+  /**
+   * Hands the durable part to the log. What safety needs no write for waits for company; what it acknowledges speaks for the
+   * writes before it and leaves with the last of them.
+   */
+  #order(update: Update): void {
+    const { append, entries, hardState, snapshot } = update;
+    if (snapshot !== null) {
+      assert(snapshot.index > this.#parts.machine.appliedIndex, 'a snapshot moves the state forward');
+      this.#parts.applier.abandon();
+      this.#parts.snapshots.accept(snapshot);
+      this.#parts.upkeep.noteReplacing(snapshot.index);
+    }
+    const isAcknowledging = append !== null && (append.responses.length > 0 || append.ack !== null);
+    const mustWrite = update.mustSync || entries.length > 0 || snapshot !== null;
+    if (mustWrite || (isAcknowledging && this.#mustWriteFor(append))) {
+      this.#parts.writer.write({ hardState, entries, snapshot, append });
+      return;
+    }
+    if (hardState !== null) this.#parts.writer.setLazyHardState(hardState);
+    if (append === null) return;
+    if (isAcknowledging && this.#parts.writer.busy) this.#parts.writer.follow(append);
+    else this.#acknowledge(append);
+  }
+
+  #mustWriteFor({ responses }: AppendWork): boolean {
+    return (
+      this.#options.writesEachAcknowledgement === true && (responses.length > 0 || this.#parts.writer.busy)
+    );
+  }
+
+  #acknowledge(append: AppendWork): void {
+    this.#sendOthers(append.responses);
+    this.#parts.node.step({ kind: 'persisted', append });
+  }
+
+  /** The log writer has made these writes durable. */
+  noteDurable(orders: readonly WriteOrder[]): void {
+    for (const { hardState, entries, snapshot, append } of orders) {
+      if (snapshot !== null) this.#install(snapshot);
+      this.#parts.log.append(entries);
+      if (hardState !== null) this.#parts.log.setHardState(hardState);
+      if (append !== null) this.#acknowledge(append);
+    }
+  }
+
+  /** The snapshot's marker is durable: everything moves over to its state in one step. */
+  #install(snapshot: Snapshot): void {
+    this.#parts.log.installSnapshot(snapshot);
+    this.#parts.snapshots.install();
+    this.#parts.upkeep.noteReplaced(snapshot.index);
+    this.#parts.roster.update(this.#parts.machine.cluster);
+    this.#parts.publication.noteInstalled();
+  }
+
+  noteApplied(entries: readonly Entry[]): void {
+    if (this.#parts.applier.takeMembershipChange()) this.#parts.roster.update(this.#parts.machine.cluster);
+    const last = entries[entries.length - 1];
+    if (last === undefined) return;
+    assert(
+      last.index === this.#parts.machine.appliedIndex,
+      'Raft learns the index that the state has reached',
+    );
+    this.#parts.node.step({ kind: 'applied', index: last.index });
+    this.#parts.upkeep.noteApplied(entries);
+  }
+}

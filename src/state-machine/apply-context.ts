@@ -1,0 +1,79 @@
+/** What the functions that apply an entry share: the state, buffers for the response, and the rest of a sliced entry. */
+import type { Lessor } from '../lease/index.js';
+import type { Store } from '../mvcc/index.js';
+import { assert, ByteWriter } from '../stdx/index.js';
+import type { Refusal } from '../wire/index.js';
+import { Answer, type LongOutcome } from './answer.js';
+import type { Slices } from './apply-kv.js';
+import type { HeaderWriter } from './response.js';
+import type { TxnView } from './txn/choose-path.js';
+
+/** Memory that the scratch buffer may keep after a large response. */
+const SCRATCH_BYTES_KEPT = 4 * 1024 * 1024;
+
+export class ApplyContext {
+  readonly store: Store;
+  readonly lessor: Lessor;
+  readonly header: HeaderWriter;
+  readonly newest: TxnView;
+  /** The term of the entry that is being applied, or was applied last. */
+  term = 0;
+  readonly #scratch = new ByteWriter(4096);
+  /** The response of a sliced entry, without its header. It uses the scratch buffer. */
+  readonly body = new Answer(this.#scratch);
+  #rest: Slices<Refusal | undefined> | undefined;
+
+  constructor(store: Store, lessor: Lessor, header: HeaderWriter) {
+    this.store = store;
+    this.lessor = lessor;
+    this.header = header;
+    this.newest = { store, revision: 0 };
+  }
+
+  /** Writes the response header with the store's current revision. */
+  writeHeader(out: ByteWriter): void {
+    this.header.write(out, this.store.revision, this.term);
+  }
+
+  /** A buffer for fields that are known before the header is. */
+  emptyScratch(): ByteWriter {
+    this.#scratch.resetWithin(SCRATCH_BYTES_KEPT);
+    return this.#scratch;
+  }
+
+  /** True while an entry has slices left. */
+  get isBusy(): boolean {
+    return this.#rest !== undefined;
+  }
+
+  /** Runs the first slice. If more remain, it returns undefined and {@link resume} delivers the outcome. */
+  run(slices: Slices<Refusal | undefined>, out: ByteWriter | undefined): Refusal | undefined {
+    this.body.resetWithin(SCRATCH_BYTES_KEPT);
+    const step = slices.next();
+    if (step.done === true) {
+      if (out !== undefined) this.body.writeTo(out);
+      return step.value;
+    }
+    this.#rest = slices;
+    this.store.suspend();
+    return undefined;
+  }
+
+  /** Runs the next slice, and returns the outcome if it was the last. */
+  resume(out: ByteWriter | undefined): LongOutcome | undefined {
+    assert(this.#rest !== undefined, 'there is an entry to resume');
+    this.store.resume();
+    const step = this.#rest.next();
+    if (step.done !== true) {
+      this.store.suspend();
+      return undefined;
+    }
+    this.#rest = undefined;
+    return { refusal: step.value, pieces: out === undefined ? [] : this.body.finish(out) };
+  }
+
+  /** Drops the remaining slices, because a snapshot has replaced the state. */
+  abandon(): void {
+    this.#rest = undefined;
+  }
+}

@@ -1,0 +1,113 @@
+/** Executes any transaction, and pauses whenever the store's slice is spent. */
+import { RangeQuery, type Store } from '../../mvcc/index.js';
+import { ByteWriter } from '../../stdx/index.js';
+import type { DeleteRangeRequest, RangeRequest, Refusal } from '../../wire/index.js';
+import { Answer } from '../answer.js';
+import {
+  executeDeleteRange,
+  executePut,
+  executeQuery,
+  fillQuery,
+  type KeyInterval,
+  type Slices,
+} from '../apply-kv.js';
+import { writeInnerHeader } from '../response.js';
+import type { TxnPath, TxnView } from './choose-path.js';
+import { executeKeyOp, putFields } from './single-key.js';
+
+/**
+ * Runs a checked path within the store's open write transaction (or, for a read-only one, without) and appends fields
+ * 2 and 3 of the TxnResponse. A refusal is that of a range whose revision has gone meanwhile: only without a transaction.
+ */
+export function* executeTxnPath(view: TxnView, path: TxnPath, answer: Answer): Slices<Refusal | undefined> {
+  const { store } = view;
+  const { out } = answer;
+  out.boolField(2, path.succeeded);
+  for (let i = 0; i < path.ops.length; i++) {
+    if (store.slice.isOver) yield;
+    out.byte(0x1a);
+    const mark = answer.begin();
+    const op = path.ops[i]!;
+    const nested = path.nested[i];
+    if (executeKeyOp(view, op, out)) {
+      answer.end(mark);
+      continue;
+    }
+    if (op.requestRange !== undefined) {
+      const refusal = yield* executeOpRange(view, op.requestRange, answer);
+      if (refusal !== undefined) return refusal;
+    } else if (op.requestDeleteRange !== undefined) {
+      yield* executeOpDelete(store, op.requestDeleteRange, answer);
+    } else if (nested !== undefined) {
+      yield* executeNested(view, nested, answer);
+    }
+    answer.end(mark);
+  }
+  return undefined;
+}
+
+/**
+ * Makes the changes of a checked path within the store's open write transaction, for a member without a waiting caller:
+ * nothing is read that only an answer would show.
+ */
+export function* changeByTxnPath(store: Store, path: TxnPath): Slices<void> {
+  for (let i = 0; i < path.ops.length; i++) {
+    if (store.slice.isOver) yield;
+    const { requestPut, requestDeleteRange } = path.ops[i]!;
+    const nested = path.nested[i];
+    if (requestPut !== undefined) executePut(store, putFields(requestPut), undefined);
+    else if (requestDeleteRange !== undefined)
+      yield* executeDeleteRange(store, intervalOf(requestDeleteRange), undefined);
+    else if (nested !== undefined) yield* changeByTxnPath(store, nested);
+  }
+}
+
+function intervalOf({ key, rangeEnd }: DeleteRangeRequest): KeyInterval {
+  return {
+    buf: key,
+    keyStart: 0,
+    keyEnd: key.length,
+    rangeEndBuf: rangeEnd,
+    rangeEndStart: 0,
+    rangeEndEnd: rangeEnd.length,
+  };
+}
+
+function* executeOpRange(
+  { store, revision }: TxnView,
+  request: RangeRequest,
+  answer: Answer,
+): Slices<Refusal | undefined> {
+  answer.out.byte(0x0a);
+  const mark = answer.begin();
+  writeInnerHeader(answer.out, revision === 0 ? store.writeRevision : revision);
+  const query = new RangeQuery();
+  fillQuery(query, request);
+  if (query.revision <= 0) query.revision = revision;
+  const refusal = yield* executeQuery(store, query, answer);
+  answer.end(mark);
+  return refusal;
+}
+
+function* executeOpDelete(store: Store, request: DeleteRangeRequest, answer: Answer): Slices<void> {
+  const { out } = answer;
+  out.byte(0x1a);
+  const mark = answer.begin();
+  const prev = request.prevKv ? new Answer(new ByteWriter(256)) : undefined;
+  const deleted = yield* executeDeleteRange(store, intervalOf(request), prev);
+  writeInnerHeader(out, store.writeRevision);
+  out.intField(2, deleted);
+  if (prev !== undefined) answer.append(prev);
+  answer.end(mark);
+}
+
+function* executeNested(view: TxnView, nested: TxnPath, answer: Answer): Slices<void> {
+  const { out } = answer;
+  out.byte(0x22);
+  const mark = answer.begin();
+  // etcd leaves the header of a nested answer empty.
+  out.byte(0x0a);
+  out.byte(0);
+  yield* executeTxnPath(view, nested, answer);
+  answer.end(mark);
+}
