@@ -35,6 +35,8 @@ test("etcd's own command lines parse, flags before, after and between", () => {
   assert.equal(spaced.enabled('sequential-keys'), true);
   assert.equal(spaced.count('val-size'), 8);
 
+  assert.equal(new Options(parse('--dial-timeout 1m30s put')).count('dial-timeout'), 90_000);
+
   const ranged = new Options(parse('range a --total 3 -- --b'));
   assert.deepEqual(ranged.operands, ['a', '--b']);
   assert.equal(new Options(parse('put --sequential-keys=false')).enabled('sequential-keys'), false);
@@ -44,11 +46,13 @@ test('what is wrong is said', () => {
   assert.equal(problem('frobnicate'), 'unknown command "frobnicate" for "quoin-bench"');
   assert.equal(problem('put --consistency l'), 'unknown flag: --consistency');
   assert.equal(problem('put --total'), 'flag needs an argument: --total');
-  assert.equal(problem('put --total ten'), 'invalid argument "ten" for "--total" flag');
-  assert.equal(problem('put --total -1'), 'invalid argument "-1" for "--total" flag');
-  assert.equal(
+  assert.match(problem('put --total ten'), /^invalid argument "ten" for "--total" flag/);
+  assert.match(problem('put --total -1'), /^invalid argument "-1" for "--total" flag/);
+  assert.match(problem('put --dial-timeout 5'), /missing unit in duration "5"/);
+  assert.equal(problem('put --dial-timeout -1s'), '--dial-timeout must not be negative');
+  assert.match(
     problem('put --sequential-keys=perhaps'),
-    'invalid argument "perhaps" for "--sequential-keys" flag',
+    /^invalid argument "perhaps" for "--sequential-keys" flag/,
   );
   assert.equal(problem('range'), 'range takes KEY [END]');
   assert.equal(problem('range a b c'), 'range takes KEY [END]');
@@ -74,5 +78,5 @@ test('help is offered for the tool and for each command', () => {
   assert.equal(named.kind === 'help' && named.command?.name, 'watch');
   const text = usageText(TOOL, undefined);
   for (const command of TOOL.commands) assert.ok(text.includes(`\n  ${command.name} `), command.name);
-  assert.match(usageText(TOOL, TOOL.commands[1]), /--val-size int\s+bytes of a value \(default 8\)/);
+  assert.match(usageText(TOOL, TOOL.commands[1]), /--val-size uint\s+bytes of a value \(default 8\)/);
 });

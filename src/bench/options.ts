@@ -1,50 +1,34 @@
 /** The tool's commands and flags, with etcd's names and defaults, and their typed form. */
+import type { ToolFlag, ToolFlagValue } from '../flags/index.js';
 import { must } from '../stdx/index.js';
-import type { CommandSpec, FlagSpec, ParsedCommand, ToolSpec } from './flags.js';
-import { parseGoDuration } from './second-samples.js';
+import type { CommandSpec, ParsedCommand, ToolSpec } from './flags.js';
 
-const GLOBAL_FLAGS: readonly FlagSpec[] = [
-  { name: 'endpoints', kind: 'string', default: '127.0.0.1:2379', help: 'servers, separated by commas' },
-  { name: 'conns', kind: 'count', default: '1', help: 'connections' },
-  { name: 'clients', kind: 'count', default: '1', help: 'closed-loop clients, spread over the connections' },
-  { name: 'user', kind: 'string', default: '', help: 'NAME:PASSWORD to authenticate with' },
-  { name: 'cacert', kind: 'string', default: '', help: 'CA bundle that vouches for the servers (PEM); TLS' },
-  { name: 'cert', kind: 'string', default: '', help: 'certificate to show (PEM); TLS' },
-  { name: 'key', kind: 'string', default: '', help: 'key of the certificate (PEM); TLS' },
-  {
-    name: 'insecure-skip-tls-verify',
-    kind: 'boolean',
-    default: 'false',
-    help: 'take any certificate of a server',
-  },
-  { name: 'dial-timeout', kind: 'string', default: '0', help: 'give up connecting after, e.g. 5s; 0: never' },
-  { name: 'precise', kind: 'boolean', default: 'false', help: 'print numbers in full' },
-  { name: 'sample', kind: 'boolean', default: 'false', help: 'print latency and throughput of every second' },
-  { name: 'json', kind: 'boolean', default: 'false', help: 'print one JSON value instead of the report' },
+function flag(name: string, kind: ToolFlag['kind'], value: ToolFlagValue, usage: string): ToolFlag {
+  return { name, kind, short: '', default: value, usage };
+}
+
+const GLOBAL_FLAGS: readonly ToolFlag[] = [
+  flag('endpoints', 'string', '127.0.0.1:2379', 'servers, separated by commas'),
+  flag('conns', 'uint', 1, 'connections'),
+  flag('clients', 'uint', 1, 'closed-loop clients, spread over the connections'),
+  flag('user', 'string', '', 'NAME:PASSWORD to authenticate with'),
+  flag('cacert', 'string', '', 'CA bundle that vouches for the servers (PEM); TLS'),
+  flag('cert', 'string', '', 'certificate to show (PEM); TLS'),
+  flag('key', 'string', '', 'key of the certificate (PEM); TLS'),
+  flag('insecure-skip-tls-verify', 'bool', false, 'take any certificate of a server'),
+  flag('dial-timeout', 'duration', 0, 'give up connecting after, e.g. 5s; 0: never'),
+  flag('precise', 'bool', false, 'print numbers in full'),
+  flag('sample', 'bool', false, 'print latency and throughput of every second'),
+  flag('json', 'bool', false, 'print one JSON value instead of the report'),
 ];
 
-const TOTAL: FlagSpec = { name: 'total', kind: 'count', default: '10000', help: 'requests' };
-const RATE: FlagSpec = {
-  name: 'rate',
-  kind: 'count',
-  default: '0',
-  help: 'requests per second at most; 0: no limit',
-};
-const KEY_SPACE: FlagSpec = { name: 'key-space-size', kind: 'count', default: '1', help: 'different keys' };
-const SEQUENTIAL: FlagSpec = {
-  name: 'sequential-keys',
-  kind: 'boolean',
-  default: 'false',
-  help: 'take the keys in order instead of at random',
-};
-const KEY_SIZE: FlagSpec = { name: 'key-size', kind: 'count', default: '8', help: 'bytes of a key' };
-const VAL_SIZE: FlagSpec = { name: 'val-size', kind: 'count', default: '8', help: 'bytes of a value' };
-const CONSISTENCY: FlagSpec = {
-  name: 'consistency',
-  kind: 'string',
-  default: 'l',
-  help: 'l: linearizable, s: serializable',
-};
+const TOTAL = flag('total', 'uint', 10000, 'requests');
+const RATE = flag('rate', 'uint', 0, 'requests per second at most; 0: no limit');
+const KEY_SPACE = flag('key-space-size', 'uint', 1, 'different keys');
+const SEQUENTIAL = flag('sequential-keys', 'bool', false, 'take the keys in order instead of at random');
+const KEY_SIZE = flag('key-size', 'uint', 8, 'bytes of a key');
+const VAL_SIZE = flag('val-size', 'uint', 8, 'bytes of a value');
+const CONSISTENCY = flag('consistency', 'string', 'l', 'l: linearizable, s: serializable');
 
 const COMMANDS: readonly CommandSpec[] = [
   {
@@ -57,10 +41,10 @@ const COMMANDS: readonly CommandSpec[] = [
       TOTAL,
       RATE,
       CONSISTENCY,
-      { name: 'limit', kind: 'count', default: '0', help: 'keys in an answer at most; 0: no limit' },
-      { name: 'count-only', kind: 'boolean', default: 'false', help: 'ask for the number of keys only' },
-      { name: 'keys-only', kind: 'boolean', default: 'false', help: 'ask for keys without values' },
-      { name: 'prefix', kind: 'boolean', default: 'false', help: 'read all keys that begin with KEY' },
+      flag('limit', 'uint', 0, 'keys in an answer at most; 0: no limit'),
+      flag('count-only', 'bool', false, 'ask for the number of keys only'),
+      flag('keys-only', 'bool', false, 'ask for keys without values'),
+      flag('prefix', 'bool', false, 'read all keys that begin with KEY'),
     ],
   },
   {
@@ -77,14 +61,7 @@ const COMMANDS: readonly CommandSpec[] = [
     operandsMin: 0,
     operandsMax: 0,
     help: 'Write keys, several in one transaction',
-    flags: [
-      TOTAL,
-      RATE,
-      KEY_SIZE,
-      VAL_SIZE,
-      KEY_SPACE,
-      { name: 'txn-ops', kind: 'count', default: '1', help: 'puts in a transaction' },
-    ],
+    flags: [TOTAL, RATE, KEY_SIZE, VAL_SIZE, KEY_SPACE, flag('txn-ops', 'uint', 1, 'puts in a transaction')],
   },
   {
     name: 'watch',
@@ -93,12 +70,12 @@ const COMMANDS: readonly CommandSpec[] = [
     operandsMax: 0,
     help: 'Open watches, then write to the watched keys and time each event from the put to its arrival',
     flags: [
-      { name: 'streams', kind: 'count', default: '10', help: 'watch streams' },
-      { name: 'watch-per-stream', kind: 'count', default: '100', help: 'watches on a stream' },
-      { name: 'watched-key-total', kind: 'count', default: '1', help: 'different watched keys' },
-      { name: 'put-rate', kind: 'count', default: '0', help: 'puts per second at most; 0: no limit' },
-      { name: 'put-total', kind: 'count', default: '1000', help: 'puts' },
-      { ...KEY_SIZE, default: '32' },
+      flag('streams', 'uint', 10, 'watch streams'),
+      flag('watch-per-stream', 'uint', 100, 'watches on a stream'),
+      flag('watched-key-total', 'uint', 1, 'different watched keys'),
+      flag('put-rate', 'uint', 0, 'puts per second at most; 0: no limit'),
+      flag('put-total', 'uint', 1000, 'puts'),
+      { ...KEY_SIZE, default: 32 },
       KEY_SPACE,
       SEQUENTIAL,
     ],
@@ -110,13 +87,8 @@ const COMMANDS: readonly CommandSpec[] = [
     operandsMax: 0,
     help: "Run the four read rows of etcd's published figures (8 B key, 256 B value) and print them side by side",
     flags: [
-      { name: 'total-single', kind: 'count', default: '10000', help: 'requests of the rows with 1 client' },
-      {
-        name: 'total-many',
-        kind: 'count',
-        default: '100000',
-        help: 'requests of the rows with 1000 clients',
-      },
+      flag('total-single', 'uint', 10000, 'requests of the rows with 1 client'),
+      flag('total-many', 'uint', 100000, 'requests of the rows with 1000 clients'),
     ],
   },
 ];
@@ -130,7 +102,7 @@ export const TOOL: ToolSpec = {
 
 /** Flags by name, typed. Asking for one that the command does not have is a bug. */
 export class Options {
-  readonly #flags: ReadonlyMap<string, string>;
+  readonly #flags: ReadonlyMap<string, ToolFlagValue>;
   readonly operands: readonly string[];
 
   constructor(parsed: ParsedCommand) {
@@ -139,7 +111,7 @@ export class Options {
   }
 
   text(name: string): string {
-    return must(this.#flags.get(name), 'the command has no such flag');
+    return String(must(this.#flags.get(name), 'the command has no such flag'));
   }
 
   count(name: string): number {
@@ -172,9 +144,7 @@ export function optionsProblem(parsed: ParsedCommand): string | undefined {
       return `expected --txn-ops no larger than --key-space-size, got txn-ops(${ops}) key-space-size(${space})`;
     }
   }
-  const dialTimeout = options.text('dial-timeout');
-  if (parseGoDuration(dialTimeout) === undefined)
-    return `invalid --dial-timeout "${dialTimeout}": want e.g. 5s`;
+  if (options.count('dial-timeout') < 0) return '--dial-timeout must not be negative';
   if ((options.text('cert') === '') !== (options.text('key') === '')) return '--cert and --key go together';
   if (has('prefix') && options.enabled('prefix') && options.operands.length > 1)
     return '--prefix takes no END';

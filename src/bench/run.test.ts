@@ -127,7 +127,7 @@ test('failures are reported and make the exit code 1', async () => {
   assert.equal(wrong.code, 1);
   assert.match(wrong.err, /^Error: unknown flag: --bogus\n/);
   assert.match((await run(server, '--endpoints nonsense put')).err, /endpoint "nonsense"/);
-  assert.match((await run(server, 'put --dial-timeout 5')).err, /invalid --dial-timeout/);
+  assert.match((await run(server, 'put --dial-timeout 5')).err, /invalid argument "5" for "--dial-timeout"/);
   assert.match((await run(server, 'put --key-size 1 --key-space-size 100')).err, /too small/);
 });
 

@@ -7,7 +7,7 @@ import { Options, optionsProblem, TOOL } from './options.js';
 import { ProgressBar, type ProgressOutput } from './progress-bar.js';
 import { formatReport, toJsonReport } from './report.js';
 import type { Connect } from './rpc.js';
-import { parseGoDuration, SecondSamples } from './second-samples.js';
+import { SecondSamples } from './second-samples.js';
 import { openSession, type Session } from './session.js';
 import { formatTable, TABLE_ROWS, type TableResult, tableLoop, writeTableKey } from './table.js';
 import { WatchLoad } from './watch-workload.js';
@@ -83,7 +83,7 @@ function open(options: Options, ports: BenchPorts, conns = options.count('conns'
       keyFile: options.text('key'),
       skipVerify: options.enabled('insecure-skip-tls-verify'),
     },
-    dialTimeoutMs: parseGoDuration(options.text('dial-timeout')) ?? 0,
+    dialTimeoutMs: options.count('dial-timeout'),
   });
 }
 

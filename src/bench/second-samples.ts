@@ -60,19 +60,3 @@ export function goDuration(ms: number): string {
   const seconds = (nanos - minutes * 60e9) / 1e9;
   return minutes === 0 ? `${seconds}s` : `${minutes}m${seconds}s`;
 }
-
-/** Milliseconds of a Go duration of whole or decimal seconds and the like (`5s`, `1m30s`, `250ms`); undefined if it is none. */
-export function parseGoDuration(text: string): number | undefined {
-  if (text === '0') return 0;
-  let ms = 0;
-  let rest = text;
-  while (rest !== '') {
-    const match = /^(\d+(?:\.\d+)?)(ns|us|\u00b5s|ms|s|m|h)/.exec(rest);
-    if (match === null) return undefined;
-    ms += Number(match[1]) * UNIT_MS[match[2] as keyof typeof UNIT_MS];
-    rest = rest.slice(match[0].length);
-  }
-  return text === '' ? undefined : ms;
-}
-
-const UNIT_MS = { ns: 1e-6, us: 1e-3, '\u00b5s': 1e-3, ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;

@@ -437,7 +437,7 @@ test('records that no store wrote are refused by name', () => {
   const cases: [Uint8Array, Uint8Array, RegExp][] = [
     [bytesOf('no revision'), NONE, /6e6f2072.*no revision/],
     [key, bytesOf('\x0a\x7f'), /0000000000000005.*unexpected EOF/],
-    [key, NONE, /no key/],
+    [key, bytesOf('\x20\x01'), /no key/],
     [key, w.finish(), /another revision/],
   ];
   for (const [name, value, message] of cases) {

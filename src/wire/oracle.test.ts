@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { loadSync, type MessageTypeDefinition, type MethodDefinition } from '@grpc/proto-loader';
-import { damage, randomRecord } from '../../tests/clients/random-record.js';
+import { damage, randomRecord } from '../../tests/harness/clients/random-record.js';
 import { MalformedError, Prng } from '../stdx/index.js';
 import * as auth from './auth.js';
 import { Kind, type MessageCodec } from './field.js';

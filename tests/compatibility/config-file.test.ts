@@ -8,7 +8,7 @@ import { get } from 'node:https';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { SERVER_FLAGS } from '../../src/embed/flags/server-flags.js';
-import { connect } from '../clients/client.js';
+import { connect } from '../harness/clients/client.js';
 import {
   findServer,
   freePort,

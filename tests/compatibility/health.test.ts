@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Status } from '../../src/transport/index.js';
 import { ServingStatus } from '../../src/wire/index.js';
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import { MemberProcess, programUnderTest, skipWithoutServer } from '../harness/index.js';
 
 const program = programUnderTest();

@@ -8,9 +8,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { skipWithoutNamespaces } from '../e2e/namespaces.js';
 import { removeDir, skipWithoutServer, tempDir } from '../harness/index.js';
 import { DnsServer, KNOWN_HOST, type Services } from '../support/dns-server.js';
-import { skipWithoutNamespaces } from '../world/namespaces.js';
 import { DISCOVERY, SECURE_DISCOVERY } from './lines/discovery.js';
 import { besideAnswers, besideEtcd } from './suites.js';
 

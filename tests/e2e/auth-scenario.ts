@@ -2,7 +2,7 @@
  * Users, roles and what they may do, as a list of calls whose outcomes are written down, one line each, so that two
  * programs can be compared and one can be held against what it must say.
  */
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 
 const ROOT = { name: 'root', password: 'secret' };
 const USER = { name: 'u', password: 'password' };

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Status } from '../../src/transport/index.js';
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import { ClusterProcess, programUnderTest, skipWithoutServer, sleep, waitUntil } from '../harness/index.js';
 
 const program = programUnderTest();

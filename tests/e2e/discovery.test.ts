@@ -1,7 +1,7 @@
 /** Three members find one another by keys in another cluster, which asks for a name and speaks TLS. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import {
   channelCredentials,
   freePort,

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connect } from '../clients/client.js';
+import { connect } from '../harness/clients/client.js';
 import {
   ClusterProcess,
   get,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { WebSocket } from 'ws';
-import { post, postJson } from '../clients/gateway.js';
+import { post, postJson } from '../harness/clients/gateway.js';
 import {
   MemberProcess,
   programUnderTest,

@@ -5,7 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import { WebSocket } from 'ws';
 import { Prng } from '../../src/stdx/index.js';
 import { RPC_METHODS } from '../../src/wire/index.js';
-import { LineStream, post, postJson } from '../clients/gateway.js';
+import { LineStream, post, postJson } from '../harness/clients/gateway.js';
 import { httpGet, MemberProcess, sleep, waitUntil } from '../harness/index.js';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);

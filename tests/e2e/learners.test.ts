@@ -1,7 +1,7 @@
 /** Learners in a new cluster, where etcd's protocol alone would allow less than the first release did. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { connect } from '../clients/client.js';
+import { connect } from '../harness/clients/client.js';
 import {
   ClusterProcess,
   channelCredentials,

@@ -3,8 +3,8 @@
  * compared and one can be held against what it must say. Calls may go through different members of a cluster.
  */
 import type { KeyValue, LeaderKey, LeaderResponse, ResponseHeader } from '../../src/wire/index.js';
-import { connect, type TestClient } from '../clients/client.js';
-import type { RpcStream } from '../clients/stream.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
+import type { RpcStream } from '../harness/clients/stream.js';
 import { sleep } from '../harness/index.js';
 
 const ROOT = { name: 'root', password: 'secret' };

@@ -4,7 +4,7 @@ import { type ClientHttp2Session, connect as http2Connect } from 'node:http2';
 import { after, before, describe, test } from 'node:test';
 import { encodeUtf8 } from '../../src/stdx/index.js';
 import { LockRequest } from '../../src/wire/index.js';
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import {
   ClusterProcess,
   MemberProcess,

@@ -1,7 +1,7 @@
 /** The storage quota, alarms and upkeep against members as processes of their own. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import {
   ClusterProcess,
   httpGet,

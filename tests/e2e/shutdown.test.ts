@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Status } from '../../src/transport/index.js';
-import { connect } from '../clients/client.js';
-import { LineStream, post } from '../clients/gateway.js';
+import { connect } from '../harness/clients/client.js';
+import { LineStream, post } from '../harness/clients/gateway.js';
 import { ClusterProcess, programUnderTest, skipWithoutServer, sleep } from '../harness/index.js';
 
 const program = programUnderTest();

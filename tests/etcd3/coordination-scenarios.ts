@@ -1,6 +1,6 @@
 /** Watches, leases, locks, elections and software transactions, as {@link Scenario}s. */
 import type { Campaign, Isolation, Watcher } from 'etcd3';
-import { Cable } from './cable.js';
+import { TcpRelay } from '../harness/index.js';
 import { next, outcome, type Scenario, type Setting } from './scenarios.js';
 
 /** Resolves with the events of a watcher once there are so many changes. */
@@ -74,7 +74,7 @@ const watches: Record<string, Scenario> = {
     return [before, during, seen];
   },
   'a lost connection': async ({ client, etcd3, hosts }) => {
-    const cable = await Cable.lay(hosts);
+    const cable = await TcpRelay.open(Number(hosts.split(':').at(-1)));
     const other = new etcd3.Etcd3({ hosts: cable.endpoint });
     const watcher = await other.watch().key('w').create();
     const seen: unknown[] = [];
@@ -94,7 +94,7 @@ const watches: Record<string, Scenario> = {
     await last;
     await watcher.cancel();
     other.close();
-    cable.remove();
+    cable.close();
     return seen;
   },
   'a compacted revision': async ({ client }) => {
@@ -155,7 +155,7 @@ const leases: Record<string, Scenario> = {
     return outcome(etcd3, () => lease.put('l').value('1').exec());
   },
   'renewed after a lost connection': async ({ etcd3, hosts }) => {
-    const cable = await Cable.lay(hosts);
+    const cable = await TcpRelay.open(Number(hosts.split(':').at(-1)));
     const other = new etcd3.Etcd3({ hosts: cable.endpoint });
     const lease = other.lease(2);
     await next(lease, 'keepaliveSucceeded');
@@ -164,7 +164,7 @@ const leases: Record<string, Scenario> = {
     const state = lease.state;
     await lease.revoke();
     other.close();
-    cable.remove();
+    cable.close();
     return state;
   },
   released: async ({ client }) => {

@@ -35,6 +35,7 @@ export { RawClient, type RawClientOptions, type RawStream, type UnaryAnswer } fr
 export { render, renderBytes } from './render.js';
 export { REPOSITORY_ROOT } from './repository.js';
 export { skipUnless, skipWithoutServer } from './requirement.js';
+export { TcpRelay, type Valve, type Valves, withLatency } from './tcp-relay.js';
 export { removeDir, tempDir } from './temp-dir.js';
 export { channelCredentials, etcdctlFlags, type TlsAccess, tlsOptions } from './tls.js';
 export { eventually, sleep, waitUntil } from './wait.js';

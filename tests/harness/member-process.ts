@@ -5,6 +5,7 @@
  * A started process is killed when the test process exits, whatever the reason.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { closeSync, openSync, readFileSync } from 'node:fs';
 import { freePort } from './free-port.js';
 import { httpGet } from './http-get.js';
 import { findServer, type Program } from './programs.js';
@@ -18,6 +19,10 @@ export interface MemberOptions {
   /** Default: a new temporary folder. */
   readonly dataDir?: string;
   readonly name?: string;
+  /** The address to listen on. Default: loopback. */
+  readonly host?: string;
+  /** Sends the output to this file, so that a benchmark's process spends no CPU time on it. */
+  readonly logFile?: string;
   /** Default: free ones. */
   readonly clientPort?: number;
   readonly peerPort?: number;
@@ -64,6 +69,8 @@ export class MemberProcess {
   readonly initialCluster: string;
   /** How it is reached; undefined for plain text. */
   readonly tls: TlsAccess | undefined;
+  readonly #host: string;
+  readonly #logFile: string | undefined;
   readonly #peersUseTls: boolean;
   #flags: readonly string[];
   readonly #addedFlags: string[] = [];
@@ -76,10 +83,13 @@ export class MemberProcess {
   #exited: ExitStatus | undefined;
   #log = '';
 
-  private constructor(program: Program, options: MemberOptions, clientPort: number, peerPort: number) {
+  /** {@link prepare} picks the ports. */
+  constructor(program: Program, options: MemberOptions, clientPort: number, peerPort: number) {
     this.program = program;
     this.dataDir = options.dataDir ?? tempDir(program);
     this.name = options.name ?? 'm1';
+    this.#host = options.host ?? '127.0.0.1';
+    this.#logFile = options.logFile;
     this.clientPort = clientPort;
     this.peerPort = peerPort;
     this.tls = options.tls?.clients;
@@ -112,7 +122,7 @@ export class MemberProcess {
   }
 
   get endpoint(): string {
-    return `127.0.0.1:${this.clientPort}`;
+    return `${this.#host}:${this.clientPort}`;
   }
 
   get clientUrl(): string {
@@ -120,7 +130,7 @@ export class MemberProcess {
   }
 
   get peerUrl(): string {
-    return `${this.#peersUseTls ? 'https' : 'http'}://127.0.0.1:${this.peerPort}`;
+    return `${this.#peersUseTls ? 'https' : 'http'}://${this.#host}:${this.peerPort}`;
   }
 
   get isRunning(): boolean {
@@ -133,7 +143,7 @@ export class MemberProcess {
 
   /** The process's output since its last start. */
   get log(): string {
-    return this.#log;
+    return this.#logFile === undefined ? this.#log : readFileSync(this.#logFile, 'utf8');
   }
 
   /** The process's end, if it has ended. */
@@ -171,10 +181,12 @@ export class MemberProcess {
     if (path === undefined) throw new Error(`there is no ${this.program} server`);
     if (this.isRunning) throw new Error('the member is running');
     const [command, ...words] = [...this.#launcher, path, ...this.flags()] as [string, ...string[]];
+    const output = this.#logFile === undefined ? 'pipe' : openSync(this.#logFile, 'w');
     const child = spawn(command, words, {
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: ['ignore', output, output],
       env: { ...process.env, ...this.#env },
     });
+    if (output !== 'pipe') closeSync(output);
     running.add(child);
     this.#child = child;
     this.#exited = undefined;
@@ -182,8 +194,8 @@ export class MemberProcess {
     const append = (chunk: Buffer): void => {
       if (this.#log.length < LOG_CHARS_MAX) this.#log += chunk.toString('utf8');
     };
-    child.stdout!.on('data', append);
-    child.stderr!.on('data', append);
+    child.stdout?.on('data', append);
+    child.stderr?.on('data', append);
     this.#exit = new Promise((resolve, reject) => {
       child.on('error', reject);
       child.on('close', (code, signal) => {
@@ -203,19 +215,17 @@ export class MemberProcess {
     this.readyMs = performance.now() - began;
   }
 
-  async waitReady(): Promise<void> {
-    const deadline = Date.now() + this.#readyTimeoutMs;
+  async waitReady(timeoutMs = this.#readyTimeoutMs): Promise<void> {
+    const deadline = Date.now() + timeoutMs;
     for (;;) {
       if (this.#exited !== undefined) {
         throw new Error(
-          `${this.program} ended with ${describeExit(this.#exited)} before it served:\n${tail(this.#log)}`,
+          `${this.program} ended with ${describeExit(this.#exited)} before it served:\n${tail(this.log)}`,
         );
       }
       if (await this.isHealthy()) return;
       if (Date.now() > deadline) {
-        throw new Error(
-          `${this.program} does not serve after ${this.#readyTimeoutMs} ms:\n${tail(this.#log)}`,
-        );
+        throw new Error(`${this.program} does not serve after ${timeoutMs} ms:\n${tail(this.log)}`);
       }
       await sleep(5);
     }
@@ -257,7 +267,7 @@ export class MemberProcess {
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<never>((_, reject) => {
       timer = setTimeout(() => {
-        reject(new Error(`${this.program} has not ended after ${timeoutMs} ms:\n${tail(this.#log)}`));
+        reject(new Error(`${this.program} has not ended after ${timeoutMs} ms:\n${tail(this.log)}`));
         // The test's own process would wait for it for ever.
         this.#child?.kill('SIGKILL');
       }, timeoutMs);

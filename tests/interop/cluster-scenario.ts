@@ -3,7 +3,7 @@
  * same for every program: ids, ports, versions, sizes, indexes and times are replaced by names.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { connect } from '../clients/client.js';
+import { connect } from '../harness/clients/client.js';
 import {
   ClusterProcess,
   type MemberProcess,

@@ -3,7 +3,7 @@
  * compared: status, content type and body as JSON, sorted. What belongs to a member or to a moment is masked.
  */
 import { WebSocket } from 'ws';
-import { LineStream, type PostOptions, post } from '../clients/gateway.js';
+import { LineStream, type PostOptions, post } from '../harness/clients/gateway.js';
 
 /** Fields that differ between any two members. */
 const MASKED = new Set([

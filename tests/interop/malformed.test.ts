@@ -7,8 +7,8 @@ import { after, before, describe, test } from 'node:test';
 import type { ServiceError } from '@grpc/grpc-js';
 import { MalformedError, Prng } from '../../src/stdx/index.js';
 import { type RangeRequest, RPC_METHODS, type RpcMethod } from '../../src/wire/index.js';
-import { connect, type TestClient } from '../clients/client.js';
-import { damage, randomRecord } from '../clients/random-record.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
+import { damage, randomRecord } from '../harness/clients/random-record.js';
 import { MemberProcess, programUnderTest, skipWithoutServer } from '../harness/index.js';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);

@@ -2,7 +2,7 @@
  * Changes of a cluster's members as an operator makes them, good and bad, with every answer written down in a form that
  * is the same for every program: ids, ports and terms are replaced by names.
  */
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import {
   ClusterProcess,
   freePort,

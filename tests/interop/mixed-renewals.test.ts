@@ -1,7 +1,7 @@
 /** Leases while the lead goes from a member of etcd's to one of Quoin's, and back. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import { ClusterProcess, type MemberProcess, skipWithoutServer, sleep } from '../harness/index.js';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');

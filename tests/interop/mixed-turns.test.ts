@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AlarmAction, AlarmType } from '../../src/wire/index.js';
-import type { TestClient } from '../clients/client.js';
+import type { TestClient } from '../harness/clients/client.js';
 import { eventually, type MemberProcess } from '../harness/index.js';
 import { untilEqual } from '../mixed/equality.js';
 import { MixedCluster, skipWithoutBoth as skip } from '../mixed/mixed-cluster.js';

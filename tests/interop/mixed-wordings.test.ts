@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ByteWriter, concatBytes, encodeUtf8 } from '../../src/stdx/index.js';
 import { MESSAGE_DEPTH_MAX } from '../../src/wire/index.js';
-import { connect } from '../clients/client.js';
+import { connect } from '../harness/clients/client.js';
 import { ClusterProcess, RawClient, skipWithoutServer } from '../harness/index.js';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { Prng } from '../../src/stdx/index.js';
 import { RangeResponse, SortOrder, SortTarget } from '../../src/wire/index.js';
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import { MemberProcess, skipWithoutServer, sleep } from '../harness/index.js';
 
 type Request = Parameters<TestClient['kv']['range']>[0];

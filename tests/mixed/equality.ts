@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { BoltFile, bytesSource } from '../../src/bolt/index.js';
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import { eventually, type MemberProcess } from '../harness/index.js';
 
 const BUCKETS = ['lease', 'alarm', 'auth', 'authUsers', 'authRoles'];

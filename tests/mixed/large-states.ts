@@ -5,6 +5,7 @@
  *
  *   npm run states -- [--megabytes 2048] [--value-bytes 32768] [--slow-megabytes-per-second 40]
  */
+
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import {
@@ -16,9 +17,10 @@ import {
   RawClient,
   removeDir,
   sleep,
+  TcpRelay,
 } from '../harness/index.js';
 import { shortLog } from '../robustness/chaos-run.js';
-import { Gate, type GateOptions } from './gate.js';
+import { Throttle, type ThrottleOptions } from './throttle.js';
 
 const MEBIBYTE = 2 ** 20;
 const CLIENTS = 32;
@@ -39,7 +41,7 @@ const valueBytes = Number(values['value-bytes']);
 const slowBytesPerSecond = Number(values['slow-megabytes-per-second']) * MEBIBYTE;
 
 const cluster = await ClusterProcess.launch('etcd', { size: 1, flags: FLAGS, readyTimeoutMs: AGREE_MS });
-const gates = new Set<Gate>();
+const relays = new Set<TcpRelay>();
 let code = 0;
 try {
   const [etcd] = cluster.members as [MemberProcess];
@@ -56,7 +58,7 @@ try {
   code = 1;
 }
 await cluster.stop();
-for (const gate of gates) gate.close();
+for (const relay of relays) relay.close();
 process.exit(code);
 
 /** Values that cannot be packed, under keys of their own. */
@@ -77,13 +79,14 @@ async function fill(member: MemberProcess): Promise<void> {
   console.log(`${count} keys of ${valueBytes} bytes written in ${secondsSince(began)} s`);
 }
 
-/** A new learner behind a gate takes in the state. */
-async function join(program: Program, via: MemberProcess, options: GateOptions): Promise<MemberProcess> {
+/** A new learner behind a relay takes in the state. */
+async function join(program: Program, via: MemberProcess, options: ThrottleOptions): Promise<MemberProcess> {
   const port = await freePort();
-  const gate = await Gate.open(port, options);
-  gates.add(gate);
+  const throttle = new Throttle(options);
+  const relay = await TcpRelay.open(port, { valves: throttle.valves });
+  relays.add(relay);
   const flags = [`--listen-peer-urls=http://127.0.0.1:${port}`];
-  const member = await cluster.add(via, { program, isLearner: true, peerPort: gate.port, flags });
+  const member = await cluster.add(via, { program, isLearner: true, peerPort: relay.port, flags });
   const began = performance.now();
   member.spawn();
   await caughtUp(via, member);
@@ -91,11 +94,11 @@ async function join(program: Program, via: MemberProcess, options: GateOptions):
   // Learners give no hash.
   await cluster.promote(via, member, AGREE_MS);
   const hash = await cluster.agree(AGREE_MS);
-  if (options.breakAfterBytes !== undefined && !gate.hasBroken) throw new Error('nothing was broken off');
+  if (options.breakAfterBytes !== undefined && !throttle.hasBroken) throw new Error('nothing was broken off');
   const how = options.breakAfterBytes === undefined ? 'slowly' : 'broken off at half, then whole';
-  const megabytes = Math.round(gate.passedBytes / MEBIBYTE);
+  const megabytes = Math.round(throttle.passedBytes / MEBIBYTE);
   // etcd gives a state up after five seconds without a byte; its own connections are used again, and rest meanwhile.
-  const pause = program === 'etcd' ? `, longest pause ${Math.round(gate.longestPauseMs)} ms` : '';
+  const pause = program === 'etcd' ? `, longest pause ${Math.round(throttle.longestPauseMs)} ms` : '';
   console.log(
     `${via.program} to ${program}, ${how}: ${megabytes} MiB, caught up in ${took} s${pause}, hash ${hash}`,
   );

@@ -1,6 +1,6 @@
 /** A cluster for one test: etcd founds it, and the others join as learners and are promoted. */
 import type { TestContext } from 'node:test';
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import {
   ClusterProcess,
   eventually,

@@ -80,9 +80,9 @@ export class FarClient {
 
   /** The end of what a program prints. One that is ended once it has printed `endText` has succeeded. */
   #run(path: string, args: readonly string[], endText?: string): Promise<string> {
-    const [command, all] = this.#network.within(this.#node, path, args);
+    const [command, ...all] = [...this.#network.launcher(this.#node), path, ...args];
     return new Promise((resolve, reject) => {
-      const child = spawn(command, [...all], { stdio: ['ignore', 'pipe', 'inherit'] });
+      const child = spawn(command!, all, { stdio: ['ignore', 'pipe', 'inherit'] });
       let text = '';
       child.stdout.on('data', (chunk: Buffer) => {
         text = (text + chunk.toString('latin1')).slice(-OUTPUT_CHARS_KEPT);

@@ -1,19 +1,16 @@
 /** A member in a network namespace of its own: real etcd or Quoin, on the node's address. */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { createConnection } from 'node:net';
-import { type CallOptions, connect, type TestClient } from '../clients/client.js';
+import { type CallOptions, connect, type TestClient } from '../harness/clients/client.js';
 import {
   channelCredentials,
   eventually,
-  findServer,
   httpGet,
+  MemberProcess,
   metricSum,
   type Program,
   parseMetrics,
   removeDir,
-  sleep,
   type TlsAccess,
-  tempDir,
 } from '../harness/index.js';
 import type { Network } from './network.js';
 
@@ -21,7 +18,6 @@ const CLIENT_PORT = 2379;
 const PEER_PORT = 2380;
 const METRICS_TIMEOUT_MS = 5000;
 const READY_TIMEOUT_MS = 30_000;
-const LOG_CHARS_MAX = 2_000_000;
 
 /** A call's error; undefined for success. */
 export interface Refusal {
@@ -45,9 +41,7 @@ export class NetnsMember {
   readonly endpoint: string;
   readonly client: TestClient;
   readonly #network: Network;
-  readonly #dataDir: string;
-  #child: ChildProcess | undefined;
-  #log = '';
+  readonly #process: MemberProcess;
   readonly #options: NetnsMemberOptions;
 
   constructor(network: Network, program: Program, index: number, options: NetnsMemberOptions = {}) {
@@ -56,10 +50,17 @@ export class NetnsMember {
     this.name = `m${index + 1}`;
     this.#network = network;
     this.program = program;
-    this.#dataDir = tempDir(`netns-${program}`);
-    this.endpoint = `${network.address(index)}:${CLIENT_PORT}`;
+    const { flags = [], tls } = options;
+    const settings = {
+      name: this.name,
+      host: network.address(index),
+      launcher: network.launcher(index),
+      flags: [...(tls === undefined ? [] : tlsFlags(tls)), ...flags],
+      ...(tls !== undefined && { tls: { clients: tls, peers: true } }),
+    };
+    this.#process = new MemberProcess(program, settings, CLIENT_PORT, PEER_PORT);
+    this.endpoint = this.#process.endpoint;
     this.client = connect(this.endpoint, { credentials: channelCredentials(options.tls) });
-    process.once('exit', () => this.#child?.kill('SIGKILL'));
   }
 
   /** Starts a cluster with one member at each node, and waits until all serve. */
@@ -98,7 +99,7 @@ export class NetnsMember {
   }
 
   get log(): string {
-    return this.#log;
+    return this.#process.log;
   }
 
   get peerUrl(): string {
@@ -137,29 +138,12 @@ export class NetnsMember {
 
   /** `joining`: the cluster has this member in its list, and is there already. */
   start(joining = false): void {
-    const clientUrl = `${this.#scheme}://${this.endpoint}`;
-    const { count = this.#network.size, flags = [], tls } = this.#options;
+    const { count = this.#network.size } = this.#options;
     const length = joining ? Math.max(count, this.index + 1) : count;
     const all = Array.from({ length }, (_, i) => `m${i + 1}=${this.#peerUrl(i)}`);
-    const [command, args] = this.#network.within(this.index, findServer(this.program)!, [
-      `--name=${this.name}`,
-      `--data-dir=${this.#dataDir}`,
-      `--listen-client-urls=${clientUrl}`,
-      `--advertise-client-urls=${clientUrl}`,
-      `--listen-peer-urls=${this.peerUrl}`,
-      `--initial-advertise-peer-urls=${this.peerUrl}`,
-      `--initial-cluster=${all.join(',')}`,
-      `--initial-cluster-state=${joining ? 'existing' : 'new'}`,
-      ...(tls === undefined ? [] : tlsFlags(tls)),
-      ...flags,
-    ]);
-    const child = spawn(command, [...args], { stdio: ['ignore', 'pipe', 'pipe'] });
-    const append = (chunk: Buffer): void => {
-      if (this.#log.length < LOG_CHARS_MAX) this.#log += chunk.toString('utf8');
-    };
-    child.stdout!.on('data', append);
-    child.stderr!.on('data', append);
-    this.#child = child;
+    const state = joining ? 'existing' : 'new';
+    this.#process.addFlags(`--initial-cluster=${all.join(',')}`, `--initial-cluster-state=${state}`);
+    this.#process.spawn();
   }
 
   /** Starts it on the data that it has, without waiting for it. */
@@ -168,35 +152,20 @@ export class NetnsMember {
   }
 
   async kill9(): Promise<void> {
-    const child = this.#child!;
-    if (child.exitCode !== null || child.signalCode !== null) return;
-    const ended = new Promise((resolve) => child.once('exit', resolve));
-    child.kill('SIGKILL');
-    await ended;
+    if (this.#process.isRunning) await this.#process.kill9();
   }
 
   /** It keeps its connections and answers nothing. */
   pause(): void {
-    this.#child!.kill('SIGSTOP');
+    this.#process.pause();
   }
 
   resume(): void {
-    this.#child!.kill('SIGCONT');
+    this.#process.resume();
   }
 
-  async waitReady(timeoutMs = READY_TIMEOUT_MS): Promise<void> {
-    const deadline = Date.now() + timeoutMs;
-    for (;;) {
-      try {
-        if ((await this.#get('/health', 1000)).includes('"health":"true"')) return;
-      } catch {
-        // Not listening yet.
-      }
-      if (this.#child!.exitCode !== null || Date.now() > deadline) {
-        throw new Error(`${this.name} does not serve:\n${this.#log.slice(-3000)}`);
-      }
-      await sleep(20);
-    }
+  waitReady(timeoutMs = READY_TIMEOUT_MS): Promise<void> {
+    return this.#process.waitReady(timeoutMs);
   }
 
   put(key: string, value: string, options?: CallOptions): Promise<Refusal | undefined> {
@@ -222,7 +191,7 @@ export class NetnsMember {
   async close(): Promise<void> {
     this.client.close();
     await this.kill9();
-    removeDir(this.#dataDir);
+    removeDir(this.#process.dataDir);
   }
 }
 

@@ -65,9 +65,9 @@ export class Network {
     return `${this.#prefix}.${index + 1}`;
   }
 
-  /** The command line that runs a program in a node's namespace; the process becomes that program. */
-  within(index: number, program: string, args: readonly string[]): readonly [string, readonly string[]] {
-    return ['ip', ['netns', 'exec', this.#namespace(index), program, ...args]];
+  /** The words before a program that make it run at the node. */
+  launcher(index: number): readonly string[] {
+    return ['ip', 'netns', 'exec', this.#namespace(index)];
   }
 
   #addNode(index: number): void {

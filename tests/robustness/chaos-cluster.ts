@@ -2,7 +2,7 @@
  * A chaos run's cluster beyond stopping and starting its processes: disks that are lost, and the state on which all
  * must agree.
  */
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import {
   ClusterProcess,
   type MemberProcess,

@@ -5,17 +5,14 @@
  * Who has dialled is read from `X-PeerURLs`, which comes with all of raft's messages in etcd's protocol. So it takes plain
  * text, and questions without that header (versions, probes, leases) are not cut; `tests/netns` cuts everything.
  */
-import { once } from 'node:events';
-import { connect, createServer, type Server, type Socket } from 'node:net';
-import { freePort, type MemberProcess } from '../harness/index.js';
+import { freePort, type MemberProcess, TcpRelay, type Valves } from '../harness/index.js';
 
 const CALLER = /\r\nx-peerurls: http:\/\/127\.0\.0\.1:(\d+)\r\n/i;
 /** Enough for that header, should it come in two pieces. */
 const OVERLAP_CHARS = 64;
 
 export class PeerRelays {
-  readonly #servers: Server[] = [];
-  readonly #sockets = new Set<Socket>();
+  readonly #relays: TcpRelay[] = [];
   /** `from>to`, by peer ports. */
   readonly #cuts = new Set<string>();
   /** What has come on ways that are cut, in order. */
@@ -25,9 +22,8 @@ export class PeerRelays {
   async standBefore(member: MemberProcess): Promise<void> {
     const port = await freePort();
     member.addFlags(`--listen-peer-urls=http://127.0.0.1:${port}`);
-    const server = createServer({ noDelay: true }, (near) => this.#join(near, member.peerPort, port));
-    this.#servers.push(server);
-    await once(server.listen(member.peerPort, '127.0.0.1'), 'listening');
+    const { peerPort } = member;
+    this.#relays.push(await TcpRelay.open(port, { port: peerPort, valves: () => this.#valves(peerPort) }));
   }
 
   /** Cuts one direction, whichever of the two has dialled. */
@@ -41,37 +37,25 @@ export class PeerRelays {
   }
 
   close(): void {
-    for (const server of this.#servers) server.close();
-    for (const socket of this.#sockets) socket.destroy();
+    for (const relay of this.#relays) relay.close();
   }
 
-  #join(near: Socket, callee: number, port: number): void {
-    const far = connect({ port, host: '127.0.0.1', noDelay: true });
+  #valves(callee: number): Valves {
     let caller: string | undefined;
     let seen = '';
-    near.on('data', (chunk: Buffer) => {
-      if (caller !== undefined) return;
-      seen = seen.slice(-OVERLAP_CHARS) + chunk.toString('latin1');
-      caller = CALLER.exec(seen)?.[1];
-    });
-    this.#pass(near, far, () => `${caller}>${callee}`);
-    this.#pass(far, near, () => `${callee}>${caller}`);
+    return {
+      toTarget: (chunk) => {
+        if (caller === undefined) {
+          seen = seen.slice(-OVERLAP_CHARS) + chunk.toString('latin1');
+          caller = CALLER.exec(seen)?.[1];
+        }
+        return this.#whenWhole(`${caller}>${callee}`);
+      },
+      toClient: () => this.#whenWhole(`${callee}>${caller}`),
+    };
   }
 
-  #pass(from: Socket, to: Socket, way: () => string): void {
-    const whenWhole = (deliver: () => void): void => {
-      if (this.#cuts.has(way())) this.#held.push(deliver);
-      else deliver();
-    };
-    this.#sockets.add(from);
-    from.on('data', (chunk: Buffer) => {
-      from.pause();
-      whenWhole(() => to.write(chunk, () => from.resume()));
-    });
-    from.on('error', () => {});
-    from.on('close', () => {
-      this.#sockets.delete(from);
-      whenWhole(() => to.destroySoon());
-    });
+  async #whenWhole(way: string): Promise<void> {
+    if (this.#cuts.has(way)) await new Promise<void>((resolve) => this.#held.push(resolve));
   }
 }

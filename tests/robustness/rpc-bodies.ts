@@ -13,7 +13,7 @@ import {
   RPC_METHODS,
   type RpcMethod,
 } from '../../src/wire/index.js';
-import { damage, randomRecord } from '../clients/random-record.js';
+import { damage, randomRecord } from '../harness/clients/random-record.js';
 import { MemberProcess, removeDir, sleep } from '../harness/index.js';
 import { ProxyProcess } from '../proxy/proxy-process.js';
 

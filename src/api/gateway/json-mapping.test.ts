@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
-import { randomRecord } from '../../../tests/clients/random-record.js';
+import { randomRecord } from '../../../tests/harness/clients/random-record.js';
 import { encodeUtf8, Prng } from '../../stdx/index.js';
 import {
   AuthUserAddRequest,

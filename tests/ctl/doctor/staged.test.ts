@@ -1,11 +1,11 @@
 /** Troubles staged with real members in this process, and found by the command as it is typed. */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { connect } from '../../../src/exports/client.js';
 import { type RunningServer, type ServerOptions, startServer } from '../../../src/exports/server.js';
 import { AlarmAction, AlarmType } from '../../../src/wire/index.js';
-import { freePort, TestAuthority } from '../../harness/index.js';
-import { SlowProxy } from '../../world/slow-proxy.js';
+import { freePort, TcpRelay, TestAuthority } from '../../harness/index.js';
 import { ClosedPort } from '../closed-port.js';
 import { until } from '../until.js';
 import { codesOf, doctor, run, untilFound } from './diagnosis.js';
@@ -178,7 +178,7 @@ test('a downgrade that was never ended', async () => {
 
 test('a learner that the log does not reach', async (t) => {
   const ports = [await freePort(), await freePort()];
-  const links = await Promise.all(ports.map((port) => SlowProxy.open(port, 0)));
+  const links = await Promise.all(ports.map((port) => TcpRelay.open(port)));
   const cut = (): void => {
     for (const link of links) link.close();
   };

@@ -1,7 +1,7 @@
 /** gRPC by @grpc/grpc-js and the files in `proto/`; the product's codecs have no part in it. */
 import * as grpc from '@grpc/grpc-js';
 import type { RpcMethod } from '../../../src/wire/index.js';
-import { loadMethods } from '../../clients/methods.js';
+import { loadMethods } from '../../harness/clients/methods.js';
 import {
   ArrivalQueue,
   CALL_TIMEOUT_MS,

@@ -1,4 +1,5 @@
 /** Members in different regions: every exchange takes a round trip that loopback does not have. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -12,8 +13,9 @@ import {
   RawClient,
   skipWithoutServer,
   sleep,
+  TcpRelay,
+  withLatency,
 } from '../harness/index.js';
-import { SlowProxy } from './slow-proxy.js';
 
 const skip = skipWithoutServer('quoin');
 const SIZE = 3;
@@ -22,14 +24,14 @@ const DEADLINE_MS = 120_000;
 
 class FarCluster {
   readonly members: MemberProcess[] = [];
-  readonly #proxies: SlowProxy[] = [];
+  readonly #proxies: TcpRelay[] = [];
 
   static async launch(roundTripMs: number, flags: readonly string[]): Promise<FarCluster> {
     const cluster = new FarCluster();
     const ports: number[] = [];
     for (let i = 0; i < SIZE; i++) {
       ports.push(await freePort());
-      cluster.#proxies.push(await SlowProxy.open(ports[i]!, roundTripMs));
+      cluster.#proxies.push(await TcpRelay.open(ports[i]!, withLatency(roundTripMs)));
     }
     const urls = cluster.#proxies.map(({ port }) => `https://127.0.0.1:${port}`);
     const initialCluster = urls.map((url, i) => `m${i + 1}=${url}`).join();

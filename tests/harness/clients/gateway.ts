@@ -1,7 +1,7 @@
 /** Clients of the JSON gateway: one request with one answer, and one whose answer is read line by line. */
 import { type Agent, type IncomingMessage, request } from 'node:http';
 import { request as requestByTls } from 'node:https';
-import { type TlsAccess, tlsOptions } from '../harness/index.js';
+import { type TlsAccess, tlsOptions } from '../index.js';
 
 export interface GatewayAnswer {
   readonly status: number;

@@ -9,7 +9,7 @@
  *     const created = await watch.must();
  */
 import { type ChannelCredentials, Client, type ClientOptions, credentials, Metadata } from '@grpc/grpc-js';
-import * as wire from '../../src/wire/index.js';
+import * as wire from '../../../src/wire/index.js';
 import { loadMethods, type Method } from './methods.js';
 import { fromPlain, type Init, toPlain } from './record.js';
 import { type LibraryStream, RpcStream } from './stream.js';

@@ -1,6 +1,6 @@
 /** Random messages of any type, driven by the tables, and their damaged bytes. */
-import type { Prng } from '../../src/stdx/index.js';
-import { Kind, type MessageCodec, type MessageField, type MessageType } from '../../src/wire/index.js';
+import type { Prng } from '../../../src/stdx/index.js';
+import { Kind, type MessageCodec, type MessageField, type MessageType } from '../../../src/wire/index.js';
 
 type Rec = Record<string, unknown>;
 

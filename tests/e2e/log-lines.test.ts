@@ -1,7 +1,7 @@
 /** The log of a member as operators, their alerts and their pipelines read it: etcd's fields and etcd's words. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { connect, type TestClient } from '../clients/client.js';
+import { connect, type TestClient } from '../harness/clients/client.js';
 import { ClusterProcess, MemberProcess, removeDir, skipWithoutServer, waitUntil } from '../harness/index.js';
 
 const PATIENCE_MS = 30_000;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { connect } from '../clients/client.js';
+import { connect } from '../harness/clients/client.js';
 import {
   httpGet,
   MemberProcess,
