@@ -166,7 +166,7 @@ function copyTypesForCommonJs(folder) {
 }
 
 /** The packages whose code is in the bundle, with the terms under which it may be. */
-function licencesOf(root, modules) {
+export function licencesOf(root, modules) {
   const folders = new Set();
   for (const module of modules) {
     let folder = dirname(module);

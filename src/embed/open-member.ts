@@ -217,7 +217,7 @@ export async function openMember(
       },
     },
   );
-  // A return to the first release comes before the log has etcd's words: it cannot read those either.
+  // A return to release 0.1 comes before the log has etcd's words: it cannot read those either.
   backend.mayPack = () => member.machine.protocol.isEtcds;
   const watchable = openWatchable(member, store);
   // Before anything is applied: the log has logins, too.

@@ -17,7 +17,7 @@ export interface ServedBackend extends ReplaceableBackend {
   readonly snapshotCount: number;
   /** Gives what is free back to the system, beside traffic. Resolves with whether that was worthwhile. */
   defragment(): Promise<boolean>;
-  /** True if new records may be written in a way that the first release cannot read. */
+  /** True if new records may be written in a way that release 0.1 cannot read. */
   mayPack?: () => boolean;
 }
 

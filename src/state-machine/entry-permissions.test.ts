@@ -44,7 +44,7 @@ test('in etcd’s log leases are revoked as its members revoke them', () => {
   assert.equal(revoke(true, WITH_KEY), Reason.USER_EMPTY);
 });
 
-test('in the first release’s log they are refused as it refuses them', () => {
+test('in release 0.1’s log they are refused as it refuses them', () => {
   assert.equal(revoke(false, WITH_KEY, 'admin'), Reason.AUTH_OLD_REVISION);
   assert.equal(revoke(false, WITHOUT_KEYS), Reason.USER_EMPTY);
 });

@@ -1,4 +1,4 @@
-/** Learners in a new cluster, where etcd's protocol alone would allow less than the first release did. */
+/** Learners in a new cluster, where etcd's protocol alone would allow less than release 0.1 did. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '../harness/clients/client.js';

@@ -44,6 +44,7 @@ test(
     assert.equal(status, 0, stderr);
     assert.ok(existsSync(join(target, 'index.html')));
     assert.match(readFileSync(join(target, 'README.txt'), 'utf8'), /embed/);
+    assert.match(readFileSync(join(target, 'THIRD-PARTY-LICENSES.txt'), 'utf8'), /solid-js .*Copyright/s);
     assert.doesNotMatch(
       readFileSync(join(target, 'index.html'), 'utf8'),
       /(src|href)="\//,

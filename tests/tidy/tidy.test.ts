@@ -7,6 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { QUOIN_VERSION } from '../../src/wire/version.js';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../../..');
 const layers = JSON.parse(readFileSync(join(root, 'layers.json'), 'utf8')) as {
@@ -278,4 +279,10 @@ test('CONTRIBUTING.md names every npm script', () => {
     names.filter((name) => !new RegExp(`npm (run )?${name}(?![\\w:])`).test(text)),
     [],
   );
+});
+
+test('the package, the programs and the changelog name the same version', () => {
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+  assert.equal(QUOIN_VERSION, version);
+  assert.equal(/^## (\S+)/m.exec(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'))?.[1], version);
 });

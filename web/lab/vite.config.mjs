@@ -3,14 +3,25 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vite';
 import solid from 'vite-plugin-solid';
+import { licencesOf } from '../../scripts/bundle.mjs';
 
 const here = dirname(fileURLToPath(import.meta.url));
+
+/** The licences of the bundled packages require that their notices go with every copy. */
+const licences = {
+  name: 'licences',
+  generateBundle(_options, bundle) {
+    const modules = Object.values(bundle).flatMap((file) => file.moduleIds ?? []);
+    const source = licencesOf(join(here, '../..'), modules);
+    this.emitFile({ type: 'asset', fileName: 'THIRD-PARTY-LICENSES.txt', source });
+  },
+};
 
 export default defineConfig({
   root: here,
   base: './',
   // Modules without components need no compiler for them: the engine is large.
-  plugins: [solid({ include: /\.tsx$/ })],
+  plugins: [solid({ include: /\.tsx$/ }), licences],
   build: {
     outDir: join(here, '../../dist/lab'),
     emptyOutDir: true,

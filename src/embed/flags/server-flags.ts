@@ -239,7 +239,7 @@ const ROWS: readonly Row[] = [
     'string',
     '',
     'works',
-    "What members speak among themselves. Empty: new clusters as etcd's, others as they do. 'etcd': a running cluster goes over once all members are told so. 'quoin': as in the first release. Not a flag of etcd.",
+    "What members speak among themselves. Empty: new clusters as etcd's, others as they do. 'etcd': a running cluster goes over once all members are told so. 'quoin': as in release 0.1. Not a flag of etcd.",
   ],
   [
     'peer-version',

@@ -1,4 +1,4 @@
-/** The entries of clusters that the first release began: a client's bytes are copied once on the way in and not at all on the way out. */
+/** The entries of clusters that release 0.1 began: a client's bytes are copied once on the way in and not at all on the way out. */
 import { type ConfChange, decodeConfChange, type Entry, encodeConfChange } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
 import { Slab } from '../../stdx/index.js';

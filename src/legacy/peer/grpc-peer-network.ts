@@ -1,5 +1,5 @@
 /**
- * The first release's way to the other members, over our own gRPC engine: raft's messages, and snapshots.
+ * Release 0.1's way to the other members, over our own gRPC engine: raft's messages, and snapshots.
  *
  * Each member opens streams to each other one and speaks only on those it has opened (`/quoin.Peer/Stream`): two lanes,
  * see `peer-link.ts`. One gRPC message is one raft message, encoded straight into the connection's output, which leaves

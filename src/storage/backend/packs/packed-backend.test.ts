@@ -160,7 +160,7 @@ test('small neighbours take a twentieth of the records', async () => {
   assert.ok(records < 160, `${records} records`);
 });
 
-test('without leave to pack, records stand as the first release writes them', async () => {
+test('without leave to pack, records stand as release 0.1 writes them', async () => {
   const inner = new MemoryBackend();
   const backend = new PackedBackend(inner);
   await backend.commit((tx) => {
@@ -192,7 +192,7 @@ test('a damaged pack is named', async () => {
   assert.throws(() => linesOf(backend), new RegExp(`record ${toHex(name)} of the key table`));
 });
 
-test('without leave to pack there are no commits in parts, whose mark the first release does not know', () => {
+test('without leave to pack there are no commits in parts, whose mark release 0.1 does not know', () => {
   const backend = new PackedBackend(new MemoryBackend());
   assert.equal(typeof backend.commitInParts, 'undefined');
   backend.mayPack = () => true;

@@ -15,7 +15,7 @@ export class PackedBackend implements ReplaceableBackend {
   readonly #mayPack = (): boolean => this.mayPack();
   #content: PackedContent;
 
-  /** True if new records may go into packs, which the first release cannot read. */
+  /** True if new records may go into packs, which release 0.1 cannot read. */
   mayPack: () => boolean;
 
   constructor(inner: ReplaceableBackend, mayPack: () => boolean = () => false) {
@@ -36,7 +36,7 @@ export class PackedBackend implements ReplaceableBackend {
     return commitTo(this.#content, (whole) => this.#inner.commit(whole), fill);
   }
 
-  /** Only where packs may be: after a crash the first release would take half of such a commit for the state. */
+  /** Only where packs may be: after a crash release 0.1 would take half of such a commit for the state. */
   get commitInParts(): ReplaceableBackend['commitInParts'] {
     if (this.#inner.commitInParts === undefined || !this.mayPack()) return undefined;
     return (fill) => this.#commitInParts(fill);
