@@ -12,6 +12,7 @@ import { hostMismatchText, isForHost } from './certificate-names.js';
 import { SIGNATURE_CHECKS_MAX } from './limits.js';
 import { constraintProblem } from './name-constraints.js';
 import type { ParsedCertificate } from './parsed-certificate.js';
+import { arePoliciesValid } from './policies.js';
 
 /** The purpose for which a certificate is shown. */
 export type Purpose = 'client' | 'server';
@@ -168,10 +169,8 @@ function chainConstraintProblem(chain: Chain): string | undefined {
 }
 
 function chainProblem(chain: Chain, purpose: Purpose): string | undefined {
-  // Policies of certificates are not compared here, so a chain that depends on them is none.
-  if (chain.slice(0, -1).some(({ requiresPolicy }) => requiresPolicy)) {
+  if (!arePoliciesValid(chain))
     return 'x509: no valid chains built: 1 candidate chains with invalid policies';
-  }
   if (!isFor(chain, purpose)) return 'x509: certificate specifies an incompatible key usage';
   const problem = chainConstraintProblem(chain);
   if (problem === undefined) return undefined;

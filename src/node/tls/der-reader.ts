@@ -1,4 +1,4 @@
-/** Reads DER (X.690) element by element, as far as certificates and revocation lists need it. */
+/** Reads DER (X.690) element by element, as far as certificates and revocation lists need it, and as strictly as Go. */
 
 export const DerTag = {
   BOOLEAN: 0x01,
@@ -9,6 +9,7 @@ export const DerTag = {
   UTC_TIME: 0x17,
   GENERALIZED_TIME: 0x18,
   SEQUENCE: 0x30,
+  SET: 0x31,
 } as const;
 
 /** Context-specific, `[n]`: primitive, and holding other elements. */
@@ -22,6 +23,14 @@ export interface DerElement {
   readonly whole: Buffer;
 }
 
+/** True for the content of an object identifier: numbers in base 128, each in its shortest form. */
+export function isIdentifier(content: Buffer): boolean {
+  return (
+    (content.at(-1) ?? 0x80) < 0x80 &&
+    !content.some((byte, at) => byte === 0x80 && (content[at - 1] ?? 0) < 0x80)
+  );
+}
+
 /** The elements of DER, one after the other. Throws for what ends too early or is of another kind. */
 export class DerReader {
   readonly #bytes: Buffer;
@@ -29,6 +38,11 @@ export class DerReader {
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
+  }
+
+  /** A reader of the content of the sequence with which `bytes` begin. */
+  static ofSequence(bytes: Buffer): DerReader {
+    return new DerReader(new DerReader(bytes).take(DerTag.SEQUENCE));
   }
 
   get isAtEnd(): boolean {
@@ -44,6 +58,7 @@ export class DerReader {
   next(): DerElement {
     const tag = this.tag;
     if (tag === undefined) throw new Error('it ends too early');
+    if ((tag & 0x1f) === 0x1f) throw new Error('a tag is malformed');
     const { at, length } = this.#readLength();
     const end = at + length;
     if (end > this.#bytes.length) throw new Error('it ends too early');
@@ -67,6 +82,51 @@ export class DerReader {
     return this.tag === tag ? this.next().content : undefined;
   }
 
+  /** Readers of all remaining elements, which must be sequences. */
+  sequences(): DerReader[] {
+    const readers: DerReader[] = [];
+    while (!this.isAtEnd) readers.push(new DerReader(this.take(DerTag.SEQUENCE)));
+    return readers;
+  }
+
+  /** False if the next element is no boolean, as DER leaves out that default. */
+  takeOptionalBoolean(): boolean {
+    const hex = this.takeIf(DerTag.BOOLEAN)?.toString('hex') ?? '00';
+    if (hex !== '00' && hex !== 'ff') throw new Error('a boolean is malformed');
+    return hex === 'ff';
+  }
+
+  takeBigInteger(tag: number = DerTag.INTEGER): bigint {
+    const content = this.take(tag);
+    const isPadded = content.length > 1 && content[0] === (content[1]! < 0x80 ? 0 : 0xff);
+    if (content.length === 0 || isPadded) throw new Error('an integer is malformed');
+    return BigInt.asIntN(8 * content.length, BigInt(`0x${content.toString('hex')}`));
+  }
+
+  /** One that fits 64 bits, to the nearest number. */
+  takeInteger(tag: number = DerTag.INTEGER): number {
+    const value = this.takeBigInteger(tag);
+    if (value !== BigInt.asIntN(64, value)) throw new Error('an integer is too large');
+    return Number(value);
+  }
+
+  /** In hexadecimal. Each of its numbers must fit 31 bits. */
+  takeIdentifier(): string {
+    const content = this.take(DerTag.OBJECT_IDENTIFIER);
+    const isLarge = /[\x88-\xff][\x80-\xff]{3}|[\x80-\xff]{5}/.test(content.toString('latin1'));
+    if (!isIdentifier(content) || isLarge) throw new Error('an object identifier is malformed');
+    return content.toString('hex');
+  }
+
+  /** The bytes of a bit string, whose unused bits must be zero. */
+  takeBits(): Buffer {
+    const content = this.take(DerTag.BIT_STRING);
+    const unused = content[0] ?? 8;
+    const last = content.length > 1 ? content.at(-1)! : 0xff;
+    if (unused > 7 || (last & ((1 << unused) - 1)) !== 0) throw new Error('a bit string is malformed');
+    return content.subarray(1);
+  }
+
   takeTime(): void {
     this.take(this.tag === DerTag.UTC_TIME ? DerTag.UTC_TIME : DerTag.GENERALIZED_TIME);
   }
@@ -79,6 +139,7 @@ export class DerReader {
     const bytes = first & 0x7f;
     if (bytes === 0 || bytes > 4 || at + bytes > this.#bytes.length) throw new Error('a length is malformed');
     const length = this.#bytes.readUIntBE(at, bytes);
+    if (length < 0x80 || this.#bytes[at] === 0) throw new Error('a length is malformed');
     at += bytes;
     return { at, length };
   }

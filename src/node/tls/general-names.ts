@@ -1,6 +1,7 @@
 /** The names of a certificate's owner (subject alternative names, RFC 5280, section 4.2.1.6). */
 import { isIPv4 } from 'node:net';
-import { DerReader, DerTag, implicitTag } from './der-reader.js';
+import { checkUri } from './certificate-syntax.js';
+import { DerReader, implicitTag } from './der-reader.js';
 
 export const NameKind = {
   EMAIL: implicitTag(1),
@@ -32,7 +33,7 @@ export function readGeneralNames(value: Buffer): GeneralNames {
   const addresses: Buffer[] = [];
   const emails: string[] = [];
   const uris: string[] = [];
-  const reader = new DerReader(new DerReader(value).take(DerTag.SEQUENCE));
+  const reader = DerReader.ofSequence(value);
   while (!reader.isAtEnd) {
     const { tag, content } = reader.next();
     if (tag === NameKind.HOST) hosts.push(asciiText(content));
@@ -43,6 +44,7 @@ export function readGeneralNames(value: Buffer): GeneralNames {
       addresses.push(content);
     }
   }
+  for (const uri of uris) checkUri(uri);
   const isEmpty = hosts.length + addresses.length + emails.length + uris.length === 0;
   return { hosts, addresses, emails, uris, isEmpty, text: value.toString('latin1') };
 }

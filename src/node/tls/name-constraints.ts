@@ -23,9 +23,11 @@ export interface NameConstraints {
 
 /** Throws for what Go cannot read. */
 export function readNameConstraints(value: Buffer): NameConstraints {
-  const reader = new DerReader(new DerReader(value).take(DerTag.SEQUENCE));
+  const outer = new DerReader(value);
+  const reader = new DerReader(outer.take(DerTag.SEQUENCE));
   const permitted = readSubtrees(reader.takeIf(explicitTag(0)));
   const excluded = readSubtrees(reader.takeIf(explicitTag(1)));
+  if (!outer.isAtEnd || !reader.isAtEnd) throw new Error('x509: invalid NameConstraints extension');
   if (permitted.count + excluded.count === 0) throw new Error('x509: empty name constraints extension');
   return { permitted, excluded, hasUnknown: permitted.hasUnknown || excluded.hasUnknown };
 }
@@ -45,8 +47,10 @@ function readSubtrees(content: Buffer | undefined): Subtrees & { count: number; 
     found.count++;
     if (tag === NameKind.ADDRESS) found.networks.push(checkedNetwork(base));
     else if (tag === NameKind.HOST) found.hosts.push(checkedDomain(base));
-    else if (tag === NameKind.URI) found.uris.push(checkedDomain(base));
-    else if (tag === NameKind.EMAIL) {
+    else if (tag === NameKind.URI) {
+      if (isIP(asciiText(base)) !== 0) throw new Error('x509: a URI constraint cannot be an IP address');
+      found.uris.push(checkedDomain(base));
+    } else if (tag === NameKind.EMAIL) {
       found.emails.push(base.includes('@') ? mailboxOf(asciiText(base)).text : checkedDomain(base));
     } else found.hasUnknown = true;
   }
@@ -62,7 +66,7 @@ function checkedNetwork(base: Buffer): Buffer {
 
 function checkedDomain(base: Buffer): string {
   const domain = asciiText(base);
-  if (isDomain(domain.replace(/^\./, ''))) return domain;
+  if (domain !== '.' && isDomain(domain.replace(/^\./, ''))) return domain;
   throw new Error(`x509: failed to parse name constraint ${JSON.stringify(domain)}`);
 }
 

@@ -3,9 +3,22 @@
  * Certificates that Go's parser refuses are refused here, too: one that one side cannot read is none.
  */
 import type { X509Certificate } from 'node:crypto';
-import { DerReader, DerTag, explicitTag } from './der-reader.js';
+import {
+  checkAuthorityAccess,
+  checkName,
+  checkPublicKeyInfo,
+  checkRevocationPoints,
+} from './certificate-syntax.js';
+import { DerReader, DerTag, explicitTag, implicitTag } from './der-reader.js';
 import { type GeneralNames, readGeneralNames } from './general-names.js';
 import { type NameConstraints, readNameConstraints } from './name-constraints.js';
+import {
+  type Policies,
+  readInhibitAnyPolicy,
+  readPolicies,
+  readPolicyConstraints,
+  readPolicyMappings,
+} from './policies.js';
 import { signatureProblem } from './signature-algorithm.js';
 
 /** Content of object identifiers, in hexadecimal. */
@@ -25,14 +38,6 @@ const Extension = {
   AUTHORITY_ACCESS: '2b06010505070101',
 } as const;
 
-/** Read, but nothing here depends on them. */
-const WITHOUT_EFFECT: ReadonlySet<string> = new Set([
-  Extension.REVOCATION_POINTS,
-  Extension.POLICIES,
-  Extension.POLICY_MAPPINGS,
-  Extension.INHIBIT_ANY_POLICY,
-]);
-
 const NEVER_CRITICAL: ReadonlySet<string> = new Set([
   Extension.SUBJECT_KEY_ID,
   Extension.AUTHORITY_KEY_ID,
@@ -48,7 +53,7 @@ export interface BasicConstraints {
   readonly pathLength: number | undefined;
 }
 
-interface Extensions {
+interface Extensions extends Policies {
   basicConstraints?: BasicConstraints;
   /** False if the key usage is there and does not say so. */
   maySignCertificates: boolean;
@@ -56,7 +61,6 @@ interface Extensions {
   extendedUsages: readonly string[];
   names: GeneralNames | undefined;
   nameConstraints?: NameConstraints;
-  requiresPolicy: boolean;
   /** It says something that must be understood, and is not. */
   hasUnknownCritical: boolean;
 }
@@ -76,27 +80,36 @@ export interface ParsedCertificate extends Readonly<Extensions> {
 
 /** Throws for what Go cannot read. */
 export function parseCertificate(source: X509Certificate): ParsedCertificate {
-  const outer = new DerReader(new DerReader(source.raw).take(DerTag.SEQUENCE));
+  const outer = DerReader.ofSequence(source.raw);
   const signed = new DerReader(outer.take(DerTag.SEQUENCE));
-  const version = signed.takeIf(explicitTag(0));
-  const serial = signed.take(DerTag.INTEGER);
-  if ((serial[0]! & 0x80) !== 0) throw new Error('x509: negative serial number');
+  const versionField = signed.takeIf(explicitTag(0));
+  const version = versionField === undefined ? 1 : new DerReader(versionField).takeInteger() + 1;
+  if (version < 1 || version > 3) throw new Error('x509: invalid version');
+  if (signed.takeBigInteger() < 0n) throw new Error('x509: negative serial number');
   const algorithm = signed.take(DerTag.SEQUENCE);
+  if (!algorithm.equals(outer.take(DerTag.SEQUENCE))) {
+    throw new Error("x509: inner and outer signature algorithm identifiers don't match");
+  }
+  outer.takeBits();
   const issuer = signed.next().whole;
   signed.take(DerTag.SEQUENCE); // validity, which Node.js tells
+  const [validFromMs, validToMs] = [Date.parse(source.validFrom), Date.parse(source.validTo)];
+  if (Number.isNaN(validFromMs + validToMs)) throw new Error('x509: malformed validity');
   const subject = signed.next().whole;
   const publicKeyInfo = signed.next().whole;
+  for (const name of [issuer, subject]) checkName(name);
+  checkPublicKeyInfo(publicKeyInfo);
   signed.takeIf(0x81); // unique ids, of old
   signed.takeIf(0x82);
-  const extensions = signed.takeIf(explicitTag(3));
+  const extensions = version === 3 ? signed.takeIf(explicitTag(3)) : undefined;
   return {
     source,
-    version: version === undefined ? 1 : new DerReader(version).take(DerTag.INTEGER)[0]! + 1,
+    version,
     subject: subject.toString('latin1'),
     issuer: issuer.toString('latin1'),
     publicKeyInfo: publicKeyInfo.toString('latin1'),
-    validFromMs: Date.parse(source.validFrom),
-    validToMs: Date.parse(source.validTo),
+    validFromMs,
+    validToMs,
     signatureProblem: signatureProblem(algorithm),
     ...readExtensions(extensions),
   };
@@ -107,16 +120,13 @@ function readExtensions(list: Buffer | undefined): Extensions {
     maySignCertificates: true,
     extendedUsages: [],
     names: undefined,
-    requiresPolicy: false,
     hasUnknownCritical: false,
   };
   if (list === undefined) return found;
   const seen = new Set<string>();
-  const reader = new DerReader(new DerReader(list).take(DerTag.SEQUENCE));
-  while (!reader.isAtEnd) {
-    const extension = new DerReader(reader.take(DerTag.SEQUENCE));
-    const id = extension.take(DerTag.OBJECT_IDENTIFIER).toString('hex');
-    const isCritical = extension.takeIf(DerTag.BOOLEAN)?.[0] === 0xff;
+  for (const extension of DerReader.ofSequence(list).sequences()) {
+    const id = extension.takeIdentifier();
+    const isCritical = extension.takeOptionalBoolean();
     if (seen.has(id)) throw new Error('x509: certificate contains duplicate extensions');
     seen.add(id);
     if (isCritical && NEVER_CRITICAL.has(id)) throw new Error('x509: extension incorrectly marked critical');
@@ -133,9 +143,9 @@ function readExtension(found: Extensions, id: string, value: Buffer): boolean {
       found.basicConstraints = readBasicConstraints(value);
       return true;
     case Extension.KEY_USAGE: {
-      const [, bits = 0, more = 0] = new DerReader(value).take(DerTag.BIT_STRING);
+      const [bits = 0, more = 0] = new DerReader(value).takeBits();
       // As in Go, none at all is as good as no key usage.
-      found.maySignCertificates = (bits | more) === 0 || (bits & MAY_SIGN_CERTIFICATES) !== 0;
+      found.maySignCertificates = (bits | (more & 0x80)) === 0 || (bits & MAY_SIGN_CERTIFICATES) !== 0;
       return true;
     }
     case Extension.EXTENDED_KEY_USAGE:
@@ -147,27 +157,37 @@ function readExtension(found: Extensions, id: string, value: Buffer): boolean {
     case Extension.NAME_CONSTRAINTS:
       found.nameConstraints = readNameConstraints(value);
       return !found.nameConstraints.hasUnknown;
-    case Extension.POLICY_CONSTRAINTS:
-      found.requiresPolicy = new DerReader(new DerReader(value).take(DerTag.SEQUENCE)).tag === 0x80;
-      return true;
-    default:
-      return WITHOUT_EFFECT.has(id);
+    default: {
+      const read = OTHER_READERS[id];
+      Object.assign(found, read?.(value));
+      return read !== undefined;
+    }
   }
 }
 
+/** Those that return nothing only check the syntax. */
+const OTHER_READERS: Readonly<Record<string, (value: Buffer) => unknown>> = {
+  [Extension.POLICIES]: readPolicies,
+  [Extension.POLICY_MAPPINGS]: readPolicyMappings,
+  [Extension.POLICY_CONSTRAINTS]: readPolicyConstraints,
+  [Extension.INHIBIT_ANY_POLICY]: readInhibitAnyPolicy,
+  [Extension.REVOCATION_POINTS]: checkRevocationPoints,
+  [Extension.AUTHORITY_ACCESS]: checkAuthorityAccess,
+  [Extension.SUBJECT_KEY_ID]: (value) => void new DerReader(value).take(DerTag.OCTET_STRING),
+  [Extension.AUTHORITY_KEY_ID]: (value) => void DerReader.ofSequence(value).takeIf(implicitTag(0)),
+};
+
 function readBasicConstraints(value: Buffer): BasicConstraints {
-  const reader = new DerReader(new DerReader(value).take(DerTag.SEQUENCE));
-  const isAuthority = reader.takeIf(DerTag.BOOLEAN)?.[0] === 0xff;
-  const length = reader.takeIf(DerTag.INTEGER);
-  return {
-    isAuthority,
-    pathLength: length === undefined ? undefined : Number(`0x${length.toString('hex')}`),
-  };
+  const reader = DerReader.ofSequence(value);
+  const isAuthority = reader.takeOptionalBoolean();
+  const pathLength = reader.tag === DerTag.INTEGER ? reader.takeInteger() : undefined;
+  if (pathLength !== undefined && pathLength < 0) throw new Error('x509: invalid basic constraints');
+  return { isAuthority, pathLength };
 }
 
 function readIdentifiers(value: Buffer): string[] {
-  const reader = new DerReader(new DerReader(value).take(DerTag.SEQUENCE));
+  const reader = DerReader.ofSequence(value);
   const ids: string[] = [];
-  while (!reader.isAtEnd) ids.push(reader.take(DerTag.OBJECT_IDENTIFIER).toString('hex'));
+  while (!reader.isAtEnd) ids.push(reader.takeIdentifier());
   return ids;
 }

@@ -33,7 +33,7 @@ const UNKNOWN = 'x509: cannot verify signature: algorithm unimplemented';
 /** @param algorithm the content of an AlgorithmIdentifier. */
 export function signatureProblem(algorithm: Buffer): string | undefined {
   const reader = new DerReader(algorithm);
-  const id = reader.take(DerTag.OBJECT_IDENTIFIER).toString('hex');
+  const id = reader.takeIdentifier();
   if (GOOD.has(id)) return undefined;
   if (id === RSA_PSS && !reader.isAtEnd && isUsualPss(reader.take(DerTag.SEQUENCE))) return undefined;
   const insecure = INSECURE[id];
