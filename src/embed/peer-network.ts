@@ -66,13 +66,25 @@ function targetOf({ host, port, path }: MemberUrl): ConnectTarget {
 }
 
 /** {@link connectTo} for HTTP/1.1. */
-async function dialTo(text: string, tls: ReloadingFiles | undefined, signal: AbortSignal): Promise<Socket> {
+async function dialTo(
+  text: string,
+  tls: ReloadingFiles | undefined,
+  signal: AbortSignal,
+  onAccepted: () => void,
+): Promise<Socket> {
   const url = parseMemberUrl(text);
   if (isSecure(url) && tls === undefined) throw new Error('there is no certificate to connect with');
   const socket = await dial(targetOf(url), signal);
-  return isSecure(url) && tls !== undefined
-    ? await secure(socket, serverNameOf(url), tls, ['http/1.1'], (error) => refusalFrames('client', error))
-    : socket;
+  if (!isSecure(url) || tls === undefined) return socket;
+  onAccepted();
+  return secure(
+    socket,
+    serverNameOf(url),
+    tls,
+    ['http/1.1'],
+    (error) => refusalFrames('client', error),
+    signal,
+  );
 }
 
 /** Fits the member's port by shape; the compiler compares here. */
@@ -103,7 +115,7 @@ export function openEtcdPeerNetwork(parts: EtcdPeerNetworkParts): EtcdPeerNetwor
     self: { clusterId, memberId, peerUrls: config.advertisePeerUrls },
     version: parts.version,
     remotes: parts.remotes,
-    http: new NodeHttpCaller((url, signal) => dialTo(url, tls, signal)),
+    http: new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, tls, signal, onAccepted)),
     clock: systemClock,
     random: systemRandom,
     log: parts.log,

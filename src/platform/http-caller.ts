@@ -22,6 +22,11 @@ export interface OutgoingRequest {
 }
 
 export interface HttpCallHandlers {
+  /**
+   * The server is there, though it may be slow. `isNew`: it has accepted a connection, or finished the TLS handshake on it.
+   * Otherwise the request was given a shared connection.
+   */
+  onConnect?(isNew: boolean): void;
   /** Names of headers in lower case. */
   onHead(status: number, header: (name: string) => string | undefined): void;
   /** The chunk belongs to the receiver. */

@@ -121,3 +121,23 @@ test('what goes wrong is told once, and nothing after the call was given up', as
   await new Promise((resolve) => setTimeout(resolve, 60));
   assert.deepEqual(events, []);
 });
+
+test('a call that is given up takes its dial with it', () => {
+  const signals: AbortSignal[] = [];
+  const caller = new NodeHttpCaller((_server, signal) => new Promise(() => signals.push(signal)));
+  const handlers = { onHead: () => {}, onData: () => {}, onEnd: () => {} };
+  for (const sharesConnection of [true, false]) {
+    const request = {
+      method: 'GET',
+      server: 'http://slow',
+      path: '/',
+      headers: {},
+      body: new Uint8Array(),
+    } as const;
+    caller.call({ ...request, sharesConnection }, handlers).destroy();
+  }
+  assert.deepEqual(
+    signals.map(({ aborted }) => aborted),
+    [true, true],
+  );
+});

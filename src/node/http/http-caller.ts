@@ -8,8 +8,16 @@ import type { Duplex } from 'node:stream';
 import type { HttpCall, HttpCaller, HttpCallHandlers, OutgoingRequest } from '../../platform/index.js';
 import { OwnConnectionCall } from '../net/own-connection-call.js';
 
-/** Connects to a server by its URL. Rejects, at once or later, if there is no way. */
-export type HttpDialler = (server: string, signal: AbortSignal) => Promise<Socket>;
+/**
+ * Connects to a server by its URL. Rejects, at once or later, if there is no way or `signal` aborts. It may call `onAccepted`
+ * when the connection is made and a handshake is still to come.
+ */
+export type HttpDialler = (server: string, signal: AbortSignal, onAccepted: () => void) => Promise<Socket>;
+
+/** The options of a request reach the agent, and tell it how to connect. */
+interface DialOptions extends RequestOptions {
+  readonly dial: () => Promise<Socket>;
+}
 
 /** Short requests to one server at once; more wait. */
 const SHARED_CONNECTIONS_MAX = 4;
@@ -17,21 +25,20 @@ const SHARED_CONNECTIONS_MAX = 4;
 /** Members of etcd's close a connection that rests for five seconds; ours close earlier, so that no request meets its end. */
 const REST_MS = 4500;
 
+/** The limit of a dial that belongs to no request. */
+const REPLACE_MS = 10_000;
+
 /** Keeps connections by the server's URL, which `node:http` would not know how to dial. */
 class DiallingAgent extends Agent {
-  readonly #dial: HttpDialler;
-
-  constructor(dial: HttpDialler) {
+  constructor() {
     super({ keepAlive: true, maxSockets: SHARED_CONNECTIONS_MAX, timeout: REST_MS });
-    this.#dial = dial;
   }
 
   override createConnection(
     options: object,
     done?: (error: Error | null, socket: Duplex) => void,
   ): undefined {
-    const { socketPath } = options as { readonly socketPath: string };
-    this.#dial(socketPath, new AbortController().signal).then(
+    (options as DialOptions).dial().then(
       (socket) => done!(null, socket),
       (error: Error) => done!(error, undefined as never),
     );
@@ -44,20 +51,34 @@ function hostOf(server: string): string {
 
 export class NodeHttpCaller implements HttpCaller {
   readonly #dial: HttpDialler;
-  readonly #agent: DiallingAgent;
+  readonly #agent = new DiallingAgent();
 
   constructor(dial: HttpDialler) {
     this.#dial = dial;
-    this.#agent = new DiallingAgent(dial);
   }
 
   call(outgoing: OutgoingRequest, handlers: HttpCallHandlers): HttpCall {
     const { method, server, path, body } = outgoing;
     const headers = { Host: hostOf(server), ...outgoing.headers };
-    if (!outgoing.sharesConnection) {
-      return new OwnConnectionCall((signal) => this.#dial(server, signal), outgoing, headers, handlers);
-    }
-    const options: RequestOptions = {
+    const dial = async (signal: AbortSignal): Promise<Socket> => {
+      const onConnect = (): void => {
+        if (!signal.aborted) handlers.onConnect?.(true);
+      };
+      const socket = await this.#dial(server, signal, onConnect);
+      onConnect();
+      return socket;
+    };
+    if (!outgoing.sharesConnection) return new OwnConnectionCall(dial, outgoing, headers, handlers);
+    // A dial ends with its request, or connections to a slow server would pile up and make it slower still.
+    let givenUp: AbortController | undefined;
+    let isOwnDial = true;
+    const options: DialOptions = {
+      dial: () => {
+        // The agent also uses these options later, to replace a lost connection for requests that wait.
+        if (!isOwnDial) return this.#dial(server, AbortSignal.timeout(REPLACE_MS), () => {});
+        givenUp = new AbortController();
+        return dial(givenUp.signal);
+      },
       method,
       path,
       headers: {
@@ -69,7 +90,8 @@ export class NodeHttpCaller implements HttpCaller {
       // The server's URL is the name by which the agent knows its connections.
       socketPath: server,
     };
-    const call = new NodeHttpCall(request(options), handlers);
+    const call = new NodeHttpCall(request(options), handlers, () => givenUp?.abort());
+    isOwnDial = false;
     if (body !== undefined) call.endWith(body);
     return call;
   }
@@ -82,11 +104,16 @@ export class NodeHttpCaller implements HttpCaller {
 class NodeHttpCall implements HttpCall {
   readonly #request: ClientRequest;
   readonly #handlers: HttpCallHandlers;
+  readonly #abortDial: () => void;
   #isOver = false;
 
-  constructor(request: ClientRequest, handlers: HttpCallHandlers) {
+  constructor(request: ClientRequest, handlers: HttpCallHandlers, abortDial: () => void) {
+    this.#abortDial = abortDial;
     this.#request = request;
     this.#handlers = handlers;
+    request.on('socket', () => {
+      if (!this.#isOver) handlers.onConnect?.(false);
+    });
     request.on('response', (response) => this.#read(response));
     request.on('drain', () => {
       if (!this.#isOver) handlers.onDrain?.();
@@ -136,5 +163,6 @@ class NodeHttpCall implements HttpCall {
   destroy(): void {
     this.#isOver = true;
     this.#request.destroy();
+    this.#abortDial();
   }
 }

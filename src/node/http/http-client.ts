@@ -60,7 +60,7 @@ export class NodeHttpClient implements HttpClient {
     const connect = async (): Promise<Socket> => {
       const target = { host, port: Number(port || (tls === undefined ? 80 : 443)) };
       const socket = await dial(target, signal);
-      return tls === undefined ? socket : await secure(socket, host, tls, ['http/1.1']);
+      return tls === undefined ? socket : await secure(socket, host, tls, ['http/1.1'], undefined, signal);
     };
     const createConnection = (
       _options: unknown,

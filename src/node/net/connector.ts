@@ -46,11 +46,5 @@ export async function connectedByTls(
   farewell?: (error: string) => Uint8Array,
 ): Promise<SocketStream> {
   const socket = await dial(address, signal);
-  const giveUp = (): void => void socket.destroy();
-  signal?.addEventListener('abort', giveUp, { once: true });
-  try {
-    return new SocketStream(await secure(socket, serverName, files, ['h2'], farewell));
-  } finally {
-    signal?.removeEventListener('abort', giveUp);
-  }
+  return new SocketStream(await secure(socket, serverName, files, ['h2'], farewell, signal));
 }

@@ -31,7 +31,7 @@ function problemOf(socket: TLSSocket, name: string, files: TlsSource): string | 
 /**
  * Shakes hands on a socket that is connected. Resolves once the other side has shown that it is `serverName`, so that
  * strangers get no data; rejects, and closes the socket, if it has not. `farewell` is then sent to it: a member of Quoin's knows
- * HTTP/2 by its first bytes, whatever was agreed upon, and to others it is noise.
+ * HTTP/2 by its first bytes, whatever was agreed upon, and to others it is noise. `signal` gives up the handshake.
  */
 export function secure(
   socket: Socket,
@@ -39,9 +39,11 @@ export function secure(
   files: TlsSource,
   protocols: readonly string[],
   farewell?: (error: string) => Uint8Array,
+  signal?: AbortSignal,
 ): Promise<TLSSocket> {
   const name = asciiName(serverName);
-  return new Promise((resolve, reject) => {
+  let giveUp: () => void;
+  return new Promise<TLSSocket>((resolve, reject) => {
     const secured = connect({
       socket,
       secureContext: files.current().client(),
@@ -54,6 +56,8 @@ export function secure(
       secured.destroy();
       reject(error);
     };
+    giveUp = () => fail(signal!.reason as Error);
+    signal?.addEventListener('abort', giveUp, { once: true });
     secured.once('error', fail);
     secured.once('secureConnect', () => {
       try {
@@ -72,5 +76,5 @@ export function secure(
       secured.off('error', fail);
       resolve(secured);
     });
-  });
+  }).finally(() => signal?.removeEventListener('abort', giveUp));
 }

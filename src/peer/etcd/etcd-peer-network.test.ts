@@ -118,6 +118,21 @@ test('a peer that falls silent is given up after five seconds, and found again',
   assert.deepEqual(b.received, [heartbeat(1n, 2n, 9)]);
 });
 
+test('a peer that accepts a connection and responds seconds later is reached, by requests and by streams', async () => {
+  const web = new HttpWeb(new ManualClock());
+  web.onCall = (call) => {
+    call.delayMs = 4500;
+  };
+  const [a, b] = [new Member(web, 1n), new Member(web, 2n)];
+  a.start(b);
+  b.start(a);
+  a.network.send(heartbeat(1n, 2n, 9));
+  await web.run(5000);
+  assert.deepEqual(b.received, [heartbeat(1n, 2n, 9)]);
+  assert.notEqual(a.network.connectedSince(2n), undefined);
+  assert.equal(web.calls.filter(({ path }) => path.startsWith('/raft/stream/')).length, 4);
+});
+
 test('a stream that is asked for again replaces the first', async () => {
   const { web, a, b } = await pair();
   const [first] = web.open('/raft/stream/message/2');

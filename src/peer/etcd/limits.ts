@@ -30,8 +30,11 @@ export const DOUBT_MS = 100;
  */
 export const STALL_MS = 20_000;
 
-/** A dialled stream must be answered within an election time-out and this: etcd's bound. */
+/** A peer must accept a connection within an election time-out and this: etcd's bound. */
 export const DIAL_MS = 1000;
+
+/** From then on it has at least this long for the TLS handshake, and again for its response: etcd's bound for a read. */
+export const RESPONSE_MS = 5000;
 
 /** Bytes that may wait for the reader of a stream: raft has at most as many under way to it. */
 export const STREAM_QUEUE_BYTES_MAX = 67_108_864;

@@ -65,6 +65,6 @@ export class PostLane {
     this.#underWay++;
     this.#env.counters.of(message.to).sentBytes += body.length;
     const request = { method: 'POST', server, path: '/raft', headers, body, sharesConnection: true } as const;
-    this.#env.requests.send(request, this.#env.electionMs + DIAL_MS, done);
+    this.#env.requests.send(request, this.#env.electionMs + DIAL_MS, done, true);
   }
 }

@@ -2,6 +2,7 @@
 import type { Clock, HttpCall, HttpCaller, OutgoingRequest, Timer } from '../../platform/index.js';
 import { concatBytes } from '../../stdx/index.js';
 import { CALL_ANSWER_BYTES_MAX } from '../limits.js';
+import { RESPONSE_MS } from './limits.js';
 
 export interface WholeAnswer {
   readonly status: number;
@@ -24,8 +25,13 @@ export class Requests {
     this.#ports = ports;
   }
 
-  /** `done` is called once, later; not after {@link stop}. */
-  send(request: OutgoingRequest, timeoutMs: number, done: AnswerDone): void {
+  /**
+   * `done` is called once, later; not after {@link stop}. The first response on a new connection gets at least
+   * {@link RESPONSE_MS}: a request that gave up would close the connection, and the next one would be as slow. With
+   * `isPatient` every response gets that long once the request has a connection.
+   */
+  send(request: OutgoingRequest, timeoutMs: number, done: AnswerDone, isPatient = false): void {
+    const { clock } = this.#ports;
     const chunks: Uint8Array[] = [];
     let bytes = 0;
     let status = 0;
@@ -36,7 +42,14 @@ export class Requests {
       if (typeof answer === 'string') call.destroy();
       done(answer);
     };
+    const wait = (ms: number): void => {
+      timer?.cancel();
+      timer = clock.setTimer(ms, () => end('no answer in time'));
+    };
     const call: HttpCall = this.#ports.http.call(request, {
+      onConnect: (isNew) => {
+        if (isNew || isPatient) wait(Math.max(timeoutMs, RESPONSE_MS));
+      },
       onHead: (code) => {
         status = code;
       },
@@ -48,7 +61,7 @@ export class Requests {
       onEnd: (problem) => end(problem ?? { status, body: concatBytes(chunks) }),
     });
     this.#calls.add(call);
-    timer = this.#ports.clock.setTimer(timeoutMs, () => end('no answer in time'));
+    wait(timeoutMs);
   }
 
   stop(): void {

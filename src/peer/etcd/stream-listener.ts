@@ -10,7 +10,7 @@ import { REFUSED_RETRY_MS } from '../limits.js';
 import { idOf, requestHeaders } from './admission.js';
 import { AppendStreamReader } from './append-stream.js';
 import type { EtcdPeerEnvironment } from './environment.js';
-import { DIAL_MS, DOUBT_MS, SILENCE_MS } from './limits.js';
+import { DIAL_MS, DOUBT_MS, RESPONSE_MS, SILENCE_MS } from './limits.js';
 import { MessageStreamReader } from './message-stream.js';
 import { RefusalText } from './refusal-text.js';
 import type { StreamKind } from './stream-sender.js';
@@ -84,7 +84,7 @@ export class StreamListener {
       this.#retryIn(REFUSED_RETRY_MS);
       return;
     }
-    const { self, http, clock, electionMs } = this.#env;
+    const { self, http, electionMs } = this.#env;
     const stream = new StreamAnswer(this.#peer, self.memberId, this.#kind, (message) =>
       this.#owner.onMessage(message),
     );
@@ -102,6 +102,7 @@ export class StreamListener {
         sharesConnection: false,
       },
       {
+        onConnect: () => this.#expectResponse(call, electionMs + RESPONSE_MS),
         onHead: (status, header) => {
           stream.status = status;
           if (status !== 200) return;
@@ -113,7 +114,13 @@ export class StreamListener {
       },
     );
     this.#call = call;
-    this.#timer = clock.setTimer(electionMs + DIAL_MS, () => this.#lose(call, 'no answer in time'));
+    this.#expectResponse(call, electionMs + DIAL_MS);
+  }
+
+  #expectResponse(call: HttpCall, ms: number): void {
+    if (this.#call !== call) return;
+    this.#timer?.cancel();
+    this.#timer = this.#env.clock.setTimer(ms, () => this.#lose(call, 'no answer in time'));
   }
 
   #open(call: HttpCall, url: string): void {

@@ -75,6 +75,8 @@ export class WebCall implements HttpCall, IncomingRequest, BytesWriter {
   readonly request: OutgoingRequest;
   /** Nothing moves any more, and neither end learns of it. */
   isFrozen = false;
+  /** The server accepts the connection, and turns to the request this much later. */
+  delayMs = 0;
   isOver = false;
   onGone: (() => void) | undefined;
   bufferedBytes = 0;
@@ -112,7 +114,10 @@ export class WebCall implements HttpCall, IncomingRequest, BytesWriter {
   }
 
   arrive(server: Server): void {
-    server(this, (answer) => this.#respond(answer));
+    this.#handlers.onConnect?.(true);
+    const serve = (): void => server(this, (answer) => this.#respond(answer));
+    if (this.delayMs === 0) serve();
+    else this.#web.clock.setTimer(this.delayMs, () => this.pass(serve));
   }
 
   #respond({ status, headers, body }: Answer): void {
