@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -35,6 +35,37 @@ test('a file whose compiled code is missing is loaded all the same', () => {
   const path = fileWith('plain.cjs', 'module.exports = 42;');
   assert.equal(loadCompiled(path), false);
   assert.equal(createRequire(path)(path), 42);
+});
+
+test('compiled code is ignored if it is damaged, cut off, or of another source of the same length', async () => {
+  const path = fileWith('changed.cjs', 'module.exports = () => 41;');
+  await compileFile(path);
+  const sound = readFileSync(`${path}.v8`);
+  const flipped = sound.map((byte, at) => (at === sound.length - 20 ? byte ^ 1 : byte));
+  for (const damaged of [flipped, sound.subarray(0, -8), sound.subarray(0, 0)]) {
+    writeFileSync(`${path}.v8`, damaged);
+    assert.equal(loadCompiled(path), false);
+  }
+  writeFileSync(`${path}.v8`, sound);
+  writeFileSync(path, 'module.exports = () => 42;');
+  assert.equal(loadCompiled(path), false);
+  assert.equal(createRequire(path)(path)(), 42);
+});
+
+test('compiled code is ignored by another release or architecture of Node.js', async () => {
+  const path = fileWith('travelled.cjs', '');
+  await compileFile(path);
+  for (const [object, key] of [
+    [process, 'arch'],
+    [process.versions, 'node'],
+  ] as const) {
+    const own = Object.getOwnPropertyDescriptor(object, key)!;
+    Object.defineProperty(object, key, { value: 'another' });
+    const isTaken = loadCompiled(path);
+    Object.defineProperty(object, key, own);
+    assert.equal(isTaken, false, key);
+  }
+  assert.equal(loadCompiled(path), true);
 });
 
 test('another process takes it over, and does without it under other flags', async () => {

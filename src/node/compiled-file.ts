@@ -1,11 +1,15 @@
 /**
  * A CommonJS file that was compiled beforehand, into `FILE.v8`: to compile a large one takes a short command longer than all
- * the rest of its run. V8 takes over code of its own version and flags only, and else compiles the file as ever.
+ * the rest of its run.
+ *
+ * V8 checks little of what it is given, and crashes on code that is damaged or comes from another build of Node.js with the same
+ * V8 version. So the file begins with a checksum of the build, the source and the code, and is ignored unless that matches.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire, Module } from 'node:module';
 import { dirname } from 'node:path';
 import { Script } from 'node:vm';
+import { crc32 } from 'node:zlib';
 
 type Wrapper = (
   exports: unknown,
@@ -17,25 +21,48 @@ type Wrapper = (
 
 const compiledOf = (path: string): string => `${path}.v8`;
 
-function scriptOf(path: string, cachedData?: Buffer): Script {
-  return new Script(Module.wrap(readFileSync(path, 'utf8')), { filename: path, cachedData });
+const STAMP_BYTES = 8;
+
+function scriptOf(path: string, source: Buffer, cachedData?: Buffer): Script {
+  return new Script(Module.wrap(source.toString()), { filename: path, cachedData });
+}
+
+function stampOf(source: Buffer, code: Buffer): Buffer {
+  const { arch, platform, versions, config } = process;
+  const stamp = Buffer.alloc(STAMP_BYTES);
+  stamp.writeUInt32LE(crc32(JSON.stringify([arch, platform, versions, config])), 0);
+  stamp.writeUInt32LE(crc32(code, crc32(source)), 4);
+  return stamp;
+}
+
+function compiledCodeOf(path: string, source: Buffer): Buffer | undefined {
+  let content: Buffer;
+  try {
+    content = readFileSync(compiledOf(path));
+  } catch {
+    // Tools that make images smaller leave out files of unknown kinds.
+    return undefined;
+  }
+  const code = content.subarray(STAMP_BYTES);
+  return stampOf(source, code).equals(content.subarray(0, STAMP_BYTES)) ? code : undefined;
 }
 
 /** Compiles every function of the file, for {@link loadCompiled}. */
 export async function compileFile(path: string): Promise<void> {
   const { setFlagsFromString } = await import('node:v8');
+  const source = readFileSync(path);
   setFlagsFromString('--no-lazy');
-  const script = scriptOf(path);
+  const script = scriptOf(path, source);
   // V8 compares flags: those that hold now are written down.
   setFlagsFromString('--lazy');
-  writeFileSync(compiledOf(path), script.createCachedData());
+  const code = script.createCachedData();
+  writeFileSync(compiledOf(path), Buffer.concat([stampOf(source, code), code]));
 }
 
 /** Loads the file as `require` does, and for later calls of it. False if V8 had to compile it. */
 export function loadCompiled(path: string): boolean {
-  // Tools that make images smaller leave out files of unknown kinds.
-  const compiled = existsSync(compiledOf(path)) ? readFileSync(compiledOf(path)) : undefined;
-  const script = scriptOf(path, compiled);
+  const source = readFileSync(path);
+  const script = scriptOf(path, source, compiledCodeOf(path, source));
   const require = createRequire(path);
   const module = new Module(path);
   module.filename = path;
