@@ -30,6 +30,7 @@ function toDiskError(error: unknown, operation: DiskOperation, path: string): Di
   let code: DiskErrorCode = 'EOTHER';
   if (system.code === 'EDQUOT') code = 'ENOSPC';
   else if (system.code === 'EPERM') code = 'EACCES';
+  else if (system.code === 'EINVAL' && operation === 'sync-dir') code = 'ENOTSUP';
   else if (system.code === 'ENFILE') code = 'EMFILE';
   else if (DISK_ERROR_CODES.includes(system.code as DiskErrorCode)) code = system.code as DiskErrorCode;
   const diskError = new DiskError(code, operation, path, system.message);

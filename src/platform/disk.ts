@@ -13,6 +13,8 @@ export const DISK_ERROR_CODES = [
   'EACCES',
   'EROFS',
   'EMFILE',
+  /** The file system does not have the operation. */
+  'ENOTSUP',
   'EOTHER',
 ] as const;
 export type DiskErrorCode = (typeof DISK_ERROR_CODES)[number];

@@ -1,16 +1,19 @@
-import type { Disk } from '../platform/index.js';
+import type { Disk, DiskErrorCode } from '../platform/index.js';
 import { DiskError } from '../platform/index.js';
+
+const NOT_OURS: readonly DiskErrorCode[] = ['EACCES', 'ENOENT', 'ENOTSUP', 'EROFS'];
 
 /**
  * Makes the names on the way to `path` durable, so that a power failure cannot lose a new directory with all that was
- * acknowledged in it. Directories that may not be read were not made by us, and are passed over.
+ * acknowledged in it. Directories that may not be read, or whose file system has no sync (squashfs, erofs, procfs), were not
+ * made by us, and are passed over.
  */
 export async function syncAncestors(disk: Disk, path: string): Promise<void> {
   for (let at = parentOf(path); at !== ''; at = parentOf(at)) {
     try {
       await disk.syncDir(at);
     } catch (error) {
-      if (!(error instanceof DiskError) || (error.code !== 'EACCES' && error.code !== 'ENOENT')) throw error;
+      if (!(error instanceof DiskError) || !NOT_OURS.includes(error.code)) throw error;
     }
   }
 }
