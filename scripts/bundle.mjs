@@ -3,7 +3,7 @@
 // Plain JavaScript, because it runs before anything is built.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 
 /** Packages with native code, or that are the user's own choice; all else goes into the bundle. */
 const EXTERNAL = ['lmdb', 'bcrypt', 'fs-native-extensions', 'koffi', '@opentelemetry/api'];
@@ -82,7 +82,7 @@ async function bundleMember(root, folder) {
 }
 
 async function compile(root, file) {
-  const { compileFile } = await import(join(root, 'dist/src/node/compiled-file.js'));
+  const { compileFile } = await import(pathToFileURL(join(root, 'dist/src/node/compiled-file.js')));
   await compileFile(file);
 }
 

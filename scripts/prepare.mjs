@@ -19,6 +19,12 @@ export function run(command, args, options = {}) {
   if (result.status !== 0) process.exit(result.status ?? 1);
 }
 
+/** On Windows npm is a batch file, which only a shell can run. The arguments must need no quoting. */
+function runNpm(args, options) {
+  if (process.platform === 'win32') run(['npm', ...args].join(' '), [], { ...options, shell: true });
+  else run('npm', args, options);
+}
+
 function requireNode() {
   const [major, minor] = process.versions.node.split('.').map(Number);
   if (major > NODE_OLDEST[0] || (major === NODE_OLDEST[0] && minor >= NODE_OLDEST[1])) return;
@@ -43,15 +49,11 @@ export function ensureInstalled() {
     process.exit(1);
   }
   console.error('Installing packages (npm ci)...');
-  run(
-    process.platform === 'win32' ? 'npm.cmd' : 'npm',
-    ['ci', '--no-audit', '--no-fund', '--loglevel=error'],
-    {
-      stdio: ['ignore', 'ignore', 'inherit'],
-      // The scripts that need a build make it.
-      env: { ...process.env, QUOIN_PREPARE: 'no' },
-    },
-  );
+  runNpm(['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+    // The scripts that need a build make it.
+    env: { ...process.env, QUOIN_PREPARE: 'no' },
+  });
   writeFileSync(mark, lock);
 }
 

@@ -28,6 +28,8 @@ export function onShutdownSignal(log: LogSink, shutDown: () => Promise<void>): v
 function endBy(signal: NodeJS.Signals): void {
   // The kernel ignores what the first process of a container sends itself; etcd ends with 0 there.
   if (process.pid === 1) process.exit(0);
+  // Windows has no signals to end by: a shell there gets the code that a Unix shell would report.
+  if (process.platform === 'win32') process.exit(signal === 'SIGINT' ? 130 : 143);
   process.removeAllListeners(signal);
   process.kill(process.pid, signal);
 }
