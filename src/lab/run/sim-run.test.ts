@@ -35,6 +35,9 @@ test('it is stepped, stopped and wound back like any run', async () => {
   assert.equal(await run.runUntil({ ms: run.timeMs + 500 }), 'time');
   assert.ok(run.timeMs > run.timeOfEvent(paused));
   assert.equal(run.viewAt(paused).event, paused);
+  assert.ok(
+    run.history().messages.some(({ kind, fate }) => kind === 'vote-response' && fate === 'delivered'),
+  );
   assert.ok(run.event(paused).lines.some(({ text }) => /m\d@\d+ became leader/.test(text)));
 });
 

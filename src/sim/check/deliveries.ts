@@ -15,7 +15,7 @@ interface SentMessage {
 }
 
 /** Differs between any two messages of a kind that matter. */
-function markOf(message: Message): number {
+export function markOf(message: Message): number {
   switch (message.kind) {
     case 'append':
       return message.prevIndex + message.entries.length / 1024;

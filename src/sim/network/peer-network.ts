@@ -41,6 +41,15 @@ function isUrgent(message: Message): boolean {
   return message.kind !== 'append' && message.kind !== 'propose';
 }
 
+const out = new ByteWriter(1024);
+
+/** The legacy encoding serves every protocol here, because only it covers all of Raft, joint configurations included. */
+export function encodeMessage(message: Message): Uint8Array {
+  out.reset();
+  writeRaftMessage(out, message);
+  return copyOf(out.buf, 0, out.len);
+}
+
 export class SimPeerNetwork implements PeerNetwork, Listener {
   readonly machine: Machine;
   readonly openedAt: number;
@@ -54,7 +63,6 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   readonly questions: MemberQuestions | undefined;
   readonly #network: SimNetwork;
   readonly #eavesdrop: Eavesdropper;
-  readonly #out = new ByteWriter(1024);
   readonly #peers = new Map<bigint, number>();
   /**
    * Members that have sent something here, or were named at the start: they can be answered even if the member does not
@@ -119,7 +127,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     const parcel = {
       clusterId: this.#clusterId,
       from: this.machine.address,
-      bytes: this.#encode(message),
+      bytes: encodeMessage(message),
       isEtcds: this.#self.logProtocol?.isEtcds === true,
     };
     // A proposal that came twice would be carried out twice; the transport resends nothing, so that does not happen.
@@ -137,7 +145,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
       this.machine.later(1, 'snapshot-failed', () => done(false));
       return;
     }
-    const bytes = this.#encode(message);
+    const bytes = encodeMessage(message);
     new SnapshotTransfer({
       network: this.#network,
       sender: this.machine,
@@ -247,12 +255,6 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     this.machine.later(1, 'removed', () => {
       if (!this.#stopped) this.#receiver?.removed();
     });
-  }
-
-  #encode(message: Message): Uint8Array {
-    this.#out.reset();
-    writeRaftMessage(this.#out, message);
-    return copyOf(this.#out.buf, 0, this.#out.len);
   }
 
   #maybeReport(peer: bigint): void {

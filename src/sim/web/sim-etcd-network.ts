@@ -67,6 +67,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
       if (!this.serve(request, respond, view)) respond({ status: 404, headers: {}, body: '' });
     };
     web.listen(process);
+    web.shown.learn(memberId, machine.address);
   }
 
   override start(receiver: PeerReceiver): void {
@@ -75,6 +76,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
     super.start({
       receive: (message) => {
         this.#guard(() => deliveries.received(message, this.#memberId, this.#removed));
+        this.#web.shown.received(message);
         receiver.receive(message);
       },
       unreachable: (peer) => {
@@ -107,7 +109,10 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
     this.#eavesdrop(message);
     // Such an answer has no form among etcd's, and the asker asks again.
     const isUnspoken = message.kind === 'read-index-response' && message.reject;
-    if (!isUnspoken) this.#web.deliveries.sent(message, this.#web.network.queue.now);
+    if (!isUnspoken) {
+      this.#web.deliveries.sent(message, this.#web.network.queue.now);
+      this.#web.shown.sent(this.#process.machine.address, message);
+    }
     super.send(message);
   }
 

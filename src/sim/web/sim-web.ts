@@ -3,16 +3,19 @@ import { Deliveries } from '../check/deliveries.js';
 import type { SimNetwork } from '../network/sim-network.js';
 import { Connection, type Machines } from './connection.js';
 import type { WebProcess } from './connection-end.js';
+import { ShownMessages } from './shown-messages.js';
 
 export class SimWeb implements Machines {
   readonly network: SimNetwork;
   readonly deliveries = new Deliveries();
+  readonly shown: ShownMessages;
   readonly #processes = new Map<number, WebProcess>();
   /** Machines without power: they do not even refuse. */
   readonly #dark = new Set<number>();
 
   constructor(network: SimNetwork) {
     this.network = network;
+    this.shown = new ShownMessages(network);
   }
 
   listen(process: WebProcess): void {
