@@ -1,4 +1,4 @@
-// npm run check: the gate. Builds, checks style, layers and tidiness, runs the tests. Writes nothing but dist/.
+// npm run check: builds, checks the style and runs `npm test`. Writes nothing but dist/.
 import { join } from 'node:path';
 import { ensureBuilt, ensureInstalled, root, run } from './prepare.mjs';
 

@@ -1,15 +1,40 @@
-// npm test: installs and builds if needed, then runs every unit, property and end-to-end test that needs Node alone.
-// npm test -- PATH...: only the tests whose path contains one of the given strings.
+// Installs and builds if needed, then runs tests. tests/tiers.json assigns them to tiers.
+//
+//   npm test                     the tests that need only Node.js, without the slow ones
+//   npm test -- PART...          the tests of any tier whose path contains one of the strings
+//   --quick, --slow              that tier, in addition to any PART
+//   --all                        every test unless a PART is given; also builds the Raft Lab
+//   --skip-slow                  leaves out the slow tier
+//   --list                       prints the files instead of running them
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { ensureBuilt, ensureInstalled, ensureLab, root } from './prepare.mjs';
 
+const FLAGS = ['--quick', '--slow', '--all', '--skip-slow', '--list'];
+const flags = new Set(process.argv.slice(2).filter((word) => word.startsWith('-')));
+const parts = process.argv.slice(2).filter((word) => !flags.has(word));
+const unknown = [...flags].find((flag) => !FLAGS.includes(flag));
+if (unknown !== undefined) {
+  console.error(`Unknown flag ${unknown}. The flags are ${FLAGS.join(', ')}.`);
+  process.exit(2);
+}
+
 ensureInstalled();
 ensureBuilt();
+if (flags.has('--all')) ensureLab();
 
-/** Tests that need system packages (etcd, etcdctl, curl, Python, Chromium) run in .ci/run: `npm test -- --all` runs them too. */
-const NEEDS_SYSTEM = ['tests/package/', 'tests/interop/', 'tests/differential/', 'tests/lab/'];
+const tiers = JSON.parse(readFileSync(join(root, 'tests', 'tiers.json'), 'utf8'));
+
+function isSelected(source) {
+  const isIn = (tier) => tiers[tier].some((start) => source.startsWith(start));
+  if (flags.has('--skip-slow') && isIn('slow')) return false;
+  if (parts.some((part) => source.includes(part))) return true;
+  if (flags.has('--slow') && isIn('slow')) return true;
+  if (flags.has('--quick') && isIn('quick') && !isIn('notQuick')) return true;
+  if (parts.length > 0 || flags.has('--slow') || flags.has('--quick')) return false;
+  return flags.has('--all') || !(isIn('slow') || isIn('system'));
+}
 
 function testsBelow(folder) {
   const found = [];
@@ -22,20 +47,21 @@ function testsBelow(folder) {
   return found;
 }
 
-const words = process.argv.slice(2).filter((word) => word !== '--all');
-const all = process.argv.includes('--all');
-if (all) ensureLab();
 const sourceOf = (path) => relative(join(root, 'dist'), path).replace(/\\/g, '/').replace(/\.js$/, '.ts');
 const files = ['src', 'tests', 'bench', 'scripts', 'web']
   .flatMap((name) => testsBelow(join(root, 'dist', name)))
   // A test whose source was deleted must not live on in the build folder.
   .filter((path) => existsSync(join(root, sourceOf(path))))
-  .filter((path) => all || words.length > 0 || !NEEDS_SYSTEM.some((part) => sourceOf(path).startsWith(part)))
-  .filter((path) => words.length === 0 || words.some((word) => sourceOf(path).includes(word)));
+  .filter((path) => isSelected(sourceOf(path)));
 if (files.length === 0) {
   console.error('No test matches.');
   process.exit(1);
 }
+if (flags.has('--list')) {
+  console.log(files.map(sourceOf).join('\n'));
+  process.exit(0);
+}
+
 /** A test that hangs is a failure, not a standstill: the longest one takes a few minutes. */
 const TIMEOUT_MS = 15 * 60_000;
 

@@ -186,6 +186,10 @@ export const CLUSTER_MUTANTS: readonly ClusterMutant[] = [
     find: 'if (isAcknowledging && this.#parts.writer.busy)',
     replace: 'if (false)',
   }),
+];
+
+/** In etcd's format an id names its member, so this is a bug only in the legacy format. */
+export const LEGACY_MUTANTS: readonly ClusterMutant[] = [
   mutant('members give out the same request ids', {
     file: 'server/member',
     find: 'new Proposals(random(), ',

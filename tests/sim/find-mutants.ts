@@ -1,38 +1,46 @@
 /**
- * Counts the seeds that the simulator needs to notice each mutant: `node dist/tests/sim/find-mutants.js [--rounds N]
- * [--minutes M] [--seeds MOST] [--kind ports|consensus] [--only TEXT] [--legacy]`. Prints a table with the median over the rounds,
- * each of which begins at another seed.
+ * `npm run sim:mutants`: counts the seeds that the simulator needs to notice each mutant, and exits with 1 if one is missed. With
+ * `--rounds N` it searches N times from different seeds and prints the median and the maximum. See README.md for the flags.
  */
-import { CLUSTER_MUTANTS } from './cluster-mutants.js';
+import { parseArgs } from 'node:util';
+import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.js';
 import { MUTANTS } from './mutants.js';
 
-function flag(name: string): string | undefined {
-  const at = process.argv.indexOf(`--${name}`);
-  return at < 0 ? undefined : process.argv[at + 1];
-}
+const { values } = parseArgs({
+  options: {
+    rounds: { type: 'string', default: '1' },
+    minutes: { type: 'string', default: '0.5' },
+    seeds: { type: 'string', default: '400' },
+    kind: { type: 'string' },
+    only: { type: 'string', default: '' },
+    legacy: { type: 'boolean' },
+    // The default; still accepted.
+    etcd: { type: 'boolean' },
+  },
+});
 
 type Find = (options: Search) => Promise<Finding | undefined>;
 
 async function main(): Promise<void> {
-  const rounds = Number(flag('rounds') ?? 5);
-  const minutes = Number(flag('minutes') ?? 0.2);
-  const seedsMax = Number(flag('seeds') ?? 200);
-  const protocol = process.argv.includes('--legacy') ? 'legacy' : 'etcd';
+  const rounds = Number(values.rounds);
+  const minutes = Number(values.minutes);
+  const seedsMax = Number(values.seeds);
+  const protocol = values.legacy ? 'legacy' : 'etcd';
   const ports = MUTANTS.map((mutant): [string, Find] => [
     mutant.name,
     (options) => findMutant(mutant, options),
   ]);
-  const mutants = protocol === 'etcd' ? [...ETCD_MUTANTS, ...CLUSTER_MUTANTS] : CLUSTER_MUTANTS;
+  const mutants = [...CLUSTER_MUTANTS, ...(protocol === 'etcd' ? ETCD_MUTANTS : LEGACY_MUTANTS)];
   const consensus = mutants.map((mutant): [string, Find] => [
     mutant.name,
     (options) => findClusterMutant(mutant, options),
   ]);
-  const kind = flag('kind');
+  const kind = values.kind;
   const all = [...(kind === 'consensus' ? [] : ports), ...(kind === 'ports' ? [] : consensus)];
   for (const [name, find] of all) {
-    if (!name.includes(flag('only') ?? '')) continue;
+    if (!name.includes(values.only)) continue;
     const seeds: number[] = [];
     let message = 'not found';
     for (let round = 0; round < rounds; round++) {
@@ -41,6 +49,7 @@ async function main(): Promise<void> {
       message = found?.message ?? message;
     }
     seeds.sort((a, b) => a - b);
+    if (seeds.includes(Number.POSITIVE_INFINITY)) process.exitCode = 1;
     const median = seeds[seeds.length >> 1]!;
     console.log(`| ${name} | ${median} | ${seeds[seeds.length - 1]} | ${message.slice(0, 120)} |`);
   }

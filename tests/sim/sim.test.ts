@@ -1,12 +1,10 @@
-/** A few seeds of the simulator, that it is deterministic, and that it notices what it must. */
+/** A few seeds of the simulator, and that it is deterministic. */
 import assert from 'node:assert/strict';
 import { type ObservedWorld, type SimulationResult, simulate } from '../../src/sim/index.js';
 import { test } from '../support/unhooked-test.js';
-import { CLUSTER_MUTANTS } from './cluster-mutants.js';
+import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
 import { environment } from './environment.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
-import { findClusterMutant, findMutant } from './find-mutant.js';
-import { MUTANTS } from './mutants.js';
 import { assertFits } from './patched-simulator.js';
 
 const MINUTES = 0.15;
@@ -48,14 +46,6 @@ test('clusters with the legacy protocol are consistent and deterministic, too', 
   assert.ok(messages > 100 * SEEDS, `${messages} messages`);
 });
 
-for (const name of ['a proposal is delivered twice', 'a member that was removed is answered']) {
-  test(`a bug in the peer protocol is noticed: ${name}`, async () => {
-    const mutant = ETCD_MUTANTS.find((each) => each.name === name)!;
-    const found = await findClusterMutant(mutant, { first: 1, minutes: 0.5 });
-    assert.ok(found !== undefined, 'no seed noticed it');
-  });
-}
-
 test('a seed gives the same run each time, another seed another one', async () => {
   const [one, two, three] = [
     await simulate({ seed: 5, minutes: MINUTES, ...environment }),
@@ -91,31 +81,7 @@ test('work that keeps time from passing is noticed', async () => {
 });
 
 test('what the mutants replace is in the product', () => {
-  for (const { patches } of [...CLUSTER_MUTANTS, ...ETCD_MUTANTS]) {
+  for (const { patches } of [...CLUSTER_MUTANTS, ...ETCD_MUTANTS, ...LEGACY_MUTANTS]) {
     for (const patch of patches) assertFits(patch);
   }
 });
-
-for (const name of [
-  'the log acknowledges before the write is durable',
-  'a read is answered from an old answer',
-  'a watch drops a response',
-]) {
-  test(`a broken part is noticed: ${name}`, async () => {
-    const mutant = MUTANTS.find((each) => each.name === name)!;
-    const found = await findMutant(mutant, { first: 1, minutes: 0.1 });
-    assert.ok(found !== undefined, 'no seed noticed it');
-  });
-}
-
-for (const name of [
-  'a vote is not persisted',
-  'a leader counts itself before its own write is durable',
-  'a read does not wait for the state',
-]) {
-  test(`broken consensus is noticed: ${name}`, async () => {
-    const mutant = CLUSTER_MUTANTS.find((each) => each.name === name)!;
-    const found = await findClusterMutant(mutant, { first: 1, minutes: 0.3 });
-    assert.ok(found !== undefined, 'no seed noticed it');
-  });
-}

@@ -286,3 +286,33 @@ test('the package, the programs and the changelog name the same version', () => 
   assert.equal(QUOIN_VERSION, version);
   assert.equal(/^## (\S+)/m.exec(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'))?.[1], version);
 });
+
+test('every entry of tiers.json matches a test, and the gate runs what npm test leaves out', () => {
+  const text = readFileSync(join(root, 'tests/tiers.json'), 'utf8');
+  const tiers = JSON.parse(text) as Record<'quick' | 'notQuick' | 'slow' | 'system', string[]>;
+  const tests = everything.map(({ path }) => path).filter((path) => path.endsWith('.test.ts'));
+  const starts = [...tiers.quick, ...tiers.notQuick, ...tiers.slow, ...tiers.system];
+  assert.deepEqual(
+    starts.filter((start) => !tests.some((path) => path.startsWith(start))),
+    [],
+  );
+  const gate = readFileSync(join(root, '.ci/run'), 'utf8');
+  assert.deepEqual(
+    [' --slow', ...tiers.system].filter((word) => !gate.includes(word)),
+    [],
+  );
+  const listed = [...gate.matchAll(/^(?:GATE|EXPLORATIONS)=\((.*)\)$/gm)].flatMap(([, names]) =>
+    names!.split(' '),
+  );
+  const defined = [...gate.matchAll(/^step_([\w-]+)\(\)/gm)].map(([, name]) => name);
+  assert.deepEqual(listed.sort(), defined.sort(), 'every step of .ci/run is in GATE or EXPLORATIONS');
+});
+
+test('CONTRIBUTING.md explains every folder under tests', () => {
+  const text = readFileSync(join(root, 'CONTRIBUTING.md'), 'utf8');
+  const folders = new Set(sourcesBelow('tests').map(({ folder }) => folder));
+  assert.deepEqual(
+    [...folders].filter((folder) => !text.includes(`| \`tests/${folder}\` |`)),
+    [],
+  );
+});
