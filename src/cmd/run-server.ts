@@ -34,8 +34,8 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
   const server = new Server({
     config,
     log,
-    onFailure: ({ message, stack }) => {
-      log.log('fatal', 'the member cannot go on', { error: message, stacktrace: stack });
+    onFailure: ({ name, message, stack }) => {
+      log.log('fatal', 'the member cannot go on', { error: message, ...(name !== 'DivergedError' && { stacktrace: stack }) });
       process.exit(1);
     },
   });

@@ -9,6 +9,7 @@ import { openJwtSigner } from '../node/jwt.js';
 import { requestBytesMax } from '../node/memory-limit.js';
 import { resolveHost } from '../node/net/host-resolver.js';
 import { NodeServiceResolver } from '../node/net/service-resolver.js';
+import { hashPasswordSync } from '../node/password-hash-sync.js';
 import { systemRandom } from '../node/random.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import {
@@ -192,6 +193,7 @@ export async function openMember(
       clientUrls: config.advertiseClientUrls,
       raft: { trace: raftLog(log, config.logLevel === 'debug') },
       proposalBytesMax: requestBytesMax(),
+      hashPassword: (password) => hashPasswordSync(password, config.bcryptCost),
       ...(segments !== undefined && { segments }),
     },
     {

@@ -28,7 +28,7 @@ import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
 import { fileDescriptorLimit } from '../node/runtime-metrics.js';
 import type { LogSink } from '../platform/index.js';
-import { AutoCompactor, type Member } from '../server/index.js';
+import { AutoCompactor, DivergedError, type Member } from '../server/index.js';
 import { ByteWriter } from '../stdx/index.js';
 import { Wal } from '../storage/index.js';
 import { type ServiceTable, SlowCalls } from '../transport/index.js';
@@ -264,7 +264,10 @@ export class Server {
     this.#clientUrls = clientListeners.boundUrls();
     const served = { ...config, advertiseClientUrls: this.#advertised() };
     noteStart(config, folders, await Wal.exists(storage.disk, folders.walDir), log);
+    let failure: Error | undefined;
     const fatal = (error: Error): void => {
+      failure = error;
+      if (error instanceof DivergedError) storage.markDiverged?.(error.message);
       this.#parts.onFailure?.(error);
       this.#end({ kind: 'failed', error });
     };
@@ -286,7 +289,8 @@ export class Server {
     // Monitoring should know that it waits for the others.
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));
-    await startPatiently(member, log, closing);
+    await startPatiently(member, log, closing, config.featureGates.get('InitialCorruptCheck')!.isOn);
+    if (failure !== undefined) throw failure;
     if (closing.hasBegun) return closing.run();
     const compactor = startAutoCompaction(config, member, log);
     closing.add(() => compactor?.stop());

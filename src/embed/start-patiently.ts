@@ -4,8 +4,13 @@ import { durationText, type LogSink, type Timer } from '../platform/index.js';
 import type { Member } from '../server/index.js';
 import type { Closing } from './closing.js';
 
-/** Resolves when the member is ready, or when the server begins to close before. */
-export async function startPatiently(member: Member, log: LogSink, closing: Closing): Promise<void> {
+/** Resolves when the member is ready, or when the server begins to close before. `comparesFirst`: see InitialCorruptCheck. */
+export async function startPatiently(
+  member: Member,
+  log: LogSink,
+  closing: Closing,
+  comparesFirst: boolean,
+): Promise<void> {
   let timer: Timer | undefined;
   const closed = new Promise<void>((resolve) => {
     closing.add(() => {
@@ -35,4 +40,7 @@ export async function startPatiently(member: Member, log: LogSink, closing: Clos
     'cluster-id': options.clusterId,
     'publish-timeout': durationText(member.requestTimeoutMs),
   });
+  if (!comparesFirst) return;
+  log.log('info', 'starting initial corruption check', { 'local-member-id': options.memberId });
+  await Promise.race([new Promise<void>((resolve) => member.guard.comparison.check(resolve)), closed]);
 }

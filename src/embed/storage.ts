@@ -1,8 +1,11 @@
 /** Where a member keeps its data: in folders on a disk, or in memory for as long as it runs. */
 import { dirname, join, resolve } from 'node:path';
 import type { ReplaceableBackend } from '../mvcc/index.js';
+import { NodeHttpClient } from '../node/http/http-client.js';
+import { clearDiverged, markDiverged, refuseDiverged } from './diverged-mark.js';
+import { openPeerTls } from './listeners/tls-files.js';
 import type { Disk, LogSink } from '../platform/index.js';
-import type { OpenSpool } from '../server/index.js';
+import { type OpenSpool, oldPeerAmong } from '../server/index.js';
 import { type DataDir, IndexImageFile, openDataDir, PackedBackend } from '../storage/index.js';
 import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
@@ -53,6 +56,8 @@ export interface MemberStorage {
   readonly image?: IndexImageFile;
   /** Makes room for another member's database. */
   readonly openSpool: OpenSpool;
+  /** Keeps the member from starting on this data again. */
+  markDiverged?(reason: string): void;
 }
 
 /** Resources are added to `closing`. */
@@ -80,7 +85,11 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   const layout = layoutOf(dataDir, config.walDir);
   if (mayNeedTakeover(layout)) {
     const { takeOverEtcdData } = await import('./takeover/take-over.js');
-    await takeOverEtcdData(layout, log, LOCK_PATIENCE_MS);
+    await takeOverEtcdData(layout, log, LOCK_PATIENCE_MS, async (others) => {
+      // The start opens the certificates again, and logs then.
+      const tls = await openPeerTls(config, dataDir, { log: () => {} });
+      return oldPeerAmong(others, new NodeHttpClient(tls));
+    });
   }
   const folders = await openDataDir(disk, dataDir, { ...walDir, log });
   const problem = dirPermissionProblem(dataDir);
@@ -92,9 +101,12 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   });
   closing.add(() => log.log('info', 'closed etcd server', closingFields(config, folders)));
   closing.add(() => lock.release());
+  if (config.forceNewCluster) clearDiverged(folders.memberDir);
+  refuseDiverged(folders.memberDir);
   return {
     disk,
     folders,
+    markDiverged: (reason) => markDiverged(folders.memberDir, reason),
     image: new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32),
     openBackend: async () => new ServedPackedBackend(await LmdbBackend.open(folders.backendPath)),
     openSpool: async () => {

@@ -27,3 +27,5 @@ export {
 } from './snapshot/snapshot-import.js';
 export { readSnapshotStatus, type SnapshotStatus } from './snapshot/snapshot-status.js';
 export { SnapshotFileWriter } from './snapshot/snapshot-writer.js';
+export { refuseContestedTail } from './data-dir/contested-tail.js';
+export { changedConfState } from './data-dir/membership.js';

@@ -49,6 +49,11 @@ export class Cluster {
     return this.#members.get(id);
   }
 
+  /** True for a member, and for one that was removed. */
+  knows(id: bigint): boolean {
+    return this.#members.has(id) || this.#removed.has(id);
+  }
+
   isRemoved(id: bigint): boolean {
     return this.#removed.has(id);
   }

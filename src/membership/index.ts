@@ -12,3 +12,4 @@ export {
   mayRemove,
   type StrictProblem,
 } from './strict-reconfiguration.js';
+export { hasQuirk, OLDEST_RELEASE, parseRelease, QUIRKS, type Quirk, releaseProblem } from './etcd-release.js';

@@ -53,3 +53,4 @@ export type {
   WatchSpec,
 } from './watch/index.js';
 export { EVENT_DELETE, EVENT_PUT, WatchableStore } from './watch/index.js';
+export { KeyValueFields } from './records/key-value.js';

@@ -1,6 +1,6 @@
 /** Changes of users, roles and alarms, as each member has applied them, in the words of etcd's log. */
 import type { LogSink } from '../platform/index.js';
-import { alarmName, contestedRefusal, type StateMachine } from '../state-machine/index.js';
+import { alarmName, type StateMachine } from '../state-machine/index.js';
 import { decodeUtf8 } from '../stdx/index.js';
 import {
   type AlarmMember,
@@ -88,8 +88,6 @@ export class AppliedLog {
   readonly #machine: StateMachine;
   readonly #sink: LogSink;
   #alarms: readonly AlarmMember[];
-  /** Since the alarms last changed: a client that tries again must not fill the log. */
-  #hasWarned = false;
 
   constructor(machine: StateMachine, sink: LogSink) {
     this.#machine = machine;
@@ -109,25 +107,11 @@ export class AppliedLog {
     this.#sink.log('info', message, fields);
   }
 
-  /** A request was refused. */
-  noteRefused(request: ReplicatedRequestView): void {
-    const refusal = this.#hasWarned ? undefined : contestedRefusal(this.#machine, request);
-    if (refusal === undefined) return;
-    this.#hasWarned = true;
-    this.#sink.log('warn', 'refused a request under an alarm that members of etcd may have carried out', {
-      'user-name': request.hasCredentials ? request.username() : '',
-      index: this.#machine.appliedIndex,
-      error: refusal.message,
-      advice: 'compare the members with `endpoint hashkv --cluster`',
-    });
-  }
-
   #noteAlarms(): void {
     const before = this.#alarms;
     const after = this.#machine.alarms.list();
     if (after === before) return;
     this.#alarms = after;
-    this.#hasWarned = false;
     const log = (message: string, alarms: readonly AlarmMember[]): void => {
       for (const { alarm, memberId } of alarms)
         this.#sink.log('warn', message, { alarm: alarmName(alarm), from: memberId });

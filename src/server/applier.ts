@@ -266,6 +266,5 @@ export class Applier {
   #noteRequest(request: ReplicatedRequestView, refusal: Refusal | undefined): void {
     this.#counters.applies.note(request.kind, refusal === undefined);
     if (refusal === undefined) this.#appliedLog.note(request);
-    else this.#appliedLog.noteRefused(request);
   }
 }

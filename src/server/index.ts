@@ -54,3 +54,5 @@ export { IndexImageKeeper } from './upkeep/index-image-keeper.js';
 export { Quota } from './upkeep/quota.js';
 export { VersionMonitor } from './upkeep/version-monitor.js';
 export type { Waiter } from './waiter.js';
+export { DivergedError } from './upkeep/peer-comparison.js';
+export { oldPeerAmong } from './membership/remote-protocol.js';

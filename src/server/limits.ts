@@ -168,6 +168,9 @@ export const RECORDS_PER_STEP = 32;
 /** Of its pause, behind a stretch in which a compaction has only read: etcd hashes as it removes, without pauses of its own. */
 export const COMPACTION_READING_PAUSE_SHARE = 0.25;
 
+/** The least time between two comparisons, as when a difference is checked again. */
+export const COMPARISON_RECHECK_MS = 1000;
+
 /** Records hashed at a time for a comparison, and the pause after them: a few percent of a core, so that no request waits. */
 export const COMPARISON_RECORDS = 500;
 export const COMPARISON_PAUSE_MS = 20;
@@ -192,3 +195,6 @@ export const INDEX_IMAGE_INTERVAL_MS = 5000;
 
 /** Entries written to it before others get their turn: some tenths of a millisecond. */
 export const INDEX_IMAGE_SLICE_ENTRIES = 1000;
+
+/** How long a takeover or a join waits for a peer to name its release. A peer that is down must not delay the start much. */
+export const ASK_ABOUT_RELEASE_MS = 2000;

@@ -97,8 +97,8 @@ export class Member {
     const isKnown = (): boolean => (parts.machine.cluster.get(options.memberId)?.clientUrls.length ?? 0) > 0;
     this.#publication = new Publication(proposals, options, isKnown);
     this.leases = new LeaseKeeper(options, { ...parts, proposals, schedule, readBarrier });
-    this.guard = new StorageGuard(options, { ...parts, proposals, schedule });
     const fail = (error: Error): void => this.#fail(error);
+    this.guard = new StorageGuard(options, { ...parts, proposals, schedule, fail });
     this.#writer = new LogWriter({
       ...parts,
       onDurable: (orders) => this.#onDurable(orders),
@@ -127,6 +127,7 @@ export class Member {
       node,
       clock,
       machine,
+      comparison: this.guard.comparison,
       proposals: this.#proposals,
       reconfiguration: this.reconfiguration,
       snapshots: this.#snapshots,
@@ -317,7 +318,7 @@ export class Member {
     this.#stopped = true;
     this.#publication.giveUp();
     this.leases.stop();
-    this.guard.comparison.stop();
+    this.guard.stop();
     this.#roster.stop();
     this.#readsAreLocal = false;
     this.#tickTimer?.cancel();
@@ -378,7 +379,7 @@ export class Member {
     this.#reads.reask(now - READ_RETRY_MS);
     this.#leadership.tick(now, this.requestTimeoutMs, this.#writer.stalledMs(now));
     this.leases.tick();
-    this.guard.comparison.tick(this.isLeader);
+    if (this.isReady) this.guard.tick();
     this.#writer.sealWhenIdle();
     if (this.#node.hasUpdate()) this.#process();
     this.#batcher.flush();

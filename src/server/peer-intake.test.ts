@@ -12,6 +12,7 @@ function stepsOfProposal(role: 'leader' | 'follower'): string[] {
     isStopped: () => false,
     guard: (work: () => void) => work(),
     schedule: () => steps.push('schedule'),
+    machine: {},
     process: () => steps.push('process'),
   };
   const entries = [{ kind: EntryKind.NORMAL, data: new Uint8Array([1]) }];

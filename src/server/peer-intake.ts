@@ -1,7 +1,7 @@
 /** Messages of other members, and their network's reports. */
 import type { Clock } from '../platform/index.js';
 import type { Message, ProposeMessage, RaftNode, SnapshotMessage } from '../raft/index.js';
-import type { StateMachine } from '../state-machine/index.js';
+import type { EtcdPeers, StateMachine } from '../state-machine/index.js';
 import type { LeaseResponder } from './lease/lease-forwarder.js';
 import { PeerAnswers } from './membership/peer-answers.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
@@ -9,6 +9,7 @@ import type { Roster } from './membership/roster.js';
 import type { MemberAnswers, PeerReceiver, SnapshotWriter } from './peer-network.js';
 import type { Proposals } from './proposals.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
+import type { PeerComparison } from './upkeep/peer-comparison.js';
 
 export interface PeerIntakeParts {
   readonly node: RaftNode;
@@ -19,6 +20,7 @@ export interface PeerIntakeParts {
   readonly snapshots: SnapshotExchange;
   readonly roster: Roster;
   readonly leases: LeaseResponder;
+  readonly comparison: PeerComparison;
   isStopped(): boolean;
   /** Does it, or fails the member. */
   guard(work: () => void): void;
@@ -31,6 +33,7 @@ export interface PeerIntakeParts {
 export class PeerIntake implements PeerReceiver {
   readonly leases: LeaseResponder;
   readonly answers: MemberAnswers;
+  readonly etcdPeers: EtcdPeers;
   readonly #parts: PeerIntakeParts;
   /** For how long it is worth while to pass on what was forwarded to this member: a change of leaders takes that long. */
   readonly #adoptedMs: number;
@@ -38,6 +41,7 @@ export class PeerIntake implements PeerReceiver {
   constructor({ electionMs }: { readonly electionMs: number }, parts: PeerIntakeParts) {
     this.leases = parts.leases;
     this.answers = new PeerAnswers(parts);
+    this.etcdPeers = parts.machine.etcdPeers;
     this.#parts = parts;
     this.#adoptedMs = 2 * electionMs;
   }

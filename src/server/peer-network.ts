@@ -5,6 +5,7 @@
  * member, or of a member that was removed.
  */
 import type { Message, SnapshotMessage } from '../raft/index.js';
+import type { EtcdPeers } from '../state-machine/index.js';
 import type { Refusal, StateHash } from '../wire/index.js';
 import type { LeaseForwarder, LeaseResponder } from './lease/lease-forwarder.js';
 
@@ -56,6 +57,8 @@ export interface PeerReceiver {
   removed(): void;
   /** Answers, while this member leads, what the others ask about leases. */
   readonly leases?: LeaseResponder;
+  /** Told which program each peer runs, before any of its messages is delivered. */
+  readonly etcdPeers?: Pick<EtcdPeers, 'noteConnected' | 'noteFormer' | 'lastRelease'>;
   /** Answers {@link MemberQuestions}. */
   readonly answers?: MemberAnswers;
 }
@@ -89,7 +92,7 @@ export interface MemberVersions {
 export interface MemberAnswers {
   promoteForPeer(learner: bigint, done: (outcome: PromotionOutcome | undefined) => void): void;
   /** A refusal says that the revision is compacted, or not there yet. */
-  hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void): void;
+  hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void, isForEtcd?: boolean): void;
 }
 
 /** A state as a sequence of chunks; pulled, so that a slow receiver holds back the reader. */

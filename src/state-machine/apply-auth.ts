@@ -48,6 +48,8 @@ export interface AuthEntry {
   /** The log index that a login's token names. */
   readonly index: number;
   readonly caller: Credentials | undefined;
+  /** Called if the caller is not root. True if the change is to be made anyway. */
+  readonly isCarriedOut?: () => boolean;
   /** Of a new user or role. */
   readonly nameBytesMax: number;
 }
@@ -63,7 +65,8 @@ export function loginToken(randomPart: string, index: number): string {
 
 export function applyAuth(auth: AuthStore, logins: LoginListener, entry: AuthEntry): Refusal | undefined {
   if (entry.kind === RequestKind.AUTHENTICATE) return applyLogin(auth, logins, entry);
-  return authReason(auth.checkAdmin(entry.caller)) ?? change(auth, logins, entry);
+  const refusal = authReason(auth.checkAdmin(entry.caller));
+  return refusal === undefined || entry.isCarriedOut?.() === true ? change(auth, logins, entry) : refusal;
 }
 
 /** A login counts only if nothing has changed since its password was checked; else it must be checked again. */

@@ -8,7 +8,7 @@ export { isReadOnlyTxn, isSerializableTxn } from './apply-txn.js';
 export { authReason } from './auth-reason.js';
 export { checkRange, checkSort, checkTxn } from './check-request.js';
 export { AgreedVersion } from './cluster-version.js';
-export { contestedProposal, contestedRefusal } from './contested-refusal.js';
+export { contestedProposal } from './contested-requests.js';
 export { Downgrade } from './downgrade.js';
 export { LogProtocol, readProtocolChange, writeProtocolChange } from './log-protocol.js';
 export {
@@ -35,3 +35,4 @@ export { wirePermission } from './persisted-auth.js';
 export { costOfPut, costOfTxn, LEASE_GRANT_COST } from './request-cost.js';
 export type { HeaderWriter } from './response.js';
 export { StateMachine } from './state-machine.js';
+export type { EtcdPeers } from './etcd-peers.js';

@@ -15,6 +15,15 @@ export interface LeaseKeys {
 
 type Asked = AuthRefusal | undefined;
 
+/** The checks within a transaction that older releases of etcd skip. */
+export interface SkippedChecks {
+  readonly nested: boolean;
+  /** Of a put: `prev_kv`, and the keys of its lease. */
+  readonly putOptions: boolean;
+}
+
+const NONE_SKIPPED: SkippedChecks = { nested: false, putOptions: false };
+
 export class Permissions {
   readonly #auth: AuthStore;
   readonly #leases: LeaseKeys;
@@ -57,25 +66,28 @@ export class Permissions {
   }
 
   /** Everything that the transaction could do, whichever way it goes. One that does and asks nothing needs nothing. */
-  txn(caller: Credentials | undefined, request: TxnRequest): Asked {
+  txn(caller: Credentials | undefined, request: TxnRequest, skipped = NONE_SKIPPED): Asked {
     for (const { key, rangeEnd } of request.compare) {
       const refusal = this.#auth.check(caller, 'read', key, rangeEnd);
       if (refusal !== undefined) return refusal;
     }
     for (const branch of [request.success, request.failure]) {
       for (const op of branch) {
-        const refusal = this.#op(caller, op);
+        const refusal = this.#op(caller, op, skipped);
         if (refusal !== undefined) return refusal;
       }
     }
     return undefined;
   }
 
-  #op(caller: Credentials | undefined, op: RequestOp): Asked {
+  #op(caller: Credentials | undefined, op: RequestOp, skipped: SkippedChecks): Asked {
     if (op.requestRange !== undefined) return this.range(caller, op.requestRange);
-    if (op.requestPut !== undefined) return this.put(caller, op.requestPut);
+    if (op.requestPut !== undefined) {
+      const { key } = op.requestPut;
+      return skipped.putOptions ? this.writeKey(caller, key, 0, key.length) : this.put(caller, op.requestPut);
+    }
     if (op.requestDeleteRange !== undefined) return this.deleteRange(caller, op.requestDeleteRange);
-    if (op.requestTxn !== undefined) return this.txn(caller, op.requestTxn);
+    if (op.requestTxn !== undefined && !skipped.nested) return this.txn(caller, op.requestTxn, skipped);
     return undefined;
   }
 

@@ -7,6 +7,7 @@ import type { BackendReader, BackendTransaction, Table } from '../mvcc/index.js'
 import type { ConfState } from '../raft/index.js';
 import { ByteReader, ByteWriter, EMPTY_BYTES, encodeUtf8, equalBytes } from '../stdx/index.js';
 import { Member as WireMember } from '../wire/index.js';
+import { ETCD_PEERS_KEY } from './etcd-peers.js';
 
 const APPLIED_KEY = encodeUtf8('applied');
 const IDENTITY_KEY = encodeUtf8('identity');
@@ -100,9 +101,9 @@ export function isAppliedRecord(table: Table, key: Uint8Array): boolean {
   return table === 'meta' && equalBytes(key, APPLIED_KEY);
 }
 
-/** The record of the backend's cluster and member: the only one that is not the same on every member. */
+/** True for the records that are not the same on every member: its identity, and what it knows of its etcd peers. */
 export function isIdentityRecord(table: Table, key: Uint8Array): boolean {
-  return table === 'meta' && equalBytes(key, IDENTITY_KEY);
+  return table === 'meta' && (equalBytes(key, IDENTITY_KEY) || equalBytes(key, ETCD_PEERS_KEY));
 }
 
 export class Persisted {

@@ -49,8 +49,10 @@ import { applyTxn, readByTxn } from './apply-txn.js';
 import { KeyWrites } from './apply-writes.js';
 import { authReason } from './auth-reason.js';
 import { AgreedVersion } from './cluster-version.js';
+import { isCarriedOutByEtcd } from './contested-requests.js';
 import { Downgrade } from './downgrade.js';
 import { credentialsOf, EntryPermissions } from './entry-permissions.js';
+import { EtcdPeers } from './etcd-peers.js';
 import { LogProtocol } from './log-protocol.js';
 import { Permissions } from './permissions.js';
 import { type Identity, Persisted } from './persisted.js';
@@ -74,6 +76,7 @@ export class StateMachine {
   readonly lessor = new Lessor();
   readonly auth = new AuthStore();
   readonly alarms = new Alarms();
+  readonly etcdPeers = new EtcdPeers();
   readonly downgrade = new Downgrade();
   readonly version = new AgreedVersion(() => this.protocol.isEtcds);
   /** Entries of etcd's words are judged as most members of etcd's do. */
@@ -131,6 +134,8 @@ export class StateMachine {
     this.downgrade.restore(backend);
     this.version.restore(backend);
     this.protocol.restore(backend);
+    this.etcdPeers.restore(backend);
+    this.etcdPeers.forgetRemoved(this.cluster);
     restoreLeases(backend, this.store, this.lessor);
     this.#index = this.#persisted.appliedIndex;
     this.#context.term = this.#persisted.appliedTerm;
@@ -168,6 +173,7 @@ export class StateMachine {
     this.downgrade.write(tx);
     this.version.write(tx);
     this.protocol.write(tx);
+    this.etcdPeers.write(tx);
     persistLeases(tx, this.lessor);
   }
 
@@ -209,7 +215,12 @@ export class StateMachine {
     switchTo: (allowed: ConfChange) => ConfState,
   ): ConfChangeOutcome {
     this.#advance(entry);
-    const outcome = changeMembers(this.cluster, change, { ...this.confState, updateClearsLearner: false });
+    const updateClearsLearner = this.etcdPeers.follows('update-clears-learner', true);
+    const outcome = changeMembers(this.cluster, change, {
+      voters: this.confState.voters,
+      updateClearsLearner,
+    });
+    this.etcdPeers.forgetRemoved(this.cluster);
     this.#persisted.confState = switchTo(outcome.refusal === undefined ? change : NO_CHANGE);
     return outcome;
   }
@@ -228,11 +239,11 @@ export class StateMachine {
     if (isAuthKind(request.kind)) return this.#applyAuth(entry, request, out);
     if (this.alarms.isAnyRaised) {
       const refusal = this.alarms.refusalOf(request);
-      if (refusal !== undefined) return refusal;
+      if (refusal !== undefined && !isCarriedOutByEtcd(this, request)) return refusal;
     }
     if (this.auth.enabled) {
       const refusal = this.#entryPermissions.check(request, this.protocol.isEtcds);
-      if (refusal !== undefined) return authReason(refusal);
+      if (refusal !== undefined && !isCarriedOutByEtcd(this, request)) return authReason(refusal);
     }
     const context = this.#context;
     const { buf, requestStart: start, requestEnd: end } = request;
@@ -286,6 +297,8 @@ export class StateMachine {
   /** True if most members would change the keys of the transaction even if an outermost range cannot be answered. */
   outlivesRanges({ success, failure }: TxnRequest): boolean {
     if (!this.protocol.isEtcds || this.version.minor >= ETCD_CHECKS_ALL_RANGES) return false;
+    // The cluster version stays behind the etcd members' for as long as a Quoin member does not let it rise.
+    if (this.etcdPeers.count > 0 && !this.etcdPeers.follows('txn-range-unchecked', true)) return false;
     const isAtRevision = ({ requestRange }: RequestOp): boolean => (requestRange?.revision ?? 0) !== 0;
     return success.some(isAtRevision) || failure.some(isAtRevision);
   }
@@ -315,6 +328,7 @@ export class StateMachine {
       end,
       index,
       caller: credentialsOf(request),
+      isCarriedOut: () => isCarriedOutByEtcd(this, request),
       nameBytesMax: this.protocol.nameBytesMax,
     });
     if (refusal !== undefined || out === undefined) return refusal;
@@ -325,7 +339,9 @@ export class StateMachine {
   }
 
   #applyAlarm(request: AlarmRequest, out: ByteWriter | undefined): Refusal | undefined {
+    const wasRaised = this.alarms.isAnyRaised;
     const alarms = this.alarms.apply(request);
+    if (!wasRaised && this.alarms.isAnyRaised) this.etcdPeers.noteAlarmRaised();
     if ('message' in alarms) return alarms;
     if (out === undefined) return undefined;
     this.#context.writeHeader(out);

@@ -115,6 +115,8 @@ export class ReplicatedRequestView {
   authRevision = 0;
   requestStart = 0;
   requestEnd = 0;
+  /** True if an etcd member proposed it. Set by the entry format. */
+  isFromEtcd = false;
   readonly #reader = new ByteReader();
 
   /** @throws MalformedError on bytes that {@link writeReplicatedRequest} cannot have written. */

@@ -11,7 +11,7 @@ type Three = [MemberProcess, MemberProcess, MemberProcess];
 const QUOTA_BYTES = 2 ** 20;
 const NO_SPACE = /database space exceeded/;
 const DENIED = /permission denied/;
-const WARNING = /"level":"warn".*refused a request under an alarm.*"user-name":"nobody"/;
+const WARNING = /"level":"warn".*applied a request that etcd releases handle differently/;
 
 /** For each member, whether it has the key. */
 function holders(cluster: MixedCluster, key: string): Promise<boolean[]> {
@@ -114,7 +114,7 @@ for (const full of ['quoin', 'etcd'] as const) {
   });
 }
 
-test('a nested put through etcd under NOSPACE: Quoin refuses, and warns before 3.7', { skip }, async (t) => {
+test('a nested put through etcd under NOSPACE: Quoin does what etcd does', { skip }, async (t) => {
   const cluster = await MixedCluster.launch(t, ['quoin']);
   const { kv, maintenance } = cluster.at(cluster.first('etcd'));
   const { memberId } = (await maintenance.status()).header!;
@@ -124,12 +124,8 @@ test('a nested put through etcd under NOSPACE: Quoin refuses, and warns before 3
   await kv.txn({ success }).catch((error: Error) => assert.match(error.message, NO_SPACE));
   const [atEtcd, atQuoin] = await holders(cluster, 'nested');
   t.diagnostic(atEtcd ? 'etcd has carried it out' : 'etcd has refused it');
-  assert.equal(atQuoin, false);
-  if (cluster.minor >= 7) return assert.equal(atEtcd, false);
-  await eventually(
-    () => assert.match(cluster.first('quoin').log, /refused a request under an alarm/),
-    10_000,
-  );
+  assert.equal(atQuoin, atEtcd);
+  await untilEqual(cluster.members);
 });
 
 test('a user without rights under an alarm', { skip }, async (t) => {

@@ -5,6 +5,7 @@ import type { ServerCall } from '../../transport/index.js';
 import { type Refusal, RequestKind } from '../../wire/index.js';
 import { identify } from './auth/credentials.js';
 import { type ApiContext, refuse } from './context.js';
+import { whenReadable } from './when-readable.js';
 
 /** etcd's log checks no permission for compactions and grants of leases: their proposer must. */
 export function refusalBefore(
@@ -46,9 +47,19 @@ function proposeAsCaller(
 ): void {
   const { member, machine } = context;
   identify(context, call, (caller) => {
-    const refusal =
-      refusalBefore(context, kind, caller) ?? contestedProposal(machine, kind, caller, buf, start, end);
-    if (refusal === undefined) member.propose(kind, buf, start, end, waiter, caller);
+    const refusal = refusalBefore(context, kind, caller);
+    if (refusal !== undefined) refuse(call, refusal);
+    else if (contestedProposal(machine, kind, caller, buf, start, end) === undefined) {
+      member.propose(kind, buf, start, end, waiter, caller);
+    } else proposeIfAllowedNow(context, call, kind, buf.slice(start, end), waiter);
+  });
+}
+
+/** The permission that is missing may have been granted in an entry that this member has not applied yet. */
+function proposeIfAllowedNow(context: ApiContext, call: ServerCall, kind: RequestKind, body: Uint8Array, waiter: Waiter): void {
+  whenReadable(context, call, false, (caller) => {
+    const refusal = contestedProposal(context.machine, kind, caller, body, 0, body.length);
+    if (refusal === undefined) context.member.propose(kind, body, 0, body.length, waiter, caller);
     else refuse(call, refusal);
   });
 }

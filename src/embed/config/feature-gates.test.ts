@@ -37,10 +37,7 @@ test('what Quoin does otherwise is told, and nothing else', () => {
   const told = (gates: string): unknown[] =>
     configOf('--name=a', `--feature-gates=${gates}`).notes.map(({ fields }) => fields['feature-gate']);
   assert.deepEqual(told('CompactHashCheck=true,InitialCorruptCheck=false'), []);
-  assert.deepEqual(told('CompactHashCheck=false,InitialCorruptCheck=true'), [
-    'CompactHashCheck=false',
-    'InitialCorruptCheck=true',
-  ]);
+  assert.deepEqual(told('CompactHashCheck=false,InitialCorruptCheck=true'), ['CompactHashCheck=false']);
 });
 
 test("mistakes are told in etcd's words", () => {

@@ -1,6 +1,6 @@
 /**
- * `--feature-gates`: etcd's switches for features that are not settled yet. Quoin's own behaviour is settled, so a gate
- * switches nothing here; its value is compared with that behaviour, and a difference is logged at start.
+ * `--feature-gates`: etcd's switches for features that are not settled yet. Only InitialCorruptCheck has an effect here. The
+ * values of the others are compared with what Quoin does, and a difference is logged at start.
  */
 import { ConfigError } from './config-error.js';
 import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';
@@ -8,12 +8,12 @@ import type { ConfigNote, ResolvedFlags } from './resolved-flags.js';
 interface Gate {
   readonly stage: 'ALPHA' | 'BETA';
   readonly isOnByDefault: boolean;
-  /** True if Quoin does it, or undefined if there is nothing to switch; and how it comes. */
-  readonly isDone: boolean | undefined;
+  /** Whether Quoin always does it; `switched` if the gate decides; undefined if there is nothing to switch. */
+  readonly isDone: boolean | 'switched' | undefined;
   readonly why: string;
 }
 
-const COMPARED = 'members always compare their states, and a difference raises the CORRUPT alarm';
+const COMPARED = 'members always compare their states, and one that differs stops';
 const CHECKPOINTS = 'what is left of a lease always survives a change of leader';
 
 export const GATES: ReadonlyMap<string, Gate> = new Map<string, Gate>([
@@ -25,8 +25,8 @@ export const GATES: ReadonlyMap<string, Gate> = new Map<string, Gate>([
     {
       stage: 'ALPHA',
       isOnByDefault: false,
-      isDone: false,
-      why: 'members compare their states once they serve',
+      isDone: 'switched',
+      why: 'a member compares its keys with the others before it serves',
     },
   ],
   [
@@ -116,7 +116,7 @@ export function readFeatureGates(flags: ResolvedFlags): FeatureGates {
   const notes: ConfigNote[] = [];
   for (const [name, isOn] of asked) {
     const { isDone, why } = GATES.get(name)!;
-    if (isDone === isOn) continue;
+    if (isDone === isOn || isDone === 'switched') continue;
     notes.push({
       level: 'warn',
       message: 'this feature gate has no effect in Quoin',

@@ -11,9 +11,9 @@ import {
   type ParsedFlags,
   parseFlagValue,
 } from '../../flags/go-flags.js';
+import { refusalOf } from '../../flags/retired-flags.js';
 import type { LogLevel } from '../../platform/index.js';
 import { KNOWN_FLAGS, renameOldFlags } from '../flags/flag-aliases.js';
-import { refusalOf } from '../flags/retired-flags.js';
 import { SERVER_FLAGS } from '../flags/server-flags.js';
 import { ConfigError } from './config-error.js';
 import { parseConfigFile } from './config-file.js';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseFlags } from '../../flags/go-flags.js';
+import { refusalOf } from '../../flags/retired-flags.js';
 import { KNOWN_FLAGS, renameOldFlags } from './flag-aliases.js';
-import { refusalOf } from './retired-flags.js';
 import { SERVER_FLAGS } from './server-flags.js';
 
 const renamed = (...argv: string[]) => renameOldFlags(parseFlags(KNOWN_FLAGS, argv).given);

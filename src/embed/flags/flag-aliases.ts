@@ -3,7 +3,7 @@
  * successor (see `retired-flags.ts`). A command line, an environment or a file of those goes on to start a member.
  */
 import type { FlagSpec, FlagValue } from '../../flags/go-flags.js';
-import { RETIRED_FLAGS } from './retired-flags.js';
+import { RETIRED_FLAGS } from '../../flags/retired-flags.js';
 import { SERVER_FLAGS } from './server-flags.js';
 
 const RENAMED: ReadonlyMap<string, string> = new Map([

@@ -79,7 +79,7 @@ function noteIgnored(side: Side, log: LogSink): void {
   }
 }
 
-async function openPeers(config: ServerConfig, dataDir: string, log: LogSink): Promise<ReloadingFiles> {
+export async function openPeerTls(config: ServerConfig, dataDir: string, log: LogSink): Promise<ReloadingFiles> {
   const side: Side = {
     name: 'peer',
     settings: config.peerTls,
@@ -98,7 +98,7 @@ async function openPeers(config: ServerConfig, dataDir: string, log: LogSink): P
 
 /** Rejects if a file that is needed cannot be used. */
 export async function openTls(config: ServerConfig, dataDir: string, log: LogSink): Promise<MemberTls> {
-  const peers = await openPeers(config, dataDir, log);
+  const peers = await openPeerTls(config, dataDir, log);
   const side: Side = {
     name: 'client',
     settings: config.clientTls,

@@ -10,6 +10,7 @@ import {
   matchParts,
   openEtcdDatabase,
   readEtcdLog,
+  refuseContestedTail,
   type TakenLog,
   unneededUpTo,
 } from '../../formats/index.js';
@@ -62,7 +63,10 @@ export function lockEtcdLog({ dataDir, walDir }: Layout): () => void {
 export async function openEtcdFiles(layout: Layout): Promise<EtcdFiles> {
   const parts = await openParts(layout);
   try {
-    return { ...parts, taken: matchParts(parts.database, parts.etcdLog, parts.path) };
+    const { file, database, etcdLog, path } = parts;
+    const taken = matchParts(database, etcdLog, path);
+    await refuseContestedTail(file, database, taken.entries, path);
+    return { ...parts, taken };
   } catch (error) {
     parts.source.close();
     throw error;

@@ -20,6 +20,8 @@ export interface SpaceNeed {
 /** What a takeover of sound files would do. */
 export interface Outlook {
   readonly databasePath: string;
+  /** The size of etcd's database. */
+  readonly databaseBytes: number;
   readonly warnings: readonly string[];
   /** One for each file system that is written to. */
   readonly space: readonly SpaceNeed[];
@@ -102,6 +104,7 @@ export function outlookOf(layout: Layout, { source, etcdLog, taken }: EtcdFiles)
   const v2Warning = `Quoin has no v2 API: ${v2Keys} v2 keys are not taken over, and remain only in etcd's old files`;
   return {
     databasePath: isSnapApart ? join(snapDir, DATABASE_DIR_IN_SNAP, 'db') : join(memberDir, 'db'),
+    databaseBytes: source.sizeBytes,
     warnings: v2Keys > 0 ? [v2Warning] : [],
     space: byFileSystem(needs),
   };

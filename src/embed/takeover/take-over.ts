@@ -1,6 +1,7 @@
 /** `--data-dir` may hold an etcd member: Quoin converts its files and continues as that member. */
 import { existsSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { Member } from '../../membership/index.js';
 import { DataDirLock } from '../../node/data-dir-lock.js';
 import { bytesText, durationText, type LogSink } from '../../platform/index.js';
 import { DataDirError } from '../../storage/index.js';
@@ -16,20 +17,23 @@ import { decideSwitch, finishSwitch, makeDir, removeIfEmpty, type Step, writeFil
 /** In `member/wal` if the log is elsewhere. Without it, etcd started without `--wal-dir` would begin an empty cluster. */
 export const LOG_NOTE_NAME = 'log-is-elsewhere.wal';
 
+/** Resolves with the reason why Quoin cannot be in a cluster with these members, if there is one. */
+type PeerCheck = (others: readonly Member[]) => Promise<string | undefined>;
+
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * Converts the directories if they hold an etcd member, after finishing any switch that was interrupted. Rejects with
  * DataDirError or DataDirInUseError.
  */
-export async function takeOverEtcdData(layout: Layout, log: LogSink, patienceMs = 0): Promise<void> {
+export async function takeOverEtcdData(layout: Layout, log: LogSink, patienceMs = 0, checkPeers?: PeerCheck): Promise<void> {
   const { dataDir, walDir } = layout;
   const lock = await DataDirLock.acquire(dataDir, { ...(isPresent(walDir) && { walDir }), patienceMs, log });
   try {
     settleSwitch(layout, log);
     const contents = contentsOf(layout);
     if (contents === 'both') throw twoLogsError(layout);
-    if (contents === 'etcd') await takeOver(layout, log);
+    if (contents === 'etcd') await takeOver(layout, log, checkPeers);
     else clearFailedStart(layout, log);
   } catch (error) {
     if (!isFileProblem(error) || error instanceof DataDirError) throw error;
@@ -68,7 +72,7 @@ function clearFailedStart({ snapDir }: Layout, log: LogSink): void {
   }
 }
 
-async function takeOver(layout: Layout, log: LogSink): Promise<void> {
+async function takeOver(layout: Layout, log: LogSink, checkPeers?: PeerCheck): Promise<void> {
   requireBothParts(layout);
   const began = performance.now();
   let fields: Fields;
@@ -76,7 +80,7 @@ async function takeOver(layout: Layout, log: LogSink): Promise<void> {
   try {
     unlock = lockEtcdLog(layout);
     log.log('info', 'taking over the data directory of etcd', { path: layout.memberDir });
-    fields = await stageAndDecide(layout, log);
+    fields = await stageAndDecide(layout, log, checkPeers);
   } catch (error) {
     finishSwitch(layout);
     if (!isFileProblem(error)) throw error;
@@ -92,13 +96,16 @@ async function takeOver(layout: Layout, log: LogSink): Promise<void> {
 }
 
 /** Resolves with the fields for the log line. */
-async function stageAndDecide(layout: Layout, log: LogSink): Promise<Fields> {
+async function stageAndDecide(layout: Layout, log: LogSink, checkPeers?: PeerCheck): Promise<Fields> {
   const changedAt = (): bigint => statSync(join(layout.snapDir, 'db'), { bigint: true }).mtimeNs;
   const changedBefore = changedAt();
   const files = await openEtcdFiles(layout);
   let outlook: Outlook;
   let staged: Staged;
   try {
+    const { membership, identity } = files.taken;
+    const problem = await checkPeers?.(membership.cluster.list().filter(({ id }) => id !== identity.memberId));
+    if (problem !== undefined) throw new DataDirError(problem);
     outlook = outlookOf(layout, files);
     for (const warning of outlook.warnings) log.log('warn', warning, { path: layout.memberDir });
     staged = await stage(layout, files, outlook);

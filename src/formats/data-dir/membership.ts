@@ -1,7 +1,8 @@
 /**
  * Finds the members of a stopped etcd as etcd does at a start: from the newest snapshot file and the log entries after it. The
  * `members` bucket of the database is not reliable. etcd 3.5.1 to 3.5.19 never update a record in it, so a promoted member stays
- * a learner there, and restores by etcdctl 3.4 leave the members of the old cluster in it.
+ * a learner there. Restores by etcdctl 3.4 leave the members of the old cluster in it, and an upgrade from 3.4 to 3.5.26 or later
+ * can mark present members as removed.
  */
 import { Cluster } from '../../membership/index.js';
 import {
@@ -85,11 +86,10 @@ function replay(database: EtcdDatabase, log: EtcdLog, updateClearsLearner: boole
     }
     const step = changeOf(entry, () => 0).changes[0]!;
     // The limit on learners is a flag of etcd, but the database has a record of every member that was ever added.
-    const wasAdded =
-      database.cluster.get(step.nodeId) !== undefined || database.cluster.isRemoved(step.nodeId);
+    const wasAdded = database.cluster.knows(step.nodeId);
     const change = changeOf(entry, () => (wasAdded ? Number.MAX_SAFE_INTEGER : 1));
     const { refusal } = changeMembers(cluster, change, { voters: confState.voters, updateClearsLearner });
-    if (refusal === undefined) confState = changed(confState, step);
+    if (refusal === undefined) confState = changedConfState(confState, step);
   }
   return { cluster, confState, clusterVersion };
 }
@@ -105,8 +105,8 @@ function publish(cluster: Cluster, entry: Entry): string | undefined {
   return undefined;
 }
 
-/** etcd changes one member at a time, so there is no joint configuration. */
-function changed(confState: ConfState, { type, nodeId }: ConfChangeStep): ConfState {
+/** Raft's configuration after a change that was accepted. Members change one at a time, so it is never joint. */
+export function changedConfState(confState: ConfState, { type, nodeId }: ConfChangeStep): ConfState {
   if (type === 'update') return confState;
   const edit = (ids: readonly bigint[], isAdded: boolean): bigint[] =>
     [...ids.filter((id) => id !== nodeId), ...(isAdded ? [nodeId] : [])].sort((a, b) => (a < b ? -1 : 1));

@@ -154,7 +154,7 @@ function checkMembers(database: EtcdDatabase, log: EtcdLog, membership: EtcdMemb
       `${member} has not caught up with its cluster yet: start etcd and wait until it serves`,
     );
   }
-  if (database.cluster.get(log.memberId) === undefined && !isFreshlyRestored(database, log)) {
+  if (!database.cluster.knows(log.memberId) && !isFreshlyRestored(database, log)) {
     throw new EtcdDataError(
       path,
       `the log belongs to ${member}, but the database belongs to another cluster`,

@@ -17,6 +17,7 @@ import {
   copyOf,
   decodeLossless,
   EMPTY_BYTES,
+  encodeBase64,
   encodeUtf8,
   equalBytes,
   Slab,
@@ -24,11 +25,14 @@ import {
 } from '../../stdx/index.js';
 import {
   AS_OF_ENTRY,
+  AuthUserAddRequest,
+  AuthUserChangePasswordRequest,
   ClusterVersion,
   type Credentials,
   DowngradeTarget,
   encodeReplicatedRequest,
   type MemberChange,
+  type MessageType,
   type ReplicatedRequestView,
   RequestKind,
   TokenIssue,
@@ -46,6 +50,8 @@ export interface EtcdEntriesOptions {
   readonly leaseTtlMin: number;
   /** The number of learners that there may be now; `proposed` is the limit of a proposer that has said its own. */
   learnersMax(proposed?: number): number;
+  /** bcrypt, for entries of etcd 3.4. Without it such a user cannot log in. */
+  readonly hashPassword?: ((password: string) => Uint8Array) | undefined;
 }
 
 const SLAB_SIZES: SlabSizes = { first: 64 * 1024, others: 1024 * 1024, pieceMax: 64 * 1024 };
@@ -89,8 +95,10 @@ export class EtcdEntries {
     const { data } = entry;
     const view = this.#view;
     view.decode(data);
+    request.isFromEtcd = data[0] !== HEADER_TAG[0];
     const same = view.field < SAME_KINDS.length ? SAME_KINDS[view.field] : KIND_OF_FIELD.get(view.field);
-    if (same !== undefined && same !== RequestKind.COMPACTION) {
+    const hasPassword = same === RequestKind.AUTH_USER_ADD || same === RequestKind.AUTH_USER_CHANGE_PASSWORD;
+    if (same !== undefined && same !== RequestKind.COMPACTION && !hasPassword) {
       request.buf = data;
       request.kind = same;
       request.requestId = view.count;
@@ -156,6 +164,18 @@ export class EtcdEntries {
     return { username, authRevision: isAlways ? Number.MAX_SAFE_INTEGER : authRevision };
   }
 
+  /** etcd 3.4 logs passwords in plain text, and each member hashes them. A member that joins later may replay such an entry. */
+  #withHash<T extends { password: string; hashedPassword: string }>(
+    type: MessageType<T>,
+    body: Uint8Array,
+  ): Uint8Array {
+    const request = type.decodeUnchecked(body);
+    const { hashPassword } = this.#options;
+    if (request.password === '' || request.hashedPassword !== '' || hashPassword === undefined) return body;
+    const hash = hashPassword(request.password);
+    return type.toBytes({ ...request, password: '', hashedPassword: encodeBase64(hash) });
+  }
+
   #effectOf({ data, term }: Entry): Effect | undefined {
     const { field, start, end } = this.#view;
     const body = data.subarray(start, end);
@@ -164,6 +184,10 @@ export class EtcdEntries {
         return [RequestKind.COMPACTION, body];
       case Field.LEASE_REVOKE:
         return [RequestKind.LEASE_REVOKE, body];
+      case Field.USER_ADD:
+        return [RequestKind.AUTH_USER_ADD, this.#withHash(AuthUserAddRequest, body)];
+      case Field.USER_CHANGE_PASSWORD:
+        return [RequestKind.AUTH_USER_CHANGE_PASSWORD, this.#withHash(AuthUserChangePasswordRequest, body)];
       case Field.AUTHENTICATE:
         return [RequestKind.AUTHENTICATE, loginOf(body)];
       case Field.CLUSTER_VERSION:

@@ -157,6 +157,7 @@ export class ChangingPeerNetwork implements PeerNetwork {
       unreachable: (peer) => receiver.unreachable(peer),
       removed: () => receiver.removed(),
       ...(receiver.leases !== undefined && { leases: receiver.leases }),
+      ...(receiver.etcdPeers !== undefined && { etcdPeers: receiver.etcdPeers }),
       ...(receiver.answers !== undefined && { answers: receiver.answers }),
     });
     etcd.setPeers(this.#peers);

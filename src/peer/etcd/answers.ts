@@ -9,6 +9,7 @@ import {
   Reason,
   type Refusal,
   ResponseHeader,
+  type StateHash,
 } from '../../wire/index.js';
 import { answerHeaders, idOf, refusal, wrongMethod } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
@@ -119,10 +120,11 @@ export class Answers {
       if (revision === undefined) return respond(refusal(this.#env, 400, 'error unmarshalling request'));
       const answers = this.#answerer()?.answers;
       if (answers === undefined) return this.#cannot(respond);
-      answers.hashKvForPeer(revision, (hash) => {
+      const answer = (hash: StateHash | Refusal): void => {
         if ('code' in hash) return respond(refusal(this.#env, 400, mvccText(hash.message)));
         respond({ status: 200, headers: this.#headers(JSON_TYPE), body: hashAnswer(hash) });
-      });
+      };
+      answers.hashKvForPeer(revision, answer, request.header('x-server-program') !== 'quoin');
     });
   }
 

@@ -17,6 +17,7 @@ export interface LinkOwner {
   /** True if the URL is the peer's by the word of the cluster itself. */
   isVouchedFor(id: bigint, url: string): boolean;
   onMessage(message: Message): void;
+  onConnected(peer: bigint, header: (name: string) => string | undefined, isRequest: boolean): void;
   onUnreachable(peer: bigint): void;
   onRemoved(): void;
 }
@@ -114,7 +115,8 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     if (message.from === this.peer || PASSED_ON.includes(message.kind)) this.#owner.onMessage(message);
   }
 
-  onOpen(url: string): void {
+  onOpen(url: string, header: (name: string) => string | undefined): void {
+    this.#owner.onConnected(this.peer, header, false);
     this.#url = url;
     this.wake();
     this.#noteActivity('');

@@ -1,4 +1,5 @@
 /** The links to all members and guests. */
+import { parseRelease } from '../../membership/index.js';
 import type { Message } from '../../raft/index.js';
 import type { PeerReceiver } from '../../server/index.js';
 import { assert } from '../../stdx/index.js';
@@ -102,6 +103,26 @@ export class EtcdLinks implements LinkOwner, Members {
   onMessage(message: Message): void {
     if (this.#isStopped || message.to !== this.#env.self.memberId || message.kind === 'snapshot') return;
     if (!this.#book.isRemoved(message.from)) this.#receiver?.receive(message);
+  }
+
+  /** `header` reads the peer's request for a stream, or its response to ours. */
+  onConnected(peer: bigint, header: (name: string) => string | undefined, isRequest: boolean): void {
+    const etcdPeers = this.#receiver?.etcdPeers;
+    const version = header('x-server-version') ?? '';
+    const former = header('x-etcd-release') ?? '';
+    if (header('x-server-program') === 'quoin') {
+      etcdPeers?.noteConnected(peer, undefined);
+      if (parseRelease(former) !== undefined) etcdPeers?.noteFormer(former);
+    } else if (isRequest || !version.endsWith('.0')) {
+      // Quoin 0.2 names itself only in requests. In responses it passes for patch release 0.
+      etcdPeers?.noteConnected(peer, version);
+    }
+  }
+
+  /** The headers by which a Quoin member is told from etcd. */
+  programHeaders(): Record<string, string> {
+    const release = this.#receiver?.etcdPeers?.lastRelease ?? '';
+    return { 'X-Server-Program': 'quoin', ...(release !== '' && { 'X-Etcd-Release': release }) };
   }
 
   onUnreachable(peer: bigint): void {

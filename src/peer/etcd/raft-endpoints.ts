@@ -36,9 +36,10 @@ export function serveStream(
   const link = denial === undefined && from !== undefined ? links.linkTo(from) : undefined;
   if (link === undefined) return respond(denial ?? refusal(env, 404, 'error sender not found'));
   link.program = request.header('x-server-program') === 'quoin' ? 'quoin' : 'etcd';
+  links.onConnected(link.peer, (name) => request.header(name), true);
   respond({
     status: 200,
-    headers: answerHeaders(env),
+    headers: { ...answerHeaders(env), ...links.programHeaders() },
     body: (writer) => {
       const sender = new StreamSender(kind === 'msgapp' ? 'msgapp' : 'message', link.peer, writer, env, () =>
         link.detach(sender, 'the peer takes nothing any more'),

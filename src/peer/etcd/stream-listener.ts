@@ -19,7 +19,8 @@ export interface ListenerOwner {
   /** The peer's URLs, best first; may change. */
   urls(): readonly string[];
   onMessage(message: Message): void;
-  onOpen(url: string): void;
+  /** `header` reads the response. */
+  onOpen(url: string, header: (name: string) => string | undefined): void;
   onLost(wasOpen: boolean, reason: string): void;
   /** Nothing came for too long, not even signs of life; `onLost` follows. */
   onSilent(reason: string): void;
@@ -106,7 +107,7 @@ export class StreamListener {
         onHead: (status, header) => {
           stream.status = status;
           if (status !== 200) return;
-          if (idOf(header('x-etcd-cluster-id')) === self.clusterId) this.#open(call, url);
+          if (idOf(header('x-etcd-cluster-id')) === self.clusterId) this.#open(call, url, header);
           else this.#lose(call, 'the answer is of another cluster');
         },
         onData: (chunk) => this.#read(call, stream, chunk),
@@ -123,13 +124,13 @@ export class StreamListener {
     this.#timer = this.#env.clock.setTimer(ms, () => this.#lose(call, 'no answer in time'));
   }
 
-  #open(call: HttpCall, url: string): void {
+  #open(call: HttpCall, url: string, header: (name: string) => string | undefined): void {
     if (this.#call !== call) return;
     this.#openSince = this.#env.clock.now();
     this.#heardAt = this.#openSince;
     this.#timer?.cancel();
     this.#watch(call);
-    this.#owner.onOpen(url);
+    this.#owner.onOpen(url, header);
   }
 
   /** Gives up a silent stream. After a pause of the process its timers fire before arrived bytes are read. */

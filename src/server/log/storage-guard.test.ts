@@ -4,6 +4,7 @@ import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { StateMachineFixture } from '../../../tests/support/state-machine/state-machine-fixture.js';
 import { AlarmRequest, AlarmType, RequestKind } from '../../wire/index.js';
 import { QUOTA_BYTES_DEFAULT } from '../limits.js';
+import { NO_NETWORK } from '../peer-network.js';
 import { Quota } from '../upkeep/quota.js';
 import type { Waiter } from '../waiter.js';
 import { StorageGuard } from './storage-guard.js';
@@ -60,6 +61,9 @@ test('one alarm is raised for all who wait for it, and none if there is one', ()
       sink,
       proposals: { add: (kind, body, _start, _end, waiter) => void proposed.push({ kind, body, waiter }) },
       schedule: () => {},
+      network: NO_NETWORK,
+      node: { leader: 9n },
+      fail: (error) => assert.fail(error),
       clock: new ManualClock(),
     },
   );

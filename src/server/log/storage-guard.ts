@@ -1,11 +1,12 @@
 /** Watches over this member's storage, and raises an alarm in the cluster when something is wrong with it. */
 import type { Backend } from '../../mvcc/index.js';
 import { bytesText, type Clock, type LogSink } from '../../platform/index.js';
+import type { RaftNode } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { AlarmAction, AlarmRequest, AlarmType, RequestKind, StateHash } from '../../wire/index.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { Proposals } from '../proposals.js';
-import type { EntryFormat } from '../protocol.js';
+import { PeerComparison } from '../upkeep/peer-comparison.js';
 import { Quota } from '../upkeep/quota.js';
 import { StateComparison } from '../upkeep/state-comparison.js';
 
@@ -22,16 +23,18 @@ export interface StorageGuardParts {
   readonly sink: LogSink;
   readonly clock: Clock;
   readonly proposals: Pick<Proposals, 'add'>;
-  readonly network?: Pick<PeerNetwork, 'questions'>;
-  /** Default: Quoin's own. */
-  readonly entries?: Pick<EntryFormat, 'name'>;
+  readonly network: Pick<PeerNetwork, 'questions' | 'connectedSince'>;
+  readonly node: Pick<RaftNode, 'leader'>;
+  /** Stops the member. */
+  readonly fail: (error: Error) => void;
   /** Asks for a turn, in which what was added is proposed. */
   readonly schedule: () => void;
 }
 
 export class StorageGuard {
   readonly quota: Quota;
-  readonly comparison: StateComparison;
+  readonly comparison: PeerComparison;
+  readonly #legacyComparison: StateComparison;
   readonly #memberId: bigint;
   readonly #parts: StorageGuardParts;
   /** Callers that wait for an alarm on its way through the log; by member and kind. */
@@ -42,12 +45,20 @@ export class StorageGuard {
     this.#parts = parts;
     this.quota = new Quota(options.quotaBackendBytes, parts.backend, parts.sink);
     const { machine, clock, proposals, schedule } = parts;
-    this.comparison = new StateComparison({
+    this.comparison = new PeerComparison({
+      ...parts,
+      memberId: options.memberId,
+      intervalMs: options.stateComparisonMs,
+      leader: () => parts.node.leader,
+      raiseCorrupt: (member, fields) => this.#raiseCorrupt(member, fields),
+      onDiverged: parts.fail,
+    });
+    this.#legacyComparison = new StateComparison({
       machine,
       clock,
       intervalMs: options.stateComparisonMs,
       announce: (own) => {
-        if (parts.entries?.name === 'etcd') return this.#compareWithPeers(own);
+        if (machine.protocol.isEtcds) return;
         const body = StateHash.toBytes(own);
         proposals.add(RequestKind.STATE_HASH, body, 0, body.length, undefined);
         schedule();
@@ -56,16 +67,16 @@ export class StorageGuard {
     });
   }
 
-  /** Members of etcd's are asked for their hashes: their log has none. */
-  #compareWithPeers(own: StateHash): void {
-    const { machine, network } = this.#parts;
-    for (const { id } of machine.cluster.list()) {
-      if (id === this.#memberId) continue;
-      network?.questions?.hashKv(id, own.revision, (peers) => {
-        if (peers === undefined || peers.compactRevision !== own.compactRevision) return;
-        if (peers.hash !== own.hash) this.#raiseCorrupt(id, { member: id, hash: peers.hash, own });
-      });
-    }
+  /** Called at each tick of the member. */
+  tick(): void {
+    const { machine, node } = this.#parts;
+    if (machine.protocol.isEtcds) this.comparison.tick();
+    else this.#legacyComparison.tick(node.leader === this.#memberId);
+  }
+
+  stop(): void {
+    this.comparison.stop();
+    this.#legacyComparison.stop();
   }
 
   /** A request did not fit. Calls back once every member knows, or could not be reached. */

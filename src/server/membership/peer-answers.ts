@@ -2,15 +2,16 @@
 import type { Clock } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { Reason, type Refusal, type StateHash } from '../../wire/index.js';
-import { COMPARISON_PAUSE_MS, COMPARISON_RECORDS } from '../limits.js';
 import type { MemberAnswers, PromotionOutcome } from '../peer-network.js';
-import { workAtStretch } from '../upkeep/stretch.js';
+import type { PeerComparison } from '../upkeep/peer-comparison.js';
+import { hashInSlices } from '../upkeep/sliced-hash.js';
 import type { Reconfiguration } from './reconfiguration.js';
 
 export interface PeerAnswersParts {
   readonly clock: Clock;
   readonly machine: StateMachine;
   readonly reconfiguration: Reconfiguration;
+  readonly comparison: PeerComparison;
   isStopped(): boolean;
 }
 
@@ -25,21 +26,15 @@ export class PeerAnswers implements MemberAnswers {
     this.#parts.reconfiguration.promoteForPeer(learner, done);
   }
 
-  /** Hashes in slices, between other work. */
-  hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void): void {
-    const { clock, machine, isStopped } = this.#parts;
-    const run = machine.store.hashKv(revision);
-    const work = (): void => {
-      if (isStopped()) return done(Reason.STOPPED);
-      if (workAtStretch(clock, COMPARISON_RECORDS, (records) => !run.step(records)))
-        return void clock.setTimer(COMPARISON_PAUSE_MS, work);
-      if (run.status === 'ok') {
-        const { hashRevision, compactRevision, hash } = run;
-        done({ revision: hashRevision, compactRevision, hash });
-      } else {
-        done(run.status === 'compacted' ? Reason.COMPACTED : Reason.FUTURE_REVISION);
-      }
-    };
-    work();
+  hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void, isForEtcd = false): void {
+    const { clock, machine, comparison, isStopped } = this.#parts;
+    // etcd checks compactions by the hash that each member had just before.
+    hashInSlices({ clock, isStopped }, machine.store.hashKv(revision, isForEtcd), (own) => {
+      if (own === 'stopped') done(Reason.STOPPED);
+      else if (own === 'compacted') done(Reason.COMPACTED);
+      else if (typeof own === 'string') done(Reason.FUTURE_REVISION);
+      else if (!isForEtcd) done(own);
+      else comparison.vouchFor(own, (isSafe) => done(isSafe ? own : Reason.CORRUPT));
+    });
   }
 }

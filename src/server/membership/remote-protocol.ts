@@ -1,7 +1,7 @@
 /** Asks the members of a running cluster for their versions before this member joins. */
-import type { Member as ClusterMember } from '../../membership/index.js';
+import { type Member as ClusterMember, releaseProblem } from '../../membership/index.js';
 import type { HttpClient, LogSink } from '../../platform/index.js';
-import { ASK_ABOUT_DOWNGRADE_MS, ASK_TO_JOIN_MS } from '../limits.js';
+import { ASK_ABOUT_DOWNGRADE_MS, ASK_ABOUT_RELEASE_MS, ASK_TO_JOIN_MS } from '../limits.js';
 import type { MemberVersions } from '../peer-network.js';
 
 /** Of 3.x: what this member can speak. */
@@ -31,10 +31,28 @@ export async function fetchVersions(
   if (minor === MINOR_MIN && server === MINOR_MIN && (await isBeingDowngraded(others, http))) {
     throw new Error(`it is being downgraded to a version below 3.${MINOR_MIN}`);
   }
+  const problem = await oldPeerAmong(others, http);
+  if (problem !== undefined) throw new Error(problem);
   return {
     server: `3.${server}.0`,
     cluster: agreed === UNDECIDED_MINOR ? undefined : `3.${agreed}.0`,
   };
+}
+
+/** Names a member whose release of etcd Quoin cannot match, if there is one among those that respond in time. */
+export async function oldPeerAmong(others: readonly ClusterMember[], http: HttpClient): Promise<string | undefined> {
+  const asked = others.flatMap(({ id, name, peerUrls }) =>
+    peerUrls.map(async (url) => {
+      const { etcdserver } = JSON.parse((await http.get(`${url}/version`, ASK_ABOUT_RELEASE_MS)).body) as { etcdserver: string };
+      const problem = releaseProblem(etcdserver.trim());
+      if (problem === undefined) return undefined;
+      // Quoin passes for patch release 0 here. Unlike etcd, it names a version in its response to a probe.
+      const probe = await http.get(`${url}/raft/probing`, ASK_ABOUT_RELEASE_MS);
+      return probe.header('x-server-version') === undefined ? `member ${name || id.toString(16)} ${problem.text}` : undefined;
+    }),
+  );
+  const problems = await Promise.all(asked.map((answer) => answer.catch(() => undefined)));
+  return problems.find((problem) => problem !== undefined);
 }
 
 /** Minors of the version of a member's program, and of what it knows of the cluster's. */

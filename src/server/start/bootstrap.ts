@@ -56,6 +56,8 @@ export interface BootstrapOptions extends Omit<MemberOptions, 'clusterId' | 'mem
   readonly peerVersion?: string;
   /** Makes a member with data the only one of its cluster. Default: no. */
   readonly forceNewCluster?: boolean;
+  /** Hashes the passwords in log entries of etcd 3.4. */
+  readonly hashPassword?: (password: string) => Uint8Array;
 }
 
 export type RaftChoices = Partial<
@@ -212,7 +214,7 @@ const LEARNERS_BY_OPTION_SINCE = 6;
 function etcdEntries(options: BootstrapOptions, memberId: bigint, minor: () => number): EntryFormat {
   const learnersMax = (proposed = options.maxLearners): number =>
     minor() < LEARNERS_BY_OPTION_SINCE ? 1 : proposed;
-  return new EtcdEntries({ memberId, leaseTtlMin: leaseTtlMin(options), learnersMax });
+  return new EtcdEntries({ memberId, leaseTtlMin: leaseTtlMin(options), learnersMax, hashPassword: options.hashPassword });
 }
 
 /** Ticks that are left of the shortest first election time-out: a leader there is must have had time for a heartbeat. */

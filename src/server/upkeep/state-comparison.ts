@@ -1,8 +1,6 @@
 /**
- * Members whose states differ must not go on as if nothing were. Now and then the leader hashes its keys at its present
- * revision (HashKV) and puts the hash into the log; each member that applies it hashes its own keys at the same
- * revision, and says so if they are others. All in slices. A compaction in between makes the hashes incomparable; there
- * will be others.
+ * The comparison of keys in a cluster that uses the legacy protocol; `peer-comparison.ts` serves all others. The leader puts its
+ * HashKV into the log, and each member that applies the entry hashes its own keys at that revision.
  */
 import type { Clock, Timer } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
@@ -10,10 +8,8 @@ import type { StateHash } from '../../wire/index.js';
 import {
   COMPARED_BYTES_MAX,
   COMPARISON_INTERVAL_MS,
-  COMPARISON_PAUSE_MS,
-  COMPARISON_RECORDS,
 } from '../limits.js';
-import { workAtStretch } from './stretch.js';
+import { hashInSlices } from './sliced-hash.js';
 
 export interface StateComparisonParts {
   readonly machine: StateMachine;
@@ -86,17 +82,10 @@ export class StateComparison {
     if (this.#stopped) return;
     this.#timer?.cancel();
     const { clock, machine } = this.#parts;
-    const run = machine.store.hashKv(revision);
     this.#isHashing = true;
-    const work = (): void => {
-      if (workAtStretch(clock, COMPARISON_RECORDS, (records) => !run.step(records))) {
-        this.#timer = clock.setTimer(COMPARISON_PAUSE_MS, work);
-        return;
-      }
+    this.#timer = hashInSlices({ clock }, machine.store.hashKv(revision), (own) => {
       this.#isHashing = false;
-      if (run.status === 'ok')
-        done({ revision: run.hashRevision, compactRevision: run.compactRevision, hash: run.hash });
-    };
-    this.#timer = clock.setTimer(0, work);
+      if (typeof own !== 'string') done(own);
+    });
   }
 }

@@ -5,6 +5,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { refuseDiverged } from '../../embed/diverged-mark.js';
 import { isFileProblem } from '../../embed/takeover/inspect.js';
 import { layoutOf } from '../../embed/takeover/layout.js';
 import {
@@ -46,6 +47,11 @@ export const exportDataDir: Command = {
       );
     }
     const entries = call.is('newest-log') ? 'all' : 'committed';
+    try {
+      refuseDiverged(join(call.text('data-dir'), 'member'));
+    } catch (error) {
+      throw isFileProblem(error) ? new CommandError(error.message) : error;
+    }
     if (!isInPlace) return exportToNewDirectory(call.args[0]!, call, entries);
     await handBack(
       layoutOf(call.text('data-dir'), call.text('wal-dir')),

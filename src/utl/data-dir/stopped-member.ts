@@ -3,6 +3,7 @@
  * behind it. Nothing is written where the data lies.
  */
 import { existsSync } from 'node:fs';
+import { changedConfState } from '../../formats/index.js';
 import { Cluster } from '../../membership/index.js';
 import { type BackendReader, CorruptStoreError, Store } from '../../mvcc/index.js';
 import { NODE_CRC32 } from '../../node/checksum.js';
@@ -11,7 +12,7 @@ import { NodeDisk } from '../../node/disk.js';
 import { CorruptBackendError } from '../../node/lmdb/check.js';
 import { LmdbFileReader } from '../../node/lmdb/reader.js';
 import { DiskError } from '../../platform/index.js';
-import { type ConfState, EMPTY_CONF_STATE, type Entry, EntryKind } from '../../raft/index.js';
+import { type ConfState, type Entry, EntryKind } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
 import { readIdentity, readStatePoint, StateMachine } from '../../state-machine/index.js';
 import { CorruptWalError, MemoryBackend, OverlayBackend, PackedReader } from '../../storage/index.js';
@@ -172,20 +173,12 @@ class Applier {
   apply(entry: Entry): void {
     const machine = this.#machine;
     if (entry.kind !== EntryKind.NORMAL) {
-      machine.applyConfChange(entry, this.#format.decodeChange(entry), () => this.#confState());
+      machine.applyConfChange(entry, this.#format.decodeChange(entry), ({ changes }) => changes.reduce(changedConfState, machine.confState));
     } else if (entry.data.length === 0 || !this.#format.decodeRequest(entry, this.#request)) {
       machine.applyEmpty(entry);
     } else {
       machine.apply(entry, this.#request, undefined);
       while (machine.isBusy) machine.goOn(undefined);
     }
-  }
-
-  /** Members change one at a time, so the configuration follows from their list. */
-  #confState(): ConfState {
-    const members = this.#machine.cluster.list();
-    const idsOf = (isLearner: boolean): bigint[] =>
-      members.filter((member) => member.isLearner === isLearner).map(({ id }) => id);
-    return { ...EMPTY_CONF_STATE, voters: idsOf(false), learners: idsOf(true) };
   }
 }

@@ -4,6 +4,7 @@
  */
 import { EtcdEntries } from '../../formats/index.js';
 import { type Changeable, ChangingEntries, isProtocolChange, QuoinEntries } from '../../legacy/index.js';
+import { hashPasswordSync } from '../../node/password-hash-sync.js';
 import type { Entry } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
 import { LogProtocol } from '../../state-machine/index.js';
@@ -23,7 +24,7 @@ export function entryFormatOf(
 ): EntryFormat {
   const learnersMax = (proposed = Number.MAX_SAFE_INTEGER): number =>
     minor() < MINOR_OF_LEARNERS ? 1 : proposed;
-  const etcd = new EtcdEntries({ memberId, leaseTtlMin: LEASE_TTL_MIN, learnersMax });
+  const etcd = new EtcdEntries({ memberId, leaseTtlMin: LEASE_TTL_MIN, learnersMax, hashPassword: hashPasswordSync });
   // Of a log that has changed, the newest segment says etcd's, and older ones may be there still.
   const isEtcds = name === 'etcd' && protocol.changedAt === 0;
   return isEtcds ? etcd : new ChangingEntries(protocol, new QuoinEntries(), etcd);

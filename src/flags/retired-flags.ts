@@ -2,7 +2,7 @@
  * Flags of etcd 3.3 to 3.6 that nothing has taken the place of. Units and argument lists carry them on, mostly with values
  * that change nothing: they are taken with a note. One that asks for what would now become something else is refused.
  */
-import type { FlagKind, FlagSpec, FlagValue } from '../../flags/go-flags.js';
+import type { FlagKind, FlagSpec, FlagValue } from './go-flags.js';
 
 interface Retired {
   readonly kind: FlagKind;

@@ -1,0 +1,224 @@
+/**
+ * Compares this member's keys with those of the others, by HashKV on the peer port. The leader asks all members. A follower asks
+ * the leader, and all members once it has seen a difference. A member that differs from the majority stops by itself, so that
+ * the cluster keeps writing. The leader raises the CORRUPT alarm only against members that do not stop.
+ */
+import type { Clock, LogSink, Timer } from '../../platform/index.js';
+import { NOBODY } from '../../raft/index.js';
+import type { StateMachine } from '../../state-machine/index.js';
+import type { StateHash } from '../../wire/index.js';
+import { COMPARED_BYTES_MAX, COMPARISON_INTERVAL_MS, COMPARISON_RECHECK_MS } from '../limits.js';
+import type { PeerNetwork } from '../peer-network.js';
+import { judgeHashes, type Report } from './hash-verdict.js';
+import { hashInSlices } from './sliced-hash.js';
+
+/** The member's keys differ from those of the majority. It must not serve from this data again. */
+export class DivergedError extends Error {
+  override readonly name = 'DivergedError';
+}
+
+export interface PeerComparisonParts {
+  readonly memberId: bigint;
+  readonly machine: StateMachine;
+  readonly clock: Clock;
+  readonly sink: LogSink;
+  readonly network: Pick<PeerNetwork, 'questions' | 'connectedSince'>;
+  /** Default: {@link COMPARISON_INTERVAL_MS}, and never for a store of more than {@link COMPARED_BYTES_MAX}. */
+  readonly intervalMs?: number | undefined;
+  leader(): bigint;
+  raiseCorrupt(member: bigint, fields: object): void;
+  onDiverged(error: DivergedError): void;
+}
+
+/** An early comparison waits this many times as long as the last one took, so that clients cannot keep members hashing. */
+const REST_FACTOR = 20;
+
+export class PeerComparison {
+  readonly #parts: PeerComparisonParts;
+  readonly #intervalMs: number;
+  #nextAt: number;
+  #earliestAt = 0;
+  /** An early comparison is due once the store has reached this revision. */
+  #dueAtRevision = Number.POSITIVE_INFINITY;
+  /** Asked again next time: a member that has applied a write too many is always ahead of its peers. 0 for none. */
+  #unansweredRevision = 0;
+  #contestedCount = 0;
+  #hasMetEtcd = false;
+  /** The last state that was found equal, which is not hashed again. */
+  #confirmed: StateHash | undefined;
+  /** The last round found a difference. It counts when a second one does: etcd's hash can vary during a compaction. */
+  #isSuspicious = false;
+  /** When each Quoin member was first found to differ from the majority. */
+  #blamedAt = new Map<bigint, number>();
+  /** Called at the end of the round that is under way. Undefined between rounds. */
+  #waiting: (() => void)[] | undefined;
+  #hashing: Timer | undefined;
+  #isStopped = false;
+
+  constructor(parts: PeerComparisonParts) {
+    this.#parts = parts;
+    this.#intervalMs = parts.intervalMs ?? COMPARISON_INTERVAL_MS;
+    this.#nextAt = parts.clock.now() + this.#intervalMs;
+  }
+
+  /** Called at each tick of a member that serves. */
+  tick(): void {
+    const { clock, machine, intervalMs, leader } = this.#parts;
+    if (this.#waiting !== undefined || leader() === NOBODY) return;
+    this.#noteRisks();
+    const { revision, compactedRevision, sizeBytes } = machine.store;
+    const now = clock.now();
+    const isEarly = (this.#isSuspicious || revision >= this.#dueAtRevision) && now >= this.#earliestAt;
+    if (!isEarly && now < this.#nextAt) return;
+    this.#nextAt = now + this.#intervalMs;
+    const isKnown =
+      this.#confirmed?.revision === revision && this.#confirmed.compactRevision === compactedRevision;
+    const isTooLarge = intervalMs === undefined && sizeBytes > COMPARED_BYTES_MAX;
+    if (this.#isSuspicious || !(isKnown || isTooLarge)) this.#round(() => {});
+  }
+
+  /** Compares now. If this member turns out to differ, it is stopped before the callback. */
+  check(done: () => void): void {
+    this.#round(() => (this.#isSuspicious && !this.#isStopped ? this.#round(done, 0) : done()), 0);
+  }
+
+  /**
+   * Calls back with whether an etcd member may be given this hash. etcd raises an alarm, or refuses to start, as soon as one peer
+   * differs, so a hash that the other etcd members contradict is withheld.
+   */
+  vouchFor(own: StateHash, done: (isSafe: boolean) => void): void {
+    const { machine, network } = this.#parts;
+    const etcds = this.#others().filter(
+      (id) => machine.etcdPeers.has(id) && network.connectedSince(id) !== undefined,
+    );
+    this.#ask(etcds, own, (reports) => {
+      const isSafe = reports.length === 0 || reports.some(({ hash }) => hash === own.hash);
+      this.#isSuspicious ||= !isSafe;
+      done(isSafe);
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#hashing?.cancel();
+  }
+
+  /** A difference is most likely after a swap or a join, and after a request that etcd's releases apply differently. */
+  #noteRisks(): void {
+    const { machine, sink } = this.#parts;
+    const { etcdPeers, store } = machine;
+    if (!this.#hasMetEtcd && etcdPeers.lastRelease !== '') {
+      this.#hasMetEtcd = true;
+      if (etcdPeers.count > 0) this.#dueAtRevision = 0;
+    }
+    if (etcdPeers.contestedCount === this.#contestedCount) return;
+    this.#contestedCount = etcdPeers.contestedCount;
+    if (this.#dueAtRevision !== Number.POSITIVE_INFINITY) return;
+    // A missing write shows in the hash only once a later write has taken its revision.
+    this.#dueAtRevision = store.revision + 1;
+    sink.log(
+      'warn',
+      'applied a request that etcd releases handle differently; the members will compare their keys',
+      {
+        index: machine.appliedIndex,
+        'etcd-release': etcdPeers.lastRelease,
+      },
+    );
+  }
+
+  #others(): bigint[] {
+    const { machine, memberId } = this.#parts;
+    return machine.cluster.list().flatMap(({ id }) => (id === memberId ? [] : [id]));
+  }
+
+  #round(done: () => void, pauseMs?: number): void {
+    if (this.#waiting !== undefined) return void this.#waiting.push(done);
+    const { clock, machine, memberId } = this.#parts;
+    const leader = this.#parts.leader();
+    const asksAll = this.#isSuspicious || leader === memberId || leader === NOBODY;
+    const asked = this.#others().filter((id) => asksAll || id === leader);
+    if (asked.length === 0) return done();
+    const waiting = [done];
+    this.#waiting = waiting;
+    const began = clock.now();
+    const finish = (): void => {
+      this.#waiting = undefined;
+      this.#earliestAt =
+        clock.now() +
+        Math.max(COMPARISON_RECHECK_MS, this.#isSuspicious ? 0 : REST_FACTOR * (clock.now() - began));
+      for (const each of waiting.splice(0)) each();
+    };
+    const compare = (own: StateHash | string): void => {
+      this.#unansweredRevision = 0;
+      if (typeof own === 'string') return finish();
+      this.#ask(asked, own, (reports) => {
+        if (reports.length === 0) this.#unansweredRevision = own.revision;
+        else if (!this.#isStopped) this.#conclude(own, reports, asksAll);
+        finish();
+      });
+    };
+    this.#hashing = hashInSlices({ clock }, machine.store.hashKv(this.#unansweredRevision), compare, pauseMs);
+  }
+
+  /** Calls back with the hashes that can be compared: a member may be behind, or have compacted further. */
+  #ask(ids: readonly bigint[], own: StateHash, done: (reports: Report[]) => void): void {
+    const { machine, network } = this.#parts;
+    const { questions } = network;
+    const reports: Report[] = [];
+    let left = ids.length;
+    if (questions === undefined || left === 0) return done(reports);
+    for (const id of ids) {
+      questions.hashKv(id, own.revision, (theirs) => {
+        if (theirs?.compactRevision === own.compactRevision) {
+          reports.push({ id, hash: theirs.hash, isEtcd: machine.etcdPeers.has(id) });
+        }
+        if (--left === 0) done(reports);
+      });
+    }
+  }
+
+  #conclude(own: StateHash, reports: readonly Report[], hasAskedAll: boolean): void {
+    const { machine, memberId, sink } = this.#parts;
+    if (own.revision >= this.#dueAtRevision) this.#dueAtRevision = Number.POSITIVE_INFINITY;
+    const isEqual = reports.every(({ hash }) => hash === own.hash);
+    const isSecondTime = this.#isSuspicious && hasAskedAll;
+    this.#isSuspicious = !isEqual && !isSecondTime;
+    this.#confirmed = isEqual ? own : undefined;
+    if (isEqual) this.#blamedAt.clear();
+    if (isEqual || !isSecondTime) return;
+    const verdict = judgeHashes(
+      { id: memberId, hash: own.hash, isEtcd: false },
+      reports,
+      machine.confState.voters,
+    );
+    if (verdict.kind === 'self') return this.#parts.onDiverged(this.#divergence(own, verdict.others));
+    const hashes = Object.fromEntries(reports.map(({ id, hash }) => [id.toString(16), hash]));
+    sink.log('error', 'members have different keys', {
+      revision: own.revision,
+      'local-hash': own.hash,
+      hashes,
+    });
+    if (verdict.kind === 'others' && this.#parts.leader() === memberId)
+      this.#blame(own, verdict.others, verdict.hasMajority);
+  }
+
+  /** A Quoin member gets the time to find the difference itself. Releases before 0.3 never do. */
+  #blame(own: StateHash, others: readonly Report[], hasMajority: boolean): void {
+    const now = this.#parts.clock.now();
+    this.#blamedAt = new Map(others.map(({ id }) => [id, this.#blamedAt.get(id) ?? now]));
+    const graceMs = 2 * this.#intervalMs + 10 * COMPARISON_RECHECK_MS;
+    for (const { id, hash, isEtcd } of others) {
+      const mayStop = hasMajority && !isEtcd && now < this.#blamedAt.get(id)! + graceMs;
+      if (!mayStop) this.#parts.raiseCorrupt(id, { member: id, hash, own });
+    }
+  }
+
+  #divergence({ revision, hash }: StateHash, others: readonly Report[]): DivergedError {
+    const { machine, memberId } = this.#parts;
+    const names = others.map(({ id }) => machine.cluster.get(id)?.name || id.toString(16)).join(', ');
+    return new DivergedError(
+      `the keys of this member differ from those of ${names} at revision ${revision} (hash ${hash}, theirs ${others[0]!.hash}): ` +
+        `remove member ${memberId.toString(16)} from the cluster, and add it again with an empty data directory`,
+    );
+  }
+}
