@@ -89,6 +89,11 @@ export const CATALOG: readonly Listed[] = [
     async () => (await import('./commands/doctor.js')).doctor,
   ),
   listed(
+    'preflight',
+    'Checks whether Quoin can safely replace or join etcd, and changes nothing',
+    async () => (await import('./commands/preflight.js')).preflight,
+  ),
+  listed(
     'top',
     'Shows what a cluster does, as it does it',
     async () => (await import('./commands/top.js')).top,

@@ -34,6 +34,11 @@ export const CATALOG: readonly Listed[] = [
     summary: "Makes a stopped member's data fit another version",
     load: async () => (await import('./commands/migrate.js')).migrate,
   },
+  {
+    path: ['preflight'],
+    summary: 'Checks whether Quoin can take over the data directory of a stopped etcd member',
+    load: async () => (await import('./commands/preflight.js')).preflight,
+  },
   { path: ['snapshot', 'hashkv'], summary: 'The same as hashkv', load: loadHashKv },
   {
     path: ['snapshot', 'restore'],

@@ -85,6 +85,13 @@ export class Probe {
     return page === undefined ? undefined : new Metrics(page);
   }
 
+  /** Undefined if the member does not serve the v2 API. */
+  async v2KeyCount(endpoint: string): Promise<number | undefined> {
+    const page = await this.#page(endpoint, '/v2/keys/?recursive=true');
+    // Within JSON strings a quotation mark is escaped, so this matches only the field of a key.
+    return page?.startsWith('{"action"') ? page.split(',"value":"').length - 1 : undefined;
+  }
+
   ownCertificates(): CertificateFacts[] {
     return this.#options.certificateFiles.map((path) =>
       factsOf(new X509Certificate(readTlsFile(path)), path),

@@ -1,0 +1,38 @@
+import { checkPreflightFormat, concludePreflight } from '../../tool/preflight-report.js';
+import { badArguments, type Command, option } from '../command.js';
+import { gather } from '../doctor/gather.js';
+import { openProbe } from '../doctor/open-probe.js';
+import { assess } from '../preflight/assess.js';
+import { givenFlags, runUtility } from '../utility.js';
+
+export const preflight: Command = {
+  operands: '',
+  example: 'preflight --endpoints=127.0.0.1:2379',
+  flags: [
+    option(
+      'data-dir',
+      'string',
+      '',
+      'Check the data directory of a stopped etcd member instead of a cluster',
+    ),
+    option('wal-dir', 'string', '', "That member's --wal-dir, if it has one"),
+  ],
+  async run(call) {
+    if (call.args.length > 0)
+      throw badArguments('preflight takes no argument: use --endpoints or --data-dir');
+    checkPreflightFormat(call.format);
+    const directories = givenFlags(call, ['data-dir', 'wal-dir']);
+    if (directories.length > 0) return runUtility(call, ['preflight', ...directories]);
+    const probe = await openProbe(call);
+    const facts = await gather(probe, { endpoints: await call.endpoints(false), hashes: true });
+    const endpoints = facts.members
+      .flatMap((member) => member.endpoints)
+      .filter(({ status }) => status !== undefined);
+    const v2KeyCounts = await Promise.all(endpoints.map(({ endpoint }) => probe.v2KeyCount(endpoint)));
+    const report = assess(
+      facts,
+      v2KeyCounts.find((count) => count !== undefined),
+    );
+    concludePreflight(report, call.format, (line) => call.say(line));
+  },
+};
