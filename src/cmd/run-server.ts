@@ -35,7 +35,10 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
     config,
     log,
     onFailure: ({ name, message, stack }) => {
-      log.log('fatal', 'the member cannot go on', { error: message, ...(name !== 'DivergedError' && { stacktrace: stack }) });
+      log.log('fatal', 'the member cannot go on', {
+        error: message,
+        ...(name !== 'DivergedError' && { stacktrace: stack }),
+      });
       process.exit(1);
     },
   });

@@ -2,13 +2,13 @@
 import { dirname, join, resolve } from 'node:path';
 import type { ReplaceableBackend } from '../mvcc/index.js';
 import { NodeHttpClient } from '../node/http/http-client.js';
-import { clearDiverged, markDiverged, refuseDiverged } from './diverged-mark.js';
-import { openPeerTls } from './listeners/tls-files.js';
 import type { Disk, LogSink } from '../platform/index.js';
 import { type OpenSpool, oldPeerAmong } from '../server/index.js';
 import { type DataDir, IndexImageFile, openDataDir, PackedBackend } from '../storage/index.js';
 import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
+import { clearDiverged, markDiverged, refuseDiverged } from './diverged-mark.js';
+import { openPeerTls } from './listeners/tls-files.js';
 import { closingFields } from './start-note.js';
 import { layoutOf, mayNeedTakeover } from './takeover/layout.js';
 

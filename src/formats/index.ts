@@ -1,5 +1,7 @@
+export { refuseContestedTail } from './data-dir/contested-tail.js';
 export { EtcdDataError } from './data-dir/errors.js';
 export { type EtcdDatabase, readEtcdDatabase, writeAgreement } from './data-dir/etcd-database.js';
+export { changedConfState } from './data-dir/membership.js';
 export {
   matchParts,
   openEtcdDatabase,
@@ -27,5 +29,3 @@ export {
 } from './snapshot/snapshot-import.js';
 export { readSnapshotStatus, type SnapshotStatus } from './snapshot/snapshot-status.js';
 export { SnapshotFileWriter } from './snapshot/snapshot-writer.js';
-export { refuseContestedTail } from './data-dir/contested-tail.js';
-export { changedConfState } from './data-dir/membership.js';

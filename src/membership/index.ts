@@ -1,5 +1,13 @@
 export { checkChange, type MembershipChange, type MembershipProblem, makeChange } from './change.js';
 export { Cluster } from './cluster.js';
+export {
+  hasQuirk,
+  OLDEST_RELEASE,
+  parseRelease,
+  QUIRKS,
+  type Quirk,
+  releaseProblem,
+} from './etcd-release.js';
 export type { Sha1 } from './identity.js';
 export { computeClusterId, computeMemberId } from './identity.js';
 export { isStarted, type Member } from './member.js';
@@ -12,4 +20,3 @@ export {
   mayRemove,
   type StrictProblem,
 } from './strict-reconfiguration.js';
-export { hasQuirk, OLDEST_RELEASE, parseRelease, QUIRKS, type Quirk, releaseProblem } from './etcd-release.js';

@@ -28,6 +28,7 @@ export {
   SORT_NONE,
 } from './range/range-query.js';
 export type { RangeRun } from './range/range-run.js';
+export { KeyValueFields } from './records/key-value.js';
 export type { KeyValueCursor } from './records/key-value-cursor.js';
 export {
   isRevisionKey,
@@ -53,4 +54,3 @@ export type {
   WatchSpec,
 } from './watch/index.js';
 export { EVENT_DELETE, EVENT_PUT, WatchableStore } from './watch/index.js';
-export { KeyValueFields } from './records/key-value.js';

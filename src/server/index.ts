@@ -10,6 +10,7 @@ export { MemberCounters } from './member-counters.js';
 export type { MemberEvents, MemberObserver } from './member-parts.js';
 export type { HostResolver } from './membership/peer-urls.js';
 export { promotionRefusal } from './membership/promotion-check.js';
+export { oldPeerAmong } from './membership/remote-protocol.js';
 export {
   type MemberAnswers,
   type MemberQuestions,
@@ -51,8 +52,7 @@ export { type FirstStart, firstStart } from './start/first-start.js';
 export { type AutoCompaction, AutoCompactor } from './upkeep/auto-compactor.js';
 export { BackgroundWork } from './upkeep/background-work.js';
 export { IndexImageKeeper } from './upkeep/index-image-keeper.js';
+export { DivergedError } from './upkeep/peer-comparison.js';
 export { Quota } from './upkeep/quota.js';
 export { VersionMonitor } from './upkeep/version-monitor.js';
 export type { Waiter } from './waiter.js';
-export { DivergedError } from './upkeep/peer-comparison.js';
-export { oldPeerAmong } from './membership/remote-protocol.js';

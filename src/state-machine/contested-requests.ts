@@ -38,7 +38,8 @@ const ALARM_KEEPS_AUTH_SINCE = 6;
 /** Called for a committed request that an alarm or a permission forbids. True if the etcd members carry it out anyway. */
 export function isCarriedOutByEtcd(machine: Judges, request: ReplicatedRequestView): boolean {
   const { etcdPeers, protocol } = machine;
-  if (!protocol.isEtcds || etcdPeers.lastRelease === '' || !isCarriedOutBySome(machine, request)) return false;
+  if (!protocol.isEtcds || etcdPeers.lastRelease === '' || !isCarriedOutBySome(machine, request))
+    return false;
   etcdPeers.contestedCount++;
   return refusalWith(machine, request, (quirk) => etcdPeers.follows(quirk, request.isFromEtcd)) === undefined;
 }
@@ -79,7 +80,8 @@ function refusalWith(
   const { kind, buf, requestStart, requestEnd } = request;
   const txn = kind === RequestKind.TXN ? decodeTxnRequest(buf, requestStart, requestEnd) : undefined;
   const byAlarm = alarms.refusalOf(request);
-  const hasOnlyNestedPuts = txn !== undefined && [...txn.success, ...txn.failure].every((op) => op.requestPut === undefined);
+  const hasOnlyNestedPuts =
+    txn !== undefined && [...txn.success, ...txn.failure].every((op) => op.requestPut === undefined);
   const isFree = byAlarm === Reason.NO_SPACE && hasOnlyNestedPuts && has('nested-put-free');
   if (byAlarm !== undefined && !isFree) return byAlarm;
   if (!auth.enabled || kind === RequestKind.AUTHENTICATE) return undefined;
@@ -87,5 +89,10 @@ function refusalWith(
   const caller = credentialsOf(request);
   if (isAuthKind(kind)) return authReason(permissions.admin(caller));
   if (txn === undefined) return authReason(new EntryPermissions(permissions).check(request));
-  return authReason(permissions.txn(caller, txn, { nested: has('nested-txn-unchecked'), putOptions: has('txn-put-unchecked') }));
+  return authReason(
+    permissions.txn(caller, txn, {
+      nested: has('nested-txn-unchecked'),
+      putOptions: has('txn-put-unchecked'),
+    }),
+  );
 }

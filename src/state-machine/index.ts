@@ -10,6 +10,7 @@ export { checkRange, checkSort, checkTxn } from './check-request.js';
 export { AgreedVersion } from './cluster-version.js';
 export { contestedProposal } from './contested-requests.js';
 export { Downgrade } from './downgrade.js';
+export type { EtcdPeers } from './etcd-peers.js';
 export { LogProtocol, readProtocolChange, writeProtocolChange } from './log-protocol.js';
 export {
   KEY_NAME_BYTES_MAX,
@@ -35,4 +36,3 @@ export { wirePermission } from './persisted-auth.js';
 export { costOfPut, costOfTxn, LEASE_GRANT_COST } from './request-cost.js';
 export type { HeaderWriter } from './response.js';
 export { StateMachine } from './state-machine.js';
-export type { EtcdPeers } from './etcd-peers.js';

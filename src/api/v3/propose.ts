@@ -56,7 +56,13 @@ function proposeAsCaller(
 }
 
 /** The permission that is missing may have been granted in an entry that this member has not applied yet. */
-function proposeIfAllowedNow(context: ApiContext, call: ServerCall, kind: RequestKind, body: Uint8Array, waiter: Waiter): void {
+function proposeIfAllowedNow(
+  context: ApiContext,
+  call: ServerCall,
+  kind: RequestKind,
+  body: Uint8Array,
+  waiter: Waiter,
+): void {
   whenReadable(context, call, false, (caller) => {
     const refusal = contestedProposal(context.machine, kind, caller, body, 0, body.length);
     if (refusal === undefined) context.member.propose(kind, body, 0, body.length, waiter, caller);

@@ -79,7 +79,11 @@ function noteIgnored(side: Side, log: LogSink): void {
   }
 }
 
-export async function openPeerTls(config: ServerConfig, dataDir: string, log: LogSink): Promise<ReloadingFiles> {
+export async function openPeerTls(
+  config: ServerConfig,
+  dataDir: string,
+  log: LogSink,
+): Promise<ReloadingFiles> {
   const side: Side = {
     name: 'peer',
     settings: config.peerTls,

@@ -26,7 +26,12 @@ type Fields = Readonly<Record<string, unknown>>;
  * Converts the directories if they hold an etcd member, after finishing any switch that was interrupted. Rejects with
  * DataDirError or DataDirInUseError.
  */
-export async function takeOverEtcdData(layout: Layout, log: LogSink, patienceMs = 0, checkPeers?: PeerCheck): Promise<void> {
+export async function takeOverEtcdData(
+  layout: Layout,
+  log: LogSink,
+  patienceMs = 0,
+  checkPeers?: PeerCheck,
+): Promise<void> {
   const { dataDir, walDir } = layout;
   const lock = await DataDirLock.acquire(dataDir, { ...(isPresent(walDir) && { walDir }), patienceMs, log });
   try {
@@ -104,7 +109,9 @@ async function stageAndDecide(layout: Layout, log: LogSink, checkPeers?: PeerChe
   let staged: Staged;
   try {
     const { membership, identity } = files.taken;
-    const problem = await checkPeers?.(membership.cluster.list().filter(({ id }) => id !== identity.memberId));
+    const problem = await checkPeers?.(
+      membership.cluster.list().filter(({ id }) => id !== identity.memberId),
+    );
     if (problem !== undefined) throw new DataDirError(problem);
     outlook = outlookOf(layout, files);
     for (const warning of outlook.warnings) log.log('warn', warning, { path: layout.memberDir });

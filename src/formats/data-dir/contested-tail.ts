@@ -16,7 +16,12 @@ import { EtcdDataError } from './errors.js';
 import type { EtcdDatabase } from './etcd-database.js';
 
 /** Throws {@link EtcdDataError} if an entry after the database's last one is contested. */
-export async function refuseContestedTail(file: BoltFile, database: EtcdDatabase, entries: readonly Entry[], path: string): Promise<void> {
+export async function refuseContestedTail(
+  file: BoltFile,
+  database: EtcdDatabase,
+  entries: readonly Entry[],
+  path: string,
+): Promise<void> {
   const format = new EtcdEntries({ memberId: 0n, leaseTtlMin: 0, learnersMax: () => 1 });
   const request = new ReplicatedRequestView();
   const isRequest = (entry: Entry): boolean =>

@@ -105,7 +105,11 @@ export class Questions implements LeaseForwarder, MemberQuestions {
   }
 
   hashKv(peer: bigint, revision: number, done: (hash: StateHash | undefined) => void): void {
-    const headers = { ...JSON_TYPE, 'X-Etcd-Cluster-ID': this.#env.self.clusterId.toString(16), 'X-Server-Program': 'quoin' };
+    const headers = {
+      ...JSON_TYPE,
+      'X-Etcd-Cluster-ID': this.#env.self.clusterId.toString(16),
+      'X-Server-Program': 'quoin',
+    };
     const path = '/members/hashkv';
     const question = {
       method: 'GET',

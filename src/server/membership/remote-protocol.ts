@@ -40,15 +40,22 @@ export async function fetchVersions(
 }
 
 /** Names a member whose release of etcd Quoin cannot match, if there is one among those that respond in time. */
-export async function oldPeerAmong(others: readonly ClusterMember[], http: HttpClient): Promise<string | undefined> {
+export async function oldPeerAmong(
+  others: readonly ClusterMember[],
+  http: HttpClient,
+): Promise<string | undefined> {
   const asked = others.flatMap(({ id, name, peerUrls }) =>
     peerUrls.map(async (url) => {
-      const { etcdserver } = JSON.parse((await http.get(`${url}/version`, ASK_ABOUT_RELEASE_MS)).body) as { etcdserver: string };
+      const { etcdserver } = JSON.parse((await http.get(`${url}/version`, ASK_ABOUT_RELEASE_MS)).body) as {
+        etcdserver: string;
+      };
       const problem = releaseProblem(etcdserver.trim());
       if (problem === undefined) return undefined;
       // Quoin passes for patch release 0 here. Unlike etcd, it names a version in its response to a probe.
       const probe = await http.get(`${url}/raft/probing`, ASK_ABOUT_RELEASE_MS);
-      return probe.header('x-server-version') === undefined ? `member ${name || id.toString(16)} ${problem.text}` : undefined;
+      return probe.header('x-server-version') === undefined
+        ? `member ${name || id.toString(16)} ${problem.text}`
+        : undefined;
     }),
   );
   const problems = await Promise.all(asked.map((answer) => answer.catch(() => undefined)));

@@ -214,7 +214,12 @@ const LEARNERS_BY_OPTION_SINCE = 6;
 function etcdEntries(options: BootstrapOptions, memberId: bigint, minor: () => number): EntryFormat {
   const learnersMax = (proposed = options.maxLearners): number =>
     minor() < LEARNERS_BY_OPTION_SINCE ? 1 : proposed;
-  return new EtcdEntries({ memberId, leaseTtlMin: leaseTtlMin(options), learnersMax, hashPassword: options.hashPassword });
+  return new EtcdEntries({
+    memberId,
+    leaseTtlMin: leaseTtlMin(options),
+    learnersMax,
+    hashPassword: options.hashPassword,
+  });
 }
 
 /** Ticks that are left of the shortest first election time-out: a leader there is must have had time for a heartbeat. */

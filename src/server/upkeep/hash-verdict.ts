@@ -25,6 +25,7 @@ export function judgeHashes(own: Report, reports: readonly Report[], voters: rea
   if (votes.length < voters.length) return { kind: 'undecided' };
   // In a tie etcd is the reference.
   const etcds = votes.filter(({ isEtcd }) => isEtcd);
-  if (etcds.length > 0 && etcds.every(({ hash }) => hash !== own.hash)) return { kind: 'self', others: etcds };
+  if (etcds.length > 0 && etcds.every(({ hash }) => hash !== own.hash))
+    return { kind: 'self', others: etcds };
   return { kind: 'others', others, hasMajority: false };
 }

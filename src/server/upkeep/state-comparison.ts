@@ -5,10 +5,7 @@
 import type { Clock, Timer } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import type { StateHash } from '../../wire/index.js';
-import {
-  COMPARED_BYTES_MAX,
-  COMPARISON_INTERVAL_MS,
-} from '../limits.js';
+import { COMPARED_BYTES_MAX, COMPARISON_INTERVAL_MS } from '../limits.js';
 import { hashInSlices } from './sliced-hash.js';
 
 export interface StateComparisonParts {

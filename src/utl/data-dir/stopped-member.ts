@@ -173,7 +173,9 @@ class Applier {
   apply(entry: Entry): void {
     const machine = this.#machine;
     if (entry.kind !== EntryKind.NORMAL) {
-      machine.applyConfChange(entry, this.#format.decodeChange(entry), ({ changes }) => changes.reduce(changedConfState, machine.confState));
+      machine.applyConfChange(entry, this.#format.decodeChange(entry), ({ changes }) =>
+        changes.reduce(changedConfState, machine.confState),
+      );
     } else if (entry.data.length === 0 || !this.#format.decodeRequest(entry, this.#request)) {
       machine.applyEmpty(entry);
     } else {

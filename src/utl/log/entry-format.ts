@@ -24,7 +24,12 @@ export function entryFormatOf(
 ): EntryFormat {
   const learnersMax = (proposed = Number.MAX_SAFE_INTEGER): number =>
     minor() < MINOR_OF_LEARNERS ? 1 : proposed;
-  const etcd = new EtcdEntries({ memberId, leaseTtlMin: LEASE_TTL_MIN, learnersMax, hashPassword: hashPasswordSync });
+  const etcd = new EtcdEntries({
+    memberId,
+    leaseTtlMin: LEASE_TTL_MIN,
+    learnersMax,
+    hashPassword: hashPasswordSync,
+  });
   // Of a log that has changed, the newest segment says etcd's, and older ones may be there still.
   const isEtcds = name === 'etcd' && protocol.changedAt === 0;
   return isEtcds ? etcd : new ChangingEntries(protocol, new QuoinEntries(), etcd);
