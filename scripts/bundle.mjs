@@ -1,7 +1,17 @@
 // The package as it is installed: each program and each face of the library as one file with few shared pieces, in
 // dist/package. A start that loads hundreds of modules one by one costs more than all the rest of it.
 // Plain JavaScript, because it runs before anything is built.
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { builtinModules } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
@@ -13,6 +23,12 @@ function isExternal(id, importer) {
   if (id.startsWith('node:')) return true;
   return EXTERNAL.includes(id) && !/[\\/]prom-client[\\/]/.test(importer ?? '');
 }
+
+/** ws would `require` two optional native packages that we do not install. */
+const WITHOUT_WS_ADDONS = {
+  'process.env.WS_NO_BUFFER_UTIL': 'true',
+  'process.env.WS_NO_UTF_8_VALIDATE': 'true',
+};
 
 const PROGRAMS = { quoinutl: 'cmd/quoinutl', 'quoin-bench': 'cmd/quoin-bench' };
 /** bin/quoin needs `debugger` before the program is there. */
@@ -108,6 +124,49 @@ export async function bundlePackage(root) {
   });
 }
 
+/** The faces of the package `quoin-client`. */
+const CLIENT_FACES = { index: FACES.client, etcd3: FACES.etcd3 };
+
+/** Where that package is, below the repository's root. */
+export const CLIENT_PACKAGE_FOLDER = 'dist/quoin-client';
+
+/** The clients alone, as a package without dependencies. */
+export async function bundleClientPackage(root) {
+  const fill = async (fresh) => {
+    const faces = inputsOf(root, CLIENT_FACES, 'js');
+    await build(root, fresh, faces, { format: 'esm', chunkFileNames: 'shared/[name]-[hash].js' });
+    const chunkFileNames = 'shared/[name]-[hash].cjs';
+    await build(root, fresh, faces, { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames });
+    await bundleTypes(root, fresh, CLIENT_FACES);
+    copyTypesForCommonJs(fresh);
+    copyFileSync(join(root, 'LICENSE'), join(fresh, 'LICENSE'));
+    const guide = readFileSync(join(root, 'docs/CLIENT.md'), 'utf8');
+    const readme = guide.replaceAll("from 'quoin/client'", "from 'quoin-client'");
+    // The other pages are not in this package.
+    writeFileSync(join(fresh, 'README.md'), readme.replace(/\[([^\]]+)\]\((?!#|https:)[^)]+\)/g, '$1'));
+    writeFileSync(join(fresh, 'package.json'), `${JSON.stringify(clientManifestOf(root), null, 2)}\n`);
+  };
+  await replaceFolder(root, fill, CLIENT_PACKAGE_FOLDER);
+}
+
+function clientManifestOf(root) {
+  const quoin = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const { version, license, type, engines, peerDependencies, peerDependenciesMeta } = quoin;
+  const entryOf = (name) => ({
+    import: { types: `./${name}.d.ts`, default: `./${name}.js` },
+    'module-sync': `./${name}.js`,
+    require: { types: `./${name}.d.cts`, default: `./${name}.cjs` },
+  });
+  return {
+    name: 'quoin-client',
+    description: 'A client for etcd and Quoin, without dependencies',
+    ...{ version, license, type, engines, peerDependencies, peerDependenciesMeta },
+    main: './index.cjs',
+    types: './index.d.ts',
+    exports: { '.': entryOf('index'), './etcd3': entryOf('etcd3'), './package.json': './package.json' },
+  };
+}
+
 export async function bundleTypes(root, folder, faces) {
   const { dts } = await import('rolldown-plugin-dts');
   const output = { format: 'esm', chunkFileNames: 'shared/[name]-[hash].d.ts' };
@@ -118,12 +177,18 @@ export async function bundleTypes(root, folder, faces) {
 /** Resolves with the files that went into it. */
 async function build(root, dir, input, output, plugins = [], treeshake = true) {
   const { rolldown } = await import('rolldown');
-  const common = { cwd: root, external: isExternal, platform: 'node', logLevel: 'warn' };
+  const { esmExternalRequirePlugin } = await import('rolldown/plugins');
+  // Bundled CommonJS packages would get their built-in modules through `createRequire`, which other bundlers cannot follow.
+  const isLibrary = output.format === 'esm' && plugins.length === 0;
+  const builtIn = [/^node:/, ...builtinModules];
+  const external = (id, importer) => !(isLibrary && id.startsWith('node:')) && isExternal(id, importer);
+  const common = { cwd: root, external, platform: 'node', logLevel: 'warn' };
   const built = await rolldown({
     ...common,
     input,
-    plugins,
+    plugins: isLibrary ? [esmExternalRequirePlugin({ external: builtIn })] : plugins,
     treeshake,
+    ...(isLibrary && { transform: { define: WITHOUT_WS_ADDONS } }),
     checks: { pluginTimings: false, ineffectiveDynamicImport: false },
   });
   const { output: pieces } = await built.write({ dir, ...output });
@@ -142,8 +207,8 @@ function escapeText(file) {
 }
 
 /** Fills a new folder and puts it in the old one's place, so that a program that starts meanwhile finds one of them whole. */
-async function replaceFolder(root, fill) {
-  const folder = join(root, PACKAGE_FOLDER);
+async function replaceFolder(root, fill, path = PACKAGE_FOLDER) {
+  const folder = join(root, path);
   const fresh = `${folder}.${process.pid}`;
   mkdirSync(fresh, { recursive: true });
   try {

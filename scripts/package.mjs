@@ -5,6 +5,9 @@ import { buildLab, ensureBuilt, ensureInstalled, root, run } from './prepare.mjs
 if (process.env.QUOIN_PREPARE !== 'no') {
   ensureInstalled();
   ensureBuilt();
-  if (!buildLab()) process.exit(1);
+  if (!buildLab()) {
+    console.error('The package was not built: the build of the Raft Lab failed or ran out of time.');
+    process.exit(1);
+  }
   run(process.execPath, [join(root, 'scripts', 'bundle.mjs'), '--whole']);
 }

@@ -32,12 +32,76 @@ function declarationsOf(text) {
     const comment = /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*$/.exec(before)?.[1] ?? '';
     const entry = declared.get(name) ?? { comment, code: [] };
     entry.code.push(text.slice(node.start, node.end));
+    if (declaration.body?.body !== undefined) Object.assign(entry, partsOf(declaration, text));
     declared.set(name, entry);
   }
   return exported
     .map(([name, local]) => ({ name, ...declared.get(local) }))
     .filter(({ code }) => code !== undefined)
+    .map((entry) =>
+      entry.members === undefined ? entry : { ...entry, code: [withInherited(entry, declared)] },
+    )
     .sort((a, b) => a.name.localeCompare(b.name, 'en'));
+}
+
+/** The head, the parents and the public members of a class or an interface. Each member has its comment. */
+function partsOf(declaration, text) {
+  const { body, superClass, superTypeArguments, typeParameters } = declaration;
+  const sourceOf = (node) => text.slice(node.start, node.end);
+  const members = body.body.map((member, i) => ({
+    name: member.key === undefined ? member.type : sourceOf(member.key),
+    isPublic:
+      !['private', 'protected'].includes(member.accessibility) && member.key?.type !== 'PrivateIdentifier',
+    text: text.slice(body.body[i - 1]?.end ?? body.start + 1, member.end).trim(),
+  }));
+  const clauses = superClass
+    ? [{ expression: superClass, typeArguments: superTypeArguments }]
+    : declaration.extends;
+  return {
+    head: text.slice(declaration.start, body.start),
+    parameters: (typeParameters?.params ?? []).map((each) => [
+      each.name.name,
+      each.default && sourceOf(each.default),
+    ]),
+    parents: (clauses ?? []).map(({ expression, typeArguments }) => ({
+      name: sourceOf(expression),
+      given: (typeArguments?.params ?? []).map(sourceOf),
+    })),
+    members: members.filter((member) => member.isPublic && !member.text.includes('@internal')),
+  };
+}
+
+/** A type's own members, then those of each ancestor, with the type arguments filled in. */
+function membersOf({ members, parents }, declared) {
+  const all = [...members];
+  for (const parent of parents) {
+    const isOmit = parent.name === 'Omit';
+    const name = isOmit ? parent.given[0] : parent.name;
+    const entry = declared.get(name);
+    if (entry?.members === undefined) continue;
+    const types = new Map();
+    for (const [i, [parameter, fallback]] of entry.parameters.entries()) {
+      types.set(parameter, parent.given[i] ?? types.get(fallback) ?? fallback);
+    }
+    const hidden = new Set(['constructor', ...all.map((member) => member.name)]);
+    for (const member of membersOf(entry, declared)) {
+      if (hidden.has(member.name) || (isOmit && parent.given[1].match(/\w+/g).includes(member.name)))
+        continue;
+      const text = member.text.replace(/\/\*\*[\s\S]*?\*\/|\w+/g, (word) => types.get(word) ?? word);
+      all.push({ ...member, text, from: member.from ?? name });
+    }
+  }
+  return all;
+}
+
+function withInherited(entry, declared) {
+  const members = membersOf(entry, declared);
+  const lines = members.map(({ text, from }, i) =>
+    from === members[i - 1]?.from
+      ? `  ${text}`
+      : `${i > 0 ? '\n' : ''}  // Inherited from ${from}:\n  ${text}`,
+  );
+  return `${entry.head}{\n${lines.join('\n')}\n}`.replace(/\$\d+\b/g, '');
 }
 
 function proseOf(comment) {
@@ -47,15 +111,9 @@ function proseOf(comment) {
     .trim();
 }
 
-/** Parts that callers do not see: private members, and words that only declaration files need. */
+/** Without the words that only declaration files need. */
 function shownCode(code) {
-  return code
-    .map((text) =>
-      text
-        .replace(/^(export )?(declare )?/, '')
-        .replace(/^\s*(?:\/\*\*(?:(?!\*\/)[\s\S])*\*\/\s*)?(?:#private|private [^;]*);\n/gm, ''),
-    )
-    .join('\n');
+  return code.map((text) => text.replace(/^(export )?(declare )?/, '')).join('\n');
 }
 
 function kindOf(code) {
@@ -66,9 +124,9 @@ function kindOf(code) {
 function pageOf(face, declarations) {
   const name = face === 'index' ? 'quoin' : `quoin/${face}`;
   const lines = [
-    `# Reference of \`${name}\``,
+    `# Reference for \`${name}\``,
     '',
-    'Written by `npm run reference` from the docstrings in the source.',
+    'This page is generated from the docstrings in the source by `npm run reference`.',
     '',
   ];
   for (const kind of Object.values(KINDS)) {

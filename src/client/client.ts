@@ -3,58 +3,100 @@ import { EMPTY_BYTES } from '../stdx/index.js';
 import { Maintenance } from './admin/maintenance.js';
 import { Members } from './admin/members.js';
 import { Auth, Roles, Users } from './admin/users.js';
-import type { CallOptions } from './engine/call-options.js';
+import { checkMessage } from './checks/messages.js';
+import { OptionRules } from './checks/options.js';
+import { CALL_OPTIONS, CALL_RULES, type CallOptions } from './engine/call-options.js';
 import { Engine, type EngineOptions } from './engine/engine.js';
+import { keepSyncing, type ListMembers, syncEndpoints } from './engine/member-sync.js';
 import type { ClientPorts } from './engine/ports.js';
-import { text } from './keys/codec.js';
-import type { ClientContext } from './keys/context.js';
-import { RequestWriter } from './keys/hot-requests.js';
-import type { Key } from './keys/key.js';
-import { Keyspace } from './keys/keyspace.js';
-import { ServerAbilities } from './keys/list.js';
-import { type Operation, type TxnPlan, type TxnResult, txn } from './keys/txn.js';
-import type { Lease } from './lease/lease.js';
-import { type LeaseOptions, Leases } from './lease/leases.js';
-import { Election } from './locks/election.js';
-import { type HoldOptions, type Lock, Locks } from './locks/locks.js';
+import { type ClientEvents, type ClientStatus, StatusTracker } from './engine/status.js';
+import { contextOf } from './keys/context.js';
+import { partOptions } from './keys/options.js';
+import { Namespace } from './namespace.js';
 import { Rpcs } from './rpc/rpc.js';
-import { WatchHub } from './watch/watch-hub.js';
 
-export type ClientOptions = EngineOptions;
+export interface ClientOptions extends EngineOptions {
+  /**
+   * Replaces the endpoints with the members' client URLs, after the first connection and then at this interval. Default: 0,
+   * which means never.
+   */
+  readonly autoSyncMs?: number;
+}
 
-/** All keys, with text as values; {@link prefix} gives keys of other types. */
-export class Client extends Keyspace<string> {
-  readonly #leases: Leases;
-  readonly #locks: Locks;
+/** What belongs into a request must not be lost among its options. */
+const RPC_OPTIONS = partOptions(CALL_RULES);
+
+/** A client of one cluster, made by `connect`. It is also the namespace of all keys. */
+export class Client extends Namespace {
+  /** Lists, adds and removes members. */
   readonly members: Members;
   readonly users: Users;
   readonly roles: Roles;
-  /** True if the cluster wants users to log in. */
+  /** Turns authentication on and off. */
   readonly auth: Auth;
+  /** Status, alarms, compaction, defragmentation and snapshots. */
   readonly maintenance: Maintenance;
+  readonly #options: ClientOptions;
+  readonly #rpc: Rpcs;
+  readonly #status: StatusTracker;
+  readonly #listMembers: ListMembers = (options) => this.members.list(options);
+  #closing: Promise<void> | undefined;
 
+  /** @internal */
   constructor(options: ClientOptions, ports: ClientPorts) {
     const engine = new Engine(options, ports);
-    const context: ClientContext = {
-      engine,
-      rpc: new Rpcs(engine),
-      watches: new WatchHub(engine),
-      requests: new RequestWriter(),
-      abilities: new ServerAbilities(),
-    };
-    super(context, EMPTY_BYTES, text);
-    this.#leases = new Leases(context);
-    this.#locks = new Locks(context, this.#leases);
-    this.members = new Members(context.rpc);
-    this.users = new Users(context.rpc);
-    this.roles = new Roles(context.rpc);
-    this.auth = new Auth(context.rpc);
-    this.maintenance = new Maintenance(context.rpc);
+    super(contextOf(engine), EMPTY_BYTES);
+    this.#options = options;
+    this.#rpc = new Rpcs(engine, (method, request, callOptions) => {
+      const call = method.path.slice(method.path.lastIndexOf('/') + 1);
+      checkMessage(`the ${call} request`, method.request, request, ports.warn);
+      RPC_OPTIONS.check(call, callOptions, ports.warn);
+    });
+    this.members = new Members(this.#rpc, ports.warn);
+    this.users = new Users(this.#rpc);
+    this.roles = new Roles(this.#rpc);
+    this.auth = new Auth(this.#rpc);
+    this.maintenance = new Maintenance(this.#rpc);
+    this.#status = new StatusTracker(engine);
+    const { autoSyncMs = 0 } = options;
+    if (autoSyncMs > 0)
+      this.#status.onFirstConnection = () => void keepSyncing(engine, this.#listMembers, autoSyncMs);
   }
 
-  /** Every RPC of etcd's v3 API by its messages, for what has no friendlier function. */
+  /** Every RPC of etcd's v3 API, with its raw messages. */
   get rpc(): Rpcs {
-    return this.context.rpc;
+    return this.#rpc;
+  }
+
+  /** The state of the client's connections. */
+  get status(): ClientStatus {
+    return this.#status.status;
+  }
+
+  /** Adds a listener for one of the {@link ClientEvents}. A client with listeners reconnects without waiting for a request. */
+  on<E extends keyof ClientEvents>(event: E, listener: (...values: ClientEvents[E]) => void): this {
+    this.#status.events.add(event, listener);
+    this.#status.update();
+    return this;
+  }
+
+  /** Adds a listener that is called once. */
+  once<E extends keyof ClientEvents>(event: E, listener: (...values: ClientEvents[E]) => void): this {
+    this.#status.events.add(event, listener, true);
+    this.#status.update();
+    return this;
+  }
+
+  /** Removes a listener. */
+  off<E extends keyof ClientEvents>(event: E, listener: (...values: ClientEvents[E]) => void): this {
+    this.#status.events.remove(event, listener);
+    return this;
+  }
+
+  /** Connects now, and resolves when an endpoint has been reached. Rejects with the reason `UNREACHABLE` otherwise. */
+  async ready(options: Pick<CallOptions, 'signal' | 'timeoutMs'> = {}): Promise<void> {
+    READY_OPTIONS.check('ready', options, this.format.warn);
+    await this.#status.ready(options);
   }
 
   /** The endpoints in use, as `host:port`. */
@@ -62,45 +104,40 @@ export class Client extends Keyspace<string> {
     return this.context.engine.endpoints.map((endpoint) => endpoint.name);
   }
 
-  /** Other endpoints from now on; connections to those that stay are kept. */
+  /** Replaces the endpoints. Connections to those that remain are kept. */
   setEndpoints(endpoints: readonly string[]): void {
     this.context.engine.setEndpoints(endpoints);
   }
 
-  /** Conditions, and what is done if they hold and if not, as one step. */
-  txn<const T extends readonly Operation<unknown>[] = [], const E extends readonly Operation<unknown>[] = []>(
-    plan: TxnPlan<T, E>,
-    options?: CallOptions,
-  ): Promise<TxnResult<T, E>> {
-    return txn(this.context, plan, options);
+  /** Replaces the endpoints with the client URLs of the voting members. The option `autoSyncMs` does this regularly. */
+  async syncEndpoints(options: CallOptions = {}): Promise<void> {
+    CALL_OPTIONS.check('syncEndpoints', options, this.format.warn);
+    await syncEndpoints(this.context.engine, this.#listMembers, options);
   }
 
-  /** A lease that is kept alive until it is revoked. */
-  lease(options?: LeaseOptions): Promise<Lease> {
-    return this.#leases.grant(options);
-  }
-
-  /** Resolves when this process holds the lock. Locks of etcdctl and of etcd's lock service with that name exclude it. */
-  lock(name: Key, options?: HoldOptions): Promise<Lock> {
-    return this.#locks.lock(name, options);
-  }
-
-  /** The lock if it is free, else undefined. */
-  tryLock(name: Key, options?: HoldOptions): Promise<Lock | undefined> {
-    return this.#locks.tryLock(name, options);
-  }
-
-  election(name: Key): Election {
-    const candidates = this.prefix(name).prefix('/');
-    return new Election(this.context, this.#leases, name, candidates);
-  }
-
-  /** Ends all connections; what is still asked fails with the reason `CLOSED`. */
+  /**
+   * Closes the client. Pending requests reject with the reason `CLOSED`. Locks, leaderships and registrations end, and are removed
+   * from the cluster in the background. Leases from {@link lease} are left to expire.
+   */
   close(): void {
-    this.context.engine.close();
+    void this.shutdown();
   }
 
+  /** Like {@link close}, and resolves when the removal is done, or after 2 seconds. Await this before `process.exit()`. */
+  shutdown(): Promise<void> {
+    const { engine, cleanup } = this.context;
+    this.#closing ??= cleanup.shutDown(() => {
+      const second = new Engine(this.#options, engine.ports);
+      second.links.setEndpoints(engine.endpoints);
+      return second;
+    });
+    return this.#closing;
+  }
+
+  /** The same as {@link shutdown}. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.close();
+    await this.shutdown();
   }
 }
+
+const READY_OPTIONS = new OptionRules({ signal: CALL_RULES.signal, timeoutMs: CALL_RULES.timeoutMs });

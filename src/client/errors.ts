@@ -1,31 +1,34 @@
 /** Everything the client throws or rejects with. */
 import { Status } from '../stdx/index.js';
+import { jsonOf } from './json.js';
 import { type ErrorReason, reasonOf } from './reasons.js';
 
 export interface ErrorDetails {
-  /** Default: according to the message. */
+  /** Default: derived from the code and the message. */
   readonly reason?: ErrorReason;
   readonly mayHaveBeenDone?: boolean;
   readonly endpoint?: string | undefined;
   readonly cause?: unknown;
 }
 
-/**
- * A request failed, or the client cannot do what it was asked. `message` is the server's text (etcd's, as its other
- * clients know it), or says what went wrong on the way.
- */
+/** A program can contain several copies of the client. This mark names an error's class in all of them. */
+const KIND = Symbol.for('quoin.errorKind');
+
+type Marked = { readonly [KIND]?: string } | null | undefined;
+
+/** The base class of all errors of the client. `message` is the server's text, or describes a failure on the way to it. */
 export class EtcdError extends Error {
   override readonly name: string = 'EtcdError';
-  /** gRPC status code. */
+  /** The gRPC status code. */
   readonly code: number;
-  /** The kind of error, as a word that does not change between versions. */
+  /** The kind of error. Unlike messages, these names do not change between versions. */
   readonly reason: ErrorReason;
   /**
-   * True if a write was sent and its fate is unknown: it may have been done, or may be done yet. Such writes are not
-   * repeated by the client; read before you do.
+   * True if a write was sent and its outcome is unknown: it may have been applied, or may still be. The client does not
+   * retry such a write. Read the key before you do.
    */
   readonly mayHaveBeenDone: boolean;
-  /** The endpoint that answered, or was asked last. */
+  /** The endpoint that responded, or the last one that was tried. */
   readonly endpoint: string | undefined;
 
   constructor(code: number, message: string, details: ErrorDetails = {}) {
@@ -35,12 +38,17 @@ export class EtcdError extends Error {
     this.mayHaveBeenDone = details.mayHaveBeenDone ?? false;
     this.endpoint = details.endpoint;
   }
+
+  /** The error's fields and its message, for loggers. */
+  toJSON(): Record<string, unknown> {
+    return jsonOf({ ...this, message: this.message });
+  }
 }
 
-/** The revisions that were asked for are compacted: read the present state and go on from there. */
+/** The requested revision has been compacted. Read the current state and continue from there. */
 export class CompactedError extends EtcdError {
   override readonly name = 'CompactedError';
-  /** The first revision that can still be had. */
+  /** The oldest revision that is still available. */
   readonly compactRevision: number;
 
   constructor(compactRevision: number, endpoint?: string) {
@@ -52,9 +60,9 @@ export class CompactedError extends EtcdError {
   }
 }
 
-/** The caller's `AbortSignal` was aborted; `cause` is the signal's reason. */
+/** The caller's `AbortSignal` was aborted. `cause` is the signal's reason. */
 export class CancelledError extends EtcdError {
-  /** As with every other function that takes a signal. */
+  /** The same name as in Node.js's own functions that take a signal. */
   override readonly name = 'AbortError';
 
   constructor(cause: unknown, mayHaveBeenDone = false) {
@@ -62,7 +70,7 @@ export class CancelledError extends EtcdError {
   }
 }
 
-/** A key was not as the caller said (`ifRevision`), or a transaction met others again and again. Nothing was written. */
+/** A condition such as `ifRevision` did not hold, or a transaction kept conflicting with others. Nothing was written. */
 export class ConflictError extends EtcdError {
   override readonly name = 'ConflictError';
 
@@ -71,9 +79,10 @@ export class ConflictError extends EtcdError {
   }
 }
 
-/** A lease ended, or could not be kept alive in time; with it what it held: keys, locks, leadership. */
+/** A lease expired, was revoked or could not be renewed in time; or a lock or leadership is no longer held. */
 export class LeaseLostError extends EtcdError {
   override readonly name = 'LeaseLostError';
+  /** The id of the lease. */
   readonly lease: bigint;
 
   constructor(lease: bigint, message: string) {
@@ -82,7 +91,7 @@ export class LeaseLostError extends EtcdError {
   }
 }
 
-/** A stored value is not what the codec takes. */
+/** The codec or schema cannot decode a stored value. */
 export class InvalidValueError extends EtcdError {
   override readonly name = 'InvalidValueError';
   readonly key: string;
@@ -96,17 +105,59 @@ export class InvalidValueError extends EtcdError {
   }
 }
 
-/** The deadline came before the request was sent. */
+const CLASSES = {
+  EtcdError,
+  CompactedError,
+  CancelledError,
+  ConflictError,
+  LeaseLostError,
+  InvalidValueError,
+};
+for (const [kind, errorClass] of Object.entries(CLASSES)) {
+  Object.defineProperty(errorClass.prototype, KIND, { value: kind });
+  Object.defineProperty(errorClass, Symbol.hasInstance, {
+    value(this: object, error: Marked): boolean {
+      // A program's own subclass inherits this function.
+      if (this !== errorClass) return Function.prototype[Symbol.hasInstance].call(this, error);
+      return errorClass === EtcdError ? error?.[KIND] !== undefined : error?.[KIND] === kind;
+    },
+  });
+}
+
+/** The deadline passed before the request was sent. */
 export function deadlineExceeded(): EtcdError {
   return new EtcdError(Status.DEADLINE_EXCEEDED, 'context deadline exceeded');
 }
 
-/** An option or argument that cannot be meant. */
-export function invalidArgument(message: string): EtcdError {
-  return new EtcdError(Status.INVALID_ARGUMENT, message, { reason: 'INVALID_ARGUMENT' });
+/** An option or argument is wrong. Nothing was sent. */
+export function invalidArgument(message: string, cause?: unknown): EtcdError {
+  return new EtcdError(Status.INVALID_ARGUMENT, message, { reason: 'INVALID_ARGUMENT', cause });
 }
 
-/** True if an error is the client's, with this reason. */
+/** True if `error` is an `EtcdError` with this reason. */
 export function hasReason(error: unknown, reason: ErrorReason): error is EtcdError {
   return error instanceof EtcdError && error.reason === reason;
+}
+
+/**
+ * An error that arises in a socket's callback has only the client's own frames. Called in the `catch` of an async function,
+ * this gives it the stack of the functions that await the result. Successful calls pay nothing for it.
+ */
+export function withCallerStack(error: unknown): unknown {
+  const v8 = Error as { captureStackTrace?(error: object, above: unknown): void };
+  if (error instanceof EtcdError) v8.captureStackTrace?.(error, withCallerStack);
+  return error;
+}
+
+/** The cluster may have recovered by the next attempt. */
+export function isTransient(error: unknown): error is EtcdError {
+  if (!(error instanceof EtcdError) || error.reason === 'CLOSED' || error instanceof CancelledError)
+    return false;
+  return (
+    error.mayHaveBeenDone ||
+    error.code === Status.UNAVAILABLE ||
+    error.code === Status.DEADLINE_EXCEEDED ||
+    error.reason === 'TOO_MANY_REQUESTS' ||
+    error.reason === 'AUTH_OLD_REVISION'
+  );
 }

@@ -1,14 +1,38 @@
+export { onAbort } from './abort.js';
 export type { Alarm, Maintenance } from './admin/maintenance.js';
 export type { Members } from './admin/members.js';
 export type { Access, Auth, KeySelection, RolePermission, Roles, Users } from './admin/users.js';
+export { OptionRules, type Warn } from './checks/options.js';
+export {
+  ANYTHING,
+  BOOLEAN,
+  COUNT,
+  checkValue,
+  FUNCTION,
+  isBytes,
+  isObject,
+  MILLISECONDS,
+  OBJECT,
+  rule,
+  SIGNAL,
+  STRING,
+} from './checks/values.js';
 export { Client, type ClientOptions } from './client.js';
+export { CLIENT_CRITICAL, CLIENT_RULES } from './client-rules.js';
 export type { CallOptions } from './engine/call-options.js';
 export { type Endpoint, parseEndpoint } from './engine/endpoint.js';
 export { Engine, type EngineOptions } from './engine/engine.js';
 export { isMemberUnfit, nextStep } from './engine/fate.js';
 export type { Link } from './engine/link.js';
 export type { User } from './engine/login.js';
-export type { CallTrace, ClientPorts, Tracer } from './engine/ports.js';
+export {
+  type CallTrace,
+  type ClientPorts,
+  MisconfiguredError,
+  type Simulation,
+  type Tracer,
+} from './engine/ports.js';
+export type { ClientEvents, ClientStatus } from './engine/status.js';
 export type { StreamCall } from './engine/stream-call.js';
 export {
   CancelledError,
@@ -33,23 +57,36 @@ export type { Entry } from './keys/entry.js';
 export { decodeKey, encodeKey, type Key, type KeyRange, prefixEnd, rangeOfPrefix } from './keys/key.js';
 export { type DeleteResult, Keyspace, type PutResult } from './keys/keyspace.js';
 export type { Listing } from './keys/listing.js';
+export type { Operations } from './keys/operations.js';
 export type {
+  DeleteAllOptions,
   DeleteOptions,
+  Fence,
+  FencedOptions,
   FollowOptions,
   GetOptions,
   LeaseLike,
   ListOptions,
   PutOptions,
+  RangeOptions,
+  UpdateOptions,
   WatchOptions,
 } from './keys/options.js';
 export type { TransactionKeys } from './keys/transaction-keys.js';
 export type { Condition, KeyConditions, Operation, Operator, TxnPlan, TxnResult } from './keys/txn.js';
 export type { Lease } from './lease/lease.js';
 export type { LeaseOptions } from './lease/leases.js';
-export { Renewals } from './lease/renewals.js';
-export type { Election, Leader, Leadership } from './locks/election.js';
-export type { HoldOptions, Lock } from './locks/locks.js';
+export { Renewals, type Renewed } from './lease/renewals.js';
+export type { Namespace } from './namespace.js';
 export { type ErrorReason, reasonOf } from './reasons.js';
+export type { Barrier } from './recipes/barrier.js';
+export type { Election, Leader, Leadership } from './recipes/election.js';
+export { type GrpcModule, registerGrpcResolver } from './recipes/grpc-resolver.js';
+export type { Lock, LockOptions, ReadWriteLock, Semaphore } from './recipes/locks.js';
+export type { Queue } from './recipes/queue.js';
+export type { RegisterOptions, Registration, RegistrationEvents } from './recipes/registration.js';
+export type { Instance, ServiceRegistry } from './recipes/services.js';
+export type { HoldOptions } from './recipes/tenure.js';
 export type { Draft } from './rpc/draft.js';
 export type { MessageStream } from './rpc/message-stream.js';
 export {
@@ -67,6 +104,7 @@ export {
   WATCH,
 } from './rpc/methods.js';
 export { Rpcs, type Service } from './rpc/rpc.js';
-export type { Difference, Follow, Step } from './watch/follow.js';
+export type { Follow, FollowEvents } from './watch/follow.js';
+export type { Difference, Step } from './watch/steps.js';
 export type { Change, DeleteChange, PutChange, Revision, Watch } from './watch/watch.js';
 export { type Watcher, WatchHub, type WatchSink } from './watch/watch-hub.js';

@@ -10,6 +10,9 @@ export const DIAL_TIMEOUT_MS = 3000;
 export const REDIAL_MS_MIN = 50;
 export const REDIAL_MS_MAX = 3000;
 
+/** A request fails at once at an endpoint that is misconfigured, but only after a new attempt. This bounds the wait for it. */
+export const MISCONFIGURED_REDIAL_MS_MAX = 400;
+
 /** Silence after which a server is asked whether it is there, with calls open; etcd allows a ping each five seconds. */
 export const PING_INTERVAL_MS = 5000;
 export const PING_TIMEOUT_MS = 2500;
@@ -32,3 +35,12 @@ export const CONFLICT_PAUSE_MS_MAX = 100;
 
 /** Between two lookups of the endpoints, while none can be reached. */
 export const DISCOVERY_PAUSE_MS = 1000;
+
+/** The first attempt to release something. A request that was forwarded to a dead leader would otherwise wait for 7 seconds. */
+export const CLEANUP_ATTEMPT_MS = 1500;
+
+/** A caller that gives up waits this long for its key to be deleted. After that the deletion continues in the background. */
+export const CLEANUP_GRACE_MS = 1000;
+
+/** A client that is closed spends this long on releasing what it holds. After that the leases have to expire. */
+export const SHUTDOWN_MS = 2000;

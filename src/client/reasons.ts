@@ -31,6 +31,7 @@ type OwnReason =
   | 'UNIMPLEMENTED'
   | 'OTHER';
 
+/** The kinds of errors: one name for each of etcd's messages, and some for failures in the client. */
 export type ErrorReason = keyof typeof Reason | keyof typeof FURTHER_TEXTS | OwnReason;
 
 const byText = new Map<string, ErrorReason>();

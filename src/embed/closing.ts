@@ -2,6 +2,7 @@
 export class Closing {
   readonly #steps: (() => void | Promise<void>)[] = [];
   #running: Promise<void> | undefined;
+  #isDone = false;
 
   /** True once the end has begun: nothing may be opened any more. */
   get hasBegun(): boolean {
@@ -15,11 +16,15 @@ export class Closing {
 
   /** Closes everything, one after the other. */
   run(): Promise<void> {
+    // A start that was still in progress may have opened more since an earlier run.
+    if (this.#isDone && this.#steps.length > 0) this.#running = undefined;
     this.#running ??= this.#closeAll();
     return this.#running;
   }
 
   async #closeAll(): Promise<void> {
+    this.#isDone = false;
     while (this.#steps.length > 0) await this.#steps.pop()!();
+    this.#isDone = true;
   }
 }

@@ -11,6 +11,7 @@ export async function startPatiently(
   closing: Closing,
   comparesFirst: boolean,
 ): Promise<void> {
+  if (closing.hasBegun) return;
   let timer: Timer | undefined;
   const closed = new Promise<void>((resolve) => {
     closing.add(() => {

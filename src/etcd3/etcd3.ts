@@ -2,7 +2,7 @@
 import { type ClientPorts, Engine, Renewals, WatchHub } from '../client/index.js';
 import { KeyPrefix } from './key-prefix.js';
 import { Namespace } from './namespace.js';
-import { engineOptionsOf, type IOptions } from './options.js';
+import { type Etcd3Options, engineOptionsOf } from './options.js';
 import { AuthClient } from './rpc/auth-client.js';
 import { ClusterClient } from './rpc/cluster-client.js';
 import { Connections, type ICallable } from './rpc/connections.js';
@@ -17,14 +17,16 @@ export class ClientOnPorts extends Namespace {
   readonly cluster: ClusterClient;
   readonly #connections: Connections;
 
-  constructor(options: IOptions, ports: ClientPorts) {
+  constructor(options: Etcd3Options, ports: ClientPorts) {
     const engine = new Engine(engineOptionsOf(options), ports);
+    engine.waitsForFirstDial = true;
     const connections = new Connections(engine, options);
     super({
       connections,
       kv: new KVClient(connections),
       leaseClient: new LeaseClient(connections),
       watches: new WatchHub(engine),
+      attaching: new Set(),
       renewals: new Renewals(engine),
       prefix: new KeyPrefix(Buffer.alloc(0)),
     });

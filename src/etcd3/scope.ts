@@ -10,6 +10,8 @@ export interface Scope {
   readonly kv: KVClient;
   readonly leaseClient: LeaseClient;
   readonly watches: WatchHub;
+  /** The watchers that have emitted `connecting` and are not connected yet. */
+  readonly attaching: Set<object>;
   readonly renewals: Renewals;
   readonly prefix: KeyPrefix;
 }

@@ -7,14 +7,14 @@
  *     await client.put('greeting').value('hello');
  */
 import { ClientOnPorts } from '../etcd3/etcd3.js';
-import { HOST_DEFAULT, type IOptions } from '../etcd3/options.js';
+import { type Etcd3Options, HOST_DEFAULT, serverNameOf } from '../etcd3/options.js';
 import { AuthClient } from '../etcd3/rpc/auth-client.js';
 import { ClusterClient } from '../etcd3/rpc/cluster-client.js';
 import { KVClient } from '../etcd3/rpc/kv-client.js';
 import { LeaseClient } from '../etcd3/rpc/lease-client.js';
 import { MaintenanceClient } from '../etcd3/rpc/maintenance-client.js';
 import { WatchClient } from '../etcd3/rpc/watch-client.js';
-import { nodePorts } from '../node/client/node-ports.js';
+import { idlePorts } from '../node/client/idle-ports.js';
 import { TlsPems } from '../node/tls/tls-pems.js';
 
 export { ComparatorBuilder, comparator, compareTarget } from '../etcd3/builders/comparator-builder.js';
@@ -198,7 +198,7 @@ export type {
   IWatchResponse,
 } from '../etcd3/messages/watch.js';
 export { Namespace } from '../etcd3/namespace.js';
-export type { IOptions, IPolicy } from '../etcd3/options.js';
+export type { Etcd3Options, IOptions, IPolicy } from '../etcd3/options.js';
 export { type Rangable, Range } from '../etcd3/range.js';
 export { AuthClient } from '../etcd3/rpc/auth-client.js';
 export type { CallContext } from '../etcd3/rpc/calls.js';
@@ -222,10 +222,11 @@ export const Services = {
   Auth: AuthClient,
 };
 
+/** A client with the interface of the `etcd3` package. It keeps the process alive only while a call, watch or lease is active. */
 export class Etcd3 extends ClientOnPorts {
-  /** Connects with the first call. */
-  constructor(options: IOptions = { hosts: HOST_DEFAULT }) {
+  /** Returns at once. The first call makes the connections. */
+  constructor(options: Etcd3Options = { hosts: HOST_DEFAULT }) {
     const files = new TlsPems(options.credentials);
-    super(options, nodePorts({ files: () => files }));
+    super(options, idlePorts({ files: () => files, serverName: serverNameOf(options) }));
   }
 }

@@ -6,69 +6,184 @@
  *     await using server = await startServer({ dataDir: 'data' });
  *     console.log(server.endpoints);
  *
- * It serves etcd's v3 API like the program of that name, by the same code. It installs no signal handlers and never ends
- * the process.
+ * It runs the same code as the `quoin` program. It installs no signal handlers and never exits the process.
  */
+import {
+  BOOLEAN,
+  FUNCTION,
+  MILLISECONDS,
+  OBJECT,
+  OptionRules,
+  rule,
+  SIGNAL,
+  STRING,
+} from '../client/index.js';
 import { ConfigError } from '../embed/config/config-error.js';
 import { readServerConfig, type ServerConfig } from '../embed/config/server-config.js';
 import { openInMemory } from '../embed/memory-storage.js';
 import { Server, type ServerEnd } from '../embed/server.js';
 import { openOnDisk } from '../embed/storage.js';
+import { warnOnce } from '../node/client/warnings.js';
+import { systemClock } from '../node/clock.js';
 import type { LogLevel, LogSink } from '../platform/index.js';
 
 export { ConfigError } from '../embed/config/config-error.js';
 export type { ServerEnd } from '../embed/server.js';
 export { API_VERSION, QUOIN_VERSION } from '../wire/index.js';
 
+/** The value of a command-line flag. An array is joined with commas. */
 export type FlagOption = string | number | boolean | readonly string[];
 
 export interface ServerOptions {
-  /** Folder of the data. Default: `<name>.etcd` in the working directory. */
+  /** The data directory. Default: `<name>.etcd` in the working directory. */
   readonly dataDir?: string;
-  /** Keep everything in memory: nothing is written, and all is gone with the server. */
+  /** Keeps all data in memory. Nothing is written to disk, and the data are gone when the server closes. */
   readonly memory?: boolean;
-  /** Default: `default`. */
+  /** The member's name. Default: `default`. */
   readonly name?: string;
   /**
-   * URLs to serve clients on; port 0 takes a free one, which `endpoints` then has. Default: `http://127.0.0.1:2379`,
-   * and in memory a free port.
+   * The URLs to serve clients on. Port 0 takes a free port, which `endpoints` then shows. Default: `http://127.0.0.1:2379`, or a
+   * free port with `memory`.
    */
   readonly listen?: string | readonly string[];
   /**
-   * All other flags of the command line, by etcd's names: `{ 'quota-backend-bytes': 8 * 2 ** 30 }`. A member of a
-   * cluster needs `listen-peer-urls`; without it no other can join.
+   * Any other command-line flags, by etcd's names: `{ 'quota-backend-bytes': 8 * 2 ** 30 }`. A member of a cluster needs
+   * `listen-peer-urls`; without it, no other member can join.
    */
   readonly flags?: Readonly<Record<string, FlagOption>>;
-  /** Takes the lines of the log. Default: they are dropped. */
+  /** Receives the log. By default it is discarded. */
   readonly log?: (level: LogLevel, message: string, fields: Readonly<Record<string, unknown>>) => void;
+  /** Aborts the start, which then rejects with the signal's reason. It has no effect on a server that has started. */
+  readonly signal?: AbortSignal | undefined;
+  /** Aborts the start after this time, with a `TimeoutError`. By default a member waits for its cluster without a limit. */
+  readonly startTimeoutMs?: number | undefined;
 }
 
+/** A server that is serving requests. */
 export interface RunningServer extends AsyncDisposable {
-  /** URLs that clients reach it at. */
+  /** The URLs at which clients reach it. */
   readonly endpoints: readonly string[];
-  /** Resolves when the server has ended, and says why: it was closed, removed from its cluster, or failed. */
+  /** Resolves when the server has stopped, with the cause: it was closed, was removed from its cluster, or failed. */
   readonly ended: Promise<ServerEnd>;
-  /** Answers what is under way, then closes everything. */
+  /** Finishes the requests in progress, then closes all ports and files. */
   close(): Promise<void>;
+}
+
+/** What `startServer` resolves with. */
+export interface EmbeddedServer extends RunningServer {
+  /**
+   * Replaces a single in-memory server with an empty one at the same endpoints: no keys, leases or users, and revision 1. Clients
+   * reconnect by themselves. Rejects for a server with a data directory or peers.
+   */
+  reset(): Promise<void>;
 }
 
 const LISTEN_DEFAULT = 'http://127.0.0.1:2379';
 const LISTEN_ANYWHERE = 'http://127.0.0.1:0';
 
+const OPTIONS = new OptionRules(
+  {
+    dataDir: STRING,
+    memory: BOOLEAN,
+    name: STRING,
+    listen: rule('a URL or an array of URLs', (value) => [value].flat().every(STRING.accepts)),
+    flags: OBJECT,
+    log: FUNCTION,
+    signal: SIGNAL,
+    startTimeoutMs: MILLISECONDS,
+  },
+  `dataDir dir path directory walDir memory inMemory listen listenClientUrls listenPeerUrls initialCluster peers
+  flags tls certFile keyFile auth`.split(/\s+/),
+);
+
 /**
- * Resolves once the server serves; in a cluster that is when a majority of the members is there. Rejects with
- * {@link ConfigError} for options that cannot be, and with the reason if it cannot start.
+ * Starts a server, and resolves when it serves requests. In a cluster, that is when a majority of the members is running. Rejects
+ * with a {@link ConfigError} if the options are wrong. After any rejection, its ports and files are free again.
  */
-export async function startServer(options: ServerOptions = {}): Promise<RunningServer> {
+export async function startServer(options: ServerOptions = {}): Promise<EmbeddedServer> {
+  checkOptions(options);
   const config = configOf(options);
   const { log = () => {} } = options;
   const sink: LogSink = { log: (level, message, fields = {}) => log(level, message, fields) };
   for (const note of config.notes) sink.log(note.level, note.message, note.fields);
   const openStorage = options.memory === true ? openInMemory : openOnDisk;
-  const server = new Server({ config, log: sink, openStorage });
-  await server.start();
-  const close = (): Promise<void> => server.close();
-  return { endpoints: server.clientUrls, ended: server.ended, close, [Symbol.asyncDispose]: close };
+  let server = new Server({ config, log: sink, openStorage });
+  await startUnlessAborted(server, options);
+  const endpoints = server.clientUrls;
+  let end: (cause: ServerEnd) => void;
+  const ended = new Promise<ServerEnd>((resolve) => {
+    end = resolve;
+  });
+  const follow = (one: Server): void => void one.ended.then((cause) => one === server && end(cause));
+  follow(server);
+  let resetting: Promise<unknown> = Promise.resolve();
+  let isClosed = false;
+  const replace = async (): Promise<void> => {
+    if (isClosed) throw new Error('the server is closed');
+    if (options.memory !== true || config.listenPeerUrls.length > 0) {
+      throw new ConfigError('reset() is only for a single server with memory: true', 1);
+    }
+    const old = server;
+    const flags = { ...options.flags, 'listen-client-urls': endpoints };
+    server = new Server({
+      config: configOf({ ...options, listen: endpoints, flags }),
+      log: sink,
+      openStorage,
+    });
+    follow(server);
+    await old.close();
+    await server.start();
+  };
+  const reset = (): Promise<void> => {
+    const done = resetting.then(replace);
+    resetting = done.catch(() => {});
+    return done;
+  };
+  const close = async (): Promise<void> => {
+    isClosed = true;
+    await resetting;
+    await server.close();
+  };
+  return { endpoints, ended, reset, close, [Symbol.asyncDispose]: close };
+}
+
+function checkOptions(options: ServerOptions): void {
+  try {
+    OPTIONS.check('startServer', options, warnOnce);
+  } catch (error) {
+    throw new ConfigError((error as Error).message, 1);
+  }
+  // The native modules for the database and its lock need more of Node.js than these provide.
+  const runtime = ['Bun', 'Deno'].find((name) => name.toLowerCase() in process.versions);
+  if (runtime !== undefined && options.memory !== true) {
+    throw new ConfigError(
+      `a server with a data directory needs Node.js. On ${runtime}, use memory: true.`,
+      1,
+    );
+  }
+}
+
+async function startUnlessAborted(server: Server, { signal, startTimeoutMs }: ServerOptions): Promise<void> {
+  signal?.throwIfAborted();
+  const giveUp = new AbortController();
+  const forward = (): void => giveUp.abort(signal?.reason);
+  const problem = `the server did not start in ${startTimeoutMs} ms. Is a majority of its cluster running?`;
+  const timer = startTimeoutMs
+    ? systemClock.setTimer(startTimeoutMs, () => giveUp.abort(new DOMException(problem, 'TimeoutError')))
+    : undefined;
+  signal?.addEventListener('abort', forward);
+  giveUp.signal.addEventListener('abort', () => void server.close().catch(() => {}));
+  try {
+    await server.start();
+  } catch (error) {
+    if (!giveUp.signal.aborted) throw error;
+  } finally {
+    timer?.cancel();
+    signal?.removeEventListener('abort', forward);
+  }
+  if (!giveUp.signal.aborted) return;
+  await server.close();
+  throw giveUp.signal.reason;
 }
 
 function configOf({ dataDir, memory = false, name, listen, flags = {} }: ServerOptions): ServerConfig {
@@ -85,7 +200,10 @@ function configOf({ dataDir, memory = false, name, listen, flags = {} }: ServerO
   if (command.kind !== 'run') throw new ConfigError(`--${command.kind} is for the command line`, 1);
   const { config } = command;
   if (memory && (config.autoTls.clients || config.autoTls.peers)) {
-    throw new ConfigError('certificates that the server makes need a folder: do without memory', 1);
+    throw new ConfigError(
+      'auto-tls and peer-auto-tls need a data directory, and cannot be used with memory: true',
+      1,
+    );
   }
   // Alone, unless a cluster is spoken of.
   return 'listen-peer-urls' in flags ? config : { ...config, listenPeerUrls: [] };

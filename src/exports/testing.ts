@@ -9,26 +9,89 @@
  *     cluster.leader.crash();
  *     await client.put('greeting', 'hello again');
  *
- * Whole members, the code that the server program runs, on simulated machines in this process: no ports, no files, and a
- * clock that passes when the test says so.
+ * The members run the server's own code on simulated machines in this process. There are no ports and no files, and the test
+ * controls the time.
  */
-import { SimulatedCluster, type SimulationOptions, type SimulationPorts } from '../testing/index.js';
+import { clearTimeout, setTimeout } from 'node:timers';
+import { scheduler } from 'node:timers/promises';
+import { ClientOnPorts } from '../etcd3/etcd3.js';
+import type { Etcd3Options } from '../etcd3/options.js';
+import { warnOnce } from '../node/client/warnings.js';
+import {
+  SimulatedCluster,
+  type SimulatedMember,
+  type SimulationOptions,
+  type SimulationPorts,
+} from '../testing/index.js';
+import { Etcd3 } from './etcd3.js';
 
 export {
+  type ProgramClock,
+  type SimulatedClient,
   type SimulatedClientOptions,
   SimulatedCluster,
   SimulatedMember,
   type SimulationOptions,
+  type TimerHandle,
 } from '../testing/index.js';
+
+/** Kept from the time of loading, because fake timers replace them. No test runner fakes `scheduler.yield`. */
+const real = { setTimeout, clearTimeout, nextTick: process.nextTick };
+const turn = (): Promise<void> => scheduler.yield();
+/** Jest can fake it before anything is loaded. */
+const isNextTickFaked = 'clock' in real.nextTick || '_isMockFunction' in real.nextTick;
+
+/** Node.js's exit code for a top-level await that never settled. */
+const EXIT_UNSETTLED_AWAIT = 13;
+
+let exitText: string | undefined;
+let isListening = false;
+
+function explainExit(text: string): () => void {
+  exitText = text;
+  if (!isListening) {
+    process.once('exit', () => {
+      if (exitText !== undefined && process.exitCode === EXIT_UNSETTLED_AWAIT)
+        process.stderr.write(`${exitText}\n`);
+    });
+  }
+  isListening = true;
+  return () => {
+    if (exitText === text) exitText = undefined;
+  };
+}
 
 const PORTS: SimulationPorts = {
   // One tick instead of a count of microtasks: test runners watch each promise, which made a run four times as long.
-  settle: () => new Promise((resolve) => process.nextTick(resolve)),
-  turn: () => new Promise((resolve) => void setImmediate(resolve)),
+  settle: isNextTickFaked ? turn : () => new Promise((resolve) => real.nextTick(resolve)),
+  turn,
   randomSeed: () => Math.floor(Math.random() * 2 ** 32),
+  warn: warnOnce,
+  explainExit,
+  setRealTimer(ms, fn, keepsProcessAlive) {
+    const timer = real.setTimeout(fn, ms);
+    if (!keepsProcessAlive) timer.unref();
+    return () => real.clearTimeout(timer);
+  },
 };
 
-/** Founds a cluster of 1 to 7 members and resolves when all of them serve. */
+/** Starts a cluster of 1 to 7 members, and resolves when all of them serve requests. */
 export function simulate(size: number, options: SimulationOptions = {}): Promise<SimulatedCluster> {
   return SimulatedCluster.start(size, options, PORTS);
+}
+
+export interface SimulatedEtcd3Options extends Omit<Etcd3Options, 'hosts' | 'credentials'> {
+  /** The members that the client knows. Default: all. */
+  readonly members?: readonly SimulatedMember[];
+}
+
+/** Creates a client of `quoin/etcd3` for a simulated cluster. It is closed with the cluster. */
+export function simulatedEtcd3(
+  cluster: SimulatedCluster,
+  { members, ...options }: SimulatedEtcd3Options = {},
+): Etcd3 {
+  // An Etcd3 in all but its ports.
+  return cluster.attach(members, (hosts, ports) =>
+    Reflect.construct(ClientOnPorts, [{ ...options, hosts }, ports], Etcd3),
+  );
 }

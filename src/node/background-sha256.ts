@@ -3,8 +3,8 @@
  * calls the OpenSSL that Node.js exports to addons. A worker thread would need a heap of its own, and ends the process without one.
  */
 import { createHash, type Hash } from 'node:crypto';
-import { createRequire } from 'node:module';
 import { assert, ByteWriter } from '../stdx/index.js';
+import { loadPackage } from './load-package.js';
 
 /** Less is hashed sooner than the library is loaded. */
 export const BACKGROUND_BYTES_MIN = 16 * 1024 * 1024;
@@ -30,7 +30,7 @@ let openSsl: OpenSsl | undefined;
 /** Undefined where this Node.js does not export it, or koffi has no binary. */
 function loadOpenSsl(): OpenSsl | undefined {
   try {
-    const koffi = createRequire(import.meta.url)('koffi') as typeof import('koffi');
+    const koffi = loadPackage<typeof import('koffi')>('koffi');
     const program = koffi.load(null);
     const update = program.func('int SHA256_Update(void *, const void *, size_t)');
     return {

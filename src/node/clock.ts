@@ -1,4 +1,11 @@
+import { setImmediate } from 'node:timers';
 import type { Clock, Timer } from '../platform/index.js';
+
+/** Kept from the time of loading. Fake timers in a program's tests would otherwise stop every write to a socket. */
+const realImmediate = setImmediate;
+
+/** The time of day, also while a program's tests fake `Date`. */
+export const realWallTime: () => number = Date.now;
 
 /** A time-out of Node.js has 31 bits of milliseconds (24.8 days); a longer one would fire at once. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
@@ -17,7 +24,7 @@ export const systemClock: Clock = {
     return { cancel: () => clearTimeout(handle) };
   },
   defer(fn: () => void): void {
-    setImmediate(fn);
+    realImmediate(fn);
   },
 };
 

@@ -46,7 +46,10 @@ test('a second lock is refused and names the holder; a symbolic link does not he
     await assert.rejects(DataDirLock.acquire(path), (error: unknown) => {
       assert.ok(error instanceof DataDirInUseError);
       assert.equal(error.pid, process.pid);
-      assert.equal(error.message, `data directory ${path} is in use by another process (pid ${process.pid})`);
+      assert.equal(
+        error.message,
+        `data directory ${path} is in use by another server in this process (pid ${process.pid})`,
+      );
       return true;
     });
   }
@@ -58,7 +61,7 @@ test('the log directory is locked, too, and may be the data directory', async ()
   const [one, two, walDir] = [makeDir('data-1'), makeDir('data-2'), makeDir('wal')];
   const lock = await DataDirLock.acquire(one, { walDir });
   await assert.rejects(DataDirLock.acquire(two, { walDir }), {
-    message: `log directory ${walDir} is in use by another process (pid ${process.pid})`,
+    message: `log directory ${walDir} is in use by another server in this process (pid ${process.pid})`,
   });
   // Nothing of the refused one is left locked.
   await (await DataDirLock.acquire(two, { walDir: two })).release();

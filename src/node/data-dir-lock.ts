@@ -19,8 +19,11 @@ export class DataDirInUseError extends Error {
 
   constructor({ kind, path }: Folder, holder: Holder | undefined) {
     const place = holder?.host === undefined || holder.host === hostname() ? '' : ` on ${holder.host}`;
-    const process = holder === undefined ? '' : ` (pid ${holder.pid}${place})`;
-    super(`${kind} ${path} is in use by another process${process}`);
+    const pid = holder === undefined ? '' : ` (pid ${holder.pid}${place})`;
+    const isOurs = holder?.pid === process.pid && place === '';
+    super(
+      `${kind} ${path} is in use by ${isOurs ? 'another server in this process' : 'another process'}${pid}`,
+    );
     this.pid = holder?.pid;
   }
 }
@@ -237,7 +240,7 @@ function holdName(name: string): Promise<Release | undefined> {
       if (error.code === 'EADDRINUSE') resolve(undefined);
       else reject(error);
     });
-    server.listen(name, () => {
+    server.listen({ path: name, exclusive: true }, () => {
       // The lock must not keep a process alive that has nothing else to do.
       server.unref();
       resolve(() => new Promise((done) => server.close(() => done())));

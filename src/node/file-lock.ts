@@ -3,8 +3,9 @@
  * server of a network file system, keeps it with the file and drops it when the descriptor is closed, however that comes
  * about. Node.js has no call for it; the binary of `fs-native-extensions` has.
  */
-import { createRequire } from 'node:module';
+
 import { dirname, join } from 'node:path';
+import { requireFor } from './load-package.js';
 
 interface Binding {
   tryLock(fd: number, offset: number, length: number, isExclusive: boolean): void;
@@ -17,7 +18,8 @@ const PACKAGE = 'fs-native-extensions';
  * if there is none for this machine.
  */
 function loadBinding(): Binding | undefined {
-  const load = createRequire(import.meta.url);
+  const load = requireFor(`${PACKAGE}/package`);
+  if (load === undefined) return undefined;
   try {
     const folder = dirname(load.resolve(`${PACKAGE}/package`));
     return load(

@@ -4,8 +4,10 @@
  * turn.
  */
 import { availableParallelism } from 'node:os';
-import { compare, hash } from 'bcrypt';
 import type { PasswordHasher } from '../platform/index.js';
+import { loadPackage } from './load-package.js';
+
+const { compare, hash } = loadPackage<typeof import('bcrypt')>('bcrypt');
 
 /** libuv's threads without the variable. */
 const POOL_THREADS_DEFAULT = 4;

@@ -1,5 +1,4 @@
 /** Where clients come in: each simulated machine serves its API as the server program does, over simulated connections. */
-import type { ByteStream } from '../platform/index.js';
 import type { EventQueue, SimHost } from '../sim/index.js';
 import { ServerConnection, type ServiceTable } from '../transport/index.js';
 import { SimStream, type SimStreamEnd } from './sim-stream.js';
@@ -14,6 +13,14 @@ export interface FrontDoorParts {
   readonly fail: (error: Error) => void;
   /** The services of a machine. */
   readonly services: (host: SimHost, services: ServiceTable) => ServiceTable;
+}
+
+/** The network between one client and the members. */
+export interface Route {
+  isRefused(): boolean;
+  /** Each runs `deliver` now, or later if the client is paused or cut off. */
+  toClient(deliver: () => void): void;
+  toServer(deliver: () => void): void;
 }
 
 export class FrontDoor {
@@ -31,24 +38,30 @@ export class FrontDoor {
   }
 
   /** Resolves when the connection stands; rejects if nothing listens there. */
-  connect(host: SimHost): Promise<ByteStream> {
+  connect(host: SimHost, route: Route): Promise<SimStream> {
     return new Promise((resolve, reject) => {
-      this.#queue.after(2 * this.#clientMs, 'connect', () => {
-        if (host.state === 'up' && !this.#closed.has(host)) resolve(this.#accept(host));
+      const arrive = (): void => {
+        if (route.isRefused()) reject(new Error(`connect ENETUNREACH ${host.name}`));
+        else if (host.state === 'up' && !this.#closed.has(host)) resolve(this.#accept(host, route));
         else reject(new Error(`connect ECONNREFUSED ${host.name}`));
-      });
+      };
+      this.#queue.after(2 * this.#clientMs, 'connect', () => route.toClient(arrive));
     });
   }
 
-  #accept(host: SimHost): ByteStream {
+  #accept(host: SimHost, route: Route): SimStream {
     const { process } = host;
     const client: SimStreamEnd = {
       remoteAddress: `${host.name}:2379`,
-      later: (ms, run) => this.#queue.after(ms, 'answer', run),
+      later: (ms, run) => this.#queue.after(ms, 'answer', () => route.toClient(run)),
+    };
+    // What was held back in the network reaches the same process, or none.
+    const toProcess = (run: () => void): void => {
+      if (host.process === process) host.later(0, 'request', run);
     };
     const server: SimStreamEnd = {
       remoteAddress: 'client',
-      later: (ms, run) => host.later(ms, 'request', run),
+      later: (ms, run) => this.#queue.after(ms, 'request', () => route.toServer(() => toProcess(run))),
     };
     const [ours, theirs] = SimStream.pair(client, server, () => this.#clientMs);
     const streams = this.#streams.get(host) ?? new Set();

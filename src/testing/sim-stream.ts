@@ -20,6 +20,8 @@ export class SimStream implements ByteStream {
   readonly remoteAddress: string;
   handlers: ByteStreamHandlers = UNSET;
   bufferedBytes = 0;
+  /** For the machine that owns this end. */
+  onClosed: (() => void) | undefined;
   readonly #later: Later;
   readonly #transitMs: () => number;
   #peer!: SimStream;
@@ -103,6 +105,7 @@ export class SimStream implements ByteStream {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#outgoing = [];
+    this.onClosed?.();
     this.handlers.onClose();
   }
 }

@@ -203,7 +203,7 @@ test('a server that takes connections and says nothing is none', async () => {
   mute.close();
 });
 
-const MALFORMED = ['', 'a b', 'ftp://x:1', 'host:0', 'host:99999', 'http://a:1/path', 'a:b:c'];
+const MALFORMED = ['', 'a b', 'ftp://x:1', 'host:0', 'host:99999', 'a:b:c'];
 for (const endpoint of MALFORMED) {
   test(`the endpoint ${JSON.stringify(endpoint)} is refused at once`, () => {
     assert.throws(() => connect(endpoint), { reason: 'INVALID_ARGUMENT', name: 'EtcdError' });

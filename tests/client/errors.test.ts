@@ -11,7 +11,12 @@ import { failureOf } from './scenarios.js';
 import { ScriptedServer } from './scripted-server.js';
 
 /** Refused before anything was begun, so that even a write is made again. */
-const UNBEGUN: readonly ErrorReason[] = ['NO_LEADER', 'NOT_FOR_LEARNER', 'TOO_MANY_REQUESTS'];
+const UNBEGUN: readonly ErrorReason[] = [
+  'NO_LEADER',
+  'NOT_FOR_LEARNER',
+  'TOO_MANY_REQUESTS',
+  'AUTH_OLD_REVISION',
+];
 
 /** The server does not know what becomes of the request. */
 const UNDECIDED: readonly ErrorReason[] = [
@@ -24,8 +29,6 @@ const UNDECIDED: readonly ErrorReason[] = [
 
 /** The server's own deadline is no reason to ask again. */
 const OWN_DEADLINE: ErrorReason = 'DEADLINE_EXCEEDED';
-
-/** Decided, but by a member that will decide otherwise in a moment. */
 
 for (const [name, refusal] of Object.entries(Reason)) {
   const reason = name as ErrorReason;

@@ -6,9 +6,11 @@ import { invalidArgument } from '../errors.js';
 import { ALL_FOLLOWING, decodeKey, encodeKey, type Key, type KeyRange, rangeOfPrefix } from '../keys/key.js';
 import type { Rpcs } from '../rpc/rpc.js';
 
+/** The users of the cluster. */
 export class Users {
   readonly #rpc: Rpcs;
 
+  /** @internal */
   constructor(rpc: Rpcs) {
     this.#rpc = rpc;
   }
@@ -22,7 +24,7 @@ export class Users {
     return (await this.#rpc.auth.userGet({ name }, options)).roles;
   }
 
-  /** A user without a password logs in by certificate only. */
+  /** Adds a user. A user without a password can only authenticate by client certificate. */
   async add(name: string, password: string | undefined, options?: CallOptions): Promise<void> {
     const noPassword = password === undefined;
     await this.#rpc.auth.userAdd({ name, password: password ?? '', options: { noPassword } }, options);
@@ -47,7 +49,7 @@ export class Users {
 
 export type Access = 'read' | 'write' | 'readwrite';
 
-/** One key, all below a prefix, or those from one to before another. */
+/** One key, all keys with a prefix, or the keys from `from` up to but excluding `to`. */
 export type KeySelection =
   | { readonly key: Key }
   | { readonly prefix: Key }
@@ -56,7 +58,7 @@ export type KeySelection =
 export interface RolePermission {
   readonly access: Access;
   readonly from: string;
-  /** Undefined: the one key `from`. `'\u0000'`: all keys from there on. */
+  /** The end of the range, exclusive. Undefined for the single key `from`; `'\u0000'` for a range without an end. */
   readonly to: string | undefined;
 }
 
@@ -66,9 +68,11 @@ const ACCESS_TYPES: Readonly<Record<Access, PermissionType>> = {
   readwrite: PermissionType.READWRITE,
 };
 
+/** The roles of the cluster and their permissions. */
 export class Roles {
   readonly #rpc: Rpcs;
 
+  /** @internal */
   constructor(rpc: Rpcs) {
     this.#rpc = rpc;
   }
@@ -92,7 +96,9 @@ export class Roles {
   async grant(name: string, access: Access, keys: KeySelection, options?: CallOptions): Promise<void> {
     const permType = ACCESS_TYPES[access] as PermissionType | undefined;
     if (permType === undefined)
-      throw invalidArgument(`access ${JSON.stringify(access)}: want read, write or readwrite`);
+      throw invalidArgument(
+        `the access must be 'read', 'write' or 'readwrite', not ${JSON.stringify(access)}`,
+      );
     await this.#rpc.auth.roleGrantPermission({ name, perm: { permType, ...rangeOf(keys) } }, options);
   }
 
@@ -101,7 +107,14 @@ export class Roles {
   }
 }
 
+const SELECTIONS = ['key', 'prefix', 'from', 'from,to'];
+
 function rangeOf(keys: KeySelection): KeyRange {
+  // With an ignored name, a permission could cover more keys than were meant.
+  const names = Object.keys(Object(keys)).sort().join();
+  if (!SELECTIONS.includes(names)) {
+    throw invalidArgument('the keys of a permission must be { key }, { prefix }, { from } or { from, to }');
+  }
   if ('key' in keys) return { key: encodeKey(keys.key), rangeEnd: EMPTY_BYTES };
   if ('prefix' in keys) return rangeOfPrefix(encodeKey(keys.prefix));
   return { key: encodeKey(keys.from), rangeEnd: keys.to === undefined ? ALL_FOLLOWING : encodeKey(keys.to) };
@@ -116,15 +129,16 @@ function permissionOf({ permType, key, rangeEnd }: Permission): RolePermission {
   };
 }
 
-/** True if users must log in. */
+/** Turns authentication on and off. */
 export class Auth {
   readonly #rpc: Rpcs;
 
+  /** @internal */
   constructor(rpc: Rpcs) {
     this.#rpc = rpc;
   }
 
-  /** There must be a user `root` with the role `root`. */
+  /** Requires all clients to authenticate. A user `root` with the role `root` must exist. */
   async enable(options?: CallOptions): Promise<void> {
     await this.#rpc.auth.authEnable({}, options);
   }

@@ -12,7 +12,11 @@ export interface CallHost {
   readonly login: Login;
   /** How long a call waits while no endpoint can be reached. */
   readonly offlineMs: number;
+  /** A call also waits beyond `offlineMs` while a first attempt to connect is still in progress. */
+  readonly waitsForFirstDial: boolean;
   readonly isClosed: boolean;
+  /** Aborted when the client is closed. */
+  readonly closing: AbortSignal;
   /** Milliseconds that a call has; Infinity for as many as it takes. */
   timeoutOf(method: MethodTraits, options: CallOptions): number;
   /** On the clock of the ports. */

@@ -1,4 +1,5 @@
 /** Where servers are: `host:port`, `http://...`, `https://...`, `unix:///path`, `unixs:///path`. */
+import { checkValue, STRING } from '../checks/values.js';
 import { invalidArgument } from '../errors.js';
 
 export const PORT_DEFAULT = 2379;
@@ -18,6 +19,7 @@ const URL_PARTS = /^(https?:\/\/)([^/?#]+).*$/i;
 const UNIX = /^(unixs?):(?:\/\/)?(.+)$/;
 
 export function parseEndpoint(text: string): Endpoint {
+  checkValue('an endpoint', text, STRING);
   const trimmed = text.trim();
   const unix = UNIX.exec(trimmed);
   if (unix !== null) {
@@ -30,7 +32,7 @@ export function parseEndpoint(text: string): Endpoint {
   const port = Number(match?.[4] ?? PORT_DEFAULT);
   if (match === null || port === 0 || port > 65535) {
     throw invalidArgument(
-      `endpoint ${JSON.stringify(text)}: want HOST:PORT, http://HOST:PORT or https://HOST:PORT`,
+      `the endpoint ${JSON.stringify(text)} must have the form HOST:PORT, http://HOST:PORT, https://HOST:PORT or unix:///PATH`,
     );
   }
   const host = match[2] ?? match[3] ?? THIS_HOST;

@@ -15,15 +15,15 @@ import { StreamCall, type StreamHandlers } from './stream-call.js';
 import { type Decode, UnaryCall } from './unary-call.js';
 
 export interface EngineOptions extends LinkOptions {
-  /** `host:port`, `http://...`, `https://...` or `unix:///...`; or how to find them out. */
+  /** `host:port`, `http://...`, `https://...` or `unix:///...`; or a function that finds them. */
   readonly endpoints: readonly string[] | FindEndpoints;
-  /** Logs in by name and password. */
+  /** The client logs in with this name and password, and again whenever its token is rejected. */
   readonly user?: User | undefined;
-  /** A token that was issued elsewhere, such as a JWT, instead of a login. */
+  /** A token that was issued elsewhere, such as a JWT. The client sends it instead of logging in. */
   readonly token?: string | undefined;
-  /** Largest request that is sent; messages of streams are not measured. Default: any. */
+  /** The largest request that the client sends. Messages of streams are not checked. Default: no limit. */
   readonly maxSendMessageBytes?: number;
-  /** For requests that have no deadline of their own. Default: 10 seconds. 0: none. */
+  /** The time limit for requests that have none of their own. Default: 10 seconds. 0 means no limit. */
   readonly timeoutMs?: number;
   /** How long a request waits while no endpoint can be reached. Default: {@link timeoutMs}. */
   readonly offlineMs?: number;
@@ -41,23 +41,24 @@ export class Engine implements CallHost {
   readonly links: Links;
   readonly login: Login;
   readonly offlineMs: number;
+  waitsForFirstDial = false;
   isClosed = false;
-  readonly #timeoutMs: number;
+  /** The time limit of requests that have none of their own; Infinity for none. */
+  readonly timeoutMs: number;
   readonly #maxSendMessageBytes: number;
   readonly #closing = new AbortController();
 
   constructor(options: EngineOptions, ports: ClientPorts) {
     this.ports = ports;
-    this.#timeoutMs = durationOf(options.timeoutMs ?? CALL_TIMEOUT_MS, 'timeoutMs');
-    this.offlineMs = options.offlineMs ?? this.#timeoutMs;
+    this.timeoutMs = durationOf(options.timeoutMs ?? CALL_TIMEOUT_MS, 'timeoutMs');
+    this.offlineMs = options.offlineMs ?? this.timeoutMs;
     this.#maxSendMessageBytes = options.maxSendMessageBytes ?? Number.POSITIVE_INFINITY;
     const { endpoints } = options;
     if (typeof endpoints === 'function') {
       this.links = new Links([], ports, options);
       new Discovery(endpoints, this.links, ports.clock);
     } else {
-      if (endpoints.length === 0) throw invalidArgument('there must be an endpoint');
-      this.links = new Links(endpoints.map(parseEndpoint), ports, options);
+      this.links = new Links(parseEndpoints(endpoints), ports, options);
     }
     this.login = new Login(options.user, options.token, async ({ name, password }) => {
       const request = AuthenticateRequest.toBytes({ name, password });
@@ -83,7 +84,7 @@ export class Engine implements CallHost {
 
   timeoutOf(method: MethodTraits, { timeoutMs }: CallOptions): number {
     if (timeoutMs !== undefined) return durationOf(timeoutMs, 'timeoutMs');
-    return method.isOpenEnded ? Number.POSITIVE_INFINITY : this.#timeoutMs;
+    return method.isOpenEnded ? Number.POSITIVE_INFINITY : this.timeoutMs;
   }
 
   deadlineOf(method: MethodTraits, options: CallOptions): number {
@@ -99,8 +100,7 @@ export class Engine implements CallHost {
   }
 
   setEndpoints(endpoints: readonly string[]): void {
-    if (endpoints.length === 0) throw invalidArgument('there must be an endpoint');
-    this.links.setEndpoints(endpoints.map(parseEndpoint));
+    this.links.setEndpoints(parseEndpoints(endpoints));
   }
 
   closedError(): EtcdError {
@@ -114,6 +114,16 @@ export class Engine implements CallHost {
     });
   }
 
+  /** See {@link Simulation.busy}. Outside a simulation this returns `work` itself. */
+  busy<T>(what: string, work: Promise<T>): Promise<T> {
+    return this.ports.simulation?.busy(what, work) ?? work;
+  }
+
+  /** See {@link Simulation.wait}. */
+  wait<T>(what: string, work: Promise<T>, loop?: object): Promise<T> {
+    return this.ports.simulation?.wait(what, work, loop) ?? work;
+  }
+
   /** Aborted when the engine is closed. */
   get closing(): AbortSignal {
     return this.#closing.signal;
@@ -123,9 +133,16 @@ export class Engine implements CallHost {
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;
-    this.#closing.abort(this.closedError());
     this.links.close();
+    this.#closing.abort(this.closedError());
   }
+}
+
+function parseEndpoints(endpoints: readonly string[]): Endpoint[] {
+  if (!Array.isArray(endpoints) || endpoints.length === 0) {
+    throw invalidArgument('there must be an endpoint: endpoints must be an array that is not empty');
+  }
+  return endpoints.map(parseEndpoint);
 }
 
 /** 0 stands for none, as it does everywhere in etcd. */

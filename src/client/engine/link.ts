@@ -1,24 +1,30 @@
 /** The connection to one endpoint: made when it is needed, and again after it was lost. */
-import type { ByteStream, Timer } from '../../platform/index.js';
+import type { ByteStream, Clock, Timer } from '../../platform/index.js';
 import { ClientConnection, type FlushQueue } from '../../transport/index.js';
+import { onAbort, unlessAborted } from '../abort.js';
 import {
   DIAL_TIMEOUT_MS,
+  MISCONFIGURED_REDIAL_MS_MAX,
   PING_INTERVAL_MS,
   PING_TIMEOUT_MS,
   REDIAL_MS_MAX,
   REDIAL_MS_MIN,
 } from '../limits.js';
 import type { Endpoint } from './endpoint.js';
-import type { ClientPorts } from './ports.js';
+import { type ClientPorts, MisconfiguredError } from './ports.js';
+import { setPatientTimer } from './timers.js';
 
 export interface LinkOptions {
+  /** The time limit for each attempt to connect. Default: 3 seconds. 0 means no limit. */
   readonly dialTimeoutMs?: number;
+  /** The client pings a server that has been silent for this long while a call is open. Default: 5 seconds. */
   readonly pingIntervalMs?: number;
+  /** The connection is closed if a ping gets no response in this time. Default: 2.5 seconds. */
   readonly pingTimeoutMs?: number;
   readonly userAgent?: string;
-  /** Ask whether the server is there without open calls, too; it must allow that. Default: no. */
+  /** Also ping when no call is open. The server must allow that. Default: false. */
   readonly pingsWhenIdle?: boolean;
-  /** Largest answer that is taken. Default: any. */
+  /** The largest response that the client accepts. Default: no limit. */
   readonly maxRecvMessageBytes?: number;
 }
 
@@ -28,13 +34,17 @@ export class Link {
   restsUntil = 0;
   /** Why there is no connection, as last seen. */
   problem = 'not connected yet';
+  /** The last attempt failed in a way that waiting does not solve. Reset when the next attempt is due. */
+  isMisconfigured = false;
   readonly #ports: ClientPorts;
+  readonly #clock: Clock;
   readonly #options: LinkOptions;
   readonly #flushQueue: FlushQueue;
-  /** Called when a connection stands, and when an attempt has failed. */
+  /** Called when a connection is made or lost, and when an attempt has failed. */
   readonly #onChange: () => void;
   #connection: ClientConnection | undefined;
-  #isDialling = false;
+  /** The attempt to connect that is in progress. */
+  #attempt: AbortController | undefined;
   #failures = 0;
   #redial: Timer | undefined;
   #closed = false;
@@ -48,6 +58,7 @@ export class Link {
   ) {
     this.endpoint = endpoint;
     this.#ports = ports;
+    this.#clock = ports.connectionClock ?? ports.clock;
     this.#options = options;
     this.#flushQueue = flushQueue;
     this.#onChange = onChange;
@@ -61,6 +72,10 @@ export class Link {
     return undefined;
   }
 
+  get isConnected(): boolean {
+    return this.#connection?.usable === true;
+  }
+
   /** An attempt has failed, and none has succeeded since. */
   get hasFailed(): boolean {
     return this.#failures > 0;
@@ -68,44 +83,48 @@ export class Link {
 
   /** Connects, unless it is connected, at it, or in the pause after a failure. */
   wake(): void {
-    if (this.#isDialling || this.#redial !== undefined || this.#closed) return;
+    if (this.#attempt !== undefined || this.#redial !== undefined || this.#closed) return;
     if (this.#connection?.usable === true) return;
-    this.#isDialling = true;
     void this.#dial();
   }
 
   async #dial(): Promise<void> {
-    let isLate = false;
+    const attempt = new AbortController();
+    const { signal } = attempt;
+    this.#attempt = attempt;
     const timeoutMs = (this.#options.dialTimeoutMs ?? DIAL_TIMEOUT_MS) || Number.POSITIVE_INFINITY;
-    let giveUp: (reason: string) => void = () => {};
-    const late = this.#ports.clock.setTimer(timeoutMs, () => {
-      isLate = true;
-      giveUp(`no answer in ${timeoutMs} ms`);
-    });
+    const late = setPatientTimer(this.#clock, timeoutMs, () =>
+      attempt.abort(new Error(`no answer in ${timeoutMs} ms`)),
+    );
+    let outcome: ClientConnection | Error;
     try {
-      const stream = await new Promise<ByteStream>((resolve, reject) => {
-        giveUp = (reason) => reject(new Error(reason));
-        this.#ports.connect(this.endpoint).then((connected) => {
-          if (isLate || this.#closed) connected.destroy();
-          else resolve(connected);
-        }, reject);
-      });
-      const connection = await new Promise<ClientConnection>((resolve, reject) => {
-        giveUp = (reason) => {
-          stream.destroy();
-          reject(new Error(reason));
-        };
+      outcome = await unlessAborted(this.#connect(signal), signal);
+    } catch (error) {
+      outcome = error as Error;
+    }
+    late.cancel();
+    this.#attempt = undefined;
+    if (outcome instanceof ClientConnection) this.#dialled(outcome);
+    else this.#failed(outcome);
+  }
+
+  async #connect(signal: AbortSignal): Promise<ClientConnection> {
+    const stream = await this.#ports.connect(this.endpoint, signal);
+    const unsubscribe = onAbort(signal, () => stream.destroy());
+    try {
+      signal.throwIfAborted();
+      return await new Promise<ClientConnection>((resolve, reject) => {
         const made = this.#converse(
           stream,
           () => resolve(made),
           (reason) => reject(new Error(reason)),
         );
       });
-      this.#dialled(connection);
     } catch (error) {
-      this.#failed((error as Error).message);
+      const reason = signal.aborted ? undefined : await this.#ports.diagnose?.(this.endpoint, signal);
+      throw reason === undefined ? error : new MisconfiguredError(reason);
     } finally {
-      late.cancel();
+      unsubscribe();
     }
   }
 
@@ -113,7 +132,7 @@ export class Link {
     const { endpoint } = this;
     const { pingIntervalMs, pingTimeoutMs, userAgent, pingsWhenIdle, maxRecvMessageBytes } = this.#options;
     return new ClientConnection(stream, {
-      clock: this.#ports.clock,
+      clock: this.#clock,
       authority: 'path' in endpoint.address ? 'localhost' : endpoint.name,
       scheme: endpoint.isSecure ? 'https' : 'http',
       flushQueue: this.#flushQueue,
@@ -129,12 +148,12 @@ export class Link {
       onClose: (reason) => {
         this.problem = reason;
         onClose(reason);
+        if (this.#connection !== undefined && !this.#closed) this.#onChange();
       },
     });
   }
 
   #dialled(connection: ClientConnection): void {
-    this.#isDialling = false;
     if (this.#closed) {
       connection.close();
       return;
@@ -145,14 +164,16 @@ export class Link {
     this.#onChange();
   }
 
-  #failed(problem: string): void {
-    this.#isDialling = false;
-    this.problem = problem;
+  #failed(error: Error): void {
+    this.problem = error.message;
     if (this.#closed) return;
     this.#failures++;
-    const pauseMs = Math.min(REDIAL_MS_MAX, REDIAL_MS_MIN * 2 ** (this.#failures - 1));
-    this.#redial = this.#ports.clock.setTimer(pauseMs * (0.5 + this.#ports.random.float()), () => {
+    this.isMisconfigured = error instanceof MisconfiguredError;
+    const limitMs = this.isMisconfigured ? MISCONFIGURED_REDIAL_MS_MAX : REDIAL_MS_MAX;
+    const pauseMs = Math.min(limitMs, REDIAL_MS_MIN * 2 ** (this.#failures - 1));
+    this.#redial = this.#clock.setTimer(pauseMs * (0.5 + this.#ports.random.float()), () => {
       this.#redial = undefined;
+      this.isMisconfigured = false;
       this.#onChange();
     });
     this.#onChange();
@@ -161,6 +182,7 @@ export class Link {
   /** Calls still open end with UNAVAILABLE. */
   close(): void {
     this.#closed = true;
+    this.#attempt?.abort(new Error('the connection is no longer needed'));
     this.#redial?.cancel();
     this.#redial = undefined;
     this.#connection?.close();

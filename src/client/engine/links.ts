@@ -2,6 +2,7 @@
  * The endpoints of a cluster. Calls go to those that are connected, in turn; a member that has no leader is left alone
  * for a while. A call for which none is connected waits.
  */
+import type { Timer } from '../../platform/index.js';
 import { FlushQueue } from '../../transport/index.js';
 import { LEADERLESS_REST_MS } from '../limits.js';
 import type { Endpoint } from './endpoint.js';
@@ -17,10 +18,14 @@ export class Links {
   readonly #flushQueue: FlushQueue;
   #links: readonly Link[] = [];
   #next = 0;
+  #isClosed = false;
   /** Why there are no endpoints. */
   problem = 'no endpoint is known yet';
   /** Called when a call finds none that is connected. */
   onUnreachable: (() => void) | undefined;
+  /** Called when a connection is made or lost, and when a call begins to wait for one. */
+  onChange: (() => void) | undefined;
+  readonly #retiring = new Map<Link, Timer>();
   readonly #waiters = new Set<LinkWaiter>();
   /** Endpoints that were asked for by name and are not in the list. */
   readonly #guests = new Map<string, Link>();
@@ -34,8 +39,8 @@ export class Links {
     this.#next = Math.floor(ports.random.float() * this.#links.length);
   }
 
-  /** Connections to endpoints that stay are kept; those that are gone are closed. */
-  setEndpoints(endpoints: readonly Endpoint[]): void {
+  /** Connections to endpoints that stay are kept. The others are closed after `graceMs`, in which their calls can finish. */
+  setEndpoints(endpoints: readonly Endpoint[], graceMs = 0): void {
     const former = new Map(this.#links.map((link) => [link.endpoint.name, link]));
     const links: Link[] = [];
     for (const endpoint of endpoints) {
@@ -49,12 +54,23 @@ export class Links {
     }
     this.#links = links;
     this.#next = 0;
-    for (const link of former.values()) link.close();
+    for (const link of former.values()) this.#retire(link, graceMs);
     this.#changed();
   }
 
+  #retire(link: Link, graceMs: number): void {
+    const close = (): void => {
+      this.#retiring.delete(link);
+      link.close();
+    };
+    if (graceMs === 0 || !link.isConnected) close();
+    else this.#retiring.set(link, this.#ports.clock.setTimer(graceMs, close));
+  }
+
   #newLink(endpoint: Endpoint): Link {
-    return new Link(endpoint, this.#ports, this.#options, this.#flushQueue, () => this.#changed());
+    const link = new Link(endpoint, this.#ports, this.#options, this.#flushQueue, () => this.#changed());
+    if (this.#isClosed) link.close();
+    return link;
   }
 
   get all(): readonly Link[] {
@@ -99,11 +115,16 @@ export class Links {
   /** Asks `waiter` after each change until it says true. The waiter must ask for links itself: that connects them. */
   wait(waiter: LinkWaiter): void {
     this.#waiters.add(waiter);
+    this.onChange?.();
     this.onUnreachable?.();
   }
 
   stopWaiting(waiter: LinkWaiter): void {
     this.#waiters.delete(waiter);
+  }
+
+  get hasWaiters(): boolean {
+    return this.#waiters.size > 0;
   }
 
   /** Why no endpoint can be reached, one after the other. */
@@ -119,11 +140,16 @@ export class Links {
   }
 
   #changed(): void {
-    for (const waiter of [...this.#waiters]) if (waiter()) this.#waiters.delete(waiter);
+    for (const waiter of [...this.#waiters]) {
+      if (this.#waiters.has(waiter) && waiter()) this.#waiters.delete(waiter);
+    }
+    this.onChange?.();
   }
 
   close(): void {
-    for (const link of [...this.#links, ...this.#guests.values()]) link.close();
+    this.#isClosed = true;
+    for (const timer of this.#retiring.values()) timer.cancel();
+    for (const link of [...this.#links, ...this.#guests.values(), ...this.#retiring.keys()]) link.close();
     this.#changed();
   }
 }

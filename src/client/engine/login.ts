@@ -4,7 +4,9 @@
  */
 import type { Metadata } from '../../transport/index.js';
 import { EtcdError } from '../errors.js';
+import { type CallOptions, pairsOf } from './call-options.js';
 
+/** The credentials of a user. */
 export interface User {
   readonly name: string;
   readonly password: string;
@@ -19,12 +21,12 @@ const LEADER: Metadata = Object.freeze([REQUIRE_LEADER]);
 export const AUTHENTICATE_PATH = '/etcdserverpb.Auth/Authenticate';
 
 /** Of a login. It shows no token: etcd 3.4 refuses the login of a caller whose token has expired. */
-export function loginMetadata(requireLeader: boolean, extra: Metadata | undefined): Metadata {
+export function loginMetadata(requireLeader: boolean, extra: CallOptions['metadata']): Metadata {
   return joined(requireLeader ? LEADER : NONE, extra);
 }
 
-function joined(own: Metadata, extra: Metadata | undefined): Metadata {
-  return extra === undefined || extra.length === 0 ? own : [...own, ...extra];
+function joined(own: Metadata, extra: CallOptions['metadata']): Metadata {
+  return extra === undefined ? own : [...own, ...pairsOf(extra)!];
 }
 
 /** Asks a server for a token. */
@@ -54,8 +56,9 @@ export class Login {
    * True if a request that met a change of users or roles can simply be sent again. That is so without a token: the server
    * then identifies the caller by its certificate, each time anew.
    */
-  survivesAuthChange(extra: Metadata | undefined): boolean {
-    const hasToken = this.#token !== undefined || extra?.some(([name]) => TOKEN_FIELDS.test(name)) === true;
+  survivesAuthChange(extra: CallOptions['metadata']): boolean {
+    const hasToken =
+      this.#token !== undefined || pairsOf(extra)?.some(([name]) => TOKEN_FIELDS.test(name)) === true;
     return !hasToken;
   }
 
@@ -69,7 +72,7 @@ export class Login {
     return this.#token;
   }
 
-  metadata(requireLeader: boolean, extra: Metadata | undefined): Metadata {
+  metadata(requireLeader: boolean, extra: CallOptions['metadata']): Metadata {
     return joined(requireLeader ? this.#withLeader : this.#plain, extra);
   }
 

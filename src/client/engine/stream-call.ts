@@ -4,14 +4,16 @@
  */
 import type { Timer } from '../../platform/index.js';
 import { type ClientStream, Status } from '../../transport/index.js';
+import { onAbort } from '../abort.js';
 import { CancelledError, deadlineExceeded, EtcdError } from '../errors.js';
-import { RETRY_MS_MAX, RETRY_MS_MIN } from '../limits.js';
 import { reasonOf } from '../reasons.js';
 import type { CallHost } from './call-host.js';
 import type { CallOptions, MethodTraits } from './call-options.js';
 import { isMemberUnfit, nextStep } from './fate.js';
 import type { Link } from './link.js';
+import { waitForLink } from './link-wait.js';
 import type { CallTrace } from './ports.js';
+import { backOffMs, pauseUnlessClosed } from './timers.js';
 
 export interface StreamHandlers {
   /** The bytes may be kept. */
@@ -40,6 +42,7 @@ export class StreamCall {
   #failures = 0;
   #logins = 0;
   #timer: Timer | undefined;
+  #unsubscribe: (() => void) | undefined;
 
   constructor(host: CallHost, method: MethodTraits, handlers: StreamHandlers, options: CallOptions) {
     this.#host = host;
@@ -47,6 +50,7 @@ export class StreamCall {
     this.#handlers = handlers;
     this.#options = options;
     this.#deadlineAt = host.deadlineOf(method, options);
+    if (options.endpoint !== undefined) host.linkOf(options.endpoint);
     // Not before the owner has the stream in its hands.
     host.ports.clock.defer(() => this.#begin());
   }
@@ -58,7 +62,7 @@ export class StreamCall {
       this.#end(new CancelledError(signal.reason));
       return;
     }
-    signal?.addEventListener('abort', this.#onAbort);
+    this.#unsubscribe = onAbort(signal, this.#onAbort);
     this.#trace = this.#host.ports.tracer?.begin(this.#method.path);
     this.#open();
   }
@@ -181,10 +185,10 @@ export class StreamCall {
   }
 
   #retry(error: EtcdError): void {
-    const { clock, random } = this.#host.ports;
-    const pauseMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** this.#failures++) * (0.5 + random.float());
+    const { clock } = this.#host.ports;
+    const pauseMs = backOffMs(this.#host.ports, this.#failures++);
     if (clock.now() + pauseMs >= this.#deadlineAt) this.#end(error);
-    else this.#timer = clock.setTimer(pauseMs, () => this.#open());
+    else this.#timer = pauseUnlessClosed(this.#host, pauseMs, () => this.#open());
   }
 
   #waitForLink(link: Link | undefined): void {
@@ -193,20 +197,9 @@ export class StreamCall {
       this.#end(host.closedError());
       return;
     }
-    const { clock } = host.ports;
-    const waitMs = Math.min(host.offlineMs, this.#deadlineAt - clock.now());
-    const retry = (): boolean => {
-      if (this.#hasEnded) return true;
-      if (!host.isClosed && (link ?? host.links.pick())?.connection === undefined) return false;
-      this.#timer?.cancel();
-      this.#open();
-      return true;
-    };
-    host.links.wait(retry);
-    if (waitMs === Number.POSITIVE_INFINITY) return;
-    this.#timer = clock.setTimer(Math.max(0, waitMs), () => {
-      host.links.stopWaiting(retry);
-      this.#end(host.unreachableError(link));
+    this.#timer = waitForLink(host, link, this.#deadlineAt - host.ports.clock.now(), (mayContinue) => {
+      if (mayContinue) this.#open();
+      else this.#end(host.unreachableError(link));
     });
   }
 
@@ -225,7 +218,7 @@ export class StreamCall {
   #finish(code: number, message: string): void {
     this.#hasEnded = true;
     this.#timer?.cancel();
-    this.#options.signal?.removeEventListener('abort', this.#onAbort);
+    this.#unsubscribe?.();
     this.#trace?.end(code, message, this.endpoint);
   }
 }

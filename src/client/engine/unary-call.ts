@@ -1,15 +1,17 @@
 /** One request and its answer, over as many attempts as it takes and may take. */
 import type { Timer } from '../../platform/index.js';
 import { type ClientCall, Status } from '../../transport/index.js';
+import { onAbort } from '../abort.js';
 import { CancelledError, deadlineExceeded, EtcdError } from '../errors.js';
-import { RETRY_MS_MAX, RETRY_MS_MIN } from '../limits.js';
 import { reasonOf } from '../reasons.js';
 import type { CallHost } from './call-host.js';
 import type { CallOptions, MethodTraits } from './call-options.js';
 import { isMemberUnfit, mayHaveBeenDone, nextStep } from './fate.js';
 import type { Link } from './link.js';
+import { waitForLink } from './link-wait.js';
 import { AUTHENTICATE_PATH, loginMetadata } from './login.js';
 import type { CallTrace } from './ports.js';
+import { backOffMs, pauseUnlessClosed } from './timers.js';
 
 /** Makes the answer of its bytes, which it may keep. */
 export type Decode<A> = (message: Uint8Array, start: number, end: number) => A;
@@ -41,7 +43,7 @@ export class UnaryCall<A> {
   #lastError: EtcdError | undefined;
   #timer: Timer | undefined;
   #hasEnded = false;
-  #onAbort: (() => void) | undefined;
+  #unsubscribe: (() => void) | undefined;
 
   constructor(
     engine: CallHost,
@@ -60,6 +62,8 @@ export class UnaryCall<A> {
     this.#resolve = resolve;
     this.#reject = reject;
     this.#timeoutMs = engine.timeoutOf(method, this.#options);
+    // Throws now if it is malformed, and not in the callback of a login.
+    if (this.#options.endpoint !== undefined) engine.linkOf(this.#options.endpoint);
   }
 
   start(): void {
@@ -69,10 +73,9 @@ export class UnaryCall<A> {
         this.#reject(new CancelledError(signal.reason));
         return;
       }
-      this.#onAbort = () => this.#abort();
-      signal.addEventListener('abort', this.#onAbort);
+      this.#unsubscribe = onAbort(signal, () => this.#abort());
     }
-    this.#trace = this.#engine.ports.tracer?.begin(this.#method.path);
+    this.#trace = this.#engine.ports.tracer?.begin(this.#method.path, this.#fail.bind(this));
     this.#attempt();
   }
 
@@ -104,7 +107,9 @@ export class UnaryCall<A> {
     this.#wire = connection.unary(
       this.#method.path,
       this.#request,
-      this.#trace === undefined ? fields : [...fields, ...this.#trace.metadata],
+      this.#trace === undefined || this.#trace.metadata.length === 0
+        ? fields
+        : [...fields, ...this.#trace.metadata],
       this.#onDone,
       leftMs,
     );
@@ -122,7 +127,7 @@ export class UnaryCall<A> {
       this.#end(code, '');
       this.#resolve(answer);
     } catch (error) {
-      const problem = `malformed answer: ${(error as Error).message}`;
+      const problem = `malformed response: ${(error as Error).message}`;
       this.#fail(
         new EtcdError(Status.INTERNAL, problem, {
           mayHaveBeenDone: !this.#method.isRepeatable,
@@ -193,13 +198,13 @@ export class UnaryCall<A> {
   }
 
   #retry(): void {
-    const { clock, random } = this.#engine.ports;
-    const pauseMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** this.#failures++) * (0.5 + random.float());
+    const { clock } = this.#engine.ports;
+    const pauseMs = backOffMs(this.#engine.ports, this.#failures++);
     if (clock.now() + pauseMs >= this.#deadlineAt) {
       this.#fail(this.#lastError);
       return;
     }
-    this.#timer = clock.setTimer(pauseMs, () => this.#attempt());
+    this.#timer = pauseUnlessClosed(this.#engine, pauseMs, () => this.#attempt());
   }
 
   /** Until an endpoint can be reached, or the time that a request may wait for that is over. */
@@ -209,20 +214,9 @@ export class UnaryCall<A> {
       this.#fail(engine.closedError());
       return;
     }
-    const { clock } = engine.ports;
-    const waitMs = Math.min(engine.offlineMs, this.#leftMs());
-    const retry = (): boolean => {
-      if (this.#hasEnded) return true;
-      const isReady = engine.isClosed || (link ?? engine.links.pick())?.connection !== undefined;
-      if (!isReady) return false;
-      this.#timer?.cancel();
-      this.#attempt();
-      return true;
-    };
-    engine.links.wait(retry);
-    this.#timer = clock.setTimer(waitMs, () => {
-      engine.links.stopWaiting(retry);
-      this.#fail(this.#lastError ?? engine.unreachableError(link));
+    this.#timer = waitForLink(engine, link, this.#leftMs(), (mayContinue) => {
+      if (mayContinue) this.#attempt();
+      else this.#fail(this.#lastError ?? engine.unreachableError(link));
     });
   }
 
@@ -243,7 +237,7 @@ export class UnaryCall<A> {
   #end(code: number, message: string): void {
     this.#hasEnded = true;
     this.#timer?.cancel();
-    if (this.#onAbort !== undefined) this.#options.signal?.removeEventListener('abort', this.#onAbort);
+    this.#unsubscribe?.();
     this.#trace?.end(code, message, this.#link?.endpoint.name);
   }
 }

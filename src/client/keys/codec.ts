@@ -1,29 +1,32 @@
 /** How values are written and read. */
 import { copyOf } from '../../stdx/index.js';
+import { checkValue, describe, FUNCTION, isBytes, rule } from '../checks/values.js';
 import { invalidArgument } from '../errors.js';
 import { decodeText, encodeText } from './text.js';
 
 /**
- * `In` is what is stored, `Out` what is read: they differ where a schema changes values. Both functions may throw, and
- * either may give a promise.
+ * Converts values to bytes and back. `In` is the type that is written and `Out` the type that is read; they differ if a schema
+ * transforms values. Both functions may throw, and both may return a promise.
  */
 export interface Codec<Out, In = Out> {
   encode(value: In): Uint8Array | string | Promise<Uint8Array | string>;
   decode(bytes: Uint8Array): Out | Promise<Out>;
 }
 
+/** Values are UTF-8 strings. This is the client's default. */
 export const text: Codec<string> = {
   encode: (value) => value,
   decode: (bytes) => decodeText(bytes),
 };
 
+/** Values are bytes. */
 export const bytes: Codec<Uint8Array> = {
   encode: (value) => value,
   // Without a copy, a small value would keep all that came with it.
   decode: (value) => copyOf(value),
 };
 
-/** JSON without a check of what it holds; for that, give a schema in the place of a codec. */
+/** Values are JSON, and are not validated. To validate them, pass a schema instead of this codec. */
 export function json<T>(): Codec<T> {
   return {
     encode: encodeJson,
@@ -32,12 +35,17 @@ export function json<T>(): Codec<T> {
 }
 
 function encodeJson(value: unknown): string {
-  const encoded = JSON.stringify(value) as string | undefined;
-  if (encoded === undefined) throw invalidArgument(`a ${typeof value} has no JSON`);
+  let encoded: string | undefined;
+  try {
+    encoded = JSON.stringify(value);
+  } catch (error) {
+    throw invalidArgument(`the value cannot be stored as JSON: ${(error as Error).message}`, error);
+  }
+  if (encoded === undefined) throw invalidArgument(`${describe(value)} cannot be stored as JSON`);
   return encoded;
 }
 
-/** The common interface of Zod, Valibot, ArkType and others (standardschema.dev). */
+/** The interface that Zod, Valibot, ArkType and other validators share (standardschema.dev). */
 export interface StandardSchema<In, Out> {
   readonly '~standard': {
     readonly version: 1;
@@ -56,25 +64,35 @@ interface SchemaIssue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
-/** JSON that a schema checks, both when it is written and when it is read. */
+/**
+ * Values are JSON, and the schema validates them when they are written and when they are read. A write is rejected if the schema
+ * would not accept the value's JSON, as with a `Date` or `Infinity`.
+ */
 export function fromSchema<In, Out>(schema: StandardSchema<In, Out>): Codec<Out, In> {
+  checkValue('the schema', schema, SCHEMA);
   const { validate } = schema['~standard'];
   return {
-    encode(value) {
-      const result = validate(value);
-      if (!isPromise(result)) return encodeJson(checked(result) && value);
-      return result.then((later) => encodeJson(checked(later) && value));
-    },
-    decode(stored) {
-      const result = validate(JSON.parse(decodeText(stored)));
-      return isPromise(result) ? result.then((later) => checked(later).value) : checked(result).value;
-    },
+    encode: (value) =>
+      andThen(validate(value), (result) => {
+        checked(result);
+        const encoded = encodeJson(value);
+        return andThen(validate(JSON.parse(encoded)), (stored) => {
+          checked(stored, 'the value could not be read back, because JSON changes it: ');
+          return encoded;
+        });
+      }),
+    decode: (stored) => andThen(validate(JSON.parse(decodeText(stored))), (result) => checked(result).value),
   };
 }
 
-function checked<Out>(result: SchemaResult<Out>): { readonly value: Out } {
+/** Stays synchronous if `value` is. */
+function andThen<T, R>(value: T | Promise<T>, next: (value: T) => R | Promise<R>): R | Promise<R> {
+  return isPromise(value) ? value.then(next) : next(value);
+}
+
+function checked<Out>(result: SchemaResult<Out>, context = ''): { readonly value: Out } {
   if (result.issues === undefined) return result;
-  throw invalidArgument(result.issues.map(issueText).join('; '));
+  throw invalidArgument(context + result.issues.map(issueText).join('; '));
 }
 
 function issueText({ message, path }: SchemaIssue): string {
@@ -82,11 +100,21 @@ function issueText({ message, path }: SchemaIssue): string {
   return keys.length === 0 ? message : `${keys.join('.')}: ${message}`;
 }
 
-/** A codec, or a schema of which one is made. */
+// ArkType's schemas are functions.
+const SCHEMA = rule('a Standard Schema', (value) => '~standard' in Object(value));
+const CODEC = rule(
+  'a schema, or an object with the functions encode and decode',
+  (value) => FUNCTION.accepts(Object(value).encode) || FUNCTION.accepts(Object(value).decode),
+);
+
+/** A codec, or a schema to make one from. */
 export type CodecLike<Out, In = Out> = Codec<Out, In> | StandardSchema<In, Out>;
 
 export function codecOf<Out, In>(given: CodecLike<Out, In>): Codec<Out, In> {
-  return '~standard' in given ? fromSchema(given) : given;
+  if (SCHEMA.accepts(given)) return fromSchema(given as StandardSchema<In, Out>);
+  if ((given as unknown) === json) throw invalidArgument('json is a function: write json() to get the codec');
+  checkValue('the codec', given, CODEC);
+  return given as Codec<Out, In>;
 }
 
 export function isPromise<T>(value: T | Promise<T>): value is Promise<T> {
@@ -107,13 +135,16 @@ export function bytesOf(encoded: Uint8Array | string): Uint8Array {
 
 /** Users without types may give anything. */
 export function checkedValue(encoded: Uint8Array | string): Uint8Array | string {
-  if (typeof encoded === 'string' || encoded instanceof Uint8Array) return encoded;
-  throw invalidArgument(`want text or bytes, not a ${typeof encoded}`);
+  if (typeof encoded === 'string' || isBytes(encoded)) return encoded;
+  throw invalidArgument(
+    `the value must be a string or a Uint8Array, not ${describe(encoded)}; other types need a codec, such as json()`,
+  );
 }
 
 /** {@link encodeValue} for what cannot wait. */
 export function encodeNow<In>(codec: Codec<unknown, In>, value: In): Uint8Array {
   const encoded = encodeValue(codec, value);
-  if (isPromise(encoded)) throw invalidArgument('a codec that gives promises cannot be used here');
-  return encoded;
+  if (!isPromise(encoded)) return encoded;
+  encoded.catch(() => {});
+  throw invalidArgument('txn cannot use a codec or schema that returns promises; use transaction instead');
 }

@@ -1,14 +1,32 @@
 /** The parts that everything above the engine shares. */
 import type { Engine } from '../engine/engine.js';
-import type { Rpcs } from '../rpc/rpc.js';
-import type { WatchHub } from '../watch/watch-hub.js';
-import type { RequestWriter } from './hot-requests.js';
-import type { ServerAbilities } from './list.js';
+import { Cleanup } from '../lease/cleanup.js';
+import { Leases } from '../lease/leases.js';
+import { Rpcs } from '../rpc/rpc.js';
+import { WatchHub } from '../watch/watch-hub.js';
+import { RequestWriter } from './hot-requests.js';
+import { ServerAbilities } from './list.js';
 
 export interface ClientContext {
   readonly engine: Engine;
   readonly rpc: Rpcs;
   readonly watches: WatchHub;
+  readonly leases: Leases;
+  readonly cleanup: Cleanup;
   readonly requests: RequestWriter;
   readonly abilities: ServerAbilities;
+}
+
+export function contextOf(engine: Engine): ClientContext {
+  const rpc = new Rpcs(engine);
+  const cleanup = new Cleanup(engine, rpc);
+  return {
+    engine,
+    rpc,
+    cleanup,
+    watches: new WatchHub(engine),
+    leases: new Leases(engine, rpc, cleanup),
+    requests: new RequestWriter(),
+    abilities: new ServerAbilities(),
+  };
 }

@@ -1,21 +1,25 @@
 /** A key as it was at some revision. */
 import type { KeyValue } from '../../wire/index.js';
-import { InvalidValueError } from '../errors.js';
+import { InvalidValueError, withCallerStack } from '../errors.js';
+import { jsonOf, serializable } from '../json.js';
 import { type Codec, isPromise } from './codec.js';
 import { decodeKey } from './key.js';
 
+/** A key with its value and revisions. In JSON, `lease` is a decimal string. */
 export interface Entry<V> {
-  /** Below the prefix it was asked for by. */
+  /** The key, without the prefix of the keyspace that read it. */
   readonly key: string;
-  /** Throws an `InvalidValueError` if what is stored is not what the codec takes. */
+  /** Reading this throws an `InvalidValueError` if the stored value cannot be decoded. */
   readonly value: V;
-  /** Revision of the put that began the key's present life. */
+  /** The error that reading `value` would throw. Absent if the value is valid. */
+  readonly error?: InvalidValueError;
+  /** The revision at which the key was created. */
   readonly createRevision: number;
-  /** Revision of the last put. */
+  /** The revision of the last put. */
   readonly modRevision: number;
-  /** Puts in the present life: 1 after the first. */
+  /** The number of puts since the key was created, starting at 1. */
   readonly version: number;
-  /** The lease that the key ends with, 0n without one. */
+  /** The id of the key's lease, or 0n if it has none. */
   readonly lease: bigint;
 }
 
@@ -26,32 +30,35 @@ class InvalidEntry<V> implements Entry<V> {
   readonly modRevision: number;
   readonly version: number;
   readonly lease: bigint;
-  readonly #error: unknown;
+  readonly error: InvalidValueError;
 
-  constructor(key: string, kv: KeyValue, error: unknown) {
+  constructor(key: string, kv: KeyValue, cause: unknown) {
     this.key = key;
     this.createRevision = kv.createRevision;
     this.modRevision = kv.modRevision;
     this.version = kv.version;
     this.lease = kv.lease;
-    this.#error = error;
+    this.error = new InvalidValueError(key, cause instanceof Error ? cause.message : String(cause), cause);
   }
 
   get value(): V {
-    const error = this.#error;
-    throw new InvalidValueError(this.key, error instanceof Error ? error.message : String(error), error);
+    throw withCallerStack(this.error);
+  }
+
+  toJSON(): unknown {
+    return jsonOf(this);
   }
 }
 
 function entryWith<V>(key: string, kv: KeyValue, value: V): Entry<V> {
-  return {
+  return serializable({
     key,
     value,
     createRevision: kv.createRevision,
     modRevision: kv.modRevision,
     version: kv.version,
     lease: kv.lease,
-  };
+  });
 }
 
 /** How the keys below a prefix are read: `skip` bytes of each key are the prefix. */

@@ -1,14 +1,9 @@
 /** Keys below a prefix, with values of one type. */
-
-import { concatBytes } from '../../stdx/index.js';
-import {
-  type DeleteRangeRequest,
-  type DeleteRangeResponse,
-  FilterType,
-  SortTarget,
-} from '../../wire/index.js';
+import { FilterType, type RequestOp, SortTarget, type TxnResponse } from '../../wire/index.js';
+import { checkValue, FUNCTION } from '../checks/values.js';
 import type { CallOptions } from '../engine/call-options.js';
-import { ConflictError, invalidArgument } from '../errors.js';
+import { ConflictError, invalidArgument, withCallerStack } from '../errors.js';
+import { REGISTER_OPTIONS, type RegisterOptions, Registration } from '../recipes/registration.js';
 import type { Draft } from '../rpc/draft.js';
 import { KV_METHODS } from '../rpc/methods.js';
 import { Follow, type FollowSource } from '../watch/follow.js';
@@ -24,36 +19,53 @@ import {
   isPromise,
 } from './codec.js';
 import type { ClientContext } from './context.js';
-import { type Entry, EntryReader } from './entry.js';
+import type { Entry, EntryReader } from './entry.js';
+import { KeyspaceFormat } from './format.js';
+import { checkGuards, isAtRevision, withLease, writeFenced } from './guarded-writes.js';
 import { type PutFields, readKeyAnswer } from './hot-requests.js';
-import { encodeKey, type Key, type KeyRange, rangeOfPrefix } from './key.js';
-import { pagesOf, type RangeQuery } from './list.js';
+import { type Key, quoted, rangeOfKey } from './key.js';
+import { type Page, pagesOf, type RangeQuery } from './list.js';
 import { Listing } from './listing.js';
 import { Operations } from './operations.js';
 import {
+  DELETE_ALL_OPTIONS,
+  DELETE_OPTIONS,
+  type DeleteAllOptions,
   type DeleteOptions,
+  type FencedOptions,
+  FOLLOW_OPTIONS,
   type FollowOptions,
+  GET_OPTIONS,
   type GetOptions,
+  LIST_OPTIONS,
   type ListOptions,
   leaseId,
+  PUT_OPTIONS,
   type PutOptions,
+  TRANSACTION_OPTIONS,
+  UPDATE_OPTIONS,
+  type UpdateOptions,
+  WATCH_OPTIONS,
   type WatchOptions,
 } from './options.js';
 import { transact } from './transaction.js';
-import { type KeyspaceFormat, TransactionKeys } from './transaction-keys.js';
+import { TransactionKeys } from './transaction-keys.js';
 import { KeyConditions } from './txn.js';
 
-/** The answer to a put. */
+/** The result of `put`. */
 export interface PutResult<V> {
+  /** The revision of the put. */
   readonly revision: number;
-  /** The entry before this one, if it was asked for and there was one. */
+  /** The entry that was overwritten, if there was one and `previous` was set. */
   readonly previous: Entry<V> | undefined;
 }
 
+/** The result of `delete`. */
 export interface DeleteResult<V> {
-  /** False if there was no such key. */
+  /** False if the key did not exist. */
   readonly deleted: boolean;
   readonly revision: number;
+  /** The entry that was deleted, if `previous` was set. */
   readonly previous: Entry<V> | undefined;
 }
 
@@ -65,6 +77,10 @@ const SORT_TARGETS = {
   value: SortTarget.VALUE,
 } as const;
 
+/**
+ * The keys that start with a prefix, with values of one type. Keys in arguments and results are relative to the prefix. `In` is
+ * the type that is written and `Out` the type that is read.
+ */
 export class Keyspace<Out, In = Out> {
   /** @internal */
   readonly format: KeyspaceFormat<Out, In>;
@@ -73,108 +89,113 @@ export class Keyspace<Out, In = Out> {
   readonly #codec: Codec<Out, In>;
   readonly #reader: EntryReader<Out>;
 
+  /** @internal */
   constructor(context: ClientContext, prefix: Uint8Array, codec: Codec<Out, In>) {
     this.context = context;
+    this.format = new KeyspaceFormat(prefix, codec, context.engine.ports.warn);
     this.#prefix = prefix;
     this.#codec = codec;
-    this.#reader = new EntryReader(codec as Codec<Out, never>, prefix.length);
-    const keyOf = (key: Key): Uint8Array => this.#keyOf(key);
-    this.format = { codec, reader: this.#reader, all: rangeOfPrefix(prefix), keyOf };
+    this.#reader = this.format.reader;
   }
 
-  /** The keys below a further prefix; their values are of this keyspace's type, or of another codec's or schema's. */
+  /** The keys below a further prefix. Their values have this keyspace's type, unless a codec or schema is given. */
   prefix(prefix: Key): Keyspace<Out, In>;
   prefix<O, I>(prefix: Key, codec: CodecLike<O, I>): Keyspace<O, I>;
   prefix<O, I>(prefix: Key, codec?: CodecLike<O, I>): Keyspace<O, I> | Keyspace<Out, In> {
-    const bytes = this.#keyOf(prefix);
+    const bytes = this.format.keyOf(prefix);
     if (codec === undefined) return new Keyspace(this.context, bytes, this.#codec);
     return new Keyspace(this.context, bytes, codecOf(codec));
   }
 
-  #keyOf(key: Key): Uint8Array {
-    const bytes = encodeKey(key);
-    return this.#prefix.length === 0 ? bytes : concatBytes([this.#prefix, bytes]);
-  }
-
-  /** The entry of a key; undefined if there is none. */
+  /** Reads a key. Resolves with undefined if it does not exist. */
   async get(key: Key, options?: GetOptions): Promise<Entry<Out> | undefined> {
+    if (options !== undefined) GET_OPTIONS.check('get', options, this.format.warn);
     const { engine, requests } = this.context;
     const serializable = options?.serializable === true;
     const request = requests.get(this.#prefix, key, options?.revision ?? 0, serializable);
-    const { kv } = await engine.unary(KV_METHODS.range, request, readKeyAnswer, readOptions(options));
-    return kv && this.#reader.read(kv, typeof key === 'string' ? key : undefined);
+    try {
+      const { kv } = await engine.unary(KV_METHODS.range, request, readKeyAnswer, readOptions(options));
+      return kv && this.#reader.read(kv, typeof key === 'string' ? key : undefined);
+    } catch (error) {
+      throw withCallerStack(error);
+    }
   }
 
-  /** Sets a key's value, whatever it was. */
+  /** Writes a key. */
   async put(key: Key, value: In, options?: PutOptions): Promise<PutResult<Out>> {
+    if (options !== undefined) {
+      PUT_OPTIONS.check('put', options, this.format.warn);
+      checkGuards(this.context, 'put', options);
+    }
     const given = this.#codec.encode(value);
     const encoded = checkedValue(isPromise(given) ? await given : given);
-    if (options?.ifRevision !== undefined) return this.#putIf(key, encoded, options.ifRevision, options);
+    if (options && (options.ifRevision ?? options.fence ?? options.ttl) !== undefined) {
+      return await this.#putGuarded(this.format.keyOf(key), bytesOf(encoded), options);
+    }
     const { engine, requests } = this.context;
-    const request = requests.put(this.#prefix, key, encoded, options && putFields(options));
-    const { revision, kv } = await engine.unary(KV_METHODS.put, request, readKeyAnswer, options);
-    return { revision, previous: kv && (await this.#reader.read(kv)) };
+    const request = requests.put(this.#prefix, key, encoded, options ? putFields(options) : undefined);
+    try {
+      const { revision, kv } = await engine.unary(KV_METHODS.put, request, readKeyAnswer, options);
+      return { revision, previous: kv && (await this.#reader.read(kv)) };
+    } catch (error) {
+      throw withCallerStack(error);
+    }
   }
 
-  async #putIf(
-    key: Key,
-    value: Uint8Array | string,
-    revision: number,
-    options: PutOptions,
-  ): Promise<PutResult<Out>> {
-    const request = { key: this.#keyOf(key), value: bytesOf(value), ...putFields(options) };
-    const answer = await this.#ifUnchanged(request.key, revision, { requestPut: request }, options);
-    const prevKv = answer.responses[0]?.responsePut?.prevKv;
-    return { revision: answer.header?.revision ?? 0, previous: prevKv && (await this.#reader.read(prevKv)) };
+  async #putGuarded(key: Uint8Array, value: Uint8Array, options: PutOptions): Promise<PutResult<Out>> {
+    const { header, responses } = await withLease(this.context, options, (lease) =>
+      this.#writeIf(key, { requestPut: { key, value, ...putFields(options), lease } }, options),
+    );
+    const prevKv = responses[0]?.responsePut?.prevKv;
+    return { revision: header?.revision ?? 0, previous: prevKv && (await this.#reader.read(prevKv)) };
   }
 
-  async #ifUnchanged(key: Uint8Array, revision: number, operation: object, options: CallOptions) {
-    const unchanged = new KeyConditions(key, () => key).modRevision('=', revision);
-    const answer = await this.context.rpc.kv.txn({ compare: [unchanged], success: [operation] }, options);
-    if (answer.succeeded) return answer;
-    const shown = JSON.stringify(this.#reader.key({ key } as never));
+  async #writeIf(key: Uint8Array, operation: Draft<RequestOp>, options: DeleteOptions): Promise<TxnResponse> {
+    const { ifRevision } = options;
+    const compare = ifRevision === undefined ? [] : [isAtRevision(key, ifRevision)];
+    const response = await writeFenced(this.context, { compare, success: [operation] }, options);
+    if (response.succeeded) return response;
+    const shown = quoted(key.subarray(this.#prefix.length));
     throw new ConflictError(
-      revision === 0 ? `the key ${shown} exists` : `the key ${shown} is not at revision ${revision} any more`,
+      ifRevision === 0
+        ? `the key ${shown} exists`
+        : `the key ${shown} is not at revision ${ifRevision} any more`,
     );
   }
 
   /** Deletes a key. */
   async delete(key: Key, options?: DeleteOptions): Promise<DeleteResult<Out>> {
-    const request: Draft<DeleteRangeRequest> = { key: this.#keyOf(key), prevKv: options?.previous ?? false };
-    const answer =
-      options?.ifRevision === undefined
-        ? await this.context.rpc.kv.deleteRange(request, options)
-        : await this.#deleteIf(request, options.ifRevision, options);
-    const prevKv = answer.prevKvs[0];
+    DELETE_OPTIONS.check('delete', options, this.format.warn);
+    checkGuards(this.context, 'delete', options);
+    const request = { key: this.format.keyOf(key), prevKv: options?.previous ?? false };
+    const { header, deleted = 0, prevKvs = [] } = await this.#deleteRange(request, options ?? {});
     return {
-      deleted: answer.deleted > 0,
-      revision: answer.header?.revision ?? 0,
-      previous: prevKv === undefined ? undefined : await this.#reader.read(prevKv),
+      deleted: deleted > 0,
+      revision: header?.revision ?? 0,
+      previous: prevKvs[0] && (await this.#reader.read(prevKvs[0])),
     };
   }
 
-  async #deleteIf(
-    request: Draft<DeleteRangeRequest>,
-    revision: number,
-    options: CallOptions,
-  ): Promise<DeleteRangeResponse> {
-    const { header, responses } = await this.#ifUnchanged(
-      request.key!,
-      revision,
-      { requestDeleteRange: request },
-      options,
-    );
-    return { deleted: 0, prevKvs: [], ...responses[0]?.responseDeleteRange, header };
+  async #deleteRange(request: { readonly key: Uint8Array }, options: DeleteOptions) {
+    if ((options.ifRevision ?? options.fence) === undefined) {
+      return await this.context.rpc.kv.deleteRange(request, options);
+    }
+    const { header, responses } = await this.#writeIf(request.key, { requestDeleteRange: request }, options);
+    return { ...responses[0]?.responseDeleteRange, header };
   }
 
-  /** Deletes every key below the prefix, at once; says how many there were. */
-  async deleteAll(options?: CallOptions): Promise<number> {
-    return (await this.context.rpc.kv.deleteRange(rangeOfPrefix(this.#prefix), options)).deleted;
+  /** Atomically deletes all keys of the keyspace, or the selected ones. Resolves with their number. */
+  async deleteAll(options?: DeleteAllOptions): Promise<number> {
+    DELETE_ALL_OPTIONS.check('deleteAll', options, this.format.warn);
+    if (options === null) throw invalidArgument('deleteAll: the options must be an object, not null');
+    checkGuards(this.context, 'deleteAll', options);
+    return (await this.#deleteRange(this.format.rangeToDelete(options ?? {}), options ?? {})).deleted ?? 0;
   }
 
   /**
-   * Sets a key to what `change` makes of its present value (undefined if there is none), and tries again if the key has
-   * changed meanwhile. If `change` gives undefined, the key stays as it is.
+   * Reads a key, calls `change` with its value (undefined if it does not exist) and writes the result. If another client has
+   * changed the key meanwhile, `change` is called again. If it returns undefined, nothing is written. The key keeps its lease
+   * unless `lease` or `ttl` is given.
    */
   async update(
     key: Key,
@@ -182,81 +203,87 @@ export class Keyspace<Out, In = Out> {
       value: Out | undefined,
       entry: Entry<Out> | undefined,
     ) => In | undefined | Promise<In | undefined>,
-    options: CallOptions = {},
+    options: UpdateOptions = {},
   ): Promise<Entry<Out> | undefined> {
-    const bytes = this.#keyOf(key);
-    const deadlineAt = this.context.engine.deadlineOf(UPDATE, options);
-    let entry = await this.get(key, options);
+    checkValue('update: the second argument', change, FUNCTION);
+    UPDATE_OPTIONS.check('update', options, this.format.warn);
+    checkGuards(this.context, 'update', options);
+    const { engine, rpc } = this.context;
+    const requestRange = { key: this.format.keyOf(key) };
+    const deadlineAt = engine.deadlineOf(KV_METHODS.txn, options);
+    let kv = (await rpc.kv.range(requestRange, options)).kvs.at(0);
+    let granted: bigint | undefined;
     for (;;) {
+      const entry = kv && (await this.#reader.read(kv));
       const next = await change(entry?.value, entry);
       if (next === undefined) return entry;
       const value = await encodeValue(this.#codec, next);
-      const answer = await this.context.rpc.kv.txn(
-        {
-          compare: [new KeyConditions(bytes, () => bytes).modRevision('=', entry?.modRevision ?? 0)],
-          // A lease that the key has is kept.
-          success: [
-            { requestPut: { key: bytes, value, ignoreLease: entry !== undefined } },
-            { requestRange: { key: bytes } },
-          ],
-          failure: [{ requestRange: { key: bytes } }],
-        },
-        options,
-      );
-      const range = answer.responses.at(-1)?.responseRange;
-      const kv = range?.kvs[0];
-      entry = kv === undefined ? undefined : await this.#reader.read(kv);
-      if (answer.succeeded) return entry;
-      if (this.context.engine.ports.clock.now() > deadlineAt) {
+      if (options.ttl !== undefined)
+        granted ??= (await this.context.leases.grantOnce(options.ttl, options)).id;
+      const lease = granted ?? leaseId(options.lease);
+      const requestPut = { ...requestRange, value, lease, ignoreLease: lease === 0n && entry !== undefined };
+      const write = {
+        compare: [isAtRevision(requestRange.key, entry?.modRevision ?? 0)],
+        success: [{ requestPut }, { requestRange }],
+        failure: [{ requestRange }],
+      };
+      const { succeeded, responses } = await writeFenced(this.context, write, options);
+      kv = responses.at(-1)?.responseRange?.kvs[0];
+      if (succeeded) return kv && this.#reader.read(kv);
+      if (engine.ports.clock.now() > deadlineAt) {
         throw new ConflictError(
-          `the key ${JSON.stringify(entry?.key)} was changed by others again and again`,
+          `other clients kept changing the key ${quoted(requestRange.key)} until the time was up`,
         );
       }
     }
   }
 
-  /** The entries below the prefix, all of one revision: iterate over them, or take them as an array or a map. */
+  /** Lists the entries of the keyspace. Iterate over the result, or call `toArray()` or `toMap()` on it. */
   list(options: ListOptions = {}): Listing<Out> {
-    const query = this.#queryOf(options);
-    return new Listing(
-      () => pagesOf(this.context.rpc, this.context.abilities, query, readOptions(options) ?? {}),
-      this.#reader,
-    );
+    const query = this.#queryOf('list', options);
+    return new Listing(() => this.#pagesOf(query, options), this.#reader);
   }
 
-  /** The keys below the prefix, without their values. */
+  /** Lists the keys without their values. */
   async keys(options: ListOptions = {}): Promise<string[]> {
-    const query = { ...this.#queryOf(options), keysOnly: true };
     const keys: string[] = [];
-    for await (const { kvs } of pagesOf(
-      this.context.rpc,
-      this.context.abilities,
-      query,
-      readOptions(options) ?? {},
+    for await (const { kvs } of this.#pagesOf(
+      { ...this.#queryOf('keys', options), keysOnly: true },
+      options,
     )) {
       for (const kv of kvs) keys.push(this.#reader.key(kv));
     }
     return keys;
   }
 
-  /** The number of keys below the prefix. */
+  /** Counts the keys that `list` would return without a `limit`. */
   async count(options: ListOptions = {}): Promise<number> {
-    const { key, rangeEnd } = this.#queryOf(options);
-    const request = { key, rangeEnd, revision: options.revision ?? 0, countOnly: true };
-    return (await this.context.rpc.kv.range(request, readOptions(options))).count;
+    const { key, rangeEnd, revision, serializable, minModRevision, maxModRevision } = this.#queryOf(
+      'count',
+      options,
+    );
+    const range = { key, rangeEnd, revision, serializable };
+    if (!minModRevision && !maxModRevision) {
+      return (await this.context.rpc.kv.range({ ...range, countOnly: true }, readOptions(options))).count;
+    }
+    // The server's count ignores these filters.
+    let count = 0;
+    const query = { ...range, minModRevision, maxModRevision, keysOnly: true };
+    for await (const { kvs } of this.#pagesOf(query, options)) count += kvs.length;
+    return count;
   }
 
-  #queryOf(options: ListOptions): RangeQuery {
-    const sortBy = options.sortBy ?? 'key';
-    const sortTarget = SORT_TARGETS[sortBy] as SortTarget | undefined;
-    if (sortTarget === undefined) throw invalidArgument(`sortBy ${JSON.stringify(sortBy)} is not known`);
-    const range = this.#rangeOf(options.startsWith);
+  #pagesOf(query: RangeQuery, options: ListOptions): AsyncGenerator<Page, void> {
+    return pagesOf(this.context.rpc, this.context.abilities, query, readOptions(options) ?? {});
+  }
+
+  #queryOf(call: string, options: ListOptions): RangeQuery {
+    LIST_OPTIONS.check(call, options, this.format.warn);
     return {
-      key: options.from === undefined ? range.key : this.#keyOf(options.from),
-      rangeEnd: options.to === undefined ? range.rangeEnd : this.#keyOf(options.to),
+      ...this.format.rangeOf(options),
       limit: options.limit,
       revision: options.revision,
-      sortTarget,
+      sortTarget: SORT_TARGETS[options.sortBy ?? 'key'],
       isDescending: options.order === 'descending',
       serializable: options.serializable,
       minModRevision: options.minModRevision,
@@ -264,60 +291,80 @@ export class Keyspace<Out, In = Out> {
     };
   }
 
-  #rangeOf(startsWith: Key | undefined): KeyRange {
-    return rangeOfPrefix(startsWith === undefined ? this.#prefix : this.#keyOf(startsWith));
-  }
-
-  /** The changes below the prefix, or of one key. */
+  /** Watches the keyspace, a part of it, or one key. */
   watch(options: WatchOptions = {}): Watch<Out> {
-    const { only, from, signal, previous } = options;
+    WATCH_OPTIONS.check('watch', options, this.format.warn);
+    const { key, startsWith, only, from = 0, signal, previous } = options;
+    if (key !== undefined && startsWith !== undefined) {
+      throw invalidArgument('watch: key and startsWith cannot be combined');
+    }
     const range =
-      options.key === undefined
-        ? this.#rangeOf(options.startsWith)
-        : { key: this.#keyOf(options.key), rangeEnd: new Uint8Array(0) };
+      key === undefined ? this.format.rangeOf({ startsWith }) : rangeOfKey(this.format.keyOf(key));
     const filters = only === undefined ? [] : [only === 'put' ? FilterType.NODELETE : FilterType.NOPUT];
-    return new Watch(
-      this.context,
-      { ...range, filters, prevKv: previous ?? false },
-      from ?? 0,
-      this.#reader,
-      signal,
-    );
+    const spec = { ...range, filters, prevKv: previous ?? false };
+    return new Watch(this.context, this.#reader, { spec, from, signal });
   }
 
-  /** The keys below the prefix as a local map that follows the cluster. Resolves when it has its first state. */
-  follow(options: FollowOptions = {}): Promise<Follow<Out>> {
+  /** Makes a local map of the keyspace that the client keeps up to date. Resolves when the map has been filled. */
+  async follow(options: FollowOptions = {}): Promise<Follow<Out>> {
+    FOLLOW_OPTIONS.check('follow', options, this.format.warn);
     const { startsWith } = options;
+    const spec = this.format.rangeOf({ startsWith });
     const source: FollowSource<Out> = {
+      name: quoted(this.format.keyOf(startsWith ?? '')),
       list: (signal) => this.list({ startsWith, signal }).withRevision(),
-      watch: (from, signal) => this.watch({ startsWith, from, signal }),
+      watch: (from, signal, observer) =>
+        new Watch(this.context, this.#reader, { spec, from, signal, observer }),
+      probe: async (revision, signal) => {
+        const request = { ...spec, minModRevision: revision + 1, limit: 1, keysOnly: true };
+        const { header, count, kvs } = await this.context.rpc.kv.range(request, { signal });
+        return { revision: header?.revision ?? 0, count, hasNewer: kvs.length > 0 };
+      },
     };
-    return new Follow(this.context, source).start(options.signal);
+    return await new Follow(this.context.engine, source).start(options.signal);
   }
 
   /**
-   * Runs `body` on the keys of one revision and then writes what it has put, if nothing of what it read has changed
-   * meanwhile; otherwise runs it again. Gives what `body` gives.
+   * Keeps a key in the cluster for as long as this process runs. The key has a lease, and the client writes it again whenever
+   * the lease is lost or the key is deleted. Resolves when the key has been written for the first time.
    */
-  transaction<R>(
+  async register(key: Key, value: In, options: RegisterOptions = {}): Promise<Registration<In>> {
+    REGISTER_OPTIONS.check('register', options, this.format.warn);
+    const encode = (given: In) => encodeValue(this.#codec, given);
+    return await new Registration(this.context, this.format.keyOf(key), encode, options).start(
+      value,
+      options,
+    );
+  }
+
+  /**
+   * Runs `body` as one atomic step. Its reads see one revision, and its writes are applied only if nothing that it read has
+   * changed. Otherwise `body` runs again, so it should have no other side effects. Resolves with the result of `body`.
+   */
+  async transaction<R>(
     body: (keys: TransactionKeys<Out, In>) => Promise<R>,
-    options: CallOptions = {},
+    options: FencedOptions = {},
   ): Promise<R> {
-    return transact(this.context, (attempt) => body(new TransactionKeys(attempt, this.format)), options);
+    checkValue('transaction: the first argument', body, FUNCTION);
+    TRANSACTION_OPTIONS.check('transaction', options, this.format.warn);
+    checkGuards(this.context, 'transaction', options);
+    return await transact(
+      this.context,
+      (attempt) => body(new TransactionKeys(attempt, this.format)),
+      options,
+    );
   }
 
-  /** Conditions on a key, for `txn`. */
+  /** Builds conditions on a key, for `txn`. */
   key(key: Key): KeyConditions<In> {
-    return new KeyConditions(this.#keyOf(key), (value) => encodeNow(this.#codec, value));
+    return new KeyConditions(this.format.keyOf(key), (value) => encodeNow(this.#codec, value));
   }
 
-  /** Operations on these keys for `txn`. */
+  /** Builds operations on these keys, for `txn`. */
   get ops(): Operations<Out, In> {
     return new Operations(this.format);
   }
 }
-
-const UPDATE = { path: '', isRepeatable: false, needsLeader: true, isOpenEnded: false };
 
 function putFields({ lease, previous, keepLease }: PutOptions): PutFields {
   return { lease: leaseId(lease), prevKv: previous === true, ignoreLease: keepLease === true };

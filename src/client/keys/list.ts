@@ -44,7 +44,7 @@ export async function* pagesOf(
   options: CallOptions,
 ): AsyncGenerator<Page, void> {
   const byKey = query.sortTarget === undefined || query.sortTarget === SortTarget.KEY;
-  const limit = query.limit ?? Number.POSITIVE_INFINITY;
+  const limit = query.limit || Number.POSITIVE_INFINITY;
   let request = requestOf(query);
   let left = limit;
   for (;;) {

@@ -2,10 +2,12 @@
 import type { Entry, EntryReader } from './entry.js';
 import type { Page } from './list.js';
 
+/** The result of `list()`. All entries are of one revision; they are fetched in pages as they are needed. */
 export class Listing<V> implements AsyncIterable<Entry<V>> {
   readonly #pages: () => AsyncGenerator<Page, void>;
   readonly #reader: EntryReader<V>;
 
+  /** @internal */
   constructor(pages: () => AsyncGenerator<Page, void>, reader: EntryReader<V>) {
     this.#pages = pages;
     this.#reader = reader;
@@ -15,16 +17,18 @@ export class Listing<V> implements AsyncIterable<Entry<V>> {
     for await (const { kvs } of this.#pages()) yield* await this.#reader.readAll(kvs);
   }
 
+  /** Fetches all entries. */
   async toArray(): Promise<Entry<V>[]> {
     return (await this.withRevision()).entries;
   }
 
-  /** Values by key. */
+  /** Fetches all values, by key. Values that cannot be decoded are left out. */
   async toMap(): Promise<Map<string, V>> {
-    return new Map((await this.toArray()).map((entry) => [entry.key, entry.value]));
+    const valid = (await this.toArray()).filter((entry) => entry.error === undefined);
+    return new Map(valid.map((entry) => [entry.key, entry.value]));
   }
 
-  /** The entries with the revision of which they are: the place for a watch to go on from is the next one. */
+  /** Fetches all entries and their revision. A watch that starts at `revision + 1` misses nothing. */
   async withRevision(): Promise<{ revision: number; entries: Entry<V>[] }> {
     const entries: Entry<V>[] = [];
     let revision = 0;

@@ -1,40 +1,51 @@
 /** The parts of a transaction on one keyspace. */
+import { BOOLEAN, COUNT, LEASE } from '../checks/values.js';
 import { encodeNow } from './codec.js';
 import type { Entry } from './entry.js';
-import type { Key, KeyRange } from './key.js';
-import { type LeaseLike, leaseId } from './options.js';
-import type { KeyspaceFormat } from './transaction-keys.js';
+import type { KeyspaceFormat } from './format.js';
+import { type Key, type KeyRange, rangeOfKey } from './key.js';
+import { type LeaseLike, leaseId, partOptions, RANGE_RULES, type RangeOptions } from './options.js';
 import type { Operation } from './txn.js';
 
+const GET_OPTIONS = partOptions({ revision: COUNT });
+const PUT_OPTIONS = partOptions({ lease: LEASE, keepLease: BOOLEAN, previous: BOOLEAN });
+const RANGE_OPTIONS = partOptions(RANGE_RULES);
+const NO_OPTIONS = partOptions({});
+
+/** Builds the operations for `txn`. Nothing is sent until `txn` is called. */
 export class Operations<Out, In> {
   readonly #format: KeyspaceFormat<Out, In>;
 
+  /** @internal */
   constructor(format: KeyspaceFormat<Out, In>) {
     this.#format = format;
   }
 
-  /** The entry, or undefined. */
-  get(key: Key): Operation<Entry<Out> | undefined> {
+  /** Reads a key. The result is its entry, or undefined. */
+  get(key: Key, options?: { readonly revision?: number | undefined }): Operation<Entry<Out> | undefined> {
+    GET_OPTIONS.check('ops.get', options, this.#format.warn);
     return {
-      request: { requestRange: { key: this.#format.keyOf(key) } },
+      request: { requestRange: { key: this.#format.keyOf(key), revision: options?.revision ?? 0 } },
       read: async ({ responseRange }) => (await this.#format.reader.readAll(responseRange?.kvs ?? []))[0],
     };
   }
 
-  /** All entries below the prefix. */
-  list(): Operation<Entry<Out>[]> {
+  /** Reads all keys of the keyspace, or the selected ones. */
+  list(options?: RangeOptions): Operation<Entry<Out>[]> {
+    RANGE_OPTIONS.check('ops.list', options, this.#format.warn);
     return {
-      request: { requestRange: this.#format.all },
+      request: { requestRange: this.#format.rangeOf(options ?? {}) },
       read: ({ responseRange }) => this.#format.reader.readAll(responseRange?.kvs ?? []),
     };
   }
 
-  /** Gives the entry before, if `previous` is set and there was one. */
+  /** Writes a key. With `previous`, the result is the entry that was overwritten. */
   put(
     key: Key,
     value: In,
     options: { readonly lease?: LeaseLike; readonly keepLease?: boolean; readonly previous?: boolean } = {},
   ): Operation<Entry<Out> | undefined> {
+    PUT_OPTIONS.check('ops.put', options, this.#format.warn);
     return {
       request: {
         requestPut: {
@@ -50,13 +61,17 @@ export class Operations<Out, In> {
     };
   }
 
-  /** Gives how many keys were deleted. */
-  delete(key: Key): Operation<number> {
-    return this.#delete({ key: this.#format.keyOf(key), rangeEnd: new Uint8Array(0) });
+  /** Deletes a key. The result is the number of deleted keys: 1 or 0. */
+  delete(key: Key): Operation<number>;
+  delete(key: Key, options?: unknown): Operation<number> {
+    NO_OPTIONS.check('ops.delete', options, this.#format.warn);
+    return this.#delete(rangeOfKey(this.#format.keyOf(key)));
   }
 
-  deleteAll(): Operation<number> {
-    return this.#delete(this.#format.all);
+  /** Deletes all keys of the keyspace, or the selected ones. The result is their number. */
+  deleteAll(options?: RangeOptions): Operation<number> {
+    RANGE_OPTIONS.check('ops.deleteAll', options, this.#format.warn);
+    return this.#delete(this.#format.rangeToDelete(options ?? {}));
   }
 
   #delete(range: KeyRange): Operation<number> {

@@ -2,16 +2,17 @@
  * Transactions as functions: all that is read is of one revision, and what is written is written if nothing of what was
  * read has changed since. Otherwise the function runs again.
  */
-import type { Timer } from '../../platform/index.js';
 import { decodeLatin1, EMPTY_BYTES } from '../../stdx/index.js';
 import type { Compare, KeyValue, RequestOp } from '../../wire/index.js';
 import { CompareResult, CompareTarget, KeyValue as KeyValueType } from '../../wire/index.js';
-import type { CallOptions } from '../engine/call-options.js';
+import { sleep } from '../engine/timers.js';
 import { CancelledError, ConflictError, hasReason } from '../errors.js';
 import { CONFLICT_PAUSE_MS_MAX } from '../limits.js';
 import type { Draft } from '../rpc/draft.js';
 import type { ClientContext } from './context.js';
+import { writeFenced } from './guarded-writes.js';
 import type { KeyRange } from './key.js';
+import type { FencedOptions } from './options.js';
 
 interface Write {
   readonly key: Uint8Array;
@@ -23,14 +24,15 @@ interface Write {
 /** One run of the function: what it has read and what it is going to write. */
 export class Attempt {
   readonly #context: ClientContext;
-  readonly #options: CallOptions;
+  readonly #options: FencedOptions;
   /** Of all reads; 0 before the first. */
   #revision = 0;
+  #firstRead: Promise<unknown> | undefined;
   readonly #read = new Map<string, { readonly key: Uint8Array; readonly modRevision: number }>();
   readonly #ranges: KeyRange[] = [];
   readonly #writes = new Map<string, Write>();
 
-  constructor(context: ClientContext, options: CallOptions) {
+  constructor(context: ClientContext, options: FencedOptions) {
     this.#context = context;
     this.#options = options;
   }
@@ -39,7 +41,8 @@ export class Attempt {
   async get(key: Uint8Array): Promise<KeyValue | undefined> {
     const name = decodeLatin1(key);
     const written = this.#writes.get(name);
-    if (written !== undefined) return written.value && KeyValueType.create({ key, value: written.value });
+    if (written !== undefined)
+      return written.value && KeyValueType.create({ ...written, value: written.value });
     const kvs = await this.#range({ key, rangeEnd: EMPTY_BYTES });
     this.#read.set(name, { key, modRevision: kvs[0]?.modRevision ?? 0 });
     return kvs[0];
@@ -63,7 +66,11 @@ export class Attempt {
   }
 
   async #range(range: KeyRange): Promise<readonly KeyValue[]> {
-    const answer = await this.#context.rpc.kv.range({ ...range, revision: this.#revision }, this.#options);
+    // Concurrent reads wait for the first one, which fixes the revision.
+    if (this.#revision === 0 && this.#firstRead !== undefined) await this.#firstRead.catch(() => {});
+    const read = this.#context.rpc.kv.range({ ...range, revision: this.#revision }, this.#options);
+    this.#firstRead ??= read;
+    const answer = await read;
     if (this.#revision === 0) this.#revision = answer.header?.revision ?? 0;
     return answer.kvs;
   }
@@ -79,9 +86,9 @@ export class Attempt {
   /** False if something that was read has changed. */
   async commit(): Promise<boolean> {
     // Reads of one revision are a state that was: there is nothing to be compared.
-    if (this.#writes.size === 0) return true;
+    if (this.#writes.size === 0 && this.#options.fence === undefined) return true;
     const success = [...this.#writes.values()].map(operationOf);
-    const answer = await this.#context.rpc.kv.txn({ compare: this.#conditions(), success }, this.#options);
+    const answer = await writeFenced(this.#context, { compare: this.#conditions(), success }, this.#options);
     return answer.succeeded;
   }
 
@@ -117,7 +124,7 @@ function isWithin(name: string, { key, rangeEnd }: KeyRange): boolean {
 export async function transact<R>(
   context: ClientContext,
   body: (attempt: Attempt) => Promise<R>,
-  options: CallOptions,
+  options: FencedOptions,
 ): Promise<R> {
   const { engine } = context;
   const { clock, random } = engine.ports;
@@ -133,10 +140,12 @@ export async function transact<R>(
       if (!hasReason(error, 'COMPACTED')) throw error;
     }
     if (clock.now() >= deadlineAt) {
-      throw new ConflictError(`the transaction met the changes of others ${conflicts + 1} times`);
+      throw new ConflictError(
+        `the transaction conflicted with other writes ${conflicts + 1} times and ran out of time`,
+      );
     }
     const pauseMs = random.float() * Math.min(CONFLICT_PAUSE_MS_MAX, 2 ** conflicts);
-    if (conflicts > 0) await new Promise<void>((resolve): Timer => clock.setTimer(pauseMs, resolve));
+    if (conflicts > 0) await sleep(clock, pauseMs, engine.closing);
   }
 }
 

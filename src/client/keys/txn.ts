@@ -1,4 +1,6 @@
 /** Transactions as etcd has them: conditions, and what is done if all hold, or if one does not. */
+
+import { EMPTY_BYTES } from '../../stdx/index.js';
 import {
   type Compare,
   CompareResult,
@@ -7,10 +9,12 @@ import {
   type ResponseOp,
   type TxnResponse,
 } from '../../wire/index.js';
+import { COUNT, checkValue, FUNCTION, isBytes, isObject, rule } from '../checks/values.js';
 import type { CallOptions } from '../engine/call-options.js';
 import { invalidArgument } from '../errors.js';
 import type { Draft } from '../rpc/draft.js';
 import type { ClientContext } from './context.js';
+import { contains, type KeyRange, quoted } from './key.js';
 import { type LeaseLike, leaseId } from './options.js';
 
 export type Operator = '=' | '!=' | '<' | '>';
@@ -22,14 +26,15 @@ const RESULTS: Readonly<Record<Operator, CompareResult>> = {
   '>': CompareResult.GREATER,
 };
 
-/** Conditions under which `do` is done. */
+/** A condition of `txn`, from `key(name)` or from a lock's `condition`. */
 export type Condition = Draft<Compare>;
 
-/** Conditions on one key. */
+/** Builds conditions on one key, for `txn`. */
 export class KeyConditions<In> {
   readonly #key: Uint8Array;
   readonly #encode: (value: In) => Uint8Array;
 
+  /** @internal */
   constructor(key: Uint8Array, encode: (value: In) => Uint8Array) {
     this.#key = key;
     this.#encode = encode;
@@ -43,22 +48,22 @@ export class KeyConditions<In> {
     return this.createRevision('=', 0);
   }
 
-  /** Bytes are compared: `<` and `>` mean something for text, hardly for JSON. */
+  /** Compares the stored bytes. Never holds for a key that does not exist. */
   value(operator: Operator, value: In): Condition {
     return { ...this.#compare(operator, CompareTarget.VALUE), value: this.#encode(value) };
   }
 
-  /** Puts in the key's present life. */
+  /** Compares the number of puts since the key was created. */
   version(operator: Operator, version: number): Condition {
-    return { ...this.#compare(operator, CompareTarget.VERSION), version };
+    return { ...this.#compare(operator, CompareTarget.VERSION), version: counted(version) };
   }
 
   createRevision(operator: Operator, createRevision: number): Condition {
-    return { ...this.#compare(operator, CompareTarget.CREATE), createRevision };
+    return { ...this.#compare(operator, CompareTarget.CREATE), createRevision: counted(createRevision) };
   }
 
   modRevision(operator: Operator, modRevision: number): Condition {
-    return { ...this.#compare(operator, CompareTarget.MOD), modRevision };
+    return { ...this.#compare(operator, CompareTarget.MOD), modRevision: counted(modRevision) };
   }
 
   lease(operator: Operator, lease: LeaseLike): Condition {
@@ -68,15 +73,20 @@ export class KeyConditions<In> {
   #compare(operator: Operator, target: CompareTarget): Condition {
     const result = RESULTS[operator] as CompareResult | undefined;
     if (result === undefined)
-      throw invalidArgument(`operator ${JSON.stringify(operator)}: want =, !=, < or >`);
+      throw invalidArgument(`the operator must be '=', '!=', '<' or '>', not ${JSON.stringify(operator)}`);
     return { key: this.#key, result, target };
   }
 }
 
-/** One thing that a transaction does, and how its answer is read. */
+function counted(number: number): number {
+  checkValue('a revision or version', number, COUNT);
+  return number;
+}
+
+/** An operation of `txn`, from `ops`. `R` is the type of its result. */
 export interface Operation<R> {
   readonly request: Draft<RequestOp>;
-  /** `revision` is that of the transaction. */
+  /** Decodes the response. `revision` is the transaction's. */
   read(response: ResponseOp, revision: number): R | Promise<R>;
 }
 
@@ -85,17 +95,68 @@ type Results<T extends readonly Operation<unknown>[]> = {
 };
 
 export interface TxnPlan<T extends readonly Operation<unknown>[], E extends readonly Operation<unknown>[]> {
-  /** All must hold; with none, `do` is done. */
+  /** The conditions. Without any, `do` is applied. */
   readonly if?: readonly Condition[];
+  /** Applied if all conditions hold. */
   readonly do?: T;
+  /** Applied otherwise. */
   readonly else?: E;
 }
 
+/** `results` has one element for each operation of the branch that was applied. */
 export type TxnResult<T extends readonly Operation<unknown>[], E extends readonly Operation<unknown>[]> =
   | { readonly succeeded: true; readonly revision: number; readonly results: Results<T> }
   | { readonly succeeded: false; readonly revision: number; readonly results: Results<E> };
 
-/** Done at once and as a whole, or not at all. */
+const CONDITION = rule(
+  "a condition, such as key('a').exists() or lock.condition",
+  (value) => isObject(value) && isBytes(value['key']),
+);
+const OPERATION = rule(
+  "an operation, such as ops.put('a', '1')",
+  (value) => isObject(value) && isObject(value['request']) && FUNCTION.accepts(value['read']),
+);
+const PARTS = new Map([
+  ['if', CONDITION],
+  ['do', OPERATION],
+  ['else', OPERATION],
+]);
+const PLAN = rule('an object with if, do and else', (value) => isObject(value) && !Array.isArray(value));
+const ARRAY = rule('an array', Array.isArray);
+
+/** Every part of a plan decides what is written, so no unknown name is ignored. */
+export function checkPlan(plan: object): void {
+  checkValue('txn: the plan', plan, PLAN);
+  for (const [name, elements] of Object.entries(plan)) {
+    if (elements === undefined) continue;
+    const element = PARTS.get(name);
+    if (element === undefined)
+      throw invalidArgument(`txn does not support "${name}". A plan has if, do and else.`);
+    checkValue(`txn: ${name}`, elements, ARRAY);
+    for (const each of elements) checkValue(`txn: each element of ${name}`, each, element);
+  }
+}
+
+/** Throws unless the operations, also those of nested transactions, stay within the range. */
+export function checkWithin(range: KeyRange, requests: readonly Draft<RequestOp>[]): void {
+  for (const { requestRange, requestPut, requestDeleteRange, requestTxn } of requests) {
+    if (requestTxn !== undefined) {
+      checkWithin(range, [...(requestTxn.success ?? []), ...(requestTxn.failure ?? [])]);
+      continue;
+    }
+    const { key = EMPTY_BYTES, rangeEnd = EMPTY_BYTES } = {
+      ...requestRange,
+      ...requestDeleteRange,
+      ...requestPut,
+    };
+    if (contains(range, { key, rangeEnd })) continue;
+    throw invalidArgument(
+      `txn: ${quoted(key)} is outside the namespace. Build operations with the namespace's own ops.`,
+    );
+  }
+}
+
+/** Applied atomically. */
 export async function txn<
   const T extends readonly Operation<unknown>[] = [],
   const E extends readonly Operation<unknown>[] = [],

@@ -1,9 +1,19 @@
 /** A lease that is kept alive, and that knows when it can no longer be sure of itself. */
 import type { Timer } from '../../platform/index.js';
-import type { CallOptions } from '../engine/call-options.js';
+import { onAbort } from '../abort.js';
+import { CALL_OPTIONS, type CallOptions } from '../engine/call-options.js';
+import type { Engine } from '../engine/engine.js';
 import { EtcdError, LeaseLostError } from '../errors.js';
-import type { ClientContext } from '../keys/context.js';
+import { type Cleanup, type Release, revocationOf } from './cleanup.js';
 import type { Renewals } from './renewals.js';
+
+export interface LeaseParts {
+  readonly engine: Engine;
+  readonly renewals: Renewals;
+  readonly cleanup: Cleanup;
+  /** The leases that the client renews, by id. */
+  readonly alive: Map<bigint, Lease>;
+}
 
 /** A renewal is asked for when this part of the time has passed. */
 const RENEW_AFTER = 1 / 3;
@@ -13,43 +23,47 @@ const PATIENCE = 1 / 6;
 const MARGIN = 1 / 10;
 
 /**
- * Keys, locks and leadership end with their lease. `signal` is aborted, with a `LeaseLostError`, before the server can end
- * the lease: stop then what only its holder may do. A process that was stopped and goes on asks `isAlive` first, which is
- * right even before the signal can fire.
+ * A lease that the client renews until it is revoked or released. Its keys are deleted when it expires. If the client cannot
+ * renew it, `signal` is aborted before the server can let it expire.
  */
 export class Lease {
   readonly id: bigint;
-  /** Seconds, as the server granted them. */
+  /** The time to live in seconds, as the server granted it. */
   readonly ttl: number;
-  readonly #context: ClientContext;
+  readonly #context: LeaseParts;
   readonly #renewals: Renewals;
   readonly #ending = new AbortController();
+  readonly #revocation: Release;
   #expiresAt: number;
   #timer: Timer | undefined;
+  #unsubscribe: (() => void) | undefined;
 
-  /** `askedAt`: when the lease was asked for. */
-  constructor(context: ClientContext, renewals: Renewals, id: bigint, ttl: number, askedAt: number) {
+  /** @internal `askedAt` is the time of the request that granted or renewed it. */
+  constructor(context: LeaseParts, id: bigint, ttl: number, askedAt: number) {
     this.id = id;
     this.ttl = ttl;
     this.#context = context;
-    this.#renewals = renewals;
+    this.#renewals = context.renewals;
+    this.#revocation = revocationOf(id);
     this.#expiresAt = askedAt + ttl * 1000;
-    context.engine.closing.addEventListener('abort', this.#onClientEnd);
     this.#waitToRenew();
+    this.#unsubscribe = onAbort(context.engine.closing, () =>
+      this.#lose('is no longer kept alive: the client is closed'),
+    );
   }
 
-  /** Aborted when the lease is lost or revoked. */
+  /** Aborted with a `LeaseLostError` when the lease is lost, revoked or released. */
   get signal(): AbortSignal {
     return this.#ending.signal;
   }
 
-  /** True as long as another client cannot have yet what this lease holds. */
+  /** True while the lease certainly exists. After a pause of the process this is correct even before `signal` has fired. */
   get isAlive(): boolean {
     if (!this.signal.aborted && this.#leftMs() <= 0) this.#lose('was not renewed in time');
     return !this.signal.aborted;
   }
 
-  /** Milliseconds until it counts as lost, unless it is renewed. */
+  /** The milliseconds until the lease counts as lost, unless it is renewed before. */
   get remainingMs(): number {
     return this.isAlive ? this.#leftMs() : 0;
   }
@@ -85,7 +99,7 @@ export class Lease {
   #onRenewed(ttl: number, askedAt: number): void {
     if (!this.isAlive) return;
     if (ttl <= 0) {
-      this.#lose('has ended');
+      this.#lose('has expired or was revoked');
       return;
     }
     this.#expiresAt = Math.max(this.#expiresAt, askedAt + ttl * 1000);
@@ -96,31 +110,45 @@ export class Lease {
     this.#end(new LeaseLostError(this.id, `lease ${this.id.toString(16)} ${what}`));
   }
 
-  readonly #onClientEnd = (): void => this.#lose('is no longer kept alive: the client is closed');
-
   #end(reason: unknown): void {
+    if (this.signal.aborted) return;
     this.#timer?.cancel();
-    this.#context.engine.closing.removeEventListener('abort', this.#onClientEnd);
+    this.#unsubscribe?.();
     this.#renewals.forget(this.id);
-    if (!this.signal.aborted) this.#ending.abort(reason);
+    this.#context.alive.delete(this.id);
+    this.#ending.abort(reason);
   }
 
-  /** No more renewals: the lease, with what it holds, ends after its time. `signal` fires. */
+  /** Stops renewing the lease and aborts `signal`. The lease and its keys remain until the time to live is over. */
   release(): void {
     this.#lose('is no longer kept alive');
   }
 
-  /** Ends the lease now, and all keys with it. */
+  /**
+   * Ends the lease now and deletes its keys. If the cluster cannot be reached in time, this rejects and the client keeps trying
+   * in the background.
+   */
   async revoke(options?: CallOptions): Promise<void> {
-    this.#lose('was revoked');
-    try {
-      await this.#context.rpc.lease.revoke({ id: this.id }, options);
-    } catch (error) {
-      if (!(error instanceof EtcdError) || error.reason !== 'LEASE_NOT_FOUND') throw error;
-    }
+    const { engine, cleanup } = this.#context;
+    CALL_OPTIONS.check('revoke', options, engine.ports.warn);
+    await cleanup.wait(
+      `the revocation of lease ${this.id.toString(16)}`,
+      this.startRevoking(options),
+      options,
+    );
   }
 
-  /** {@link revoke}; without an error if no server can be reached, as the lease ends by itself then. */
+  /** @internal Revokes it in the background. */
+  startRevoking(options?: CallOptions): Promise<void> {
+    this.#lose('was revoked');
+    return this.#context.cleanup.start(this.#revocation, options);
+  }
+
+  toJSON(): { id: string; ttl: number; isAlive: boolean } {
+    return { id: this.id.toString(), ttl: this.ttl, isAlive: this.isAlive };
+  }
+
+  /** Like {@link revoke}, but does not throw if the cluster cannot be reached. */
   async [Symbol.asyncDispose](): Promise<void> {
     try {
       await this.revoke();

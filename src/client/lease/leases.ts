@@ -1,53 +1,84 @@
-/** How leases come about. */
+/** Grants leases, and takes over existing ones. */
+import { Status } from '../../stdx/index.js';
+import { Reason } from '../../wire/index.js';
 import type { CallOptions } from '../engine/call-options.js';
-import { EtcdError, hasReason, invalidArgument } from '../errors.js';
-import type { ClientContext } from '../keys/context.js';
-import { Lease } from './lease.js';
+import type { Engine } from '../engine/engine.js';
+import { EtcdError, hasReason, isTransient } from '../errors.js';
+import type { Rpcs } from '../rpc/rpc.js';
+import type { Cleanup } from './cleanup.js';
+import { Lease, type LeaseParts } from './lease.js';
 import { Renewals } from './renewals.js';
 
 export interface LeaseOptions extends CallOptions {
-  /** Seconds that the lease outlives its last renewal. Default: 10. */
+  /** The time to live: the lease expires this many seconds after its last renewal. Default: 10. */
   readonly ttl?: number | undefined;
+}
+
+export interface Grant {
+  readonly id: bigint;
+  readonly ttl: number;
+  /** The lease lives for at least `ttl` seconds from this time. */
+  readonly askedAt: number;
 }
 
 const TTL_DEFAULT = 10;
 const GRANTS_MAX = 5;
 
 export class Leases {
-  readonly #context: ClientContext;
-  readonly #renewals: Renewals;
+  readonly #parts: LeaseParts;
+  readonly #rpc: Rpcs;
 
-  constructor(context: ClientContext) {
-    this.#context = context;
-    this.#renewals = new Renewals(context.engine);
+  constructor(engine: Engine, rpc: Rpcs, cleanup: Cleanup) {
+    this.#parts = { engine, cleanup, renewals: new Renewals(engine), alive: new Map() };
+    this.#rpc = rpc;
   }
 
   /** A new lease, kept alive until it is revoked or released. */
   async grant({ ttl = TTL_DEFAULT, ...options }: LeaseOptions = {}): Promise<Lease> {
-    if (!(ttl > 0)) throw invalidArgument(`ttl must be a number of seconds, not ${ttl}`);
+    const grant = await this.grantOnce(ttl, options);
+    const waitedMs = this.#parts.engine.ports.clock.now() - grant.askedAt;
+    // A request that waited long for a connection would yield a lease that counts as lost at once.
+    return this.#keepAlive(waitedMs < (grant.ttl * 1000) / 2 ? grant : await this.grantOnce(ttl, options));
+  }
+
+  /** A new lease that nobody renews. */
+  async grantOnce(seconds: number, options: CallOptions): Promise<Grant> {
     const id = this.#newId();
-    const { clock } = this.#context.engine.ports;
-    const askedAt = clock.now();
+    const ttl = Math.ceil(seconds);
+    const askedAt = this.#parts.engine.ports.clock.now();
     for (let attempt = 1; ; attempt++) {
       try {
-        const granted = await this.#context.rpc.lease.grant({ id, ttl: Math.ceil(ttl) }, options);
-        return new Lease(this.#context, this.#renewals, granted.id, granted.ttl, askedAt);
+        return { id, ttl: (await this.#rpc.lease.grant({ id, ttl }, options)).ttl, askedAt };
       } catch (error) {
-        // The id is ours alone: that it exists means that an earlier attempt was carried out.
-        if (attempt > 1 && hasReason(error, 'LEASE_EXISTS')) {
-          return new Lease(this.#context, this.#renewals, id, Math.ceil(ttl), askedAt);
-        }
-        const isUndecided =
-          error instanceof EtcdError && error.mayHaveBeenDone && error.reason !== 'CANCELLED';
-        if (!isUndecided || error.reason === 'CLOSED' || attempt === GRANTS_MAX) throw error;
+        // The id is ours alone: if it exists, an earlier attempt was applied.
+        if (attempt > 1 && hasReason(error, 'LEASE_EXISTS')) return { id, ttl, askedAt };
+        if (!isTransient(error) || !error.mayHaveBeenDone || attempt === GRANTS_MAX) throw error;
       }
     }
   }
 
-  /** Positive and not 0, as the ids that servers choose. */
+  /** Keeps a lease alive that was granted elsewhere. */
+  async adopt(id: bigint, options: CallOptions): Promise<Lease> {
+    const { engine } = this.#parts;
+    const askedAt = engine.ports.clock.now();
+    const stream = this.#rpc.keepAlive({ ...options, timeoutMs: options.timeoutMs ?? engine.timeoutMs });
+    stream.send({ id });
+    const renewed = await engine.busy('a lease', stream.next()).finally(() => stream.cancel());
+    const ttl = renewed.value?.ttl ?? 0;
+    if (ttl <= 0) throw new EtcdError(Status.NOT_FOUND, Reason.LEASE_NOT_FOUND.message);
+    return this.#parts.alive.get(id) ?? this.#keepAlive({ id, ttl, askedAt });
+  }
+
+  #keepAlive({ id, ttl, askedAt }: Grant): Lease {
+    const lease = new Lease(this.#parts, id, ttl, askedAt);
+    if (!lease.signal.aborted) this.#parts.alive.set(id, lease);
+    return lease;
+  }
+
+  /** Positive and not 0, like the ids that servers choose. */
   #newId(): bigint {
     let id = 0n;
-    for (const byte of this.#context.engine.ports.random.bytes(8)) id = (id << 8n) | BigInt(byte);
+    for (const byte of this.#parts.engine.ports.random.bytes(8)) id = (id << 8n) | BigInt(byte);
     return BigInt.asUintN(63, id) | 1n;
   }
 }

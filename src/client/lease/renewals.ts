@@ -3,11 +3,14 @@ import type { Timer } from '../../platform/index.js';
 import { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from '../../wire/index.js';
 import type { Engine } from '../engine/engine.js';
 import type { StreamCall } from '../engine/stream-call.js';
-import { RETRY_MS_MAX, RETRY_MS_MIN } from '../limits.js';
+import { backOffMs, pauseUnlessClosed } from '../engine/timers.js';
+import type { EtcdError } from '../errors.js';
 import { KEEP_ALIVE } from '../rpc/methods.js';
 
 /** The lease is good for `ttl` seconds from `askedAt` on; 0: there is none. */
 export type Renewed = (ttl: number, askedAt: number, answer: LeaseKeepAliveResponse) => void;
+
+export type OnBreak = (error: EtcdError | undefined) => void;
 
 interface Question {
   readonly askedAt: number;
@@ -17,6 +20,8 @@ interface Question {
 export class Renewals {
   readonly #engine: Engine;
   readonly #open = new Map<bigint, Question>();
+  /** The leases that use the stream, each with the function that is told when it breaks. */
+  readonly #users = new Map<bigint, OnBreak | undefined>();
   #stream: StreamCall | undefined;
   #failures = 0;
   #reopening: Timer | undefined;
@@ -26,7 +31,8 @@ export class Renewals {
   }
 
   /** Asks for a renewal, again and again if need be, until there is an answer or {@link forget}. */
-  renew(id: bigint, onRenewed: Renewed): void {
+  renew(id: bigint, onRenewed: Renewed, onBreak?: OnBreak): void {
+    this.#users.set(id, onBreak);
     const askedAt = this.#open.get(id)?.askedAt ?? this.#engine.ports.clock.now();
     this.#open.set(id, { askedAt, onRenewed });
     if (this.#reopening === undefined) this.#send(id);
@@ -39,8 +45,15 @@ export class Renewals {
     this.#onEnd();
   }
 
+  /** The lease needs no more renewals. The stream is closed with the last lease. */
   forget(id: bigint): void {
     this.#open.delete(id);
+    this.#users.delete(id);
+    if (this.#users.size > 0) return;
+    this.#stream?.cancel();
+    this.#reopening?.cancel();
+    this.#stream = undefined;
+    this.#reopening = undefined;
   }
 
   #send(id: bigint): void {
@@ -52,7 +65,10 @@ export class Renewals {
         this.#open.delete(answer.id);
         question?.onRenewed(answer.ttl, question.askedAt, answer);
       },
-      onEnd: () => this.#onEnd(),
+      onEnd: (error) => {
+        this.#onEnd();
+        if (!this.#engine.isClosed) for (const onBreak of [...this.#users.values()]) onBreak?.(error);
+      },
     });
     this.#stream.send(LeaseKeepAliveRequest.toBytes({ id }));
   }
@@ -60,9 +76,8 @@ export class Renewals {
   #onEnd(): void {
     this.#stream = undefined;
     if (this.#engine.isClosed || this.#reopening !== undefined) return;
-    const { clock, random } = this.#engine.ports;
-    const pauseMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** this.#failures++) * (0.5 + random.float());
-    this.#reopening = clock.setTimer(pauseMs, () => {
+    const pauseMs = backOffMs(this.#engine.ports, this.#failures++);
+    this.#reopening = pauseUnlessClosed(this.#engine, pauseMs, () => {
       this.#reopening = undefined;
       // Questions that are repeated now are answered for now: counting from the first one errs on the safe side.
       for (const id of this.#open.keys()) this.#send(id);

@@ -1,4 +1,4 @@
-/** A message of which only the fields that matter are given, at any depth; the others are at their defaults. */
+/** A message in which every field is optional, at any depth. Omitted fields have their default values. */
 export type Draft<T> = T extends Uint8Array | string | number | bigint | boolean | undefined
   ? T
   : T extends readonly (infer E)[]

@@ -2,7 +2,7 @@
 import type { CallOptions } from '../engine/call-options.js';
 import type { Engine } from '../engine/engine.js';
 import type { StreamCall } from '../engine/stream-call.js';
-import type { EtcdError } from '../errors.js';
+import { type EtcdError, withCallerStack } from '../errors.js';
 import { Queue } from '../queue.js';
 import type { Draft } from './draft.js';
 import type { Method } from './methods.js';
@@ -10,12 +10,24 @@ import type { Method } from './methods.js';
 /** Messages taken ahead of the reader: enough to keep a connection busy. */
 const AHEAD_MAX = 16;
 
+/** Throws if a request or its options would not be honoured. */
+export type CheckCall = (method: Method<never, unknown>, request: unknown, options: unknown) => void;
+
+/** A gRPC stream as an async iterator. The server is slowed down while the program does not read. */
 export class MessageStream<Q, A> implements AsyncIterableIterator<A, undefined> {
   readonly #method: Method<Q, A>;
   readonly #call: StreamCall;
   readonly #queue = new Queue<A>();
 
-  constructor(engine: Engine, method: Method<Q, A>, options?: CallOptions) {
+  readonly #engine: Engine;
+  readonly #check: CheckCall | undefined;
+  #loop: object | undefined;
+
+  /** @internal */
+  constructor(engine: Engine, method: Method<Q, A>, options?: CallOptions, check?: CheckCall) {
+    check?.(method as never, undefined, options);
+    this.#engine = engine;
+    this.#check = check;
     this.#method = method;
     this.#call = engine.stream(
       method,
@@ -30,25 +42,34 @@ export class MessageStream<Q, A> implements AsyncIterableIterator<A, undefined> 
     );
   }
 
-  /** The endpoint that answers, once one does. */
+  /** The endpoint at the other end, once the stream is open. */
   get endpoint(): string | undefined {
     return this.#call.endpoint;
   }
 
-  /** Sends a message; fields that are not given are at their defaults. */
+  /** Sends a message. Omitted fields have their default values. */
   send(request: Draft<Q>): void {
+    this.#check?.(this.#method as never, request, undefined);
     this.#call.send(this.#method.request.toBytes(request as Q));
   }
 
-  /** No more messages will be sent; the server's still come. */
+  /** Tells the server that no more messages will be sent. Its messages still arrive. */
   halfClose(): void {
     this.#call.halfClose();
   }
 
   async next(): Promise<IteratorResult<A, undefined>> {
-    const result = await this.#queue.next();
-    if (this.#queue.length < AHEAD_MAX / 2) this.#call.resume();
-    return result;
+    try {
+      const result = await this.#engine.wait(
+        `a message of ${this.#method.path}`,
+        this.#queue.next(),
+        this.#loop,
+      );
+      if (this.#queue.length < AHEAD_MAX / 2) this.#call.resume();
+      return result;
+    } catch (error) {
+      throw withCallerStack(error);
+    }
   }
 
   /** Ends the stream. */
@@ -63,6 +84,7 @@ export class MessageStream<Q, A> implements AsyncIterableIterator<A, undefined> 
   }
 
   [Symbol.asyncIterator](): this {
+    this.#loop = {};
     return this;
   }
 

@@ -5,8 +5,10 @@
 import type { RangeRequest, RangeResponse } from '../../wire/index.js';
 import type { CallOptions } from '../engine/call-options.js';
 import type { Engine } from '../engine/engine.js';
+import { withCallerStack } from '../errors.js';
+import { serializable } from '../json.js';
 import type { Draft } from './draft.js';
-import { MessageStream } from './message-stream.js';
+import { type CheckCall, MessageStream } from './message-stream.js';
 import {
   AUTH_METHODS,
   CLUSTER_METHODS,
@@ -29,35 +31,46 @@ import {
 export type Rpc<M> =
   M extends Method<infer Q, infer A> ? (request?: Draft<Q>, options?: CallOptions) => Promise<A> : never;
 
-/** The methods of a service as functions. */
+/** The methods of one gRPC service, as functions from a request to a promise of the response. */
 export type Service<T> = { readonly [K in keyof T]: Rpc<T[K]> };
 
-/** Calls a method once; the caller's request is encoded before this returns. */
-export function callMethod<Q, A>(
+/** Calls a method; the caller's request is encoded before this returns. */
+export async function callMethod<Q, A>(
   engine: Engine,
   method: Method<Q, A>,
   request: Draft<Q>,
   options?: CallOptions,
 ): Promise<A> {
   const bytes = method.request.toBytes(request as Q);
-  return engine.unary(
-    method,
-    bytes,
-    (message, start, end) => method.answer.decode(message, start, end),
-    options,
-  );
+  try {
+    return await engine.unary(
+      method,
+      bytes,
+      (message, start, end) => method.answer.decode(message, start, end),
+      options,
+    );
+  } catch (error) {
+    throw withCallerStack(error);
+  }
 }
 
-function service<T extends object>(engine: Engine, methods: T): Service<T> {
-  const functions = Object.entries(methods).map(([name, method]: [string, Method<object, unknown>]) => [
+function service<T extends object>(engine: Engine, methods: T, check: CheckCall | undefined): Service<T> {
+  const functions = Object.entries(methods).map(([name, method]: [string, Method<object, object>]) => [
     name,
-    (request: object = {}, options?: CallOptions) => callMethod(engine, method, request, options),
+    check === undefined
+      ? (request: object = {}, options?: CallOptions) => callMethod(engine, method, request, options)
+      : async (request: object = {}, options?: CallOptions) => {
+          check(method as never, request, options);
+          return serializable(await callMethod(engine, method, request, options));
+        },
   ]);
   return Object.fromEntries(functions) as Service<T>;
 }
 
+/** Every RPC of etcd's v3 API, by service. Fields that a request omits have their default values. */
 export class Rpcs {
   readonly #engine: Engine;
+  readonly #check: CheckCall | undefined;
   readonly kv: Service<typeof KV_METHODS>;
   readonly lease: Service<typeof LEASE_METHODS>;
   readonly cluster: Service<typeof CLUSTER_METHODS>;
@@ -67,19 +80,21 @@ export class Rpcs {
   readonly lock: Service<typeof LOCK_METHODS>;
   readonly health: Service<typeof HEALTH_METHODS>;
 
-  constructor(engine: Engine) {
+  /** @internal */
+  constructor(engine: Engine, check?: CheckCall) {
     this.#engine = engine;
-    this.kv = service(engine, KV_METHODS);
-    this.lease = service(engine, LEASE_METHODS);
-    this.cluster = service(engine, CLUSTER_METHODS);
-    this.maintenance = service(engine, MAINTENANCE_METHODS);
-    this.auth = service(engine, AUTH_METHODS);
-    this.election = service(engine, ELECTION_METHODS);
-    this.lock = service(engine, LOCK_METHODS);
-    this.health = service(engine, HEALTH_METHODS);
+    this.#check = check;
+    this.kv = service(engine, KV_METHODS, check);
+    this.lease = service(engine, LEASE_METHODS, check);
+    this.cluster = service(engine, CLUSTER_METHODS, check);
+    this.maintenance = service(engine, MAINTENANCE_METHODS, check);
+    this.auth = service(engine, AUTH_METHODS, check);
+    this.election = service(engine, ELECTION_METHODS, check);
+    this.lock = service(engine, LOCK_METHODS, check);
+    this.health = service(engine, HEALTH_METHODS, check);
   }
 
-  /** A range in pieces, all of one revision. Only servers since 3.7 know it; others end it with `UNIMPLEMENTED`. */
+  /** Reads a range in pieces, all at one revision. Servers older than 3.7 fail with `UNIMPLEMENTED`. */
   async *rangeStream(
     request: Draft<RangeRequest>,
     options?: CallOptions,
@@ -92,22 +107,22 @@ export class Rpcs {
     }
   }
 
-  /** The raw stream of watches: create, cancel and progress requests out, answers in. It does not reconnect. */
+  /** Opens a raw watch stream for create, cancel and progress requests. It does not reconnect. */
   watch(options?: CallOptions) {
-    return new MessageStream(this.#engine, WATCH, options);
+    return new MessageStream(this.#engine, WATCH, options, this.#check);
   }
 
-  /** The raw stream of renewals: a request for each, and an answer with the seconds that are left then. */
+  /** Opens a raw stream of lease renewals. Each response has the lease's new time to live. */
   keepAlive(options?: CallOptions) {
-    return new MessageStream(this.#engine, KEEP_ALIVE, options);
+    return new MessageStream(this.#engine, KEEP_ALIVE, options, this.#check);
   }
 
-  /** A snapshot of the member's database, in pieces. */
+  /** Streams a snapshot of the member's database. */
   snapshot(options?: CallOptions) {
     return this.#serverStream(SNAPSHOT, {}, options);
   }
 
-  /** The leader of an election, now and whenever it changes. */
+  /** Streams the leader of an election: the current one, and then each change. */
   observe(request: { readonly name: Uint8Array }, options?: CallOptions) {
     return this.#serverStream(OBSERVE, request, options);
   }
@@ -117,6 +132,7 @@ export class Rpcs {
   }
 
   #serverStream<Q, A>(method: Method<Q, A>, request: Draft<Q>, options?: CallOptions): MessageStream<Q, A> {
+    this.#check?.(method as never, request, options);
     const stream = new MessageStream(this.#engine, method, options);
     stream.send(request);
     stream.halfClose();

@@ -2,54 +2,79 @@
  * Keys as a local map that is always a state the cluster really had: all of one revision, then all of a later one. It goes
  * on over lost connections; where the history in between is compacted, it is read anew and compared.
  */
-import type { Timer } from '../../platform/index.js';
-import { CancelledError, EtcdError } from '../errors.js';
-import type { ClientContext } from '../keys/context.js';
+import { onAbort } from '../abort.js';
+import { OptionRules } from '../checks/options.js';
+import { checkValue, FUNCTION, MILLISECONDS, SIGNAL } from '../checks/values.js';
+import { Emitter } from '../emitter.js';
+import type { CallOptions } from '../engine/call-options.js';
+import { Deadline } from '../engine/deadline.js';
+import type { Engine } from '../engine/engine.js';
+import { backOffMs, sleep } from '../engine/timers.js';
+import { CancelledError, EtcdError, type InvalidValueError } from '../errors.js';
 import type { Entry } from '../keys/entry.js';
-import { FOLLOW_STEPS_MAX, RETRY_MS_MAX, RETRY_MS_MIN } from '../limits.js';
-import { Queue } from '../queue.js';
-import type { Revision, Watch } from './watch.js';
+import { type Difference, type Step, StepReader, type Wait } from './steps.js';
+import type { Revision, Watch, WatchObserver } from './watch.js';
 
-/** A key as it was and as it is; undefined where it does not exist. */
-export interface Difference<V> {
-  readonly key: string;
-  readonly before: Entry<V> | undefined;
-  readonly after: Entry<V> | undefined;
-}
+const UNTIL_OPTIONS = new OptionRules({ signal: SIGNAL, timeoutMs: MILLISECONDS });
 
-/** From one state of the cluster to the next that was seen: a revision, or several at once after an interruption. */
-export interface Step<V> {
-  /** That of the state which the map has then. */
-  readonly revision: number;
-  readonly changes: readonly Difference<V>[];
+/** The events of a followed map. */
+export interface FollowEvents<V> {
+  /** The map has changed. */
+  change: [step: Step<V>];
+  /** The map has lost its connection and may be missing changes. */
+  stale: [];
+  /** The map has caught up again. */
+  fresh: [];
+  /** The map no longer follows. `error` is undefined if it was closed. */
+  end: [error: unknown];
 }
 
 /** Where the map gets its state from. */
 export interface FollowSource<V> {
+  /** For messages. */
+  readonly name: string;
   list(signal: AbortSignal): Promise<{ readonly revision: number; readonly entries: readonly Entry<V>[] }>;
-  watch(from: number, signal: AbortSignal): Watch<V>;
+  watch(from: number, signal: AbortSignal, observer: WatchObserver): Watch<V>;
+  /** The cluster's revision, its number of keys, and whether one of them was put after `revision`. */
+  probe(
+    revision: number,
+    signal: AbortSignal,
+  ): Promise<{ revision: number; count: number; hasNewer: boolean }>;
 }
 
-/** Values by key. Iteration is in the order of the first appearance, not of the keys. */
+/**
+ * A local copy of keys that the client keeps up to date. Its content is always a state that the cluster really had. Keys whose
+ * values cannot be decoded are left out of `size`, `has` and iteration; {@link invalid} lists them. Iteration is in the order
+ * in which the keys first appeared.
+ */
 export class Follow<V> implements ReadonlyMap<string, V> {
-  readonly #context: ClientContext;
+  readonly #engine: Engine;
   readonly #source: FollowSource<V>;
   readonly #ending = new AbortController();
   readonly #readers = new Set<StepReader<V>>();
+  readonly #events: Emitter<FollowEvents<V>>;
+  readonly #invalid = new Map<string, InvalidValueError>();
+  readonly #subscriptions: (() => void)[] = [];
   #entries = new Map<string, Entry<V>>();
   #revision = 0;
   #error: unknown;
-  #pause: Timer | undefined;
+  #isStale = false;
+  /** Aborted when the stream is lost during the check whether the map has caught up. */
+  #catchingUp: AbortController | undefined;
 
-  constructor(context: ClientContext, source: FollowSource<V>) {
-    this.#context = context;
+  /** @internal */
+  constructor(engine: Engine, source: FollowSource<V>) {
+    this.#engine = engine;
     this.#source = source;
+    this.#events = new Emitter(engine.ports.clock, ['change', 'stale', 'fresh', 'end']);
   }
 
-  /** Resolves when the map has its first state. */
+  /** @internal Resolves when the map has its first state. */
   async start(signal: AbortSignal | undefined): Promise<this> {
-    if (signal?.aborted === true) throw new CancelledError(signal.reason);
-    signal?.addEventListener('abort', () => this.#end(new CancelledError(signal.reason)), { once: true });
+    const { closing } = this.#engine;
+    this.#subscriptions.push(onAbort(signal, () => this.#end(new CancelledError(signal?.reason))));
+    if (this.#error !== undefined) throw this.#error;
+    this.#subscriptions.push(onAbort(closing, () => this.#end(closing.reason)));
     try {
       this.#take(await this.#source.list(this.#ending.signal));
     } catch (error) {
@@ -60,29 +85,40 @@ export class Follow<V> implements ReadonlyMap<string, V> {
     return this;
   }
 
-  /** The revision of which the map is, or of the last change to it. */
+  /** The revision of the last change, or of the last time that the map was read as a whole. */
   get revision(): number {
     return this.#revision;
   }
 
-  /** Why it no longer follows: the user may not read the keys any more, or the client is closed. */
+  /** Why the map no longer follows: its signal was aborted, the user lost the permission, or the client was closed. */
   get error(): unknown {
     return this.#error;
   }
 
+  /** True from the loss of the connection until the map has caught up again, and after the map has ended. */
+  get isStale(): boolean {
+    return this.#isStale;
+  }
+
+  /** The keys whose values the codec or schema rejects, each with its error. */
+  get invalid(): ReadonlyMap<string, InvalidValueError> {
+    return this.#invalid;
+  }
+
   get size(): number {
-    return this.#entries.size;
+    return this.#entries.size - this.#invalid.size;
   }
 
   has(key: string): boolean {
-    return this.#entries.has(key);
+    return this.#entries.has(key) && !this.#invalid.has(key);
   }
 
+  /** The key's value. Throws an `InvalidValueError` if the key is one of {@link invalid}. */
   get(key: string): V | undefined {
     return this.#entries.get(key)?.value;
   }
 
-  /** The value with its revisions. */
+  /** The key's value with its revisions. */
   entry(key: string): Entry<V> | undefined {
     return this.#entries.get(key);
   }
@@ -91,65 +127,109 @@ export class Follow<V> implements ReadonlyMap<string, V> {
     for (const [key, value] of this) callback.call(thisArg, value, key, this);
   }
 
-  keys(): MapIterator<string> {
-    return this.#entries.keys();
+  *keys(): MapIterator<string> {
+    for (const [key] of this.entries()) yield key;
   }
 
   *values(): MapIterator<V> {
-    for (const entry of this.#entries.values()) yield entry.value;
+    for (const entry of this.#entries.values()) if (entry.error === undefined) yield entry.value;
   }
 
   *entries(): MapIterator<[string, V]> {
-    for (const entry of this.#entries.values()) yield [entry.key, entry.value];
+    for (const entry of this.#entries.values()) if (entry.error === undefined) yield [entry.key, entry.value];
   }
 
   [Symbol.iterator](): MapIterator<[string, V]> {
     return this.entries();
   }
 
-  /**
-   * Every change of the map from now on. A reader that falls far behind gets several steps as one, which still leads from
-   * one state that the cluster had to another.
-   */
+  toJSON(): Record<string, V> {
+    return Object.fromEntries(this);
+  }
+
+  /** Adds a listener for one of the {@link FollowEvents}. */
+  on<E extends keyof FollowEvents<V>>(event: E, listener: (...values: FollowEvents<V>[E]) => void): this {
+    this.#events.add(event, listener);
+    return this;
+  }
+
+  /** Adds a listener that is called once. */
+  once<E extends keyof FollowEvents<V>>(event: E, listener: (...values: FollowEvents<V>[E]) => void): this {
+    this.#events.add(event, listener, true);
+    return this;
+  }
+
+  /** Removes a listener. */
+  off<E extends keyof FollowEvents<V>>(event: E, listener: (...values: FollowEvents<V>[E]) => void): this {
+    this.#events.remove(event, listener);
+    return this;
+  }
+
+  /** Iterates over the changes of the map from now on. A reader that falls far behind gets several steps merged into one. */
   changes(): AsyncIterableIterator<Step<V>, undefined> {
-    const reader = new StepReader<V>((gone) => this.#readers.delete(gone));
+    const what = `a change of the followed map ${this.#source.name}`;
+    return this.#newReader((next, loop) => this.#engine.wait(what, next, loop));
+  }
+
+  /** @internal Like {@link changes}, for a caller that tells the simulation itself what it waits for. */
+  steps(): AsyncIterableIterator<Step<V>, undefined> {
+    return this.#newReader((next) => next);
+  }
+
+  #newReader(wait: Wait): StepReader<V> {
+    const reader = new StepReader<V>((gone) => this.#readers.delete(gone), wait);
     if (this.#ending.signal.aborted) reader.end(this.#error);
     else this.#readers.add(reader);
     return reader;
   }
 
-  /** Resolves to the map once `condition` holds. */
-  async until(condition: (map: this) => boolean): Promise<this> {
-    const changes = this.changes();
-    try {
-      while (!condition(this))
-        if ((await changes.next()).done === true) throw new CancelledError('the map is closed');
+  /** Resolves with the map as soon as `condition` returns true. The condition is checked now and after each change. */
+  async until(
+    condition: (map: this) => boolean,
+    options?: Pick<CallOptions, 'signal' | 'timeoutMs'>,
+  ): Promise<this> {
+    checkValue('until: the condition', condition, FUNCTION);
+    UNTIL_OPTIONS.check('until', options, this.#engine.ports.warn);
+    if (condition(this)) return this;
+    const steps = this.steps();
+    const what = `a condition on the followed map ${this.#source.name}`;
+    return Deadline.run(this.#engine, what, options ?? {}, async (deadline) => {
+      do {
+        if ((await deadline.race(steps.next())).done === true) throw new CancelledError('the map is closed');
+      } while (!condition(this));
       return this;
-    } finally {
-      await changes.return?.();
-    }
+    }).finally(() => steps.return?.());
   }
 
   async #run(): Promise<void> {
-    for (let failures = 0; !this.#ending.signal.aborted; failures++) {
+    const { ports } = this.#engine;
+    const { signal } = this.#ending;
+    for (let failures = 0; !signal.aborted; failures++) {
       try {
-        if (await this.#watch()) failures = 0;
-        else this.#take(await this.#source.list(this.#ending.signal));
+        if (await this.#watch()) return;
+        this.#onDisconnected();
+        this.#take(await this.#source.list(signal));
+        this.#setStale(false);
+        failures = 0;
       } catch (error) {
         if (!isPassing(error)) {
           this.#end(error);
           return;
         }
-        await this.#rest(failures);
+        this.#onDisconnected();
+        await sleep(ports.clock, backOffMs(ports, failures), signal);
       }
     }
   }
 
   /** Follows what happens until the map is closed. False if the history that comes next cannot be had any more. */
   async #watch(): Promise<boolean> {
-    const watch = this.#source.watch(this.#revision + 1, this.#ending.signal);
+    const watch = this.#source.watch(this.#revision + 1, this.#ending.signal, {
+      onConnected: () => void (this.#isStale && this.#catchUp()),
+      onDisconnected: () => this.#onDisconnected(),
+    });
     try {
-      for await (const revision of watch.revisions()) this.#apply(revision);
+      for await (const revision of watch.revisions()) if (!this.#ending.signal.aborted) this.#apply(revision);
       return true;
     } catch (error) {
       if (isHistoryLost(error)) return false;
@@ -157,11 +237,34 @@ export class Follow<V> implements ReadonlyMap<string, V> {
     }
   }
 
-  #rest(failures: number): Promise<void> {
-    const pauseMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** failures);
-    return new Promise((resolve) => {
-      this.#pause = this.#context.engine.ports.clock.setTimer(pauseMs, resolve);
-    });
+  #onDisconnected(): void {
+    this.#catchingUp?.abort();
+    this.#setStale(true);
+  }
+
+  /** A watch does not say when it has delivered its backlog, so the map compares itself with the cluster. */
+  async #catchUp(): Promise<void> {
+    const { ports } = this.#engine;
+    this.#catchingUp?.abort();
+    this.#catchingUp = new AbortController();
+    const { signal } = this.#catchingUp;
+    for (let attempts = 0; !signal.aborted; attempts++) {
+      const [revision, size] = [this.#revision, this.#entries.size];
+      const cluster = await this.#source.probe(revision, signal).catch(() => undefined);
+      const isEqual = cluster?.hasNewer === false && cluster.count === size && cluster.revision >= revision;
+      if (!isEqual) await sleep(ports.clock, backOffMs(ports, attempts), signal);
+      const hasPassed =
+        cluster !== undefined && cluster.revision > revision && this.#revision >= cluster.revision;
+      if (signal.aborted || !(isEqual || hasPassed)) continue;
+      this.#setStale(false);
+      return;
+    }
+  }
+
+  #setStale(isStale: boolean): void {
+    if (isStale === this.#isStale || this.#ending.signal.aborted) return;
+    this.#isStale = isStale;
+    this.#events.emit(isStale ? 'stale' : 'fresh');
   }
 
   #apply({ revision, changes }: Revision<V>): void {
@@ -183,7 +286,9 @@ export class Follow<V> implements ReadonlyMap<string, V> {
       if (!present.has(key)) differences.push({ key, before, after: undefined });
     for (const [key, after] of present) {
       const before = former.get(key);
-      if (before?.modRevision !== after.modRevision) differences.push({ key, before, after });
+      // After a restore, the same revision can stand for another value.
+      const isSame = before?.modRevision === after.modRevision && revision >= this.#revision;
+      if (!isSame) differences.push({ key, before, after });
     }
     this.#entries = present;
     this.#step(revision, differences);
@@ -191,19 +296,28 @@ export class Follow<V> implements ReadonlyMap<string, V> {
 
   #step(revision: number, changes: readonly Difference<V>[]): void {
     this.#revision = revision;
-    if (changes.length > 0) for (const reader of this.#readers) reader.push({ revision, changes });
+    if (changes.length === 0) return;
+    for (const { key, after } of changes) {
+      if (after?.error === undefined) this.#invalid.delete(key);
+      else this.#invalid.set(key, after.error);
+    }
+    for (const reader of this.#readers) reader.push({ revision, changes });
+    this.#events.emit('change', { revision, changes });
   }
 
   #end(error?: unknown): void {
     if (this.#ending.signal.aborted) return;
     this.#error = error;
-    this.#pause?.cancel();
+    this.#isStale = true;
+    this.#catchingUp?.abort();
     this.#ending.abort(error);
+    for (const unsubscribe of this.#subscriptions) unsubscribe();
     for (const reader of this.#readers) reader.end(error);
     this.#readers.clear();
+    this.#events.emit('end', error);
   }
 
-  /** The map stays as it is now. */
+  /** Stops following. The map keeps its current content. */
   close(): void {
     this.#end();
   }
@@ -211,51 +325,6 @@ export class Follow<V> implements ReadonlyMap<string, V> {
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
   }
-}
-
-class StepReader<V> implements AsyncIterableIterator<Step<V>, undefined> {
-  readonly #queue = new Queue<Step<V>>();
-  readonly #onGone: (reader: StepReader<V>) => void;
-
-  constructor(onGone: (reader: StepReader<V>) => void) {
-    this.#onGone = onGone;
-  }
-
-  push(step: Step<V>): void {
-    const waiting = this.#queue.length < FOLLOW_STEPS_MAX ? [] : this.#queue.takeAll();
-    this.#queue.push(waiting.length === 0 ? step : joined([...waiting, step]));
-  }
-
-  end(error: unknown): void {
-    this.#queue.end(error);
-  }
-
-  next(): Promise<IteratorResult<Step<V>, undefined>> {
-    return this.#queue.next();
-  }
-
-  async return(): Promise<IteratorResult<Step<V>, undefined>> {
-    this.#onGone(this);
-    this.#queue.clear();
-    this.#queue.end();
-    return { done: true, value: undefined };
-  }
-
-  [Symbol.asyncIterator](): this {
-    return this;
-  }
-}
-
-/** Several steps as one. */
-function joined<V>(steps: readonly Step<V>[]): Step<V> {
-  const changes = new Map<string, Difference<V>>();
-  for (const step of steps) {
-    for (const { key, before, after } of step.changes) {
-      changes.set(key, { key, before: changes.has(key) ? changes.get(key)!.before : before, after });
-    }
-  }
-  const isChange = ({ before, after }: Difference<V>): boolean => before?.modRevision !== after?.modRevision;
-  return { revision: steps.at(-1)!.revision, changes: [...changes.values()].filter(isChange) };
 }
 
 function isHistoryLost(error: unknown): boolean {

@@ -11,10 +11,11 @@ import {
   WatchRequest,
   WatchResponse,
 } from '../../wire/index.js';
+import { onAbort } from '../abort.js';
 import type { Engine } from '../engine/engine.js';
 import type { StreamCall } from '../engine/stream-call.js';
+import { backOffMs } from '../engine/timers.js';
 import { CompactedError, EtcdError } from '../errors.js';
-import { RETRY_MS_MAX, RETRY_MS_MIN } from '../limits.js';
 import { reasonOf } from '../reasons.js';
 import { KV_METHODS, WATCH } from '../rpc/methods.js';
 import { callMethod } from '../rpc/rpc.js';
@@ -66,10 +67,15 @@ export class WatchHub {
   /** Asked for and not confirmed yet: the server confirms in the order in which it was asked. */
   #creating: { readonly watcher: Watcher; readonly releases: number }[] = [];
   #failures = 0;
+  /** The stream has replaced an earlier one, and has not responded yet. */
+  #isHistoryUnchecked = false;
   #reopening: Timer | undefined;
 
   constructor(engine: Engine) {
     this.#engine = engine;
+    onAbort(engine.closing, () => {
+      for (const watcher of [...this.#watchers]) this.#fail(watcher, engine.closedError());
+    });
   }
 
   /** Watches from a revision on; from 0, what comes from now on. */
@@ -84,6 +90,10 @@ export class WatchHub {
   cancel(watcher: Watcher): void {
     if (watcher.isOver) return;
     this.#release(watcher);
+    this.#remove(watcher);
+  }
+
+  #remove(watcher: Watcher): void {
     watcher.isOver = true;
     this.#watchers.delete(watcher);
     if (this.#watchers.size > 0) return;
@@ -139,6 +149,7 @@ export class WatchHub {
     const stream = this.#engine.stream(WATCH, {
       onMessage: (message, start, end) => {
         this.#failures = 0;
+        if (this.#isHistoryUnchecked) void this.#checkHistory();
         this.#onResponse(WatchResponse.decode(message, start, end));
       },
       onEnd: (error) => this.#onEnd(error),
@@ -212,7 +223,13 @@ export class WatchHub {
     }
     const text = response.cancelReason.replace(/^rpc error: code = \w+ desc = /, '');
     const reason = reasonOf(Status.UNKNOWN, text);
-    if (this.#engine.login.hasUser && (reason === 'INVALID_AUTH_TOKEN' || reason === 'AUTH_OLD_REVISION')) {
+    const { login } = this.#engine;
+    const isAuthChange = reason === 'AUTH_OLD_REVISION';
+    if (
+      login.hasUser
+        ? isAuthChange || reason === 'INVALID_AUTH_TOKEN'
+        : isAuthChange && login.survivesAuthChange(undefined)
+    ) {
       // The token belongs to the stream: all its watches move to another one.
       this.#stream?.cancel();
       this.#onEnd(new EtcdError(Status.UNAUTHENTICATED, text, { reason, endpoint }));
@@ -227,8 +244,7 @@ export class WatchHub {
 
   #fail(watcher: Watcher, error: EtcdError): void {
     if (watcher.isOver) return;
-    watcher.isOver = true;
-    this.#watchers.delete(watcher);
+    this.#remove(watcher);
     watcher.sink.onError(error);
   }
 
@@ -248,9 +264,12 @@ export class WatchHub {
       if (error !== undefined && isFinal(error, watcher)) this.#fail(watcher, error);
       else watcher.sink.onDisconnected?.(error);
     }
+    // A sink may have opened a new stream by now.
+    this.#stream?.cancel();
+    this.#forgetStream();
     if (this.#watchers.size === 0) return;
-    const { clock, random } = this.#engine.ports;
-    const pauseMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** this.#failures++) * (0.5 + random.float());
+    const { clock } = this.#engine.ports;
+    const pauseMs = backOffMs(this.#engine.ports, this.#failures++);
     const { login } = this.#engine;
     const usedToken = login.token;
     this.#reopening = clock.setTimer(pauseMs, () => {
@@ -264,9 +283,11 @@ export class WatchHub {
   }
 
   #reopen(): void {
+    // The last watch may have ended during a login, and a new one may have a stream already.
+    if (this.#reopening === undefined) return;
     this.#reopening = undefined;
     for (const watcher of this.#watchers) if (!watcher.isResting) this.#create(watcher);
-    void this.#checkHistory();
+    this.#isHistoryUnchecked = true;
   }
 
   /**
@@ -274,6 +295,7 @@ export class WatchHub {
    * until then. Only an answer of the whole cluster shows it: a member may lag behind.
    */
   async #checkHistory(): Promise<void> {
+    this.#isHistoryUnchecked = false;
     let latest: Watcher | undefined;
     for (const watcher of this.#watchers) {
       if (latest === undefined || watcher.nextRevision > latest.nextRevision) latest = watcher;
@@ -288,7 +310,7 @@ export class WatchHub {
       // The next stream will ask again.
       return;
     }
-    const text = 'the cluster is at an earlier revision than before: it was set back';
+    const text = 'the cluster is at an earlier revision than before: it was restored or replaced';
     for (const watcher of [...this.#watchers]) {
       if (watcher.nextRevision <= seen) continue;
       this.#release(watcher);

@@ -1,22 +1,31 @@
 /** Changes of keys as an async iterator. */
 import { type Event, EventType } from '../../wire/index.js';
-import { CancelledError, type EtcdError } from '../errors.js';
+import { interruptible, onAbort } from '../abort.js';
+import type { Engine } from '../engine/engine.js';
+import { CancelledError, type EtcdError, withCallerStack } from '../errors.js';
 import { isPromise } from '../keys/codec.js';
-import type { ClientContext } from '../keys/context.js';
 import type { Entry, EntryReader } from '../keys/entry.js';
+import { decodeKey } from '../keys/key.js';
 import { WATCH_EVENTS_MAX } from '../limits.js';
 import { Queue } from '../queue.js';
-import type { Watcher, WatchSpec } from './watch-hub.js';
+import type { Watcher, WatchHub, WatchSpec } from './watch-hub.js';
 
+interface WatchParts {
+  readonly engine: Engine;
+  readonly watches: WatchHub;
+}
+
+/** A key was created or overwritten. */
 export interface PutChange<V> {
   readonly type: 'put';
   readonly key: string;
   readonly revision: number;
   readonly entry: Entry<V>;
-  /** The entry before the change, if the watch asked for it and it is not compacted. */
+  /** The entry before the change, if the watch has `previous: true` and that revision has not been compacted. */
   readonly previous: Entry<V> | undefined;
 }
 
+/** A key was deleted, or its lease expired. */
 export interface DeleteChange<V> {
   readonly type: 'delete';
   readonly key: string;
@@ -27,50 +36,65 @@ export interface DeleteChange<V> {
 
 export type Change<V> = PutChange<V> | DeleteChange<V>;
 
-/** All that happened to the watched keys in one revision: one transaction's work. */
+/** All changes of the watched keys in one revision, that is, by one request or transaction. */
 export interface Revision<V> {
   readonly revision: number;
   readonly changes: readonly Change<V>[];
 }
 
+/** The client's own use of a watch. It is told when the watch loses its stream, and when it has one again. */
+export interface WatchObserver {
+  onConnected(): void;
+  onDisconnected(): void;
+}
+
+export interface WatchSettings {
+  readonly spec: WatchSpec;
+  readonly from: number;
+  readonly signal: AbortSignal | undefined;
+  readonly observer?: WatchObserver;
+}
+
 /**
- * Ends when it is closed or its signal is aborted. It goes on over lost connections and changes of leader without losing
- * or doubling anything. If it fell so far behind that its next revision is compacted, it throws a `CompactedError`.
+ * The changes of keys, as an async iterator. It survives lost connections and leader changes without missing or repeating a
+ * change. It throws a `CompactedError` if it falls so far behind that the next revision has been compacted.
  */
 export class Watch<V> implements AsyncIterableIterator<Change<V>, undefined> {
-  /** The first revision it delivers; from here on nothing is missed. */
+  /** Resolves with the first revision that the watch covers, once the server has confirmed it. Rejects if it ends before. */
   readonly started: Promise<number>;
-  readonly #context: ClientContext;
+  readonly #context: WatchParts;
   readonly #reader: EntryReader<V>;
   readonly #watcher: Watcher;
-  readonly #signal: AbortSignal | undefined;
   readonly #batches = new Queue<readonly Event[]>();
   readonly #fail: (error: EtcdError) => void;
+  /** What a reader waits for; undefined if the reader is the client itself. */
+  readonly #what: string | undefined;
+  #loop: object | undefined;
+  #unsubscribe: (() => void) | undefined;
   /** Events that wait. */
   #waiting = 0;
   /** Taken from the queue, and not yet by the reader. */
   #events: readonly Event[] = [];
   #at = 0;
 
-  constructor(
-    context: ClientContext,
-    spec: WatchSpec,
-    from: number,
-    reader: EntryReader<V>,
-    signal: AbortSignal | undefined,
-  ) {
+  /** @internal */
+  constructor(context: WatchParts, reader: EntryReader<V>, { spec, from, signal, observer }: WatchSettings) {
     this.#context = context;
     this.#reader = reader;
-    this.#signal = signal;
+    const name = spec.key.length === 1 && spec.key[0] === 0 ? 'any key' : JSON.stringify(decodeKey(spec.key));
+    this.#what = observer === undefined ? `a change of ${name} (watch)` : undefined;
     let onStart: (revision: number) => void = () => {};
     let onFailure: (error: EtcdError) => void = () => {};
-    this.started = new Promise((resolve, reject) => {
+    const started = new Promise<number>((resolve, reject) => {
       onStart = resolve;
       onFailure = reject;
     });
+    this.started =
+      observer === undefined ? context.engine.busy(`the start of the watch of ${name}`, started) : started;
     // The iterator gets the error.
     this.started.catch(() => {});
     this.#watcher = context.watches.watch(spec, from, {
+      ...observer,
       onStart,
       onEvents: (events) => this.#onEvents(events),
       onError: (error) => {
@@ -79,8 +103,7 @@ export class Watch<V> implements AsyncIterableIterator<Change<V>, undefined> {
       },
     });
     this.#fail = onFailure;
-    if (signal?.aborted === true) this.#onAbort();
-    else signal?.addEventListener('abort', this.#onAbort);
+    this.#unsubscribe = onAbort(signal, () => this.#stop(new CancelledError(signal?.reason)));
   }
 
   #onEvents(events: readonly Event[]): void {
@@ -97,8 +120,13 @@ export class Watch<V> implements AsyncIterableIterator<Change<V>, undefined> {
     return { done: false, value: isPromise(change) ? await change : change };
   }
 
-  /** The changes by revisions: all of one transaction together. */
-  async *revisions(): AsyncGenerator<Revision<V>, void> {
+  /** Iterates over revisions instead of changes, so that all changes of a transaction arrive together. */
+  revisions(): AsyncGenerator<Revision<V>, void> {
+    this.#loop = {};
+    return interruptible(this.#revisions(), () => this.close());
+  }
+
+  async *#revisions(): AsyncGenerator<Revision<V>, void> {
     try {
       for (;;) {
         if (this.#at === this.#events.length && !(await this.#take())) return;
@@ -117,7 +145,15 @@ export class Watch<V> implements AsyncIterableIterator<Change<V>, undefined> {
   }
 
   async #take(): Promise<boolean> {
-    const { value: events } = await this.#batches.next();
+    let events: readonly Event[] | undefined;
+    try {
+      const next = this.#batches.next();
+      events = (
+        await (this.#what === undefined ? next : this.#context.engine.wait(this.#what, next, this.#loop))
+      ).value;
+    } catch (error) {
+      throw withCallerStack(error);
+    }
     if (events === undefined) return false;
     this.#events = events;
     this.#at = 0;
@@ -126,26 +162,23 @@ export class Watch<V> implements AsyncIterableIterator<Change<V>, undefined> {
     return true;
   }
 
-  readonly #onAbort = (): void => {
-    const error = new CancelledError(this.#signal?.reason);
-    this.#context.watches.cancel(this.#watcher);
-    this.#batches.clear();
-    this.#finish(error);
-    this.#fail(error);
-  };
-
-  #finish(error?: EtcdError): void {
-    this.#signal?.removeEventListener('abort', this.#onAbort);
-    this.#batches.end(error);
-  }
-
-  /** Ends the watch; the iterator is done. */
-  close(): void {
+  #stop(error?: EtcdError): void {
     this.#context.watches.cancel(this.#watcher);
     this.#batches.clear();
     this.#events = [];
     this.#at = 0;
-    this.#finish();
+    this.#finish(error);
+    this.#fail(error ?? new CancelledError('the watch was closed'));
+  }
+
+  #finish(error?: EtcdError): void {
+    this.#unsubscribe?.();
+    this.#batches.end(error);
+  }
+
+  /** Ends the watch and its iterator. */
+  close(): void {
+    this.#stop();
   }
 
   async return(): Promise<IteratorResult<Change<V>, undefined>> {
@@ -154,6 +187,7 @@ export class Watch<V> implements AsyncIterableIterator<Change<V>, undefined> {
   }
 
   [Symbol.asyncIterator](): this {
+    this.#loop = {};
     return this;
   }
 

@@ -1,7 +1,7 @@
 /** The client port's HTTP: which endpoints there are, and the server that takes the connections. */
 import { existsSync } from 'node:fs';
 import type { Server } from 'node:http';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   bridgeWebSocket,
@@ -34,13 +34,17 @@ export interface ClientHttpParts {
 export type LabFiles = ReadonlyMap<string, Uint8Array> | undefined;
 
 /** `dist/lab`: above this file as it was compiled, and above the bundle that it has become a part of. */
-function labFolder(): string {
-  const above = ['..', '../..', '../../..'].map((up) => fileURLToPath(new URL(`${up}/lab`, import.meta.url)));
+function labFolder(): string | undefined {
+  // A program's CommonJS bundle has no `import.meta`, and no Lab.
+  if (import.meta.url === undefined) return undefined;
+  const here = dirname(fileURLToPath(import.meta.url));
+  const above = ['..', '../..', '../../..'].map((up) => join(here, up, 'lab'));
   return above.find((folder) => existsSync(join(folder, 'index.html'))) ?? above[0]!;
 }
 
 export async function readLab(config: ServerConfig): Promise<LabFiles> {
-  return config.enableLab ? await readAssetFolder(labFolder()) : undefined;
+  const folder = config.enableLab ? labFolder() : undefined;
+  return folder === undefined ? undefined : await readAssetFolder(folder);
 }
 
 export interface ClientHttp {

@@ -1,4 +1,5 @@
 /** Says what is to be watched. */
+import { onAbort } from '../../client/index.js';
 import { Watcher } from '../coordination/watcher.js';
 import { ClientClosedError } from '../errors.js';
 import { FilterType } from '../messages/enums.js';
@@ -66,13 +67,14 @@ export class WatchBuilder {
 
   /** Resolves when the server watches: nothing that happens from then on is missed. */
   create(): Promise<Watcher> {
-    const { closing } = this.#scope.connections.engine;
+    const { engine } = this.#scope.connections;
+    const { closing } = engine;
     if (closing.aborted) return Promise.reject(new ClientClosedError('Watch'));
     const watcher = this.watcher();
-    return new Promise((resolve, reject) => {
+    const connected = new Promise<Watcher>((resolve, reject) => {
       const forget = (): void => {
         watcher.off('connected', onConnected).off('error', onError);
-        closing.removeEventListener('abort', onClose);
+        unsubscribe();
       };
       const onConnected = (): void => {
         forget();
@@ -84,7 +86,8 @@ export class WatchBuilder {
       };
       const onClose = (): void => onError(new ClientClosedError('Watch'));
       watcher.on('connected', onConnected).on('error', onError);
-      closing.addEventListener('abort', onClose);
+      const unsubscribe = onAbort(closing, onClose);
     });
+    return engine.busy('the start of a watcher', connected);
   }
 }

@@ -43,7 +43,7 @@ export class Campaign extends EventEmitter<CampaignEvents> {
   wait(): Promise<this> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#hasWon) return Promise.resolve(this);
-    return new Promise((resolve, reject) => {
+    const elected = new Promise<this>((resolve, reject) => {
       const onElected = (): void => {
         this.off('error', onError);
         resolve(this);
@@ -55,6 +55,7 @@ export class Campaign extends EventEmitter<CampaignEvents> {
       this.once('elected', onElected);
       this.once('error', onError);
     });
+    return this.#scope.connections.engine.wait('a campaign to be elected', elected);
   }
 
   /** Changes the value that the others see. */

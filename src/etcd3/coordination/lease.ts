@@ -1,5 +1,6 @@
 /** A lease as an event emitter, kept alive until it is revoked or released. */
 import { EventEmitter } from 'node:events';
+import { onAbort, type Renewed, type EtcdError as RequestError } from '../../client/index.js';
 import type { Timer } from '../../platform/index.js';
 import { LeaseKeepAliveResponse } from '../../wire/index.js';
 import { PutBuilder } from '../builders/put-builder.js';
@@ -7,6 +8,7 @@ import type { CallOptions } from '../call-options.js';
 import {
   ClientClosedError,
   EtcdLeaseInvalidError,
+  errorOf,
   GRPCDeadlineExceededError,
   GRPCUnavailableError,
 } from '../errors.js';
@@ -36,12 +38,23 @@ const RENEW_AFTER = 1 / 3;
 /** Timers cannot wait for as long as leases can last. */
 const RENEW_MS_MAX = 3_600_000;
 
+/** As in `etcd3`. */
+const RETRY_MS = 100;
+const LOST_CONNECTION = 'We lost connection to etcd and our lease has expired.';
+
+/** A lease, which is renewed until it is revoked or released. */
 export class Lease extends EventEmitter<LeaseEvents> {
   readonly #scope: Scope;
   readonly #ttlMs: number;
   readonly #callOptions: CallOptions;
   readonly #granted: Promise<string>;
   #state: LeaseState = LeaseState.Pending;
+  readonly #intervalMs: number;
+  #id: bigint | undefined;
+  #isKeptAlive = false;
+  /** An automatic renewal has no response yet. */
+  #isWaiting = false;
+  #unsubscribe: (() => void) | undefined;
   #expiresAt = 0;
   #renewing: Promise<ILeaseKeepAliveResponse> | undefined;
   #timer: Timer | undefined;
@@ -53,6 +66,7 @@ export class Lease extends EventEmitter<LeaseEvents> {
     const { autoKeepAlive = true, ...callOptions } = options;
     this.#scope = scope;
     this.#ttlMs = ttl * 1000;
+    this.#intervalMs = Math.min(this.#ttlMs * RENEW_AFTER, RENEW_MS_MAX);
     this.#callOptions = callOptions;
     this.#granted = this.#grant(ttl, autoKeepAlive);
     // Users of the lease get the error, and `lost` reports it.
@@ -107,7 +121,10 @@ export class Lease extends EventEmitter<LeaseEvents> {
   /** Renews the lease now. */
   async keepaliveOnce(options: CallOptions = this.#callOptions): Promise<ILeaseKeepAliveResponse> {
     try {
-      return await this.#within(options, this.#renew());
+      return await this.#scope.connections.engine.busy(
+        'the renewal of a lease',
+        this.#within(options, this.#renew()),
+      );
     } catch (error) {
       if (error instanceof EtcdLeaseInvalidError) this.#lose(error);
       throw error;
@@ -118,53 +135,71 @@ export class Lease extends EventEmitter<LeaseEvents> {
     const { engine } = this.#scope.connections;
     const askedAt = engine.ports.clock.now();
     const { ID } = await this.#scope.leaseClient.leaseGrant({ TTL: ttl }, this.#callOptions);
+    this.#id = BigInt(ID);
     if (this.#state === LeaseState.Revoked) return ID;
     this.#state = LeaseState.Alive;
     this.#expiresAt = askedAt + this.#ttlMs;
     if (autoKeepAlive && !engine.isClosed) {
-      engine.closing.addEventListener('abort', this.#stop);
-      this.#after(0, () => {
-        this.emit('keepaliveEstablished');
-        this.#keepAlive(ID);
-      });
+      this.#isKeptAlive = true;
+      this.#unsubscribe = onAbort(engine.closing, () => this.#stop());
+      engine.ports.clock.defer(() => this.#keepAlive(ID, true));
     }
     return ID;
   }
 
-  #keepAlive(id: string): void {
+  /** Renewals start at a fixed interval, however long their responses take. */
+  #keepAlive(id: string, isFirst = false): void {
+    if (!this.#isKeptAlive) return;
     const { connections } = this.#scope;
-    const intervalMs = Math.min(this.#ttlMs * RENEW_AFTER, RENEW_MS_MAX);
-    const again = (ms: number): void => {
-      if (this.#state === LeaseState.Alive) this.#after(ms, () => this.#keepAlive(id));
-    };
-    if (connections.isMocked) {
-      again(intervalMs);
-      return;
-    }
+    this.#renewAfter(this.#intervalMs, id);
+    if (isFirst) this.emit('keepaliveEstablished');
+    if (connections.isMocked || !this.#isKeptAlive) return;
     this.emit('keepaliveFired');
+    if (this.#isWaiting) return;
+    this.#isWaiting = true;
     this.#renew().then(
       (response) => {
-        if (this.#state !== LeaseState.Alive) return;
-        again(intervalMs);
-        this.emit('keepaliveSucceeded', response);
+        this.#isWaiting = false;
+        if (this.#isKeptAlive) this.emit('keepaliveSucceeded', response);
       },
       (error: Error) => {
-        if (this.#state !== LeaseState.Alive || connections.engine.isClosed) return;
-        const leftMs = this.#expiresAt - connections.engine.ports.clock.now();
-        const isOver = leftMs <= 0 || error instanceof EtcdLeaseInvalidError;
-        if (!isOver) again(Math.min(leftMs, intervalMs / 2));
-        this.emit('keepaliveFailed', error);
-        if (isOver) this.#lose(new EtcdLeaseInvalidError(id));
+        this.#isWaiting = false;
+        this.#onFailure(id, error);
       },
     );
+  }
+
+  #onFailure(id: string, error: Error): void {
+    if (!this.#isKeptAlive) return;
+    const isInvalid = error instanceof EtcdLeaseInvalidError;
+    const isOver = isInvalid || this.#scope.connections.engine.ports.clock.now() >= this.#expiresAt;
+    if (!isOver) this.#renewAfter(RETRY_MS, id);
+    this.emit('keepaliveFailed', error);
+    if (isOver) this.#lose(isInvalid ? error : new EtcdLeaseInvalidError(LOST_CONNECTION));
+  }
+
+  #onBreak(id: string, error: RequestError | undefined): void {
+    const cause =
+      error === undefined
+        ? new GRPCUnavailableError('14 UNAVAILABLE: the stream was ended')
+        : errorOf(error, 'Lease');
+    // A listener that throws must not interrupt the connection's own work.
+    this.#scope.connections.engine.ports.clock.defer(() => this.#onFailure(id, cause));
   }
 
   /** One renewal at a time serves all callers. */
   #renew(): Promise<ILeaseKeepAliveResponse> {
     this.#renewing ??= this.#askForRenewal().finally(() => {
       this.#renewing = undefined;
+      this.#leaveStream();
     });
     return this.#renewing;
+  }
+
+  /** An open stream of renewals would keep the process alive. */
+  #leaveStream(): void {
+    if (this.#isKeptAlive || this.#renewing !== undefined || this.#id === undefined) return;
+    this.#scope.renewals.forget(this.#id);
   }
 
   async #askForRenewal(): Promise<ILeaseKeepAliveResponse> {
@@ -175,21 +210,19 @@ export class Lease extends EventEmitter<LeaseEvents> {
     return new Promise((resolve, reject) => {
       const end = (): void => {
         timer.cancel();
-        closing.removeEventListener('abort', onClose);
+        unsubscribe();
       };
-      const onClose = (): void => {
+      const unsubscribe = onAbort(closing, () => {
         end();
         reject(new ClientClosedError('Lease'));
-      };
-      closing.addEventListener('abort', onClose);
-      const patienceMs = Math.min(this.#ttlMs * RENEW_AFTER, RENEW_MS_MAX);
-      const timer = ports.clock.setTimer(patienceMs, () => {
+      });
+      const timer = (ports.connectionClock ?? ports.clock).setTimer(this.#intervalMs, () => {
         end();
         renewals.goElsewhere();
         renewals.forget(BigInt(id));
         reject(new GRPCUnavailableError('14 UNAVAILABLE: the renewal of the lease was not answered'));
       });
-      renewals.renew(BigInt(id), (ttl, askedAt, answer) => {
+      const onRenewed: Renewed = (ttl, askedAt, answer) => {
         end();
         if (ttl <= 0) {
           reject(new EtcdLeaseInvalidError(id));
@@ -197,7 +230,8 @@ export class Lease extends EventEmitter<LeaseEvents> {
         }
         this.#expiresAt = askedAt + ttl * 1000;
         resolve(plainOf(LeaseKeepAliveResponse, answer) as unknown as ILeaseKeepAliveResponse);
-      });
+      };
+      renewals.renew(BigInt(id), onRenewed, (error) => this.#onBreak(id, error));
     });
   }
 
@@ -217,13 +251,15 @@ export class Lease extends EventEmitter<LeaseEvents> {
     this.emit('lost', error);
   }
 
-  #after(ms: number, fn: () => void): void {
+  #renewAfter(ms: number, id: string): void {
     this.#timer?.cancel();
-    this.#timer = this.#scope.connections.engine.ports.clock.setTimer(ms, fn);
+    this.#timer = this.#scope.connections.engine.ports.clock.setTimer(ms, () => this.#keepAlive(id));
   }
 
-  readonly #stop = (): void => {
+  #stop(): void {
+    this.#isKeptAlive = false;
     this.#timer?.cancel();
-    this.#scope.connections.engine.closing.removeEventListener('abort', this.#stop);
-  };
+    this.#unsubscribe?.();
+    this.#leaveStream();
+  }
 }

@@ -50,6 +50,7 @@ export class Watcher extends EventEmitter<WatcherEvents> {
   async cancel(): Promise<void> {
     if (this.#isOver) return;
     this.#isOver = true;
+    this.#scope.attaching.delete(this);
     if (this.#subscription !== undefined) this.#scope.watches.cancel(this.#subscription);
     this.emit('end');
   }
@@ -58,7 +59,7 @@ export class Watcher extends EventEmitter<WatcherEvents> {
     const { connections, watches } = this.#scope;
     if (this.#isOver || connections.engine.isClosed) return;
     const { key, range_end: rangeEnd, prev_kv: prevKv, filters, start_revision: from } = this.request;
-    this.#emitLater(() => this.emit('connecting', this.request));
+    this.#emitLater(() => this.#announce());
     const spec = {
       key: key ?? EMPTY_BYTES,
       rangeEnd: rangeEnd ?? EMPTY_BYTES,
@@ -72,6 +73,7 @@ export class Watcher extends EventEmitter<WatcherEvents> {
     return {
       onConnected: (response) => {
         this.#emitLater(() => {
+          if (!this.#scope.attaching.delete(this)) this.emit('connecting', this.request);
           this.id = String(response.watchId);
           this.request.start_revision ??= String((response.header?.revision ?? 0) + 1);
           this.emit('connected', plainOf(WatchResponse, response) as unknown as IWatchResponse);
@@ -114,10 +116,20 @@ export class Watcher extends EventEmitter<WatcherEvents> {
     const cause = error === undefined ? new Error('the stream was ended') : errorOf(error, 'Watch');
     this.emit('disconnected', cause);
     this.id = null;
+    this.#scope.attaching.delete(this);
+    this.#announce();
+  }
+
+  /** `etcd3` attaches one watcher at a time. While another one is connecting, this one says so just before `connected`. */
+  #announce(): void {
+    const { attaching } = this.#scope;
+    if (attaching.size > 0 || this.#isOver) return;
+    attaching.add(this);
     this.emit('connecting', this.request);
   }
 
   #onError(error: RequestError): void {
+    this.#scope.attaching.delete(this);
     if (error.reason === 'CLOSED') return;
     if (error.reason === 'UNREACHABLE') {
       this.emit('disconnected', errorOf(error, 'Watch'));

@@ -20,7 +20,7 @@ export class Connections implements ICallable {
   readonly #policy: IPolicy | undefined;
   #mock: Partial<ICallable> | undefined;
 
-  constructor(engine: Engine, { defaultCallOptions, faultHandling }: IOptions) {
+  constructor(engine: Engine, { defaultCallOptions, faultHandling }: Omit<IOptions, 'hosts'>) {
     this.engine = engine;
     this.#defaults = defaultCallOptions;
     this.#policy = faultHandling?.global;

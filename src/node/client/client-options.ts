@@ -1,49 +1,63 @@
 /** The options of `connect`, and the client's parts that they stand for. */
-import type { ClientPorts, EngineOptions } from '../../client/index.js';
-import { invalidArgument } from '../../client/index.js';
-import type { ReloadingFiles } from '../tls/reloading-files.js';
-import { settingsToConnect } from '../tls/settings.js';
+import {
+  ANYTHING,
+  CLIENT_CRITICAL,
+  CLIENT_RULES,
+  type ClientPorts,
+  type ClientOptions as CoreOptions,
+  invalidArgument,
+  isObject,
+  OptionRules,
+  rule,
+  STRING,
+} from '../../client/index.js';
 import { nodePorts } from './node-ports.js';
 import { findOpenTelemetry, type OpenTelemetryApi, tracerOf } from './open-telemetry.js';
 import type { ServiceRecords } from './service-records.js';
+import { sourceOf, type TlsOptions } from './tls-options.js';
+import { warnOnce } from './warnings.js';
 
-/** PEM files. They are looked at before each connection: a certificate is renewed by writing the file. */
-export interface TlsOptions {
-  /** Authorities that vouch for the servers. Default: those of the system. */
-  readonly caFile?: string;
-  /** The client's own certificate and its key, for servers that ask for one. */
-  readonly certFile?: string;
-  readonly keyFile?: string;
-  /** The name that the servers' certificates must have. Default: the endpoint's host. */
-  readonly serverName?: string;
-  /** Encrypt, but do not check the server's certificate. */
-  readonly skipVerify?: boolean;
-}
+export type { TlsOptions } from './tls-options.js';
 
-export interface ClientOptions extends Omit<EngineOptions, 'endpoints'> {
-  /** Default: `127.0.0.1:2379`. */
+/** The options of `connect`. */
+export interface ClientOptions extends Omit<CoreOptions, 'endpoints'> {
+  /** `host:port`, `http://...`, `https://...` or `unix:///...`, in an array or separated by commas. Default: `127.0.0.1:2379`. */
   readonly endpoints?: string | readonly string[];
-  /** Looks the endpoints up by DNS, instead of `endpoints`: a domain, or more exactly. */
+  /** Finds the endpoints in the DNS SRV records of this domain. Cannot be combined with `endpoints`. */
   readonly discovery?: string | ServiceRecords;
-  /**
-   * Spans of requests go here, and their context to the servers. Default: `@opentelemetry/api`, if the program has it.
-   * `false`: nowhere.
-   */
+  /** Where spans of requests are recorded. Default: `@opentelemetry/api`, if it is installed. `false` turns tracing off. */
   readonly openTelemetry?: OpenTelemetryApi | false;
-  /** For endpoints with `https:`; if given, for all that do not say `http:`. */
+  /** Turns TLS on for all endpoints that do not start with `http://`. Endpoints with `https://` use TLS in any case. */
   readonly tls?: TlsOptions;
 }
 
 const ENDPOINT_DEFAULT = '127.0.0.1:2379';
 
+const isEndpoint = (value: unknown): boolean => STRING.accepts(value) || value instanceof URL;
+const OPTIONS = new OptionRules(
+  {
+    endpoints: rule('a string or an array of strings', (value) => [value].flat().every(isEndpoint)),
+    discovery: rule('a domain', (value) => STRING.accepts(isObject(value) ? value['domain'] : value)),
+    tls: rule('an object', (value) => typeof value === 'object' || typeof value === 'boolean'),
+    openTelemetry: ANYTHING,
+    ...CLIENT_RULES,
+  },
+  CLIENT_CRITICAL,
+);
+
 /** The parts of a client. */
-export function settled(given: ClientOptions | string | readonly string[]): [EngineOptions, ClientPorts] {
-  const { endpoints, discovery, openTelemetry, tls, ...rest } = (
-    typeof given === 'string' || isList(given) ? { endpoints: given } : given
-  ) as ClientOptions;
-  const ports = portsOf(tls ?? {}, openTelemetry);
-  if (discovery === undefined) return [{ ...rest, endpoints: listOf(endpoints, tls) }, ports];
-  if (endpoints !== undefined) throw invalidArgument('give either endpoints or discovery');
+export function settled(given: ClientOptions | string | URL | readonly string[]): [CoreOptions, ClientPorts] {
+  const options = (isEndpoint(given) || Array.isArray(given) ? { endpoints: given } : given) as ClientOptions;
+  OPTIONS.check('connect', options, warnOnce);
+  const { endpoints, discovery, openTelemetry = findOpenTelemetry(), tls, ...rest } = options;
+  const tlsOptions = isObject(tls) ? (tls as TlsOptions) : {};
+  const ports = nodePorts({
+    files: sourceOf(tlsOptions),
+    serverName: tlsOptions.serverName ?? tlsOptions.servername,
+    tracer: openTelemetry ? tracerOf(openTelemetry) : undefined,
+  });
+  if (discovery === undefined) return [{ ...rest, endpoints: listOf(endpoints, Boolean(tls)) }, ports];
+  if (endpoints !== undefined) throw invalidArgument('connect: give either endpoints or discovery, not both');
   const records = typeof discovery === 'string' ? { domain: discovery } : discovery;
   const find = async (): Promise<string[]> =>
     (await import('./service-records.js')).findByServiceRecords(records);
@@ -52,33 +66,16 @@ export function settled(given: ClientOptions | string | readonly string[]): [Eng
 
 function listOf(
   endpoints: string | readonly string[] = ENDPOINT_DEFAULT,
-  tls: TlsOptions | undefined,
+  usesTls: boolean,
 ): readonly string[] {
-  const list =
-    typeof endpoints === 'string' ? endpoints.split(',').filter((part) => part.trim() !== '') : endpoints;
-  return tls === undefined ? list : list.map(byTls);
-}
-
-function isList(options: object): options is readonly string[] {
-  return Array.isArray(options);
+  const list = Array.isArray(endpoints)
+    ? endpoints.map(String)
+    : String(endpoints)
+        .split(',')
+        .filter((part) => part.trim() !== '');
+  return usesTls ? list.map(byTls) : list;
 }
 
 function byTls(endpoint: string): string {
   return /^\w+:\/\//.test(endpoint.trim()) ? endpoint : `https://${endpoint.trim()}`;
-}
-
-function portsOf(tls: TlsOptions, given: OpenTelemetryApi | false | undefined): ClientPorts {
-  const openTelemetry = given ?? findOpenTelemetry();
-  const { caFile = '', certFile = '', keyFile = '', skipVerify = false, serverName } = tls;
-  const settings = settingsToConnect({ caFile, certFile, keyFile, skipVerify });
-  let files: ReloadingFiles | undefined;
-  const open = async (): Promise<ReloadingFiles> => {
-    const { ReloadingFiles } = await import('../tls/reloading-files.js');
-    return (files ??= new ReloadingFiles(settings, { log: () => {} }));
-  };
-  return nodePorts({
-    files: open,
-    serverName,
-    tracer: openTelemetry ? tracerOf(openTelemetry) : undefined,
-  });
 }

@@ -1,7 +1,7 @@
 import { Client } from '../../client/index.js';
 import { type ClientOptions, settled } from './client-options.js';
 
-/** Returns at once; the first request connects. */
-export function connect(options: ClientOptions | string | readonly string[] = {}): Client {
+/** Creates a client. It returns at once: the first request, or `client.ready()`, makes the connections. */
+export function connect(options: ClientOptions | string | URL | readonly string[] = {}): Client {
   return new Client(...settled(options));
 }

@@ -1,8 +1,8 @@
 /** Spans of requests by OpenTelemetry, if the program has it. */
-import { createRequire } from 'node:module';
 import type { CallTrace, Tracer } from '../../client/index.js';
+import { loadPackage } from '../load-package.js';
 
-/** As much of `@opentelemetry/api` as is used here. */
+/** The part of `@opentelemetry/api` that the client uses. */
 export interface OpenTelemetryApi {
   readonly trace: {
     getTracer(name: string): {
@@ -34,7 +34,7 @@ const NO_TRACE = '0'.repeat(32);
 /** The package, if it is installed beside the program. */
 export function findOpenTelemetry(): OpenTelemetryApi | undefined {
   try {
-    return createRequire(import.meta.url)('@opentelemetry/api') as OpenTelemetryApi;
+    return loadPackage<OpenTelemetryApi>('@opentelemetry/api');
   } catch {
     return undefined;
   }

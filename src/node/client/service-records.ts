@@ -1,9 +1,10 @@
 /** Endpoints by DNS, as etcd's tools find them: `_etcd-client-ssl._tcp` and `_etcd-client._tcp` of a domain. */
 import { NodeServiceResolver } from '../net/service-resolver.js';
 
+/** Where to look for the SRV records of a cluster. */
 export interface ServiceRecords {
   readonly domain: string;
-  /** Of several clusters in one domain: `_etcd-client-NAME._tcp`. */
+  /** Selects one of several clusters in the domain: `_etcd-client-NAME._tcp`. */
   readonly name?: string;
   /** DNS servers as `address:port`. Default: the system's. */
   readonly servers?: readonly string[];

@@ -9,13 +9,7 @@
  */
 import { chmodSync, closeSync, existsSync, fsyncSync, openSync, statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import {
-  type Database,
-  type DatabaseOptions,
-  open,
-  type RootDatabase,
-  type RootDatabaseOptionsWithPath,
-} from 'lmdb';
+import type { Database, DatabaseOptions, RootDatabase, RootDatabaseOptionsWithPath } from 'lmdb';
 import {
   type BackendReader,
   type BackendSnapshot,
@@ -26,12 +20,15 @@ import {
 import type { DiskErrorCode } from '../../platform/index.js';
 import { DiskError } from '../../platform/index.js';
 import { assert, copyOf, EMPTY_BYTES, encodeUtf8, must } from '../../stdx/index.js';
+import { loadPackage } from '../load-package.js';
 import { CorruptBackendError, checkLmdbFile } from './check.js';
 import { prepareLmdbFiles } from './files.js';
 import { LastKeys } from './last-keys.js';
 import { commitParts, FinishedReader, removeUnfinished } from './parts.js';
 import { type HeldTransaction, LmdbSnapshot } from './snapshot.js';
 import { LmdbTrees, treeAt } from './trees.js';
+
+const { open } = loadPackage<typeof import('lmdb')>('lmdb');
 
 /** lmdb's limit with pages of 4 KiB. Revision keys have 17 bytes. */
 const KEY_BYTES_MAX = 1978;

@@ -22,7 +22,8 @@ const BACKLOG_CONNECTIONS = 4096;
 function listen(server: Server, options: ListenOptions): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    server.listen({ ...options, backlog: BACKLOG_CONNECTIONS }, () => {
+    // Workers of node:cluster would otherwise share one port, and their separate stores would take turns at it.
+    server.listen({ ...options, exclusive: true, backlog: BACKLOG_CONNECTIONS }, () => {
       server.off('error', reject);
       resolve();
     });

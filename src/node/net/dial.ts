@@ -33,15 +33,19 @@ async function targetsOf(target: ConnectTarget): Promise<readonly ConnectTarget[
   return inTurns(await addressesOf(target.host)).map((host) => ({ host, port: target.port }));
 }
 
-/** Rejects with what was wrong at the first address. When `signal` comes, attempts are given up. */
-export async function dial(target: ConnectTarget, signal?: AbortSignal): Promise<Socket> {
+/** Rejects with what was wrong at the first address. When `signal` comes, attempts are given up. With `isUnref` the socket does not keep the process alive. */
+export async function dial(target: ConnectTarget, signal?: AbortSignal, isUnref = false): Promise<Socket> {
   const targets = await targetsOf(target);
   signal?.throwIfAborted();
-  return dialFirst(targets, signal);
+  return dialFirst(targets, signal, isUnref);
 }
 
 /** The first of the targets that answers; earlier ones are preferred. */
-export function dialFirst(targets: readonly ConnectTarget[], signal?: AbortSignal): Promise<Socket> {
+export function dialFirst(
+  targets: readonly ConnectTarget[],
+  signal?: AbortSignal,
+  isUnref = false,
+): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const open = new Set<Socket>();
     let next = 0;
@@ -59,6 +63,7 @@ export function dialFirst(targets: readonly ConnectTarget[], signal?: AbortSigna
     const begin = (): void => {
       clearTimeout(timer);
       const socket = connect({ ...targets[next++]!, noDelay: true, ...KEEP_ALIVE });
+      if (isUnref) socket.unref();
       open.add(socket);
       const failed = (error: Error): void => {
         problem ??= error;

@@ -1,5 +1,7 @@
 /** The certificates that the other side of a connection has shown, and the verdict on them. */
+
 import type { TLSSocket } from 'node:tls';
+import { realWallTime } from '../clock.js';
 import type { AuthorityPool } from './authority-pool.js';
 import { type Expectation, keyProblem, verificationProblem } from './chain.js';
 import { SHOWN_RSA_BITS_MAX } from './limits.js';
@@ -34,6 +36,6 @@ export function distrustOf(
   expected: Expectation,
 ): string | undefined {
   const problem =
-    verificationProblem(shown, authorities, expected, Date.now()) ?? keyProblem(shown[0]!.source);
+    verificationProblem(shown, authorities, expected, realWallTime()) ?? keyProblem(shown[0]!.source);
   return problem === undefined ? undefined : `tls: failed to verify certificate: ${problem}`;
 }

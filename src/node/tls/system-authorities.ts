@@ -60,13 +60,20 @@ function blocksOfSystem(): readonly string[] {
   return getCACertificates?.('system') ?? tls.rootCertificates;
 }
 
+/** The system's authorities in PEM. The same one may come more than once. */
+export function systemBlocks(
+  env: NodeJS.ProcessEnv = process.env,
+  platform: NodeJS.Platform = process.platform,
+): Iterable<string> {
+  return platform === 'win32' || platform === 'darwin' ? blocksOfSystem() : blocksOfUnix(env);
+}
+
 export function readSystemAuthorities(
   env: NodeJS.ProcessEnv = process.env,
   platform: NodeJS.Platform = process.platform,
 ): AuthorityPool {
   const pool = new AuthorityPool();
-  const isUnix = platform !== 'win32' && platform !== 'darwin';
-  for (const block of isUnix ? blocksOfUnix(env) : blocksOfSystem()) {
+  for (const block of systemBlocks(env, platform)) {
     try {
       pool.add(parseCertificate(new X509Certificate(block)));
     } catch {

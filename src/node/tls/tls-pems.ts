@@ -8,22 +8,22 @@ import { systemAuthorities } from './system-authorities.js';
 
 export interface Pems {
   /** Authorities that vouch for the servers. Default: those of the system. */
-  readonly rootCertificate?: Buffer;
-  readonly privateKey?: Buffer;
-  readonly certChain?: Buffer;
+  readonly rootCertificate?: Buffer | undefined;
+  readonly privateKey?: Buffer | undefined;
+  readonly certChain?: Buffer | undefined;
+  readonly passphrase?: string | undefined;
 }
 
 export class TlsPems implements TlsSource {
-  readonly settings: TlsSettings = settingsToConnect({
-    caFile: '',
-    certFile: '',
-    keyFile: '',
-    skipVerify: false,
-  });
+  readonly settings: TlsSettings;
+  readonly hasAuthorities: boolean;
   readonly #material: TlsMaterial;
 
   /** Throws if they cannot be used. */
-  constructor({ rootCertificate, privateKey: key, certChain: cert }: Pems = {}) {
+  constructor(
+    { rootCertificate, privateKey: key, certChain: cert, passphrase }: Pems = {},
+    skipVerify = false,
+  ) {
     const blocks = rootCertificate && certificateBlocks(rootCertificate);
     if (blocks?.length === 0) throw new Error('the root certificate is not in PEM');
     const trusted = blocks && poolOf(blocks);
@@ -31,9 +31,11 @@ export class TlsPems implements TlsSource {
       minVersion: 'TLSv1.2',
       // Without any Node.js would load a list of its own.
       ca: [...(blocks ?? [])],
-      ...(key && { key }),
+      ...(key && { key, passphrase }),
       ...(cert && { cert }),
     });
+    this.settings = settingsToConnect({ caFile: '', certFile: '', keyFile: '', skipVerify });
+    this.hasAuthorities = Boolean(trusted);
     this.#material = {
       server: undefined,
       client: () => context,

@@ -1,0 +1,82 @@
+/** Service discovery with the keys and values of Go's `naming/endpoints`: `SERVICE/ADDRESS` holds `{"Op":0,"Addr":...}`. */
+import { OptionRules } from '../checks/options.js';
+import { ANYTHING, checkValue, isObject, rule } from '../checks/values.js';
+import type { CallOptions } from '../engine/call-options.js';
+import { type Codec, json } from '../keys/codec.js';
+import { Keyspace } from '../keys/keyspace.js';
+import type { FollowOptions } from '../keys/options.js';
+import type { Follow } from '../watch/follow.js';
+import type { Place } from './locks.js';
+import type { RegisterOptions, Registration } from './registration.js';
+import { below } from './waiting-line.js';
+
+/** One running copy of a service. */
+export interface Instance<Metadata = unknown> {
+  /** Where it is reached: `host:port` for gRPC, or any other text that its callers understand. */
+  readonly address: string;
+  /** Any JSON value, such as a version or a zone. */
+  readonly metadata?: Metadata;
+}
+
+interface Stored {
+  readonly Op?: number;
+  readonly Addr?: unknown;
+  readonly Metadata?: unknown;
+}
+
+const ADDRESS = rule('a string that is not empty', (value) => typeof value === 'string' && value !== '');
+const INSTANCE = rule('an object with an address', isObject);
+const FIELDS = new OptionRules({ address: ADDRESS, metadata: ANYTHING }, ['ttl', 'lease']);
+
+function codecOfInstances<M>(place: Place): Codec<Instance<M>> {
+  const stored = json<Stored | null>();
+  return {
+    encode(instance) {
+      checkInstance(instance, place);
+      return stored.encode({ Op: 0, Addr: instance.address, Metadata: instance.metadata ?? null });
+    },
+    decode(bytes) {
+      const { Addr, Metadata } = (stored.decode(bytes) as Stored | null) ?? {};
+      checkValue('Addr', Addr, ADDRESS);
+      const address = Addr as string;
+      return Metadata === null || Metadata === undefined ? { address } : { address, metadata: Metadata as M };
+    },
+  };
+}
+
+function checkInstance(instance: Instance, { context }: Place): void {
+  checkValue('the instance', instance, INSTANCE);
+  checkValue("the instance's address", instance.address, ADDRESS);
+  FIELDS.check('an instance', instance, context.engine.ports.warn);
+}
+
+/** The instances of one service. Compatible with Go's `naming/endpoints` and its gRPC resolver. */
+export class ServiceRegistry<Metadata = unknown> {
+  readonly #place: Place;
+  readonly #instances: Keyspace<Instance<Metadata>>;
+
+  /** @internal */
+  constructor(place: Place) {
+    this.#place = place;
+    this.#instances = new Keyspace(place.context, below(place.name, ''), codecOfInstances(place));
+  }
+
+  /** Announces an instance until the result is closed. The client announces it again whenever its lease is lost. */
+  async register(
+    instance: Instance<Metadata>,
+    options?: RegisterOptions,
+  ): Promise<Registration<Instance<Metadata>>> {
+    checkInstance(instance, this.#place);
+    return await this.#instances.register(instance.address, instance, options);
+  }
+
+  /** The instances that are registered now. */
+  async list(options?: CallOptions): Promise<Instance<Metadata>[]> {
+    return [...(await this.#instances.list(options).toMap()).values()];
+  }
+
+  /** A local map of the instances that the client keeps up to date. */
+  discover(options?: FollowOptions): Promise<Follow<Instance<Metadata>>> {
+    return this.#instances.follow(options);
+  }
+}
