@@ -199,6 +199,17 @@ test('a defragmentation beside commits makes the file small and loses nothing', 
     await again.close();
   }));
 
+test('a defragmentation that closes the backend makes the file small and loses nothing', () =>
+  withGaps(async ({ path, backend, model, stored }) => {
+    const before = backend.size();
+    const after = await backend.defragmentAndClose();
+    assert.deepEqual(readdirSync(join(path, '..')), ['db', 'db-lock']);
+    const again = await LmdbBackend.open(path);
+    assert.ok(again.size().allocatedBytes < before.allocatedBytes / 2);
+    assert.deepEqual([again.size(), byKey(stored(again))], [after, byKey(model)]);
+    await again.close();
+  }));
+
 test('a defragmentation gives way to a close, and to another content', async () => {
   await withGaps(async ({ path, backend, model, write, stored }) => {
     const work = backend.defragment().catch((error: Error) => error.message);

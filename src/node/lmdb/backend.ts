@@ -101,9 +101,41 @@ export class LmdbBackend implements ReplaceableBackend {
     return this.#defragmenting;
   }
 
-  async #defragment(): Promise<boolean> {
+  /**
+   * As {@link defragment} and then {@link close}, for a backend that nobody else uses. The files change places when both are
+   * closed, which works on Windows, too. Resolves with the new size.
+   */
+  async defragmentAndClose(): Promise<ReturnType<LmdbBackend['size']>> {
+    const path = this.#path + COPY_SUFFIX;
+    let target: LmdbEnvironment | undefined;
+    try {
+      if (!this.#hasGaps()) return this.size();
+      target = await openFresh(path);
+      await new LmdbCopy(this.#environment, target).run(() => {});
+      const size = target.size();
+      await target.close();
+      await this.close();
+      renameSync(path, this.#path);
+      syncDirOf(this.#path);
+      return size;
+    } finally {
+      await target?.close();
+      await this.close();
+      removeLmdbFiles(path);
+    }
+  }
+
+  #hasGaps(): boolean {
     const { allocatedBytes, inUseBytes } = this.size();
-    if (allocatedBytes - inUseBytes < FREE_BYTES_WORTHWHILE) return false;
+    return allocatedBytes - inUseBytes >= FREE_BYTES_WORTHWHILE;
+  }
+
+  async #defragment(): Promise<boolean> {
+    if (!this.#hasGaps()) return false;
+    if (process.platform === 'win32') {
+      const reason = 'Windows cannot replace an open file: stop the member and run quoinutl defrag';
+      throw new DiskError('ENOTSUP', 'rename', this.#path, reason);
+    }
     const path = this.#path + COPY_SUFFIX;
     removeLmdbFiles(path);
     const original = this.#environment;

@@ -31,19 +31,15 @@ async function defragment(dataDir: string, call: Call): Promise<void> {
   const lock = await lockFolders(folders, call);
   try {
     const backend = await LmdbBackend.open(path);
-    try {
-      const began = performance.now();
-      const before = backend.size();
-      call.log.log('info', 'defragmenting', { path, ...databaseSizeFields(before) });
-      await backend.defragment();
-      call.log.log('info', 'finished defragmenting directory', {
-        path,
-        ...defragmentationFields(before, backend.size()),
-        took: durationText(performance.now() - began),
-      });
-    } finally {
-      await backend.close();
-    }
+    const began = performance.now();
+    const before = backend.size();
+    call.log.log('info', 'defragmenting', { path, ...databaseSizeFields(before) });
+    const after = await backend.defragmentAndClose();
+    call.log.log('info', 'finished defragmenting directory', {
+      path,
+      ...defragmentationFields(before, after),
+      took: durationText(performance.now() - began),
+    });
   } finally {
     await lock.release();
   }
