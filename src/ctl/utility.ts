@@ -6,11 +6,12 @@ import type { Call } from './command.js';
 
 export async function runUtility(call: Call, words: readonly string[]): Promise<void> {
   const shown = `quoinutl ${words.join(' ')}`;
-  const path = existsSync(call.programPath)
-    ? join(dirname(realpathSync(call.programPath)), 'quoinutl')
-    : 'quoinutl';
+  // Windows cannot run a script by its first line.
+  const program = existsSync(call.programPath)
+    ? [process.execPath, join(dirname(realpathSync(call.programPath)), 'quoinutl')]
+    : ['quoinutl'];
   const format = call.isGiven('write-out') ? [`--write-out=${call.format}`] : [];
-  const { code, problem } = await call.terminal.run([path, ...words, ...format], {});
+  const { code, problem } = await call.terminal.run([...program, ...words, ...format], {});
   if (code === 1 && problem.startsWith('exec')) throw new CommandError(`${problem}: ${shown} does this now`);
   if (code !== 0) throw new CommandError('', code);
 }
