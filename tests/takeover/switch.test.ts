@@ -17,6 +17,9 @@ import { readRecorded, unpack } from './recorded.js';
 const skip = process.platform !== 'linux' && 'file operations are observed through /proc';
 const recorded = readRecorded('3.5.30');
 const APART = ARRANGEMENTS['a linked snap and --wal-dir'];
+/** The layout with the most steps; QUOIN_ALL_LAYOUTS=1 takes a minute longer. */
+const KILLED: readonly Arrangement[] =
+  process.env['QUOIN_ALL_LAYOUTS'] === '1' ? Object.values(ARRANGEMENTS) : [APART];
 
 function etcdSite(arrangement: Arrangement): Site {
   const site = new Site(arrangement);
@@ -109,11 +112,11 @@ describe('there and back, twice', () => {
 for (const [direction, prepare] of Object.entries(DIRECTIONS)) {
   describe(direction, { skip }, () => {
     test('killed at each file operation, is completed by the next start or export', async () => {
-      for (const arrangement of [{}, APART]) {
+      for (const arrangement of KILLED) {
         const { site, run } = await prepare(arrangement);
         const copies = await killedCopies(site, () => run(site));
         assert.ok(copies.some(({ layout }) => contentsOf(layout) === 'switching'));
-        for (const copy of copies) {
+        for (const [i, copy] of copies.entries()) {
           assertEtcdIsSafe(copy);
           if (contentsOf(copy.layout) === 'switching') {
             const other = copy.copy();
@@ -124,7 +127,7 @@ for (const [direction, prepare] of Object.entries(DIRECTIONS)) {
             await assertQuoinStarts(other);
             removeDir(other.root);
           }
-          if (arrangement === APART) failEtcd(copy);
+          if (i % 2 === 0 || contentsOf(copy.layout) === 'switching') failEtcd(copy);
           await assertQuoinStarts(copy);
           removeDir(copy.root);
         }

@@ -56,7 +56,10 @@ export function lockEtcdLog({ dataDir, walDir }: Layout): () => void {
     closeSync(fd);
     throw error;
   }
-  return () => closeSync(fd);
+  if (process.platform !== 'win32') return () => closeSync(fd);
+  // On Windows the lock would keep us from reading the file, too.
+  closeSync(fd);
+  return () => {};
 }
 
 /** Rejects with EtcdDataError, DiskError or the system's error. */
