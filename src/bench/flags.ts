@@ -41,12 +41,12 @@ export type ParseOutcome =
 export function parseCommandLine(tool: ToolSpec, args: readonly string[]): ParseOutcome {
   const catalog = tool.commands.map((spec) => ({ ...spec, path: [spec.name] }));
   const everyFlag = [...tool.globalFlags, ...tool.commands.flatMap(({ flags }) => flags)];
-  const { command, rest, unknown } = findCommand(catalog, everyFlag, args);
+  const { command, rest, unknown, suggestion } = findCommand(catalog, everyFlag, args);
   const fail = (message: string): ParseOutcome => ({ kind: 'usage-error', message, command });
   if (unknown === 'help') {
     return { kind: 'help', command: findCommand(catalog, [], args.slice(args.indexOf('help') + 1)).command };
   }
-  if (unknown !== undefined) return fail(`unknown command "${unknown}" for "${tool.name}"`);
+  if (unknown !== undefined) return fail(`unknown command "${unknown}" for "${tool.name}"${suggestion}`);
   try {
     const parsed = parseToolFlags([...tool.globalFlags, ...(command?.flags ?? [])], rest);
     if (parsed.help || command === undefined) return { kind: 'help', command };

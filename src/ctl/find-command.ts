@@ -1,5 +1,6 @@
 /** Finds the command that a command line of `quoinctl` names. */
 import { type FoundCommand, findCommand as find, firstWordAt } from '../flags/command-tree.js';
+import { parseToolFlags, ToolFlagError } from '../flags/pflag.js';
 import type { Command } from './command.js';
 import { GLOBAL_FLAGS } from './global-flags.js';
 
@@ -21,12 +22,21 @@ export function findCommand(program: string, catalog: readonly Listed[], argv: r
   const words = isHelp ? argv.slice(at + 1) : argv;
   if (isHelp && words[0] === 'help') return findCommand(program, catalog, words);
   const found = find(catalog, GLOBAL_FLAGS, words);
-  if (found.unknown !== undefined && found.group.length === 0) {
-    const word = JSON.stringify(found.unknown);
-    return {
-      ...found,
-      problem: isHelp ? `unknown help topic ${word}` : `unknown command ${word} for "${program}"`,
-    };
+  const { command, group, rest, unknown, suggestion } = found;
+  if (command !== undefined) return isHelp ? { ...found, rest: ['--help'] } : found;
+  if (unknown === undefined) return { ...found, ...flagProblem(rest) };
+  const word = JSON.stringify(unknown);
+  const what = isHelp ? `help topic ${word}` : `command ${word} for "${[program, ...group].join(' ')}"`;
+  return { ...found, problem: `unknown ${what}${suggestion}` };
+}
+
+/** A mistyped flag may have swallowed the command's name, and must not pass for a request for help. */
+function flagProblem(argv: readonly string[]): Pick<Found, 'problem'> {
+  try {
+    parseToolFlags(GLOBAL_FLAGS, argv);
+    return {};
+  } catch (error) {
+    if (!(error instanceof ToolFlagError)) throw error;
+    return { problem: error.message };
   }
-  return isHelp && found.command !== undefined ? { ...found, rest: ['--help'] } : found;
 }

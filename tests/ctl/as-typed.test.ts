@@ -37,6 +37,8 @@ test('every program fails on a mistyped command or flag, and says what was meant
     ['quoinctl get a --prefx', '--prefix?'],
     ['quoinutl snapshot restroe backup.db', '\trestore\n'],
     ['quoinutl --writeout=json', '--write-out?'],
+    ['quoin-bench ptu', '\tput\n'],
+    ['quoin-bench put --totl=1', '--total?'],
     ['quoin --datadir a', '--data-dir?'],
     ['quoin gatway start', 'quoin gateway'],
     ['quoin gateway strat', '\tstart\n'],

@@ -3,12 +3,14 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import {
   findInPath,
   freePort,
   MemberProcess,
   programUnderTest,
+  REPOSITORY_ROOT,
   skipUnless,
   skipWithoutServer,
   sleep,
@@ -88,15 +90,17 @@ test('a terminal that closes ends a member', { skip }, () =>
 
 const skipNohup = skip || skipUnless(findInPath('nohup') !== undefined, 'there is no nohup');
 
-test('under nohup a member outlives its terminal', { skip: skipNohup }, () =>
-  withMember({ launcher: ['nohup'] }, async (member) => {
-    await member.start();
-    process.kill(member.pid, 'SIGHUP');
-    await sleep(500);
-    assert.ok(await member.isHealthy());
-    assert.deepEqual(await member.stop('SIGTERM'), { code: null, signal: 'SIGTERM' });
-  }),
-);
+for (const program of ['quoin', 'quoin.cjs']) {
+  test(`under nohup bin/${program} outlives its terminal`, { skip: skipNohup }, () =>
+    withMember({ launcher: ['nohup'], path: join(REPOSITORY_ROOT, 'bin', program) }, async (member) => {
+      await member.start();
+      process.kill(member.pid, 'SIGHUP');
+      await sleep(500);
+      assert.ok(await member.isHealthy());
+      assert.deepEqual(await member.stop('SIGTERM'), { code: null, signal: 'SIGTERM' });
+    }),
+  );
+}
 
 const APART = [
   'unshare',
