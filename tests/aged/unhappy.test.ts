@@ -161,3 +161,19 @@ test(
     await checkAgreement(cluster);
   },
 );
+
+test(
+  'a new member that was killed before its first commit is taken over from its log',
+  { skip },
+  async (t) => {
+    const cluster = await launch(t, of35!, 1, '--backend-batch-interval=1h');
+    const [member] = cluster.members as [AgedMember];
+    await cluster.asRoot(({ kv }, options) => kv.put({ key: 'ledger/0', value: 'first' }, options));
+    cluster.ledger.set('ledger/0', 'first');
+    await member.stop('SIGKILL');
+    member.program = 'quoin';
+    await cluster.start([member]);
+    assert.match(member.process!.log, /"applied-index":0,/);
+    await checkAgreement(cluster);
+  },
+);

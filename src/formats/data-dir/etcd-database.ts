@@ -34,9 +34,11 @@ const MINOR_MAX = 7;
 /** Throws {@link EtcdDataError}, CorruptBoltError or MalformedError. */
 export function readEtcdDatabase(file: BoltFile, path: string): EtcdDatabase {
   const meta = recordsOf(file, 'meta');
-  const index = numberOf(meta.get('consistent_index'));
-  const term = numberOf(meta.get('term'));
-  if (index === undefined) throw new EtcdDataError(path, 'the database does not say how far it goes');
+  // etcd commits its database every 100 ms. A new member that was killed earlier has everything in its log.
+  const isNew = !meta.has('consistent_index') && cursorOf(file, 'key')?.next() !== true;
+  const index = isNew ? 0 : numberOf(meta.get('consistent_index'));
+  const term = isNew || index === 0 ? 0 : numberOf(meta.get('term'));
+  if (index === undefined) throw new EtcdDataError(path, 'the database has keys, but no applied index');
   if (term === undefined) {
     throw new EtcdDataError(path, 'it was written by etcd 3.4 or older: start etcd 3.5 on it first');
   }

@@ -144,6 +144,8 @@ function checkContinuity(database: EtcdDatabase, log: EtcdLog, path: string): vo
 }
 
 function checkMembers(database: EtcdDatabase, log: EtcdLog, membership: EtcdMembership, path: string): void {
+  // Nothing is applied yet: the members follow from the log.
+  if (database.index === 0) return;
   const { cluster, clusterVersion } = membership;
   const member = `member ${log.memberId.toString(16)}`;
   if (cluster.isRemoved(log.memberId))
