@@ -177,3 +177,20 @@ test(
     await checkAgreement(cluster);
   },
 );
+
+test(
+  'the preflight and a member that joins warn of v2 keys, whether they come in the log or in a snapshot',
+  { skip },
+  async (t) => {
+    for (const snapshotCount of [100_000, 2]) {
+      const cluster = await launch(t, of35!, 1, '--enable-v2', `--snapshot-count=${snapshotCount}`);
+      const { endpoint } = cluster.members[0]!;
+      for (const key of ['a', 'dir/b'])
+        await fetch(`http://${endpoint}/v2/keys/${key}?value=1`, { method: 'PUT' });
+      assert.match((await preflight(`--endpoints=${endpoint}`)).stdout, /It holds 2 v2 keys/);
+      const { log } = (await addLearner(cluster, 'quoin')).process!;
+      assert.equal(log.includes('receiving database snapshot'), snapshotCount === 2);
+      assert.equal(log.match(/the cluster has v2 keys/g)?.length, 1);
+    }
+  },
+);

@@ -37,6 +37,7 @@ import {
   RequestKind,
   TokenIssue,
 } from '../../wire/index.js';
+import { v2ClientRequestOf } from './cluster-entries.js';
 import { changeOf, type Effect, effectOfField, effectOfV2 } from './effects.js';
 import { Field, HEADER_TAG, KIND_OF_FIELD, ROOT } from './fields.js';
 import { encodeMemberJson } from './member-json.js';
@@ -50,6 +51,8 @@ export interface EtcdEntriesOptions {
   readonly leaseTtlMin: number;
   /** The number of learners that there may be now; `proposed` is the limit of a proposer that has said its own. */
   learnersMax(proposed?: number): number;
+  /** Called for a request of the v2 API, which has no effect here. */
+  readonly onV2Keys?: (() => void) | undefined;
   /** bcrypt, for entries of etcd 3.4. Without it such a user cannot log in. */
   readonly hashPassword?: ((password: string) => Uint8Array) | undefined;
 }
@@ -111,7 +114,10 @@ export class EtcdEntries {
       return true;
     }
     const effect = view.field === 0 ? effectOfV2(data) : this.#effectOf(entry);
-    if (effect === undefined) return false;
+    if (effect === undefined) {
+      if (v2ClientRequestOf(entry) !== undefined) this.#options.onV2Keys?.();
+      return false;
+    }
     const [kind, body] = effect;
     const credentials = this.#credentialsOf(kind, data);
     request.decode(encodeReplicatedRequest(kind, view.count, credentials, body, 0, body.length));

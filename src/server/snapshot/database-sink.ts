@@ -26,9 +26,11 @@ export class DatabaseSink implements SnapshotSink {
   readonly #staging: StateStaging;
   readonly #spool: Promise<Spool>;
   readonly #records: StagedRecords;
+  readonly #onV2Keys: () => void;
   #bytes = 0;
 
-  constructor(parts: SnapshotIntakeParts, spool: Promise<Spool>) {
+  constructor(parts: SnapshotIntakeParts, spool: Promise<Spool>, onV2Keys: () => void) {
+    this.#onV2Keys = onV2Keys;
     this.#parts = parts;
     this.#spool = spool;
     // An error in it shows with the first chunk.
@@ -76,6 +78,7 @@ export class DatabaseSink implements SnapshotSink {
       const store = readV2Store(this.#parts.snapshot.data);
       const cluster = store?.cluster ?? database.cluster;
       checkMembers(cluster, snapshot);
+      if (store !== undefined && store.keys.length > 0) this.#onV2Keys();
       await copyRecords(file, this.#records, 0);
       await this.#fillBuilder(await this.#staging.settle());
       await this.#staging.load();

@@ -17,9 +17,11 @@ import type { SnapshotIntakeParts } from './state-staging.js';
 
 export class EtcdSnapshots implements SnapshotFormat {
   readonly #openSpool: OpenSpool;
+  readonly #onV2Keys: () => void;
 
-  /** `openSpool` makes room for a database that is to be received: one at a time. */
-  constructor(openSpool: OpenSpool) {
+  /** `openSpool` makes room for a database that is to be received: one at a time. `onV2Keys` is called if one has v2 keys. */
+  constructor(openSpool: OpenSpool, onV2Keys: () => void = () => {}) {
+    this.#onV2Keys = onV2Keys;
     this.#openSpool = openSpool;
   }
 
@@ -39,6 +41,6 @@ export class EtcdSnapshots implements SnapshotFormat {
   }
 
   sink(parts: SnapshotIntakeParts): SnapshotSink {
-    return new DatabaseSink(parts, this.#openSpool());
+    return new DatabaseSink(parts, this.#openSpool(), this.#onV2Keys);
   }
 }

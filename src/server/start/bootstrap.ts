@@ -199,9 +199,14 @@ function protocolOf(
   machine: StateMachine,
   node: RaftNode,
 ): ClusterProtocol {
+  let hasWarned = false;
+  const onV2Keys = (): void => {
+    if (!hasWarned) ports.sink.log('warn', 'the cluster has v2 keys, which Quoin neither serves nor keeps');
+    hasWarned = true;
+  };
   const etcdFor = (memberId: bigint): ClusterProtocol => ({
-    entries: etcdEntries(options, memberId, () => machine.version.minor),
-    snapshots: new EtcdSnapshots(ports.openSpool),
+    entries: etcdEntries(options, memberId, () => machine.version.minor, onV2Keys),
+    snapshots: new EtcdSnapshots(ports.openSpool, onV2Keys),
   });
   if (name === 'etcd') return etcdFor(node.id);
   return legacyOf(ports).open({ machine, node, etcdFor, strictReconfigCheck: options.strictReconfigCheck });
@@ -211,10 +216,16 @@ function protocolOf(
 const LEARNERS_BY_OPTION_SINCE = 6;
 
 /** `minor` returns the minor version of the cluster. */
-function etcdEntries(options: BootstrapOptions, memberId: bigint, minor: () => number): EntryFormat {
+function etcdEntries(
+  options: BootstrapOptions,
+  memberId: bigint,
+  minor: () => number,
+  onV2Keys?: () => void,
+): EntryFormat {
   const learnersMax = (proposed = options.maxLearners): number =>
     minor() < LEARNERS_BY_OPTION_SINCE ? 1 : proposed;
   return new EtcdEntries({
+    onV2Keys,
     memberId,
     leaseTtlMin: leaseTtlMin(options),
     learnersMax,
