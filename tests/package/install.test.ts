@@ -59,7 +59,7 @@ function ended(child: ChildProcess): Promise<void> {
   return new Promise((resolve) => void child.on('close', () => resolve()));
 }
 
-/** `npx quoin` in an empty folder, and etcd's own client on it. */
+/** Runs the installed `quoin` in an empty directory, and uses it with etcd's own client. */
 async function checkProgram(project: string): Promise<void> {
   const [clients, peers] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
   const flags = [
