@@ -20,3 +20,14 @@ test('a real endpoint, for programs of any language', async () => {
   await client.close();
   await server.close();
 });
+
+test('fake timers do not stop the simulation', async () => {
+  jest.useFakeTimers();
+  const cluster = await simulate(1, { seed: 7 });
+  const client = cluster.client();
+  await client.put('a', '1', { ttl: 10 });
+  await cluster.advance(11_000);
+  expect(await client.get('a')).toBeUndefined();
+  await cluster.close();
+  jest.useRealTimers();
+});

@@ -1,6 +1,6 @@
 // The same with Vitest: npx vitest run
 import { simulate } from 'quoin/testing';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 
 test('presence ends with its lease', async () => {
   const cluster = await simulate(1, { seed: 7 });
@@ -10,4 +10,14 @@ test('presence ends with its lease', async () => {
   await cluster.advance(11_000);
   expect(await client.get('presence/ada')).toBeUndefined();
   await cluster.close();
+});
+
+test('fake timers do not stop the simulation', async () => {
+  vi.useFakeTimers();
+  const cluster = await simulate(1, { seed: 7 });
+  const client = cluster.client();
+  await client.put('a', '1');
+  expect((await client.get('a'))?.value).toBe('1');
+  await cluster.close();
+  vi.useRealTimers();
 });

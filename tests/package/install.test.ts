@@ -7,7 +7,9 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, cpSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { after, before, test } from 'node:test';
+import { startServer } from '../../src/exports/server.js';
 import {
   freePort,
   httpGet,
@@ -142,14 +144,127 @@ async function checkLibrary(
 
 /** Fixed versions, so that a release of theirs does not fail the gate. Vite is Vitest's peer. */
 const RUNNERS = ['jest@30.5.2', 'vite@8.3.4', 'vitest@4.1.12'];
+const TOOLS = ['esbuild@0.28.2', 'webpack@5.114.3', 'typescript@5.9.3'];
 
 /** The examples of the documentation, by the three test runners that they are for. */
 async function checkExamples(project: string): Promise<void> {
-  await run(project, 'npm', 'install', '--no-audit', '--no-fund', ...RUNNERS);
+  await run(project, 'npm', 'install', '--no-audit', '--no-fund', ...RUNNERS, ...TOOLS);
   cpSync(join(REPOSITORY_ROOT, 'examples'), join(project, 'examples'), { recursive: true });
-  await run(project, 'node', '--test', 'examples/node-test.test.mjs');
+  const programs = ['service-discovery/discovery', 'leader-job/job', 'live-config/config', 'node-test'];
+  await run(project, 'node', '--test', ...programs.map((name) => `examples/${name}.test.mjs`));
   await run(project, 'npx', 'vitest', 'run', 'examples/vitest.test.ts');
   await run(project, 'npx', 'jest', '--testMatch', '**/jest.test.cjs');
+  await run(project, 'npx', 'jest', '--testMatch', '**/jest.test.cjs', '--config', FAKED_FROM_THE_START);
+}
+
+const FAKED_FROM_THE_START = JSON.stringify({ fakeTimers: { enableGlobally: true } });
+
+/** The examples as programs, against a server. Each prints what it should, and ends when it is told to. */
+async function checkExamplePrograms(project: string): Promise<void> {
+  await using server = await startServer({ memory: true });
+  const env = { ...process.env, ETCD_ENDPOINTS: server.endpoints.join() };
+  const children: ChildProcess[] = [];
+  const prints = async (expected: RegExp, example: string, ...args: string[]): Promise<void> => {
+    const main = `examples/${example}/main.mjs`;
+    const child = spawn('node', [main, ...args], {
+      cwd: project,
+      env,
+      stdio: ['ignore', 'pipe', 'inherit'],
+      timeout: MINUTES,
+    });
+    children.push(child);
+    for await (const line of createInterface({ input: child.stdout }))
+      if (expected.test(line)) return void child.stdout.resume();
+    assert.fail(`${main} did not print ${expected}`);
+  };
+  await prints(/^serving/, 'service-discovery', 'serve');
+  await prints(/^hello from/, 'service-discovery', 'call');
+  await prints(/^a issued invoice 1$/, 'leader-job', 'a');
+  await runCommand('node', ['examples/live-config/main.mjs', 'set', '{"rateLimit":5}'], {
+    cwd: project,
+    env,
+  });
+  await prints(/"rateLimit":5/, 'live-config');
+  for (const child of children.reverse()) {
+    child.kill('SIGTERM');
+    await ended(child);
+    assert.equal(child.exitCode, 0, child.spawnargs.join(' '));
+  }
+}
+
+/** A bundle serves from memory anywhere, and from a data directory where the native packages are installed. */
+async function checkBundles(project: string): Promise<void> {
+  const program = `import { startServer } from 'quoin';
+    import { connect } from 'quoin/client';
+    (async () => {${LIBRARY_USE.replace('{ memory: true }', 'JSON.parse(process.argv[2])')}})();`;
+  writeFileSync(join(project, 'app.mjs'), program);
+  const esbuild = ['esbuild', 'app.mjs', '--bundle', '--platform=node', '--log-level=error'];
+  await run(project, 'npx', ...esbuild, '--outfile=bundles/esbuild.cjs');
+  await run(project, 'npx', ...esbuild, '--outfile=bundles/esbuild.mjs', '--format=esm');
+  const output = { path: join(project, 'bundles'), filename: 'webpack.cjs' };
+  const config = JSON.stringify({
+    mode: 'production',
+    optimization: { minimize: false },
+    target: 'node',
+    entry: './app.mjs',
+    output,
+  });
+  const webpack = `require('webpack')(${config}, (error, stats) => { if (error || stats.hasErrors()) throw error ?? stats.toString(); })`;
+  await run(project, 'node', '-e', webpack);
+  cpSync(join(project, 'bundles'), join(folder, 'elsewhere'), { recursive: true });
+  for (const bundle of ['esbuild.cjs', 'esbuild.mjs', 'webpack.cjs']) {
+    assert.equal(await run(folder, 'node', `elsewhere/${bundle}`, '{"memory":true}'), 'Ada\n', bundle);
+    const durable = JSON.stringify({ dataDir: `${bundle}.data`, listen: 'http://127.0.0.1:0' });
+    assert.equal(await run(project, 'node', `bundles/${bundle}`, durable), 'Ada\n', bundle);
+  }
+}
+
+/** TypeScript 5 with `"module": "commonjs"` does not read `exports`. */
+async function checkOldResolution(project: string): Promise<void> {
+  const program = `import { startServer } from 'quoin';
+    import { connect } from 'quoin/client';
+    import { Etcd3 } from 'quoin/etcd3';
+    import { simulate } from 'quoin/testing';
+    void startServer().then(({ endpoints }) => [connect(endpoints), new Etcd3({ hosts: endpoints })]);
+    void simulate(1).then(async (cluster) => (await cluster.until(() => cluster.leader)).crash());`;
+  writeFileSync(join(project, 'old.ts'), program);
+  const types = ['--types', 'node', '--typeRoots', join(REPOSITORY_ROOT, 'node_modules', '@types')];
+  await run(
+    project,
+    'npx',
+    'tsc',
+    '--noEmit',
+    '--strict',
+    '--module',
+    'commonjs',
+    '--target',
+    'es2021',
+    ...types,
+    'old.ts',
+  );
+}
+
+/** `quoin-client` installs nothing else, and has both clients in both module systems. */
+async function checkClientPackage(clone: string): Promise<void> {
+  await run(clone, 'npm', 'run', 'pack:client', '--', folder);
+  const tarball = readdirSync(folder).find((name) => name.startsWith('quoin-client-'));
+  const project = await projectWith('client-only', join(folder, tarball!));
+  assert.deepEqual(readdirSync(join(project, 'node_modules')), ['.package-lock.json', 'quoin-client']);
+  await using server = await startServer({ memory: true });
+  const use = `void (async () => {
+    await new Etcd3({ hosts: '${server.endpoints[0]}' }).put('name').value('Ada');
+    const client = connect('${server.endpoints[0]}');
+    console.log((await client.get('name'))?.value);
+    client.close();
+  })();`;
+  const imports = `import { connect } from 'quoin-client'; import { Etcd3 } from 'quoin-client/etcd3'; ${use}`;
+  const requires = `const { connect } = require('quoin-client'); const { Etcd3 } = require('quoin-client/etcd3'); ${use}`;
+  assert.equal(await run(project, 'node', '--input-type=module', '-e', imports), 'Ada\n');
+  assert.equal(await run(project, 'node', '--no-experimental-require-module', '-e', requires), 'Ada\n');
+  writeFileSync(join(project, 'typed.cts'), imports);
+  const tsc = join(REPOSITORY_ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
+  const types = ['--types', 'node', '--typeRoots', join(REPOSITORY_ROOT, 'node_modules', '@types')];
+  await run(project, 'node', tsc, '--noEmit', '--strict', '--module', 'node16', ...types, 'typed.cts');
 }
 
 test('packed in a clean clone, it installs and runs', async () => {
@@ -179,6 +294,10 @@ test('packed in a clean clone, it installs and runs', async () => {
     check: 'const value: string | null = name; void value;',
   });
   await checkExamples(project);
+  await checkExamplePrograms(project);
+  await checkBundles(project);
+  await checkOldResolution(project);
+  await checkClientPackage(clone);
 });
 
 test('installed from git, it runs', async () => {

@@ -79,10 +79,9 @@ class ServiceResolver {
     this.#listener = listener;
   }
 
-  /** Called by the channel when it starts, and when a connection has failed. It expects a result each time. */
+  /** Also called whenever a connection fails. The channel has the latest list by then, and repeating it would loop. */
   updateResolution(): void {
     if (this.#following === undefined) void this.#follow();
-    else void Promise.resolve().then(() => this.#report());
   }
 
   /** Called when the channel is closed or becomes idle. An idle channel uses the resolver again later. */
@@ -115,8 +114,9 @@ class ServiceResolver {
     const note = `${endpoints.length} instances of ${this.#name} are registered`;
     const listener = this.#listener;
     if (typeof listener === 'function') listener({ ok: true, value: endpoints }, {}, null, note);
-    else if (endpoints.length === 0) this.#fail(note);
     else listener.onSuccessfulResolution(endpoints, null, null, null, {});
+    // An empty list only drops the connections. The error makes calls fail instead of wait.
+    if (endpoints.length === 0) this.#fail(note);
   }
 
   #fail(problem: string): void {
