@@ -173,12 +173,12 @@ function serveClients(
   });
 }
 
-/** How a server came to its end. */
+/** Why a server has stopped. */
 export type ServerEnd =
   | { readonly kind: 'closed' }
-  /** The member was removed from its cluster: its data are of no use any more. */
+  /** The member was removed from its cluster. Its data can be deleted. */
   | { readonly kind: 'removed' }
-  /** A broken disk or a bug: what is not closed by then stays open until the process ends. */
+  /** A disk failure or a bug. Some ports and files may stay open until the process exits. */
   | { readonly kind: 'failed'; readonly error: Error };
 
 export interface ServerParts {

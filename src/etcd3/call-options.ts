@@ -1,9 +1,9 @@
 /** Options of single calls, and where their defaults come from. */
 import type { CallContext } from './rpc/calls.js';
 
-/** gRPC's options of a call. The deadline counts; the rest has no meaning here. */
+/** gRPC's call options. Only `deadline` has an effect. */
 export interface CallOptions {
-  /** When the call is given up: a date, or milliseconds since the epoch. */
+  /** The time at which the call fails: a date, or milliseconds since the epoch. */
   deadline?: Date | number | undefined;
   host?: unknown;
   parent?: unknown;

@@ -2,14 +2,14 @@
 import { hasReason, EtcdError as RequestError } from '../client/index.js';
 import { Status } from '../stdx/index.js';
 
-/** Present on errors that may be gone when the request is made again. */
+/** Marks errors after which a retry may succeed. */
 export const RecoverableError: unique symbol = Symbol('RecoverableError');
 
 export function isRecoverableError(error: Error): boolean {
   return RecoverableError in error;
 }
 
-/** The package was used in a way that it does not know. */
+/** The package was used in a way that it does not support. */
 export class ClientRuntimeError extends Error {}
 
 /** A method was called after the client was closed. */
@@ -19,7 +19,7 @@ export class ClientClosedError extends Error {
   }
 }
 
-/** A request failed for a reason that has no class of its own. */
+/** The base class of gRPC errors. */
 export class GRPCGenericError extends Error {}
 export class GRPCProtocolError extends GRPCGenericError {}
 export class GRPCInternalError extends GRPCGenericError {
@@ -37,7 +37,7 @@ export class GRPCDeadlineExceededError extends GRPCGenericError {
 }
 export class GRPCNotFoundError extends GRPCGenericError {}
 export class GRPCAlreadyExistsError extends GRPCGenericError {}
-/** Spelled as in the package that this one stands in for. */
+/** The misspelling is that of the `etcd3` package. */
 export class GRPCResourceExhastedError extends GRPCGenericError {
   [RecoverableError] = true;
 }
@@ -53,7 +53,7 @@ export class GRPCUnavailableError extends GRPCGenericError {
 }
 export class GRPCUnauthenticatedError extends GRPCGenericError {}
 
-/** etcd refused, for a reason that has no class of its own. */
+/** An error from etcd that has no more specific class. */
 export class EtcdError extends Error {}
 /** The lease has expired or was revoked. */
 export class EtcdLeaseInvalidError extends Error {
@@ -66,7 +66,7 @@ export class EtcdUserExistsError extends Error {}
 export class EtcdRoleNotGrantedError extends Error {}
 export class EtcdRoleNotFoundError extends Error {}
 export class EtcdUserNotFoundError extends Error {}
-/** Another one holds the lock. */
+/** Another client holds the lock. */
 export class EtcdLockFailedError extends Error {}
 export class EtcdAuthenticationFailedError extends Error {}
 export class EtcdInvalidAuthTokenError extends Error {}
@@ -76,9 +76,9 @@ export class EtcdWatchStreamEnded extends Error {
     super('The etcd watch stream was unexpectedly ended');
   }
 }
-/** The campaign is over. */
+/** The campaign has ended. */
 export class NotCampaigningError extends Error {}
-/** A software transaction met others more often than it may be run again. */
+/** A software transaction still had conflicts after its last retry. */
 export class STMConflictError extends Error {
   constructor() {
     super('A conflict occurred executing the software transaction');
@@ -123,12 +123,12 @@ function classByText(message: string): ErrorClass | undefined {
   return BY_TEXT.find(([text]) => message.includes(text))?.[1];
 }
 
-/** The error for a text of etcd's. */
+/** Creates the error that corresponds to one of etcd's messages. */
 export function castGrpcErrorMessage(message: string): Error {
   return new (classByText(message) ?? EtcdError)(message);
 }
 
-/** The error for what a gRPC client rejects with; others that have a class of their own stay as they are. */
+/** Converts a gRPC error to one of this package's classes. Errors of other classes are returned unchanged. */
 export function castGrpcError<T extends Error>(error: T): Error {
   if (error.constructor !== Error) return error;
   const { message } = error;

@@ -54,7 +54,7 @@ export class ClientOnPorts extends Namespace {
     return new User(this.auth, name);
   }
 
-  /** Calls go to `callable.exec(service, method, request)` until {@link unmock}. */
+  /** Sends all calls to `callable.exec(service, method, request)` until {@link unmock} is called. */
   mock<T extends Partial<ICallable>>(callable: T): T {
     this.#connections.mock(callable);
     return callable;
@@ -64,7 +64,7 @@ export class ClientOnPorts extends Namespace {
     this.#connections.unmock();
   }
 
-  /** Ends all connections; what is called afterwards rejects with `ClientClosedError`. */
+  /** Closes all connections. Later calls reject with `ClientClosedError`. */
   close(): void {
     this.#connections.engine.close();
   }

@@ -17,7 +17,7 @@ import { type ISTMOptions, SoftwareTransaction } from './stm/software-transactio
 
 export class Namespace {
   readonly prefix: Buffer;
-  /** The services by their messages; keys are whole there. */
+  /** The raw gRPC services. They do not apply the namespace's prefix. */
   readonly kv: KVClient;
   readonly leaseClient: LeaseClient;
   readonly watchClient: WatchClient;
@@ -49,7 +49,7 @@ export class Namespace {
     return new DeleteBuilder(this.kv, this.#scope.prefix);
   }
 
-  /** A lease of so many seconds, kept alive until it is revoked or released. */
+  /** Grants a lease of `ttl` seconds, which is renewed until it is revoked or released. */
   lease(ttl: number, options?: ILeaseOptions): Lease {
     return new Lease(this.#scope, ttl, options);
   }
@@ -58,7 +58,7 @@ export class Namespace {
     return new Lock(this.#scope, key);
   }
 
-  /** A function whose reads and writes are one step. */
+  /** Creates a software transaction: a function whose reads and writes are atomic. */
   stm(options: Partial<ISTMOptions> = {}): SoftwareTransaction {
     return new SoftwareTransaction(options, this.#scope.prefix, this.kv);
   }
@@ -81,12 +81,12 @@ export class Namespace {
     return Range.from(r);
   }
 
-  /** The keys in here that begin with a further prefix. */
+  /** A namespace below a further prefix. */
   namespace(prefix: string | Buffer): Namespace {
     return new Namespace(inside(this.#scope, toBuffer(prefix)));
   }
 
-  /** `ttl`: for so many seconds a leader that is gone is waited for. Default: 60. */
+  /** A leader that dies is replaced after `ttl` seconds. Default: 60. */
   election(name: string, ttl?: number): Election {
     return new Election(this.#scope, name, ttl);
   }

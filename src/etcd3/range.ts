@@ -27,7 +27,7 @@ export type Rangable =
   | { start: string | Buffer; end: string | Buffer }
   | { prefix: string | Buffer };
 
-/** Keys from `start` until before `end`; the one key `start` if the end is empty; all from `start` on if it is a zero byte. */
+/** The keys from `start` up to but excluding `end`. An empty end means the single key `start`; a zero byte means no end. */
 export class Range {
   readonly start: Buffer;
   readonly end: Buffer;
@@ -37,7 +37,7 @@ export class Range {
     this.end = toBuffer(end);
   }
 
-  /** All keys that begin with the prefix. */
+  /** Selects all keys that start with the prefix. */
   static prefix(prefix: string | Buffer): Range {
     const start = toBuffer(prefix);
     return start.length === 0 ? new Range(ZERO_KEY, ZERO_KEY) : new Range(start, endOfPrefix(start));
@@ -54,7 +54,7 @@ export class Range {
     return this.start.compare(key) <= 0 && endsAfter(this, key);
   }
 
-  /** -1 if this range is before the other one, 1 if it is after it, 0 if they overlap. */
+  /** Returns -1 if this range is before the other one, 1 if it is after it, and 0 if they overlap. */
   compare(other: Range): number {
     if (!endsAfter(this, other.start)) return -1;
     return endsAfter(other, this.start) ? 0 : 1;

@@ -41,7 +41,7 @@ export class Role {
     return this;
   }
 
-  /** Takes permissions for exactly these ranges away. */
+  /** Revokes the permissions for exactly these ranges. */
   async revoke(req: IPermissionRequest | IPermissionRequest[], options?: CallOptions): Promise<this> {
     const revoke = (one: IPermissionRequest) =>
       this.#client.roleRevokePermission({ role: this.name, ...rangeOf(one) }, options);

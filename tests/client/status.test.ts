@@ -110,7 +110,9 @@ test('a gRPC channel follows the instances of a service', { timeout: 60_000 }, a
     return client.service('apps/api').register({ address: `127.0.0.1:${port}` });
   };
   registerGrpcResolver(grpc, client);
-  const channel = new grpc.Client('etcd:///apps/api', grpc.credentials.createInsecure());
+  const channel = new grpc.Client('etcd:///apps/api', grpc.credentials.createInsecure(), {
+    'grpc.service_config': '{"loadBalancingConfig":[{"round_robin":{}}]}',
+  });
   t.after(() => channel.close());
   const ask = () =>
     new Promise((resolve) =>

@@ -57,7 +57,8 @@ export function registerGrpcResolver(
     }
 
     static getDefaultAuthority(target: { readonly path: string }): string {
-      return encodeURIComponent(target.path);
+      // It must be a valid host name.
+      return target.path.slice(target.path.lastIndexOf('/') + 1).replace(/[^\w.-]/g, '-');
     }
   }
   grpc.experimental.registerResolver(options.scheme ?? 'etcd', Resolver as never);

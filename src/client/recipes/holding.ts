@@ -11,7 +11,7 @@ import type { Tenure } from './tenure.js';
 
 export class Holding {
   /**
-   * The fencing token: a number greater than that of every earlier holder. Send it with each request to an external resource,
+   * The fencing token: a number greater than that of every earlier holder of a lock or leadership. Send it with each request to an external resource,
    * and make the resource reject tokens below the greatest that it has seen.
    */
   readonly fence: number;

@@ -17,7 +17,7 @@ export const comparator = {
   '!==': CompareResult.NotEqual,
 } as const;
 
-/** The field of a comparison that has the value. */
+/** For each target of a comparison, the field that holds its value. */
 export const compareTarget: { readonly [key in keyof typeof CompareTarget]: keyof ICompare } = {
   Value: 'value',
   Version: 'version',
@@ -62,14 +62,14 @@ export class ComparatorBuilder {
     return this;
   }
 
-  /** Done if all comparisons hold. */
+  /** Adds operations that are applied if all comparisons hold. */
   // biome-ignore lint/suspicious/noThenProperty: this is the API; it takes no functions, so nothing is awaited by mistake
   then(...clauses: (IRequestOp | IOperation)[]): this {
     this.#success = this.mapOperations(clauses);
     return this;
   }
 
-  /** Done if one of them does not. */
+  /** Adds operations that are applied if a comparison fails. */
   else(...clauses: (IRequestOp | IOperation)[]): this {
     this.#failure = this.mapOperations(clauses);
     return this;

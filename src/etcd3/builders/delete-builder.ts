@@ -48,7 +48,7 @@ export class DeleteBuilder extends Thenable<IDeleteRangeResponse> implements IOp
     return this;
   }
 
-  /** Deletes, and resolves with what was there. */
+  /** Deletes the keys, and resolves with their previous values. */
   async getPrevious(): Promise<IKeyValue[]> {
     return (await this.#run({ prev_kv: true })).prev_kvs;
   }

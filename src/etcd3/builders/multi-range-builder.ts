@@ -8,7 +8,7 @@ import { assertWithin } from './names.js';
 import { RangeBuilder } from './range-builder.js';
 
 export class MultiRangeBuilder extends RangeBuilder<{ [key: string]: string }> {
-  /** Of all keys, until others are asked for. */
+  /** Selects all keys by default. */
   constructor(kv: KVClient, namespace: KeyPrefix) {
     super(kv, namespace);
     this.all();
@@ -31,7 +31,7 @@ export class MultiRangeBuilder extends RangeBuilder<{ [key: string]: string }> {
     return this;
   }
 
-  /** At most so many keys; `Infinity` for no limit. */
+  /** Limits the number of keys. `Infinity` means no limit. */
   limit(count: number): this {
     this.request.limit = Number.isFinite(count) ? count : 0;
     return this;
@@ -45,7 +45,7 @@ export class MultiRangeBuilder extends RangeBuilder<{ [key: string]: string }> {
     return this;
   }
 
-  /** The number of keys, whatever the limit. */
+  /** Counts the keys, ignoring the limit. */
   async count(): Promise<number> {
     return Number((await this.run({ count_only: true })).count);
   }
@@ -59,7 +59,7 @@ export class MultiRangeBuilder extends RangeBuilder<{ [key: string]: string }> {
     return kvs.map(({ key }) => key);
   }
 
-  /** Rejects if a value is no JSON. */
+  /** Resolves with the parsed values. Rejects if one is not valid JSON. */
   json(): Promise<{ [key: string]: unknown }> {
     return this.#values((value) => JSON.parse(value.toString()) as unknown);
   }
@@ -68,7 +68,7 @@ export class MultiRangeBuilder extends RangeBuilder<{ [key: string]: string }> {
     return this.#values((value) => value.toString(encoding));
   }
 
-  /** NaN where a value is no number. */
+  /** Resolves with the values as numbers. A value that is not numeric gives NaN. */
   numbers(): Promise<{ [key: string]: number }> {
     return this.#values((value) => Number(value.toString()));
   }

@@ -1,6 +1,6 @@
 import type { IRequestOp } from '../messages/kv.js';
 
-/** A part of a transaction. */
+/** An operation in a transaction. */
 export interface IOperation {
   op(): Promise<IRequestOp>;
 }

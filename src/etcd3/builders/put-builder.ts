@@ -27,13 +27,13 @@ export class PutBuilder extends Thenable<IPutResponse> implements IOperation {
     return this;
   }
 
-  /** The key ends with that lease. */
+  /** Attaches the key to this lease. */
   lease(lease: number | string | Promise<string | number>): this {
     this.#lease = lease;
     return this;
   }
 
-  /** The key keeps the lease that it has. */
+  /** Keeps the key's current lease. */
   ignoreLease(): this {
     this.#request.ignore_lease = true;
     return this;
@@ -44,13 +44,13 @@ export class PutBuilder extends Thenable<IPutResponse> implements IOperation {
     return this;
   }
 
-  /** Writes, and resolves with what was there. */
+  /** Writes the key, and resolves with its previous value. */
   async getPrevious(): Promise<IKeyValue & { header: IResponseHeader }> {
     const { prev_kv, header } = await this.#run({ prev_kv: true });
     return { ...prev_kv, header };
   }
 
-  /** A new revision of the same value. */
+  /** Updates the key's revision without changing its value. */
   async touch(): Promise<IPutResponse> {
     delete this.#request.value;
     return this.#run({ ignore_value: true });

@@ -18,13 +18,13 @@ export abstract class RangeBuilder<T> extends Thenable<T> implements IOperation 
     this.namespace = namespace;
   }
 
-  /** Reads what was there at that revision. */
+  /** Reads the state at this revision. */
   revision(rev: number | string): this {
     this.request.revision = rev;
     return this;
   }
 
-  /** Lets the member that is asked answer alone; it may be behind the others. */
+  /** Lets the member answer from its own state, which may be stale. */
   serializable(serializable: boolean): this {
     this.request.serializable = serializable;
     return this;
@@ -59,7 +59,7 @@ export abstract class RangeBuilder<T> extends Thenable<T> implements IOperation 
     return { request_range: this.namespace.apply(this.request) };
   }
 
-  /** The answer as etcd gives it. */
+  /** Resolves with etcd's raw response. */
   exec(): Promise<IRangeResponse> {
     return this.run();
   }

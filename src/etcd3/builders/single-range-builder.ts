@@ -10,7 +10,7 @@ export class SingleRangeBuilder extends RangeBuilder<string | null> {
     this.request = { key: toBuffer(key), limit: 1 };
   }
 
-  /** Rejects if the value is no JSON; null if there is no such key. */
+  /** Resolves with the parsed value, or null if the key does not exist. Rejects if it is not valid JSON. */
   async json(): Promise<unknown> {
     const value = await this.string();
     return value === null ? null : JSON.parse(value);
@@ -21,7 +21,7 @@ export class SingleRangeBuilder extends RangeBuilder<string | null> {
     return value === null ? null : value.toString(encoding);
   }
 
-  /** NaN if the value is no number; null if there is no such key. */
+  /** Resolves with the value as a number: NaN if it is not numeric, null if the key does not exist. */
   async number(): Promise<number | null> {
     const value = await this.string();
     return value === null ? null : Number(value);

@@ -34,12 +34,12 @@ export class WatchBuilder {
     return this;
   }
 
-  /** @deprecated Does what {@link only} does, and not what it is called. */
+  /** @deprecated Despite its name, this does the same as {@link only}. */
   ignore(...operations: OperationName[]): this {
     return this.only(...operations);
   }
 
-  /** Only these kinds of changes. */
+  /** Reports only these types of changes. */
   only(...operations: OperationName[]): this {
     const filters: FilterType[] = [];
     if (!operations.includes('put')) filters.push(FilterType.Noput);
@@ -48,24 +48,24 @@ export class WatchBuilder {
     return this;
   }
 
-  /** Changes come with what was there before. */
+  /** Also reports the previous value with each change. */
   withPreviousKV(): this {
     this.#request.prev_kv = true;
     return this;
   }
 
-  /** From that revision on, instead of from now on. */
+  /** Starts at this revision instead of now. */
   startRevision(revision: string): this {
     this.#request.start_revision = revision;
     return this;
   }
 
-  /** The watcher at once; it connects by itself. */
+  /** Returns the watcher at once. It connects in the background. */
   watcher(): Watcher {
     return new Watcher(this.#scope, this.#scope.prefix.apply(this.#request));
   }
 
-  /** Resolves when the server watches: nothing that happens from then on is missed. */
+  /** Resolves with the watcher once the server has confirmed it. No later change is missed. */
   create(): Promise<Watcher> {
     const { engine } = this.#scope.connections;
     const { closing } = engine;

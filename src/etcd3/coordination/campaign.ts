@@ -39,7 +39,7 @@ export class Campaign extends EventEmitter<CampaignEvents> {
     this.#standing.then((revision) => this.#waitForElection(revision)).catch((error) => this.#fail(error));
   }
 
-  /** Resolves when this candidate leads; rejects when the campaign fails; never, if it resigns before. */
+  /** Resolves when this candidate leads, and rejects if the campaign fails. Stays pending if it resigns first. */
   wait(): Promise<this> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#hasWon) return Promise.resolve(this);
@@ -75,12 +75,12 @@ export class Campaign extends EventEmitter<CampaignEvents> {
     }
   }
 
-  /** The key with the candidate's value, as it is called outside all namespaces. */
+  /** The full key, including all namespaces, that holds the candidate's value. */
   async getCampaignKey(): Promise<string> {
     return this.#scope.prefix.bytes.toString() + (await this.#lease.grant());
   }
 
-  /** Ends the campaign: the next candidate leads, if this one did. */
+  /** Ends the campaign. If this candidate was the leader, the next one takes over. */
   async resign(): Promise<void> {
     this.#isOver = true;
     await this.#watcher?.cancel();

@@ -39,7 +39,7 @@ export class ElectionObserver extends EventEmitter<ObserverEvents> {
     return encoding === 'buffer' ? value : value?.toString(encoding);
   }
 
-  /** Reads the present leader, and watches from there on. Called once, by the observer's maker. */
+  /** @internal Reads the current leader, and watches from there on. */
   async start(): Promise<this> {
     const { kv, prefix } = this.#scope;
     const { header, kvs } = await new MultiRangeBuilder(kv, prefix).exec();

@@ -7,13 +7,13 @@ import { ElectionObserver } from './election-observer.js';
 const TTL_DEFAULT = 60;
 
 export class Election {
-  /** Where elections are, in their namespace. */
+  /** The prefix of all elections' keys within a namespace. */
   static readonly prefix = 'election';
   readonly name: string;
   readonly #ttl: number;
   readonly #scope: Scope;
 
-  /** `ttl`: for so many seconds a leader that is gone is waited for. */
+  /** A leader that dies is replaced after `ttl` seconds. */
   constructor(scope: Scope, name: string, ttl: number = TTL_DEFAULT) {
     this.name = name;
     this.#ttl = ttl;

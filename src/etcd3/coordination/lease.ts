@@ -77,7 +77,7 @@ export class Lease extends EventEmitter<LeaseEvents> {
     return this.#state;
   }
 
-  /** True once the lease is over, as far as is known. */
+  /** True once the lease is known to be revoked, released or lost. */
   revoked(): boolean {
     return this.#state === LeaseState.Revoked;
   }
@@ -87,7 +87,7 @@ export class Lease extends EventEmitter<LeaseEvents> {
     return this.#granted;
   }
 
-  /** Ends the lease, and with it all its keys. */
+  /** Revokes the lease, which deletes its keys. */
   async revoke(options: CallOptions = this.#callOptions): Promise<void> {
     this.release();
     const id = await this.#granted.catch(() => undefined);
@@ -99,13 +99,13 @@ export class Lease extends EventEmitter<LeaseEvents> {
     }
   }
 
-  /** Lets the lease run out. */
+  /** Stops renewing the lease, so that it expires. */
   release(): void {
     this.#state = LeaseState.Revoked;
     this.#stop();
   }
 
-  /** Writes a key that ends with the lease. */
+  /** Writes a key that is attached to this lease. */
   put(key: string | Buffer): PutBuilder {
     const { connections, prefix } = this.#scope;
     const kv = new KVClient({

@@ -20,7 +20,7 @@ export class Lock {
     this.#key = key;
   }
 
-  /** For so many seconds the lock outlives a holder that is gone. Default: 30. */
+  /** Sets the seconds after which the lock is freed if its holder dies. Default: 30. */
   ttl(seconds: number): this {
     if (this.#lease !== undefined) throw new Error('Cannot set a lock TTL after acquiring the lock');
     this.#ttl = seconds;
@@ -53,7 +53,7 @@ export class Lock {
     return this;
   }
 
-  /** Of the lease that holds the lock; null before there was an attempt. */
+  /** The id of the lock's lease; null before the first attempt to acquire it. */
   async leaseId(): Promise<string | null> {
     return this.#lease === undefined ? null : this.#lease.grant();
   }

@@ -25,9 +25,9 @@ interface WatcherEvents {
 }
 
 export class Watcher extends EventEmitter<WatcherEvents> {
-  /** With the revision to go on from. */
+  /** The watch request. Its `start_revision` advances with each change. */
   readonly request: IWatchCreateRequest;
-  /** The server's name for the watch; null while there is none. */
+  /** The server's id for the watch; null while it is not connected. */
   id: string | null = null;
   readonly #scope: Scope;
   #subscription: Subscription | undefined;
@@ -40,7 +40,7 @@ export class Watcher extends EventEmitter<WatcherEvents> {
     this.#subscribe();
   }
 
-  /** The revision to go on from; null before the watcher was connected. */
+  /** The revision at which the watcher would resume; null before it has connected. */
   lastRevision(): number | null {
     const { start_revision: revision } = this.request;
     return revision === undefined ? null : Number(revision);

@@ -1,4 +1,4 @@
-/** The common parts of answers. Fields are named as in the protocol; 64-bit numbers are text in answers. */
+/** The common parts of responses. Fields have the protocol's names, and 64-bit numbers are strings. */
 
 export interface IResponseHeader {
   cluster_id: string;

@@ -37,19 +37,19 @@ export type DowngradeAction = Members<typeof DowngradeAction>;
 export const Permission = enumeration({ Read: 0, Write: 1, Readwrite: 2 });
 export type Permission = Members<typeof Permission>;
 
-/** The present state of a lease. */
+/** The current state of a lease. */
 export const LeaseState = enumeration({ Pending: 0, Alive: 1, Revoked: 2 });
 export type LeaseState = Members<typeof LeaseState>;
 
-/** The isolation of a software transaction. */
+/** The isolation level of a software transaction. */
 export const Isolation = enumeration({
-  /** All reads are of one revision, and nothing that was read or is written has changed since. */
+  /** All reads see one revision. It commits only if no key that it read or writes has changed. */
   SerializableSnapshot: 0,
-  /** All reads are of one revision, and nothing that was read has changed since. */
+  /** All reads see one revision. It commits only if no key that it read has changed. */
   Serializable: 1,
-  /** Nothing that was read has changed since; reads may be of different revisions. */
+  /** Reads may see different revisions. It commits only if no key that it read has changed. */
   RepeatableReads: 2,
-  /** Any committed state. */
+  /** Reads see any committed state, and conflicts are not detected. */
   ReadCommitted: 3,
 });
 export type Isolation = Members<typeof Isolation>;

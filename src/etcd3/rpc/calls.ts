@@ -71,7 +71,7 @@ type ContextOf<S, M, Q> = Q extends Stream
     ? { service: S; method: M; isStream: false }
     : { service: S; method: M; isStream: false; params: Q };
 
-/** A call that is about to be made. */
+/** Describes a call to the function in `defaultCallOptions`. */
 export type CallContext = {
   [S in ServiceName]: { [M in keyof Calls[S]]: ContextOf<S, M, Calls[S][M]> }[keyof Calls[S]];
 }[ServiceName];

@@ -8,7 +8,7 @@ import { type IDuplexStream, MessageChannel } from './message-channel.js';
 import { methodOf } from './methods.js';
 import { plainOf, recordOf } from './plain-messages.js';
 
-/** Makes calls: a client, or a mock. */
+/** Something that executes calls: a client or a mock. */
 export interface ICallable<_T = unknown> {
   exec<R>(service: ServiceName, method: string, params: unknown, options?: CallOptions): Promise<R>;
   stream?(service: ServiceName, method: string, options?: CallOptions): IDuplexStream<unknown, unknown>;

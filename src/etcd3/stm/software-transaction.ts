@@ -11,9 +11,9 @@ import { KVClient } from '../rpc/kv-client.js';
 import { Attempt } from './attempt.js';
 
 export interface ISTMOptions {
-  /** Repetitions of the function after conflicts. Default: 3. */
+  /** How often the function is retried after a conflict. Default: 3. */
   retries: number;
-  /** Keys that will be read anyway: they are read at once, before the function runs. */
+  /** Keys to fetch in one request before the function runs. */
   prefetch: string[];
   /** Default: `SerializableSnapshot`. */
   isolation: Isolation;
