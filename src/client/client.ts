@@ -119,8 +119,10 @@ export class Client extends Namespace {
    * Closes the client. Pending requests reject with the reason `CLOSED`. Locks, leaderships and registrations end, and are removed
    * from the cluster in the background. Leases from {@link lease} are left to expire.
    */
-  close(): void {
-    void this.shutdown();
+  close(): void;
+  // The declared result must stay void for existing programs. Many of them await it, and then get the same as from shutdown.
+  close(): Promise<void> {
+    return this.shutdown();
   }
 
   /** Like {@link close}, and resolves when the removal is done, or after 2 seconds. Await this before `process.exit()`. */

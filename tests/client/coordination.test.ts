@@ -82,9 +82,9 @@ test('closing a client releases what it holds, and leaves its plain leases to ex
   await client.register('r', '1', { ttl: 60 });
   const waiting = assert.rejects(client.lock('a', { ttl: 60 }));
   await cluster.advance(100);
-  client.close();
+  const closing = client.close();
   assert.ok(held.every(({ signal }) => signal.aborted));
-  await Promise.all([client.shutdown(), waiting]);
+  await Promise.all([closing, waiting]);
   assert.deepEqual(await other.keys(), ['kept']);
   assert.equal(cluster.timerCountOf(client), 0);
 });

@@ -133,6 +133,7 @@ function isShortAscii(text: string): boolean {
 /** The one key in an answer: the one asked for, or the one before a put. */
 export interface KeyAnswer {
   readonly revision: number;
+  /** Without its key, which the caller knows. */
   readonly kv: KeyValue | undefined;
 }
 
@@ -165,7 +166,6 @@ function readRevision(length: number): number {
 
 function readKeyValue(length: number): KeyValue {
   const end = reader.pos + length;
-  let key = EMPTY_BYTES;
   let value = EMPTY_BYTES;
   let createRevision = 0;
   let modRevision = 0;
@@ -173,13 +173,12 @@ function readKeyValue(length: number): KeyValue {
   let lease = 0n;
   while (reader.pos < end) {
     const tag = reader.tag();
-    if (tag === 0x0a) key = reader.bytes();
-    else if (tag === 0x10) createRevision = reader.varint();
+    if (tag === 0x10) createRevision = reader.varint();
     else if (tag === 0x18) modRevision = reader.varint();
     else if (tag === 0x20) version = reader.varint();
     else if (tag === 0x2a) value = reader.bytes();
     else if (tag === 0x30) lease = reader.varint64();
     else reader.skip(tag);
   }
-  return { key, createRevision, modRevision, version, value, lease };
+  return { key: EMPTY_BYTES, createRevision, modRevision, version, value, lease };
 }

@@ -23,7 +23,7 @@ import type { Entry, EntryReader } from './entry.js';
 import { KeyspaceFormat } from './format.js';
 import { checkGuards, isAtRevision, withLease, writeFenced } from './guarded-writes.js';
 import { type PutFields, readKeyAnswer } from './hot-requests.js';
-import { type Key, quoted, rangeOfKey } from './key.js';
+import { decodeKey, type Key, quoted, rangeOfKey } from './key.js';
 import { type Page, pagesOf, type RangeQuery } from './list.js';
 import { Listing } from './listing.js';
 import { Operations } from './operations.js';
@@ -115,7 +115,7 @@ export class Keyspace<Out, In = Out> {
     const request = requests.get(this.#prefix, key, options?.revision ?? 0, serializable);
     try {
       const { kv } = await engine.unary(KV_METHODS.range, request, readKeyAnswer, readOptions(options));
-      return kv && this.#reader.read(kv, typeof key === 'string' ? key : undefined);
+      return kv && this.#reader.read(kv, nameOf(key));
     } catch (error) {
       throw withCallerStack(error);
     }
@@ -136,7 +136,7 @@ export class Keyspace<Out, In = Out> {
     const request = requests.put(this.#prefix, key, encoded, options ? putFields(options) : undefined);
     try {
       const { revision, kv } = await engine.unary(KV_METHODS.put, request, readKeyAnswer, options);
-      return { revision, previous: kv && (await this.#reader.read(kv)) };
+      return { revision, previous: kv && (await this.#reader.read(kv, nameOf(key))) };
     } catch (error) {
       throw withCallerStack(error);
     }
@@ -364,6 +364,10 @@ export class Keyspace<Out, In = Out> {
   get ops(): Operations<Out, In> {
     return new Operations(this.format);
   }
+}
+
+function nameOf(key: Key): string {
+  return typeof key === 'string' ? key : decodeKey(key);
 }
 
 function putFields({ lease, previous, keepLease }: PutOptions): PutFields {

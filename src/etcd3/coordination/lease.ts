@@ -33,8 +33,10 @@ interface LeaseEvents {
   keepaliveEstablished: [];
 }
 
-/** A renewal is asked for each time this part of the lease's time has passed, and has as long to be answered. */
+/** A renewal is asked for each time this part of the lease's time has passed. */
 const RENEW_AFTER = 1 / 3;
+/** In intervals: a renewal fails if it has no response shortly after the next one is due. */
+const PATIENCE = 1.1;
 /** Timers cannot wait for as long as leases can last. */
 const RENEW_MS_MAX = 3_600_000;
 
@@ -216,7 +218,12 @@ export class Lease extends EventEmitter<LeaseEvents> {
         end();
         reject(new ClientClosedError('Lease'));
       });
-      const timer = (ports.connectionClock ?? ports.clock).setTimer(this.#intervalMs, () => {
+      const leftMs = this.#isKeptAlive ? this.#expiresAt - ports.clock.now() : 0;
+      const patienceMs = Math.min(
+        this.#intervalMs * PATIENCE,
+        leftMs > 0 ? leftMs : Number.POSITIVE_INFINITY,
+      );
+      const timer = ports.clock.setTimer(patienceMs, () => {
         end();
         renewals.goElsewhere();
         renewals.forget(BigInt(id));
