@@ -31,10 +31,15 @@ function answerOf(path: string, { clusterId, members }: ClusterNews, isEtcds: bo
       '/downgrade/enabled': 'false',
     }),
   };
+  const headers: Readonly<Record<string, string>> = {
+    'x-etcd-cluster-id': clusterId.toString(16),
+    // A joiner takes a member without this header for a real etcd, and refuses release 3.5.0 of that.
+    ...(isEtcds && path === '/raft/probing' && { 'x-server-version': '3.5.0' }),
+  };
   return {
     status: bodies[path] === undefined ? 404 : 200,
     body: bodies[path] ?? '',
-    header: (name) => (name === 'x-etcd-cluster-id' ? clusterId.toString(16) : undefined),
+    header: (name) => headers[name],
   };
 }
 
