@@ -5,4 +5,3 @@ export { ChangingPeerNetwork } from './migration/changing-peer-network.js';
 export { isProtocolChange } from './migration/proposal-words.js';
 export { ProtocolMonitor } from './migration/protocol-monitor.js';
 export { GrpcPeerNetwork } from './peer/grpc-peer-network.js';
-export { readRaftMessage, writeRaftMessage } from './peer/raft-message.js';

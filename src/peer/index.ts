@@ -14,3 +14,4 @@ export {
 export { LostPeers } from './lost-peers.js';
 export { noteEnd, PeerCounters, PeerCounterTable, SnapshotCounters } from './peer-counters.js';
 export { PeerLog } from './peer-log.js';
+export { readRaftMessage, writeRaftMessage } from './raft-message.js';

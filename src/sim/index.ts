@@ -8,7 +8,7 @@ export { type FaultCounts, noFaults } from './fault-counts.js';
 export type { MemberProcess } from './member-process.js';
 export { type Flight, type FlightObserver, SimNetwork } from './network/sim-network.js';
 export type { MemberTuning } from './options.js';
-export type { SimProtocol } from './protocol.js';
+export { legacyEntryFormat, type SimProtocol } from './protocol.js';
 export { settle } from './settle.js';
 export type { SimCall, SimCallListener } from './sim-call.js';
 export { SimClock } from './sim-clock.js';

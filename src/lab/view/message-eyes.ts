@@ -1,6 +1,6 @@
 /** Looks at what is under way between members, and keeps the way of each message. */
 
-import { readRaftMessage } from '../../legacy/index.js';
+import { readRaftMessage } from '../../peer/index.js';
 import type { Message, MessageKind } from '../../raft/index.js';
 import type { Flight, FlightObserver, SimNetwork } from '../../sim/index.js';
 import { TRACKS_FORGOTTEN_AT_ONCE, TRACKS_KEPT_MAX } from '../limits.js';

@@ -1,8 +1,8 @@
 /** Decodes the request in an entry, whichever member proposed it. */
 import { EtcdEntries } from '../../formats/index.js';
-import { QuoinEntries } from '../../legacy/index.js';
 import { EntryKind } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
+import { legacyEntryFormat } from '../../sim/index.js';
 import { ReplicatedRequestView } from '../../wire/index.js';
 import type { Directory } from './directory.js';
 
@@ -14,7 +14,7 @@ export class RequestReader {
 
   constructor(directory: Directory, legacyProtocol: boolean) {
     this.#directory = directory;
-    this.#legacy = legacyProtocol ? new QuoinEntries() : undefined;
+    this.#legacy = legacyProtocol ? legacyEntryFormat() : undefined;
   }
 
   /** Returns undefined if the entry has no effect. The result is valid until the next call. */

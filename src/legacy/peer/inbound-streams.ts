@@ -3,6 +3,8 @@
  * lies and handed over in the same call. What does not fit ends its stream with a status, so that the sender learns of
  * it, and touches no other stream.
  */
+
+import { readRaftMessage } from '../../peer/index.js';
 import type { Message } from '../../raft/index.js';
 import { copyOf, encodeUtf8, MalformedError } from '../../stdx/index.js';
 import type { ServerCall, StreamCall } from '../../transport/index.js';
@@ -19,7 +21,6 @@ import {
   type StreamNumber,
 } from './handshake.js';
 import { STREAM_NUMBERS_REMEMBERED } from './limits.js';
-import { readRaftMessage } from './raft-message.js';
 
 export interface InboundOwner {
   isRemoved(id: bigint): boolean;

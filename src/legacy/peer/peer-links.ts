@@ -1,14 +1,13 @@
 /** The links to all peers and guests: messages are encoded here, and what is lost is reported. */
 
 import type { AddressBook } from '../../peer/index.js';
-import { LostPeers } from '../../peer/index.js';
+import { LostPeers, writeRaftMessage } from '../../peer/index.js';
 import type { Message, ProposeMessage } from '../../raft/index.js';
 import type { PeerReceiver } from '../../server/index.js';
 import { assert, ByteWriter } from '../../stdx/index.js';
 import type { PeerEnvironment } from './environment.js';
 import { ENCODE_BYTES_KEPT, PROPOSE_BYTES_MAX } from './limits.js';
 import { isBulk, type LinkOwner, PeerLink } from './peer-link.js';
-import { writeRaftMessage } from './raft-message.js';
 
 export class PeerLinks implements LinkOwner {
   readonly #env: PeerEnvironment;

@@ -18,12 +18,12 @@ import {
 } from '../../../tests/support/legacy/peer-fixture.js';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { append, heartbeat, RecordingWriter, snapshotOf } from '../../../tests/support/peer/recorders.js';
+import { writeRaftMessage } from '../../peer/index.js';
 import type { Message } from '../../raft/index.js';
 import { assert, ByteWriter, equalBytes, Prng } from '../../stdx/index.js';
 import type { Metadata } from '../../transport/index.js';
 import { ClientConnection } from '../../transport/index.js';
 import { greetingMetadata, SNAPSHOT_PATH, STREAM_PATH } from './handshake.js';
-import { writeRaftMessage } from './raft-message.js';
 import { SnapshotContent, writeHead } from './snapshot-frames.js';
 
 const FROM = 5n;

@@ -4,6 +4,7 @@ import { MemoryWeb } from '../../../tests/support/legacy/memory-web.js';
 import { CLUSTER_ID, pairOf, TestMember } from '../../../tests/support/legacy/peer-fixture.js';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { append, entryOf, heartbeat, snapshotOf } from '../../../tests/support/peer/recorders.js';
+import { writeRaftMessage } from '../../peer/index.js';
 import { REFUSED_RETRY_MS } from '../../peer/limits.js';
 import { NOBODY } from '../../raft/index.js';
 import { ByteWriter, equalBytes } from '../../stdx/index.js';
@@ -13,7 +14,6 @@ import type { Metadata } from '../../transport/grpc/metadata.js';
 import { ServerConnection } from '../../transport/grpc/server-connection.js';
 import { greetingMetadata, REMOVED, STREAM_PATH } from './handshake.js';
 import { decodeBetween } from './inbound-streams.js';
-import { writeRaftMessage } from './raft-message.js';
 
 function web(): MemoryWeb {
   return new MemoryWeb(new ManualClock());

@@ -9,12 +9,12 @@
  * checked by the last, and a chunk that is missing, doubled or out of place is found at once.
  */
 
+import { writeRaftMessage } from '../../peer/index.js';
 import type { SnapshotMessage } from '../../raft/index.js';
 import { ByteReader, type ByteWriter, copyOf, MalformedError, readUint32LE } from '../../stdx/index.js';
 import type { SnapshotChecksum } from './environment.js';
 import { decodeBetween, type Ends } from './inbound-streams.js';
 import { SNAPSHOT_CHUNK_BYTES } from './limits.js';
-import { writeRaftMessage } from './raft-message.js';
 
 const CHUNK = 1;
 const END = 2;

@@ -1,6 +1,6 @@
 /** The simulated network as one life of a member sees it. */
 
-import { readRaftMessage, writeRaftMessage } from '../../legacy/index.js';
+import { readRaftMessage, writeRaftMessage } from '../../peer/index.js';
 import type { Message, SnapshotMessage } from '../../raft/index.js';
 import type {
   LeaseForwarder,
@@ -43,7 +43,7 @@ function isUrgent(message: Message): boolean {
 
 const out = new ByteWriter(1024);
 
-/** The legacy encoding serves every protocol here, because only it covers all of Raft, joint configurations included. */
+/** etcd's encoding has no joint configurations, which the Lab shows. */
 export function encodeMessage(message: Message): Uint8Array {
   out.reset();
   writeRaftMessage(out, message);

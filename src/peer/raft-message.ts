@@ -1,5 +1,5 @@
 /**
- * Raft's messages as bytes between members: a format of our own, for clusters that Quoin began.
+ * A compact encoding of every Raft message. The Lab's network and the legacy protocol use it; etcd's is in `etcd/`.
  *
  *     kind, 1 byte · from, to: 8 bytes each, little-endian · the kind's fields as varints, in the order of the types
  *
@@ -14,8 +14,8 @@ import {
   type MessageKind,
   type ProposedEntry,
   type Snapshot,
-} from '../../raft/index.js';
-import { assert, ByteReader, type ByteWriter, MalformedError, unreachable } from '../../stdx/index.js';
+} from '../raft/index.js';
+import { assert, ByteReader, type ByteWriter, MalformedError, unreachable } from '../stdx/index.js';
 
 /** The numbers are on the wire between members of different versions: never changed, never reused. */
 const KIND_NUMBERS: Record<MessageKind, number> = {

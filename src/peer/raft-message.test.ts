@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Entry, EntryKind, Message, ProposedEntry } from '../../raft/index.js';
-import { ByteWriter, concatBytes, MalformedError, Prng } from '../../stdx/index.js';
+import type { Entry, EntryKind, Message, ProposedEntry } from '../raft/index.js';
+import { ByteWriter, concatBytes, MalformedError, Prng } from '../stdx/index.js';
 import { readRaftMessage, writeRaftMessage } from './raft-message.js';
 
 const SEED = Number(process.env['RAFT_MESSAGE_SEED'] ?? 1);
