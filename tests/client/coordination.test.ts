@@ -217,3 +217,24 @@ test('excludeEtcd3 excludes both kinds of locks, and an election can be shared b
   await Promise.all([client.election('election/e').campaign('new'), campaign.resign()]);
   assert.equal(await old.election('e').leader(), 'new');
 });
+
+test('a grant that is aborted or slow leaves no lease behind', async () => {
+  await using cluster = await simulate(1, { seed: 1 });
+  const client = cluster.client();
+  await client.ready();
+  const giveUp = new AbortController();
+  const aborted = client.lease({ ttl: 600, signal: giveUp.signal });
+  await cluster.advance(0.75);
+  giveUp.abort();
+  await assert.rejects(aborted, { name: 'AbortError' });
+  await cluster.advance(100);
+  assert.deepEqual((await client.rpc.lease.leases()).leases, []);
+
+  cluster.cutOff(client);
+  const slow = client.lease({ ttl: 3 });
+  await cluster.advance(4000);
+  cluster.reconnect(client);
+  const lease = await slow;
+  assert.ok(lease.isAlive);
+  assert.deepEqual((await client.rpc.lease.leases()).leases, [{ id: lease.id }]);
+});

@@ -5,7 +5,7 @@ import type { CallOptions } from '../engine/call-options.js';
 import type { Engine } from '../engine/engine.js';
 import { EtcdError, hasReason, isTransient } from '../errors.js';
 import type { Rpcs } from '../rpc/rpc.js';
-import type { Cleanup } from './cleanup.js';
+import { type Cleanup, revocationOf } from './cleanup.js';
 import { Lease, type LeaseParts } from './lease.js';
 import { Renewals } from './renewals.js';
 
@@ -37,8 +37,10 @@ export class Leases {
   async grant({ ttl = TTL_DEFAULT, ...options }: LeaseOptions = {}): Promise<Lease> {
     const grant = await this.grantOnce(ttl, options);
     const waitedMs = this.#parts.engine.ports.clock.now() - grant.askedAt;
-    // A request that waited long for a connection would yield a lease that counts as lost at once.
-    return this.#keepAlive(waitedMs < (grant.ttl * 1000) / 2 ? grant : await this.grantOnce(ttl, options));
+    if (waitedMs < (grant.ttl * 1000) / 2) return this.#keepAlive(grant);
+    // After a long wait for a connection, that lease would count as lost at once.
+    void this.#parts.cleanup.start(revocationOf(grant.id));
+    return this.#keepAlive(await this.grantOnce(ttl, options));
   }
 
   /** A new lease that nobody renews. */
@@ -52,7 +54,10 @@ export class Leases {
       } catch (error) {
         // The id is ours alone: if it exists, an earlier attempt was applied.
         if (attempt > 1 && hasReason(error, 'LEASE_EXISTS')) return { id, ttl, askedAt };
-        if (!isTransient(error) || !error.mayHaveBeenDone || attempt === GRANTS_MAX) throw error;
+        const isUndecided = error instanceof EtcdError && error.mayHaveBeenDone;
+        if (isUndecided && isTransient(error) && attempt < GRANTS_MAX) continue;
+        if (isUndecided || attempt > 1) void this.#parts.cleanup.start(revocationOf(id));
+        throw error;
       }
     }
   }
