@@ -112,7 +112,9 @@ class LocalCluster {
       '  bin/quoinctl doctor',
       '  bin/quoinctl top',
       '',
-      process.stdin.isTTY === true ? KEYS_HELP : 'SIGINT or SIGTERM stops it; what was acknowledged stays.',
+      process.stdin.isTTY === true
+        ? KEYS_HELP
+        : 'SIGINT or SIGTERM stops the cluster. Acknowledged writes are kept.',
       '',
     ];
     say(lines.join('\n'));

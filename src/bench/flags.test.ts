@@ -59,13 +59,13 @@ test('what is wrong is said', () => {
   assert.equal(problem('put a'), 'put takes no arguments');
   assert.equal(problem('put --key-space-size 0'), 'expected positive --key-space-size, got (0)');
   assert.equal(problem('range a --consistency x'), 'unknown consistency "x": l or s');
-  assert.equal(problem('range a b --prefix'), '--prefix takes no END');
+  assert.equal(problem('range a b --prefix'), '--prefix cannot be used with END');
   assert.equal(
     problem('txn-put --txn-ops 3'),
     'expected --txn-ops no larger than --key-space-size, got txn-ops(3) key-space-size(1)',
   );
   assert.equal(problem('--clients 0 put'), 'expected positive --clients, got (0)');
-  assert.equal(problem('put --cert c'), '--cert and --key go together');
+  assert.equal(problem('put --cert c'), '--cert and --key must be used together');
   assert.equal(problem('put'), 'none');
 });
 
@@ -78,5 +78,5 @@ test('help is offered for the tool and for each command', () => {
   assert.equal(named.kind === 'help' && named.command?.name, 'watch');
   const text = usageText(TOOL, undefined);
   for (const command of TOOL.commands) assert.ok(text.includes(`\n  ${command.name} `), command.name);
-  assert.match(usageText(TOOL, TOOL.commands[1]), /--val-size uint\s+bytes of a value \(default 8\)/);
+  assert.match(usageText(TOOL, TOOL.commands[1]), /--val-size uint\s+value size in bytes \(default 8\)/);
 });

@@ -8,26 +8,26 @@ function flag(name: string, kind: ToolFlag['kind'], value: ToolFlagValue, usage:
 }
 
 const GLOBAL_FLAGS: readonly ToolFlag[] = [
-  flag('endpoints', 'string', '127.0.0.1:2379', 'servers, separated by commas'),
+  flag('endpoints', 'string', '127.0.0.1:2379', 'comma-separated endpoints of the servers'),
   flag('conns', 'uint', 1, 'connections'),
   flag('clients', 'uint', 1, 'closed-loop clients, spread over the connections'),
   flag('user', 'string', '', 'NAME:PASSWORD to authenticate with'),
-  flag('cacert', 'string', '', 'CA bundle that vouches for the servers (PEM); TLS'),
-  flag('cert', 'string', '', 'certificate to show (PEM); TLS'),
-  flag('key', 'string', '', 'key of the certificate (PEM); TLS'),
-  flag('insecure-skip-tls-verify', 'bool', false, 'take any certificate of a server'),
-  flag('dial-timeout', 'duration', 0, 'give up connecting after, e.g. 5s; 0: never'),
-  flag('precise', 'bool', false, 'print numbers in full'),
-  flag('sample', 'bool', false, 'print latency and throughput of every second'),
+  flag('cacert', 'string', '', 'CA bundle (PEM) used to verify the servers; enables TLS'),
+  flag('cert', 'string', '', 'client certificate (PEM); enables TLS'),
+  flag('key', 'string', '', 'private key (PEM) for --cert'),
+  flag('insecure-skip-tls-verify', 'bool', false, "do not verify the servers' certificates"),
+  flag('dial-timeout', 'duration', 0, 'timeout for connecting, such as 5s; 0 means no limit'),
+  flag('precise', 'bool', false, 'print numbers with full precision'),
+  flag('sample', 'bool', false, 'print the latency and throughput for each second'),
   flag('json', 'bool', false, 'print one JSON value instead of the report'),
 ];
 
 const TOTAL = flag('total', 'uint', 10000, 'requests');
-const RATE = flag('rate', 'uint', 0, 'requests per second at most; 0: no limit');
+const RATE = flag('rate', 'uint', 0, 'maximum requests per second; 0 means no limit');
 const KEY_SPACE = flag('key-space-size', 'uint', 1, 'different keys');
-const SEQUENTIAL = flag('sequential-keys', 'bool', false, 'take the keys in order instead of at random');
-const KEY_SIZE = flag('key-size', 'uint', 8, 'bytes of a key');
-const VAL_SIZE = flag('val-size', 'uint', 8, 'bytes of a value');
+const SEQUENTIAL = flag('sequential-keys', 'bool', false, 'use the keys in order instead of at random');
+const KEY_SIZE = flag('key-size', 'uint', 8, 'key size in bytes');
+const VAL_SIZE = flag('val-size', 'uint', 8, 'value size in bytes');
 const CONSISTENCY = flag('consistency', 'string', 'l', 'l: linearizable, s: serializable');
 
 const COMMANDS: readonly CommandSpec[] = [
@@ -41,9 +41,9 @@ const COMMANDS: readonly CommandSpec[] = [
       TOTAL,
       RATE,
       CONSISTENCY,
-      flag('limit', 'uint', 0, 'keys in an answer at most; 0: no limit'),
-      flag('count-only', 'bool', false, 'ask for the number of keys only'),
-      flag('keys-only', 'bool', false, 'ask for keys without values'),
+      flag('limit', 'uint', 0, 'maximum number of keys in a response; 0 means no limit'),
+      flag('count-only', 'bool', false, 'request only the number of keys'),
+      flag('keys-only', 'bool', false, 'request keys without their values'),
       flag('prefix', 'bool', false, 'read all keys that begin with KEY'),
     ],
   },
@@ -61,19 +61,26 @@ const COMMANDS: readonly CommandSpec[] = [
     operandsMin: 0,
     operandsMax: 0,
     help: 'Write keys, several in one transaction',
-    flags: [TOTAL, RATE, KEY_SIZE, VAL_SIZE, KEY_SPACE, flag('txn-ops', 'uint', 1, 'puts in a transaction')],
+    flags: [
+      TOTAL,
+      RATE,
+      KEY_SIZE,
+      VAL_SIZE,
+      KEY_SPACE,
+      flag('txn-ops', 'uint', 1, 'number of puts per transaction'),
+    ],
   },
   {
     name: 'watch',
     operands: '',
     operandsMin: 0,
     operandsMax: 0,
-    help: 'Open watches, then write to the watched keys and time each event from the put to its arrival',
+    help: 'Open watches, write to the watched keys, and measure the time from each put to its event',
     flags: [
       flag('streams', 'uint', 10, 'watch streams'),
-      flag('watch-per-stream', 'uint', 100, 'watches on a stream'),
-      flag('watched-key-total', 'uint', 1, 'different watched keys'),
-      flag('put-rate', 'uint', 0, 'puts per second at most; 0: no limit'),
+      flag('watch-per-stream', 'uint', 100, 'number of watches per stream'),
+      flag('watched-key-total', 'uint', 1, 'number of distinct watched keys'),
+      flag('put-rate', 'uint', 0, 'maximum puts per second; 0 means no limit'),
       flag('put-total', 'uint', 1000, 'puts'),
       { ...KEY_SIZE, default: 32 },
       KEY_SPACE,
@@ -87,8 +94,8 @@ const COMMANDS: readonly CommandSpec[] = [
     operandsMax: 0,
     help: "Run the four read rows of etcd's published figures (8 B key, 256 B value) and print them side by side",
     flags: [
-      flag('total-single', 'uint', 10000, 'requests of the rows with 1 client'),
-      flag('total-many', 'uint', 100000, 'requests of the rows with 1000 clients'),
+      flag('total-single', 'uint', 10000, 'number of requests for the rows with 1 client'),
+      flag('total-many', 'uint', 100000, 'number of requests for the rows with 1000 clients'),
     ],
   },
 ];
@@ -134,7 +141,7 @@ export function optionsProblem(parsed: ParsedCommand): string | undefined {
     return 'expected positive --key-space-size, got (0)';
   }
   if (has('consistency') && !['l', 's'].includes(options.text('consistency'))) {
-    return `unknown consistency "${options.text('consistency')}": l or s`;
+    return `unknown consistency "${options.text('consistency')}": must be l or s`;
   }
   if (has('txn-ops')) {
     const ops = options.count('txn-ops');
@@ -145,9 +152,10 @@ export function optionsProblem(parsed: ParsedCommand): string | undefined {
     }
   }
   if (options.count('dial-timeout') < 0) return '--dial-timeout must not be negative';
-  if ((options.text('cert') === '') !== (options.text('key') === '')) return '--cert and --key go together';
+  if ((options.text('cert') === '') !== (options.text('key') === ''))
+    return '--cert and --key must be used together';
   if (has('prefix') && options.enabled('prefix') && options.operands.length > 1)
-    return '--prefix takes no END';
+    return '--prefix cannot be used with END';
   if (has('user') && options.text('user') !== '' && !options.text('user').includes(':')) {
     return '--user takes NAME:PASSWORD';
   }

@@ -23,14 +23,14 @@ export class PageReader {
   /** The source may be longer than the file's pages, never shorter. */
   constructor(source: BoltSource) {
     const meta = newestMeta(source);
-    if (meta === undefined) refuseFile('it is no bbolt file: neither meta page is valid');
+    if (meta === undefined) refuseFile('it is not a bbolt file: neither meta page is valid');
     const { pageBytes, pageCount, root } = meta;
     const isPowerOfTwo = (pageBytes & (pageBytes - 1)) === 0;
     if (!isPowerOfTwo || pageBytes < PAGE_BYTES_MIN || pageBytes > PAGE_BYTES_MAX) {
-      refuseFile(`the meta page speaks of pages of ${pageBytes} bytes`);
+      refuseFile(`the meta page has an invalid page size of ${pageBytes} bytes`);
     }
     if (pageCount * pageBytes > source.sizeBytes) {
-      refuseFile(`the file is cut: it has ${source.sizeBytes} bytes of ${pageCount * pageBytes}`);
+      refuseFile(`the file is truncated: it has ${source.sizeBytes} bytes of ${pageCount * pageBytes}`);
     }
     if (root < 2 || root >= pageCount) refuseFile('the root page is out of bounds');
     this.#source = source;

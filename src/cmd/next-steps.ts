@@ -21,7 +21,7 @@ export function printNextSteps(config: ServerConfig, dataDir: string): void {
     `  bin/quoinctl${named}${trust} top`,
     `  curl ${curlTrust}${url.scheme}://${address}/version`,
     '',
-    'Ctrl-C stops it; what was acknowledged stays.',
+    'Press Ctrl-C to stop the server. Acknowledged writes are kept.',
     '',
   ];
   console.log(lines.join('\n'));

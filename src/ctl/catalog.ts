@@ -11,22 +11,22 @@ export const CATALOG: readonly Listed[] = [
   listed('get', 'Reads a key or a range of keys', async () => (await import('./commands/get.js')).get),
   listed('put', 'Writes a key', async () => (await import('./commands/put.js')).put),
   listed('del', 'Deletes a key or a range of keys', async () => (await import('./commands/del.js')).del),
-  listed(
-    'txn',
-    'Does several things in one step, on conditions',
-    async () => (await import('./commands/txn.js')).txn,
-  ),
+  listed('txn', 'Runs a transaction', async () => (await import('./commands/txn.js')).txn),
   listed(
     'watch',
-    'Prints the changes of keys as they happen',
+    'Watches a key or a range of keys for changes',
     async () => (await import('./commands/watch.js')).watch,
   ),
   listed(
     'compaction',
-    'Drops the history before a revision',
+    'Discards the history before a revision',
     async () => (await import('./commands/compaction.js')).compaction,
   ),
-  listed('lease grant', 'Makes a lease', async () => (await import('./commands/lease-grant.js')).leaseGrant),
+  listed(
+    'lease grant',
+    'Creates a lease',
+    async () => (await import('./commands/lease-grant.js')).leaseGrant,
+  ),
   listed(
     'lease keep-alive',
     'Keeps a lease alive',
@@ -35,12 +35,12 @@ export const CATALOG: readonly Listed[] = [
   listed('lease list', 'Lists all leases', async () => (await import('./commands/lease-list.js')).leaseList),
   listed(
     'lease revoke',
-    'Ends a lease, and deletes its keys',
+    'Revokes a lease and deletes its keys',
     async () => (await import('./commands/lease-revoke.js')).leaseRevoke,
   ),
   listed(
     'lease timetolive',
-    'Tells what is left of a lease',
+    'Prints the remaining time of a lease',
     async () => (await import('./commands/lease-timetolive.js')).leaseTimeToLive,
   ),
   listed(
@@ -55,7 +55,7 @@ export const CATALOG: readonly Listed[] = [
   ),
   listed(
     'member promote',
-    'Makes a learner a voter',
+    'Promotes a learner to a voting member',
     async () => (await import('./commands/member-promote.js')).memberPromote,
   ),
   listed(
@@ -70,22 +70,22 @@ export const CATALOG: readonly Listed[] = [
   ),
   listed(
     'endpoint hashkv',
-    'Compares members by the hash of their keys',
+    'Prints the hash of the keys of each endpoint',
     async () => (await import('./commands/endpoint-hashkv.js')).endpointHashKv,
   ),
   listed(
     'endpoint health',
-    'Tells which members serve',
+    'Checks the health of each endpoint',
     async () => (await import('./commands/endpoint-health.js')).endpointHealth,
   ),
   listed(
     'endpoint status',
-    'Tells version, size and progress of members',
+    'Prints the status of each endpoint',
     async () => (await import('./commands/endpoint-status.js')).endpointStatus,
   ),
   listed(
     'doctor',
-    'Looks for what is wrong with a cluster, and says how to mend it',
+    'Diagnoses problems in a cluster and suggests remedies',
     async () => (await import('./commands/doctor.js')).doctor,
   ),
   listed(
@@ -93,48 +93,44 @@ export const CATALOG: readonly Listed[] = [
     'Checks whether Quoin can safely replace or join etcd, and changes nothing',
     async () => (await import('./commands/preflight.js')).preflight,
   ),
-  listed(
-    'top',
-    'Shows what a cluster does, as it does it',
-    async () => (await import('./commands/top.js')).top,
-  ),
+  listed('top', 'Shows the live load of a cluster', async () => (await import('./commands/top.js')).top),
   listed(
     'alarm disarm',
-    'Ends all alarms',
+    'Disarms all alarms',
     async () => (await import('./commands/alarm-disarm.js')).alarmDisarm,
   ),
   listed('alarm list', 'Lists the alarms', async () => (await import('./commands/alarm-list.js')).alarmList),
   listed(
     'defrag',
-    'Gives the space of deleted keys back to the disk',
+    'Defragments the storage of the given members',
     async () => (await import('./commands/defrag.js')).defrag,
   ),
   listed(
     'move-leader',
-    'Hands leadership to another member',
+    'Transfers leadership to another member',
     async () => (await import('./commands/move-leader.js')).moveLeader,
   ),
   listed(
     'snapshot save',
-    "Saves a member's data in a file",
+    'Saves a snapshot of a member to a file',
     async () => (await import('./commands/snapshot-save.js')).snapshotSave,
   ),
   listed(
     'snapshot status',
-    'Tells what is in such a file',
+    'Prints the status of a snapshot file',
     async () => (await import('./commands/snapshot-status.js')).snapshotStatus,
   ),
   listed(
     'snapshot restore',
-    'Makes a data directory of such a file',
+    'Restores a snapshot file to a new data directory',
     async () => (await import('./commands/snapshot-restore.js')).snapshotRestore,
   ),
-  listed('user add', 'Makes a user', async () => (await import('./commands/user-add.js')).userAdd),
+  listed('user add', 'Adds a user', async () => (await import('./commands/user-add.js')).userAdd),
   listed('user delete', 'Deletes a user', async () => (await import('./commands/user-delete.js')).userDelete),
-  listed('user get', "Tells a user's roles", async () => (await import('./commands/user-get.js')).userGet),
+  listed('user get', "Prints a user's roles", async () => (await import('./commands/user-get.js')).userGet),
   listed(
     'user grant-role',
-    'Gives a user a role',
+    'Grants a role to a user',
     async () => (await import('./commands/user-grant-role.js')).userGrantRole,
   ),
   listed('user list', 'Lists all users', async () => (await import('./commands/user-list.js')).userList),
@@ -145,50 +141,50 @@ export const CATALOG: readonly Listed[] = [
   ),
   listed(
     'user revoke-role',
-    'Takes a role from a user',
+    'Revokes a role from a user',
     async () => (await import('./commands/user-revoke-role.js')).userRevokeRole,
   ),
-  listed('role add', 'Makes a role', async () => (await import('./commands/role-add.js')).roleAdd),
+  listed('role add', 'Adds a role', async () => (await import('./commands/role-add.js')).roleAdd),
   listed('role delete', 'Deletes a role', async () => (await import('./commands/role-delete.js')).roleDelete),
   listed(
     'role get',
-    'Tells what a role may do',
+    "Prints a role's permissions",
     async () => (await import('./commands/role-get.js')).roleGet,
   ),
   listed(
     'role grant-permission',
-    'Lets a role read or write keys',
+    'Grants a permission to a role',
     async () => (await import('./commands/role-grant-permission.js')).roleGrantPermission,
   ),
   listed('role list', 'Lists all roles', async () => (await import('./commands/role-list.js')).roleList),
   listed(
     'role revoke-permission',
-    'Takes a permission from a role',
+    'Revokes a permission from a role',
     async () => (await import('./commands/role-revoke-permission.js')).roleRevokePermission,
   ),
   listed(
     'auth disable',
-    'Lets everybody in',
+    'Disables authentication',
     async () => (await import('./commands/auth-disable.js')).authDisable,
   ),
   listed(
     'auth enable',
-    'Asks everybody for name and password',
+    'Enables authentication',
     async () => (await import('./commands/auth-enable.js')).authEnable,
   ),
   listed(
     'auth status',
-    'Tells whether users must log in',
+    'Prints whether authentication is enabled',
     async () => (await import('./commands/auth-status.js')).authStatus,
   ),
   listed(
     'lock',
-    'Holds a lock, alone or while a program runs',
+    'Acquires a lock, and optionally runs a command while holding it',
     async () => (await import('./commands/lock.js')).lock,
   ),
   listed(
     'elect',
-    'Takes part in an election, or watches it',
+    'Campaigns in an election, or observes it',
     async () => (await import('./commands/elect.js')).elect,
   ),
   listed(
@@ -198,36 +194,32 @@ export const CATALOG: readonly Listed[] = [
   ),
   listed(
     'downgrade cancel',
-    'Ends a downgrade',
+    'Cancels a downgrade',
     async () => (await import('./commands/downgrade-cancel.js')).downgradeCancel,
   ),
   listed(
     'downgrade enable',
-    'Begins a downgrade',
+    'Starts a downgrade',
     async () => (await import('./commands/downgrade-enable.js')).downgradeEnable,
   ),
   listed(
     'downgrade validate',
-    'Tells whether a downgrade is possible',
+    'Checks whether a downgrade is possible',
     async () => (await import('./commands/downgrade-validate.js')).downgradeValidate,
   ),
-  listed('completion', 'Prints a script by which a shell completes command lines', async () =>
+  listed('completion', 'Prints a shell completion script', async () =>
     (await import('./commands/completion.js')).completionOf(CATALOG),
   ),
   listed(
     'check datascale',
-    'Measures the memory that keys take',
+    "Measures the server's memory use for a given amount of data",
     async () => (await import('./commands/check-datascale.js')).checkDatascale,
   ),
   listed(
     'check perf',
-    'Measures whether the cluster holds a load',
+    'Checks the performance of the cluster',
     async () => (await import('./commands/check-perf.js')).checkPerf,
   ),
-  listed(
-    'options',
-    'Lists the options that every command takes',
-    async () => (await import('./commands/options.js')).options,
-  ),
+  listed('options', 'Lists the global options', async () => (await import('./commands/options.js')).options),
   listed('version', 'Prints the version', async () => (await import('./commands/version.js')).version),
 ];

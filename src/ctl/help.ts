@@ -4,8 +4,7 @@ import type { Command } from './command.js';
 import type { Listed } from './find-command.js';
 import { GLOBAL_FLAGS } from './global-flags.js';
 
-const hintOf = (program: string): string =>
-  `Use "${program} options" for the options that every command takes.`;
+const hintOf = (program: string): string => `Use "${program} options" for a list of the global options.`;
 
 export function overview(program: string, catalog: readonly Listed[], group: readonly string[]): string {
   const listed = catalog.filter(({ path }) => group.every((word, i) => path[i] === word));
@@ -13,10 +12,10 @@ export function overview(program: string, catalog: readonly Listed[], group: rea
   const lines = listed.map(({ path, summary }) => `  ${path.join(' ').padEnd(width)}   ${summary}`);
   const usage = [program, ...group, '<command> [options]'].join(' ');
   return [
-    'Reads, writes and looks after a cluster of Quoin or etcd.',
+    'A command-line client for Quoin and etcd.',
     `Usage:\n  ${usage}`,
     `Commands:\n${lines.join('\n')}`,
-    `"${program} <command> --help" says more of a command.\n${hintOf(program)}`,
+    `Use "${program} <command> --help" for more information about a command.\n${hintOf(program)}`,
   ].join('\n\n');
 }
 

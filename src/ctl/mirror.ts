@@ -91,7 +91,7 @@ export class Mirror {
         return;
       } catch (error) {
         if (!isEtcdError(error) || !(error.mayHaveBeenDone || isPassing(error.reason))) throw error;
-        this.#options.note(`the destination does not answer (${error.message}); trying again`);
+        this.#options.note(`the destination does not respond (${error.message}); retrying`);
         await sleep(RETRY_MS);
       }
     }

@@ -7,8 +7,8 @@ import type { KeyRange } from './key-range.js';
 const ZERO = Uint8Array.of(0);
 
 export const RANGE_FLAGS = [
-  option('prefix', 'bool', false, 'All keys that begin with the key'),
-  option('from-key', 'bool', false, 'All keys from the key on'),
+  option('prefix', 'bool', false, 'Apply to all keys with this prefix'),
+  option('from-key', 'bool', false, 'Apply to all keys greater than or equal to this key'),
 ];
 
 /** An empty key stands for the first one there can be. */

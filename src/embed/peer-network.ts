@@ -73,7 +73,8 @@ async function dialTo(
   onAccepted: () => void,
 ): Promise<Socket> {
   const url = parseMemberUrl(text);
-  if (isSecure(url) && tls === undefined) throw new Error('there is no certificate to connect with');
+  if (isSecure(url) && tls === undefined)
+    throw new Error('no certificate is configured for connections to peers');
   const socket = await dial(targetOf(url), signal);
   if (!isSecure(url) || tls === undefined) return socket;
   onAccepted();

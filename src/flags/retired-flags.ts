@@ -12,12 +12,12 @@ interface Retired {
   readonly only?: { readonly value: string; readonly refusal: string };
 }
 
-const NO_V2 = 'there is no v2 API, and its clients are refused';
+const NO_V2 = 'Quoin has no v2 API and refuses v2 clients';
 const NO_PROXY = 'there is no v2 proxy';
 
-const PROXY_REFUSAL = 'there is no v2 proxy, and a member of its own would start in its place';
+const PROXY_REFUSAL = 'there is no v2 proxy, and a full member would start instead';
 const DISCOVERY_REFUSAL =
-  'there is no v2 discovery, and the member would begin a cluster of its own: use --discovery-token and --discovery-endpoints';
+  'there is no v2 discovery, and the member would start a separate cluster: use --discovery-token and --discovery-endpoints';
 
 function authorityRefusal(prefix: string): string {
   return `it was removed in 3.4: use --${prefix}trusted-ca-file and --${prefix}client-cert-auth`;
@@ -39,10 +39,10 @@ const RETIRED: ReadonlyMap<string, Retired> = new Map<string, Retired>([
     const only = { value: '', refusal: authorityRefusal(prefix) };
     return [`${prefix}ca-file`, { kind: 'string', because: 'it is empty', only }];
   }),
-  ['log-package-levels', { kind: 'string', because: 'one level counts for everything: see --log-level' }],
+  ['log-package-levels', { kind: 'string', because: 'one log level applies to everything: see --log-level' }],
   [
     'experimental-wait-cluster-ready-timeout',
-    { kind: 'duration', because: 'clients are served once the member is ready, however long that takes' },
+    { kind: 'duration', because: 'clients are served as soon as the member is ready, with no time limit' },
   ],
 ]);
 

@@ -192,7 +192,7 @@ function openLocked(folder: Folder, path: string, log: LogSink | undefined): num
       if (result === 'in-use') throw new DataDirInUseError(folder, holderOf(path));
       if (result === 'unknown') {
         const reason =
-          'this system has no locks of files; only processes that share its network are kept out';
+          'this system has no file locks; only processes in the same network namespace are excluded';
         log?.log('warn', 'the directory cannot be locked', { path: folder.path, reason });
       }
       // Another process that removed the file meanwhile may have made a new one, on which others have their lock.

@@ -13,7 +13,7 @@ test('what was written is read from anywhere, and nothing stays', async () => {
   for (const chunk of [[1, 2, 3], [], [4, 5]]) await spool.write(Uint8Array.from(chunk));
   assert.equal(spool.sizeBytes, 5);
   assert.deepEqual(spool.read(1, 3), Uint8Array.of(2, 3, 4));
-  assert.throws(() => spool.read(4, 2), /has become shorter/);
+  assert.throws(() => spool.read(4, 2), /shrank/);
   const writing = spool.write(new Uint8Array(100_000));
   await spool.discard();
   await writing;

@@ -56,7 +56,7 @@ export function openJwtSigner(options: JwtOptions): TokenSigner {
   return {
     canSign: sign !== undefined,
     async sign(user, authRevision) {
-      if (sign === undefined) throw new Error('a key to sign with');
+      if (sign === undefined) throw new Error('jwt: no signing key is configured');
       const expiresAt = Math.floor((Date.now() + ttlMs) / 1000);
       const claims = { username: user, revision: authRevision };
       return new SignJWT(claims)

@@ -26,7 +26,7 @@ test('reads of all kinds give what the file holds', () => {
     }
     for (const [bytes, offset] of kept)
       assert.deepEqual(bytes, content.subarray(offset, offset + bytes.length), 'it stays as it was');
-    assert.throws(() => ahead.read(content.length - 1, 2, content.length), /has become shorter/);
+    assert.throws(() => ahead.read(content.length - 1, 2, content.length), /shrank/);
   } finally {
     closeSync(descriptor);
   }

@@ -39,7 +39,7 @@ export class ReadAhead {
     let got = 0;
     while (got < length) {
       const count = readSync(this.#descriptor(), bytes, got, length - got, offset + got);
-      if (count === 0) throw new Error(`read ${this.#path}: it has become shorter while it was read`);
+      if (count === 0) throw new Error(`read ${this.#path}: the file shrank while it was being read`);
       got += count;
     }
     return bytes;

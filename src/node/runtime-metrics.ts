@@ -54,13 +54,9 @@ export class RuntimeMetrics {
 
   constructor() {
     collectDefaultMetrics({ register: this.#registry });
-    this.#gauge('os_fd_limit', 'Files that the process may have open.', fileDescriptorLimit);
-    this.#gauge('os_fd_used', 'Files that it has open.', fileDescriptorsInUse);
-    this.#gauge(
-      'process_virtual_memory_max_bytes',
-      'Virtual memory that the process may have.',
-      addressSpaceLimit,
-    );
+    this.#gauge('os_fd_limit', 'Maximum number of open file descriptors.', fileDescriptorLimit);
+    this.#gauge('os_fd_used', 'Number of open file descriptors.', fileDescriptorsInUse);
+    this.#gauge('process_virtual_memory_max_bytes', 'Maximum amount of virtual memory.', addressSpaceLimit);
   }
 
   /** The text that a scrape shows of them. */
@@ -84,10 +80,10 @@ export class RuntimeMetrics {
 function networkText(): string {
   const { received, sent } = networkBytes();
   return [
-    '# HELP process_network_receive_bytes_total Bytes received by the network that the process is in.',
+    '# HELP process_network_receive_bytes_total Bytes received in the network namespace of the process.',
     '# TYPE process_network_receive_bytes_total counter',
     `process_network_receive_bytes_total ${received}`,
-    '# HELP process_network_transmit_bytes_total Bytes sent by the network that the process is in.',
+    '# HELP process_network_transmit_bytes_total Bytes sent in the network namespace of the process.',
     '# TYPE process_network_transmit_bytes_total counter',
     `process_network_transmit_bytes_total ${sent}`,
     '',

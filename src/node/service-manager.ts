@@ -22,7 +22,7 @@ const PAUSE_MS = 50;
 function addressOf(name: string): Buffer {
   const path = Buffer.from(name, 'utf8');
   if (!/^[/@]./.test(name) || path.length > PATH_BYTES_MAX) {
-    throw new Error(`NOTIFY_SOCKET is no address of a Unix socket: ${name}`);
+    throw new Error(`NOTIFY_SOCKET is not a Unix socket address: ${name}`);
   }
   const isAbstract = name.startsWith('@');
   if (isAbstract) path[0] = 0;

@@ -38,7 +38,7 @@ function decodeUtf8(bytes: Uint8Array): string {
           .toString(16)
           .toUpperCase();
         throw new TextError(
-          `byte 0x${byte} is not UTF-8, as in files of an old code page: save the file as UTF-8`,
+          `byte 0x${byte} is not UTF-8; the file may use a legacy code page: save it as UTF-8`,
           line,
         );
       }

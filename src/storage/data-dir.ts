@@ -90,7 +90,7 @@ async function refuseEtcdFiles(disk: Disk, dir: DataDir, snapNames: readonly str
   const found = foreign === undefined ? `${dir.memberDir}/snap` : `${dir.walDir}/${foreign}`;
   throw new DataDirError(
     `data directory ${dir.path} was written by etcd (${found}), whose files have another format; ` +
-      'give another --data-dir, or move the data with a snapshot',
+      'use another --data-dir, or move the data with a snapshot',
   );
 }
 

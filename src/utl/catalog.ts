@@ -16,12 +16,12 @@ export const CATALOG: readonly Listed[] = [
   },
   {
     path: ['export'],
-    summary: "Writes a stopped member's state as a snapshot file",
+    summary: 'Writes the data of a stopped member to a snapshot file',
     load: async () => (await import('./commands/export.js')).exportSnapshot,
   },
   {
     path: ['export-data-dir'],
-    summary: "Makes a data directory of etcd's from one of a stopped member",
+    summary: "Converts the data directory of a stopped member to etcd's format",
     load: async () => (await import('./commands/export-data-dir.js')).exportDataDir,
   },
   {
@@ -31,7 +31,7 @@ export const CATALOG: readonly Listed[] = [
   },
   {
     path: ['migrate'],
-    summary: "Makes a stopped member's data fit another version",
+    summary: 'Checks that the data of a stopped member works with another version',
     load: async () => (await import('./commands/migrate.js')).migrate,
   },
   {
@@ -39,20 +39,20 @@ export const CATALOG: readonly Listed[] = [
     summary: 'Checks whether Quoin can take over the data directory of a stopped etcd member',
     load: async () => (await import('./commands/preflight.js')).preflight,
   },
-  { path: ['snapshot', 'hashkv'], summary: 'The same as hashkv', load: loadHashKv },
+  { path: ['snapshot', 'hashkv'], summary: 'Is an alias of hashkv', load: loadHashKv },
   {
     path: ['snapshot', 'restore'],
-    summary: 'Restores a snapshot of etcd or Quoin to a data directory',
+    summary: 'Restores an etcd or Quoin snapshot to a new data directory',
     load: async () => (await import('./commands/snapshot-restore.js')).snapshotRestore,
   },
   {
     path: ['snapshot', 'status'],
-    summary: 'Gets backend snapshot status of a given file',
+    summary: 'Prints the status of a snapshot file',
     load: async () => (await import('./commands/snapshot-status.js')).snapshotStatus,
   },
   {
     path: ['verify'],
-    summary: 'Says what is damaged in the data of a stopped member, and what mends it',
+    summary: 'Checks the data of a stopped member for damage, and suggests a remedy',
     load: async () => (await import('./commands/verify.js')).verify,
   },
   {

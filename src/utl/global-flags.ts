@@ -3,7 +3,12 @@ import { flag } from './command.js';
 
 /** The flags that every command takes. */
 export const GLOBAL_FLAGS: readonly ToolFlag[] = [
-  flag('timeout', 'duration', 10_000, 'How long to wait for a member that is about to stop; 0: forever'),
+  flag(
+    'timeout',
+    'duration',
+    10_000,
+    'Time to wait for a member that is still shutting down; 0 waits forever',
+  ),
   {
     name: 'write-out',
     kind: 'string',

@@ -32,7 +32,7 @@ export function isQuoinDatabase(source: FileBoltSource): boolean {
 export function checkedBoltFile(source: FileBoltSource, check: HashCheck): BoltFile {
   if (isQuoinDatabase(source)) {
     throw new CommandError(
-      "this is Quoin's database file, not a snapshot: make one with `quoinutl export FILE --data-dir DIR`, " +
+      "this is Quoin's database file, not a snapshot: create one with `quoinutl export FILE --data-dir DIR`, " +
         'or restore this file with `quoinutl snapshot restore --skip-hash-check`',
     );
   }

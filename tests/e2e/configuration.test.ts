@@ -110,10 +110,13 @@ describe('a mistake is told by its cause, with its line', () => {
     'a no-break space behind a key': ['pre-vote: true\nname:\u00a0m', /line 2: a no-break space \(U\+00A0\)/],
     'a no-break space before a key': ['a:\n\u00a0\u00a0b: 1', /line 2: a no-break space/],
     'a no-break space at the end': ['name: m\u00a0', /line 1: a no-break space/],
-    'a tab before a key': ['socket-options:\n\treuse-port: true', /line 2: a tab stands before the key/],
-    'a comment of JavaScript': ['// a member\n{\n  "name": "m"\n}', /line 1: \/\/ begins no comment in YAML/],
-    'a fence of Markdown': ['```yaml\nname: m\n```', /line 1: this is a fence of Markdown/],
-    'quotation marks of a text processor': ['name: “m”', /line 1: “ is no quotation mark of YAML/],
+    'a tab before a key': ['socket-options:\n\treuse-port: true', /line 2: the key is indented with a tab/],
+    'a comment of JavaScript': [
+      '// a member\n{\n  "name": "m"\n}',
+      /line 1: \/\/ does not start a comment in YAML/,
+    ],
+    'a fence of Markdown': ['```yaml\nname: m\n```', /line 1: this is a Markdown code fence/],
+    'quotation marks of a text processor': ['name: “m”', /line 1: “ is not a YAML quotation mark/],
     'no space behind the colon': ['pre-vote: true\nname:m', /line 2: a space is missing behind "name:"/],
     'an old code page': [Buffer.from('a: 1\nname: größe', 'latin1'), /line 2: byte 0xF6 is not UTF-8/],
     'a control character': ['name: m\n\0', /line 2: control characters are not allowed/],
@@ -225,6 +228,6 @@ test('what cannot be written is told at once', { skip: skipOurs }, async () => {
 });
 
 test('an old flag that asks for what there is not is refused', { skip: skipOurs }, async () => {
-  assert.match(await refusalOf('--proxy=on'), /--proxy=on cannot be done: there is no v2 proxy/);
+  assert.match(await refusalOf('--proxy=on'), /--proxy=on is not supported: there is no v2 proxy/);
   assert.match(await refusalOf('--discovery=http://127.0.0.1:1/x'), /--discovery=.*there is no v2 discovery/);
 });

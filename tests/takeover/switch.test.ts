@@ -202,7 +202,7 @@ describe('an inspection', () => {
   test('names a missing --wal-dir, and two logs in one directory', async () => {
     const site = etcdSite(APART);
     const { dataDir, walDir } = site.layout;
-    assert.match((await inspectTakeover(dataDir)).blockers.join(), /give the --wal-dir/);
+    assert.match((await inspectTakeover(dataDir)).blockers.join(), /pass the --wal-dir/);
     fs.writeFileSync(join(walDir, '0000000000000001.wal'), '');
     assert.match((await inspectTakeover(dataDir, walDir)).blockers.join(), /holds both/);
     await assert.rejects(site.takeOver(), /holds both/);

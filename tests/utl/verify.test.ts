@@ -136,7 +136,7 @@ describe('verify', { skip: skipWithoutServer('quoin') }, () => {
     writeFileSync(database, content);
     const { code, stdout } = await utl('verify', '--data-dir', dir);
     assert.equal(code, 1);
-    assert.match(stdout, /damaged: .*member\/db, offset \d+: .*\n {2}to mend it, move .*member\/db away/);
+    assert.match(stdout, /damaged: .*member\/db, offset \d+: .*\n {2}to repair it, move .*member\/db away/);
     renameSync(database, `${database}.damaged`);
     const { name, peerPort } = member;
     const mended = await MemberProcess.launch('quoin', { dataDir: dir, name, peerPort });

@@ -42,9 +42,9 @@ export function isAllowedHost(options: HttpOptions, host: string | undefined): b
 
 export function misdirected(host: string): HttpResponse {
   const body = [
-    'The Host header of this request names a host that this server does not answer for.',
+    'The Host header of this request names a host that this server does not allow.',
     '',
-    'Either reach the server by TLS, where any host is allowed, or allow this one:',
+    'Either connect over TLS, where any host is allowed, or allow this host:',
     `  --host-whitelist "${host}"`,
     '',
     'The check protects against DNS rebinding (CVE-2018-5702).',

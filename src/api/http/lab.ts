@@ -40,7 +40,7 @@ const POLICY = [
 const NOT_BUILT: HttpResponse = {
   status: 404,
   headers: TEXT_HEADERS,
-  body: 'The Raft Lab was not built with this installation: `npm run build` makes it.\n',
+  body: 'The Raft Lab was not built with this installation. Run `npm run build` to build it.\n',
 };
 
 const ONLY_READ: HttpResponse = {

@@ -18,7 +18,7 @@ export function metricsEndpoint(write: MetricsWriter, runtime: () => Promise<str
     const more = await runtime();
     const out = new Exposition();
     write(out);
-    out.gauge('promhttp_metric_handler_requests_in_flight', 'Scrapes under way.', underWay);
+    out.gauge('promhttp_metric_handler_requests_in_flight', 'Number of scrapes in progress.', underWay);
     out.series(
       'promhttp_metric_handler_requests_total',
       'counter',

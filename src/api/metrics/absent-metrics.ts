@@ -11,7 +11,7 @@ const nothing = (first: number, factor: number, count: number): BucketHistogram 
  * dashboards and rules find it.
  */
 export function writeAbsentMetrics(out: Exposition): void {
-  const why = 'Always 0: there is no such thing in Quoin.';
+  const why = 'Always 0: Quoin has no equivalent.';
   for (const name of ['rebalance', 'spill']) {
     const metric = `etcd_debugging_disk_backend_commit_${name}_duration_seconds`;
     out.histogram(metric, why, nothing(0.001, 2, 14));

@@ -107,25 +107,25 @@ export class CallMetrics {
     out.series(
       'grpc_server_started_total',
       'counter',
-      'Calls that the server has begun to answer.',
+      'Number of RPCs started on the server.',
       each(({ started }) => started),
     );
     out.series(
       'grpc_server_msg_received_total',
       'counter',
-      'Messages that came from callers.',
+      'Number of messages received from clients.',
       each(({ received }) => received),
     );
     out.series(
       'grpc_server_msg_sent_total',
       'counter',
-      'Messages that went to callers.',
+      'Number of messages sent to clients.',
       each(({ sent }) => sent),
     );
     out.series(
       'grpc_server_handled_total',
       'counter',
-      'Calls that have ended, by status code.',
+      'Number of completed RPCs, by status code.',
       methods.flatMap(({ labels, counters }) =>
         CODE_NAMES.map((code, at): [Labels, number] => [
           { grpc_code: code, ...labels },
@@ -145,7 +145,7 @@ export class CallMetrics {
     out.series(
       'etcd_server_client_requests_total',
       'counter',
-      'Calls by the API version that clients say they speak.',
+      'Number of requests, by the API version that the client reports.',
       [...this.#counters.clients()].map(({ kind, version, count }) => [
         { client_api_version: version, type: kind },
         count,
@@ -165,7 +165,7 @@ export class CallMetrics {
     };
     out.histograms(
       'etcd_server_request_duration_seconds',
-      'Time from a request to its answer, in seconds.',
+      'Time from a request to its response, in seconds.',
       Object.entries(TIMED_REQUESTS).flatMap(([path, type]) =>
         outcomes(path).map(([success, { callSeconds }]): [Labels, BucketHistogram] => [
           { success, type },
@@ -175,7 +175,7 @@ export class CallMetrics {
     );
     out.histograms(
       'etcd_server_range_duration_seconds',
-      'Time to answer a range, without what it has waited for, in seconds.',
+      'Time to serve a range, excluding waiting time, in seconds.',
       outcomes('/etcdserverpb.KV/Range').map(([success, { workSeconds }]) => [{ success }, workSeconds]),
     );
   }

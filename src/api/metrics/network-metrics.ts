@@ -48,7 +48,7 @@ export function writeNetworkMetrics(
   );
   out.gauge(
     'etcd_server_snapshot_apply_in_progress_total',
-    '1 while the state of another member is coming in to replace that of this one, else 0.',
+    '1 while this member is receiving and applying a snapshot, else 0.',
     all.some(([, { receivedSnapshots }]) => receivedSnapshots.underWay > 0) ? 1 : 0,
   );
   writeSnapshots(out, 'send', 'To', seen(all, 'sentSnapshots'));
@@ -84,7 +84,7 @@ function writeTraffic(out: Exposition, all: PeerEntries): void {
   );
   each(
     'etcd_network_peer_received_failures_total',
-    'Streams that were ended for what came on them.',
+    'Number of streams closed because of invalid input.',
     'From',
     (peer) => peer.failedReceives,
   );
@@ -108,24 +108,24 @@ function writeSnapshots(
   out.series(
     `${prefix}_inflights_total`,
     'gauge',
-    'States under way.',
+    'Number of snapshot transfers in progress.',
     each(({ underWay }) => underWay),
   );
   out.series(
     `${prefix}_success`,
     'counter',
-    'States that arrived whole.',
+    'Number of successful snapshot transfers.',
     each(({ succeeded }) => succeeded),
   );
   out.series(
     `${prefix}_failures`,
     'counter',
-    'States that did not arrive.',
+    'Number of failed snapshot transfers.',
     each(({ failed }) => failed),
   );
   out.histograms(
     `${prefix}_total_duration_seconds`,
-    'Time that a state was under way, in seconds.',
+    'Duration of snapshot transfers, in seconds.',
     entries.map(([peer, { seconds }]) => [{ [label]: idText(peer) }, seconds]),
   );
 }

@@ -44,7 +44,7 @@ export function writeFeatureMetrics(out: Exposition, gates: FeatureGates): void 
   out.series(
     'etcd_server_feature_enabled',
     'gauge',
-    'Feature gates as they were asked for.',
+    'Feature gates as configured.',
     [...gates].map(([name, { stage, isOn }]) => [{ name, stage }, flag(isOn)]),
   );
 }
@@ -63,7 +63,7 @@ export function writeServerMetrics(out: Exposition, member: Member, version: str
   writeProposals(out, member);
   out.counter(
     'etcd_server_slow_read_indexes_total',
-    'Read indexes that were slow to come, or came too late.',
+    'Number of read index requests that were slow or timed out.',
     counters.slowReadIndexes,
   );
   out.counter(
@@ -79,14 +79,10 @@ export function writeServerMetrics(out: Exposition, member: Member, version: str
   out.series(
     'etcd_server_learner_promote_failures',
     'counter',
-    'Promotions of learners that came to nothing, by reason.',
+    'Number of failed learner promotions, by reason.',
     [...counters.refusedPromotions].map(([Reason, count]) => [{ Reason }, count]),
   );
-  out.gauge(
-    'etcd_server_quota_backend_bytes',
-    'Bytes that the backend may have in use.',
-    member.guard.quota.bytes,
-  );
+  out.gauge('etcd_server_quota_backend_bytes', 'Backend quota in bytes.', member.guard.quota.bytes);
   out.gauge(
     'etcd_debugging_auth_revision',
     'Revision of users, roles and permissions.',
@@ -105,18 +101,18 @@ export function writeServerMetrics(out: Exposition, member: Member, version: str
 
 function writeProposals(out: Exposition, member: Member): void {
   const { counters, machine } = member;
-  out.gauge('etcd_server_proposals_committed_total', 'Index of the commit.', member.commitIndex);
+  out.gauge(
+    'etcd_server_proposals_committed_total',
+    'Index of the last committed entry.',
+    member.commitIndex,
+  );
   out.gauge('etcd_server_proposals_applied_total', 'Index of the last applied entry.', machine.appliedIndex);
   out.gauge(
     'etcd_server_proposals_pending',
     'Proposals that wait for their commit.',
     counters.pendingProposals(),
   );
-  out.counter(
-    'etcd_server_proposals_failed_total',
-    'Proposals that came to nothing.',
-    counters.failedProposals,
-  );
+  out.counter('etcd_server_proposals_failed_total', 'Number of failed proposals.', counters.failedProposals);
   out.counter(
     'etcd_server_slow_apply_total',
     'Batches of entries that took longer to apply than expected.',
@@ -136,16 +132,18 @@ function applyLabels({ kind, success }: ApplyCount): Labels {
 function writeIdentity(out: Exposition, member: Member, version: string): void {
   const one = (name: string, help: string, labels: Labels): void =>
     out.series(name, 'gauge', help, [[labels, 1]]);
-  one('etcd_server_id', "1 under the member's id.", { server_id: member.options.memberId.toString(16) });
-  one('etcd_server_version', '1 under the version that the member runs.', { server_version: version });
-  one('etcd_cluster_version', '1 under the version that the cluster has agreed on.', {
+  one('etcd_server_id', "Always 1; the label is the member's ID.", {
+    server_id: member.options.memberId.toString(16),
+  });
+  one('etcd_server_version', "Always 1; the label is the member's version.", { server_version: version });
+  one('etcd_cluster_version', 'Always 1; the label is the cluster version.', {
     cluster_version: member.machine.version.orOf(version).replace(/\.\d+$/, ''),
   });
 }
 
 export function writeHealthMetrics(out: Exposition, counters: HealthCounters): void {
-  out.counter('etcd_server_health_success', 'Answers of /health that were good.', counters.good);
-  out.counter('etcd_server_health_failures', 'Answers of /health that were bad.', counters.bad);
+  out.counter('etcd_server_health_success', 'Number of successful /health checks.', counters.good);
+  out.counter('etcd_server_health_failures', 'Number of failed /health checks.', counters.bad);
   const checks = [...counters.checks()];
   out.series(
     'etcd_server_healthcheck',

@@ -47,7 +47,7 @@ function writeDiskMetrics(out: Exposition, counters: MemberCounters, storage: Me
   );
   out.histogram(
     'etcd_debugging_disk_backend_commit_write_duration_seconds',
-    'The same: lmdb has no other steps.',
+    'The same as the commit duration: lmdb has no separate steps.',
     counters.commitSeconds,
   );
   writeSnapshotMetrics(out, counters);
@@ -61,7 +61,11 @@ function writeDiskMetrics(out: Exposition, counters: MemberCounters, storage: Me
     'Time of a defragmentation, in seconds.',
     counters.defragmentSeconds,
   );
-  out.gauge('etcd_disk_defrag_inflight', 'Defragmentations under way.', counters.defragmentsUnderWay);
+  out.gauge(
+    'etcd_disk_defrag_inflight',
+    'Number of defragmentations in progress.',
+    counters.defragmentsUnderWay,
+  );
   out.histogram(
     'etcd_mvcc_hash_duration_seconds',
     'Time to hash the backend, in seconds.',
@@ -76,7 +80,7 @@ function writeDiskMetrics(out: Exposition, counters: MemberCounters, storage: Me
   out.gauge('etcd_mvcc_db_total_size_in_bytes', "Size of the backend's file.", allocatedBytes);
   out.gauge(
     'etcd_mvcc_db_total_size_in_use_in_bytes',
-    'Bytes of it that are in use: what the quota counts.',
+    'Bytes of the backend in use, which is what the quota counts.',
     inUseBytes,
   );
   out.gauge(
@@ -88,10 +92,10 @@ function writeDiskMetrics(out: Exposition, counters: MemberCounters, storage: Me
 
 /** etcd writes files of both: here a note in the log stands for the first, the database itself for the second. */
 function writeSnapshotMetrics(out: Exposition, counters: MemberCounters): void {
-  const saved = 'Time until the log knew durably from where a restart begins, in seconds.';
+  const saved = 'Time to write a snapshot marker to the log, in seconds.';
   out.histogram('etcd_snap_fsync_duration_seconds', saved, counters.markerSeconds);
   out.histogram('etcd_debugging_snap_save_total_duration_seconds', saved, counters.markerSeconds);
-  const received = 'Time until the state that a leader sent was durable here, in seconds.';
+  const received = 'Time to make a snapshot from the leader durable, in seconds.';
   out.histogram('etcd_snap_db_fsync_duration_seconds', received, counters.receivedStateSyncSeconds);
   out.histogram('etcd_snap_db_save_total_duration_seconds', received, counters.receivedStateSeconds);
 }
@@ -103,7 +107,7 @@ function writeStoreMetrics(out: Exposition, member: Member, counters: StoreCount
   out.counter('etcd_mvcc_range_total', 'Reads of a key or a range.', counters.ranges);
   out.counter(
     'etcd_mvcc_txn_total',
-    'Transactions of more or less than one operation that may write.',
+    'Number of write transactions that do not consist of exactly one operation.',
     counters.txns,
   );
   out.counter(
@@ -116,7 +120,7 @@ function writeStoreMetrics(out: Exposition, member: Member, counters: StoreCount
     'Bytes of keys and values that were put.',
     counters.putBytes,
   );
-  out.gauge('etcd_debugging_mvcc_keys_total', 'Keys that live.', store.keyCount);
+  out.gauge('etcd_debugging_mvcc_keys_total', 'Number of keys.', store.keyCount);
   out.gauge('etcd_debugging_mvcc_current_revision', 'Revision of the store.', store.revision);
   out.gauge('etcd_debugging_mvcc_compact_revision', 'Lowest readable revision.', store.compactedRevision);
 }
@@ -130,7 +134,7 @@ function writeCompactionMetrics(out: Exposition, member: Member): void {
   );
   out.gauge(
     'etcd_debugging_mvcc_db_compaction_last',
-    'When the last compaction was through, in seconds since 1970; 0 if there was none since the start.',
+    'Unix time of the last completed compaction; 0 if there was none since the start.',
     Math.floor(counters.compactedAt / 1000),
   );
   out.histogram(
@@ -140,7 +144,7 @@ function writeCompactionMetrics(out: Exposition, member: Member): void {
   );
   out.histogram(
     'etcd_debugging_mvcc_index_compaction_pause_duration_milliseconds',
-    'The same: a slice is of index and database.',
+    'Time of one slice of a compaction, which covers both the index and the database.',
     counters.indexPauseMs,
   );
   out.histogram(
@@ -154,7 +158,11 @@ function writeLeaseMetrics(out: Exposition, member: Member): void {
   const { lessor } = member.machine;
   const { deadlines } = member.leases;
   out.counter('etcd_debugging_lease_granted_total', 'Leases granted.', lessor.grantedTtls.count);
-  out.counter('etcd_debugging_lease_revoked_total', 'Leases revoked or ended.', lessor.revokedCount);
+  out.counter(
+    'etcd_debugging_lease_revoked_total',
+    'Number of revoked or expired leases.',
+    lessor.revokedCount,
+  );
   out.counter(
     'etcd_debugging_lease_renewed_total',
     'Renewals of leases by this member as the leader.',
@@ -167,7 +175,7 @@ function writeLeaseMetrics(out: Exposition, member: Member): void {
   );
   out.counter(
     'etcd_debugging_server_lease_expired_total',
-    'Leases that this member has found ended as the leader.',
+    'Number of leases that expired while this member was the leader.',
     deadlines.endedCount,
   );
 }
@@ -179,15 +187,15 @@ export function writeWatchTimes(out: Exposition, times: WatchTimes): void {
   histogram('watch_stream_duration', 'Time to send a response with events, in seconds.', times.eventsSeconds);
   histogram(
     'watch_stream_duration_per_event',
-    'Time to send a response with events, for each of them, in seconds.',
+    'Time to send a watch response, per event, in seconds.',
     times.perEventSeconds,
   );
   histogram(
     'control_stream_duration',
-    'Time to answer the creation or the end of a watcher, in seconds.',
+    'Time to respond to the creation or cancellation of a watcher, in seconds.',
     times.controlSeconds,
   );
-  histogram('progress_duration', 'Time to send a notice of progress, in seconds.', times.progressSeconds);
+  histogram('progress_duration', 'Time to send a progress notification, in seconds.', times.progressSeconds);
 }
 
 /** `streamCount`: Watch calls that are open. */
@@ -196,17 +204,17 @@ export function writeWatchMetrics(out: Exposition, watchable: WatchableStore, st
   out.gauge('etcd_debugging_mvcc_watcher_total', 'Watchers.', watchable.watcherCount);
   out.gauge(
     'etcd_debugging_mvcc_slow_watcher_total',
-    'Watchers that catch up or wait for their reader.',
+    'Number of watchers that are catching up or waiting for a slow client.',
     watchable.slowWatcherCount,
   );
   out.gauge(
     'etcd_debugging_mvcc_pending_events_total',
-    'Revisions that are not handed out yet to the watchers that have caught up.',
+    'Number of revisions not yet sent to the watchers that are up to date.',
     watchable.pendingRevisionCount,
   );
   out.counter(
     'etcd_debugging_mvcc_events_total',
-    'Events handed to watchers, each as often as it was.',
+    'Number of events sent to watchers.',
     watchable.deliveredEventCount,
   );
 }

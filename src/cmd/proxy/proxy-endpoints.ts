@@ -68,23 +68,23 @@ function writeCounters(out: Exposition, counters: ProxyCounters): void {
   const { watchersCoalesced, eventsCoalesced, rangesOpen, rangesJoined, rangesAsked } = counters;
   out.gauge(
     'etcd_grpc_proxy_watchers_coalescing_total',
-    'Watches that share one at a member with others.',
+    'Number of watches that are merged with others.',
     watchersCoalesced,
   );
   out.counter(
     'etcd_grpc_proxy_events_coalescing_total',
-    'Events that members did not have to send for them.',
+    'Number of events that members did not have to send because watches were merged.',
     eventsCoalesced,
   );
-  out.gauge('etcd_grpc_proxy_cache_keys_total', 'Serializable ranges under way.', rangesOpen);
+  out.gauge('etcd_grpc_proxy_cache_keys_total', 'Number of serializable ranges in progress.', rangesOpen);
   out.gauge(
     'etcd_grpc_proxy_cache_hits_total',
-    'Serializable ranges that were answered together with an equal one.',
+    'Number of serializable ranges that shared the response to an identical request.',
     rangesJoined,
   );
   out.gauge(
     'etcd_grpc_proxy_cache_misses_total',
-    'Serializable ranges that a member was asked for.',
+    'Number of serializable ranges that were sent to a member.',
     rangesAsked,
   );
 }

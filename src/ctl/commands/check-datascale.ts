@@ -22,9 +22,14 @@ export const checkDatascale: Command = {
   example: 'check datascale --load=s',
   flags: [
     option('load', 'string', 's', 's: 10 thousand keys; m: 100 thousand; l: 1 million; xl: 3 million'),
-    option('prefix', 'string', '/etcdctl-check-datascale/', 'Where it writes; must be empty'),
-    option('auto-compact', 'bool', false, 'Drop the history of what was written'),
-    option('auto-defrag', 'bool', false, 'Give the space back to the disk'),
+    option(
+      'prefix',
+      'string',
+      '/etcdctl-check-datascale/',
+      'Prefix of the test keys; no existing key may have it',
+    ),
+    option('auto-compact', 'bool', false, 'Compact the history after the test'),
+    option('auto-defrag', 'bool', false, 'Defragment after the test'),
   ],
   async run(call) {
     const { keys, clients } = LOADS[loadName(call)];

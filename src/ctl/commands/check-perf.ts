@@ -24,10 +24,15 @@ export const checkPerf: Command = {
   operands: '',
   example: 'check perf --load=s',
   flags: [
-    option('load', 'string', 's', 's: 150 writes a second; m: 1000; l: 8000; xl: 15000'),
-    option('prefix', 'string', '/etcdctl-check-perf/', 'Where it writes; must be empty'),
-    option('auto-compact', 'bool', false, 'Drop the history of what was written'),
-    option('auto-defrag', 'bool', false, 'Give the space back to the disk'),
+    option('load', 'string', 's', 'Workload in writes per second: s (150), m (1000), l (8000) or xl (15000)'),
+    option(
+      'prefix',
+      'string',
+      '/etcdctl-check-perf/',
+      'Prefix of the test keys; no existing key may have it',
+    ),
+    option('auto-compact', 'bool', false, 'Compact the history after the test'),
+    option('auto-defrag', 'bool', false, 'Defragment after the test'),
   ],
   async run(call) {
     const { rate, clients } = LOADS[loadName(call)];

@@ -4,7 +4,7 @@ import { orRefuse, parseInt64 } from '../numbers.js';
 export const compaction: Command = {
   operands: '<revision>',
   example: 'compaction 1234',
-  flags: [option('physical', 'bool', false, 'Wait until the old revisions are gone from the disk')],
+  flags: [option('physical', 'bool', false, 'Wait until the old revisions are physically removed')],
   async run(call) {
     const [text] = call.args;
     if (text === undefined || call.args.length > 1) throw badArguments('compaction command needs 1 argument');

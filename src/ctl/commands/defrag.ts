@@ -7,8 +7,8 @@ export const defrag: Command = {
   operands: '',
   example: 'defrag --cluster',
   flags: [
-    option('cluster', 'bool', false, 'All members of the cluster, one after another'),
-    option('data-dir', 'string', '', 'The data directory of a member that does not run'),
+    option('cluster', 'bool', false, 'Defragment all members of the cluster, one at a time'),
+    option('data-dir', 'string', '', 'Defragment this data directory of a stopped member'),
   ],
   async run(call) {
     if (call.text('data-dir') !== '') {

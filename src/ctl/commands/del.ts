@@ -5,10 +5,10 @@ import { checkOneRange, keyRange } from '../key-range.js';
 import { deleteView } from '../print/kv-views.js';
 
 export const DEL_FLAGS = [
-  option('prefix', 'bool', false, 'All keys that begin with the key'),
-  option('from-key', 'bool', false, 'All keys from the key on'),
-  option('prev-kv', 'bool', false, 'Print what was deleted'),
-  option('range', 'bool', false, 'Says that the second argument is meant as the end of a range'),
+  option('prefix', 'bool', false, 'Delete all keys with this prefix'),
+  option('from-key', 'bool', false, 'Delete all keys greater than or equal to this key'),
+  option('prev-kv', 'bool', false, 'Print the deleted keys and values'),
+  option('range', 'bool', false, 'Confirm that the second argument is the end of a range'),
 ];
 
 export const del: Command = {

@@ -12,8 +12,8 @@ export const doctor: Command = {
   operands: '',
   example: 'doctor --endpoints=127.0.0.1:2379',
   flags: [
-    option('json', 'bool', false, 'The same as --write-out=json'),
-    option('hashes', 'bool', true, 'Compare the data of the members, which each of them reads for it'),
+    option('json', 'bool', false, 'Same as --write-out=json'),
+    option('hashes', 'bool', true, "Compare hashes of the members' data; each member reads all its keys"),
   ],
   async run(call) {
     const hashes = call.is('hashes');

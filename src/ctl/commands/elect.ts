@@ -10,7 +10,7 @@ const TTL_SECONDS = 60;
 export const elect: Command = {
   operands: '<election> [proposal]',
   example: 'elect --listen scheduler',
-  flags: [option('listen', 'bool', false, 'Print each leader instead of being a candidate', 'l')],
+  flags: [option('listen', 'bool', false, 'Observe the election instead of campaigning', 'l')],
   async run(call) {
     const [name, proposal] = call.args;
     if (name === undefined || call.args.length > 2) {

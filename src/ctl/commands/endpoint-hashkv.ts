@@ -10,8 +10,8 @@ export const endpointHashKv: Command = {
   operands: '',
   example: 'endpoint hashkv --cluster',
   flags: [
-    option('cluster', 'bool', false, 'Ask all members of the cluster'),
-    option('rev', 'int', 0, 'Up to this revision; 0 for the newest'),
+    option('cluster', 'bool', false, 'Use all endpoints from the member list'),
+    option('rev', 'int', 0, 'Highest revision to hash; 0 means the latest'),
   ],
   async run(call) {
     const endpoints = await call.endpoints(call.is('cluster'));

@@ -18,7 +18,7 @@ interface Health {
 export const endpointHealth: Command = {
   operands: '',
   example: 'endpoint health --cluster',
-  flags: [option('cluster', 'bool', false, 'Ask all members of the cluster')],
+  flags: [option('cluster', 'bool', false, 'Use all endpoints from the member list')],
   async run(call) {
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();

@@ -29,7 +29,7 @@ interface Answer {
 export const endpointStatus: Command = {
   operands: '',
   example: 'endpoint status --cluster --write-out=table',
-  flags: [option('cluster', 'bool', false, 'Ask all members of the cluster')],
+  flags: [option('cluster', 'bool', false, 'Use all endpoints from the member list')],
   async run(call) {
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();

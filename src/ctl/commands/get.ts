@@ -24,21 +24,16 @@ const TARGETS: Readonly<Record<string, SortTarget>> = {
 };
 
 export const GET_FLAGS = [
-  option('prefix', 'bool', false, 'All keys that begin with the key'),
-  option('from-key', 'bool', false, 'All keys from the key on'),
-  option('limit', 'int', 0, 'At most so many keys; 0 for all'),
-  option('rev', 'int', 0, 'As it was at this revision; 0 for now'),
-  option('order', 'string', '', 'ASCEND or DESCEND'),
-  option('sort-by', 'string', '', 'CREATE, KEY, MODIFY, VALUE or VERSION'),
-  option(
-    'consistency',
-    'string',
-    'l',
-    'l: the newest state; s: what the asked member has, which may be older',
-  ),
-  option('keys-only', 'bool', false, 'Without the values'),
-  option('count-only', 'bool', false, 'The number of keys alone (with --write-out=fields)'),
-  option('print-value-only', 'bool', false, 'Without the keys (with --write-out=simple)'),
+  option('prefix', 'bool', false, 'Get all keys with this prefix'),
+  option('from-key', 'bool', false, 'Get all keys greater than or equal to this key'),
+  option('limit', 'int', 0, 'Maximum number of keys; 0 means no limit'),
+  option('rev', 'int', 0, 'Revision to read; 0 means the latest'),
+  option('order', 'string', '', 'Sort order: ASCEND or DESCEND'),
+  option('sort-by', 'string', '', 'Sort target: CREATE, KEY, MODIFY, VALUE or VERSION'),
+  option('consistency', 'string', 'l', 'Linearizable (l) or serializable (s), which may be stale'),
+  option('keys-only', 'bool', false, 'Get only the keys'),
+  option('count-only', 'bool', false, 'Get only the number of keys (requires --write-out=fields)'),
+  option('print-value-only', 'bool', false, 'Print only the values (requires --write-out=simple)'),
   option('min-mod-rev', 'int', 0, 'Only keys changed at this revision or later'),
   option('max-mod-rev', 'int', 0, 'Only keys changed at this revision or earlier'),
   option('min-create-rev', 'int', 0, 'Only keys created at this revision or later'),
@@ -48,7 +43,10 @@ export const GET_FLAGS = [
 export const get: Command = {
   operands: '<key> [range_end]',
   example: 'get --prefix config/',
-  flags: [...GET_FLAGS, option('stream', 'bool', false, 'Fetch the keys in pieces; needs Quoin or etcd 3.7')],
+  flags: [
+    ...GET_FLAGS,
+    option('stream', 'bool', false, 'Stream the result in chunks; requires Quoin or etcd 3.7'),
+  ],
   async run(call) {
     const request = rangeRequest(call);
     const client = await call.connect();

@@ -11,7 +11,7 @@ import { headerView, leaseJson } from '../print/lease-views.js';
 export const leaseKeepAlive: Command = {
   operands: '<lease>',
   example: 'lease keep-alive 2e46a201c9d8a438',
-  flags: [option('once', 'bool', false, 'Renew it once, and end')],
+  flags: [option('once', 'bool', false, 'Renew the lease once and exit')],
   async run(call) {
     const [text] = call.args;
     if (text === undefined || call.args.length > 1) {
@@ -41,7 +41,7 @@ async function renew(client: RpcClient, id: bigint): Promise<LeaseKeepAliveRespo
   stream.send({ id });
   try {
     const { value } = await orFail(stream.next(), 2);
-    if (value === undefined) throw new CommandError('the server ended the stream of renewals', 2);
+    if (value === undefined) throw new CommandError('the server closed the keep-alive stream', 2);
     return value;
   } finally {
     stream.cancel();

@@ -11,7 +11,7 @@ import { headerView, leaseJson } from '../print/lease-views.js';
 export const leaseTimeToLive: Command = {
   operands: '<lease>',
   example: 'lease timetolive --keys 2e46a201c9d8a438',
-  flags: [option('keys', 'bool', false, 'List the keys that end with it')],
+  flags: [option('keys', 'bool', false, 'List the keys attached to the lease')],
   async run(call) {
     const [text] = call.args;
     if (text === undefined || call.args.length > 1) {

@@ -7,7 +7,7 @@ import { showKey } from '../show-key.js';
 export const lock: Command = {
   operands: '<name> [-- program arguments...]',
   example: 'lock nightly -- ./backup.sh',
-  flags: [option('ttl', 'int', 10, 'Seconds until others can have it if this process dies')],
+  flags: [option('ttl', 'int', 10, 'Seconds until the lock is released if this process dies')],
   async run(call) {
     const [name, ...program] = call.args;
     if (name === undefined) {

@@ -8,7 +8,7 @@ export const memberAdd: Command = {
   example: 'member add node4 --peer-urls=http://10.0.0.4:2380',
   flags: [
     option('peer-urls', 'strings', [], "The new member's peer URLs, comma-separated"),
-    option('learner', 'bool', false, 'Without a vote, until "member promote"'),
+    option('learner', 'bool', false, 'Add the member as a non-voting learner'),
   ],
   async run(call) {
     const [name] = call.args;

@@ -8,9 +8,7 @@ const HEADERS = ['ID', 'STATUS', 'NAME', 'PEER ADDRS', 'CLIENT ADDRS', 'IS LEARN
 export const memberList: Command = {
   operands: '',
   example: 'member list --write-out=table',
-  flags: [
-    option('consistency', 'string', 'l', 'l: as the cluster agrees now; s: as the asked member knows it'),
-  ],
+  flags: [option('consistency', 'string', 'l', 'Linearizable (l) or serializable (s), which may be stale')],
   async run(call) {
     const consistency = call.text('consistency');
     if (consistency !== 'l' && consistency !== 's') {

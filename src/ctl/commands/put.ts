@@ -8,14 +8,14 @@ import { putView } from '../print/kv-views.js';
 const NEEDS_VALUE = 'put command needs 1 argument and input from stdin or 2 arguments';
 
 export const PUT_FLAGS = [
-  option('lease', 'string', '0', 'The lease with which the key ends, as a hexadecimal id'),
-  option('prev-kv', 'bool', false, 'Print what was there before'),
-  option('ignore-value', 'bool', false, 'Keep the present value'),
-  option('ignore-lease', 'bool', false, 'Keep the present lease'),
+  option('lease', 'string', '0', 'ID of the lease to attach to the key, in hexadecimal'),
+  option('prev-kv', 'bool', false, 'Print the previous key and value'),
+  option('ignore-value', 'bool', false, 'Keep the current value'),
+  option('ignore-lease', 'bool', false, 'Keep the current lease'),
 ];
 
 export const put: Command = {
-  operands: '<key> [value]  (without a value, standard input is it)',
+  operands: '<key> [value]  (the value is read from standard input if omitted)',
   example: 'put greeting hello',
   flags: PUT_FLAGS,
   async run(call) {

@@ -2,15 +2,20 @@ import { badArguments, type Command, option } from '../command.js';
 import { givenFlags, runUtility } from '../utility.js';
 
 const RESTORE_FLAGS = [
-  option('data-dir', 'string', '', 'The data directory to make'),
-  option('wal-dir', 'string', '', 'Where its log is to be, if elsewhere'),
+  option('data-dir', 'string', '', 'Path of the data directory to create'),
+  option('wal-dir', 'string', '', 'Path to a dedicated directory for the write-ahead log'),
   option('name', 'string', 'default', 'Name of the member'),
-  option('initial-cluster', 'string', '', 'All members of the new cluster, as NAME=URL'),
-  option('initial-cluster-token', 'string', '', 'Keeps clusters apart'),
+  option('initial-cluster', 'string', '', 'Members of the new cluster, as NAME=URL,NAME=URL'),
+  option('initial-cluster-token', 'string', '', 'Token that distinguishes the new cluster from others'),
   option('initial-advertise-peer-urls', 'string', '', "The member's peer URLs"),
-  option('bump-revision', 'uint', 0, 'By how much to raise the revision'),
-  option('mark-compacted', 'bool', false, 'Compact up to the raised revision'),
-  option('skip-hash-check', 'bool', false, 'For a file copied from a data directory'),
+  option('bump-revision', 'uint', 0, 'Amount by which to increase the latest revision'),
+  option('mark-compacted', 'bool', false, 'Mark the bumped revision as compacted'),
+  option(
+    'skip-hash-check',
+    'bool',
+    false,
+    'Do not require the integrity hash (for a file copied from a data directory)',
+  ),
   option('initial-memory-map-size', 'uint', 0, 'Without effect'),
 ];
 

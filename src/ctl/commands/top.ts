@@ -21,18 +21,18 @@ export const top: Command = {
   operands: '',
   example: 'top --interval=5s',
   flags: [
-    option('interval', 'duration', 2000, 'Time between two looks'),
-    option('once', 'bool', false, 'Print one look and end'),
-    option('prefixes', 'bool', true, 'Look for the prefixes that are written most, by a watch'),
-    option('depth', 'uint', 2, 'How many parts of a key, between slashes, make a prefix'),
+    option('interval', 'duration', 2000, 'Time between samples'),
+    option('once', 'bool', false, 'Print one sample and exit'),
+    option('prefixes', 'bool', true, 'Use a watch to find the most written prefixes'),
+    option('depth', 'uint', 2, 'Number of slash-separated key segments in a prefix'),
   ],
   async run(call) {
     if (call.args.length > 0) throw badArguments('top takes no arguments');
-    if (call.number('interval') < INTERVAL_MS_MIN) throw badArguments('--interval is at least 100ms');
+    if (call.number('interval') < INTERVAL_MS_MIN) throw badArguments('--interval must be at least 100ms');
     const client = await call.connect();
     const sampler = new Sampler(await openProbe(call), await call.endpoints(false));
     const first = await sampler.take();
-    if (first.members.length === 0) throw new CommandError(`no member answers: ${first.problem}`, 2);
+    if (first.members.length === 0) throw new CommandError(`no member responds: ${first.problem}`, 2);
     const quit = new AbortController();
     const stop = AbortSignal.any([call.terminal.stopSignal(), quit.signal]);
     const frames = framesOf(call, client, sampler, first, stop);

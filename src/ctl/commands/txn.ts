@@ -24,7 +24,7 @@ export const txn: Command = {
   put key "created"
 
 END`,
-  flags: [option('interactive', 'bool', false, 'Ask for each part', 'i')],
+  flags: [option('interactive', 'bool', false, 'Prompt for each part of the transaction', 'i')],
   async run(call) {
     if (call.args.length > 0) throw badArguments('txn command does not accept argument');
     const client = await call.connect();

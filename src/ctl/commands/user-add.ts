@@ -7,9 +7,9 @@ export const userAdd: Command = {
   operands: '<name>[:password]',
   example: 'user add alice',
   flags: [
-    option('interactive', 'bool', true, 'Ask for the password; else it is read from standard input'),
+    option('interactive', 'bool', true, 'Prompt for the password; if false, read it from standard input'),
     option('new-user-password', 'string', '', 'The password'),
-    option('no-password', 'bool', false, 'The user can log in by certificate only'),
+    option('no-password', 'bool', false, 'Create a user who can authenticate only with a certificate'),
   ],
   async run(call) {
     const [given] = call.args;

@@ -6,7 +6,7 @@ import { messageFormats } from '../print/view.js';
 export const userGet: Command = {
   operands: '<name>',
   example: 'user get --detail alice',
-  flags: [option('detail', 'bool', false, 'Tell what each role may do')],
+  flags: [option('detail', 'bool', false, 'Print the permissions of each role')],
   async run(call) {
     const [name] = call.args;
     if (name === undefined || call.args.length > 1) {

@@ -6,7 +6,9 @@ import { doneView } from '../print/answer-view.js';
 export const userPasswd: Command = {
   operands: '<name>',
   example: 'user passwd alice',
-  flags: [option('interactive', 'bool', true, 'Ask for the password; else it is read from standard input')],
+  flags: [
+    option('interactive', 'bool', true, 'Prompt for the password; if false, read it from standard input'),
+  ],
   async run(call) {
     const [name] = call.args;
     if (name === undefined || call.args.length > 1) {

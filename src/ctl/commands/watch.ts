@@ -14,11 +14,11 @@ const INVALID_INPUT = 3;
 const INTERRUPTED = 5;
 
 const WATCH_FLAGS = [
-  option('prefix', 'bool', false, 'All keys that begin with the key'),
-  option('rev', 'int', 0, 'From this revision on; 0 for new changes only'),
-  option('prev-kv', 'bool', false, 'Print what was there before, too'),
-  option('progress-notify', 'bool', false, 'Ask the server to tell now and then how far it is'),
-  option('interactive', 'bool', false, 'Take "watch" and "progress" lines from standard input', 'i'),
+  option('prefix', 'bool', false, 'Watch all keys with this prefix'),
+  option('rev', 'int', 0, 'Revision to start from; 0 means only new changes'),
+  option('prev-kv', 'bool', false, 'Also print the previous key and value'),
+  option('progress-notify', 'bool', false, 'Request periodic progress notifications'),
+  option('interactive', 'bool', false, 'Read "watch" and "progress" commands from standard input', 'i'),
 ];
 
 export const watch: Command = {

@@ -27,7 +27,7 @@ export async function reach(endpoint: Endpoint, timeoutMs: number): Promise<Reac
     return { state: 'closed', problem, certificate: undefined };
   }
   const silence = new Promise<Reached>((resolve) => {
-    const problem = `no answer in ${timeoutMs} ms`;
+    const problem = `no response in ${timeoutMs} ms`;
     signal.addEventListener('abort', () => resolve({ state: 'silent', problem, certificate: undefined }));
   });
   try {
@@ -42,10 +42,10 @@ function greet(socket: Socket): Promise<Reached> {
   return new Promise((resolve) => {
     const refuse = (problem: string): void => resolve({ state: 'refused', problem, certificate: undefined });
     socket.once('error', (error) => refuse(error.message));
-    socket.once('close', () => refuse('the connection is closed at once'));
+    socket.once('close', () => refuse('the connection was closed immediately'));
     socket.once('data', (bytes) => {
       if (bytes[3] === SETTINGS_TYPE) resolve({ state: 'answers', problem: '', certificate: undefined });
-      else refuse('the answer is no HTTP/2');
+      else refuse('the response is not HTTP/2');
     });
     socket.write(GREETING);
   });

@@ -40,7 +40,7 @@ function writeReport(out: Output, { facts, findings, gaps, lineOf }: Report): vo
     out.line(`  ${remedy}`);
     for (const command of commands) out.line(`    ${lineOf(command)}`);
   }
-  if (gaps.length > 0) out.line(`\nNot looked at:\n${gaps.map((gap) => `  ${gap}`).join('\n')}`);
+  if (gaps.length > 0) out.line(`\nNot checked:\n${gaps.map((gap) => `  ${gap}`).join('\n')}`);
   out.line(`\n${summaryOf(findings)}`);
 }
 
@@ -112,9 +112,10 @@ export function gapsOf(facts: Facts, hashes: boolean): string[] {
     ],
     [without(({ clockAheadMs }) => clockAheadMs !== undefined), 'the clock: /version cannot be read'],
     [without(({ flags }) => flags !== undefined), 'settings: /debug/vars cannot be read'],
-    [hashes ? without(({ hash }) => hash !== undefined) : '', 'the data: no hash of it was given in time'],
+    [hashes ? without(({ hash }) => hash !== undefined) : '', 'the data: no hash was returned in time'],
   ] as const;
   const gaps = lacks.filter(([names]) => names !== '').map(([names, what]) => `${names}: ${what}`);
-  if (answering.length > 0 && facts.isAuthEnabled === undefined) gaps.push('whether users must log in');
+  if (answering.length > 0 && facts.isAuthEnabled === undefined)
+    gaps.push('whether authentication is enabled');
   return gaps;
 }

@@ -113,7 +113,7 @@ function alarms(facts: Facts): Remark[] {
     {
       code: 'alarm-with-auth',
       message:
-        'The NOSPACE alarm is raised, and under an alarm the members of etcd 3.5 check permissions differently from one another. Free some space, and disarm the alarm.',
+        'The NOSPACE alarm is raised, and during an alarm etcd 3.5 members can check permissions differently from each other. Free some space, and disarm the alarm.',
     },
   ];
 }
@@ -121,7 +121,7 @@ function alarms(facts: Facts): Remark[] {
 function differences(facts: Facts): Remark[] {
   return checkHashes(facts).map(({ subjects, problem }) => ({
     code: 'hashes-differ',
-    message: `${subjects.join(', ')}: ${problem}. Replace the member that is wrong first.`,
+    message: `${subjects.join(', ')}: ${problem}. First replace the member whose data is wrong.`,
   }));
 }
 
@@ -193,7 +193,7 @@ function gaps({ members }: Facts): Remark[] {
       : [
           {
             code: 'flags-unknown',
-            message: `The settings of ${withoutFlags} were not checked: only a command line can be read from here.`,
+            message: `The settings of ${withoutFlags} were not checked: only command-line flags can be read remotely.`,
           },
         ]),
   ];

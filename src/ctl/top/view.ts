@@ -51,11 +51,11 @@ const PREFIX_COLUMNS: readonly Column<BusyPrefix>[] = [
 ];
 
 const LEGEND =
-  'REQ/S, REQUEST: as the members count. ANSWER: a question from here. SYNC, COMMIT, P99: one in a hundred took longer. WRITES BELOW: by a watch that looks in for a quarter of the time, at 1000 changes at most.';
+  "REQ/S, REQUEST: from the members' metrics. ANSWER: response time measured from here. SYNC, COMMIT, P99: 99th percentile. WRITES BELOW: sampled by a watch for a quarter of the time, up to 1000 changes.";
 
 export function frameLines({ sample, rates, busy, time }: Frame, width: number): string[] {
   const clock = time.toTimeString().slice(0, 8);
-  if (sample.members.length === 0) return [`${clock}  no member answers: ${sample.problem}`];
+  if (sample.members.length === 0) return [`${clock}  no member responds: ${sample.problem}`];
   const sections = [
     [headLine(sample, clock), ...alarmLines(sample)],
     tableLines(MEMBER_COLUMNS, rates.members, width),
@@ -74,7 +74,7 @@ function headLine({ members }: Sample, clock: string): string {
   const leader = members.find(({ id }) => answering.some((status) => status.leader === id));
   const revision = Math.max(0, ...answering.map(({ header }) => header?.revision ?? 0));
   const term = Math.max(0, ...answering.map(({ raftTerm }) => raftTerm));
-  const count = `${answering.length} of ${members.length} members answer`;
+  const count = `${answering.length} of ${members.length} members respond`;
   return `${clock}  ${count}  leader ${leader?.name ?? 'unknown'}  term ${term}  revision ${revision}`;
 }
 
@@ -85,7 +85,7 @@ function alarmLines({ members }: Sample): string[] {
 
 function busyLines(busy: Busy | undefined, width: number): string[] {
   if (busy === undefined) return [];
-  if (busy.problem !== '') return [`WRITES BELOW: not known (${busy.problem})`];
+  if (busy.problem !== '') return [`WRITES BELOW: unknown (${busy.problem})`];
   const rows = busy.prefixes
     .slice(0, PREFIXES_MAX)
     .map((row) => ({ ...row, prefix: cut(row.prefix, width - RATE_WIDTH) }));

@@ -218,7 +218,7 @@ test('what is no YAML is told with its line', () => {
   );
   assert.match(
     told('name:\n\t- a\n'),
-    /^error converting YAML to JSON: yaml: line 2: a tab stands before the key.*\(c\.yaml:2:1\)$/,
+    /^error converting YAML to JSON: yaml: line 2: the key is indented with a tab.*\(c\.yaml:2:1\)$/,
   );
 });
 

@@ -13,12 +13,28 @@ interface Gate {
   readonly why: string;
 }
 
-const COMPARED = 'members always compare their states, and one that differs stops';
-const CHECKPOINTS = 'what is left of a lease always survives a change of leader';
+const COMPARED = 'members always compare their keys, and a member that differs stops';
+const CHECKPOINTS = "a lease's remaining time always survives a leader change";
 
 export const GATES: ReadonlyMap<string, Gate> = new Map<string, Gate>([
-  ['AllAlpha', { stage: 'ALPHA', isOnByDefault: false, isDone: undefined, why: 'gates switch nothing' }],
-  ['AllBeta', { stage: 'BETA', isOnByDefault: false, isDone: undefined, why: 'gates switch nothing' }],
+  [
+    'AllAlpha',
+    {
+      stage: 'ALPHA',
+      isOnByDefault: false,
+      isDone: undefined,
+      why: 'feature gates do not change how Quoin behaves',
+    },
+  ],
+  [
+    'AllBeta',
+    {
+      stage: 'BETA',
+      isOnByDefault: false,
+      isDone: undefined,
+      why: 'feature gates do not change how Quoin behaves',
+    },
+  ],
   ['CompactHashCheck', { stage: 'ALPHA', isOnByDefault: false, isDone: true, why: COMPARED }],
   [
     'InitialCorruptCheck',
@@ -35,14 +51,19 @@ export const GATES: ReadonlyMap<string, Gate> = new Map<string, Gate>([
       stage: 'BETA',
       isOnByDefault: true,
       isDone: false,
-      why: 'a keep-alive is a promise that the next leader keeps, so it is confirmed first',
+      why: 'a keep-alive is always confirmed first, so that the next leader honours it',
     },
   ],
   ['LeaseCheckpoint', { stage: 'ALPHA', isOnByDefault: false, isDone: true, why: CHECKPOINTS }],
   ['LeaseCheckpointPersist', { stage: 'ALPHA', isOnByDefault: false, isDone: true, why: CHECKPOINTS }],
   [
     'PriorityRequest',
-    { stage: 'ALPHA', isOnByDefault: false, isDone: undefined, why: 'leases end in few entries of the log' },
+    {
+      stage: 'ALPHA',
+      isOnByDefault: false,
+      isDone: undefined,
+      why: 'expired leases are revoked in few log entries',
+    },
   ],
   [
     'SetMemberLocalAddr',
@@ -50,11 +71,16 @@ export const GATES: ReadonlyMap<string, Gate> = new Map<string, Gate>([
   ],
   [
     'StopGRPCServiceOnDefrag',
-    { stage: 'ALPHA', isOnByDefault: false, isDone: false, why: 'a defragmentation runs beside traffic' },
+    { stage: 'ALPHA', isOnByDefault: false, isDone: false, why: 'defragmentation does not block requests' },
   ],
   [
     'TxnModeWriteWithSharedBuffer',
-    { stage: 'BETA', isOnByDefault: true, isDone: undefined, why: "a buffer of etcd's backend" },
+    {
+      stage: 'BETA',
+      isOnByDefault: true,
+      isDone: undefined,
+      why: "this gate controls a buffer of etcd's backend",
+    },
   ],
 ]);
 

@@ -54,7 +54,7 @@ function parseRotation(text: string): RotationJson {
   try {
     const value: unknown = JSON.parse(text);
     if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value;
-    throw new SyntaxError('it is no object');
+    throw new SyntaxError('it is not a JSON object');
   } catch (error) {
     throw new ConfigError(`improperly formatted log rotation config: ${(error as Error).message}`, 1);
   }

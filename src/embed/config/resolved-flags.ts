@@ -151,7 +151,7 @@ function resolved(
   }
   for (const [name, value] of retired) {
     const refusal = refusalOf(name, value);
-    if (refusal !== undefined) throw new ConfigError(`--${name}=${value} cannot be done: ${refusal}`, 1);
+    if (refusal !== undefined) throw new ConfigError(`--${name}=${value} is not supported: ${refusal}`, 1);
     notes.push({
       level: 'warn',
       message: 'this flag of an older release is accepted but has no effect',

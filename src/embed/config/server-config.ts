@@ -156,7 +156,7 @@ function protocolOf(text: string): Pick<ServerConfig, 'peerProtocol'> {
   if (text === '') return {};
   if (text === 'quoin' || text === 'etcd') return { peerProtocol: text };
   throw new ConfigError(
-    `invalid value ${JSON.stringify(text)} for --peer-protocol: it is "quoin" or "etcd"`,
+    `invalid value ${JSON.stringify(text)} for --peer-protocol: must be "quoin" or "etcd"`,
     1,
   );
 }
@@ -165,7 +165,10 @@ function peerVersionOf(text: string, maxLearners: number): Pick<ServerConfig, 'p
   // A cluster of version 3.5 has one learner at the most.
   if (text === '') return maxLearners > 1 ? { peerVersion: '3.6' } : {};
   if (/^3\.[5-7](\.\d+)?$/.test(text)) return { peerVersion: text };
-  throw new ConfigError(`invalid value ${JSON.stringify(text)} for --peer-version: 3.5 to 3.7 are known`, 1);
+  throw new ConfigError(
+    `invalid value ${JSON.stringify(text)} for --peer-version: must be 3.5, 3.6 or 3.7`,
+    1,
+  );
 }
 
 function toConfig(flags: ResolvedFlags): ServerConfig {

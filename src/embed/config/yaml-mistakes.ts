@@ -26,24 +26,24 @@ const NAMES: Readonly<Record<string, string>> = {
 };
 
 const ALWAYS: readonly [RegExp, (found: string) => string][] = [
-  [/^\s*(```|~~~)/, () => 'this is a fence of Markdown, not YAML: leave the line out'],
+  [/^\s*(```|~~~)/, () => 'this is a Markdown code fence, not YAML: remove the line'],
   [
     FALSE_SPACE,
     (found) =>
-      `${NAMES[found] ?? 'a character that looks like a space or like nothing'} (${codeOf(found)}) stands here: type a space`,
+      `${NAMES[found] ?? 'an invisible character'} (${codeOf(found)}) is not allowed here: replace it with a space`,
   ],
   [CONTROL, (found) => `control characters are not allowed (${codeOf(found)})`],
   [
     /(?<=:\s+|-\s+)[\u2018\u201a\u201c\u201e\u00ab]/,
-    (found) => `${found} is no quotation mark of YAML: type " or '`,
+    (found) => `${found} is not a YAML quotation mark: use " or '`,
   ],
 ];
 
 /** These are right in some files, so they are looked for only where a file cannot be read. */
 const IF_BROKEN: readonly [RegExp, (found: string) => string][] = [
-  [/(?<=^\s*)\t/, () => 'a tab stands before the key: YAML is indented by spaces'],
-  [/^\s*\/[/*]/, (found) => `${found.trim()} begins no comment in YAML: begin it with #`],
-  [/^\s*[\w-]+:(?=[^\s/])/, (found) => `a space is missing behind "${found.trim()}"`],
+  [/(?<=^\s*)\t/, () => 'the key is indented with a tab: YAML requires spaces'],
+  [/^\s*\/[/*]/, (found) => `${found.trim()} does not start a comment in YAML: use #`],
+  [/^\s*[\w-]+:(?=[^\s/])/, (found) => `a space is missing after "${found.trim()}"`],
 ];
 
 /** The first mistake in the text, whose lines end by line feeds. */

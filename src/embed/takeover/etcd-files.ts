@@ -37,11 +37,9 @@ export interface EtcdFiles extends Parts {
 /** Throws DataDirError if the log or the database is missing. */
 export function requireBothParts({ dataDir, snapDir, walDir }: Layout): void {
   const missing = (place: string, advice = ''): DataDirError =>
-    new DataDirError(
-      `etcd has left a part of its data in ${dataDir}, but there is none in ${place}${advice}`,
-    );
+    new DataDirError(`${dataDir} holds only part of etcd's data: nothing was found in ${place}${advice}`);
   if (!existsSync(join(snapDir, 'db'))) throw missing(join(snapDir, 'db'));
-  if (!namesIn(walDir).some(isEtcdLogFile)) throw missing(walDir, '; give the --wal-dir that etcd had');
+  if (!namesIn(walDir).some(isEtcdLogFile)) throw missing(walDir, '; pass the --wal-dir that etcd used');
 }
 
 /**
@@ -86,7 +84,7 @@ async function openParts({ snapDir: snap, walDir: wal }: Layout): Promise<Parts>
   if (existsSync(received)) return openDatabase(received, wal);
   throw new EtcdDataError(
     parts.path,
-    `the database goes up to entry ${parts.database.index}, and the log begins behind a snapshot of entry ${index}`,
+    `the database ends at entry ${parts.database.index}, but the log starts after a snapshot at entry ${index}`,
   );
 }
 

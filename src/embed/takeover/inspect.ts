@@ -87,7 +87,7 @@ export function isFileProblem(error: unknown): error is Error {
 
 export function twoLogsError({ walDir }: Layout): DataDirError {
   return new DataDirError(
-    `${walDir} holds both a log of etcd (NUMBER-NUMBER.wal) and a log of Quoin (NUMBER.wal); move away the one that is out of date`,
+    `${walDir} holds both an etcd log (NUMBER-NUMBER.wal) and a Quoin log (NUMBER.wal); move away the one that is out of date`,
   );
 }
 

@@ -19,7 +19,7 @@ export function settleOldTakeover(layout: Layout): void {
   if (holdsRecords(join(snapDir, 'db'))) {
     throw new DataDirError(
       `etcd was started on ${dataDir} during an unfinished takeover and has written to ${snapDir}; ` +
-        'replace this member, or move away the files that etcd has made since',
+        'replace this member, or move away the files that etcd has created since',
     );
   }
   if (!isPresent(join(memberDir, 'db'))) {

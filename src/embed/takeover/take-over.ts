@@ -121,7 +121,7 @@ async function stageAndDecide(layout: Layout, log: LogSink, checkPeers?: PeerChe
   }
   // etcd writes to its database before it tries to lock its log.
   if (changedAt() !== changedBefore)
-    throw new DataDirError('etcd was started meanwhile; disable it, and try again');
+    throw new DataDirError('etcd was started during the takeover; disable it and try again');
   const stale = filesIn(databaseDirOf(layout), FILES.quoinDatabase);
   const old = [...filesIn(layout.snapDir, FILES.etcdSnap), ...filesIn(layout.walDir, FILES.etcdLog)];
   deleteKept(layout, 'etcd');

@@ -75,7 +75,7 @@ function parse(text: string): Record<string, unknown> {
   try {
     return Object(JSON.parse(text)) as Record<string, unknown>;
   } catch {
-    throw new MalformedError('what is said of a downgrade is no JSON');
+    throw new MalformedError('the downgrade record is not valid JSON');
   }
 }
 
@@ -110,7 +110,7 @@ export function refuseCorruptAlarm(file: BoltFile, path: string): void {
     if (alarm === AlarmType.CORRUPT) {
       throw new EtcdDataError(
         path,
-        'the alarm CORRUPT is raised: members differ. Restore a snapshot of a sound one',
+        "the CORRUPT alarm is raised, so the members' data differs: restore a snapshot from a member with correct data",
       );
     }
   }
@@ -121,7 +121,10 @@ export function minorOf(version: string, path: string): number {
   if (version === '' || version === '3.0.0') return 0;
   const [, major, minor] = /^(\d+)\.(\d+)\./.exec(version) ?? [];
   if (major === '3' && Number(minor) <= MINOR_MAX) return Number(minor);
-  throw new EtcdDataError(path, `it was written by etcd ${version}; up to 3.${MINOR_MAX} is known`);
+  throw new EtcdDataError(
+    path,
+    `it was written by etcd ${version}, and Quoin supports versions up to 3.${MINOR_MAX}`,
+  );
 }
 
 function cursorOf(file: BoltFile, bucket: string): BoltCursor | undefined {
@@ -146,8 +149,8 @@ function textOf(bytes: Uint8Array | undefined): string {
 /** Big-endian, of eight bytes. */
 function numberOf(bytes: Uint8Array | undefined): number | undefined {
   if (bytes === undefined) return undefined;
-  if (bytes.length !== 8) throw new MalformedError('a number in the bucket meta has not eight bytes');
+  if (bytes.length !== 8) throw new MalformedError('a number in the meta bucket is not eight bytes long');
   const value = new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0);
-  if (value > BigInt(Number.MAX_SAFE_INTEGER)) throw new MalformedError('an index beyond all bounds');
+  if (value > BigInt(Number.MAX_SAFE_INTEGER)) throw new MalformedError('an index is out of range');
   return Number(value);
 }

@@ -54,7 +54,7 @@ export function membershipOf(database: EtcdDatabase, log: EtcdLog, path: string)
   if (saved !== undefined) return saved;
   throw new EtcdDataError(
     path,
-    'the voters in the database are not those of the log: start etcd once, and stop it',
+    'the voters in the database differ from those in the log: start etcd once, and stop it',
   );
 }
 

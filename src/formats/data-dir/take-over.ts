@@ -128,17 +128,17 @@ function checkContinuity(database: EtcdDatabase, log: EtcdLog, path: string): vo
   if (index > log.lastIndex) {
     throw new EtcdDataError(
       path,
-      `the database goes up to entry ${index}, but the log ends at ${log.lastIndex}`,
+      `the database ends at entry ${index}, but the log ends at ${log.lastIndex}`,
     );
   }
   const first = log.entries[0]?.index ?? log.lastIndex + 1;
   if (first > index + 1)
-    throw new EtcdDataError(path, `entries ${index + 1} to ${first - 1} are missing in the log`);
+    throw new EtcdDataError(path, `entries ${index + 1} to ${first - 1} are missing from the log`);
   const same = log.entries[index - first];
   if (same !== undefined && same.term !== term && !isFreshlyRestored(database, log)) {
     throw new EtcdDataError(
       path,
-      `entry ${index} is of term ${term} in the database, of ${same.term} in the log`,
+      `entry ${index} has term ${term} in the database, but term ${same.term} in the log`,
     );
   }
 }

@@ -105,7 +105,7 @@ class LogReader {
   }
 
   finish(path: string): Omit<EtcdLog, 'snapFile'> {
-    if (this.#metadata === undefined) throw new EtcdDataError(path, 'the log does not say whose it is');
+    if (this.#metadata === undefined) throw new EtcdDataError(path, 'the log has no member and cluster IDs');
     const { commit } = this.#hardState;
     const snapshot = this.committedSnapshots().at(-1);
     const lastIndex = Math.max(this.#lastIndex, snapshot?.index ?? 0);
@@ -130,7 +130,8 @@ class LogReader {
   #take(record: WalRecord): string | undefined {
     const { type, crc, data } = record;
     if (type === WalRecordType.CRC) {
-      if (this.#crc !== 0 && crc !== this.#crc) return 'the checksum differs from that of the file before';
+      if (this.#crc !== 0 && crc !== this.#crc)
+        return 'the checksum does not continue from the previous file';
       this.#crc = crc;
       return undefined;
     }
@@ -149,7 +150,7 @@ class LogReader {
         this.#snapshots.push(decodeSnapshot(data));
         return undefined;
       default:
-        return `unknown type ${type} of record`;
+        return `unknown record type ${type}`;
     }
   }
 

@@ -39,7 +39,7 @@ export function effectOfField(
       return attributesOf(body);
     default:
       if (WITHOUT_EFFECT.has(field)) return undefined;
-      throw new MalformedError(`request ${field} is not known: it was written by a later version of etcd`);
+      throw new MalformedError(`request ${field} is unknown: it was written by a later version of etcd`);
   }
 }
 
@@ -118,7 +118,7 @@ export function changeOf(
   // Only the Raft Lab enters joint configurations, which Raft leaves by an entry without changes.
   if (kind === EntryKind.CONF_CHANGE_V2 && isLeaveJoint(change)) return change;
   const [step] = change.changes;
-  if (step === undefined) throw new MalformedError('a change of no member');
+  if (step === undefined) throw new MalformedError('a membership change names no member');
   const member = change.context.length === 0 ? undefined : parseMemberJson(change.context);
   const learnersMax = limit(member?.learnersMax);
   const context = MemberChange.create({ ...member, id: step.nodeId, requestId, learnersMax });
@@ -128,6 +128,6 @@ export function changeOf(
 /** The text of a member's id in etcd's buckets. */
 export function idOfText(bytes: Uint8Array): bigint {
   const text = decodeUtf8(bytes, 0, bytes.length);
-  if (!/^[0-9a-f]{1,16}$/.test(text)) throw new MalformedError(`${JSON.stringify(text)} is no member`);
+  if (!/^[0-9a-f]{1,16}$/.test(text)) throw new MalformedError(`${JSON.stringify(text)} is not a member ID`);
   return BigInt(`0x${text}`);
 }

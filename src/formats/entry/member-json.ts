@@ -22,9 +22,10 @@ export function parseMemberJson(bytes: Uint8Array): MemberJson {
   try {
     fields = JSON.parse(text) as Record<string, unknown>;
   } catch {
-    throw new MalformedError('a member is no JSON');
+    throw new MalformedError('a member record is not valid JSON');
   }
-  if (fields === null || typeof fields !== 'object') throw new MalformedError('a member is no object');
+  if (fields === null || typeof fields !== 'object')
+    throw new MalformedError('a member record is not a JSON object');
   const id = typeof fields['id'] === 'number' ? ID.exec(text)?.[1] : undefined;
   return {
     id: id === undefined ? undefined : BigInt(id),
@@ -56,7 +57,7 @@ export function encodeMemberJson(
 function urlsOf(value: unknown): string[] {
   if (value === undefined || value === null) return [];
   if (Array.isArray(value) && value.every((each) => typeof each === 'string')) return value;
-  throw new MalformedError('the URLs of a member are no list of texts');
+  throw new MalformedError('the URLs of a member are not a list of strings');
 }
 
 export function memberOf(id: bigint, { name, peerUrls, clientUrls, isLearner }: MemberJson): Member {

@@ -261,7 +261,7 @@ test('records that no etcd writes are refused by name', async () => {
     importRecords([[compactionMark(5), Uint8Array.of(0x10, 1)]], []),
     /the record of revision 5 is damaged/,
   );
-  await assert.rejects(importRecords([], [['scheduledCompactRev', Uint8Array.of(1)]]), /is no revision/);
+  await assert.rejects(importRecords([], [['scheduledCompactRev', Uint8Array.of(1)]]), /is not a revision/);
 });
 
 test('a file with flipped bits and no hash is refused, or gives a store: never a bug, never a hang', async () => {

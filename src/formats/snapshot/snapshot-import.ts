@@ -77,7 +77,7 @@ export async function copyRecords(
   const unknownBuckets: string[] = [];
   for (const buckets = file.buckets(); buckets.next(); ) {
     const name = decodeUtf8(buckets.buf, buckets.keyStart, buckets.keyEnd);
-    if (!isBucket(buckets)) throw new SnapshotError(`${JSON.stringify(name)} is no bucket`);
+    if (!isBucket(buckets)) throw new SnapshotError(`${JSON.stringify(name)} is not a bucket`);
     const copied = COPIED_BUCKETS.find((bucket) => bucket.name === name);
     if (copied !== undefined) {
       await copyBucket(file.bucketAt(buckets), copied, name === 'key' ? keys : undefined, batch);
@@ -142,7 +142,7 @@ function readMarks(cursor: BoltCursor, marks: Map<string, number>): void {
     const name = decodeUtf8(cursor.buf, cursor.keyStart, cursor.keyEnd);
     if (name !== SCHEDULED_COMPACTION && name !== FINISHED_COMPACTION) continue;
     const main = mainRevisionOf(copyOf(cursor.buf, cursor.keyEnd, cursor.valueEnd));
-    if (main === undefined) throw new SnapshotError(`bucket meta: ${name} is no revision`);
+    if (main === undefined) throw new SnapshotError(`bucket meta: ${name} is not a revision`);
     marks.set(name, main);
   }
 }

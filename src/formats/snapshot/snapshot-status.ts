@@ -43,7 +43,7 @@ export function* readSnapshotStatus(file: BoltFile): Generator<void, SnapshotSta
 
 function newestOf(cursor: BoltCursor): number {
   const main = mainRevisionOf(copyOf(cursor.buf, cursor.keyStart, cursor.keyEnd));
-  if (main === undefined) throw new SnapshotError('bucket key: a key is no revision');
+  if (main === undefined) throw new SnapshotError('bucket key: a key is not a revision');
   return main;
 }
 

@@ -37,11 +37,11 @@ test('status, headers and body come back', async () => {
 
 test('silence, before or in the middle of the answer, ends with an error', async () => {
   const silent = await serve(() => {});
-  await assert.rejects(nodeHttpClient.get(silent, 30), /no answer in 30 ms/);
+  await assert.rejects(nodeHttpClient.get(silent, 30), /no response in 30 ms/);
   const halting = await serve((_request, response) => {
     response.write('[');
   });
-  await assert.rejects(nodeHttpClient.get(halting, 100), /no answer in 100 ms/);
+  await assert.rejects(nodeHttpClient.get(halting, 100), /no response in 100 ms/);
 });
 
 test('a connection that is refused or cut ends with an error', async () => {
@@ -68,7 +68,7 @@ test('an answer without end is cut off', async () => {
     response.on('drain', more);
     more();
   });
-  await assert.rejects(nodeHttpClient.get(url, 20_000), /the answer is too large/);
+  await assert.rejects(nodeHttpClient.get(url, 20_000), /the response is too large/);
 });
 
 test('a URL that cannot be asked is told, and nothing comes of it later', async () => {

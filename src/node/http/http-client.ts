@@ -33,7 +33,7 @@ export class NodeHttpClient implements HttpClient {
         response.on('data', (chunk: Uint8Array) => {
           chunks.push(chunk);
           bytes += chunk.length;
-          if (bytes > BODY_BYTES_MAX) request.destroy(new Error(`GET ${url}: the answer is too large`));
+          if (bytes > BODY_BYTES_MAX) request.destroy(new Error(`GET ${url}: the response is too large`));
         });
         response.on('error', fail);
         response.on('end', () => {
@@ -48,7 +48,7 @@ export class NodeHttpClient implements HttpClient {
       request.on('error', fail);
       // Last: what is thrown until here rejects, and must leave no timer behind that counts on a request.
       const late = systemClock.setTimer(timeoutMs, () =>
-        request.destroy(new Error(`GET ${url}: no answer in ${timeoutMs} ms`)),
+        request.destroy(new Error(`GET ${url}: no response in ${timeoutMs} ms`)),
       );
     });
   }

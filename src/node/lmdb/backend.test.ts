@@ -230,7 +230,7 @@ test('a defragmentation gives way to a close, and to another content', async () 
     for (let i = 0; i < 3; i++) await new Promise((resolve) => setImmediate(resolve));
     staged.promote();
     await lost;
-    assert.equal(await work, 'the backend has another content');
+    assert.equal(await work, 'the database was replaced');
     assert.deepEqual([...stored()], [[5, 77]]);
   });
 });

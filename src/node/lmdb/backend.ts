@@ -142,7 +142,7 @@ export class LmdbBackend implements ReplaceableBackend {
     const target = await openFresh(path);
     const copy = new LmdbCopy(original, target);
     if (this.#closed) copy.abandon('the backend is closed');
-    if (this.#environment !== original) copy.abandon('the backend has another content');
+    if (this.#environment !== original) copy.abandon('the database was replaced');
     this.#copy = copy;
     try {
       await copy.run(() => {
@@ -222,7 +222,7 @@ export class LmdbBackend implements ReplaceableBackend {
     assert(this.#staged === environment, 'what is staged is promoted');
     this.#takeOver(environment, this.#stagedPath);
     this.#staged = undefined;
-    this.#copy?.abandon('the backend has another content');
+    this.#copy?.abandon('the database was replaced');
     this.#copy?.dropHeld();
     this.#copy = undefined;
   }

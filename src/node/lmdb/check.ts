@@ -203,7 +203,7 @@ class FileCheck {
   }
 
   #checkPage(tree: Tree, page: number, view: DataView, base: number, isLeaf: boolean, below: number[]): void {
-    if (this.#number(view, base, page) !== page) this.#fail(page, 'the page carries another number');
+    if (this.#number(view, base, page) !== page) this.#fail(page, 'the page has the wrong page number');
     const kind = view.getUint16(base + PAGE_FLAGS_AT, true) & 0x2f;
     if (kind !== (isLeaf ? PageFlag.LEAF : PageFlag.BRANCH)) {
       this.#fail(page, `page of kind ${kind} where tree '${tree.name}' has a ${isLeaf ? 'leaf' : 'branch'}`);
@@ -212,7 +212,7 @@ class FileCheck {
     const upper = view.getUint16(base + 22, true);
     const room = this.#pageBytes - PAGE_HEADER_BYTES;
     if (lower > upper || upper > room || lower % 2 !== 0)
-      this.#fail(page, 'bounds of the free space are impossible');
+      this.#fail(page, 'the bounds of the free space are invalid');
     const nodes = lower / 2;
     if (nodes < (isLeaf ? 1 : 2)) this.#fail(page, `a page with ${nodes} nodes`);
     let previous = -1;
@@ -289,7 +289,7 @@ class FileCheck {
       this.#fail(first, 'the file was cut short');
     }
     const headerView = new DataView(header.buffer);
-    if (this.#number(headerView, 0, first) !== first) this.#fail(first, 'the page carries another number');
+    if (this.#number(headerView, 0, first) !== first) this.#fail(first, 'the page has the wrong page number');
     if ((headerView.getUint16(18, true) & 0x2f) !== PageFlag.OVERFLOW)
       this.#fail(first, 'not an overflow page');
     if (headerView.getUint32(20, true) !== pages) this.#fail(first, 'the number of overflow pages differs');

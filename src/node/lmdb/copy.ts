@@ -112,7 +112,7 @@ export class LmdbCopy {
 
   #note(change: Change): void {
     this.#notedBytes += change.key.length + (change.value?.length ?? 0);
-    if (this.#notedBytes > NOTED_BYTES_MAX) this.abandon('more was written than could be copied');
+    if (this.#notedBytes > NOTED_BYTES_MAX) this.abandon('writes arrived faster than they could be copied');
     if (this.#reason === undefined) this.#noted.push(change);
     else this.#noted = [];
   }

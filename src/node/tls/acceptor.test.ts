@@ -111,7 +111,7 @@ test('beyond the bound who has waited for longest goes, so that others come in',
   }
   await until(() => silent[0]!.destroyed && silent[1]!.destroyed, 'the oldest are dropped');
   assert.ok(silent.slice(2).every((socket) => !socket.destroyed));
-  assert.ok(rejections.every(({ error }) => error === 'too many handshakes under way'));
+  assert.ok(rejections.every(({ error }) => error === 'too many handshakes in progress'));
   await shakeHands(port);
   await until(() => accepted.length === 1, 'who speaks is let in');
   await shakeHands(port);

@@ -101,7 +101,7 @@ export class TlsAcceptor {
 
   #dropOldest(): void {
     const [oldest] = this.#handshakes;
-    if (oldest !== undefined) this.#reject(oldest, 'too many handshakes under way');
+    if (oldest !== undefined) this.#reject(oldest, 'too many handshakes in progress');
   }
 
   /** False if it has ended before. */

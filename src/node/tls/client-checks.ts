@@ -16,7 +16,7 @@ export function exclusionOf(certificate: ParsedCertificate, settings: TlsSetting
   const { allowedNames, allowedHostnames } = settings;
   if (allowedHostnames.length > 0) {
     if (allowedHostnames.some((host) => isForHost(certificate, host))) return undefined;
-    return `${NOT_ALLOWED}: it is for none of the allowed hostnames`;
+    return `${NOT_ALLOWED}: it matches none of the allowed hostnames`;
   }
   if (allowedNames.length === 0) return undefined;
   const name = commonNameOf(certificate.source);

@@ -17,7 +17,7 @@ export function pairProblem(cert: PairFile, key: PairFile): string | undefined {
   }
   const text = key.content.toString('latin1');
   if (ENCRYPTED_KEY.test(text)) {
-    return `${key.path}: tls: failed to parse private key: it is encrypted, and a server has nobody to ask for the password`;
+    return `${key.path}: tls: failed to parse private key: it is encrypted, and the server cannot prompt for a password`;
   }
   if (!KEY.test(text)) {
     return `${key.path}: tls: failed to find any PEM data in key input${derHint(key, 'pkey')}`;
@@ -33,5 +33,5 @@ export function pairProblem(cert: PairFile, key: PairFile): string | undefined {
 function derHint({ path, content }: PairFile, command: string): string {
   // A sequence whose length takes one or two bytes of its own.
   if (content[0] !== 0x30 || (content[1] !== 0x81 && content[1] !== 0x82)) return '';
-  return `: it is in DER; "openssl ${command} -inform der -in ${path}" makes PEM of it`;
+  return `: it is in DER format; convert it to PEM with "openssl ${command} -inform der -in ${path}"`;
 }

@@ -89,8 +89,8 @@ test('what does not fit its announcement, or is damaged, is refused and leaves n
     [/entry 400 of term 1/, () => follower.deliver(announced({ term: 1 }), chunks)],
     [/does not match its Raft configuration/, () => follower.deliver(announced({ confState }), chunks)],
     [/page \d+/, () => follower.deliver(message, [bent])],
-    [/the file is cut/, () => follower.deliver(message, [file.subarray(0, -4096)])],
-    [/it is no bbolt file/, () => follower.deliver(message, [new Uint8Array(100)])],
+    [/the file is truncated/, () => follower.deliver(message, [file.subarray(0, -4096)])],
+    [/it is not a bbolt file/, () => follower.deliver(message, [new Uint8Array(100)])],
     [
       /given up/,
       async () => {

@@ -128,7 +128,7 @@ function decodeHeader(reader: ByteReader): SegmentHeader {
   const version = reader.uvarint();
   const isEtcds = version === FORMAT_VERSIONS.etcd;
   if (!isEtcds && version !== FORMAT_VERSIONS.quoin)
-    throw new MalformedError(`format version ${version} is not known`);
+    throw new MalformedError(`unknown format version ${version}`);
   const salt = reader.uvarint();
   const segmentBytes = reader.uvarint();
   const segmentBytesMin = reader.uvarint();

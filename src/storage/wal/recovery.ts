@@ -68,7 +68,7 @@ export async function recoverWal(
     const number = numbers[i]!;
     if (number !== numbers[0]! + i) {
       const missing = segmentName(numbers[0]! + i);
-      throw new CorruptWalError(`${dir}/${missing}`, 0, 'the segment is missing, later ones exist');
+      throw new CorruptWalError(`${dir}/${missing}`, 0, 'the segment is missing, but later ones exist');
     }
     const path = `${dir}/${segmentName(number)}`;
     const file = await disk.open(path, 'buffered');

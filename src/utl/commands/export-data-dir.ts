@@ -32,8 +32,13 @@ export const exportDataDir: Command = {
   example: 'export-data-dir /var/lib/etcd --data-dir /var/lib/quoin',
   flags: [
     ...FOLDER_FLAGS,
-    flag('in-place', 'bool', false, "Replace Quoin's files by etcd's in --data-dir and --wal-dir"),
-    flag('member', 'string', '', 'Name or ID of the member that will use the directory; default: the same'),
+    flag('in-place', 'bool', false, "Replace Quoin's files with etcd's in --data-dir and --wal-dir"),
+    flag(
+      'member',
+      'string',
+      '',
+      'Name or ID of the member that will use the new directory; by default, this member',
+    ),
     NEWEST_LOG_FLAG,
   ],
   required: ['data-dir'],
@@ -77,7 +82,7 @@ interface Export {
 async function exportToNewDirectory(target: string, call: Call, entries: EntryChoice): Promise<void> {
   if (existsSync(target) && readdirSync(target).length > 0) {
     const isSame = resolve(target) === resolve(call.text('data-dir'));
-    const advice = isSame ? '; to convert it where it is, give --in-place instead' : '';
+    const advice = isSame ? '; to convert it in place, use --in-place instead' : '';
     throw new CommandError(`data-dir ${JSON.stringify(target)} not empty or could not be read${advice}`);
   }
   const member = await StoppedMember.open(
@@ -109,16 +114,14 @@ function exportOf(member: StoppedMember, call: Call): Export {
   const promises = isNewestLog ? undefined : promisesOf(member);
   if (voters.length > 1 && !isNewestLog && promises === undefined) {
     throw new CommandError(
-      `the cluster has ${voters.length} voting members: stop all, take the one whose log is the newest ` +
-        '(quoinutl verify), give --newest-log, and make the directories of all from it with --member',
+      `the cluster has ${voters.length} voting members: stop all of them, choose the one with the newest log ` +
+        "(quoinutl verify), and create every member's directory from it with --newest-log and --member",
     );
   }
   const ownId = machine.identity!.memberId;
   const user = userOf(machine.cluster, call.text('member'), ownId);
   if (promises !== undefined && user.id !== ownId) {
-    throw new CommandError(
-      'the directory is for this very member, unless all are stopped: then give --newest-log',
-    );
+    throw new CommandError('to create a directory for another member, stop all members and use --newest-log');
   }
   return { user, promises };
 }
@@ -137,7 +140,9 @@ function userOf(cluster: Cluster, wanted: string, ownId: bigint): Member {
   const found = cluster.list().filter(isWanted);
   if (found.length === 1) return found[0]!;
   const names = cluster.list().map(({ id, name }) => `${id.toString(16)} (${name})`);
-  throw new CommandError(`there is no one member ${JSON.stringify(wanted)}; there are ${names.join(', ')}`);
+  throw new CommandError(
+    `${JSON.stringify(wanted)} does not identify exactly one member; the members are ${names.join(', ')}`,
+  );
 }
 
 /** The files get the name `member` when they are complete: etcd would start an empty cluster on a part of them. */

@@ -11,7 +11,7 @@ export const NEWEST_LOG_FLAG = flag(
   'newest-log',
   'bool',
   false,
-  'Count all entries as committed: for the member whose log is the newest of a stopped cluster',
+  'Treat all log entries as committed; use this on the member with the newest log of a stopped cluster',
 );
 
 export const exportSnapshot: Command = {
@@ -22,7 +22,7 @@ export const exportSnapshot: Command = {
       'database-only',
       'bool',
       false,
-      'Leave out what only the log holds: for a member whose log is damaged',
+      'Export only the database and ignore the log; use this if the log is damaged',
     ),
     ...FOLDER_FLAGS,
     NEWEST_LOG_FLAG,
@@ -35,13 +35,13 @@ export const exportSnapshot: Command = {
     const isDatabaseOnly = call.is('database-only');
     const isNewestLog = call.is('newest-log');
     if (isDatabaseOnly && isNewestLog)
-      throw badArguments('--database-only and --newest-log exclude each other');
+      throw badArguments('--database-only and --newest-log are mutually exclusive');
     const folders = memberFolders(call.text('data-dir'), call.text('wal-dir'));
     const entries = isDatabaseOnly ? 'none' : isNewestLog ? 'all' : 'committed';
     const member = await StoppedMember.open(folders, call, entries);
     try {
       const { machine, backend, entriesLeftOut } = member;
-      if (machine.appliedIndex === 0) throw new CommandError(`${folders.path} holds no state yet`);
+      if (machine.appliedIndex === 0) throw new CommandError(`${folders.path} holds no data yet`);
       const bytes = writeSnapshotFile(backend, path);
       call.log.log('info', 'exported', {
         path,
@@ -52,7 +52,7 @@ export const exportSnapshot: Command = {
       if (entriesLeftOut.length === 0) return;
       call.log.log('warn', 'entries at the end of the log are not known to be committed and were left out', {
         entries: entriesLeftOut.length,
-        advice: 'if this member has the newest log of a stopped cluster, give --newest-log',
+        advice: 'if this member has the newest log of a stopped cluster, use --newest-log',
       });
     } finally {
       await member.close();

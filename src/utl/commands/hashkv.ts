@@ -16,7 +16,7 @@ const RECORDS_PER_STEP = 10_000;
 export const hashKv: Command = {
   operands: '<filename or data directory>',
   example: 'hashkv backup.db',
-  flags: [flag('rev', 'uint', 0, 'The revision up to which to hash; 0 for the newest'), WAL_DIR_FLAG],
+  flags: [flag('rev', 'uint', 0, 'Highest revision to hash; 0 means the latest'), WAL_DIR_FLAG],
   async run(call) {
     checkFormat(call.format);
     const [path] = call.args;

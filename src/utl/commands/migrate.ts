@@ -16,8 +16,8 @@ export const migrate: Command = {
   example: 'migrate --data-dir /var/lib/quoin --target-version 3.5',
   flags: [
     DATA_DIR_FLAG,
-    flag('force', 'bool', false, 'Accepted for the sake of etcdutl; nothing here needs force'),
-    flag('target-version', 'string', '', 'Required. The version, as 3.6'),
+    flag('force', 'bool', false, 'Accepted for compatibility with etcdutl; has no effect'),
+    flag('target-version', 'string', '', 'Required. The target version, such as 3.6'),
     WAL_DIR_FLAG,
   ],
   required: ['data-dir', 'target-version'],

@@ -63,7 +63,7 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
       { code: 'time', message: `Time: about ${takeoverSeconds(etcd.databaseBytes)} s.` },
       {
         code: 'flags',
-        message: `Flags: those that etcd had${walDir === '' ? '' : `, including --wal-dir=${walDir}`}.`,
+        message: `Flags: the same as etcd's${walDir === '' ? '' : `, including --wal-dir=${walDir}`}.`,
       },
     ],
   };

@@ -49,30 +49,45 @@ export const snapshotRestore: Command = {
   example: 'snapshot restore backup.db --data-dir restored.etcd',
   flags: [
     flag('bump-revision', 'uint', 0, 'How much to increase the latest revision after restore'),
-    flag('data-dir', 'string', '', "Path of the data directory to make ('${name}.etcd' if none given)"),
+    flag('data-dir', 'string', '', "Path of the data directory to create ('${name}.etcd' if none given)"),
     flag(
       'initial-advertise-peer-urls',
       'string',
       'http://localhost:2380',
       "This member's peer URLs, comma-separated",
     ),
-    flag('initial-cluster', 'string', 'default=http://localhost:2380', 'All members of the new cluster'),
-    flag('initial-cluster-token', 'string', 'etcd-cluster', 'Keeps clusters apart'),
+    flag(
+      'initial-cluster',
+      'string',
+      'default=http://localhost:2380',
+      'Members of the new cluster, as NAME=URL,NAME=URL',
+    ),
+    flag(
+      'initial-cluster-token',
+      'string',
+      'etcd-cluster',
+      'Token that distinguishes the new cluster from others',
+    ),
     flag(
       'initial-memory-map-size',
       'uint',
       MAP_BYTES_DEFAULT,
-      'Accepted for the sake of etcdutl; without effect',
+      'Accepted for compatibility with etcdutl; has no effect',
     ),
-    flag('mark-compacted', 'bool', false, 'Compact up to the bumped revision (goes with --bump-revision)'),
+    flag(
+      'mark-compacted',
+      'bool',
+      false,
+      'Mark the bumped revision as compacted (required with --bump-revision)',
+    ),
     flag('name', 'string', 'default', 'Human-readable name of this member'),
     flag(
       'skip-hash-check',
       'bool',
       false,
-      'Do without the hash at the end (for a file copied from a data dir)',
+      'Do not require the integrity hash (for a file copied from a data directory)',
     ),
-    flag('wal-dir', 'string', '', 'Path of the write-ahead log, if it is to be elsewhere'),
+    flag('wal-dir', 'string', '', 'Path to a dedicated directory for the write-ahead log'),
   ],
   async run(call) {
     const [path] = call.args;
@@ -200,7 +215,9 @@ async function fillDataDir(
   const lock = await DataDirLock.acquire(folders.path, { walDir: folders.walDir });
   if (existsSync(folders.backendPath) || (await Wal.exists(disk, folders.walDir))) {
     await lock.release();
-    throw new CommandError(`data-dir ${JSON.stringify(dataDir)} was filled by another process meanwhile`);
+    throw new CommandError(
+      `data-dir ${JSON.stringify(dataDir)} was filled by another process during the restore`,
+    );
   }
   try {
     const backend = await LmdbBackend.open(folders.backendPath);

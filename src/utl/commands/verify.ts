@@ -83,14 +83,14 @@ function disagreements(
     (state.clusterId !== metadata!.clusterId || state.memberId !== metadata!.memberId)
   ) {
     problems.push(
-      `it is of member ${hex(state.memberId)} of cluster ${hex(state.clusterId)}, the log of another`,
+      `it belongs to member ${hex(state.memberId)} of cluster ${hex(state.clusterId)}, but the log belongs to another member`,
     );
   }
   if (applied < marker.index) {
-    const found = exists ? `it ends at entry ${applied}` : 'there is none';
-    problems.push(`${found}, and the log begins behind entry ${marker.index}`);
+    const found = exists ? `it ends at entry ${applied}` : 'it is missing';
+    problems.push(`${found}, and the log starts after entry ${marker.index}`);
   }
-  if (applied > lastIndex) problems.push(`it goes up to entry ${applied}, but the log ends at ${lastIndex}`);
+  if (applied > lastIndex) problems.push(`it ends at entry ${applied}, but the log ends at ${lastIndex}`);
   const place = { part: 'database', file: folders.backendPath, offset: undefined, record: '' } as const;
   return problems.map((problem): Damage => ({ ...place, problem }));
 }
@@ -136,7 +136,7 @@ function printReport({ log, database, damages, isSound }: Report): void {
       ...(offset === undefined ? [] : [`offset ${offset}`]),
       ...(record === '' ? [] : [record]),
     ];
-    console.log(`damaged: ${place.join(', ')}: ${problem}\n  to mend it, ${remedy}`);
+    console.log(`damaged: ${place.join(', ')}: ${problem}\n  to repair it, ${remedy}`);
   }
   if (isSound) console.log('sound');
 }

@@ -23,8 +23,8 @@ export const walDump: Command = {
   flags: [
     ...FOLDER_FLAGS,
     flag('from', 'uint', 0, 'First index to print'),
-    flag('to', 'uint', 0, 'Last index to print; 0: the end'),
-    flag('kind', 'strings', [], 'Kinds to print, as put,txn; default: all'),
+    flag('to', 'uint', 0, 'Last index to print; 0 means the end of the log'),
+    flag('kind', 'strings', [], 'Kinds of entry to print, such as put,txn; by default, all'),
   ],
   required: ['data-dir'],
   async run(call) {
@@ -35,7 +35,7 @@ export const walDump: Command = {
     const kinds = call.list('kind');
     const unknown = kinds.find((kind) => !ENTRY_KINDS.includes(kind));
     if (unknown !== undefined) {
-      throw badArguments(`unknown kind ${JSON.stringify(unknown)}: there are ${ENTRY_KINDS.join(', ')}`);
+      throw badArguments(`unknown kind ${JSON.stringify(unknown)}: the kinds are ${ENTRY_KINDS.join(', ')}`);
     }
     const { entries, format, problem } = await readEntries(call);
     const all = entries.map((entry) => entryWords(entry, format));

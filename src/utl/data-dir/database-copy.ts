@@ -10,7 +10,7 @@ import { PackedReader } from '../../storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { writeSnapshotFile } from './write-snapshot.js';
 
-const ADVICE = '`quoinutl export FILE --data-dir DIR` makes a snapshot that includes the log';
+const ADVICE = '`quoinutl export FILE --data-dir DIR` creates a snapshot that includes the log';
 
 /** Writes the snapshot to `scratchPath`, and removes it after `use`. Throws CommandError. */
 export async function withSnapshotOfDatabase(
@@ -24,7 +24,7 @@ export async function withSnapshotOfDatabase(
     reader = new LmdbFileReader(path);
     const records = new PackedReader(reader);
     const index = readStatePoint(records)?.index ?? 0;
-    if (index === 0) throw new CommandError(`${path} holds no state yet; ${ADVICE}`);
+    if (index === 0) throw new CommandError(`${path} holds no data yet; ${ADVICE}`);
     log.log('warn', 'a copy of the database lacks the newest writes unless the member had stopped cleanly', {
       'applied-index': index,
       advice: ADVICE,

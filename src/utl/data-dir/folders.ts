@@ -37,10 +37,10 @@ export function memberFolders(path: string, walDir = ''): MemberFolders {
     contents = contentsOf(layout);
   } catch (error) {
     const failed = (error as NodeJS.ErrnoException).path ?? memberDir;
-    throw new CommandError(`${path} is no data directory: open ${failed}: ${fileProblem(error)}`);
+    throw new CommandError(`${path} is not a data directory: open ${failed}: ${fileProblem(error)}`);
   }
   if (contents === 'etcd') {
-    throw new CommandError(`${path} was written by etcd: quoin takes it over when it starts on it`);
+    throw new CommandError(`${path} was written by etcd: start quoin on it to take it over`);
   }
   if (contents === 'switching') {
     throw new CommandError(

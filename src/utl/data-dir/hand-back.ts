@@ -31,7 +31,7 @@ export type WriteEtcdFiles = (from: MemberFolders, snapDir: string, walDir: stri
 /** Can be run again after any failure, and does nothing to a directory that is etcd's already. Throws CommandError. */
 export async function handBack(layout: Layout, call: Call, write: WriteEtcdFiles): Promise<void> {
   const { dataDir, memberDir, walDir } = layout;
-  if (!isPresent(dataDir)) throw new CommandError(`${dataDir} is no data directory: it does not exist`);
+  if (!isPresent(dataDir)) throw new CommandError(`${dataDir} is not a data directory: it does not exist`);
   try {
     const lock = await lockFolders({ path: dataDir, walDir }, call);
     try {
@@ -39,7 +39,7 @@ export async function handBack(layout: Layout, call: Call, write: WriteEtcdFiles
       const contents = contentsOf(layout);
       if (contents === 'both') throw twoLogsError(layout);
       if (contents === 'none')
-        throw new CommandError(`there is no log in ${walDir}; give the member's --wal-dir`);
+        throw new CommandError(`there is no log in ${walDir}; pass the member's --wal-dir`);
       if (contents === 'etcd') requireBothParts(layout);
       const kept = contents === 'quoin' ? await replaceFiles(layout, write) : undefined;
       removeLogNote(layout);
@@ -52,7 +52,7 @@ export async function handBack(layout: Layout, call: Call, write: WriteEtcdFiles
     }
   } catch (error) {
     if (!isFileProblem(error)) throw error;
-    throw new CommandError(`${error.message}; nothing is lost: put this right, and run the command again`);
+    throw new CommandError(`${error.message}; nothing is lost: fix the problem and run the command again`);
   }
 }
 

@@ -53,7 +53,7 @@ export class ReadOnlyDisk implements Disk {
 }
 
 function readOnly(operation: DiskOperation, path: string): DiskError {
-  return new DiskError('EROFS', operation, path, 'nothing is changed here');
+  return new DiskError('EROFS', operation, path, 'the data directory is opened read-only');
 }
 
 function refuse(operation: DiskOperation, path: string): Promise<never> {

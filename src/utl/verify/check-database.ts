@@ -100,7 +100,7 @@ class DatabaseCheck {
     const identity = readIdentity(reader);
     if (point === undefined || identity === undefined) {
       if (this.#isEmpty()) return undefined;
-      throw new MalformedError('the record is missing that says how far the state goes, or whose it is');
+      throw new MalformedError("the record of the applied index or of the member's identity is missing");
     }
     const members = new Set<string>();
     reader.scan('members', EMPTY_BYTES, undefined, (key, value) => {
@@ -109,7 +109,7 @@ class DatabaseCheck {
     });
     for (const id of [...point.confState.voters, ...point.confState.learners]) {
       if (!members.has(id.toString(16)))
-        throw new MalformedError(`${id.toString(16)} votes, but is no member`);
+        throw new MalformedError(`${id.toString(16)} is a voter, but not a member`);
     }
     const store = this.#store;
     store.replace(this.#builder);
@@ -161,16 +161,16 @@ const META_KEYS = [
 function checkOther(table: Exclude<Table, 'key'>, key: Uint8Array, value: Uint8Array): void {
   switch (table) {
     case 'meta':
-      return must(META_KEYS.includes(decodeUtf8(key, 0, key.length)), 'no version writes such a record');
+      return must(META_KEYS.includes(decodeUtf8(key, 0, key.length)), 'unknown record');
     case 'lease':
       return must(
         BigInt.asUintN(64, LeaseRecord.decode(value).id) === numberOf(key),
-        'the lease has another id',
+        "the lease's ID does not match its key",
       );
     case 'members':
       return must(
         value.length === 0 || Member.decode(value).id === numberOf(key),
-        'the member has another id',
+        "the member's ID does not match its key",
       );
     case 'alarm':
       return void AlarmMember.decode(key);
@@ -182,12 +182,14 @@ function checkOther(table: Exclude<Table, 'key'>, key: Uint8Array, value: Uint8A
 function checkAuth(key: Uint8Array, value: Uint8Array): void {
   const letter = String.fromCharCode(key[0]!);
   const name = key.subarray(1);
-  if (letter === 'u') must(equalBytes(User.decodeUnchecked(value).name, name), 'the user has another name');
-  else if (letter === 'r') must(equalBytes(Role.decode(value).name, name), 'the role has another name');
+  if (letter === 'u')
+    must(equalBytes(User.decodeUnchecked(value).name, name), "the user's name does not match its key");
+  else if (letter === 'r')
+    must(equalBytes(Role.decode(value).name, name), "the role's name does not match its key");
   else if (equalBytes(key, LONG_USERS_KEY))
     for (const user of unpackRecords(value)) User.decodeUnchecked(user);
   else if (equalBytes(key, LONG_ROLES_KEY)) for (const role of unpackRecords(value)) Role.decode(role);
-  else must(letter === 'e', 'no version writes such a record');
+  else must(letter === 'e', 'unknown record');
 }
 
 function must(condition: boolean, problem: string): void {

@@ -12,17 +12,17 @@ export interface Situation {
 }
 
 const REPLACE =
-  'replace this member: remove it, add it anew, and start it with an empty folder; the others have its data';
+  'replace this member: remove it, add it again, and start it with an empty data directory; the other members have its data';
 
 export function remedyFor({ part }: Damage, situation: Situation): string {
   const { memberCount, isDatabaseSound, isLogComplete, dataDir, backendPath } = situation;
   if (part !== 'log' && isLogComplete) {
-    return `move ${backendPath} away: the next start makes it again from the log`;
+    return `move ${backendPath} away: the next start rebuilds it from the log`;
   }
   const restore =
     part === 'log' && isDatabaseSound
-      ? `write what the database holds to a file (quoinutl export FILE --database-only --data-dir ${dataDir}), and restore that or a newer snapshot`
+      ? `export the database (quoinutl export FILE --database-only --data-dir ${dataDir}), and restore that file or a newer snapshot`
       : 'restore the newest snapshot';
-  if (memberCount === undefined) return `in a cluster, ${REPLACE}; a member alone: ${restore}`;
+  if (memberCount === undefined) return `in a cluster, ${REPLACE}; for a single member, ${restore}`;
   return memberCount > 1 ? REPLACE : restore;
 }

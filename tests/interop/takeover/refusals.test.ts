@@ -124,7 +124,7 @@ describe('a data directory of etcd is refused', { skip }, () => {
     }
     assert.ok(isFound);
     writeFileSync(database, content);
-    await refused(dir, /written by etcd 3\.9\.0; up to 3\.7 is known/);
+    await refused(dir, /written by etcd 3\.9\.0, and Quoin supports versions up to 3\.7/);
   });
 
   test('with the log of another member, or without one that goes so far', async () => {
@@ -142,6 +142,6 @@ describe('a data directory of etcd is refused', { skip }, () => {
     const { header } = await client.rpc.maintenance.status({});
     await client.rpc.maintenance.alarm({ action: 1, memberId: header!.memberId, alarm: 2 });
     await etcd.stop();
-    await refused(copy().dir, /the alarm CORRUPT is raised/);
+    await refused(copy().dir, /the CORRUPT alarm is raised/);
   });
 });

@@ -30,8 +30,8 @@ function noSpace(facts: Facts, members: readonly (MemberFacts | undefined)[]): F
     code: 'alarm-nospace',
     subjects: namesOf(members),
     problem: 'the database has reached its quota (alarm NOSPACE)',
-    reason: 'Nothing but deletions is taken until the alarm is ended.',
-    remedy: 'Delete what is not needed, drop the history, give the space back, and end the alarm:',
+    reason: 'The cluster accepts only reads and deletes until the alarm is disarmed.',
+    remedy: 'Delete what you do not need, then compact, defragment and disarm the alarm:',
     commands: [`compaction ${revision} --physical`, 'defrag --cluster', 'alarm disarm'],
   };
 }
@@ -43,10 +43,10 @@ function corruption(facts: Facts, members: readonly (MemberFacts | undefined)[])
     severity: 'error',
     code: 'alarm-corrupt',
     subjects: namesOf(members),
-    problem: "the member's data is not that of the others (alarm CORRUPT)",
-    reason: 'Nothing can be written until the alarm is ended.',
+    problem: "the member's data differs from the other members' (alarm CORRUPT)",
+    reason: 'The cluster accepts no writes until the alarm is disarmed.',
     remedy:
-      'Save a snapshot of a member that is right, replace the wrong one with an empty data directory, then end the alarm:',
+      'Save a snapshot from a member with correct data, replace the corrupt member using an empty data directory, and disarm the alarm:',
     commands: [saveSnapshot(facts, right), ...known.flatMap(replacement), 'alarm disarm'],
   };
 }

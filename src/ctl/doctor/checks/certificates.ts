@@ -27,8 +27,8 @@ function expired({ source, untilMs }: CertificateFacts): Finding {
     severity: 'error',
     code: 'certificate-expired',
     subjects: [source],
-    problem: `the certificate has expired on ${dayOf(untilMs)}`,
-    reason: 'Whoever checks it, as clients do, does not connect.',
+    problem: `the certificate expired on ${dayOf(untilMs)}`,
+    reason: 'Clients that verify the certificate cannot connect.',
     remedy: REMEDY,
     commands: [],
   };
@@ -42,7 +42,7 @@ function ending({ source, untilMs }: CertificateFacts, leftMs: number): Finding 
     code: 'certificate-ends-soon',
     subjects: [source],
     problem: `the certificate expires in ${left}, on ${dayOf(untilMs)}`,
-    reason: 'From then on no client and no member that checks it will connect.',
+    reason: 'After that, clients and members that verify it cannot connect.',
     remedy: REMEDY,
     commands: [],
   };

@@ -20,9 +20,9 @@ export function checkClocks({ members }: Facts): Finding[] {
       subjects: [first.name, last.name],
       problem: `the clock of ${last.name} is ${Math.round((last.aheadMs - first.aheadMs) / 1000)} s ahead of that of ${first.name}`,
       reason:
-        'Certificates and tokens count as expired on one member and not on another, and their logs cannot be read side by side.',
+        'Members disagree on when certificates and tokens expire, and their logs are hard to correlate.',
       remedy:
-        'Let all hosts follow the same time servers: "chronyc tracking" or "timedatectl" on each shows whether they do.',
+        'Synchronize all hosts with the same time servers. Check each host with "chronyc tracking" or "timedatectl".',
       commands: [],
     },
   ];

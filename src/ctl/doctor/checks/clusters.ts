@@ -17,8 +17,8 @@ export function checkClusters({ endpoints }: Facts): Finding[] {
       code: 'several-clusters',
       subjects: [...clusters.values()].flat(),
       problem: `the endpoints belong to ${clusters.size} clusters: ${shown.join('; ')}`,
-      reason: 'Each request goes to one of them: what is written here is not found there.',
-      remedy: 'Name the endpoints of one cluster; this tells them:',
+      reason: 'Each request goes to only one cluster, so a read may not see an earlier write.',
+      remedy: 'Use the endpoints of only one cluster. These commands list them:',
       commands: [...clusters.values()].map(([first]) => `member list --endpoints=${first}`),
     },
   ];

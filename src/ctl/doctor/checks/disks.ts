@@ -12,16 +12,16 @@ export function checkDisks({ members }: Facts): Finding[] {
   return [
     ...slow(members, 'etcd_disk_wal_fsync_duration_seconds', SYNC_SECONDS_MAX, {
       code: 'disk-sync-slow',
-      what: 'one in a hundred writes of the log takes',
-      reason: 'Every write waits for it, and a leader that waits for long is taken for dead.',
+      what: '1% of the writes to the log take',
+      reason: 'Every write waits for the log, and a long wait on the leader can cause an election.',
       remedy:
-        'Give the log a faster disk (--wal-dir), or one that nothing else writes to; "fio --fdatasync=1" measures it.',
+        'Move the log to a faster or dedicated disk (--wal-dir). Measure the disk with "fio --fdatasync=1".',
     }),
     ...slow(members, 'etcd_disk_backend_commit_duration_seconds', COMMIT_SECONDS_MAX, {
       code: 'disk-commit-slow',
-      what: 'one in a hundred commits to the database takes',
-      reason: 'Requests wait behind it, and the log grows meanwhile.',
-      remedy: 'Give the data directory a faster disk, or send smaller transactions.',
+      what: '1% of the commits to the database take',
+      reason: 'Slow commits delay requests and make the log grow.',
+      remedy: 'Move the data directory to a faster disk, or send smaller transactions.',
     }),
   ];
 }
@@ -43,7 +43,7 @@ function slow(
     const times = member.metrics?.histogram(metric);
     const seconds = times?.quantile(0.99) ?? 0;
     if (times === undefined || times.count < COUNT_MIN || seconds <= secondsMax) return [];
-    const problem = `${what} ${Math.round(seconds * 1000)} ms or more, since it was started`;
+    const problem = `${what} ${Math.round(seconds * 1000)} ms or more, measured since the member started`;
     return [{ severity: 'warning', code, subjects: [nameOf(member)], problem, reason, remedy, commands: [] }];
   });
 }

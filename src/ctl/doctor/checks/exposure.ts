@@ -16,10 +16,10 @@ export function checkExposure({ members, isAuthEnabled }: Facts): Finding[] {
       severity: 'error',
       code: 'open-to-everybody',
       subjects: open.map(({ name }) => name),
-      problem: `serves at a public address without TLS and without users: ${open.map(({ url }) => url).join(', ')}`,
-      reason: 'Whoever reaches the address can read, change and delete everything.',
+      problem: `serves a public address without TLS or authentication: ${open.map(({ url }) => url).join(', ')}`,
+      reason: 'Anyone who can reach the address can read, change and delete all keys.',
       remedy:
-        'Close the port to the outside first. Then serve by TLS (--cert-file, --key-file, --trusted-ca-file), or ask for users:',
+        'First block outside access to the port. Then enable TLS (--cert-file, --key-file, --trusted-ca-file) or authentication:',
       commands: ['user add root', 'auth enable'],
     },
   ];

@@ -46,8 +46,9 @@ function different(facts: Facts, hashes: readonly MemberFacts[][]): Finding {
     code: 'hashes-differ',
     subjects: wrong.flat().map(nameOf),
     problem: `the keys differ from those of ${right.map(nameOf).join(', ')} at revision ${right[0]!.hash!.revision} (hashes: ${shown.join('; ')})`,
-    reason: 'A read tells something else, depending on who answers it.',
-    remedy: 'Save a snapshot of a member that is right, and replace the others with empty data directories:',
+    reason: 'The result of a read depends on which member serves it.',
+    remedy:
+      'Save a snapshot from a member with correct data, and replace the others using empty data directories:',
     commands: [saveSnapshot(facts, right[0]), ...wrong.flat().flatMap(replacement)],
   };
 }

@@ -15,9 +15,9 @@ export function checkLimits({ members }: Facts): Finding[] {
         code: 'descriptors-nearly-used',
         subjects: [nameOf(member)],
         problem: `${open} of ${most} file descriptors are open`,
-        reason: 'When there are none left, it takes no more clients.',
+        reason: 'When they run out, the member accepts no more clients.',
         remedy:
-          'Raise the limit of open files (LimitNOFILE of the service), or look for clients that open connections and never close them.',
+          'Raise the limit on open files (LimitNOFILE in systemd), or look for clients that leak connections.',
         commands: [],
       },
     ];

@@ -25,9 +25,9 @@ function denied({ endpoint, problem }: EndpointFacts): Finding {
     severity: 'error',
     code: 'login-needed',
     subjects: [endpoint],
-    problem: `the member does not tell its state: ${problem}`,
-    reason: 'Nothing can be said of the cluster without it.',
-    remedy: 'Ask as a user who has the role root:',
+    problem: `the member does not report its status: ${problem}`,
+    reason: 'The cluster cannot be diagnosed without it.',
+    remedy: 'Run the command as a user with the root role:',
     commands: ['doctor --user=root'],
   };
 }
@@ -39,9 +39,9 @@ function unreachable({ members }: Facts, { endpoint, state, problem }: EndpointF
     code: 'endpoint-unreachable',
     subjects: [endpoint],
     problem: `${LOOKS[state as keyof typeof LOOKS]}: ${problem}`,
-    reason: 'Clients that are given this endpoint wait for it in vain.',
+    reason: 'Clients that use this endpoint cannot connect to it.',
     remedy: isStranger
-      ? 'Start the member, or take it out of --endpoints; these are the members that there are:'
+      ? 'Start the member, or remove it from --endpoints. This command lists the current members:'
       : REMEDIES[state as keyof typeof REMEDIES],
     commands: isStranger ? ['member list'] : [],
   };
@@ -55,23 +55,23 @@ function unstarted(member: MemberFacts): Finding {
     problem: `was added for ${member.peerUrls.join(', ')}, but never started`,
     reason: member.isLearner
       ? 'It holds no data until it runs.'
-      : 'It counts for the majority that every write needs, and gives none.',
-    remedy: 'Start it with what "member add" printed, or take it out:',
+      : 'It counts towards the size of the quorum, but cannot vote.',
+    remedy: 'Start it with the settings that "member add" printed, or remove it:',
     commands: [`member remove ${member.id.toString(16)}`],
   };
 }
 
 const LOOKS = {
-  closed: 'does not run, or cannot be reached',
-  silent: 'takes connections, but does not answer',
-  refused: 'listens, but no connection comes about',
+  closed: 'is not running or is unreachable',
+  silent: 'accepts connections, but does not respond',
+  refused: 'is listening, but the handshake fails',
 } as const;
 
 const REMEDIES = {
-  closed: 'The end of its log says why, such as a full disk. Start it on its host.',
-  silent: 'Look at its log, and start it anew.',
+  closed: 'Check the end of its log for the cause, such as a full disk, and start it again.',
+  silent: 'Check its log, and restart it.',
   refused:
-    'If it serves by TLS, name it with https://, and give --cacert the authority that vouches for it and, if it asks for them, --cert and --key.',
+    'If it uses TLS, use an https:// endpoint and pass its CA with --cacert. If it requires a client certificate, add --cert and --key.',
 } as const;
 
 function down(member: MemberFacts): Finding {
@@ -82,7 +82,7 @@ function down(member: MemberFacts): Finding {
     code: `member-${state}`,
     subjects: [nameOf(member)],
     problem: `${LOOKS[state]}: ${problemsOf(member.endpoints)}`,
-    reason: 'The cluster has one copy less, and the others must do without its vote.',
+    reason: 'The cluster has one replica and one vote fewer.',
     remedy: `${REMEDIES[state]}${state === 'refused' ? '' : ' If its disk is lost, replace it:'}`,
     commands: state === 'refused' ? [] : replacement(member),
   };
@@ -94,15 +94,15 @@ function wrongUrls(member: MemberFacts): Finding[] {
   return member.endpoints.flatMap(({ endpoint, status, problem }) => {
     if (!advertised.has(addressKey(endpoint)) || status?.header?.memberId === member.id) return [];
     const what =
-      status === undefined ? `but does not answer there: ${problem}` : 'where another member answers';
+      status === undefined ? `but does not respond there: ${problem}` : 'where another member responds';
     return [
       {
         severity: 'error',
         code: 'advertised-url-wrong',
         subjects: [nameOf(member)],
         problem: `advertises ${endpoint}, ${what}`,
-        reason: 'Clients learn the addresses from the members, and will fail at this one.',
-        remedy: 'Start it again with an --advertise-client-urls that clients can reach.',
+        reason: 'Clients discover addresses from the member list, and will fail to use this one.',
+        remedy: 'Restart it with an --advertise-client-urls that clients can reach.',
         commands: [],
       },
     ];
@@ -119,10 +119,10 @@ function loopbackUrls({ members }: Facts, member: MemberFacts): Finding[] {
       severity: 'error',
       code: 'advertised-url-loopback',
       subjects: [nameOf(member)],
-      problem: `advertises ${clientUrls.join(', ')}, which is each machine's own address`,
+      problem: `advertises ${clientUrls.join(', ')}, which is a loopback address`,
       reason:
-        'The cluster has several hosts: from any other one clients meet nobody there, or the wrong member.',
-      remedy: `Start it again with --advertise-client-urls=${advisedUrl(member)}`,
+        'The cluster has several hosts. Clients on the other hosts reach no member, or the wrong one, at this address.',
+      remedy: `Restart it with --advertise-client-urls=${advisedUrl(member)}`,
       commands: [],
     },
   ];
@@ -136,7 +136,7 @@ function advisedUrl({ clientUrls, peerUrls }: MemberFacts): string {
 
 function problemsOf(endpoints: readonly EndpointFacts[]): string {
   const problems = endpoints.map(
-    ({ endpoint, problem }) => problem || `another member answers at ${endpoint}`,
+    ({ endpoint, problem }) => problem || `another member responds at ${endpoint}`,
   );
   return [...new Set(problems)].join('; ');
 }

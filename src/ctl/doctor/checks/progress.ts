@@ -19,8 +19,8 @@ function lagging(member: MemberFacts): Finding {
     code: 'member-lags',
     subjects: [nameOf(member)],
     problem: `is ${member.lag} entries behind the leader`,
-    reason: 'Serializable reads and watches there show old data, and it could not lead.',
-    remedy: 'Look at its disk, its processor and the network to it; this shows whether it catches up:',
+    reason: 'Its serializable reads and watches return stale data, and it cannot become the leader.',
+    remedy: 'Check its disk, CPU and network. This command shows whether it is catching up:',
     commands: ['endpoint status --cluster --write-out=table'],
   };
 }
@@ -30,9 +30,9 @@ function laggingLearner(member: MemberFacts): Finding {
     severity: 'warning',
     code: 'learner-lags',
     subjects: [nameOf(member)],
-    problem: `learns, and is ${member.lag} entries behind the leader`,
-    reason: 'It cannot be promoted before it has caught up.',
-    remedy: 'Wait; if the distance does not shrink, its disk or the network is too slow for the load:',
+    problem: `is a learner, and is ${member.lag} entries behind the leader`,
+    reason: 'It cannot be promoted until it has caught up.',
+    remedy: 'Wait. If the lag does not shrink, its disk or the network is too slow for the load:',
     commands: ['endpoint status --cluster --write-out=table'],
   };
 }
@@ -43,8 +43,8 @@ function readyLearner(member: MemberFacts): Finding {
     code: 'learner-not-promoted',
     subjects: [nameOf(member)],
     problem: 'has caught up, but is still a learner',
-    reason: 'It has no vote: the cluster can lose no more members than without it.',
-    remedy: 'Let it vote:',
+    reason: 'A learner has no vote, so it does not improve fault tolerance.',
+    remedy: 'Promote it:',
     commands: [`member promote ${member.id.toString(16)}`],
   };
 }

@@ -23,10 +23,10 @@ function quorumLost(count: string, quorum: number, missing: readonly string[]): 
     severity: 'error',
     code: 'quorum-lost',
     subjects: missing,
-    problem: `${count} answer; ${quorum} are needed`,
-    reason: 'Nothing can be written, and no linearizable read is answered.',
+    problem: `${count} respond; ${quorum} are needed`,
+    reason: 'The cluster cannot serve writes or linearizable reads.',
     remedy:
-      'Start the missing ones. If their disks are lost for good, start one of those left once with --force-new-cluster, or restore a snapshot.',
+      'Start the missing members. If their disks are permanently lost, start one survivor once with --force-new-cluster, or restore a snapshot.',
     commands: [],
   };
 }
@@ -36,9 +36,9 @@ function quorumAtRisk(facts: Facts, count: string, missing: readonly string[]): 
     severity: 'error',
     code: 'quorum-at-risk',
     subjects: missing,
-    problem: `only ${count} answer`,
-    reason: 'If one more is lost, the cluster stops.',
-    remedy: 'Bring the missing ones back, or replace them, before anything else; save a snapshot now:',
+    problem: `only ${count} respond`,
+    reason: 'If one more member fails, the cluster loses its quorum.',
+    remedy: 'Restart or replace the missing members before you change anything else. Save a snapshot now:',
     commands: [saveSnapshot(facts)],
   };
 }
@@ -48,10 +48,10 @@ function noLeader(): Finding {
     severity: 'error',
     code: 'no-leader',
     subjects: [],
-    problem: 'no member knows a leader',
-    reason: 'Nothing can be written, and no linearizable read is answered.',
+    problem: 'no member has a leader',
+    reason: 'The cluster cannot serve writes or linearizable reads.',
     remedy:
-      'A majority answers, so the members do not reach one another: look at their peer URLs, at firewalls between them, and at "lost leader" in their logs.',
+      'A majority is running, so the members probably cannot reach each other. Check their peer URLs and firewalls, and search their logs for "lost leader".',
     commands: ['member list'],
   };
 }
@@ -65,9 +65,9 @@ function membersWithoutLeader({ members }: Facts): Finding[] {
       severity: 'error',
       code: 'member-without-leader',
       subjects: lost.map(nameOf),
-      problem: 'knows no leader, though the others have one',
-      reason: 'It refuses writes, and serializable reads from it grow old.',
-      remedy: 'Look at the network between it and the others, on the ports of the peer URLs.',
+      problem: 'has no leader, although the other members have one',
+      reason: 'It refuses writes, and its serializable reads become stale.',
+      remedy: 'Check the network between this member and the others, on the peer ports.',
       commands: ['member list'],
     },
   ];
@@ -78,9 +78,9 @@ function evenVoters(count: number): Finding {
     severity: 'warning',
     code: 'even-voters',
     subjects: [],
-    problem: `${count} members vote`,
-    reason: `A cluster of ${count} can lose no more members than one of ${count - 1}, and is likelier to lose one.`,
-    remedy: 'Add one more, or take one out:',
+    problem: `the cluster has ${count} voting members`,
+    reason: `A cluster of ${count} tolerates no more failures than a cluster of ${count - 1}, and has more members that can fail.`,
+    remedy: 'Add or remove one member:',
     commands: ['member add NAME --peer-urls=URL'],
   };
 }

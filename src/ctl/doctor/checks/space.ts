@@ -38,9 +38,9 @@ function nearQuota(facts: Facts): Finding[] {
       severity: 'warning',
       code: 'quota-nearly-used',
       subjects: known.map(nameOf),
-      problem: `the database has ${humanBytes(countedBytes(first))}, ${part}% of its quota of ${humanBytes(quotaOf(first))}`,
-      reason: 'When it is full, the cluster takes no more writes.',
-      remedy: 'Drop the history and give the space back; or raise --quota-backend-bytes on all members:',
+      problem: `the database uses ${humanBytes(countedBytes(first))}, ${part}% of its quota of ${humanBytes(quotaOf(first))}`,
+      reason: 'When it is full, the cluster refuses writes.',
+      remedy: 'Raise --quota-backend-bytes on all members, or compact and defragment:',
       commands: [`compaction ${revision} --physical`, 'defrag --cluster'],
     },
   ];
@@ -59,8 +59,8 @@ function mostlyFree({ members }: Facts): Finding[] {
       code: 'database-fragmented',
       subjects: found.map(nameOf),
       problem: `${humanBytes(free(first))} of the ${humanBytes(first.status!.dbSize)} of the database file are free`,
-      reason: 'The disk has no use of them, and in etcd they count for the quota.',
-      remedy: 'Give them back, one member after the other; an etcd member answers nothing meanwhile:',
+      reason: 'The free pages occupy disk space, and etcd counts them towards the quota.',
+      remedy: 'Defragment one member at a time. An etcd member serves no requests while it defragments:',
       commands: found.map((member) => `defrag --endpoints=${answeringAt(member)}`),
     },
   ];

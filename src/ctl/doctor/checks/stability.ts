@@ -30,9 +30,9 @@ function leaderChanges(facts: Facts): Finding[] {
       code: 'leader-changes',
       subjects: [],
       problem: `the leader has changed ${most.changes} times in ${spanText(most.uptime)}`,
-      reason: 'With each change writes stand still for about an election time-out.',
+      reason: 'Each change stalls writes for about one election timeout.',
       remedy:
-        'Look for slow disks, busy processors and a bad network; if the members are far apart, raise --heartbeat-interval and --election-timeout on all of them.',
+        'Check for slow disks, busy CPUs and network problems. If the members are far apart, raise --heartbeat-interval and --election-timeout on all of them.',
       commands: [],
     },
   ];
@@ -56,8 +56,9 @@ function flapping(facts: Facts): Finding[] {
         code: 'member-flaps',
         subjects: [nameOf(member)],
         problem: `${from} has lost its connection to it ${lost} times in ${spanText(uptime)}`,
-        reason: 'Each time the others must catch up with it, and a majority is thinner meanwhile.',
-        remedy: "Look at the member's log for restarts, and at the network to it.",
+        reason:
+          'While it is disconnected the cluster tolerates fewer failures, and afterwards it must catch up.',
+        remedy: "Check the member's log for restarts, and check its network.",
         commands: [],
       },
     ];

@@ -19,8 +19,8 @@ export function checkVersions({ members }: Facts): Finding[] {
       subjects: [...byVersion.values()].flat(),
       problem: `the members run different versions (${shown.join('; ')})`,
       reason:
-        'The cluster does no more than the oldest of them can, and mixtures are meant to last for an upgrade only.',
-      remedy: 'Finish the upgrade, one member after the other, the leader last.',
+        'The cluster offers only the features of its oldest member. Mixed versions are intended only for upgrades.',
+      remedy: 'Finish the upgrade one member at a time, with the leader last.',
       commands: [],
     });
   }
@@ -29,9 +29,9 @@ export function checkVersions({ members }: Facts): Finding[] {
       severity: 'warning',
       code: 'downgrade-under-way',
       subjects: [],
-      problem: `a downgrade to ${downgrade.downgradeInfo!.targetVersion} is under way`,
-      reason: 'Until it ends, what newer versions can do is switched off.',
-      remedy: 'Replace the program on each member, or end it:',
+      problem: `a downgrade to ${downgrade.downgradeInfo!.targetVersion} is in progress`,
+      reason: 'Features of newer versions are disabled until it finishes.',
+      remedy: 'Replace the program on each member, or cancel the downgrade:',
       commands: ['downgrade cancel'],
     });
   }

@@ -179,7 +179,7 @@ export class WatchSource implements ResumingStreamOwner {
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       this.close();
-      const text = `malformed answer of a member: ${error.message}`;
+      const text = `malformed response from a member: ${error.message}`;
       this.#owner.onEnd({ code: Status.INTERNAL, message: text, untouched: false });
       return;
     }
