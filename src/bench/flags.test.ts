@@ -58,7 +58,7 @@ test('what is wrong is said', () => {
   assert.equal(problem('range a b c'), 'range takes KEY [END]');
   assert.equal(problem('put a'), 'put takes no arguments');
   assert.equal(problem('put --key-space-size 0'), 'expected positive --key-space-size, got (0)');
-  assert.equal(problem('range a --consistency x'), 'unknown consistency "x": l or s');
+  assert.equal(problem('range a --consistency x'), 'unknown consistency "x": must be l or s');
   assert.equal(problem('range a b --prefix'), '--prefix cannot be used with END');
   assert.equal(
     problem('txn-put --txn-ops 3'),

@@ -117,7 +117,7 @@ describe('a mistake is told by its cause, with its line', () => {
     ],
     'a fence of Markdown': ['```yaml\nname: m\n```', /line 1: this is a Markdown code fence/],
     'quotation marks of a text processor': ['name: “m”', /line 1: “ is not a YAML quotation mark/],
-    'no space behind the colon': ['pre-vote: true\nname:m', /line 2: a space is missing behind "name:"/],
+    'no space behind the colon': ['pre-vote: true\nname:m', /line 2: a space is missing after "name:"/],
     'an old code page': [Buffer.from('a: 1\nname: größe', 'latin1'), /line 2: byte 0xF6 is not UTF-8/],
     'a control character': ['name: m\n\0', /line 2: control characters are not allowed/],
     'an anchor that there is not': ['name: *n', /line 1: unknown anchor 'n' referenced/],

@@ -75,8 +75,8 @@ const ROWS: readonly Row[] = [
     'Set SO_REUSEPORT on listeners; requires Node.js 22.12 or later.',
   ],
   ['socket-reuse-address', 'bool', 'false', 'works', 'Set SO_REUSEADDR on listeners; Node.js always does.'],
-  ['raft-read-timeout', 'duration', '5s', 'accepted', 'Quoin uses fixed timeouts for peer connections.'],
-  ['raft-write-timeout', 'duration', '5s', 'accepted', 'Quoin uses fixed timeouts for peer connections.'],
+  ['raft-read-timeout', 'duration', '5s', 'accepted', 'Quoin sets its own timeouts for peer connections.'],
+  ['raft-write-timeout', 'duration', '5s', 'accepted', 'Quoin sets its own timeouts for peer connections.'],
   ['max-learners', 'int', '1', 'works', 'Maximum number of learners in the cluster.'],
   ['memory-mlock', 'bool', 'false', 'accepted', 'Node.js cannot lock memory.'],
   [

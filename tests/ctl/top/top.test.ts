@@ -114,7 +114,7 @@ test('a look at a cluster that is written to', async () => {
   output.end();
   assert.equal(code, 0);
   const lines = await shown;
-  assert.match(lines, /1 of 1 members answer {2}leader default/);
+  assert.match(lines, /1 of 1 members respond {2}leader default/);
   assert.match(lines, /\nPut +\d/);
   assert.match(lines, /\napp\/jobs\/ +~\d/);
 });

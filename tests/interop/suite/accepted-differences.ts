@@ -42,19 +42,19 @@ const AUTH_TEXTS: Readonly<Record<string, number>> = {
 
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
-    row: 'an unknown number for sort order or target',
+    row: 'An unknown sort order or sort target',
     accepts: ({ name, etcd, quoin }) =>
       name.includes('an unknown order') &&
       isOk(etcd) &&
       failure(3, 'etcdserver: invalid sort option').test(quoin),
   },
   {
-    row: '`lease` in the answer to a range with `keys_only`',
+    row: '`lease` in the response to a range with `keys_only`',
     accepts: ({ what, etcd, quoin }) =>
       what.includes('"keys_only":true') && without(etcd, BARE_LEASE) === quoin,
   },
   {
-    row: 'code of `etcdserver: rpc not supported for learner`',
+    row: 'The code of `etcdserver: rpc not supported for learner`',
     accepts: ({ etcd, quoin }) => failure(14, LEARNER).test(etcd) && failure(9, LEARNER).test(quoin),
   },
   {
@@ -63,7 +63,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       name === 'learner: update' && without(quoin, /"isLearner":true,/) === etcd,
   },
   {
-    row: '`Snapshot`, `Defragment`, `Hash` and `HashKV` without the right to them',
+    row: '`Snapshot`, `Defragment`, `Hash` and `HashKV` without permission',
     accepts: ({ name, etcd, quoin }) =>
       /^permission of: Maintenance\/(Snapshot|Defragment|Hash|HashKV)$/.test(name) &&
       Object.entries(AUTH_TEXTS).some(
@@ -79,7 +79,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       isOk(quoin),
   },
   {
-    row: '`AuthStatus` once auth is on',
+    row: '`AuthStatus` while auth is enabled',
     accepts: ({ what, etcd, quoin }) =>
       (what.startsWith('status of nobody') || what.includes('Auth/AuthStatus')) &&
       (failure(3, 'etcdserver: user name is empty').test(etcd) ||
@@ -87,7 +87,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       isOk(quoin),
   },
   {
-    row: 'a token with `Bearer ` before it',
+    row: 'A token with the prefix `Bearer `',
     accepts: ({ what, etcd, quoin }) =>
       what.startsWith('Bearer') && failure(16, 'etcdserver: invalid auth token').test(etcd) && isOk(quoin),
   },
@@ -98,18 +98,18 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       without(quoin, /,"perm":\[\{"permType":"READWRITE","range_end":"\\u0000"\}\]/) === etcd,
   },
   {
-    row: 'a watch with an open end by who may read only its first key',
+    row: 'An open-ended watch by a user who may read only its first key',
     accepts: ({ name, etcd, quoin }) =>
       name === 'permission: u watches from a on' &&
       etcd.startsWith('{"created":true,') &&
       quoin.startsWith('{"cancel_reason":"rpc error: code = PermissionDenied'),
   },
   {
-    row: 'fields that came after 3.5: `storageVersion`, `dbSizeQuota` and `downgradeInfo` of `Status`, `hash_revision` of `HashKV`, `version` of `Snapshot`',
+    row: 'Fields added after 3.5: `storageVersion`, `dbSizeQuota` and `downgradeInfo` of `Status`, `hash_revision` of `HashKV`, `version` of `Snapshot`',
     accepts: ({ etcd, quoin }) => isOk(quoin) && without(quoin, ...NEWER_FIELDS) === etcd,
   },
   {
-    row: '`Downgrade` with `CANCEL` while there is none, and the version in answers',
+    row: '`Downgrade` with `CANCEL` when no downgrade is in progress, and the version in responses',
     accepts: ({ name, what, etcd, quoin }) =>
       name.startsWith('maintenance: ') &&
       isOk(quoin) &&
@@ -118,18 +118,18 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
         (what.includes('CANCEL') && failure(9, 'etcdserver: no inflight downgrade job').test(etcd))),
   },
   {
-    row: '`Downgrade` with `ENABLE`, and with `CANCEL` of one',
+    row: '`Downgrade` with `ENABLE`, or `CANCEL` of a downgrade in progress',
     accepts: ({ name, etcd, quoin }) =>
       name === 'maintenance: a downgrade, and its end' &&
       failure(14, 'etcdserver: request timed out').test(etcd) &&
       isOk(quoin),
   },
   {
-    row: 'a transaction that puts, and reads at a revision that is not there',
+    row: 'A transaction that writes, and also reads at an unavailable revision',
     accepts: ({ what, etcd }) => what === 'afterwards' && etcd === 'the members hold different states',
   },
   {
-    row: '`Alarm` with `GET`, and `AuthStatus`, while no leader is known',
+    row: '`Alarm` with `GET`, and `AuthStatus`, without a leader',
     accepts: ({ name, what, etcd, quoin }) =>
       name.startsWith('without a quorum: ') &&
       /^(Maintenance\/Alarm|Auth\/AuthStatus) /.test(what) &&
