@@ -9,8 +9,8 @@ function flag(name: string, kind: ToolFlag['kind'], value: ToolFlagValue, usage:
 
 const GLOBAL_FLAGS: readonly ToolFlag[] = [
   flag('endpoints', 'string', '127.0.0.1:2379', 'comma-separated endpoints of the servers'),
-  flag('conns', 'uint', 1, 'connections'),
-  flag('clients', 'uint', 1, 'closed-loop clients, spread over the connections'),
+  flag('conns', 'uint', 1, 'number of connections'),
+  flag('clients', 'uint', 1, 'number of closed-loop clients, spread over the connections'),
   flag('user', 'string', '', 'NAME:PASSWORD to authenticate with'),
   flag('cacert', 'string', '', 'CA bundle (PEM) used to verify the servers; enables TLS'),
   flag('cert', 'string', '', 'client certificate (PEM); enables TLS'),
@@ -22,9 +22,9 @@ const GLOBAL_FLAGS: readonly ToolFlag[] = [
   flag('json', 'bool', false, 'print one JSON value instead of the report'),
 ];
 
-const TOTAL = flag('total', 'uint', 10000, 'requests');
+const TOTAL = flag('total', 'uint', 10000, 'number of requests');
 const RATE = flag('rate', 'uint', 0, 'maximum requests per second; 0 means no limit');
-const KEY_SPACE = flag('key-space-size', 'uint', 1, 'different keys');
+const KEY_SPACE = flag('key-space-size', 'uint', 1, 'number of distinct keys');
 const SEQUENTIAL = flag('sequential-keys', 'bool', false, 'use the keys in order instead of at random');
 const KEY_SIZE = flag('key-size', 'uint', 8, 'key size in bytes');
 const VAL_SIZE = flag('val-size', 'uint', 8, 'value size in bytes');
@@ -77,11 +77,11 @@ const COMMANDS: readonly CommandSpec[] = [
     operandsMax: 0,
     help: 'Open watches, write to the watched keys, and measure the time from each put to its event',
     flags: [
-      flag('streams', 'uint', 10, 'watch streams'),
+      flag('streams', 'uint', 10, 'number of watch streams'),
       flag('watch-per-stream', 'uint', 100, 'number of watches per stream'),
       flag('watched-key-total', 'uint', 1, 'number of distinct watched keys'),
       flag('put-rate', 'uint', 0, 'maximum puts per second; 0 means no limit'),
-      flag('put-total', 'uint', 1000, 'puts'),
+      flag('put-total', 'uint', 1000, 'number of puts'),
       { ...KEY_SIZE, default: 32 },
       KEY_SPACE,
       SEQUENTIAL,

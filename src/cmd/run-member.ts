@@ -13,7 +13,7 @@ function printHelp(): void {
   for (const spec of SERVER_FLAGS.values()) {
     if (spec.status === 'legacy') continue;
     const fallback = spec.default === '' ? "''" : `'${spec.default}'`;
-    const note = spec.status === 'accepted' ? ' (accepted, but has no effect)' : '';
+    const note = spec.status === 'accepted' ? ' The flag is accepted, but has no effect.' : '';
     console.log(
       `  --${spec.name} ${spec.kind === 'bool' ? `(default ${fallback})` : fallback}\n        ${spec.usage}${note}`,
     );

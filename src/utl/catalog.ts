@@ -39,7 +39,7 @@ export const CATALOG: readonly Listed[] = [
     summary: 'Checks whether Quoin can take over the data directory of a stopped etcd member',
     load: async () => (await import('./commands/preflight.js')).preflight,
   },
-  { path: ['snapshot', 'hashkv'], summary: 'Is an alias of hashkv', load: loadHashKv },
+  { path: ['snapshot', 'hashkv'], summary: 'Does the same as hashkv', load: loadHashKv },
   {
     path: ['snapshot', 'restore'],
     summary: 'Restores an etcd or Quoin snapshot to a new data directory',

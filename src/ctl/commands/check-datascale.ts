@@ -21,7 +21,7 @@ export const checkDatascale: Command = {
   operands: '',
   example: 'check datascale --load=s',
   flags: [
-    option('load', 'string', 's', 's: 10 thousand keys; m: 100 thousand; l: 1 million; xl: 3 million'),
+    option('load', 'string', 's', 'Number of keys: s (10,000), m (100,000), l (1 million) or xl (3 million)'),
     option(
       'prefix',
       'string',

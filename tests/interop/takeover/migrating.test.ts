@@ -213,11 +213,11 @@ describe('docs/MIGRATING.md', { skip }, () => {
     assert.equal(writes.length, 2);
   });
 
-  test('Turn three members of Quoin into etcd’s', async () => {
+  test('Convert a whole Quoin cluster to etcd', async () => {
     const cluster = await makeHosts('quoin', 'a', 'b', 'c');
     const writes: string[] = [];
     await useAll(cluster, writes);
-    for (const { note, lines } of blocksOf("Turn three members of Quoin into etcd's")) {
+    for (const { note, lines } of blocksOf('Convert a whole Quoin cluster to etcd')) {
       if (note === 'on the newest') {
         const newest = cluster.toSorted((a, b) => compareLogs(b.output, a.output))[0]!;
         for (const line of lines) await newest.run(line);
