@@ -16,6 +16,7 @@ const OWN_COMMANDS = [
   'downgrade enable',
   'downgrade validate',
   'options',
+  'preflight',
   'top',
 ];
 /** Flags that its commands lack, and `--load`s that take minutes to end. */
