@@ -1,4 +1,4 @@
-/** Changes of users, roles and alarms, as each member has applied them, in the words of etcd's log. */
+/** Logs the changes to users, roles and alarms that this member applies, with etcd's log messages. */
 import type { LogSink } from '../platform/index.js';
 import { alarmName, type StateMachine } from '../state-machine/index.js';
 import { decodeUtf8 } from '../stdx/index.js';
@@ -95,9 +95,9 @@ export class AppliedLog {
     this.#alarms = machine.alarms.list();
   }
 
-  /** A request was carried out. */
+  /** Records a request that was applied successfully. */
   note(request: ReplicatedRequestView): void {
-    // Those of keys and leases, which are many, come first.
+    // Key and lease requests are by far the most frequent, so they are ruled out first.
     if (request.kind < RequestKind.ALARM) return;
     if (request.kind === RequestKind.ALARM) return this.#noteAlarms();
     const describe = LINES[request.kind];

@@ -54,7 +54,7 @@ test('a batch that takes longer than expected is counted and logged, its entries
   assert.ok(Math.abs(puts!.seconds.sum - 0.202) < 1e-9);
 });
 
-/** Applies so many awaited entries of that size, each of which takes that long; returns how many each turn has answered. */
+/** Applies `count` awaited entries of the given size and duration. Returns the responses per event-loop iteration. */
 function answersByTurn(count: number, bytes: number, takesMs: number): number[] {
   const clock = new ManualClock();
   const machine = {

@@ -1,6 +1,6 @@
 /**
- * Applies committed entries in order, and answers the callers on this member that wait for one of them. What takes long is
- * applied in slices, between which its owner lets others have their turn; the entries behind it wait.
+ * Applies committed entries in order and responds to the local callers that wait for them. A long entry is applied in
+ * slices, with a yield to the event loop after each. Later entries wait until it is done.
  */
 import { type Clock, durationText, type LogSink } from '../platform/index.js';
 import { type Entry, EntryKind, type RaftNode } from '../raft/index.js';
@@ -32,7 +32,7 @@ export interface ApplierParts {
 }
 
 export interface ApplierOptions {
-  /** A batch that takes longer is logged; default: etcd's. */
+  /** A batch that takes longer than this is logged. The default is etcd's. */
   readonly warningApplyMs?: number | undefined;
   /** See MemberOptions. */
   readonly applyPauseMs?: number | undefined;
@@ -59,18 +59,18 @@ export class Applier {
   readonly #entries: EntryFormat;
   readonly #request = new ReplicatedRequestView();
   readonly #answer = new ByteWriter(64 * 1024);
-  /** Entries that wait; the first of them may have been begun. */
+  /** Queued entries. The first may be partly applied. */
   #rest: readonly Entry[] = NO_ENTRIES;
-  /** A caller waits for the entry that was begun. */
+  /** True if a caller waits for the partly applied entry. */
   #isAwaited = false;
-  /** When the first slice of the batch at hand began. */
+  /** When the first slice of the current batch began. */
   #began: number | undefined;
   #isMembershipChanged = false;
   #hasFinished = false;
-  /** Callers that the slice at hand has answered. */
+  /** The number of responses sent in the current slice. */
   #answers = 0;
 
-  /** `next` is called in a later turn when there is something to {@link goOn} with. */
+  /** `next` is called in a later event-loop iteration when there is work for {@link resume}. */
   constructor(
     parts: ApplierParts,
     proposals: Proposals,
@@ -94,8 +94,8 @@ export class Applier {
   }
 
   /**
-   * Applies the entries, or as many of them as a slice of the store allows, the last one perhaps in part; returns those that are
-   * applied. Raft does not know yet. Behind others that wait they do so, too.
+   * Applies as many of the entries as fit in one slice, the last possibly in part, and returns those that are fully
+   * applied. The caller reports them to Raft. If earlier entries are still queued, these are queued after them.
    */
   apply(entries: readonly Entry[]): readonly Entry[] {
     if (this.#hasFinished) return NO_ENTRIES;
@@ -105,13 +105,13 @@ export class Applier {
     return NO_ENTRIES;
   }
 
-  /** Does another slice; returns the entries that are applied now. */
+  /** Runs another slice and returns the entries that it completed. */
   goOn(): readonly Entry[] {
     assert(this.#rest.length > 0, 'entries are waiting');
     return this.#work(this.#rest);
   }
 
-  /** Before a stop: applies the rest of the entry that was begun; the others, and those behind them, are left to the next start. */
+  /** Completes the partly applied entry before a stop. All later entries are left for the next start. */
   finish(): readonly Entry[] {
     const [entry] = this.#rest;
     this.#hasFinished = entry !== undefined;
@@ -121,12 +121,12 @@ export class Applier {
     return [entry];
   }
 
-  /** A state that is on its way takes the place of what the entries would bring. */
+  /** Drops the queued entries, because an incoming snapshot supersedes them. */
   abandon(): void {
     this.#rest = NO_ENTRIES;
   }
 
-  /** True once after the members may have changed. */
+  /** Returns whether the membership may have changed since the last call. */
   takeMembershipChange(): boolean {
     const isChanged = this.#isMembershipChanged;
     this.#isMembershipChanged = false;
@@ -160,7 +160,7 @@ export class Applier {
     return applied;
   }
 
-  /** Others have their turn first. */
+  /** Yields to the event loop before the next slice. */
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -173,7 +173,7 @@ export class Applier {
     if (this.#rest.length > 0) this.#next();
   };
 
-  /** False if there is more to do. */
+  /** Returns false if the entry needs more slices. */
   #apply(entry: Entry): boolean {
     if (entry.kind !== EntryKind.NORMAL) {
       this.#applyConfChange(entry);
@@ -241,7 +241,7 @@ export class Applier {
     return false;
   }
 
-  /** Another slice of the entry that was begun; true if that was the last. */
+  /** Runs another slice of the partly applied entry. Returns true if it was the last. */
   #applyMore(entry: Entry): boolean {
     assert(entry.index === this.#machine.appliedIndex + 1, 'the entry that was begun is resumed');
     const outcome = this.#machine.goOn(this.#isAwaited ? this.#answer : undefined);

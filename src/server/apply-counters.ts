@@ -1,11 +1,11 @@
 /**
- * How long entries took to apply, by kind and outcome. A batch is timed as a whole, since looking at the clock for each
- * entry would cost more than some of them do: each entry of a batch counts with its even share.
+ * Measures apply time by request kind and outcome. Reading the clock costs more than applying some entries, so a batch
+ * is timed as a whole and its duration is divided evenly among its entries.
  */
 import { BucketHistogram, exponentialBounds } from '../stdx/index.js';
 import type { RequestKind } from '../wire/index.js';
 
-/** Kinds of requests are below this. */
+/** Every request kind is less than this. */
 const KINDS_MAX = 128;
 
 export interface ApplyCount {
@@ -15,21 +15,21 @@ export interface ApplyCount {
 }
 
 export class ApplyCounters {
-  /** By kind, those that were refused from {@link KINDS_MAX} on. */
+  /** Indexed by request kind. The counts of failed requests start at {@link KINDS_MAX}. */
   readonly #counts: (ApplyCount | undefined)[] = new Array(2 * KINDS_MAX).fill(undefined);
   readonly #inBatch = new Int32Array(2 * KINDS_MAX);
-  /** Places of `#inBatch` that are in use. */
+  /** The indexes of `#inBatch` that are in use. */
   #used: number[] = [];
   #batchSize = 0;
 
-  /** An entry of the batch at hand was applied. */
+  /** Counts an applied entry of the current batch. */
   note(kind: RequestKind, success: boolean): void {
     const at = success ? kind : kind + KINDS_MAX;
     if (this.#inBatch[at]!++ === 0) this.#used.push(at);
     this.#batchSize++;
   }
 
-  /** The batch at hand is through, and took so long. */
+  /** Ends the current batch, which took `seconds`. */
   endBatch(seconds: number): void {
     if (this.#batchSize === 0) return;
     const share = seconds / this.#batchSize;
@@ -41,7 +41,6 @@ export class ApplyCounters {
     this.#batchSize = 0;
   }
 
-  /** The counts so far. */
   *all(): Generator<ApplyCount> {
     for (const count of this.#counts) if (count !== undefined) yield count;
   }

@@ -45,7 +45,7 @@ test('a leader that ticks late has sent as many heartbeats late as it has follow
   assert.equal(counters.lateHeartbeats, 2);
 });
 
-/** Votes 1 to 3 and learner 4, led by 1; no member was heard from since the last count. */
+/** Creates voters 1 to 3 and learner 4, with 1 as the leader. No member has been active since the last quorum check. */
 function ledBy1(): { node: FakeNode; steps: unknown[] } {
   const node = new FakeNode();
   node.role = 'leader';

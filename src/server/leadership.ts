@@ -1,8 +1,8 @@
 /**
- * The leader and since when it leads, as this member knows it, and transfers of leadership (thesis 3.10).
+ * Tracks which member leads and since when, and runs leadership transfers (thesis 3.10).
  *
- * The reason for a request that ran out of time, as in etcd: a leader that changed meanwhile, or that cannot be
- * reached.
+ * It also chooses the error for a request that timed out, as etcd does: the leader changed in the meantime, or the
+ * leader is unreachable.
  */
 import { durationText, type LogSink } from '../platform/index.js';
 import { NOBODY, type NodeId, type RaftNode } from '../raft/index.js';
@@ -30,7 +30,7 @@ export interface LeadershipParts {
   readonly sink: LogSink;
 }
 
-/** Time-outs with no leader show up as those of the client's own deadline. */
+/** A timeout without a leader is reported as an expiry of the client's own deadline. */
 export class Leadership {
   readonly #node: RaftNode;
   readonly #network: PeerNetwork;
@@ -38,12 +38,12 @@ export class Leadership {
   readonly #counters: MemberCounters;
   readonly #sink: LogSink;
   #leader: NodeId = NOBODY;
-  /** When this member learned of the present leader; −Infinity before the first one. */
+  /** When this member learned of the current leader, or −Infinity before the first one. */
   #electedAt = Number.NEGATIVE_INFINITY;
-  /** When this member last found itself without one. */
+  /** When this member last lost its leader. */
   #lostAt = Number.NEGATIVE_INFINITY;
   #transfers: Transfer[] = [];
-  /** When it was last asked to lead no more because of its disk. */
+  /** When this member last tried to give up leadership because its disk had stalled. */
   #gaveWayAt = Number.NEGATIVE_INFINITY;
   /** When this member last ticked as the leader. */
   #ledAt = Number.POSITIVE_INFINITY;
@@ -56,7 +56,7 @@ export class Leadership {
     this.#sink = sink;
   }
 
-  /** Takes note of a change. Returns whether there is a new leader. */
+  /** Records the current leader. Returns whether there is a new leader. */
   note(leader: NodeId, now: number): boolean {
     if (leader === this.#leader) return false;
     this.#log(this.#leader, leader);
@@ -71,7 +71,7 @@ export class Leadership {
     return true;
   }
 
-  /** Lines for each change of the leader, by which etcd's operators and tests follow it. */
+  /** Logs a leader change with the lines that etcd's operators and tests look for. */
   #log(before: NodeId, leader: NodeId): void {
     const { id, term } = this.#node;
     const [self, from, to] = [id, before, leader].map((each) => each.toString(16));
@@ -84,7 +84,7 @@ export class Leadership {
     this.#sink.log('info', `raft.node: ${self} ${change} at term ${term}`, {}, 'raft');
   }
 
-  /** Why a request that was made at `since` and not answered until `now` timed out (etcd's parseProposeCtxErr). */
+  /** Returns the error for a request that was made at `since` and has timed out (etcd's parseProposeCtxErr). */
   timeoutReason(since: number): Refusal {
     const { leader } = this.#node;
     const lostAt = this.#electedAt - 2 * this.#options.electionMs;
@@ -107,7 +107,7 @@ export class Leadership {
     return connected.length > voters.length / 2;
   }
 
-  /** Asks raft to hand over, and calls back when this member sees `to` lead. Must be the leader. */
+  /** Asks Raft to transfer leadership, and calls back when this member sees `to` lead. Fails on a non-leader. */
   transfer(to: NodeId, now: number, done: TransferContinuation): void {
     const { confState } = this.#node.status();
     if (this.#node.role !== 'leader') return done(Reason.NOT_LEADER);
@@ -126,7 +126,9 @@ export class Leadership {
     };
   }
 
-  /** The member that is to lead when this one stops; NOBODY if this one does not lead, or none can take over. */
+  /**
+   * Returns the member that should lead when this one stops, or NOBODY if this one does not lead or has no successor.
+   */
   successorAtStop(): NodeId {
     const successor = this.#node.role === 'leader' ? this.bestSuccessor() : NOBODY;
     if (successor !== NOBODY) return successor;
@@ -143,7 +145,7 @@ export class Leadership {
     return NOBODY;
   }
 
-  /** The voter that has most of the log among those within reach; NOBODY if there is none. */
+  /** Returns the reachable voter with the longest log, or NOBODY if there is none. */
   bestSuccessor(): NodeId {
     let best: NodeId = NOBODY;
     let match = -1;
@@ -158,8 +160,8 @@ export class Leadership {
   }
 
   /**
-   * Called at each tick. Gives up on transfers that were asked for more than `ageMs` before `now`. `stalledMs`: for how long
-   * the log has been at its present write.
+   * Called at each tick. Fails the transfers that were requested more than `ageMs` before `now`. `stalledMs` is how
+   * long the current log write has been in progress.
    */
   tick(now: number, ageMs: number, stalledMs: number): void {
     this.#countLateHeartbeats(now);
@@ -174,7 +176,7 @@ export class Leadership {
     }
   }
 
-  /** Gives up everything: the member stops. */
+  /** Fails all pending transfers when the member stops. */
   failAll(refusal: Refusal): void {
     const transfers = this.#transfers;
     this.#transfers = [];
@@ -182,8 +184,9 @@ export class Leadership {
   }
 
   /**
-   * A leader whose log hangs, or has no room for a segment, goes on with its heartbeats and holds its clients up. In etcd
-   * the others miss a leader that waits for its disk, and take over; here one of them is asked to.
+   * A leader whose log write hangs, or whose disk has no room for a segment, keeps sending heartbeats while its clients
+   * wait. In etcd such a leader falls silent and another member takes over. Here it must transfer leadership
+   * explicitly.
    */
   #giveWay(now: number, stalledMs: number): void {
     const { electionMs } = this.#options;
@@ -198,7 +201,7 @@ export class Leadership {
     this.#node.step({ kind: 'transfer-leader', to });
   }
 
-  /** A leader whose ticks come late has sent its heartbeats late: etcd allows for twice their interval. */
+  /** A late tick on the leader means late heartbeats. Like etcd, this tolerates twice the heartbeat interval. */
   #countLateHeartbeats(now: number): void {
     const leads = this.#node.role === 'leader';
     if (leads && now - this.#ledAt > 2 * this.#options.heartbeatMs) {

@@ -11,7 +11,7 @@ import { SIGNED_LOGINS_MAX } from './limits.js';
 import { Logins } from './logins.js';
 import type { Waiter } from './waiter.js';
 
-/** As much of a member as logins need: what is proposed is applied at once. */
+/** The part of a member that logins need. Proposals are applied immediately. */
 class FakeMember {
   readonly clock = new ManualClock();
   readonly auth = new AuthStore();
@@ -23,7 +23,7 @@ class FakeMember {
       this.#logins = logins;
     },
   };
-  /** Runs between the check of a password and the log. */
+  /** Runs between the password check and the application of the entry. */
   beforeApply: (() => void) | undefined;
   barriers: (() => void)[] = [];
 

@@ -1,9 +1,9 @@
 /**
- * The users behind tokens. Simple tokens are agreed upon through the log and kept by every member while they are used; signed
- * ones (JWT) carry what they say.
+ * Maps tokens to users. Simple tokens are replicated through the log, and every member keeps them while they are in
+ * use. Signed tokens (JWT) are self-contained.
  *
- * A login: the password is checked here, at a known revision of users and roles; the log then makes the token, unless that
- * revision has moved meanwhile, in which case all begins anew (etcd's `Authenticate`).
+ * A login checks the password locally at a known auth revision and then creates the token through the log. If the auth
+ * revision has changed in between, the login is retried (etcd's `Authenticate`).
  */
 import type { AuthStore, Credentials } from '../auth/index.js';
 import { randomTokenPart, SimpleTokens, tokenIndex } from '../auth/index.js';
@@ -14,12 +14,12 @@ import { AuthenticateResponse, Reason, type Refusal, RequestKind, TokenIssue } f
 import { LOGIN_TRIES_MAX, SIGNED_LOGINS_MAX, TOKEN_SWEEP_MS } from './limits.js';
 import type { Member } from './member.js';
 
-/** Bytes of a password that bcrypt looks at; more is refused, as in etcd. */
+/** bcrypt reads only this many bytes of a password. Longer passwords are rejected, as in etcd. */
 const PASSWORD_BYTES_MAX = 72;
 
 export interface LoginOptions {
   readonly hasher: PasswordHasher;
-  /** Undefined: simple tokens. */
+  /** Undefined if simple tokens are used. */
   readonly signer: TokenSigner | undefined;
   readonly simpleTokenTtlMs: number;
   readonly random: Random;
@@ -32,7 +32,7 @@ export type IdentifyContinuation = (caller: Credentials | undefined) => void;
 /** A signed token that was verified before. */
 interface KnownLogin extends Credentials {
   readonly expiresAt: number;
-  /** True if it came again since room was made the last time. */
+  /** True if the token was used since the last eviction. */
   isUsed: boolean;
 }
 
@@ -75,7 +75,7 @@ export class Logins implements LoginListener {
   known(token: string): Credentials | undefined {
     if (this.#options.signer === undefined) {
       const user = this.#tokens.use(token, this.#clock.now());
-      // A simple token has its user's present permissions.
+      // A simple token has its user's current permissions.
       return user === undefined ? undefined : { user, revision: this.#auth.revision };
     }
     const login = this.#signed.get(token);
@@ -88,14 +88,14 @@ export class Logins implements LoginListener {
     return undefined;
   }
 
-  /** {@link known}, waiting if need be; undefined if the token belongs to no user. */
+  /** Like {@link known}, but waits if necessary. Yields undefined if the token belongs to no user. */
   identify(token: string, done: IdentifyContinuation): void {
     const known = this.known(token);
     if (known !== undefined) return done(known);
     if (this.#options.signer !== undefined) return void this.#verify(this.#options.signer, token, done);
     const index = tokenIndex(token);
     if (index === undefined || index < this.#member.machine.appliedIndex) return done(undefined);
-    // Another member may have issued it, and this one has not come that far: the entries committed before now will decide.
+    // Another member may have issued the token in an entry that is not applied here yet, so catch up first.
     this.#member.readBarrier((refusal) => done(refusal === undefined ? this.known(token) : undefined));
   }
 
@@ -110,8 +110,8 @@ export class Logins implements LoginListener {
   }
 
   /**
-   * Forgets one token at least: those that have ended and those that did not come again. Streams ask for theirs with each
-   * message and cannot wait until it is verified again.
+   * Evicts at least one token, preferring expired and unused ones. Streams look up their token for each message and
+   * cannot wait for it to be verified again.
    */
   #makeRoom(): void {
     const now = this.#clock.wallTime();
@@ -123,7 +123,7 @@ export class Logins implements LoginListener {
     if (oldest !== undefined && this.#signed.size >= SIGNED_LOGINS_MAX) this.#signed.delete(oldest);
   }
 
-  /** Checks the password and has a token made. */
+  /** Checks the password and issues a token. */
   async logIn(user: string, password: string, done: (outcome: Refusal | string) => void): Promise<void> {
     for (let tries = 0; tries < LOGIN_TRIES_MAX; tries++) {
       const { revision } = this.#auth;
@@ -136,7 +136,7 @@ export class Logins implements LoginListener {
     done(Reason.AUTH_OLD_REVISION);
   }
 
-  /** A token for a caller that its certificate names, to be shown to another member. */
+  /** Issues a token for a caller identified by its certificate, to be presented to another member. */
   async vouchFor({ user, revision }: Credentials): Promise<Refusal | string> {
     return this.#issue(user, revision);
   }
@@ -169,7 +169,7 @@ export class Logins implements LoginListener {
     });
   }
 
-  /** The hash of a new password, in base64 as it is replicated; refused if the password is longer than what counts. */
+  /** Returns the hash of a new password in base64, as it is replicated, or an error if it is too long for bcrypt. */
   async hashPassword(password: string): Promise<string | Refusal> {
     if (encodeUtf8(password).length > PASSWORD_BYTES_MAX) return Reason.PASSWORD_TOO_LONG;
     return encodeBase64(await this.#options.hasher.hash(password));

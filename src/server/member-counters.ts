@@ -1,40 +1,40 @@
-/** A member's counters, for metrics. Plain numbers: counting must cost next to nothing. */
+/** A member's counters for metrics. They are plain numbers, because counting must be nearly free. */
 import { BucketHistogram, exponentialBounds } from '../stdx/index.js';
 import { ApplyCounters } from './apply-counters.js';
 
-/** etcd's buckets for what goes to the disk. */
+/** etcd's histogram buckets for disk latencies. */
 const DISK_SECONDS = exponentialBounds(0.001, 2, 14);
 
 export class MemberCounters {
-  /** Changes of the leader that were seen. */
+  /** Leader changes seen by this member. */
   leaderChanges = 0;
-  /** Heartbeats that a leader sent late: it, or its disk, is overloaded. */
+  /** Heartbeats that the leader sent late, a sign that it or its disk is overloaded. */
   lateHeartbeats = 0;
-  /** Proposals that are not applied yet; their keeper gives the number. */
+  /** Returns the number of proposals that are not applied yet. */
   pendingProposals: () => number = () => 0;
-  /** Proposals that ran out of time or were given up. */
+  /** Proposals that timed out or were dropped. */
   failedProposals = 0;
-  /** Read indexes that took long enough to be asked for again, and reads that ran out of time. */
+  /** Read index requests that were retried or timed out. */
   slowReadIndexes = 0;
   /** Read indexes that were never confirmed. */
   failedReadIndexes = 0;
-  /** Batches of entries that took longer to apply than is expected of one. */
+  /** Batches of entries that took longer to apply than the warning threshold. */
   slowApplies = 0;
   readonly applies = new ApplyCounters();
   readonly logWriteSeconds = new BucketHistogram(DISK_SECONDS);
   readonly commitSeconds = new BucketHistogram(DISK_SECONDS);
-  /** Until the log's note was durable that a restart needs nothing below an index. */
+  /** The time to make a snapshot marker durable in the log. */
   readonly markerSeconds = new BucketHistogram(DISK_SECONDS);
-  /** Until a state from a leader was received and durable, in the buckets of two metrics. */
+  /** The time to receive a snapshot and make it durable. Two metrics report it, with different buckets. */
   readonly receivedStateSeconds = new BucketHistogram(exponentialBounds(0.1, 2, 10));
   readonly receivedStateSyncSeconds = new BucketHistogram(DISK_SECONDS);
-  /** Of one slice of a compaction, and of a compaction from its first slice to its last. */
+  /** The duration of one compaction slice, and of a whole compaction. */
   readonly compactionPauseMs = new BucketHistogram(exponentialBounds(1, 2, 13));
   readonly indexPauseMs = new BucketHistogram(exponentialBounds(0.5, 2, 14));
   readonly compactionTotalMs = new BucketHistogram(exponentialBounds(100, 2, 14));
-  /** When the last compaction was through, in milliseconds since 1970; 0 for never. */
+  /** When the last compaction finished, in Unix milliseconds, or 0 if none has. */
   compactedAt = 0;
-  /** Learners that became voters by the word of this member, and why others did not. */
+  /** Learner promotions that this member made, and failed ones by reason. */
   promotedLearners = 0;
   readonly refusedPromotions = new Map<string, number>();
   readonly hashSeconds = new BucketHistogram(exponentialBounds(0.01, 2, 15));

@@ -18,44 +18,46 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly maxRequestBytes: number;
   readonly snapshotCount: number;
   readonly snapshotCatchupEntries: number;
-  /** How much of the log is kept, asked each time, so that its owner may change it. Default: the two above. */
+  /**
+   * How much of the log is kept. It is read on each use, so its owner may change it. The default is the options above.
+   */
   readonly retention?: RetentionOptions;
   readonly backendBatchMs: number;
   readonly backendBatchLimit: number;
   readonly compactionBatchLimit: number;
   readonly compactionSleepMs: number;
-  /** Bytes that the backend may have in use; 0 or undefined: etcd's default; negative: no bound. */
+  /** The most bytes the backend may use. 0 or undefined selects etcd's default, and a negative value means no limit. */
   readonly quotaBackendBytes?: number;
-  /** Requests that wait for the log; default: {@link PROPOSAL_BYTES_MAX}. */
+  /** The most bytes of requests that may wait for the log. The default is {@link PROPOSAL_BYTES_MAX}. */
   readonly proposalBytesMax?: number;
-  /** A batch of entries that takes longer to apply is logged and counted; default: etcd's. */
+  /** A batch of entries that takes longer to apply is logged and counted. The default is etcd's. */
   readonly warningApplyMs?: number;
-  /** Between two slices of an entry that takes several, beside the turn that others have; default: none. */
+  /** An additional pause between the slices of a long entry. By default the applier only yields to the event loop. */
   readonly applyPauseMs?: number | undefined;
-  /** Interval in which the leader lets all members compare their states, if there were changes. */
+  /** The interval of the leader's hash comparison, which runs only if there were changes. */
   readonly stateComparisonMs?: number | undefined;
   /**
-   * Each acknowledgement takes a write of the log, also one of a commit index alone. Correct, slower, and what the first
-   * release did: links to runs of the Raft Lab replay event by event.
+   * Makes every acknowledgement wait for a log write, even for a commit index alone. This is correct but slower.
+   * Release 0.1 behaved this way, and its Raft Lab links must replay event by event.
    */
   readonly writesEachAcknowledgement?: boolean;
 }
 
-/** Reasons for a member to end by itself. Each is called once at most. */
+/** Reports why a member has to stop. Each method is called at most once. */
 export interface MemberEvents {
-  /** It must stop: a broken disk, a bug. */
+  /** The member hit a fatal error, such as a disk failure or a bug. */
   onFatal(error: Error): void;
-  /** It was removed from the cluster and is not needed any more: it is to be stopped. */
+  /** The member was removed from the cluster and should be stopped. */
   onRemoved(): void;
 }
 
-/** Looks at a member and changes nothing; for simulators. */
+/** Lets a simulator observe a member without changing it. */
 export interface MemberObserver {
-  /** The state machine has applied an entry, and the store has come to `revision`. */
+  /** The state machine has applied an entry, and the store is now at `revision`. */
   applied(entry: Entry, revision: number): void;
 }
 
-/** A member's parts, which `bootstrap.ts` brings to where they were. */
+/** A member's parts, as restored by `bootstrap.ts`. */
 export interface MemberParts {
   readonly node: RaftNode;
   readonly log: MemoryStorage;
@@ -67,7 +69,7 @@ export interface MemberParts {
   readonly random: Random;
   readonly sha1: Sha1;
   readonly sink: LogSink;
-  /** Undefined if there are no others. */
+  /** Undefined if the member has no peers. */
   readonly network: PeerNetwork | undefined;
   readonly events: MemberEvents;
   readonly protocol: ClusterProtocol;

@@ -200,7 +200,7 @@ test('a broken backend stops the member; the log still has everything', async ()
 
 test('an entry that cannot be applied stops the member before the backend has a part of it', async () => {
   const fixture = await started();
-  // A kind of request that no service proposes as yet: the state machine refuses to guess.
+  // No service proposes this request, and the state machine refuses to guess its meaning.
   fixture.propose(RequestKind.LEASE_GRANT, new Uint8Array(0));
   const behind = fixture.put('a', '1');
   await fixture.settle(behind);
@@ -246,7 +246,7 @@ test('a full disk holds requests up; once there is room again they are written, 
   fixture.disk.capacityBytes = 0;
   const value = 'v'.repeat(60_000);
   const outcomes: Outcome[] = [];
-  // The segments that are there have room for some; then no other one can be made.
+  // The existing segments hold a few more writes. After that no new segment can be created.
   while (!fixture.lines.some((line) => line.startsWith('warn: the disk is full'))) {
     assert.ok(outcomes.length < 200);
     const outcome = fixture.put(`k${outcomes.length}`, value);

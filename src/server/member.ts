@@ -197,7 +197,7 @@ export class Member {
     return this.#node.commitIndex;
   }
 
-  /** True while it has no vote: it then serves next to nothing. */
+  /** True while the member is a learner, which serves almost no requests. */
   get isLearner(): boolean {
     return this.#roster.isLearner;
   }
@@ -211,7 +211,7 @@ export class Member {
     return this.#node.status();
   }
 
-  /** Begins to take part; resolves when the member is published and serves. */
+  /** Starts the member. Resolves when it has published itself and serves clients. */
   start(): Promise<void> {
     assert(this.#tickTimer === undefined, 'a member is started once');
     const ready = this.#publication.done();
@@ -219,7 +219,7 @@ export class Member {
     this.#roster.update(this.machine.cluster);
     this.#guard(() => {
       this.#process();
-      // A sole voter need not wait for its election time-out: no other member could win.
+      // A sole voter need not wait for its election timeout, because no other member could win.
       if (isSoleVoter(this.machine, this.options.memberId)) this.#node.step({ kind: 'campaign' });
       this.#process();
     });
@@ -228,7 +228,7 @@ export class Member {
   }
 
   /**
-   * Replicates a request; the waiter is answered after it was applied here, or with the reason why it was not.
+   * Replicates a request. The waiter gets the response after the request is applied locally, or else an error.
    * `body[start, end)` is copied before the call returns.
    */
   propose(
@@ -270,34 +270,34 @@ export class Member {
     this.#schedule();
   }
 
-  /** Since when the peer is connected, on the member's clock; undefined while it is not. */
+  /** Returns when the peer connected, on the member's clock, or undefined while it is disconnected. */
   connectedSince(peer: bigint): number | undefined {
     return this.#network.connectedSince(peer);
   }
 
-  /** Makes `to` lead, if this member does; calls back when that is so, or with the reason why not. */
+  /** Transfers leadership to `to` if this member leads. Calls back on completion or with an error. */
   transferLeadership(to: bigint, done: TransferContinuation): void {
     if (this.#stopped) return done(Reason.STOPPED);
     this.#guard(() => this.#leadership.transfer(to, this.clock.now(), done));
     this.#schedule();
   }
 
-  /** Before a stop: hands the leadership to the voter with most of the log, if this member leads and there is one. */
+  /** Before a stop, a leader transfers leadership to the voter with the longest log, if there is one. */
   handOver(): Promise<void> {
     return new Promise((resolve) => {
       const to = this.#stopped ? NOBODY : this.#leadership.successorAtStop();
       if (to === NOBODY) return resolve();
-      // The others hear of it later, and forward to this member until then: it stays to pass that on.
+      // The other members learn of the transfer later. Stay up to relay what they forward until then.
       this.transferLeadership(to, () => void this.clock.setTimer(this.options.heartbeatMs, resolve));
     });
   }
 
-  /** Checks what always holds of the raft node; for simulators. */
+  /** Checks the invariants of the Raft node, for simulators. */
   assertInvariants(): void {
     this.#node.assertInvariants();
   }
 
-  /** Finishes what is under way and brings the backend up to date. The owner closes files afterwards. */
+  /** Finishes the work in progress and brings the backend up to date. The owner closes the files afterwards. */
   stop(): Promise<void> {
     this.#stopping ??= this.#finishAll();
     return this.#stopping;
@@ -313,7 +313,7 @@ export class Member {
     await this.upkeep.stop();
   }
 
-  /** Takes nothing new. */
+  /** Stops accepting new work. */
   #quiesce(): void {
     this.#stopped = true;
     this.#publication.giveUp();
@@ -332,7 +332,7 @@ export class Member {
     this.#leadership.failAll(refusal);
   }
 
-  /** An error below is fatal: the member stops rather than go on from an unknown state. */
+  /** Handles a fatal error. The member stops rather than continue from an unknown state. */
   #fail(error: Error): void {
     if (this.#failed) return;
     this.#failed = true;
@@ -346,7 +346,7 @@ export class Member {
     this.#events.onFatal(error);
   }
 
-  /** Does what may leave raft something to do, unless the member has stopped. */
+  /** Runs `work` and then processes Raft's updates, unless the member has stopped. */
   #advance(work: () => void): void {
     if (this.#stopped) return;
     this.#guard(() => {
@@ -389,11 +389,11 @@ export class Member {
     this.#batcher.schedule();
   }
 
-  /** Carries out what raft wants until it wants no more. */
+  /** Processes Raft's updates until none are left. */
   #process(): void {
     this.#updates.drain();
     this.#readsAreLocal = !this.#stopped && holdsNewestState(this.#node, this.machine, this.options.memberId);
-    // All that earlier leaders committed is applied if an entry of this term stands behind it.
+    // Once an entry of this term is applied, so is everything that earlier leaders committed.
     const isPrimary = this.isLeader && this.machine.appliedTerm === this.term;
     this.leases.update(isPrimary ? this.term : 0, this.leader);
     this.#reads.release(this.machine.appliedIndex);
@@ -404,7 +404,7 @@ export class Member {
     this.#guard(() => {
       this.#updates.noteDurable(orders);
       this.#process();
-      // Requests that arrived during the write and its answers are proposed now, or after the input that waits.
+      // Schedule the requests that arrived during the write or in reaction to its responses.
       if (this.#proposals.queuedCount > 0) this.#schedule();
     });
   }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { EntryKind, type Message } from '../raft/index.js';
 import { PeerIntake, type PeerIntakeParts } from './peer-intake.js';
 
-/** What the intake has done with a forwarded proposal by the time it returns. */
+/** Returns the steps that the intake takes synchronously for a forwarded proposal. */
 function stepsOfProposal(role: 'leader' | 'follower'): string[] {
   const steps: string[] = [];
   const parts = {

@@ -1,4 +1,4 @@
-/** Messages of other members, and their network's reports. */
+/** Receives messages from peers and reports from the peer network. */
 import type { Clock } from '../platform/index.js';
 import type { Message, ProposeMessage, RaftNode, SnapshotMessage } from '../raft/index.js';
 import type { EtcdPeers, StateMachine } from '../state-machine/index.js';
@@ -22,11 +22,11 @@ export interface PeerIntakeParts {
   readonly leases: LeaseResponder;
   readonly comparison: PeerComparison;
   isStopped(): boolean;
-  /** Does it, or fails the member. */
+  /** Runs the work, and fails the member if it throws. */
   guard(work: () => void): void;
-  /** Has what follows from it be done after the input at hand. */
+  /** Processes the resulting updates after the pending input. */
   schedule(): void;
-  /** Does what follows from it now. */
+  /** Processes the resulting updates now. */
   process(): void;
 }
 
@@ -35,7 +35,7 @@ export class PeerIntake implements PeerReceiver {
   readonly answers: MemberAnswers;
   readonly etcdPeers: EtcdPeers;
   readonly #parts: PeerIntakeParts;
-  /** For how long it is worth while to pass on what was forwarded to this member: a change of leaders takes that long. */
+  /** How long a forwarded proposal is kept for relaying, which is about as long as a leader change takes. */
   readonly #adoptedMs: number;
 
   constructor({ electionMs }: { readonly electionMs: number }, parts: PeerIntakeParts) {
@@ -46,7 +46,7 @@ export class PeerIntake implements PeerReceiver {
     this.#adoptedMs = 2 * electionMs;
   }
 
-  /** All messages of a turn are stepped first; what follows from them is done once. */
+  /** Steps all messages of an event-loop iteration first, and then processes their updates once. */
   receive(message: Message, isEtcds = false): void {
     const { isStopped, guard, reconfiguration, node, schedule, process } = this.#parts;
     if (isStopped()) return;
@@ -55,15 +55,15 @@ export class PeerIntake implements PeerReceiver {
       const result = node.step({ kind: 'receive', message: taken });
       if (message.kind !== 'propose') return;
       if (result !== 'ok') this.#adopt(message, isEtcds);
-      // What is relayed was worded for the protocol of this moment, which the next entry that is applied may change.
+      // A relayed proposal is encoded in the current entry format, which the next applied entry may change.
       else if (node.role !== 'leader') process();
     });
     schedule();
   }
 
   /**
-   * A member that hands its leadership over, or has lost it, is still taken for the leader by others. Their forwarded
-   * proposals go on to the next one: they will not send them again, and their callers would wait in vain.
+   * Peers keep forwarding proposals to a member that is transferring leadership or has lost it. They never resend them,
+   * so this member relays them to the next leader. Otherwise their callers would time out.
    */
   #adopt({ entries }: ProposeMessage, isEtcds: boolean): void {
     const { proposals, clock } = this.#parts;

@@ -1,83 +1,85 @@
 /**
- * The network between members, as a member sees it. `peer` goes over gRPC, the simulator over a network that it
- * breaks. Messages may get lost, come late, twice, or in another order: raft is made for that; but proposals come once
- * at the most, for their callers wait for one outcome. Never delivered are messages of another cluster, for another
- * member, or of a member that was removed.
+ * A member's interface to the peer network. `peer` implements it for real connections, and the simulator for a network
+ * with faults. Messages may be lost, delayed, duplicated or reordered, which Raft tolerates. Proposals are delivered at
+ * most once, because their callers expect a single outcome. Messages from another cluster, for another member or from a
+ * removed member are never delivered.
  */
 import type { Message, SnapshotMessage } from '../raft/index.js';
 import type { EtcdPeers } from '../state-machine/index.js';
 import type { Refusal, StateHash } from '../wire/index.js';
 import type { LeaseForwarder, LeaseResponder } from './lease/lease-forwarder.js';
 
-/** Another member and where it listens for its peers. */
+/** Another member and its peer URLs. */
 export interface Peer {
   readonly id: bigint;
   readonly peerUrls: readonly string[];
 }
 
 export interface PeerNetwork {
-  /** Begins to deliver. Once, before anything else. */
+  /** Starts delivering messages. It must be called once, before any other method. */
   start(receiver: PeerReceiver): void;
-  /** Replaces the peers (all members but this one); connections to others end soon. */
+  /** Replaces the peers (all members but this one). Connections to former peers are closed soon. */
   setPeers(peers: readonly Peer[]): void;
-  /** Removed members are refused, with that reason. */
+  /** Sets the removed members, whose requests are rejected with that reason. */
   setRemoved(ids: ReadonlySet<bigint>): void;
   /**
-   * Hands over a message, which is immutable from here on; no snapshots. Never throws and never waits: what a slow peer's
-   * bounded queue does not hold is dropped and reported as unreachable. Heartbeats, votes and their answers never wait
-   * behind entries.
+   * Sends a message other than a snapshot. The message must not be modified afterwards. This never throws or blocks: if
+   * a slow peer's queue is full, the message is dropped and the peer is reported as unreachable. Heartbeats, votes and
+   * their responses never queue behind entries.
    */
   send(message: Message): void;
   /**
-   * Sends a snapshot with its bytes, on a stream of its own. `done` is called once: true when the peer has taken the
-   * whole of it. Ends `body`.
+   * Sends a snapshot and its data on a separate stream, and closes `body`. `done` is called once, with true if the peer
+   * has received all of it.
    */
   sendSnapshot(message: SnapshotMessage, body: SnapshotReader, done: (ok: boolean) => void): void;
-  /** Since when the peer is connected, on the member's clock; undefined while it is not. */
+  /** Returns when the peer connected, on the member's clock, or undefined while it is disconnected. */
   connectedSince(peer: bigint): number | undefined;
-  /** What the peer ran when it last connected; undefined if it has not. Without this method all are Quoin's. */
+  /**
+   * Returns what the peer ran when it last connected, if it has. Without this method all peers count as Quoin members.
+   */
   programOf?(peer: bigint): 'quoin' | 'etcd' | undefined;
-  /** The way to the leader for questions about leases; without it a member that does not lead cannot answer them. */
+  /** Forwards lease requests to the leader. Without it a follower cannot serve them. */
   readonly leases?: LeaseForwarder;
-  /** Further questions between members of etcd's; undefined where the log carries the answers. */
+  /** The other peer requests of etcd's protocol. Undefined if the log carries their results instead. */
   readonly questions?: MemberQuestions | undefined;
-  /** Delivers nothing any more and closes all connections. */
+  /** Stops delivering messages and closes all connections. */
   stop(): void;
 }
 
-/** The member, as its network sees it. Calls come between turns of the member, never from within `send`. */
+/** The network's interface to the member. It is never called from within the member's own code, such as `send`. */
 export interface PeerReceiver {
-  /** `isEtcds`: proposals that came from another member by etcd's protocol are in etcd's words. */
+  /** `usesEtcdFormat` is true for proposals that arrived over etcd's protocol and so use its entry format. */
   receive(message: Message, isEtcds?: boolean): void;
-  /** Takes a snapshot's bytes; undefined if it cannot now (one is under way): the sender will try again. */
+  /** Starts receiving a snapshot. Returns undefined if another is in progress, and the sender then retries. */
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined;
-  /** The last messages to the peer are lost for sure. */
+  /** Reports that the latest messages to the peer were definitely lost. */
   unreachable(peer: bigint): void;
-  /** A peer said that this member was removed from the cluster. */
+  /** A peer has reported that this member was removed from the cluster. */
   removed(): void;
-  /** Answers, while this member leads, what the others ask about leases. */
+  /** Serves the peers' lease requests while this member leads. */
   readonly leases?: LeaseResponder;
-  /** Told which program each peer runs, before any of its messages is delivered. */
+  /** Is notified of which program each peer runs, before any of its messages is delivered. */
   readonly etcdPeers?: Pick<EtcdPeers, 'noteConnected' | 'noteFormer' | 'lastRelease'>;
-  /** Answers {@link MemberQuestions}. */
+  /** Serves {@link MemberQuestions}. */
   readonly answers?: MemberAnswers;
 }
 
-/** Questions to one other member. Without an answer (no connection, too late) `done` is called with undefined. */
+/** Requests to a single peer. If there is no response (no connection, a timeout), `done` receives undefined. */
 export interface MemberQuestions {
-  /** Has the leader promote a learner, with the client's token. */
+  /** Asks the leader to promote a learner, with the client's token. */
   promote(
     leader: bigint,
     learner: bigint,
     token: string | undefined,
     done: (outcome: PromotionOutcome | undefined) => void,
   ): void;
-  /** The peer's checksum of its keys at `revision`. */
+  /** Asks for the hash of the peer's keys at `revision`. */
   hashKv(peer: bigint, revision: number, done: (hash: StateHash | undefined) => void): void;
   versions(peer: bigint, done: (versions: MemberVersions | undefined) => void): void;
 }
 
-/** `refusal` is undefined if the learner votes now. */
+/** `refusal` is undefined if the learner was promoted. */
 export interface PromotionOutcome {
   readonly refusal: Refusal | undefined;
 }
@@ -85,35 +87,36 @@ export interface PromotionOutcome {
 export interface MemberVersions {
   /** `major.minor.patch` of the member's program. */
   readonly server: string;
-  /** Of the cluster, as far as the member knows. */
+  /** The cluster version, as far as the member knows it. */
   readonly cluster: string | undefined;
 }
 
 export interface MemberAnswers {
   promoteForPeer(learner: bigint, done: (outcome: PromotionOutcome | undefined) => void): void;
-  /** A refusal says that the revision is compacted, or not there yet. */
+  /** An error means that the revision is compacted or in the future. */
   hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void, isForEtcd?: boolean): void;
 }
 
-/** A state as a sequence of chunks; pulled, so that a slow receiver holds back the reader. */
+/** A snapshot as a sequence of chunks. The consumer pulls them, so a slow receiver slows down the reader. */
 export interface SnapshotReader {
-  /** The next chunk, which stays as it is until the next call; undefined at the end. */
+  /** Returns the next chunk, which is valid until the next call, or undefined at the end. */
   next(): Promise<Uint8Array | undefined>;
-  /** Gives up what is held open; may be called at any time, also after the end. */
+  /** Releases the reader's resources. It may be called at any time, even after the end. */
   close(): void;
 }
 
 /** The receiving end of a snapshot. `write` calls do not overlap. */
 export interface SnapshotWriter {
   write(chunk: Uint8Array): Promise<void>;
-  /** All has arrived, unharmed as far as the transport knows. Rejects if the content is not what it should be. */
+  /** Called when the transport has delivered all data intact. Rejects if the content is invalid. */
   finish(): Promise<void>;
-  /** It will not be finished. */
+  /** Discards an incomplete snapshot. */
   abort(): void;
 }
 
 /**
- * True if a leader may count on a peer. `recentActive` alone is not enough: raft resets it once an election time-out.
+ * True if a leader may count on a peer. `recentActive` alone is not enough, because Raft resets it every election
+ * timeout.
  */
 export function isWithinReach(network: PeerNetwork, { id, recentActive }: PeerActivity): boolean {
   return recentActive || network.connectedSince(id) !== undefined;

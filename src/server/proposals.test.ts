@@ -78,7 +78,7 @@ test('a long queue leaves in batches of bounded length, none lost, none twice', 
     const batch = proposals.takeBatch();
     sizes.push(batch.length);
     ids.push(...batch.map((entry) => decoded(entry.data).id));
-    // Proposals that come meanwhile stand behind.
+    // Proposals that arrive in the meantime are queued last.
     if (sizes.length === 1) add(proposals, 'late', undefined);
   }
   assert.deepEqual(sizes, [BATCH_ENTRIES_MAX, BATCH_ENTRIES_MAX, 6]);
@@ -123,7 +123,7 @@ test('requests expire by age; those not proposed yet are not proposed any more',
   assert.deepEqual([old.outcomes, young.outcomes], [[Reason.TIMEOUT.message], []]);
   const [left, ...others] = proposals.takeBatch();
   assert.deepEqual([decoded(left!.data).body, others], ['young', []]);
-  // Raft would not have it.
+  // Raft rejected it.
   proposals.putBack([left!]);
   proposals.expire(1500, 1000, () => Reason.TIMEOUT);
   assert.deepEqual(young.outcomes, [Reason.TIMEOUT.message]);

@@ -1,6 +1,6 @@
 /**
- * Requests on their way through the log: gathered into batches for raft, then remembered under their sequence until
- * they are applied here, refused, or too old.
+ * Tracks proposals. They are batched for Raft and then remembered by request id until they are applied locally, fail or
+ * time out.
  */
 import { EntryKind, type ProposedEntry } from '../raft/index.js';
 import { assert, RecentMap } from '../stdx/index.js';
@@ -11,19 +11,19 @@ import { MemberCounters } from './member-counters.js';
 import type { EntryFormat } from './protocol.js';
 import type { Waiter } from './waiter.js';
 
-/** A request that has not been given to raft. */
+/** A request that has not been passed to Raft yet. */
 interface QueuedProposal extends ProposedEntry {
-  /** Its own; an adopted one if it knows its age. */
+  /** The id of a local request. An adopted proposal has `expiresAt` instead. */
   readonly requestId: number;
-  /** Of what was adopted. */
+  /** When an adopted proposal is dropped. */
   readonly uselessFrom?: number;
-  /** Of what was adopted: it came by etcd's protocol, and is not to be worded anew. */
+  /** True if an adopted proposal arrived over etcd's protocol and must not be re-encoded. */
   readonly isEtcds?: boolean;
-  /** Of what only the leader of that term may propose. */
+  /** Set if only the leader of this term may propose the entry. */
   readonly term?: number;
 }
 
-/** Ids up to `requestId` were given out before `time`. */
+/** Ids up to `requestId` were assigned before `time`. */
 interface AgeMark {
   readonly time: number;
   readonly requestId: number;
@@ -34,18 +34,18 @@ export class Proposals {
   #queue: QueuedProposal[] = [];
   #queueHead = 0;
   #queuedBytes = 0;
-  /** By request id; ids ascend, so the oldest stands first. */
+  /** The waiters by request id. Ids ascend, so the oldest comes first. */
   readonly #waiting = new RecentMap<Waiter>();
   readonly #counters: MemberCounters;
   readonly #bytesMax: number;
   #lastId: number;
   #marks: AgeMark[] = [];
-  /** Something in the queue may be for one term only. */
+  /** True if the queue may hold a proposal that is restricted to one term. */
   #hasTerms = false;
 
   /**
-   * Ids ascend from `baseId`, a random number that is drawn at each start: ids of other members and of
-   * earlier runs, which stand in the same log, must not meet a request that waits here.
+   * Ids ascend from `baseId`, which is chosen at random at each start. The log also holds ids from other members and
+   * earlier runs, and those must not match a request that waits here.
    */
   constructor(
     baseId: number,
@@ -70,8 +70,8 @@ export class Proposals {
   }
 
   /**
-   * Queues a request for the next batch. Refuses, by the waiter, what would exceed the bound. With `term` it is dropped unless
-   * this member leads in that term when the batch is taken.
+   * Queues a request for the next batch, or fails its waiter if the queue is full. With `term`, the request is dropped
+   * unless this member leads in that term when the batch is taken.
    */
   add(
     kind: RequestKind,
@@ -98,7 +98,7 @@ export class Proposals {
     if (waiter !== undefined) this.#waiting.add(requestId, waiter);
   }
 
-  /** Queues a conf change as `encode` makes it of its request id. Not bounded: the proposer of these has a bound. */
+  /** Queues the conf change that `encode` builds from its request id. The caller limits how many are queued. */
   addConfChange(encode: (requestId: number) => Uint8Array, waiter: Waiter): void {
     const requestId = ++this.#lastId;
     const data = encode(requestId);
@@ -108,9 +108,8 @@ export class Proposals {
   }
 
   /**
-   * Queues entries that another member has forwarded and raft did not take, to be passed on: no caller waits here, and
-   * no other member will propose them again. They are dropped if that has not happened by `uselessFrom`, or if there is
-   * no room.
+   * Queues forwarded entries that Raft did not accept, so that they can be relayed. No caller waits for them here, and
+   * no other member will propose them again. They are dropped at `expiresAt`, or at once if the queue is full.
    */
   adopt(entries: readonly ProposedEntry[], uselessFrom: number, isEtcds = false): void {
     for (const { kind, data } of entries) {
@@ -120,7 +119,7 @@ export class Proposals {
     }
   }
 
-  /** The next batch, in order; empty if nothing waits. `leadingTerm` is 0 while this member does not lead. */
+  /** Returns the next batch in order, which may be empty. `leadingTerm` is 0 while this member does not lead. */
   takeBatch(leadingTerm = 0): QueuedProposal[] {
     const batch = this.#takeAny();
     if (!this.#hasTerms) return batch;
@@ -150,7 +149,7 @@ export class Proposals {
     return batch;
   }
 
-  /** Puts a batch back to the front: raft would not have it now. */
+  /** Returns a batch that Raft rejected to the front of the queue. */
   putBack(batch: readonly QueuedProposal[]): void {
     for (const entry of batch) {
       this.#queuedBytes += entry.data.length;
@@ -167,16 +166,19 @@ export class Proposals {
     return waiter;
   }
 
-  /** Has a waiter wait on that was taken; behind younger ones, so that it may be given up a little later than they. */
+  /**
+   * Re-registers a waiter that was taken. It is placed after newer ones, so it may time out slightly later than they
+   * do.
+   */
   wait(requestId: number, waiter: Waiter): void {
     assert(this.#waiting.get(requestId) === undefined, 'a request has one waiter');
     this.#waiting.add(requestId, waiter);
   }
 
   /**
-   * Gives up requests that were added more than `ageMs` before `now`, for the reason that holds for those made at a time.
-   * A request that raft has not taken yet is dropped with its waiter: carried out later, it would overwrite newer changes.
-   * Called at each tick.
+   * Called at each tick. Fails requests that were added more than `ageMs` before `now`, with the error that `reasonFor`
+   * returns for their start time. A request that Raft has not accepted yet is also dropped from the queue, because
+   * applying it later could overwrite newer changes.
    */
   expire(now: number, ageMs: number, reasonFor: (since: number) => Refusal): void {
     let old = 0;
@@ -220,7 +222,7 @@ export class Proposals {
     this.#queueHead = 0;
   }
 
-  /** Gives up everything: the member stops. */
+  /** Fails all proposals when the member stops. */
   failAll(refusal: Refusal): void {
     this.#queue = [];
     this.#queueHead = 0;

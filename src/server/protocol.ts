@@ -13,13 +13,13 @@ import type { SnapshotReader, SnapshotWriter } from './peer-network.js';
 import type { SnapshotPace } from './snapshot/snapshot-pace.js';
 import type { SnapshotIntakeParts } from './snapshot/state-staging.js';
 
-/** The form of requests and changes of the members in a cluster's log. */
+/** The encoding of requests and membership changes in a cluster's log. */
 export interface EntryFormat {
-  /** `etcd`: what only members of Quoin's know is never proposed. */
+  /** With `etcd`, requests that only Quoin members understand are never proposed. */
   readonly name: 'quoin' | 'etcd';
-  /** Ids of requests are above 0 and below it. */
+  /** Request ids are greater than 0 and less than this. */
   readonly requestIds: number;
-  /** The data of an entry that carries `body[start, end)`, which is copied. */
+  /** Returns the data of an entry that carries a copy of `body[start, end)`. */
   encodeRequest(
     kind: RequestKind,
     requestId: number,
@@ -28,12 +28,12 @@ export interface EntryFormat {
     start: number,
     end: number,
   ): Uint8Array;
-  /** Reads an entry that is not empty; false if nothing follows from it here. */
+  /** Decodes a non-empty entry. Returns false if it has no effect on this member. */
   decodeRequest(entry: Entry, request: ReplicatedRequestView): boolean;
   encodeChange(step: ConfChangeStep, context: MemberChange): Uint8Array;
-  /** The change with a {@link MemberChange} as its context. */
+  /** Decodes a conf change, with a {@link MemberChange} as its context. */
   decodeChange(entry: Entry): ConfChange;
-  /** True for what a member of Quoin's has proposed in this format, and in none of the others. */
+  /** True if a Quoin member proposed the entry in this format rather than another. */
   recognizes(entry: ProposedEntry): boolean;
 }
 
@@ -44,25 +44,25 @@ export interface SnapshotHeader {
   readonly term: number;
 }
 
-/** A state on its way out; the counts are of what was read so far. */
+/** An outgoing snapshot. The counts cover what has been read so far. */
 export interface SnapshotSource extends SnapshotReader {
-  /** Does the long work before the first chunk: once they flow, none has to be waited for. */
+  /** Does the slow preparation before the first chunk, so that no later chunk is delayed. */
   readonly prepare?: () => Promise<void>;
   readonly recordCount: number;
   readonly byteCount: number;
 }
 
-/** A state on its way in. */
+/** An incoming snapshot. */
 export interface SnapshotSink extends SnapshotWriter {
   readonly recordCount: number;
   readonly byteCount: number;
 }
 
-/** The form of a state between members. */
+/** The encoding of snapshots between members. */
 export interface SnapshotFormat {
-  /** The part in raft's own message, beside the state in `view`. */
+  /** Returns the data for Raft's snapshot message, which accompanies the state in `view`. */
   announcement(view: BackendReader): Uint8Array;
-  /** Takes `view` over. */
+  /** Takes ownership of `view`. */
   source(
     view: BackendSnapshot,
     header: SnapshotHeader,

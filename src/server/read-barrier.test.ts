@@ -6,7 +6,7 @@ import { ReadBarrier } from './read-barrier.js';
 
 class Reads {
   readonly barrier = new ReadBarrier(100n);
-  /** The result of each read, in order of the answers. */
+  /** The result of each read, in order of completion. */
   readonly outcomes: string[] = [];
 
   add(name: string, now = 0): void {

@@ -1,8 +1,10 @@
 /**
- * Linearizable reads that wait for a read index (thesis 6.4): one round of heartbeats serves all that arrived before it
- * began; what arrives later waits for the next one. An answer is given from the local state once that has applied the
- * index. Contexts are never used twice and ascend, so an answer serves exactly the reads that came before its question:
- * one that was asked again is served by whichever answer is first, however far the leader is.
+ * Holds linearizable reads until they have a read index (thesis 6.4). One heartbeat round serves all reads that arrived
+ * before it began, and later reads wait for the next round. A read is served from the local state once the index is
+ * applied.
+ *
+ * Contexts ascend and are never reused, so a response serves exactly the reads that arrived before its request. After a
+ * retry, whichever response arrives first serves them, however slow the link to the leader is.
  */
 
 import { durationText, type LogSink } from '../platform/index.js';
@@ -10,7 +12,7 @@ import { assert } from '../stdx/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { MemberCounters } from './member-counters.js';
 
-/** Called with undefined when the read may be answered from the local state, else with the reason why not. */
+/** Called with undefined when the read may be served from the local state, or else with an error. */
 export type ReadContinuation = (refusal: Refusal | undefined) => void;
 
 interface WaitingRead {
@@ -19,21 +21,21 @@ interface WaitingRead {
 }
 
 interface Round {
-  /** Of the first question that was asked for these reads. */
+  /** The context of the first read index request for these reads. */
   readonly context: bigint;
-  /** Oldest first, as everywhere here. */
+  /** Oldest first, like all lists in this file. */
   reads: WaitingRead[];
-  /** Known once the leader has answered. */
+  /** Known once the leader has responded. */
   index: number | undefined;
 }
 
 export class ReadBarrier {
   #waiting: WaitingRead[] = [];
-  /** Asked for, not confirmed. */
+  /** Rounds that are requested but not yet confirmed. */
   #asked: Round[] = [];
-  /** The last question, while an answer is waited for. */
+  /** The latest read index request, until it is answered. */
   #question: { readonly context: bigint; readonly askedAt: number } | undefined;
-  /** Confirmed, but the state is not there yet. */
+  /** Rounds that are confirmed but whose index is not applied yet. */
   #confirmed: Round[] = [];
   #context: bigint;
   readonly #counters: MemberCounters;
@@ -45,7 +47,7 @@ export class ReadBarrier {
     this.#context = firstContext;
   }
 
-  /** `now` counts as the moment from which the read waits. */
+  /** Adds a read whose timeout starts at `now`. */
   add(read: ReadContinuation, now: number): void {
     this.#waiting.push({ read, since: now });
   }
@@ -54,7 +56,7 @@ export class ReadBarrier {
     return this.#waiting.length === 0 && this.#asked.length === 0 && this.#confirmed.length === 0;
   }
 
-  /** The context to ask the leader with, if reads wait and no question is open. */
+  /** Returns the context for a new read index request, if reads are waiting and no request is outstanding. */
   nextContext(now: number): bigint | undefined {
     if (this.#question !== undefined || (this.#waiting.length === 0 && this.#asked.length === 0)) {
       return undefined;
@@ -72,9 +74,9 @@ export class ReadBarrier {
     return context;
   }
 
-  /** The leader's answer, also to a question that was asked again since. */
+  /** Handles the leader's response, even to a request that has been retried since. */
   confirm(context: bigint, index: number): void {
-    // Asked before a restart: each run counts from a random context.
+    // This request was made before a restart. Each run starts from a random context.
     if (context > this.#context) return;
     while (this.#asked.length > 0 && this.#asked[0]!.context <= context) {
       const round = this.#asked.shift()!;
@@ -85,14 +87,14 @@ export class ReadBarrier {
     this.#forgetQuestion(context);
   }
 
-  /** The question was dropped: ask again, under a new context. */
+  /** Handles a dropped request, which is retried with a new context. */
   drop(context: bigint): void {
     if (this.#question?.context !== context) return;
     this.#counters.failedReadIndexes++;
     this.#question = undefined;
   }
 
-  /** Asks anew what was asked before `time`: question or answer may be lost, or the leader gone. */
+  /** Retries a request made before `time`. The request or its response may be lost, or the leader may be gone. */
   reask(time: number): void {
     if (this.#question === undefined || this.#question.askedAt > time) return;
     this.#counters.slowReadIndexes++;
@@ -102,12 +104,12 @@ export class ReadBarrier {
     this.#question = undefined;
   }
 
-  /** The question is answered, or no read waits for its answer. */
+  /** Forgets the outstanding request if it is answered or no read waits for it. */
   #forgetQuestion(answered?: bigint): void {
     if (this.#question?.context === answered || this.#asked.length === 0) this.#question = undefined;
   }
 
-  /** Answers what the applied state now allows. */
+  /** Releases the reads whose index has been applied. */
   release(appliedIndex: number): void {
     while (this.#confirmed.length > 0 && this.#confirmed[0]!.index! <= appliedIndex) {
       for (const { read } of this.#confirmed.shift()!.reads) read(undefined);
@@ -115,8 +117,8 @@ export class ReadBarrier {
   }
 
   /**
-   * Gives up reads that have waited `ageMs`, however often their question was asked; and a question without a waiting
-   * read, so that the next one can be asked. Called at each tick.
+   * Called at each tick. Fails reads that have waited `ageMs`, regardless of retries. It also forgets a request that no
+   * read waits for, so that the next one can be sent.
    */
   expire(now: number, ageMs: number): void {
     const expired: WaitingRead[] = [];

@@ -53,13 +53,13 @@ export class RequestBatcher {
     if (this.#mayPropose()) {
       const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0);
       const entries = reconfiguration.judge(batch);
-      // A refused batch had no effect: it waits here for a leader, or for room. One that is lost on its way runs out of time.
+      // A rejected batch had no effect, so it waits here for a leader or for room. One lost in transit times out.
       if (node.step({ kind: 'propose', entries }) !== 'ok') proposals.putBack(batch);
     }
     if (node.hasUpdate()) this.#parts.process();
   }
 
-  /** A leader gathers what arrives during a write of its log into the next one; a follower has nothing to wait for. */
+  /** A leader collects the proposals that arrive during a log write for the next write. A follower need not wait. */
   #mayPropose(): boolean {
     const { node, proposals, writer, upkeep } = this.#parts;
     if (proposals.queuedCount === 0 || node.leader === NOBODY) return false;

@@ -1,4 +1,4 @@
-/** `--max-request-bytes`, as etcd means it. */
+/** Enforces `--max-request-bytes` the way etcd does. */
 import { type Credentials, etcdRequestBytes, type RequestKind } from '../wire/index.js';
 import { REQUEST_ENVELOPE_BYTES } from './limits.js';
 

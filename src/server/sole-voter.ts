@@ -8,7 +8,7 @@ export function isSoleVoter(machine: StateMachine, memberId: bigint): boolean {
   return voters.length === 1 && votersOutgoing.length === 0 && voters[0] === memberId;
 }
 
-/** A sole voter is its own quorum: leading, and with all it committed applied, its state is the newest there is. */
+/** A sole voter is its own quorum. If it leads and has applied all committed entries, its state is up to date. */
 export function holdsNewestState(node: RaftNode, machine: StateMachine, memberId: bigint): boolean {
   return (
     node.role === 'leader' &&

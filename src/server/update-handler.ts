@@ -59,14 +59,14 @@ export class UpdateHandler {
     else this.#parts.network.send(message);
   }
 
-  /** Those of the answers that are for others; raft counts its own. */
+  /** Sends the responses addressed to peers. Raft handles the one addressed to this member. */
   #sendOthers(messages: readonly Message[]): void {
     for (const message of messages) if (message.to !== this.#options.memberId) this.#send(message);
   }
 
   /**
-   * Hands the durable part to the log. What safety needs no write for waits for company; what it acknowledges speaks for the
-   * writes before it and leaves with the last of them.
+   * Passes the durable part of an update to the log. Data that safety does not require on disk waits for the next
+   * write. Its acknowledgement covers the earlier writes and is sent when the last of them is durable.
    */
   #order(update: Update): void {
     const { append, entries, hardState, snapshot } = update;
@@ -109,7 +109,7 @@ export class UpdateHandler {
     }
   }
 
-  /** The snapshot's marker is durable: everything moves over to its state in one step. */
+  /** Switches the log and the state to the snapshot in one step, once its marker is durable. */
   #install(snapshot: Snapshot): void {
     this.#parts.log.installSnapshot(snapshot);
     this.#parts.snapshots.install();

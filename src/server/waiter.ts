@@ -1,14 +1,14 @@
 import type { Piece } from '../stdx/index.js';
 
 /**
- * The receiver of a request's answer, once it is applied on this member. A call of the transport is one as it stands.
- * Bytes given to `reply` are valid during the call only.
+ * Receives the response to a request once it is applied on this member. A transport call implements this interface
+ * directly. The bytes passed to `reply` are valid only during the call.
  */
 export interface Waiter {
   reply(message: Uint8Array, start: number, end: number): void;
-  /** {@link reply} of a long answer, in pieces that do not change any more; without it they are joined. */
+  /** Like {@link reply}, for a long response in immutable pieces. If this method is absent, the pieces are joined. */
   replyPieces?(pieces: readonly Piece[]): void;
   finish(code: number, message: string): void;
-  /** The caller has gone: a request that was not begun need not be. */
+  /** True if the caller is gone, so a request that has not started may be skipped. */
   readonly finished?: boolean;
 }

@@ -131,7 +131,7 @@ test('alarms are in the backend as etcd has them, and come back', async () => {
   const expected = [5n, 6n].map((memberId) => ({ memberId, alarm: NOSPACE }));
   assert.deepEqual(again.machine.alarms.list(), expected);
   assert.equal(again.put({ key: 'a' }), Reason.NO_SPACE.message);
-  // Another content of the backend takes the place of what was known.
+  // Restoring from another backend replaces the known alarms.
   again.machine.alarms.restore(new StateMachineFixture().backend);
   assert.deepEqual([again.machine.alarms.list(), again.machine.alarms.isAnyRaised], [[], false]);
   accepted(again.put({ key: 'a' }));

@@ -1,7 +1,7 @@
 /**
- * Alarms: what is wrong with which member, agreed upon through the log like everything else, so that all members refuse
- * the same requests until an operator has looked after it. While one of lacking space is raised by any member, nothing
- * may be added; after one of states that differ, nothing may be changed. Reads go on.
+ * Alarms record what is wrong with which member. They are replicated through the log, so all members reject the same
+ * requests until an operator clears them. NOSPACE on any member forbids adding data, and CORRUPT forbids all changes.
+ * Reads are still served.
  */
 import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
 import { EMPTY_BYTES } from '../stdx/index.js';
@@ -20,7 +20,7 @@ import { costOfTxn } from './request-cost.js';
 
 const KNOWN = new Set<number>([AlarmType.NOSPACE, AlarmType.CORRUPT]);
 
-/** How logs, health and etcd's texts call an alarm. */
+/** Returns an alarm's name as it appears in logs, health checks and etcd's messages. */
 export function alarmName(alarm: number): string {
   if (alarm === AlarmType.NOSPACE) return 'NOSPACE';
   return alarm === AlarmType.CORRUPT ? 'CORRUPT' : 'UNKNOWN';
@@ -32,14 +32,14 @@ function order(a: AlarmMember, b: AlarmMember): number {
 }
 
 export class Alarms {
-  /** By kind and member. */
+  /** Sorted by alarm type and member. */
   #raised: readonly AlarmMember[] = [];
-  /** Since the last write to the backend: what was raised (true) or ended. */
+  /** The alarms raised or cleared since the last write to the backend. */
   #changes: { readonly alarm: AlarmMember; readonly isRaised: boolean }[] = [];
   #lacksSpace = false;
   #isCorrupt = false;
 
-  /** All of a kind; `AlarmType.NONE` for those of every kind. */
+  /** Lists the alarms of one type, or all of them for `AlarmType.NONE`. */
   list(alarm: number = AlarmType.NONE): readonly AlarmMember[] {
     return alarm === AlarmType.NONE ? this.#raised : this.#raised.filter((each) => each.alarm === alarm);
   }
@@ -52,7 +52,7 @@ export class Alarms {
     return this.#raised.length > 0;
   }
 
-  /** Carries a request out; returns the alarms that its answer names. */
+  /** Applies a request and returns the alarms for its response. */
   apply(request: AlarmRequest): readonly AlarmMember[] | Refusal {
     const { action, memberId, alarm } = request;
     if (action === AlarmAction.GET) return this.list(alarm);
@@ -66,14 +66,14 @@ export class Alarms {
     return isRaised || wasRaised ? [subject] : [];
   }
 
-  /** Why a request may not be carried out while these alarms are raised. Expired leases end all the same. */
+  /** Returns the error for a request that the raised alarms forbid. Leases still expire. */
   refusalOf(request: ReplicatedRequestView): Refusal | undefined {
     if (this.#isCorrupt && changesState(request.kind)) return Reason.CORRUPT;
     if (this.#lacksSpace && addsToStore(request)) return Reason.NO_SPACE;
     return undefined;
   }
 
-  /** At the start, and when the backend's content was replaced. */
+  /** Called at startup and after a snapshot has replaced the backend's content. */
   restore(backend: BackendReader): void {
     const raised: AlarmMember[] = [];
     backend.scan('alarm', EMPTY_BYTES, undefined, (key) => {
@@ -84,7 +84,7 @@ export class Alarms {
     this.#take(raised);
   }
 
-  /** Writes what has changed since the last call: etcd's records, the alarm as the key of nothing. */
+  /** Writes the changes since the last call. As in etcd, the alarm is the key and the value is empty. */
   write(tx: BackendTransaction): void {
     for (const { alarm, isRaised } of this.#changes) {
       const key = AlarmMember.toBytes(alarm);

@@ -1,19 +1,19 @@
 /**
- * The body of an answer as it is written: short parts one after the other in `out`, and between them long ones, in pieces that
- * are never copied together.
+ * Builds a response body. Short parts are written to `out` in order, and long parts are inserted between them as pieces
+ * that are never concatenated.
  */
 import { type ByteWriter, copyOf, type Piece, varintLength } from '../stdx/index.js';
 import { beginLength, endLength, type Refusal } from '../wire/index.js';
 
-/** Of an entry that took several slices. */
+/** The outcome of an entry that took several slices. */
 export interface LongOutcome {
   readonly refusal: Refusal | undefined;
-  /** The answer, if a caller waits for it. */
+  /** The response, if a caller waits for it. */
   readonly pieces: readonly Piece[];
 }
 
 interface Insertion {
-  /** The place in `out` behind which it belongs. */
+  /** The offset in `out` at which the pieces are inserted. */
   at: number;
   readonly pieces: readonly Piece[];
 }
@@ -27,7 +27,7 @@ export class Answer {
     this.out = out;
   }
 
-  /** Empties it; memory beyond `capacityMax` is given back. */
+  /** Empties the response and frees memory beyond `capacityMax`. */
   resetWithin(capacityMax: number): void {
     this.out.resetWithin(capacityMax);
     this.#insertions.length = 0;
@@ -43,7 +43,7 @@ export class Answer {
     if (pieces.length > 0) this.#insertions.push({ at: this.out.len, pieces });
   }
 
-  /** Appends another answer as a whole, which is not used any more. */
+  /** Appends another response, which must not be used afterwards. */
   append(other: Answer): void {
     const { out } = other;
     let from = 0;
@@ -82,7 +82,7 @@ export class Answer {
     return bytes;
   }
 
-  /** Appends all of it to `to`, long parts as well. */
+  /** Appends the whole response to `to`, including the long parts. */
   writeTo(to: ByteWriter): void {
     const { out } = this;
     let from = 0;
@@ -94,7 +94,7 @@ export class Answer {
     to.raw(out.buf, from, out.len);
   }
 
-  /** All of it behind `head`; the answer may be used again. */
+  /** Returns `head` followed by the whole response. This object may then be reused. */
   finish(head?: ByteWriter): readonly Piece[] {
     const { out } = this;
     const pieces: Piece[] = head === undefined ? [] : [{ bytes: head.finish(), block: undefined }];

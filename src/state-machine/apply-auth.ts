@@ -1,7 +1,6 @@
 /**
- * Changes of users, roles and permissions. Only root may make them once auth is on; before that every caller may. The
- * password was hashed, and a login's password checked, by the member that proposed the entry: applying it is the same
- * everywhere.
+ * Applies changes to users, roles and permissions. While auth is enabled only root may make them. The proposing member
+ * has already hashed or checked any password, so applying an entry is deterministic.
  */
 import type { Access, AuthRefusal, AuthStore, Credentials } from '../auth/index.js';
 import { assert, decodeBase64, EMPTY_BYTES, encodeLossless } from '../stdx/index.js';
@@ -24,13 +23,13 @@ import {
 } from '../wire/index.js';
 import { authReason } from './auth-reason.js';
 
-/** Keeps the tokens of logins, which are no part of the state. */
+/** Keeps the login tokens, which are not part of the replicated state. */
 export interface LoginListener {
-  /** A login was agreed upon: every member knows the token from now on. */
+  /** A login was committed. Every member accepts the token from now on. */
   onLogin(token: string, user: string): void;
-  /** The user was deleted or has another password: its tokens end. */
+  /** The user was deleted or its password changed, which invalidates its tokens. */
   onUserChanged(user: string): void;
-  /** All logins end. */
+  /** Invalidates all tokens. */
   onAllEnded(): void;
 }
 
@@ -50,7 +49,7 @@ export interface AuthEntry {
   readonly caller: Credentials | undefined;
   /** Called if the caller is not root. True if the change is to be made anyway. */
   readonly isCarriedOut?: () => boolean;
-  /** Of a new user or role. */
+  /** The longest name that a new user or role may have. */
   readonly nameBytesMax: number;
 }
 
@@ -58,7 +57,7 @@ export function isAuthKind(kind: RequestKind): boolean {
   return kind >= RequestKind.AUTH_ENABLE && kind <= RequestKind.AUTH_ROLE_REVOKE_PERMISSION;
 }
 
-/** The token that a login yields: its random part was drawn when it was proposed. */
+/** Returns the token for a login. Its random part was chosen when the login was proposed. */
 export function loginToken(randomPart: string, index: number): string {
   return `${randomPart}.${index}`;
 }
@@ -69,7 +68,7 @@ export function applyAuth(auth: AuthStore, logins: LoginListener, entry: AuthEnt
   return refusal === undefined || entry.isCarriedOut?.() === true ? change(auth, logins, entry) : refusal;
 }
 
-/** A login counts only if nothing has changed since its password was checked; else it must be checked again. */
+/** A login succeeds only if the auth revision is unchanged since its password was checked. Otherwise it is retried. */
 function applyLogin(auth: AuthStore, logins: LoginListener, entry: AuthEntry): Refusal | undefined {
   const { name, token, authRevision } = TokenIssue.decodeUnchecked(entry.buf, entry.start, entry.end);
   if (!auth.enabled) return Reason.AUTH_NOT_ENABLED;
@@ -145,7 +144,7 @@ function userChanged(
   return authReason(refusal);
 }
 
-/** The bytes of the request's keys are kept: they must not be reused. */
+/** The request's key bytes are retained, so the caller must not reuse them. */
 function grantPermission(auth: AuthStore, request: AuthRoleGrantPermissionRequest): Refusal | undefined {
   const { name, perm } = request;
   if (perm === undefined) return Reason.PERMISSION_NOT_GIVEN;
@@ -154,7 +153,7 @@ function grantPermission(auth: AuthStore, request: AuthRoleGrantPermissionReques
   );
 }
 
-/** A number that is no type grants nothing. */
+/** An unknown permission type grants nothing. */
 export function accessOf(permType: number): Access {
   switch (permType) {
     case PermissionType.READ:

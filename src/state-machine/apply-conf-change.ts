@@ -1,6 +1,6 @@
 /**
- * Changes of the members, the replicated half. Raft must see every conf change entry, and one that is refused as a
- * change of nothing. Its configuration and the member list have the same members.
+ * Applies membership changes. Raft must see every conf change entry, so a rejected one is passed on as a no-op. Raft's
+ * configuration and the member list always have the same members.
  */
 import {
   type Cluster,
@@ -14,14 +14,13 @@ import { type ConfChange, type ConfChangeStep, isLeaveJoint } from '../raft/inde
 import { assert, EMPTY_BYTES } from '../stdx/index.js';
 import { MemberChange, MemberChangeVerdict, Reason, type Refusal } from '../wire/index.js';
 
-/** The outcome of a conf change. */
 export interface ConfChangeOutcome {
   /** 0 if no caller waits for it anywhere. */
   readonly requestId: number;
   readonly refusal: Refusal | undefined;
 }
 
-/** Raft's part of a refused change. */
+/** What Raft receives for a rejected change. */
 export const NO_CHANGE: ConfChange = {
   transition: 'auto',
   changes: [{ type: 'update', nodeId: 0n }],
@@ -84,7 +83,7 @@ function changeOf(
   }
 }
 
-/** Makes the change to the list of members, or says why not. Leaving a joint configuration changes no member. */
+/** Applies the change to the member list or returns an error. Leaving a joint configuration changes no member. */
 export function changeMembers(
   cluster: Cluster,
   change: ConfChange,

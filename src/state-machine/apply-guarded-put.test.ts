@@ -12,7 +12,7 @@ import { checkTxn } from './check-request.js';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 14);
 const LEASE = 7n;
-/** Field 15, which decoders pass over and the view does not. */
+/** Field 15, which decoders skip but the view rejects. */
 const UNKNOWN_FIELD = Uint8Array.of(0x78, 1);
 
 function randomUpdate(prng: Prng, revision: number): Uint8Array {

@@ -1,4 +1,7 @@
-/** Kubernetes' write, where it succeeds, without the objects that a transaction is read into. All else is in `apply-txn.ts`. */
+/**
+ * The fast path for a successful Kubernetes write, which avoids decoding the transaction. See `apply-txn.ts` for the
+ * rest.
+ */
 import type { Store } from '../mvcc/index.js';
 import type { ByteWriter } from '../stdx/index.js';
 import { beginLength, endLength, GuardedPutView, type ReplicatedRequestView } from '../wire/index.js';
@@ -17,7 +20,9 @@ export class GuardedPuts {
     this.#header = header;
   }
 
-  /** False, with nothing changed, if the transaction has another form, its compare fails or its lease is not there. */
+  /**
+   * Returns false and changes nothing if the transaction has another shape, its compare fails or its lease is missing.
+   */
   apply(txn: ReplicatedRequestView, term: number, out: ByteWriter | undefined): boolean {
     const store = this.#store;
     const view = this.#view;
@@ -33,7 +38,7 @@ export class GuardedPuts {
     return true;
   }
 
-  /** A TxnResponse {1 header, 2 succeeded, 3 {2 PutResponse}}. */
+  /** Writes a TxnResponse {1 header, 2 succeeded, 3 {2 PutResponse}}. */
   #answer(out: ByteWriter, revision: number, term: number): void {
     this.#header.write(out, revision, term);
     out.boolField(2, true);

@@ -1,6 +1,6 @@
 /**
- * One put, deletion or range against the store. The same functions serve stand-alone requests and operations of a
- * transaction; the caller opens and closes the store's write transaction and writes the header.
+ * Executes one put, deletion or range on the store, either stand-alone or within a transaction. The caller opens and
+ * closes the store's write transaction and writes the header.
  */
 import {
   type KeyValueCursor,
@@ -15,10 +15,10 @@ import type { RangeRequest } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import type { Answer } from './answer.js';
 
-/** Work that pauses at the end of each slice of the store; with a result in the end. */
+/** Work that yields at the end of each slice and finally returns a result. */
 export type Slices<T> = Generator<void, T, void>;
 
-/** Does all of it without a pause. */
+/** Runs all slices without pausing. */
 export function atOnce<T>(work: Slices<T>): T {
   for (;;) {
     const step = work.next();
@@ -26,7 +26,7 @@ export function atOnce<T>(work: Slices<T>): T {
   }
 }
 
-/** A put as offsets; its bytes are not kept. */
+/** A put, given as offsets into buffers that are not retained. */
 export interface PutFields {
   readonly keyBuf: Uint8Array;
   readonly keyStart: number;
@@ -40,7 +40,7 @@ export interface PutFields {
   readonly ignoreLease: boolean;
 }
 
-/** The owner of leases says whether one exists. */
+/** Reports whether a lease exists. */
 export interface LeaseTable {
   has(lease: bigint): boolean;
 }
@@ -48,20 +48,20 @@ export interface LeaseTable {
 /** Holds a value that is put back into the store from which it was read. */
 const kept = new ByteWriter(4096);
 
-/** A range is read piece by piece; the first one is copied with the rest of the answer. */
+/** A range is read page by page. The first page is copied into the response buffer. */
 const firstPage = new RangePage(60 * 1024, 1000);
 const nextPage = new RangePage(512 * 1024, 1024);
-/** Copying so many bytes takes as long as looking at a key. */
+/** Copying this many bytes takes about as long as visiting a key. */
 const BYTES_PER_VISIT = 512;
-/** More than tag and length of a field take. */
+/** An upper bound on the size of a field's tag and length. */
 const FIELD_HEAD_BYTES = 16;
 
-/** True if a put keeps what its key holds, so that the key must be there. */
+/** True if a put keeps the key's value or lease, in which case the key must exist. */
 export function needsKey(put: Pick<PutFields, 'ignoreValue' | 'ignoreLease'>): boolean {
   return put.ignoreValue || put.ignoreLease;
 }
 
-/** The checks of a stand-alone put against the store: the lease first, then the key of the ignore flags. */
+/** Checks a stand-alone put: first that its lease exists, and then that the key exists if an ignore flag needs it. */
 export function checkPutNow(store: Store, leases: LeaseTable, put: PutFields): Refusal | undefined {
   if (put.lease !== 0n && !leases.has(put.lease)) return Reason.LEASE_NOT_FOUND;
   if (needsKey(put) && store.find(put.keyBuf, put.keyStart, put.keyEnd) === undefined) {
@@ -71,8 +71,8 @@ export function checkPutNow(store: Store, leases: LeaseTable, put: PutFields): R
 }
 
 /**
- * Puts within the open write transaction. With `prevKv` appends field 2 of the answer (the KeyValue before) to `prev`.
- * The put was checked: a key that it needs is there.
+ * Puts within the open write transaction. With `prevKv` it appends the previous KeyValue to `prev` as field 2 of the
+ * response. The put must have been checked, so a key that it needs exists.
  */
 export function executePut(store: Store, put: PutFields, prev: ByteWriter | undefined): void {
   let { valueBuf, valueStart, valueEnd, lease } = put;
@@ -99,7 +99,7 @@ export function executePut(store: Store, put: PutFields, prev: ByteWriter | unde
   store.put(put.keyBuf, put.keyStart, put.keyEnd, valueBuf, valueStart, valueEnd, lease);
 }
 
-/** A compaction, or another content of the store, has overtaken a read between two slices: it is to be begun again. */
+/** A compaction or a snapshot has invalidated a read between two slices. The read must be restarted. */
 export const OVERTAKEN: Refusal = { ...Reason.COMPACTED };
 
 /** The bytes of an interval, or of one key. */
@@ -113,8 +113,8 @@ export interface KeyInterval {
 }
 
 /**
- * Deletes within the open write transaction, in slices; with `prev` the KeyValues before are written there as field 3 of the
- * answer. Returns how many.
+ * Deletes within the open write transaction, in slices, and returns the number of deleted keys. With `prev` it writes
+ * the previous KeyValues there as field 3 of the response.
  */
 export function* executeDeleteRange(
   store: Store,
@@ -141,8 +141,8 @@ export function* executeDeleteRange(
 }
 
 /**
- * Runs `range` in slices and appends fields 2 to 4 of a RangeResponse. Nothing is appended on a refusal, which is
- * {@link OVERTAKEN} if the revision has gone meanwhile.
+ * Runs `range` in slices and appends fields 2 to 4 of a RangeResponse. On an error nothing is appended. The error is
+ * {@link OVERTAKEN} if the revision became unavailable between slices.
  */
 export function* executeQuery(store: Store, range: RangeQuery, answer: Answer): Slices<Refusal | undefined> {
   const { out } = answer;
@@ -165,7 +165,7 @@ export function* executeQuery(store: Store, range: RangeQuery, answer: Answer): 
   return endRange(run.query, out);
 }
 
-/** Ends an answer: a refusal, or the fields behind the KeyValues. */
+/** Returns the range's error, or writes the fields that follow the KeyValues. */
 export function endRange(range: RangeQuery, out: ByteWriter): Refusal | undefined {
   if (range.status === 'compacted') return Reason.COMPACTED;
   if (range.status === 'future') return Reason.FUTURE_REVISION;
@@ -174,7 +174,7 @@ export function endRange(range: RangeQuery, out: ByteWriter): Refusal | undefine
   return undefined;
 }
 
-/** Makes `query` ask what a request does. */
+/** Fills `query` from a request. */
 export function fillQuery(query: RangeQuery, request: RangeRequest): void {
   query.keyBuf = request.key;
   query.keyStart = 0;

@@ -202,7 +202,7 @@ test('the keys of a lease are listed in slices as they were at the beginning', (
       for (; step.done !== true; step = work.next()) {
         for (let i = prng.below(50); i > 0; i--) change();
         if (prng.chance(0.03)) store.compact(prng.chance(0.5) ? revision : store.revision);
-        // New keys take the numbers of those that are gone.
+        // New keys reuse the ids of removed ones.
         store.compactSome(10_000);
         if (!store.isFlushingInParts) void store.flush(() => {});
       }

@@ -1,7 +1,7 @@
 /**
- * Requests about leases. Time has no part in this: the leader decides that a lease has ended and says so in an entry,
- * which is void in any other term than the leader's own. A request that was sent on to a later leader, which may have
- * renewed the lease since, thus has no effect.
+ * Applies lease requests, without any use of time. The leader decides that a lease has expired and proposes an entry
+ * that is valid only in its own term. An entry that reaches a later leader, which may have renewed the lease, therefore
+ * has no effect.
  */
 import type { Lease, Lessor } from '../lease/index.js';
 import type { BackendReader, BackendTransaction, Store } from '../mvcc/index.js';
@@ -25,10 +25,10 @@ import {
 import type { ApplyContext } from './apply-context.js';
 import type { Slices } from './apply-kv.js';
 
-/** Keys that are listed before others have their turn: about half a millisecond. */
+/** The keys listed between two yields to the event loop. They take about half a millisecond. */
 const KEYS_LISTED_AT_ONCE = 4096;
 
-/** More than a key takes in an answer beside its bytes. */
+/** An upper bound on the encoding overhead of a key in a response. */
 const KEY_HEAD_BYTES = 8;
 
 export function applyLeaseGrant(
@@ -61,7 +61,7 @@ function grantLease(lessor: Lessor, request: LeaseGrantRequest): Refusal | undef
   return undefined;
 }
 
-/** Deletes the keys of a lease, ascending, in one revision, and the lease with them. */
+/** Deletes a lease and its keys, in key order and in one revision. */
 function* revokeLease(store: Store, lessor: Lessor, id: bigint): Slices<Refusal | undefined> {
   const lease = lessor.get(id);
   if (lease === undefined) return Reason.LEASE_NOT_FOUND;
@@ -77,15 +77,15 @@ function* revokeLease(store: Store, lessor: Lessor, id: bigint): Slices<Refusal 
   return undefined;
 }
 
-/** The numbers of the keys attached to a lease, in the order of the keys. No number may be given up between the slices. */
+/** Returns the ids of a lease's keys in key order. No key id may be released between the slices. */
 function* sortedKeys(store: Store, { items }: Lease): Slices<Uint32Array> {
   const ids = yield* items.copy();
   return yield* mergeSorted(ids, (a, b) => store.compareKeys(a, b));
 }
 
 /**
- * The keys attached to a lease now, ascending, as the fields of a LeaseTimeToLiveResponse. Anything may happen between the
- * slices; undefined if a compaction or another state has taken numbers of keys away meanwhile: it is to be begun again.
+ * Lists the keys now attached to a lease, in order, as the fields of a LeaseTimeToLiveResponse. The state may change
+ * between slices. If a compaction or a snapshot has released key ids, this returns undefined and must be restarted.
  */
 export function* listLeaseKeys(
   store: Store,
@@ -98,7 +98,7 @@ export function* listLeaseKeys(
     const step = work.next();
     if (step.done === true) return step.value;
     yield;
-    // A key that was deleted since has its number until a compaction.
+    // A key that was deleted in the meantime keeps its id until a compaction.
     if (store.compactedRevision > revision || lessor.get(lease.id) !== lease) return undefined;
   }
 }
@@ -119,17 +119,17 @@ function* listKeys(store: Store, lease: Lease): Slices<readonly Piece[]> {
   return pieces.finish();
 }
 
-/** The keys attached to a lease, ascending; copies. */
+/** Returns copies of the keys attached to a lease, in order. */
 export function keysOfLease(store: Store, lease: Lease): Uint8Array[] {
   return [...eachKeyOfLease(store, lease)].sort(compareBytes);
 }
 
-/** {@link keysOfLease} in no order. */
+/** Like {@link keysOfLease}, but unsorted. */
 export function* eachKeyOfLease(store: Store, lease: Lease): Generator<Uint8Array, void, void> {
   for (const item of lease.items) yield store.copyKey(item);
 }
 
-/** Leases that may be gone already: revoked by a client meanwhile. */
+/** Revokes expired leases. A client may already have revoked some of them. */
 export function* expireLeases(
   store: Store,
   lessor: Lessor,
@@ -145,14 +145,14 @@ export function checkpointLeases(lessor: Lessor, entryTerm: number, times: Lease
   for (const { id, remainingTtl } of times.checkpoints) lessor.checkpoint(id, remainingTtl);
 }
 
-/** Big-endian, as etcd has it. */
+/** The key is big-endian, as in etcd. */
 function leaseKey(id: bigint): Uint8Array {
   const key = new Uint8Array(8);
   for (let i = 0; i < 8; i++) key[i] = Number((id >> BigInt(56 - 8 * i)) & 255n);
   return key;
 }
 
-/** Reads all leases, and from the store which keys are theirs. */
+/** Reads all leases from the backend and their attached keys from the store. */
 export function restoreLeases(backend: BackendReader, store: Store, lessor: Lessor): void {
   const records: LeaseRecord[] = [];
   backend.scan('lease', EMPTY_BYTES, undefined, (_key, value) => {
@@ -162,7 +162,7 @@ export function restoreLeases(backend: BackendReader, store: Store, lessor: Less
   lessor.restore(records);
   if (lessor.count === 0) return;
   store.forEachLeased((keyId, lease) => {
-    // A key whose lease is gone keeps its number and belongs to no lease.
+    // A key whose lease is gone keeps its lease id but is attached to no lease.
     if (lessor.has(lease)) lessor.move(keyId, 0n, lease);
   });
 }

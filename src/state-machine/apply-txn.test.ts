@@ -49,7 +49,7 @@ function filled(): StateMachineFixture {
   return fixture;
 }
 
-/** The answers of the operations, header revisions first. */
+/** Summarizes an operation's response, starting with its header revision. */
 function outline(op: ResponseOp): string {
   if (op.responsePut !== undefined) {
     const { header, prevKv } = op.responsePut;

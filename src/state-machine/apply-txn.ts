@@ -21,7 +21,7 @@ import { choosePlainPath, chooseTxnPath, type TxnView } from './txn/choose-path.
 import { changeByPlainPath, executePlainPath } from './txn/single-key.js';
 import { changeByTxnPath, executeTxnPath } from './txn/sliced.js';
 
-/** With `outlives`, the keys are changed even if an outermost range fails; the caller then gets a timeout. */
+/** With `outlives`, the keys are changed even if an outermost range fails. The caller then gets a timeout. */
 export function applyTxn(
   context: ApplyContext,
   request: TxnRequest,
@@ -59,7 +59,7 @@ function* applySliced(
   if (out === undefined || lostAnswer !== undefined) {
     yield* changeByTxnPath(store, path);
     store.end();
-    // The keys were changed: a refusal would say that they were not.
+    // The keys were changed, and any other error would imply that they were not.
     return lostAnswer && Reason.TIMEOUT;
   }
   const lost = yield* executeTxnPath(newest, path, context.body);
@@ -69,7 +69,9 @@ function* applySliced(
   return undefined;
 }
 
-/** Answers a read-only transaction from one revision, whatever happens between the slices; `writeHeader` begins the answer. */
+/**
+ * Serves a read-only transaction from one revision, whatever changes between slices. `writeHeader` begins the response.
+ */
 export function* readByTxn(
   view: TxnView,
   leases: LeaseTable,
@@ -84,7 +86,7 @@ export function* readByTxn(
   return yield* executeTxnPath(view, path, answer);
 }
 
-/** True if no branch could change anything: ranges only, on both sides. A nested transaction makes it a write. */
+/** True if both branches contain only ranges. A nested transaction counts as a write. */
 export function isReadOnlyTxn(request: TxnRequest): boolean {
   return (
     request.success.every((op) => op.requestRange !== undefined) &&
@@ -92,7 +94,7 @@ export function isReadOnlyTxn(request: TxnRequest): boolean {
   );
 }
 
-/** True if every range allows a stale answer, also for a transaction without operations. */
+/** True if every range is serializable, which includes a transaction without operations. */
 export function isSerializableTxn(request: TxnRequest): boolean {
   return (
     request.success.every((op) => op.requestRange?.serializable === true) &&

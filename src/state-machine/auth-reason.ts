@@ -1,4 +1,4 @@
-/** The API's refusals for those of auth. */
+/** Maps the auth store's errors to API errors. */
 import type { AuthRefusal } from '../auth/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 

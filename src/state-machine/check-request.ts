@@ -1,6 +1,6 @@
 /**
- * Checks that need nothing but the request itself. They run on the member that takes the request, before anything is
- * replicated and before authentication, as etcd's do.
+ * Checks that depend only on the request. As in etcd, they run on the member that receives the request, before
+ * authentication and replication.
  */
 
 import { compareBytes, decodeLatin1 } from '../stdx/index.js';
@@ -22,7 +22,7 @@ export function checkRange(request: RangeRequest): Refusal | undefined {
   return checkSort(request.sortOrder, request.sortTarget);
 }
 
-/** Sort order and target must be numbers of their enums. */
+/** The sort order and target must be valid enum values. */
 export function checkSort(sortOrder: number, sortTarget: number): Refusal | undefined {
   if (sortOrder < 0 || sortOrder > SORT_ORDER_LAST) return Reason.INVALID_SORT;
   if (sortTarget < 0 || sortTarget > SORT_TARGET_LAST) return Reason.INVALID_SORT;
@@ -40,7 +40,9 @@ export function checkDeleteRange(request: DeleteRangeRequest): Refusal | undefin
   return request.key.length === 0 ? Reason.EMPTY_KEY : undefined;
 }
 
-/** All static rules of a transaction: sizes and fields of the whole tree first, then keys that are changed twice. */
+/**
+ * Checks a transaction statically: first the sizes and fields of the whole tree, then for keys that are changed twice.
+ */
 export function checkTxn(request: TxnRequest, opsMax: number): Refusal | undefined {
   const refusal = checkTxnFields(request, opsMax);
   if (refusal !== undefined) return refusal;
@@ -48,7 +50,7 @@ export function checkTxn(request: TxnRequest, opsMax: number): Refusal | undefin
 }
 
 function repeatsKey(ops: readonly RequestOp[]): boolean {
-  // Most branches are one operation, which changes no key twice.
+  // Most branches have a single operation, which cannot change a key twice.
   if (ops.length === 0 || (ops.length === 1 && ops[0]!.requestTxn === undefined)) return false;
   return changesOf(ops) === undefined;
 }
@@ -73,13 +75,13 @@ function checkOp(op: RequestOp, opsLeft: number): Refusal | undefined {
   if (op.requestPut !== undefined) return checkPut(op.requestPut);
   if (op.requestDeleteRange !== undefined) return checkDeleteRange(op.requestDeleteRange);
   if (op.requestTxn !== undefined) return checkTxnFields(op.requestTxn, opsLeft);
-  // etcd's answer to an operation without content.
+  // etcd returns this error for an empty operation.
   return Reason.KEY_NOT_FOUND;
 }
 
 interface Interval {
   readonly key: Uint8Array;
-  /** Undefined: the key alone. */
+  /** Undefined for a single key. */
   readonly end: Uint8Array | undefined;
 }
 
@@ -97,11 +99,11 @@ function covers(deletes: readonly Interval[], key: Uint8Array): boolean {
 }
 
 /**
- * The keys that a list of operations puts and deletes, or undefined if one is changed twice.
+ * Returns the keys that a list of operations puts and deletes, or undefined if a key is changed twice.
  *
- * The order of the steps is etcd's and shows: deletions of a nested transaction count only against what stands behind
- * it, the two branches of one nested transaction do not exclude each other's puts, and an open-ended deletion (range
- * end 0x00) is taken as the empty interval that its bytes are.
+ * The steps follow etcd's order, which is observable. Deletions in a nested transaction conflict only with later
+ * operations. The two branches of a nested transaction may put the same key. An open-ended deletion (range end 0x00) is
+ * read literally, as an empty interval.
  */
 function changesOf(ops: readonly RequestOp[]): Changes | undefined {
   const puts = new Map<string, Uint8Array>();

@@ -1,11 +1,11 @@
-/** The version that all members of a cluster with members of etcd's speak: agreed upon through the log. */
+/** The cluster version under etcd's protocol, which is replicated through the log. */
 import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
 import { decodeUtf8, encodeUtf8 } from '../stdx/index.js';
 
 const KEY = encodeUtf8('cluster_version');
 const VERSION = /^3\.(\d+)\.\d+$/;
 
-/** The first one that new clusters agree upon, so that members of etcd's can join whatever their version is. */
+/** The initial version of a new cluster, chosen so that etcd members of any supported version can join. */
 const FIRST_VERSION = '3.5.0';
 
 export class AgreedVersion {
@@ -14,22 +14,22 @@ export class AgreedVersion {
   #isChanged = false;
   readonly #willAgree: () => boolean;
 
-  /** `willAgree`: the members are going to, if they have not. */
+  /** `willAgree` returns true if the cluster has decided or will decide on a version. */
   constructor(willAgree: () => boolean = () => false) {
     this.#willAgree = willAgree;
   }
 
-  /** `major.minor.patch`; empty until the leader has looked around. */
+  /** The version as `major.minor.patch`, or empty until the leader has polled the members. */
   get text(): string {
     return this.#text;
   }
 
-  /** Of 3.x, x; 0 while there is none. */
+  /** The x of version 3.x, or 0 while there is no version. */
   get minor(): number {
     return this.#minor;
   }
 
-  /** The cluster's version according to members of `version`: its minor release, if they agree upon none. */
+  /** Returns the cluster version. If the cluster does not decide on one, that is the minor release of `version`. */
   orOf(version: string): string {
     if (this.text !== '') return this.text;
     return this.#willAgree() ? FIRST_VERSION : version.replace(/\.\d+$/, '.0');

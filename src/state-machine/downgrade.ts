@@ -1,6 +1,6 @@
 /**
- * The cluster's way to an older version: agreed upon through the log, and shown by Status. Nothing else follows from
- * it, since what Quoin stores does not depend on the version whose API it speaks.
+ * The target of a cluster downgrade, which is replicated through the log and reported by Status. It has no other effect
+ * here, because Quoin's storage format does not depend on the API version.
  */
 import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
 import { encodeUtf8 } from '../stdx/index.js';

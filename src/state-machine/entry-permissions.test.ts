@@ -17,7 +17,7 @@ import {
 const WITH_KEY = 1n;
 const WITHOUT_KEYS = 2n;
 
-/** The outcome of a revocation whose credentials are of an old revision. */
+/** Returns the outcome of a revocation whose credentials have an old auth revision. */
 function revoke(isEtcds: boolean, id: bigint, user?: string): Refusal | undefined {
   const state = new StateMachineFixture(undefined, isEtcds ? 'etcd' : 'quoin');
   const { machine } = state;

@@ -1,6 +1,6 @@
 /**
- * Permissions are decided when an entry is applied, on every member alike: users and roles may have changed since it was
- * proposed, and then the credentials it carries speak for an old revision (etcd's authApplierV3).
+ * Checks permissions when an entry is applied, identically on every member. Users and roles may have changed since it
+ * was proposed, in which case its credentials have an old revision (etcd's authApplierV3).
  */
 import type { AuthRefusal, Credentials } from '../auth/index.js';
 import { compareSlices, copyOf, EMPTY_BYTES } from '../stdx/index.js';
@@ -26,7 +26,7 @@ export class EntryPermissions {
     this.#permissions = permissions;
   }
 
-  /** Mostly the same user asks again, whose name need not be decoded each time. */
+  /** Consecutive entries usually have the same user, so the decoded name is cached. */
   #callerOf(request: ReplicatedRequestView): Credentials | undefined {
     if (!request.hasCredentials) return undefined;
     const { buf, usernameStart: start, usernameEnd: end } = request;
@@ -38,7 +38,7 @@ export class EntryPermissions {
     return { user: this.#name, revision: request.authRevision };
   }
 
-  /** To be asked while auth is on. Messages between members need no permission. `isEtcds`: the log's words. */
+  /** Called only while auth is enabled. Internal requests need no permission. `usesEtcdFormat` describes the log. */
   check(request: ReplicatedRequestView, isEtcds = true): AuthRefusal | undefined {
     const { buf, requestStart: start, requestEnd: end } = request;
     const caller = this.#callerOf(request);

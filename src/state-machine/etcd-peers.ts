@@ -14,7 +14,7 @@ export class EtcdPeers {
   contestedCount = 0;
   /** The members that run etcd, and their releases. */
   readonly #present = new Map<bigint, string>();
-  /** Those that have not reconnected since this member applied an alarm, and so have not restarted. */
+  /** The members that have not reconnected, and so have not restarted, since this member applied an alarm. */
   #sinceAlarm = new Set<bigint>();
   #former = '';
   #isChanged = false;
@@ -63,7 +63,10 @@ export class EtcdPeers {
     this.#sinceAlarm = new Set(this.#present.keys());
   }
 
-  /** True if an entry is to be applied with this quirk. The entries of etcd keep theirs after its last member has left. */
+  /**
+   * True if an entry must be applied with this quirk. Entries from etcd keep their quirks after the last etcd member
+   * has left.
+   */
   follows(quirk: Quirk, isFromEtcd: boolean): boolean {
     const present = [...this.#present];
     if (quirk === 'alarm-disables-auth') {
@@ -76,7 +79,7 @@ export class EtcdPeers {
     return present.some(([, release]) => hasQuirk(release, quirk));
   }
 
-  /** At a start. A snapshot from the leader has no such record, and what is known is then written again. */
+  /** A snapshot from the leader lacks this record, so what this member knows is then written again. */
   restore(backend: BackendReader): void {
     this.#isChanged = this.lastRelease !== '';
     const stored = backend.get('meta', ETCD_PEERS_KEY);

@@ -1,6 +1,6 @@
 /**
- * Whose words the log has. A cluster that began with Quoin's own goes over to etcd's by an entry of its log, and every entry
- * behind that one is worded anew: so all members change at the same place, whenever they come to it.
+ * Tracks the entry format of the log. A cluster that began with the legacy format switches to etcd's with a log entry,
+ * and all later entries use etcd's format. Every member therefore switches at the same index.
  */
 import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
 import { ByteReader, ByteWriter, encodeUtf8 } from '../stdx/index.js';
@@ -19,9 +19,9 @@ export function writeProtocolChange(tx: BackendTransaction, changedAt: number): 
 }
 
 export class LogProtocol {
-  /** Index of the last entry in Quoin's words; 0 if there was no change. */
+  /** The index of the last entry in the legacy format, or 0 if the log never switched. */
   changedAt = 0;
-  /** True if the log has had etcd's words from the first entry on. */
+  /** True if the log has used etcd's format from its first entry. */
   readonly #isEtcdsByBirth: boolean;
   #isUnwritten = false;
 
@@ -29,17 +29,17 @@ export class LogProtocol {
     this.#isEtcdsByBirth = isEtcdsByBirth;
   }
 
-  /** True if the next entry has etcd's words. */
+  /** True if the next entry uses etcd's format. */
   get isEtcds(): boolean {
     return this.#isEtcdsByBirth || this.changedAt > 0;
   }
 
-  /** Bytes in the name of a new user or role; a longer one would end every member of etcd's. */
+  /** The longest name of a new user or role, in bytes. A longer one would crash every etcd member. */
   get nameBytesMax(): number {
     return this.isEtcds ? 32_768 : 1024;
   }
 
-  /** The entry at `index` has said so; a second one says nothing. */
+  /** Applies the switch at `index`. A second switch has no effect. */
   apply(index: number): void {
     if (this.isEtcds) return;
     this.changedAt = index;

@@ -5,7 +5,7 @@ import { encodeUtf8 } from '../stdx/index.js';
 import { MemoryBackend } from '../storage/index.js';
 import { PersistedAuth } from './persisted-auth.js';
 
-/** What a start finds. */
+/** Restores the auth store as a restart would. */
 function restored(backend: MemoryBackend): AuthStore {
   const auth = new AuthStore();
   new PersistedAuth(auth).restore(backend);

@@ -1,10 +1,10 @@
 /**
- * Users and roles whose names are longer than a key of the backend may be, as members of etcd's take them: the records of all
- * such users are one value of the table `auth`, those of all such roles another.
+ * etcd accepts user and role names that are too long for a backend key. The records of all such users are stored in one
+ * value of the `auth` table, and those of all such roles in another.
  */
 import { ByteReader, ByteWriter, encodeLossless, MalformedError } from '../stdx/index.js';
 
-/** Of a name that is a key of its own; lmdb takes keys of 1,978 bytes. */
+/** The longest name that gets its own key. LMDB keys may have 1,978 bytes. */
 export const KEY_NAME_BYTES_MAX = 1900;
 
 export const LONG_USERS_KEY = encodeLossless('U');
@@ -15,7 +15,7 @@ const RECORD_FIELD = 1;
 const RECORD_TAG = 0x0a;
 
 export function isLongName(name: string): boolean {
-  // No character has more than three bytes for each of its units.
+  // A UTF-16 code unit encodes to at most three bytes.
   return name.length * 3 > KEY_NAME_BYTES_MAX && encodeLossless(name).length > KEY_NAME_BYTES_MAX;
 }
 

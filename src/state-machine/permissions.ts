@@ -1,8 +1,8 @@
 /**
- * May this user do that? One walk for every request that names a key, so that no part of a request is forgotten: both
- * branches of a transaction, nested ones, compares, previous values, and the keys that a lease would take with it.
+ * Checks a user's permissions. Each request that names a key is traversed in one place so that no part is missed: both
+ * branches of a transaction, nested transactions, compares, previous values, and the keys attached to a lease.
  *
- * The rules are those of etcd with its advisories of 2026 applied (nested transactions, `prev_kv`, leases, open watches).
+ * The rules are etcd's, with its 2026 advisories applied (nested transactions, `prev_kv`, leases, open watches).
  */
 import type { AuthRefusal, AuthStore, Credentials } from '../auth/index.js';
 import { EMPTY_BYTES } from '../stdx/index.js';
@@ -18,7 +18,7 @@ type Asked = AuthRefusal | undefined;
 /** The checks within a transaction that older releases of etcd skip. */
 export interface SkippedChecks {
   readonly nested: boolean;
-  /** Of a put: `prev_kv`, and the keys of its lease. */
+  /** The checks of a put's `prev_kv` and of the keys attached to its lease. */
   readonly putOptions: boolean;
 }
 
@@ -65,7 +65,7 @@ export class Permissions {
     );
   }
 
-  /** Everything that the transaction could do, whichever way it goes. One that does and asks nothing needs nothing. */
+  /** Checks both branches of the transaction. An empty transaction needs no permission. */
   txn(caller: Credentials | undefined, request: TxnRequest, skipped = NONE_SKIPPED): Asked {
     for (const { key, rangeEnd } of request.compare) {
       const refusal = this.#auth.check(caller, 'read', key, rangeEnd);
@@ -91,17 +91,19 @@ export class Permissions {
     return undefined;
   }
 
-  /** Revoking a lease deletes its keys, keeping it alive keeps them: both need the right to write them. */
+  /** Revoking a lease deletes its keys and renewing it preserves them, so both need write permission on them. */
   changeLease(caller: Credentials | undefined, lease: bigint): Asked {
     return this.#identify(caller) ?? this.#everyKey(caller, 'write', lease);
   }
 
-  /** A revocation in etcd's log: the role root passes at any revision, and anybody if the lease has no keys. */
+  /**
+   * Checks a revocation as etcd does. The root role passes at any revision, and anyone may revoke a lease without keys.
+   */
   revokeAsEtcd(caller: Credentials | undefined, lease: bigint): Asked {
     return this.admin(caller) === undefined ? undefined : this.#everyKey(caller, 'write', lease);
   }
 
-  /** Gives the keys of a lease. */
+  /** Listing the keys of a lease needs read permission on them. */
   readLeaseKeys(caller: Credentials | undefined, lease: bigint): Asked {
     return this.#identify(caller) ?? this.#everyKey(caller, 'read', lease);
   }
@@ -112,8 +114,7 @@ export class Permissions {
   }
 
   /**
-   * A read that names no key needs no right, but etcd does not answer it to a caller whose credentials have become old
-   * (doSerialize).
+   * A read that names no key needs no permission, but etcd rejects it if the credentials are outdated (doSerialize).
    */
   upToDate(caller: Credentials | undefined): Asked {
     const isOld = this.#auth.enabled && caller !== undefined && caller.revision < this.#auth.revision;
@@ -128,7 +129,7 @@ export class Permissions {
     return this.#auth.enabled && caller === undefined ? 'user-empty' : undefined;
   }
 
-  /** A key put under a lease goes when the lease goes: only a caller that may write all its keys may add one. */
+  /** Attaching a key to a lease requires write permission on all keys that the lease already has. */
   #attach(caller: Credentials | undefined, lease: bigint): Asked {
     return lease === 0n ? undefined : this.#everyKey(caller, 'write', lease);
   }
@@ -138,7 +139,7 @@ export class Permissions {
     const isRoot = this.#auth.checkAdmin(caller) === undefined;
     for (const key of this.#leases.keysOf(lease) ?? []) {
       const refusal = this.#auth.check(caller, access, key, EMPTY_BYTES);
-      // Whoever may do all has the same answer for every key.
+      // For root the result is the same for every key.
       if (refusal !== undefined || isRoot) return refusal;
     }
     return undefined;

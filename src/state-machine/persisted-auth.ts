@@ -1,6 +1,7 @@
 /**
- * Users, roles and the switch in the backend's `auth` table, as etcd stores them: under `e` and the name of a setting, `u`
- * and a user's name, `r` and a role's name; those with long names are together. Only what has changed is written.
+ * Stores users, roles and the enabled flag in the backend's `auth` table, with etcd's records. The keys are `e` plus a
+ * setting, `u` plus a user name and `r` plus a role name. Records with long names share one value. Only changes are
+ * written.
  */
 import type { Access, AuthStore, Permission, Role, User } from '../auth/index.js';
 import type { BackendReader, BackendTransaction } from '../mvcc/index.js';
@@ -15,7 +16,7 @@ const USER = 0x75;
 const ROLE = 0x72;
 const ENABLED_KEY = keyOf(SETTING, 'authEnabled');
 const REVISION_KEY = keyOf(SETTING, 'authRevision');
-/** An unknown type, as etcd's enum has it. */
+/** A value outside etcd's permission type enum. */
 const UNKNOWN_PERMISSION_TYPE = 3;
 
 const PERMISSION_TYPES: Record<Access, number> = {
@@ -78,7 +79,7 @@ function decodeRole(bytes: Uint8Array): Role {
   };
 }
 
-/** Records are never changed in place: what is the same object as when it was written is written already. */
+/** Records are immutable, so one that is the same object as at the last write need not be written again. */
 class WrittenRecords<T> {
   readonly #letter: number;
   readonly #longKey: Uint8Array;
@@ -129,7 +130,7 @@ export class PersistedAuth {
     this.#auth = auth;
   }
 
-  /** Replaces what the store holds by what the backend holds. */
+  /** Replaces the content of the auth store with that of the backend. */
   restore(backend: BackendReader): void {
     const users = new Map<string, User>();
     const roles = new Map<string, Role>();
@@ -142,7 +143,7 @@ export class PersistedAuth {
       roles.set(role.name, role);
     };
     backend.scan(TABLE, EMPTY_BYTES, undefined, (key, value) => {
-      // The view's bytes are the backend's own.
+      // The backend owns the bytes of the view, so they are copied.
       if (key[0] === USER) addUser(value.slice());
       else if (key[0] === ROLE) addRole(value.slice());
       else if (equalBytes(key, LONG_USERS_KEY)) unpackRecords(value.slice()).forEach(addUser);
@@ -160,7 +161,7 @@ export class PersistedAuth {
 
   write(tx: BackendTransaction): void {
     const auth = this.#auth;
-    // Also if it is as before: the records of all members are the same, whenever each of them commits.
+    // Written even if the value is unchanged, so that all members have the same records whenever they commit.
     if (auth.switchCount !== this.#switchCount) {
       this.#switchCount = auth.switchCount;
       tx.put(TABLE, ENABLED_KEY, Uint8Array.of(auth.enabled ? 1 : 0));

@@ -1,6 +1,6 @@
 /**
- * The backend's records besides keys, always in the same transaction as the changes up to the applied index: that
- * index, the voting configuration, the members. Replaying the log from there gives the state before a crash.
+ * The backend's metadata: the applied index, the voting configuration and the members. They are always written in the
+ * same transaction as the changes up to that index, so replaying the log from there restores the state after a crash.
  */
 import type { Cluster } from '../membership/index.js';
 import type { BackendReader, BackendTransaction, Table } from '../mvcc/index.js';
@@ -64,14 +64,14 @@ export function holdsState(backend: BackendReader): boolean {
   return backend.get('meta', APPLIED_KEY) !== undefined;
 }
 
-/** How far a state is: the last entry applied to it, and the configuration after that entry. */
+/** The position of a state: its last applied entry and the configuration after that entry. */
 export interface StatePoint {
   readonly index: number;
   readonly term: number;
   readonly confState: ConfState;
 }
 
-/** How far the state in a backend is; undefined if nothing was applied to it, or not all of it is there. */
+/** Returns the position of a backend's state, or undefined if the backend is empty or incomplete. */
 export function readStatePoint(backend: BackendReader): StatePoint | undefined {
   const applied = backend.get('meta', APPLIED_KEY);
   if (applied === undefined) return undefined;
@@ -96,7 +96,7 @@ export function writeIdentity(tx: BackendTransaction, identity: Identity): void 
   tx.put('meta', IDENTITY_KEY, out.finish());
 }
 
-/** The record that makes a state whole: it says up to where the others go. */
+/** True for the record with the applied index, which marks a state as complete. */
 export function isAppliedRecord(table: Table, key: Uint8Array): boolean {
   return table === 'meta' && equalBytes(key, APPLIED_KEY);
 }

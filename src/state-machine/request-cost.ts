@@ -1,10 +1,10 @@
 /**
- * The bytes that requests are estimated to add to the backend: etcd's estimate, so that a quota is reached after as many
- * of them. A cost of 0 passes whatever the quota is.
+ * Estimates how many bytes a request adds to the backend. The estimate is etcd's, so the quota is reached after the
+ * same number of requests. A request with cost 0 always passes.
  */
 import type { RequestOp, TxnRequest } from '../wire/index.js';
 
-/** Beside key and value: what a record of the backend may need at the most. */
+/** An upper bound on what a backend record needs besides its key and value. */
 const PUT_OVERHEAD_BYTES = 256;
 
 export const LEASE_GRANT_COST = 64;
@@ -13,7 +13,7 @@ export function costOfPut(keyBytes: number, valueBytes: number): number {
   return PUT_OVERHEAD_BYTES + keyBytes + valueBytes;
 }
 
-/** Of the dearer branch, whichever will be taken. */
+/** Returns the cost of the more expensive branch, regardless of which one is taken. */
 export function costOfTxn(request: TxnRequest): number {
   return Math.max(costOfOps(request.success), costOfOps(request.failure));
 }

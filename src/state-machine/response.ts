@@ -1,13 +1,13 @@
-/** Headers of answers. */
+/** Response headers. */
 import type { ByteWriter } from '../stdx/index.js';
 import { beginLength, endLength } from '../wire/index.js';
 
-/** Writes field 1 of an answer: cluster and member, revision and term. Its owner knows this member's ids. */
+/** Writes field 1 of a response: the cluster id, member id, revision and term. The implementation knows the ids. */
 export interface HeaderWriter {
   write(out: ByteWriter, revision: number, raftTerm: number): void;
 }
 
-/** Field 1 of an answer inside a transaction: the revision alone. */
+/** Writes field 1 of a response inside a transaction, which holds only the revision. */
 export function writeInnerHeader(out: ByteWriter, revision: number): void {
   out.byte(0x0a);
   const start = beginLength(out);

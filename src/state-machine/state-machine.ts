@@ -1,7 +1,7 @@
 /**
- * The one place that interprets committed bytes. Applying an entry is deterministic: equal logs give equal stores on
- * every member, whatever the time is. The outcome of a request is its answer or a {@link Refusal}; anything else that
- * goes wrong (a malformed entry, a broken store) is a bug and must stop the member.
+ * The only place that interprets committed entries. Applying an entry is deterministic: equal logs yield equal stores
+ * on every member, regardless of time. A request results in a response or a {@link Refusal}. Any other failure (a
+ * malformed entry, a broken store) is a bug and must stop the member.
  */
 import { AuthStore } from '../auth/index.js';
 import { Lessor } from '../lease/index.js';
@@ -62,12 +62,12 @@ import { checkTxnPath } from './txn/check-path.js';
 import { chooseTxnPath } from './txn/choose-path.js';
 
 /**
- * Before 3.7 only the member that is asked looks at a transaction's outermost ranges: the others change the keys, even if a range
- * asks for a revision that there is not.
+ * Before 3.7, only the member that received a transaction evaluates its outermost ranges. The others change the keys
+ * even if a range asks for a revision that does not exist.
  */
 const ETCD_CHECKS_ALL_RANGES = 7;
 
-/** The words in which the log began; see {@link LogProtocol}. */
+/** The entry format with which the log began. See {@link LogProtocol}. */
 export type ApplyRules = 'quoin' | 'etcd';
 
 export class StateMachine {
@@ -79,11 +79,11 @@ export class StateMachine {
   readonly etcdPeers = new EtcdPeers();
   readonly downgrade = new Downgrade();
   readonly version = new AgreedVersion(() => this.protocol.isEtcds);
-  /** Entries of etcd's words are judged as most members of etcd's do. */
+  /** Entries in etcd's format are applied the way most etcd members apply them. */
   readonly protocol: LogProtocol;
-  /** The present permissions of users. */
+  /** The users' current permissions. */
   readonly permissions: Permissions;
-  /** Takes checksums of the leader's state, which are to be compared with this one. */
+  /** Receives the leader's state hashes, for comparison with this member's. */
   onStateHash: ((hash: StateHash) => void) | undefined;
   #logins: LoginListener = NO_LOGINS;
   readonly #persisted: Persisted;
@@ -92,7 +92,7 @@ export class StateMachine {
   readonly #context: ApplyContext;
   readonly #writes: KeyWrites;
   readonly #guardedPuts: GuardedPuts;
-  /** The index of the last entry that was begun. */
+  /** The index of the last entry that was started. */
   #index = 0;
   /** The term of the entry before that one. */
   #termBefore = 0;
@@ -116,19 +116,21 @@ export class StateMachine {
     store.listenToLeases({ onLeaseChange: (keyId, from, to) => lessor.move(keyId, from, to) });
   }
 
-  /** Reports logins as they are agreed upon; to one listener at most. */
+  /** Registers the single listener for committed logins. */
   listenToLogins(listener: LoginListener): void {
     assert(this.#logins === NO_LOGINS, 'one listener hears of logins');
     this.#logins = listener;
   }
 
-  /** Reads the applied index and the members from the backend: at the start, and when its content was replaced. */
+  /**
+   * Reads the applied index and the members from the backend, at startup and after a snapshot has replaced its content.
+   */
   restore(backend: BackendReader): void {
-    // An entry that was begun on the state before is never finished.
+    // An entry that was partly applied to the old state is never finished.
     this.#context.abandon();
     this.#persisted.restore(backend);
     this.#persistedAuth.restore(backend);
-    // Passwords and users may have changed: what was agreed upon before does not count any more, as after a restart.
+    // Users and passwords may have changed, so all tokens are invalidated, as after a restart.
     this.#logins.onAllEnded();
     this.alarms.restore(backend);
     this.downgrade.restore(backend);
@@ -146,7 +148,7 @@ export class StateMachine {
     return this.#persisted.identity;
   }
 
-  /** Makes an empty backend this member's own. */
+  /** Assigns an empty backend to this member. */
   claim(identity: Identity): void {
     this.#persisted.identity = identity;
   }
@@ -165,7 +167,7 @@ export class StateMachine {
     return this.#persisted.confState;
   }
 
-  /** Adds to a backend transaction what belongs to the store's state at this very index. */
+  /** Adds the state that belongs to the current applied index to a backend transaction. */
   persist(tx: BackendTransaction): void {
     this.#persisted.write(tx, this.appliedIndex, this.appliedTerm);
     this.#persistedAuth.write(tx);
@@ -177,7 +179,7 @@ export class StateMachine {
     persistLeases(tx, this.lessor);
   }
 
-  /** Takes the entry as applied; entries come in order, each once. */
+  /** Advances to the entry. Entries arrive in order, each exactly once. */
   #advance(entry: Entry): void {
     const context = this.#context;
     assert(entry.index === this.#index + 1, 'entries are applied in order');
@@ -188,26 +190,28 @@ export class StateMachine {
   }
 
   /**
-   * True if the last entry was more than a slice of the store allows. It does not count as applied, and all that can be read is
-   * the state before it, until {@link goOn} has done the rest.
+   * True if the last entry needs more slices. Until {@link resume} completes it, it does not count as applied and
+   * readers see the state before it.
    */
   get isBusy(): boolean {
     return this.#context.isBusy;
   }
 
-  /** Does another slice of the entry at hand; returns its outcome if that was the last. `out` is that of {@link apply}. */
+  /**
+   * Runs the next slice of the current entry and returns the outcome if it was the last. `out` is as in {@link apply}.
+   */
   goOn(out: ByteWriter | undefined): LongOutcome | undefined {
     return this.#context.resume(out);
   }
 
-  /** The no-op with which a leader opens its term. */
+  /** Applies the no-op with which a leader begins its term. */
   applyEmpty(entry: Entry): void {
     this.#advance(entry);
   }
 
   /**
-   * A conf change. `switchTo` is raft's own part: it is called with the change, or with one of nothing if this one is
-   * refused, and returns the configuration it has taken up.
+   * Applies a conf change. `switchTo` passes the change to Raft, or a no-op if the change is rejected, and returns the
+   * resulting configuration.
    */
   applyConfChange(
     entry: Entry,
@@ -226,13 +230,13 @@ export class StateMachine {
   }
 
   /**
-   * Applies a request. `request` is the decoded entry. The whole answer is appended to `out`, if a caller on this
-   * member waits for it; on a refusal nothing is.
+   * Applies a request, which is the decoded entry. If a local caller waits, the whole response is appended to `out`. On
+   * an error nothing is appended.
    */
   apply(entry: Entry, request: ReplicatedRequestView, out: ByteWriter | undefined): Refusal | undefined {
     this.#advance(entry);
     if (request.kind === RequestKind.PROTOCOL_CHANGE) {
-      // No alarm and no right may stand in its way: the entries behind it are worded anew in any case.
+      // Neither alarms nor permissions may block the switch, because later entries use the new format regardless.
       this.protocol.apply(entry.index);
       return undefined;
     }
@@ -297,18 +301,18 @@ export class StateMachine {
   /** True if most members would change the keys of the transaction even if an outermost range cannot be answered. */
   outlivesRanges({ success, failure }: TxnRequest): boolean {
     if (!this.protocol.isEtcds || this.version.minor >= ETCD_CHECKS_ALL_RANGES) return false;
-    // The cluster version stays behind the etcd members' for as long as a Quoin member does not let it rise.
+    // The cluster version stays below that of the etcd members for as long as a Quoin member holds it back.
     if (this.etcdPeers.count > 0 && !this.etcdPeers.follows('txn-range-unchecked', true)) return false;
     const isAtRevision = ({ requestRange }: RequestOp): boolean => (requestRange?.revision ?? 0) !== 0;
     return success.some(isAtRevision) || failure.some(isAtRevision);
   }
 
-  /** Why the transaction could not be carried out as things are now. */
+  /** Returns the error that the transaction would get in the current state, if any. */
   checkTxn(request: TxnRequest): Refusal | undefined {
     return checkTxnPath(this.store, this.lessor, atOnce(chooseTxnPath(this.#context.newest, request)));
   }
 
-  /** Answers a read-only transaction from the present state, whatever happens between the slices. */
+  /** Serves a read-only transaction from the current revision, whatever changes between slices. */
   readTxn(request: TxnRequest, answer: Answer): Slices<Refusal | undefined> {
     const { revision } = this.store;
     const term = this.appliedTerm;
@@ -319,7 +323,7 @@ export class StateMachine {
 
   #applyAuth(entry: Entry, request: ReplicatedRequestView, out: ByteWriter | undefined): Refusal | undefined {
     const { kind, buf, requestStart: start, requestEnd: end } = request;
-    // Tokens of etcd's name the entry before the login.
+    // etcd's tokens carry the index of the entry before the login.
     const index = this.protocol.isEtcds ? entry.index - 1 : entry.index;
     const refusal = applyAuth(this.auth, this.#logins, {
       kind,
@@ -349,7 +353,7 @@ export class StateMachine {
     return undefined;
   }
 
-  /** A member's name and client URLs, published once it runs; ignored if it has been removed meanwhile. */
+  /** Records a member's published name and client URLs, unless the member has been removed in the meantime. */
   #applyMemberAttributes(attributes: MemberAttributes): void {
     const member = this.cluster.get(attributes.memberId);
     if (member === undefined) return;

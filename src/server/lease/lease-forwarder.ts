@@ -1,13 +1,13 @@
 import type { Piece } from '../../stdx/index.js';
 
 /**
- * The way to the leader for its knowledge of leases. A failure of any kind (no connection, no leader there, too late)
- * is undefined: the caller tries again for as long as its client waits.
+ * Forwards lease requests to the leader. Every failure (no connection, not the leader, a timeout) yields undefined, and
+ * the caller retries for as long as its client waits.
  */
 export interface LeaseForwarder {
-  /** Asks `leader` to renew leases; the answer has the seconds granted by position, 0 for a lease that is gone. */
+  /** Asks `leader` to renew leases. The response has the granted seconds for each id, or 0 if the lease is gone. */
   renew(leader: bigint, ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void;
-  /** Asks `leader` how long a lease lives. */
+  /** Asks `leader` for the remaining TTL of a lease. */
   timeToLive(
     leader: bigint,
     id: bigint,
@@ -16,17 +16,17 @@ export interface LeaseForwarder {
   ): void;
 }
 
-/** The leader's answer to LeaseTimeToLive. */
+/** The leader's response to LeaseTimeToLive. */
 export interface LeaseTimeToLive {
-  /** Whole seconds left, toward zero; −1 if there is no such lease. */
+  /** The remaining seconds, rounded toward zero, or −1 if there is no such lease. */
   readonly ttl: number;
   /** 0 if there is no such lease. */
   readonly grantedTtl: number;
-  /** Ascending, as the fields of a LeaseTimeToLiveResponse; none unless asked for. */
+  /** The keys in ascending order, encoded as fields of a LeaseTimeToLiveResponse. Empty unless requested. */
   readonly keys: readonly Piece[];
 }
 
-/** The answer to a renewal or question of another member. */
+/** Serves the lease requests that other members forward. */
 export interface LeaseResponder {
   renewForPeer(ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void;
   timeToLiveForPeer(id: bigint, keys: boolean, done: (answer: LeaseTimeToLive | undefined) => void): void;

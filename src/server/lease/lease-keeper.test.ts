@@ -35,7 +35,7 @@ interface Forwarded {
   readonly done: (ttls: readonly number[] | undefined) => void;
 }
 
-/** A keeper with a state machine of its own, around which the test is the member, the log and the others. */
+/** A keeper with its own state machine. The test plays the member, the log and the peers. */
 class KeeperFixture {
   readonly clock = new ManualClock();
   readonly state = new StateMachineFixture();
@@ -65,7 +65,7 @@ class KeeperFixture {
     });
   }
 
-  /** Time passes, with ticks. */
+  /** Advances the clock and ticks the keeper. */
   pass(ms: number): void {
     for (let passed = 0; passed < ms; passed += 100) {
       this.clock.advance(100);
@@ -87,7 +87,7 @@ class KeeperFixture {
     while (this.clock.runDeferred());
   }
 
-  /** Applies what was proposed, and what that leads to. */
+  /** Applies all proposals, including those that result from applying them. */
   applyAll(primaryTerm = 3): void {
     for (let next = this.proposed.shift(); next !== undefined; next = this.proposed.shift()) {
       const answer = this.state.applyBytes(next.kind, next.body);
@@ -190,7 +190,7 @@ test('checkpoints are taken back when a member of etcd comes, which would renew 
   f.applyAll();
   f.pass(10_000);
   const believed = (): unknown[] => [1n, 2n].map((id) => lessor.get(id)?.remainingTtl);
-  // The checkpoint of the second is still on its way.
+  // The checkpoint of the second lease is still in flight.
   assert.deepEqual([believed(), f.proposed.length], [[50, 0], 1]);
   f.programOfOthers = 'etcd';
   for (let tick = 0; tick < 2; tick++) {
@@ -262,7 +262,7 @@ test('a leader that does not answer is a time-out', () => {
   const asked = f.renew(1n);
   f.pass(7100);
   assert.deepEqual(asked, ['etcdserver: request timed out']);
-  // Too late.
+  // This response arrives too late.
   f.forwarded.shift()!.done([10]);
   assert.equal(asked.length, 1);
 });
@@ -336,11 +336,11 @@ test('time without a leader, and time the process stood still, is nobody’s fau
   f.lead();
   const asked = f.timeToLive(1n);
   f.confirmReads();
-  // Five seconds counted, and one election time-out given.
+  // Five seconds have elapsed, and one election timeout was added.
   assert.deepEqual(asked, [[6, 10]]);
 });
 
-/** Time passes for a whole member. */
+/** Advances the clock of a whole member. */
 async function passFor(fixture: MemberFixture, ms: number): Promise<void> {
   for (let passed = 0; passed < ms; passed += 100) {
     fixture.clock.advance(100);
@@ -373,8 +373,7 @@ test('a whole member ends leases, in one revision each, also after its power fai
   await passFor(fixture, 6000);
   fixture.crash();
   await fixture.start();
-  // Ten of its twenty seconds were in a checkpoint when they were gone; they count anew, with an election time-out on
-  // top.
+  // The checkpoint recorded ten of the twenty seconds as remaining. They restart, extended by an election timeout.
   await passFor(fixture, 10_500);
   assert.equal(fixture.get('c')?.value, 'v');
   await passFor(fixture, 1500);
@@ -406,7 +405,7 @@ test('a long list of keys takes several turns, and is begun again when a compact
   for (; lists.length === 0; turns++) assert.ok(f.clock.runDeferred());
   assert.ok(turns > 3, `${turns} turns`);
   assert.ok(equalBytes(lists[0]!, encodeLeaseKeys(keys)));
-  // It is begun again some times, and then made at once.
+  // The listing restarts a few times and is then done in one step.
   ask();
   for (turns = 0; lists.length < 2; turns++) {
     for (const read of f.reads.splice(0)) read(undefined);
@@ -417,7 +416,7 @@ test('a long list of keys takes several turns, and is begun again when a compact
   }
   assert.ok(turns > 2, `${turns} turns`);
   assert.ok(equalBytes(lists[1]!, lists[0]!));
-  // Nobody waits for it after a stop.
+  // A stop leaves no caller waiting.
   ask();
   for (const read of f.reads.splice(0)) read(undefined);
   f.keeper.stop();

@@ -1,9 +1,9 @@
 /**
- * Leases on one member: decides as the leader when they end, and brings what clients ask about them to the leader.
+ * Manages leases on one member. On the leader it expires them, and on a follower it forwards lease requests.
  *
- * A renewal is answered only after a round of heartbeats has shown that this member still leads (as for a read, thesis
- * 6.4): the next leader gives each lease its full time again, so an answer is never a promise that a new leader
- * breaks. Clients whose leader is lost wait for the next one as long as for a request.
+ * A renewal is acknowledged only after a heartbeat round has confirmed that this member still leads (as for a read,
+ * thesis 6.4). The next leader gives every lease its full TTL again, so it never breaks an acknowledged renewal.
+ * Clients wait for a new leader for up to the request timeout.
  */
 import { LeaseClock, LeaseDeadlines, LeaseIds } from '../../lease/index.js';
 import type { Clock } from '../../platform/index.js';
@@ -37,18 +37,18 @@ export interface LeaseKeeperParts {
   readonly machine: StateMachine;
   readonly clock: Clock;
   readonly proposals: Pick<Proposals, 'add'>;
-  /** Default: Quoin's own. */
+  /** The entry format of the log. */
   readonly entries: Pick<EntryFormat, 'name'>;
-  /** Asks for a turn, in which what was added is proposed. */
+  /** Schedules the proposal of the requests that were added. */
   readonly schedule: () => void;
   readonly readBarrier: (read: ReadContinuation) => void;
   readonly network: Pick<PeerNetwork, 'leases' | 'programOf'>;
 }
 
-/** No leader. */
+/** The leader id while there is no leader. */
 const NOBODY = 0n;
 
-/** No number of changes: questions that wait are asked again after the next entry. */
+/** Matches no change count, so waiting requests are retried after the next entry. */
 const ANY_CHANGE = -1;
 
 export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
@@ -66,11 +66,11 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   #changesSeen = 0;
   #isFlushScheduled = false;
   #isStopped = false;
-  /** Not settled. */
+  /** All unsettled requests. */
   readonly #questions = new Set<LeaseQuestion>();
-  /** Those of them for which there was no leader to ask. */
+  /** The unsettled requests that wait for a leader. */
   #parked: LeaseQuestion[] = [];
-  /** Those of them that wait for an entry to be applied. */
+  /** The unsettled requests that wait for an entry to be applied. */
   #waiting: LeaseQuestion[] = [];
 
   constructor(options: LeaseKeeperOptions, parts: LeaseKeeperParts) {
@@ -85,7 +85,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     this.#ids = new LeaseIds(options.memberId, clock.wallTime());
     const isEtcds = (): boolean => parts.entries.name === 'etcd';
     const propose: Proposer = (kind, body, waiter) => {
-      // Entries of etcd's do not name the term in which they hold: they must not go on to another leader.
+      // An entry in etcd's format does not name the term it is valid in, so it must not reach another leader.
       if (isEtcds()) proposals.add(kind, body, 0, body.length, waiter, rootOf(machine), this.#primaryTerm);
       else proposals.add(kind, body, 0, body.length, waiter);
       schedule();
@@ -95,7 +95,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     this.#ttlMin = leaseTtlMin(options);
   }
 
-  /** A grant as it is to be replicated: what the server chooses is chosen here, so that all members agree. */
+  /** Fills in the values that the server chooses for a grant before it is replicated, so that all members agree. */
   prepareGrant(request: LeaseGrantRequest): LeaseGrantRequest {
     return {
       id: request.id === 0n ? this.#ids.next() : request.id,
@@ -103,12 +103,12 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     };
   }
 
-  /** Lets leases begin anew. */
+  /** Restarts the TTL of the leases. */
   renew(ids: readonly bigint[], done: RenewalContinuation): void {
     this.#ask(new RenewalQuestion(ids, this.#parts.clock.now(), false, done));
   }
 
-  /** How long a lease lives, and with `withKeys`, which keys go with it. */
+  /** Looks up the remaining TTL of a lease and, with `withKeys`, its attached keys. */
   timeToLive(id: bigint, withKeys: boolean, done: TimeToLiveContinuation): void {
     this.#ask(new TimeToLiveQuestion(id, withKeys, this.#parts.clock.now(), false, done));
   }
@@ -123,14 +123,14 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     this.#ask(new TimeToLiveQuestion(id, keys, this.#parts.clock.now(), true, settle));
   }
 
-  /** Ids by what is left of the leases, as far as this member knows. */
+  /** Returns the lease ids ordered by remaining TTL, as far as this member knows it. */
   leases(): bigint[] {
     return this.deadlines.byDeadline().map(({ id }) => id);
   }
 
   /**
-   * After entries were applied or the leader changed. `primaryTerm` is the term if this member leads and has applied an
-   * entry of its own term, else 0.
+   * Called after entries were applied or the leader changed. `primaryTerm` is the current term if this member leads and
+   * has applied an entry of that term, and 0 otherwise.
    */
   update(primaryTerm: number, leader: bigint): void {
     if (leader !== this.#leader) {
@@ -145,7 +145,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   /** Called at each tick of the member. */
   tick(): void {
     const now = this.#parts.clock.now();
-    // Also where nothing asks for the time: a gap between two readings would not count.
+    // The lease clock ignores long gaps between readings, so it must be read even when nothing needs the time.
     this.#leaseClock.read(now);
     this.#lookForEtcds();
     this.#notices.scan();
@@ -184,7 +184,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     this.#route(question);
   }
 
-  /** At the end of the turn: what many streams ask in one goes through the log as one. */
+  /** Flushes at the end of the event-loop iteration, so that renewals from many streams share one entry. */
   #flushSoon(): void {
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
@@ -196,7 +196,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     });
   }
 
-  /** Any voter may lead without this member's knowing, and one that it has not heard from may be etcd's. */
+  /** Any voter may lead without this member knowing, and a voter that has not been heard from may be an etcd member. */
   #lookForEtcds(): void {
     const { entries, network } = this.#parts;
     if (entries.name !== 'etcd' || network.programOf === undefined) return;
@@ -242,7 +242,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     if (this.#leader === this.#options.memberId) {
       this.#parts.readBarrier((refusal) => {
         if (refusal === undefined) this.#answer(question);
-        // The leadership that was to be shown may be what is missing.
+        // The timeout may mean that leadership could not be confirmed.
         else this.#give(question, refusal === Reason.TIMEOUT ? this.#timeoutReason() : refusal);
       });
     } else if (question.isForwarded) {
@@ -256,7 +256,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     }
   }
 
-  /** With the leadership shown, unless it was lost since. */
+  /** Responds after leadership was confirmed, unless it has been lost since. */
   #answer(question: LeaseQuestion): void {
     if (question.isSettled) return;
     if (this.#primaryTerm === 0) {
@@ -268,7 +268,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     if (state === 'settled') this.#questions.delete(question);
     if (state !== 'waits') return;
     this.#waiting.push(question);
-    // It waits for the end of an entry, which is no change of a deadline.
+    // The request waits for an entry to finish, which does not count as a deadline change.
     if (this.#parts.machine.isBusy) this.#changesSeen = ANY_CHANGE;
   }
 
@@ -287,13 +287,13 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   }
 }
 
-/** etcd's shortest time to live: one and a half election time-outs, in whole seconds. */
+/** Returns etcd's minimum TTL: one and a half election timeouts, rounded up to seconds. */
 export function leaseTtlMin(options: Pick<LeaseKeeperOptions, 'electionMs' | 'heartbeatMs'>): number {
   const electionTicks = Math.floor(options.electionMs / options.heartbeatMs);
   return Math.ceil((Math.floor((3 * electionTicks) / 2) * options.heartbeatMs) / 1000);
 }
 
-/** The user in whose name etcd's leaders end leases while users and roles count. */
+/** Returns the credentials with which an etcd leader revokes expired leases while auth is enabled. */
 function rootOf({ auth }: StateMachine): Credentials | undefined {
   return auth.enabled ? { username: encodeUtf8('root'), authRevision: auth.revision } : undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * The leader's entries about leases: which have ended, how much is left of others, which are renewed. Each
- * entry names the leader's term, outside of which it is void.
+ * Proposes the leader's lease entries: expiries, checkpoints and renewals. Each entry names the leader's term and has
+ * no effect in another term.
  */
 
 import type { Lease, LeaseDeadlines } from '../../lease/index.js';
@@ -9,28 +9,28 @@ import { LeaseExpiry, LeaseTimes, RequestKind } from '../../wire/index.js';
 import { EXPIRIES_IN_FLIGHT_MAX, EXPIRY_KEYS_MAX, EXPIRY_LEASES_MAX, LEASE_TIMES_MAX } from '../limits.js';
 import type { Waiter } from '../waiter.js';
 
-/** Replicates a request of the member itself, as the leader that it is. */
+/** Proposes a request that the member itself makes as the leader. */
 export type Proposer = (kind: RequestKind, body: Uint8Array, waiter: Waiter) => void;
 
 export class LeaseNotices {
   readonly #deadlines: LeaseDeadlines;
   readonly #propose: Proposer;
   readonly #endsOneByOne: () => boolean;
-  /** The term in which this member is the primary; 0: it is not. */
+  /** The term in which this member is the primary, or 0 if it is not. */
   #term = 0;
   #expiriesInFlight = 0;
-  /** Leases whose renewal is on its way through the log. */
+  /** Leases whose renewal is proposed but not yet applied. */
   readonly #inFlight = new Set<bigint>();
   #renewals: bigint[] = [];
 
-  /** `endsOneByOne`: an entry ends one lease, as members of etcd's know it. */
+  /** `endsOneByOne` returns true if each entry must revoke a single lease, as etcd members expect. */
   constructor(deadlines: LeaseDeadlines, propose: Proposer, endsOneByOne = () => false) {
     this.#endsOneByOne = endsOneByOne;
     this.#deadlines = deadlines;
     this.#propose = propose;
   }
 
-  /** Entries of an earlier term count no longer. */
+  /** Starts a term and forgets the entries of earlier terms. */
   begin(term: number): void {
     this.#term = term;
     this.#expiriesInFlight = 0;
@@ -38,7 +38,7 @@ export class LeaseNotices {
     this.#renewals = [];
   }
 
-  /** Replicates with the next {@link flush} that a lease is renewed, as a checkpoint of 0. */
+  /** Queues a renewal for the next {@link flush}, which replicates it as a checkpoint of 0. */
   checkpointRenewal(id: bigint): void {
     if (this.#inFlight.has(id)) return;
     this.#inFlight.add(id);
@@ -58,7 +58,7 @@ export class LeaseNotices {
     }
   }
 
-  /** Revokes what has ended, as far as the log takes it; what is left over follows as soon as that is applied. */
+  /** Revokes expired leases up to the in-flight limit. The rest follow as soon as those entries are applied. */
   scan(): void {
     if (this.#term === 0) return;
     while (this.#expiriesInFlight < EXPIRIES_IN_FLIGHT_MAX) {
@@ -95,7 +95,7 @@ export class LeaseNotices {
     this.#send(RequestKind.LEASE_CHECKPOINT, body, () => {});
   }
 
-  /** `settled` is called when the entry is applied or given up, unless the term has ended by then. */
+  /** `settled` is called when the entry is applied or fails, unless the term has ended by then. */
   #send(kind: RequestKind, body: Uint8Array, settled: () => void): void {
     const term = this.#term;
     const end = (): void => {

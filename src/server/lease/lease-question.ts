@@ -1,49 +1,49 @@
-/** Requests about leases that only the leader can answer, on their way to it. */
+/** Lease requests that only the leader can serve. */
 import type { Lease, LeaseDeadlines } from '../../lease/index.js';
 import { atOnce, listLeaseKeys, type StateMachine } from '../../state-machine/index.js';
 import type { Refusal } from '../../wire/index.js';
 import type { LeaseForwarder, LeaseTimeToLive } from './lease-forwarder.js';
 
-/** The leader's side, as a question needs it. */
+/** What a lease request needs from the leader. */
 export interface LeaseAnswers {
   readonly machine: StateMachine;
   readonly deadlines: LeaseDeadlines;
-  /** Replicates a renewal: a checkpoint must be applied before the client is answered. */
+  /** Replicates a renewal. The checkpoint must be applied before the client gets its response. */
   checkpointRenewal(id: bigint): void;
-  /** Revokes leases that have ended: a request waits for that. */
+  /** Revokes expired leases soon, because a request is waiting for that. */
   revokeSoon(): void;
-  /** Lets others have their turn first. */
+  /** Yields to the event loop. */
   defer(next: () => void): void;
-  /** Begins with a question anew, perhaps with another leader. */
+  /** Retries a request from the start, possibly with another leader. */
   askAgain(question: LeaseQuestion): void;
 }
 
-/** `waits`: something must be applied first, and it is asked again then. `under-way`: it will settle itself. */
+/** `waits` means that the request is retried after an entry is applied. `under-way` means that it settles itself. */
 export type AnswerState = 'settled' | 'waits' | 'under-way';
 
-/** Lists of keys that compactions overtake, before one is made in one turn. */
+/** How often a compaction may interrupt a sliced key listing before the listing is done in one step. */
 const SLICED_LISTS_MAX = 3;
 
 export interface LeaseQuestion {
-  /** When it was asked, on the member's clock. */
+  /** When the request was made, on the member's clock. */
   readonly since: number;
-  /** Asked by another member: not to be sent on again. */
+  /** True if another member forwarded the request, in which case it must not be forwarded again. */
   readonly isForwarded: boolean;
-  /** Has been answered or given up. */
+  /** True once the request has succeeded or failed. */
   readonly isSettled: boolean;
-  /** The leader has all it needs, and takes its time. */
+  /** True while the leader is building the response in slices. */
   readonly isUnderWay: boolean;
-  /** Answers on the leader. */
+  /** Serves the request on the leader. */
   answer(leader: LeaseAnswers): AnswerState;
-  /** Sends it to the leader; `failed` is called if no answer came. */
+  /** Sends the request to the leader. `failed` is called if no response arrives. */
   forward(forwarder: LeaseForwarder, leader: bigint, failed: () => void): void;
   fail(refusal: Refusal): void;
 }
 
-/** By position: seconds granted, 0 for a lease that is gone. */
+/** Receives the granted seconds for each id, or 0 for a lease that is gone. */
 export type RenewalContinuation = (answer: readonly number[] | Refusal) => void;
 
-/** Renews leases in order; the answer comes when all are settled. */
+/** Renews leases in order and responds when all are settled. */
 export class RenewalQuestion implements LeaseQuestion {
   readonly since: number;
   readonly isForwarded: boolean;
@@ -51,7 +51,7 @@ export class RenewalQuestion implements LeaseQuestion {
   readonly isUnderWay = false;
   readonly #ids: readonly bigint[];
   readonly #ttls: number[] = [];
-  /** Positions without an answer yet. */
+  /** The positions of the ids that have no result yet. */
   #open: number[];
   readonly #done: RenewalContinuation;
 

@@ -8,7 +8,7 @@ import { LogRetention } from './log-retention.js';
 const ALONE: ConfState = { ...EMPTY_CONF_STATE, voters: [1n] };
 const THREE: ConfState = { ...EMPTY_CONF_STATE, voters: [1n, 2n, 3n] };
 
-/** No follower lacks anything. */
+/** Reports that no follower lacks an entry. */
 const ALL = (): number => Number.POSITIVE_INFINITY;
 
 function entries(from: number, to: number, bytes = 10): Entry[] {
@@ -163,7 +163,7 @@ test('what a follower lacks is kept for as long as the bound allows, however muc
   for (let index = 1; index <= 100; index++) {
     retention.noteApplied([{ index, term: 1, kind: EntryKind.NORMAL, data: shared }]);
   }
-  // A state of index 110 is sent; entries so small that none of them is a mile behind the last one follow.
+  // A snapshot at index 110 is sent. The entries after it are too small to create a new milestone.
   apply(101, 110, 1);
   followers.have = 110;
   for (let index = 150; index <= 450; index += 100) {

@@ -1,6 +1,6 @@
 /**
- * How much of the log is kept: in memory what followers may still ask for, on disk what a restart replays. Entries go
- * once the backend has durably what they did.
+ * Decides how much of the log is kept: in memory what followers may still need, and on disk what a restart replays.
+ * Entries are released once their effects are durable in the backend.
  */
 
 import type { Entry, MemoryStorage } from '../../raft/index.js';
@@ -8,7 +8,7 @@ import { assert } from '../../stdx/index.js';
 import type { SnapshotMarker, Wal } from '../../storage/index.js';
 import { FOLLOWER_LOG_BYTES_MAX, FOLLOWER_LOG_SHARE_MAX, LOG_BYTES_MAX } from '../limits.js';
 
-/** Bytes between two milestones: how exactly the memory that entries take is known. */
+/** The bytes between two milestones, which is the precision of the memory accounting. */
 const MILE_BYTES = 64 * 1024;
 
 export interface RetentionOptions {
@@ -23,20 +23,23 @@ export class LogRetention {
   readonly #followersHave: () => number;
   readonly #stateBytes: () => number;
   readonly #onCut: (index: number, compactIndex: number) => void;
-  /** Bytes of entries applied since the last cut. */
+  /** The bytes of entries applied since the log was last compacted. */
   #bytes = 0;
   #markedIndex: number;
   #isMarkerLost = false;
-  /** Bytes of all entries applied so far, and what that was behind some of them: the first not above the log's head. */
+  /**
+   * The total bytes of applied entries. Milestones record that total at some indexes, the first at or below the log's
+   * head.
+   */
   #totalBytes = 0;
   #milestones: { readonly index: number; readonly totalBytes: number }[];
-  /** Where the last milestone but the first was set; it moves on until the next one is due. */
+  /** The total when the latest milestone was created. That milestone keeps advancing until the next one is due. */
   #lastMileBytes = 0;
 
   /**
-   * `followersHave` is the index up to which each follower within reach has the log; Infinity if there is none. `onCut`: a
-   * restart needs nothing up to `index` any more, and memory holds nothing up to `compactIndex`. `stateBytes` is the size of
-   * the state that a follower may be sent.
+   * `followersHave` returns the index up to which every reachable follower has the log, or Infinity without followers.
+   * `onCut` reports that a restart needs no entry up to `index` and that memory holds none up to `compactIndex`.
+   * `stateBytes` returns the size of a snapshot.
    */
   constructor(
     log: MemoryStorage,
@@ -92,7 +95,7 @@ export class LogRetention {
         this.#onCut(index, this.#log.firstIndex() - 1);
         return;
       }
-      // On a full disk it is the marker that lets segments go: try again with the next commit of the backend.
+      // On a full disk only the marker can release segments, so it is retried with the next backend commit.
       this.#isMarkerLost = true;
     });
     // A sole member has no followers to catch up.
@@ -105,7 +108,7 @@ export class LogRetention {
     if (begin > 0) this.#milestones.splice(0, begin);
   }
 
-  /** A snapshot is about to replace the log: older markers are worth nothing from now on. */
+  /** A snapshot is about to replace the log, which makes older markers obsolete. */
   noteReplacing(index: number): void {
     assert(index >= this.#markedIndex, 'snapshot markers never move back');
     this.#markedIndex = index;
@@ -120,8 +123,8 @@ export class LogRetention {
   }
 
   /**
-   * The last index that may go from memory: what `snapshot-catchup-entries` asks for stays, unless it is too large, and
-   * what a follower within reach lacks, up to a larger bound.
+   * Returns the last index that may be dropped from memory. The `snapshot-catchup-entries` are kept unless they are too
+   * large, and entries that a reachable follower lacks are kept up to a higher limit.
    */
   #cutFor(index: number): number {
     const wanted = index - this.#options.snapshotCatchupEntries;
@@ -131,7 +134,7 @@ export class LogRetention {
     return lacking < cut ? Math.min(cut, Math.max(lacking, this.#firstCutWithin(followerBytes))) : cut;
   }
 
-  /** The lowest known index behind which there are no more than so many bytes. */
+  /** Returns the lowest known index that is followed by at most `bytesMax` bytes. */
   #firstCutWithin(bytesMax: number): number {
     const totalMin = this.#totalBytes - bytesMax;
     if (totalMin <= 0) return 0;

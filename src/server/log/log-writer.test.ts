@@ -142,7 +142,7 @@ test('a snapshot is written alone, between what was ordered before and after it'
   writer.write(order([2, 3]));
   writer.write({ hardState: state(9), entries: [], snapshot: snapshotAt(9), append: null });
   writer.write(order([10, 11]));
-  // Speaks of entry 10: nothing that was ordered before may be written with it.
+  // This refers to entry 10, so it must not be written with any earlier order.
   writer.setLazyHardState(state(10));
   const written = [];
   for (let i = 0; i < 4; i++) {
@@ -214,7 +214,7 @@ test('a broken log ends it: told once, nothing acknowledged, nothing written any
     const { log, durable, failures, writer } = setUp();
     writer.write(order([1]));
     writer.write(order([2]));
-    // A log that is broken says so, whatever the first error was.
+    // A broken log reports its failure, whatever the first error was.
     log.failure = broken;
     log.last[2](broken);
     assert.deepEqual([failures, durable, log.appends.length], [[broken], [], 1]);

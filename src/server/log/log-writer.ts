@@ -1,6 +1,6 @@
 /**
- * Brings raft's log to the disk in the order of the updates, one write at a time: what is ordered while a write is under
- * way goes into the next one (group commit).
+ * Writes the Raft log to disk in update order, one write at a time. Orders that arrive during a write are combined into
+ * the next one (group commit).
  */
 
 import { type Clock, DiskError, durationText, type LogSink, type Timer } from '../../platform/index.js';
@@ -14,7 +14,7 @@ import type { MemberCounters } from '../member-counters.js';
 export interface WriteOrder {
   readonly hardState: HardState | null;
   readonly entries: readonly Entry[];
-  /** Replaces the log before it; there are no entries then. */
+  /** A snapshot replaces the log before it. An order with a snapshot has no entries. */
   readonly snapshot: Snapshot | null;
   readonly append: AppendWork | null;
 }
@@ -28,7 +28,7 @@ export interface LogWriterParts {
   readonly sink: LogSink;
   readonly counters: MemberCounters;
   readonly onDurable: (orders: readonly WriteOrder[]) => void;
-  /** The log is broken: nothing may be acknowledged any more. */
+  /** Called when the log is broken. Nothing may be acknowledged afterwards. */
   readonly onFailure: (error: Error) => void;
 }
 
@@ -37,18 +37,18 @@ export class LogWriter {
   #waiting: WriteOrder[] = [];
   #writing: WriteOrder[] = [];
   #busy = false;
-  /** When the present write began, the first time. */
+  /** When the first attempt of the current write began. */
   #since = 0;
-  /** A commit index alone is worth no write: it rides on the next one. */
+  /** A commit index alone does not justify a write, so it is saved with the next one. */
   #lazyHardState: HardState | undefined;
   #stopped = false;
   #onIdle: (() => void) | undefined;
 
-  /** Runs while the disk is full. */
+  /** Set while the disk is full. */
   #retry: Timer | undefined;
-  /** Behind the last write that matters stands one that does not. */
+  /** True if the last essential write is followed by one that may be lost. */
   #isProtected = false;
-  /** Something was written since the last look of {@link sealWhenIdle}. */
+  /** True if anything was written since the last call of {@link sealWhenIdle}. */
   #wrote = false;
 
   constructor(parts: LogWriterParts) {
@@ -60,14 +60,14 @@ export class LogWriter {
     return this.#busy || this.#waiting.length > 0;
   }
 
-  /** For how long the present write has been under way, a full disk's refusals included; 0 if there is none. */
+  /** Returns how long the current write has taken, including retries on a full disk, or 0 if there is none. */
   stalledMs(now: number): number {
     return this.#busy ? now - this.#since : 0;
   }
 
   /**
-   * Remembers a hard state that need not be durable before anything else happens. It is behind all that was ordered before,
-   * and before what is ordered next, with which it is written.
+   * Remembers a hard state that need not be durable yet. It is newer than all earlier orders and is written with the
+   * next one.
    */
   setLazyHardState(hardState: HardState): void {
     this.#lazyHardState = hardState;
@@ -77,15 +77,15 @@ export class LogWriter {
     assert(order.snapshot === null || order.entries.length === 0, 'a snapshot is written without entries');
     const lazy = this.#lazyHardState;
     this.#lazyHardState = undefined;
-    // A lazy hard state is older than the order's own. Without one it must come with the order: a log that holds a conf
-    // change knows of the commit of the change before it, or the member would campaign among voters of old after a
-    // restart.
+    // An order's own hard state supersedes the lazy one. Otherwise the lazy one must be written with the order: a log
+    // that holds a conf change must record the commit of the previous change, or after a restart the member would
+    // campaign with an outdated set of voters.
     const isCarrier = order.hardState === null && lazy !== undefined;
     this.#waiting.push(isCarrier ? { ...order, hardState: lazy } : order);
     if (!this.#busy) this.#start();
   }
 
-  /** Nothing to write, but an acknowledgement of the writes before it: it is done with the last of them that was ordered. */
+  /** Attaches an acknowledgement that needs no write of its own to the most recently ordered write. */
   follow(append: AppendWork): void {
     assert(this.busy, 'an acknowledgement follows a write that is not durable yet');
     const last = this.#waiting.length > 0 ? this.#waiting : this.#writing;
@@ -93,15 +93,15 @@ export class LogWriter {
   }
 
   /**
-   * Once nothing more comes, writes what was lazy, or else protects the last write: a damaged last frame looks like an
-   * unfinished write, unless another one follows it. Called at each tick.
+   * Called at each tick. When the log is idle, writes the lazy hard state or else seals the last write. A corrupt last
+   * frame looks like a torn write unless another frame follows it.
    */
   sealWhenIdle(): void {
     const isIdle = !this.#busy && !this.#wrote && !this.#stopped;
     const lazy = this.#lazyHardState;
     if (isIdle && lazy !== undefined) {
-      // A cluster of one that is made out of this log (`--force-new-cluster`) keeps only what it says is committed. It
-      // protects what is before it, and needs no protection itself.
+      // `--force-new-cluster` keeps only the entries that this log records as committed. The write also protects the
+      // previous one and needs no protection itself.
       this.write({ hardState: lazy, entries: [], snapshot: null, append: null });
       this.#isProtected = true;
     } else if (isIdle && !this.#isProtected) {
@@ -110,7 +110,7 @@ export class LogWriter {
     this.#wrote = false;
   }
 
-  /** Resolves when nothing is under way; then no write starts any more. */
+  /** Resolves when no write is in progress. No further write starts. */
   stop(): Promise<void> {
     this.#stopped = true;
     if (this.#retry !== undefined) {
@@ -142,7 +142,7 @@ export class LogWriter {
     this.#append(hardState, entries, marker);
   }
 
-  /** Takes the orders that fit one write: a snapshot goes alone, since what comes before and after it is not one log. */
+  /** Takes the orders for one write. A snapshot is written alone, because the entries around it are not contiguous. */
   #takeTogether(): void {
     const waiting = this.#waiting;
     const at = waiting.findIndex(({ snapshot }) => snapshot !== null);
@@ -184,12 +184,15 @@ export class LogWriter {
     if (!this.#busy) this.#onIdle?.();
   }
 
-  /** No room for another segment, and nothing written: the log is whole, and the same write may be tried again. */
+  /**
+   * True if there was no room for a new segment and nothing was written. The log is intact, so the write can be
+   * retried.
+   */
   #isDiskFull(error: Error): boolean {
     return this.#parts.wal.failure === undefined && error instanceof DiskError && error.code === 'ENOSPC';
   }
 
-  /** Requests wait meanwhile, and time out if it lasts; reads go on. */
+  /** While the disk is full, writes wait and eventually time out. Reads are still served. */
   #tryAgain(
     hardState: HardState | undefined,
     entries: readonly Entry[],
@@ -217,7 +220,7 @@ export class LogWriter {
   }
 }
 
-/** The log after both appends: later entries overwrite earlier ones from their first index on. */
+/** Returns the combined effect of two appends. Later entries overwrite earlier ones from their first index on. */
 function joinEntries(before: readonly Entry[], after: readonly Entry[]): readonly Entry[] {
   if (before.length === 0) return after;
   const first = after[0]!.index;

@@ -1,4 +1,4 @@
-/** Watches over this member's storage, and raises an alarm in the cluster when something is wrong with it. */
+/** Monitors this member's storage and raises a cluster alarm when it is full or corrupt. */
 import type { Backend } from '../../mvcc/index.js';
 import { bytesText, type Clock, type LogSink } from '../../platform/index.js';
 import type { RaftNode } from '../../raft/index.js';
@@ -12,7 +12,7 @@ import { StateComparison } from '../upkeep/state-comparison.js';
 
 export interface StorageGuardOptions {
   readonly memberId: bigint;
-  /** Default: etcd's. Negative: no quota. */
+  /** The default is etcd's. A negative value disables the quota. */
   readonly quotaBackendBytes?: number;
   readonly stateComparisonMs?: number | undefined;
 }
@@ -27,7 +27,7 @@ export interface StorageGuardParts {
   readonly node: Pick<RaftNode, 'leader'>;
   /** Stops the member. */
   readonly fail: (error: Error) => void;
-  /** Asks for a turn, in which what was added is proposed. */
+  /** Schedules the proposal of the requests that were added. */
   readonly schedule: () => void;
 }
 
@@ -37,7 +37,7 @@ export class StorageGuard {
   readonly #legacyComparison: StateComparison;
   readonly #memberId: bigint;
   readonly #parts: StorageGuardParts;
-  /** Callers that wait for an alarm on its way through the log; by member and kind. */
+  /** The callers that wait for a proposed alarm, by member and alarm type. */
   readonly #raising = new Map<string, (() => void)[]>();
 
   constructor(options: StorageGuardOptions, parts: StorageGuardParts) {
@@ -79,7 +79,7 @@ export class StorageGuard {
     this.#legacyComparison.stop();
   }
 
-  /** A request did not fit. Calls back once every member knows, or could not be reached. */
+  /** Raises NOSPACE after a request exceeded the quota. Calls back when the alarm is applied or its proposal fails. */
   raiseNoSpace(done: () => void): void {
     this.#raise(this.#memberId, AlarmType.NOSPACE, done, () => {
       const fields = { 'quota-size-bytes': this.quota.bytes, 'quota-size': bytesText(this.quota.bytes) };

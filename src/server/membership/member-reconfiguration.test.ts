@@ -5,7 +5,7 @@ import type { Member as ClusterMember } from '../../membership/index.js';
 import { Prng } from '../../stdx/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
 
-/** A sole voter, asked for changes of the members as its API would. */
+/** A sole voter that receives membership changes as it would from its API. */
 class Changes {
   readonly fixture = new MemberFixture(new Prng(11));
   added: ClusterMember | undefined;

@@ -1,4 +1,4 @@
-/** Answers to questions of etcd's members. */
+/** Serves the peer requests of etcd's protocol. */
 import type { Clock } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { Reason, type Refusal, type StateHash } from '../../wire/index.js';
@@ -28,7 +28,7 @@ export class PeerAnswers implements MemberAnswers {
 
   hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void, isForEtcd = false): void {
     const { clock, machine, comparison, isStopped } = this.#parts;
-    // etcd checks compactions by the hash that each member had just before.
+    // etcd verifies a compaction with the hash that each member had just before it.
     hashInSlices({ clock, isStopped }, machine.store.hashKv(revision, isForEtcd), (own) => {
       if (own === 'stopped') done(Reason.STOPPED);
       else if (own === 'compacted') done(Reason.COMPACTED);

@@ -1,10 +1,10 @@
 /**
- * Compares two lists of peer URLs by meaning: equal as text, or equal once their hosts are replaced by addresses. A
- * host whose name cannot be resolved yet (a pod that is not registered) is asked for again for a while, as etcd does.
+ * Compares two lists of peer URLs, first as text and then with their hosts resolved to addresses. Like etcd, it retries
+ * for a while when a host name does not resolve yet (a pod that is not registered).
  */
 import type { Clock } from '../../platform/index.js';
 
-/** A host's address; rejects if it has none. */
+/** Resolves a host to its address, or rejects. */
 export type HostResolver = (host: string) => Promise<string>;
 
 const RETRY_MS = 1000;
@@ -12,14 +12,14 @@ const RETRY_MS = 1000;
 const HOST = /^(https?:\/\/)(\[[^\]]*\]|[^:/]*)(:\d+)$/;
 const ADDRESS = /^(?:\d{1,3}\.){3}\d{1,3}$|^\[/;
 
-/** The lookup of hosts, and its end on the clock; undefined if URLs are texts and no more. */
+/** A host resolver and its deadline. Without one, URLs are compared as text only. */
 export interface HostLookup {
   readonly resolve: HostResolver;
   readonly clock: Clock;
   readonly deadline: number;
 }
 
-/** Undefined if they mean the same, otherwise the difference, worded as etcd does. */
+/** Returns undefined if the lists are equivalent, and otherwise etcd's description of the difference. */
 export async function differenceOfUrls(
   left: readonly string[],
   right: readonly string[],
@@ -39,7 +39,7 @@ function quoted(urls: readonly string[]): string {
   return `[${urls.map((url) => `"${url}"`).join(' ')}]`;
 }
 
-/** The URL with its host's address; as it is if that cannot be had. `localhost` is left alone, as in etcd. */
+/** Replaces the URL's host with its address, if it resolves. `localhost` is left alone, as in etcd. */
 async function withAddress(url: string, hosts: HostLookup | undefined): Promise<string> {
   const match = HOST.exec(url);
   if (match === null || hosts === undefined) return url;

@@ -1,9 +1,12 @@
-/** Whether a learner may become a voter. Only the leader can tell, because only it knows how far the learner's log is. */
+/**
+ * Decides whether a learner may become a voter. Only the leader can decide, because only it knows the learner's
+ * progress.
+ */
 import { type Cluster, mayPromote } from '../../membership/index.js';
 import type { RaftNode } from '../../raft/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
 
-/** A learner may vote when it has this part of the leader's log (etcd's readyPercent). */
+/** A learner may be promoted once it has this share of the leader's log (etcd's readyPercent). */
 const LEARNER_READY_SHARE = 0.9;
 
 /** A member that is unknown or already votes passes: that error is reported when the entry is applied. */

@@ -1,6 +1,6 @@
 /**
- * A member that starts announces its name and client URLs to the cluster, through the log. When it has applied that, it
- * knows all that was committed before it started, and serves.
+ * A starting member publishes its name and client URLs through the log. Once it has applied that entry, it has
+ * everything that was committed before it started and begins to serve.
  */
 import { MemberAttributes, RequestKind } from '../../wire/index.js';
 import type { Proposals } from '../proposals.js';
@@ -11,12 +11,12 @@ export class Publication {
   #isDone = false;
   #isGivenUp = false;
   #isUnderWay = false;
-  /** The cluster had heard of the member before, when it began. */
+  /** True if the member had already been published when this run began. */
   #wasKnown = false;
   #onDone: (() => void) | undefined;
   readonly #isKnown: () => boolean;
 
-  /** `isKnown`: the state has an announcement of this member's id. */
+  /** `isKnown` returns whether the state holds published attributes for this member's id. */
   constructor(proposals: Proposals, attributes: MemberAttributes, isKnown: () => boolean) {
     this.#proposals = proposals;
     this.#isKnown = isKnown;
@@ -27,14 +27,14 @@ export class Publication {
     return this.#isDone;
   }
 
-  /** Resolves once it is applied. */
+  /** Resolves once the publication is applied. */
   done(): Promise<void> {
     return new Promise((resolve) => {
       this.#onDone = resolve;
     });
   }
 
-  /** Queues the request, and again whenever it fails. Not a client's request: what limits those must not keep it away. */
+  /** Queues the request and retries whenever it fails. The limits on client requests do not apply to it. */
   begin(): void {
     if (this.#isDone || this.#isUnderWay || this.#isGivenUp) return;
     this.#isUnderWay = true;
@@ -49,7 +49,7 @@ export class Publication {
     });
   }
 
-  /** A state took the place of this member's own: the announcement may be in it, and will not be applied then. */
+  /** A snapshot was installed. It may contain the publication, whose entry is then never applied here. */
   noteInstalled(): void {
     if (this.#isUnderWay && !this.#wasKnown && this.#isKnown()) this.#end();
   }
@@ -60,7 +60,7 @@ export class Publication {
     this.#onDone = undefined;
   }
 
-  /** The member stops: it need not become ready any more. */
+  /** Stops retrying, because the member is stopping. */
   giveUp(): void {
     this.#isGivenUp = true;
   }

@@ -110,7 +110,7 @@ test('one change at a time: the next is judged by what the one before has left',
     assert.equal(batch.length, 1);
     setting.apply(batch[0]!);
   }
-  // Three started of five are a quorum; of six they would not be.
+  // Three started members are a quorum of five, but not of six.
   const outcomes = ['first: done', 'second: done', `third: ${Reason.NOT_ENOUGH_STARTED.message}`];
   assert.deepEqual(setting.outcomes, outcomes);
   assert.equal(setting.proposals.queuedCount, 0);

@@ -1,11 +1,11 @@
 /**
- * Changes of the members, from the request to the conf change entry. What the cluster could not survive is refused here,
- * by what this member sees now (`--strict-reconfig-check`); whether a change is possible at all is decided when it is
- * applied, the same on every member (`state-machine/apply-conf-change.ts`).
+ * Turns membership requests into conf change entries. Changes that would endanger the quorum are rejected here, from
+ * this member's current view (`--strict-reconfig-check`). Whether a change is valid is decided when it is applied,
+ * identically on every member (`state-machine/apply-conf-change.ts`).
  *
- * Raft passes over a conf change while another is not applied yet, and one that is forwarded may get lost. So this
- * member makes one at a time, and again if nothing comes of it: an id is added, promoted and removed once, and a second
- * entry that says the same is refused without a waiting caller.
+ * Raft ignores a conf change while another is unapplied, and a forwarded one may be lost. This member therefore
+ * proposes one at a time and retries if it has no effect. Retrying is safe: an id is added, promoted and removed only
+ * once, so a duplicate entry is rejected and no caller waits for it.
  */
 import {
   type Member as ClusterMember,
@@ -48,7 +48,7 @@ export interface ReconfigurationOptions {
   readonly memberId: bigint;
   /** Refuses changes that would cost the cluster its quorum. */
   readonly strictReconfigCheck: boolean;
-  /** Learners that may be there at a time. */
+  /** The most learners that the cluster may have at a time. */
   readonly maxLearners: number;
 }
 
@@ -65,9 +65,9 @@ export interface ReconfigurationParts {
   readonly transcoder?: ProposalTranscoder | undefined;
   /** Calls back when this member has applied all that is committed now. */
   readBarrier(read: ReadContinuation): void;
-  /** Has what was proposed be taken up soon. */
+  /** Schedules the queued proposals. */
   schedule(): void;
-  /** The best successor of this member, if it leads; NOBODY if there is none. */
+  /** Returns the best successor if this member leads, or NOBODY if there is none. */
   successor(): NodeId;
 }
 
@@ -97,7 +97,7 @@ const STRICT_EXPLANATIONS: Readonly<Record<StrictProblem, string>> = {
 export class Reconfiguration {
   readonly #options: ReconfigurationOptions;
   readonly #parts: ReconfigurationParts;
-  /** The first is under way. */
+  /** The pending changes. The first is in progress. */
   #orders: Order[] = [];
   #retry: Timer | undefined;
   #stopped: Refusal | undefined;
@@ -107,7 +107,7 @@ export class Reconfiguration {
     this.#parts = parts;
   }
 
-  /** Adds a member; `done` gets it. */
+  /** Adds a member and passes it to `done`. */
   add(
     peerUrls: readonly string[],
     isLearner: boolean,
@@ -137,7 +137,7 @@ export class Reconfiguration {
     });
   }
 
-  /** Gives a member other peer URLs, as they are: etcd looks at nothing but whether another member has one of them. */
+  /** Sets a member's peer URLs as given. etcd checks only that no other member uses one of them. */
   update(id: bigint, peerUrls: readonly string[], done: ReconfigurationContinuation): void {
     this.#order({
       what: 'update',
@@ -148,19 +148,19 @@ export class Reconfiguration {
     });
   }
 
-  /** Makes a voter of a learner that has caught up. */
+  /** Promotes a learner that has caught up. */
   promote(id: bigint, done: ReconfigurationContinuation, token?: string): void {
     if (this.#parts.entries.name === 'etcd') this.#promoteAsLeader(id, done, token);
     else this.#promote(id, done);
   }
 
-  /** {@link promote} for another member: `done` gets nothing if this one does not lead. */
+  /** Runs {@link promote} for a peer. `done` receives undefined if this member does not lead. */
   promoteForPeer(id: bigint, done: (outcome: PromotionOutcome | undefined) => void): void {
     if (this.#parts.node.role !== 'leader') return done(undefined);
     this.#promoteAsLeader(id, (refusal) => done({ refusal }));
   }
 
-  /** An entry of etcd's carries no verdict: the leader gives it before it proposes. */
+  /** An entry in etcd's format carries no verdict, so the leader checks the learner before it proposes. */
   #promoteAsLeader(id: bigint, done: ReconfigurationContinuation, token?: string): void {
     const { node, machine, network, readBarrier } = this.#parts;
     if (node.role === 'leader') {
@@ -173,7 +173,7 @@ export class Reconfiguration {
     network.questions.promote(node.leader, id, token, (outcome) => {
       if (outcome === undefined) return done(Reason.TIMEOUT);
       if (outcome.refusal !== undefined) return done(outcome.refusal);
-      // The answer to the client lists the members as this one knows them.
+      // The response lists the members as this member knows them, so it must catch up first.
       readBarrier(done);
     });
   }
@@ -206,14 +206,14 @@ export class Reconfiguration {
     return this.#parts.transcoder?.transcode(entries, proposer) ?? entries;
   }
 
-  /** {@link judge} for what a follower has forwarded. */
+  /** Runs {@link judge} on proposals that a follower has forwarded. */
   judgeForwarded(message: Message): Message {
     if (message.kind !== 'propose') return message;
     const entries = this.judge(message.entries, message.from);
     return entries === message.entries ? message : { ...message, entries };
   }
 
-  /** A conf change was applied here. */
+  /** Called after a conf change was applied on this member. */
   applied(change: ConfChange, outcome: ConfChangeOutcome): void {
     const { refusal } = outcome;
     if (refusal === undefined) this.#log(change);
@@ -222,7 +222,7 @@ export class Reconfiguration {
     else waiter?.reply(EMPTY_BYTES, 0, 0);
   }
 
-  /** The member stops: nothing is begun any more. What is under way is failed with the other proposals. */
+  /** Starts no further changes. The one in progress fails with the other proposals. */
   stop(refusal: Refusal): void {
     this.#stopped = refusal;
     this.#retry?.cancel();
@@ -262,8 +262,8 @@ export class Reconfiguration {
   }
 
   /**
-   * A leader that is to be removed hands over first: the others refuse it from the moment they apply its removal, and
-   * would find no leader until they miss it. Should that fail, it is removed all the same.
+   * A leader that is being removed transfers leadership first. The other members reject it as soon as they apply its
+   * removal, and would have no leader until their election timeout. If the transfer fails, it is removed anyway.
    */
   #makeWay(order: Order): void {
     const { node, clock } = this.#parts;
@@ -295,7 +295,7 @@ export class Reconfiguration {
       },
     });
     this.#parts.schedule();
-    // An update that comes a second time could undo one that another caller made in between.
+    // A duplicate update could undo one that another caller made in between.
     if (order.what === 'update') return;
     this.#retry = clock.setTimer(RECONFIGURATION_RETRY_MS, () => {
       if (!order.isSettled) this.#attempt(order);
@@ -315,7 +315,7 @@ export class Reconfiguration {
     if (isUnderWay && next !== undefined && next === this.#orders[0]) this.#begin(next);
   }
 
-  /** The lines that etcd writes, which operators and tests look for. */
+  /** Logs the change with etcd's messages, which operators and tests look for. */
   #log(change: ConfChange): void {
     const { sink, machine } = this.#parts;
     const ids = { 'cluster-id': this.#options.clusterId, 'local-member-id': this.#options.memberId };

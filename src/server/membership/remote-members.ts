@@ -1,19 +1,19 @@
 /**
- * The members of a running cluster: `GET /members` on their peer ports, in etcd's JSON. A joiner learns its own id from
- * it; a member of a new cluster, that it has not been started before.
+ * Fetches the members of a running cluster with `GET /members` on their peer ports, in etcd's JSON. A joiner learns its
+ * own id this way, and a member of a new cluster verifies that it has not been started before.
  */
 import type { Member as ClusterMember } from '../../membership/index.js';
 import type { HttpClient, LogSink } from '../../platform/index.js';
 
 export interface RemoteCluster {
-  /** The member that answered. */
+  /** The URL of the member that responded. */
   readonly peerUrl: string;
   readonly clusterId: bigint;
-  /** By ascending id. */
+  /** Sorted by id. */
   readonly members: readonly ClusterMember[];
 }
 
-/** Asks one URL after the other and takes the first good answer; undefined if there is none. */
+/** Tries the URLs in order and returns the first valid response, or undefined if there is none. */
 export async function fetchRemoteCluster(
   peerUrls: readonly string[],
   http: HttpClient | undefined,
@@ -41,7 +41,7 @@ function parseId(text: string | undefined): bigint {
   return BigInt(`0x${text}`);
 }
 
-/** Ids are numbers of 64 bits in this JSON: they are made strings before anything rounds them. */
+/** The ids in this JSON are 64-bit numbers. They are quoted before parsing so that they are not rounded. */
 function parseMembers(json: string): ClusterMember[] {
   const list: unknown = JSON.parse(json.replaceAll(/"id":\s*(\d+)/g, '"id":"$1"'));
   if (!Array.isArray(list)) throw new Error('the answer is no list of members');

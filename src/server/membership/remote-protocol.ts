@@ -4,16 +4,16 @@ import type { HttpClient, LogSink } from '../../platform/index.js';
 import { ASK_ABOUT_DOWNGRADE_MS, ASK_ABOUT_RELEASE_MS, ASK_TO_JOIN_MS } from '../limits.js';
 import type { MemberVersions } from '../peer-network.js';
 
-/** Of 3.x: what this member can speak. */
+/** The range of 3.x minor versions that this member supports. */
 const MINOR_MIN = 5;
 const MINOR_MAX = 7;
 
-/** The version of a cluster that was only just begun. */
+/** The minor version of a new cluster that has not decided on one yet. */
 const UNDECIDED_MINOR = 0;
 
 const VERSION = /^3\.(\d{1,4})\.\d+/;
 
-/** Rejects, with the reason, if the cluster of `others` is of a version that this member cannot speak. */
+/** Rejects with the reason if this member does not support the version of the cluster of `others`. */
 export async function fetchVersions(
   others: readonly ClusterMember[],
   http: HttpClient,
@@ -24,7 +24,7 @@ export async function fetchVersions(
   const agreed = Math.max(-1, ...known.map(({ cluster }) => cluster ?? -1));
   if (agreed < 0) throw new Error('no member knows the version of the cluster');
   const server = Math.min(...known.map((answer) => answer.server));
-  // Until a version is agreed upon, it will be the lowest of all members.
+  // An undecided cluster will take the lowest version among its members.
   const minor = agreed === UNDECIDED_MINOR ? server : agreed;
   if (minor < MINOR_MIN) throw new Error(`its version 3.${minor} is too low; 3.${MINOR_MIN} is the first`);
   if (minor > MINOR_MAX) throw new Error(`its version 3.${minor} is too high; 3.${MINOR_MAX} is the last`);
@@ -39,7 +39,7 @@ export async function fetchVersions(
   };
 }
 
-/** Names a member whose release of etcd Quoin cannot match, if there is one among those that respond in time. */
+/** Names a member that runs an etcd release which Quoin cannot match, among those that respond in time. */
 export async function oldPeerAmong(
   others: readonly ClusterMember[],
   http: HttpClient,
@@ -51,7 +51,7 @@ export async function oldPeerAmong(
       };
       const problem = releaseProblem(etcdserver.trim());
       if (problem === undefined) return undefined;
-      // Quoin passes for patch release 0 here. Unlike etcd, it names a version in its response to a probe.
+      // Quoin reports patch release 0 here. Unlike etcd, it includes a version in its response to a probe.
       const probe = await http.get(`${url}/raft/probing`, ASK_ABOUT_RELEASE_MS);
       return probe.header('x-server-version') === undefined
         ? `member ${name || id.toString(16)} ${problem.text}`
@@ -62,7 +62,7 @@ export async function oldPeerAmong(
   return problems.find((problem) => problem !== undefined);
 }
 
-/** Minors of the version of a member's program, and of what it knows of the cluster's. */
+/** The minor versions that a member reports for itself and for the cluster. */
 interface Minors {
   readonly server: number;
   readonly cluster: number | undefined;
@@ -98,7 +98,10 @@ function minorOf(version: unknown): number | undefined {
   return minor === undefined ? undefined : Number(minor);
 }
 
-/** The first answer counts, for it takes a majority to give one; without it no downgrade can have begun lately. */
+/**
+ * The first response decides, because a response requires a quorum. Without a quorum no downgrade can have begun
+ * recently.
+ */
 async function isBeingDowngraded(others: readonly ClusterMember[], http: HttpClient): Promise<boolean> {
   const asked = others.flatMap(({ peerUrls }) =>
     peerUrls.map(async (url) => {

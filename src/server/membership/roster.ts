@@ -1,13 +1,14 @@
 /**
- * The membership's consequences for this member: its peers, whether it votes, and its end when it was removed. It
- * learns that by applying the change itself, and then stays for a moment: the others may still need to hear from it
- * that the change is committed. Or a peer refuses it: then another member knows, and it is not needed any more.
+ * Applies the membership to this member: its peers, whether it votes, and its shutdown after removal.
+ *
+ * A member that applies its own removal stays up briefly, because the others may still need to learn from it that the
+ * change is committed. If a peer reports the removal instead, that peer already knows, and the member stops at once.
  */
 import type { Cluster } from '../../membership/index.js';
 import type { Clock, Timer } from '../../platform/index.js';
 import type { PeerNetwork } from '../peer-network.js';
 
-/** Election time-outs that a removed member stays. */
+/** How many election timeouts a removed member stays up. */
 const ELECTION_TIMEOUTS_STAYED = 2;
 
 export class Roster {
@@ -38,7 +39,7 @@ export class Roster {
     return this.#isLearner;
   }
 
-  /** The members may have changed. */
+  /** Called when the membership may have changed. */
   update(cluster: Cluster): void {
     this.#network.setPeers(cluster.list().filter(({ id }) => id !== this.#memberId));
     this.#network.setRemoved(new Set(cluster.removedIds()));
@@ -47,14 +48,14 @@ export class Roster {
     this.#timer = this.#clock.setTimer(this.#stayMs, () => this.told());
   }
 
-  /** A peer said that this member was removed. */
+  /** Called when a peer reports that this member was removed. */
   told(): void {
     if (this.#isOver) return;
     this.stop();
     this.#onRemoved();
   }
 
-  /** The member stops: whatever becomes of its membership matters no more. */
+  /** Ignores all further membership changes, because the member is stopping. */
   stop(): void {
     this.#isOver = true;
     this.#timer?.cancel();

@@ -1,14 +1,14 @@
-/** Grain sizes, each with its reason. */
+/** The slice sizes for sending and receiving a database. */
 
-/** Records looked at for their sizes before others get their turn: some tenths of a millisecond. */
+/** The records measured between two yields to the event loop. They take a fraction of a millisecond. */
 export const MEASURE_RECORDS = 2000;
 
-/** And their bytes: in a store larger than the memory the event loop waits while the disk reads them. */
+/** The bytes measured between two yields. In a store larger than memory, reading them blocks the event loop. */
 export const MEASURE_BYTES = 128 * 1024;
 
-/** Records, and bytes of them, that are written or taken in before others get their turn: as much. */
+/** The records and bytes written or received between two yields. They also take a fraction of a millisecond. */
 export const SLICE_RECORDS = 500;
 export const SLICE_BYTES = 64 * 1024;
 
-/** Memory for pages that is kept for the next ones; a large value is written at once. */
+/** How much of the page buffer is kept for reuse. A large value is written in one piece and may need more. */
 export const PAGES_BYTES_KEPT = 4 * SLICE_BYTES;

@@ -1,6 +1,6 @@
 /**
- * Takes in another member's state as a file of etcd's database: the whole file is gathered and looked over before
- * anything is made of it, for nothing else shows whether it is sound.
+ * Receives a snapshot as an etcd database file. The whole file is spooled and verified before it is used, because there
+ * is no other way to tell whether it is intact.
  */
 import { BoltFile } from '../../bolt/index.js';
 import {
@@ -33,7 +33,7 @@ export class DatabaseSink implements SnapshotSink {
     this.#onV2Keys = onV2Keys;
     this.#parts = parts;
     this.#spool = spool;
-    // An error in it shows with the first chunk.
+    // If the spool fails to open, the first chunk reports the error.
     const discard = (): void => void spool.then((opened) => opened.discard()).catch(() => {});
     this.#staging = new StateStaging({
       ...parts,
@@ -67,7 +67,7 @@ export class DatabaseSink implements SnapshotSink {
   async finish(): Promise<void> {
     await this.#staging.attempt(async () => {
       const spool = await this.#spool;
-      // From here on the file is read only where a turn has just begun: it is gone once this was given up.
+      // From here on the file is read only right after a yield, because an abort removes it.
       await this.#staging.nextTurn();
       const file = new BoltFile(spool);
       for (const _ of file.check()) await this.#staging.nextTurn();
@@ -88,7 +88,7 @@ export class DatabaseSink implements SnapshotSink {
       await this.#staging.complete(snapshot, (tx) => {
         writeAgreement(tx, database, store?.clusterVersion);
         persisted.write(tx, snapshot.index, snapshot.term);
-        // The receiver may not have come to the entry behind which its log has etcd's words.
+        // The receiver may not have reached the entry at which its log switches to etcd's format.
         writeProtocolChange(tx, snapshot.index);
       });
     });
@@ -98,7 +98,7 @@ export class DatabaseSink implements SnapshotSink {
     this.#staging.abort();
   }
 
-  /** From what is staged: there the records are in order, with those that stand in for what etcd leaves out. */
+  /** Reads from the staged backend, where the records are sorted and include substitutes for those that etcd omits. */
   async #fillBuilder(staged: StagedBackend): Promise<void> {
     const { builder } = this.#parts;
     for (let from: Uint8Array | undefined = EMPTY_BYTES; from !== undefined; ) {
@@ -132,7 +132,7 @@ function checkMembers(cluster: Cluster, { confState }: Snapshot): void {
   throw new MalformedError("the snapshot's member list does not match its Raft configuration");
 }
 
-/** The records on their way into the staged backend, in slices. */
+/** Writes records to the staged backend in slices. */
 class StagedRecords implements RecordTarget {
   readonly #staging: StateStaging;
   #sliceRecords = 0;

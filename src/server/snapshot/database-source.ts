@@ -1,4 +1,4 @@
-/** A view of the backend on its way out as a file of etcd's. */
+/** Sends a view of the backend as an etcd database file. */
 
 import { SnapshotFileWriter } from '../../formats/index.js';
 import type { BackendSnapshot } from '../../mvcc/index.js';
@@ -20,13 +20,13 @@ export class DatabaseSource implements SnapshotSource {
   readonly #clock: Clock;
   readonly #writer: SnapshotFileWriter;
   readonly #chunks: PacedChunks;
-  /** The pages at hand, which the next ones overwrite. */
+  /** The current pages. The next ones overwrite them. */
   readonly #pages = new ByteWriter(PAGES_BYTES_KEPT);
   #bytes = 0;
   #isWritten = false;
   #isClosed = false;
 
-  /** Takes `view` over. */
+  /** Takes ownership of `view`. */
   constructor(view: BackendSnapshot, clock: Clock, pace: Pick<SnapshotPace, 'pauseAfter'>) {
     this.#view = view;
     this.#clock = clock;
@@ -42,7 +42,9 @@ export class DatabaseSource implements SnapshotSource {
     return this.#bytes;
   }
 
-  /** The place of a page depends on the sizes of all records: etcd waits no longer than 5 s for a chunk. */
+  /**
+   * Measures all records first, because page positions depend on their sizes and etcd waits at most 5 s for a chunk.
+   */
   async prepare(): Promise<void> {
     do {
       await new Promise<void>((resolve) => this.#clock.defer(resolve));

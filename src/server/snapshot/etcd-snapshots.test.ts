@@ -8,7 +8,7 @@ import { AgreedVersion, Downgrade, readIdentity } from '../../state-machine/inde
 import { concatBytes, decodeUtf8, encodeUtf8, Prng } from '../../stdx/index.js';
 import { MemorySpool } from './spool.js';
 
-/** The follower's content, and that of the leader's state. */
+/** The sizes of the follower's content and of the leader's snapshot. */
 const OLD = 30;
 const NEW = 400;
 
@@ -77,7 +77,7 @@ test('what does not fit its announcement, or is damaged, is refused and leaves n
   const announced = (changed: Partial<Snapshot>) => ({ ...message, snapshot: { ...snapshot, ...changed } });
   const file = concatBytes(chunks);
   const bent = file.slice();
-  // Of the page with the root of all buckets: its kind.
+  // Corrupt the type of the page that holds the root bucket.
   bent[file.length - 4096 + 8]! ^= 1;
   const confState = { ...snapshot.confState, voters: [...snapshot.confState.voters, 77n] };
   const cases: [RegExp, () => Promise<unknown>][] = [

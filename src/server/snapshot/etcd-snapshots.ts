@@ -1,6 +1,6 @@
 /**
- * States between members of a cluster with members of etcd's: a file of etcd's database, and the members once more in
- * raft's message, from where etcd up to 3.6 takes them.
+ * The snapshot format of etcd's protocol: an etcd database file, with the membership repeated in the Raft message,
+ * which is where etcd up to 3.6 reads it.
  */
 import { clusterVersionOf, v2StoreOf } from '../../formats/index.js';
 import { Cluster } from '../../membership/index.js';
@@ -19,7 +19,9 @@ export class EtcdSnapshots implements SnapshotFormat {
   readonly #openSpool: OpenSpool;
   readonly #onV2Keys: () => void;
 
-  /** `openSpool` makes room for a database that is to be received: one at a time. `onV2Keys` is called if one has v2 keys. */
+  /**
+   * `openSpool` opens the buffer for one incoming database at a time. `onV2Keys` is called if a snapshot has v2 keys.
+   */
   constructor(openSpool: OpenSpool, onV2Keys: () => void = () => {}) {
     this.#onV2Keys = onV2Keys;
     this.#openSpool = openSpool;

@@ -1,4 +1,4 @@
-/** Hands a state out in chunks for the network: each in a turn of its own, at the pace that clients leave it. */
+/** Splits a snapshot into chunks for the network, one per event-loop iteration, paced to leave room for clients. */
 import type { Clock } from '../../platform/index.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';
 import { SNAPSHOT_CHUNK_BYTES } from '../limits.js';
@@ -8,15 +8,15 @@ export class PacedChunks {
   readonly #clock: Clock;
   readonly #pace: Pick<SnapshotPace, 'pauseAfter'>;
   readonly #read: () => Uint8Array | undefined;
-  /** The piece at hand, and how much of it has been handed out. */
+  /** The current piece, and how much of it has been returned. */
   #piece: Uint8Array = EMPTY_BYTES;
   #at = 0;
-  /** Of the chunk that was handed out last. */
+  /** The size of the last chunk returned. */
   #chunkBytes = 0;
 
   /**
-   * `read` returns the next piece, of any size, which stays as it is until the next call; an empty one if there is more to be
-   * done first, undefined at the end.
+   * `read` returns the next piece, which may have any size and is valid until the next call. It returns an empty piece
+   * if it needs more time, and undefined at the end.
    */
   constructor(clock: Clock, pace: Pick<SnapshotPace, 'pauseAfter'>, read: () => Uint8Array | undefined) {
     this.#clock = clock;
@@ -36,7 +36,7 @@ export class PacedChunks {
         }
       };
       const pauseMs = this.#pace.pauseAfter(this.#chunkBytes);
-      // A turn of its own for each slice, however fast the chunks are asked for.
+      // Each slice gets its own event-loop iteration, however fast chunks are requested.
       if (pauseMs < 1) this.#clock.defer(read);
       else this.#clock.setTimer(pauseMs, read);
     });

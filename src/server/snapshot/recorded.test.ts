@@ -1,4 +1,4 @@
-/** States as members of etcd's have sent them, taken in by this member's own code. */
+/** Receives snapshots that were recorded from etcd members. */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ function snapshotBody(sent: Buffer): Buffer | undefined {
   }
 }
 
-/** The field of a message, which is one itself. */
+/** Returns a field that is itself a message. */
 function fieldOf(message: Uint8Array, field: number): Uint8Array {
   for (const reader = new ByteReader(message); !reader.done; ) {
     const tag = reader.tag();

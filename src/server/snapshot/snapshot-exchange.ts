@@ -1,4 +1,4 @@
-/** A member's part in states on their way from and to others. */
+/** Sends and receives a member's snapshots. */
 import type { RaftEvent, Snapshot, SnapshotMessage } from '../../raft/index.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { MemberParts } from '../member-parts.js';
@@ -25,7 +25,7 @@ export class SnapshotExchange {
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
 
-  /** `step` gives raft an event and carries out what follows at once. */
+  /** `step` passes an event to Raft and processes the resulting updates immediately. */
   constructor(
     identity: { readonly clusterId: bigint; readonly memberId: bigint },
     parts: ExchangeParts,
@@ -38,7 +38,7 @@ export class SnapshotExchange {
       ...parts,
       clusterId,
       pendingProposals: () => parts.counters.pendingProposals(),
-      // Raft may be in the middle of handing out the very message.
+      // The report is deferred because Raft may still be emitting this very message.
       report: (peer, ok) => parts.clock.defer(() => step({ kind: 'report-snapshot', peer, ok })),
     });
     this.#receiver = new SnapshotReceiver({
@@ -50,7 +50,7 @@ export class SnapshotExchange {
     parts.log.setSnapshotSource(() => this.#sender.offer());
   }
 
-  /** The index up to which all followers within reach have the log, or will have it with the state under way. */
+  /** Returns the index up to which all reachable followers have the log, counting snapshots in transit. */
   followersHave(): number {
     const { node, network } = this.#parts;
     if (node.role !== 'leader') return Number.POSITIVE_INFINITY;
@@ -58,7 +58,7 @@ export class SnapshotExchange {
     for (const progress of node.status().progress) {
       const { id, match, next, state, pendingSnapshot } = progress;
       if (id === this.#memberId || !isWithinReach(network, progress)) continue;
-      // Entries sent ahead may get lost; a probe asks for the one entry behind what it stands on.
+      // Pipelined entries may be lost, so only `match` counts. A probe needs the entry at `next`.
       const has = state === 'snapshot' ? pendingSnapshot : state === 'probe' ? next - 1 : match;
       lowest = Math.min(lowest, Math.max(match, has));
     }
@@ -86,7 +86,7 @@ export class SnapshotExchange {
     this.#sender.noteDurable(this.#parts.machine.appliedIndex);
   }
 
-  /** Ends what is under way, in both directions. */
+  /** Aborts all transfers in both directions. */
   async stop(): Promise<void> {
     this.#sender.stop();
     await this.#receiver.stop();

@@ -6,7 +6,7 @@ import { EVENT_DELETE, EVENT_PUT, WatchableStore, type WatchSink } from '../../m
 import { readIdentity } from '../../state-machine/index.js';
 import { ByteWriter, encodeUtf8, Prng, toHex } from '../../stdx/index.js';
 
-/** The follower's content, and that of the leader's state. */
+/** The sizes of the follower's content and of the leader's snapshot. */
 const OLD = 30;
 export const NEW = 400;
 
@@ -163,7 +163,7 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
     const source = await openSource(formats);
     const chunks = await source.chunks();
     const follower = await openFollower(formats, 6);
-    // The fixture's store has no listener: what the composition root would connect is called by hand.
+    // The fixture's store has no listener, so the test makes the calls that the composition root would wire up.
     const watchable = new WatchableStore(follower.store, { defer: (fn) => follower.clock.defer(fn) });
     const revisions: number[] = [];
     const compacted: number[] = [];

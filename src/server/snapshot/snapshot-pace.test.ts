@@ -19,7 +19,7 @@ function setUp(stateBytes = 0) {
   return { now, pace };
 }
 
-/** Milliseconds that `chunks` take if each takes `workMs` and what is asked for is waited. */
+/** Returns the milliseconds that `chunks` take if each needs `workMs` and every requested pause is observed. */
 function timeFor(chunks: number, workMs: number, { now, pace }: ReturnType<typeof setUp>): number {
   const began = now.ms;
   for (let i = 0; i < chunks; i++) now.ms += workMs + pace.pauseAfter(CHUNK);

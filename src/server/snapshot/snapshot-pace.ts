@@ -1,8 +1,7 @@
 /**
- * How fast a member's state may be read for others. While clients wait for this member it gives way to them: reading,
- * sending and storing a state takes as much of processors, disks and network as it can get, and they would feel it.
- * When the log that is kept for the receiver grows too long meanwhile, it goes as fast as it can: a state whose log is
- * gone once it has come was sent in vain.
+ * Limits how fast a snapshot is read. Reading, sending and storing a snapshot would use all available CPU time, disk
+ * and network, so it is throttled while clients wait for this member. The throttle is lifted when the log kept for the
+ * receiver grows too long, because a snapshot is useless if the entries after it are gone when it arrives.
  */
 import type { Clock } from '../../platform/index.js';
 import {
@@ -15,7 +14,7 @@ import {
 
 export interface SnapshotPaceParts {
   readonly clock: Clock;
-  /** Requests of clients that are not answered yet. */
+  /** Returns the number of client requests that have no response yet. */
   pendingProposals(): number;
   /** Bytes of the log in memory. */
   keptLogBytes(): number;
@@ -25,7 +24,7 @@ export class SnapshotPace {
   readonly #parts: SnapshotPaceParts;
   readonly #stateBytes: () => number;
   #busyUntil = Number.NEGATIVE_INFINITY;
-  /** The time that the bytes read so far should have lasted to. */
+  /** When the bytes read so far would have been finished at the target rate. */
   #dueAt = Number.NEGATIVE_INFINITY;
 
   constructor(parts: SnapshotPaceParts, stateBytes: () => number) {
@@ -33,7 +32,7 @@ export class SnapshotPace {
     this.#parts = parts;
   }
 
-  /** Counts `bytes` that were just read. Returns how many milliseconds to wait before reading more; 0 for not at all. */
+  /** Counts `bytes` that were just read. Returns how many milliseconds to wait before reading more, which may be 0. */
   pauseAfter(bytes: number): number {
     const { clock, pendingProposals, keptLogBytes } = this.#parts;
     const now = clock.now();

@@ -1,8 +1,8 @@
 /**
- * Receives a leader's state and puts it in the place of this member's own. The order is what makes it safe: the staged
- * state is whole and durable before raft hears of it; raft's log gets its marker, durably, before the state is put in
- * place; and putting it in place is one step. A start after a crash finds either no marker, and drops what is staged,
- * or a marker beyond the backend, and promotes it (`recoverStaged`).
+ * Receives a snapshot from the leader and installs it. Safety depends on the order: the staged snapshot is complete and
+ * durable before Raft sees it, its marker is durable in the log before it is installed, and the installation is atomic.
+ * After a crash, `recoverStaged` finds either no marker and discards the staged snapshot, or a marker ahead of the
+ * backend and installs it.
  */
 import type { ReplaceableBackend } from '../../mvcc/index.js';
 import { type Clock, durationText, type LogSink } from '../../platform/index.js';
@@ -26,22 +26,22 @@ export interface SnapshotReceiverParts {
   readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;
   /** Raft's commit index. */
   commitIndex(): number;
-  /** Steps the message and carries out what follows at once; {@link SnapshotReceiver.accept} may be called within. */
+  /** Steps the message and processes the updates immediately, which may call {@link SnapshotReceiver.accept}. */
   receive(message: SnapshotMessage): void;
 }
 
 export class SnapshotReceiver {
   readonly #parts: SnapshotReceiverParts;
   #intake: SnapshotSink | undefined;
-  /** Of the leader that sends it. */
+  /** The term of the leader that sends the current snapshot. */
   #intakeTerm = 0;
-  /** Until when nothing is taken, after something went wrong here. */
+  /** After a local failure, snapshots are rejected until this time. */
   #restUntil = Number.NEGATIVE_INFINITY;
-  /** Whole, and known to raft once it is accepted; until it is in place, or gone. */
+  /** The complete snapshot that was offered to Raft, until it is installed or discarded. */
   #state: StagedState | undefined;
   #isAccepted = false;
   #stopped = false;
-  /** Resolves when the intake under way has come to its end. */
+  /** Resolves when the current intake has ended. */
   #ending: Promise<void> = Promise.resolve();
   installedCount = 0;
 
@@ -49,11 +49,11 @@ export class SnapshotReceiver {
     this.#parts = parts;
   }
 
-  /** Undefined while another one is under way, or when raft can answer without it. */
+  /** Returns undefined while another snapshot is being received, or if Raft does not need this one. */
   begin(message: SnapshotMessage): SnapshotWriter | undefined {
     if (this.#stopped || this.#state !== undefined) return undefined;
     if (this.#intake !== undefined) {
-      // A new leader need not wait for an old one, which may never come to an end; it tries again.
+      // A new leader should not wait for a transfer from an old one, which may never finish. It will retry.
       if (message.term > this.#intakeTerm) this.#intake.abort();
       return undefined;
     }
@@ -104,14 +104,14 @@ export class SnapshotReceiver {
     return intake;
   }
 
-  /** Raft wants the snapshot installed: it is the one that was announced. */
+  /** Records that Raft has accepted the announced snapshot. */
   accept(snapshot: Snapshot): void {
     assert(this.#state !== undefined && !this.#isAccepted, 'raft installs what is staged, once');
     assert(this.#state.snapshot.index === snapshot.index, 'raft installs the state that it was told of');
     this.#isAccepted = true;
   }
 
-  /** Puts the accepted state in place. Its marker is durable in the log. */
+  /** Installs the accepted snapshot. Its marker must be durable in the log. */
   install(): void {
     const state = this.#state;
     assert(state !== undefined && this.#isAccepted, 'what raft has accepted is installed');
@@ -128,14 +128,14 @@ export class SnapshotReceiver {
     sink.log('info', 'applied snapshot', { 'snapshot-index': index, term, 'current-rev': revision });
   }
 
-  /** Gives up what is under way. What raft has accepted stays staged for the next start. */
+  /** Aborts the current transfer. A snapshot that Raft has accepted stays staged for the next start. */
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#intake?.abort();
     await this.#ending;
   }
 
-  /** Tells raft of a state. What raft does not want is dropped; nothing is staged again before it is gone. */
+  /** Offers a staged snapshot to Raft. If Raft rejects it, it is removed before another can be staged. */
   async #handOver(message: SnapshotMessage, state: StagedState): Promise<void> {
     assert(this.#state === undefined && !this.#isAccepted, 'one snapshot is staged at a time');
     this.#state = state;
@@ -146,15 +146,15 @@ export class SnapshotReceiver {
       await state.staged.discard();
       this.#state = undefined;
     } catch (error) {
-      // The next start removes it; until then no other state can be staged, and the log keeps this member going.
+      // The next start removes it. Until then no other snapshot can be staged, and this member relies on the log.
       this.#parts.sink.log('warn', 'a snapshot could not be removed', { error: (error as Error).message });
     }
   }
 }
 
 /**
- * At a start: finishes or forgets what an earlier run has staged. Returns whether the backend's content was replaced.
- * Nothing but the backend may be in use yet.
+ * Installs or discards a snapshot that an earlier run staged, and returns whether the backend's content was replaced.
+ * It must be called at startup, before anything but the backend is in use.
  */
 export async function recoverStaged(backend: ReplaceableBackend, marker: SnapshotMarker): Promise<boolean> {
   const staged = await backend.leftover();

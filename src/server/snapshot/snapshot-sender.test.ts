@@ -43,7 +43,7 @@ test('what is offered goes out as a view of the backend, and what becomes of it 
   assert.equal(network.snapshots.length, 1);
   const [{ message: announced, body, done }] = network.snapshots as [(typeof network.snapshots)[0]];
   assert.deepEqual([announced.to, announced.snapshot.index, announced.snapshot.term], [7n, 50, 2]);
-  // The view stays while the backend goes on.
+  // The view is unaffected by later commits.
   await fixture.feed(80);
   await fixture.flushed();
   while ((await fixture.finish(body.next())) !== undefined);

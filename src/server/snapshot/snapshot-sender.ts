@@ -1,7 +1,7 @@
 /**
- * Sends this member's state to followers that need entries which are compacted here. Raft says from which index on a
- * state is of use; what goes out is a view of the backend once it has that much, which may be newer. Raft does not mind:
- * the follower's answer says how far it got.
+ * Sends snapshots to followers that need entries which this member has compacted. Raft names the lowest useful index,
+ * and a view of the backend is sent once the backend has reached it. The view may be newer, which is safe because the
+ * follower's response reports its actual index.
  */
 import { bytesText, type Clock, durationText, type LogSink } from '../../platform/index.js';
 import type { Snapshot, SnapshotMessage } from '../../raft/index.js';
@@ -25,16 +25,16 @@ export interface SnapshotSenderParts extends SnapshotPaceParts {
 
 export class SnapshotSender {
   readonly #parts: SnapshotSenderParts;
-  /** All that are on their way share it. */
+  /** All concurrent sends share this pace. */
   readonly #pace: SnapshotPace;
   #durableIndex: number;
-  /** Until the backend has what raft has promised. */
+  /** Snapshots that wait for the backend to reach the index that Raft announced. */
   #waiting: SnapshotMessage[] = [];
   readonly #sending = new Map<bigint, SnapshotSource>();
-  /** When the last one to a peer failed. */
+  /** When the last snapshot to each peer failed. */
   readonly #failedAt = new Map<bigint, number>();
   #stopped = false;
-  /** States that were taken whole, and those that were not. */
+  /** The numbers of snapshots that were delivered and that failed. */
   sentCount = 0;
   failedCount = 0;
 
@@ -44,14 +44,14 @@ export class SnapshotSender {
     this.#durableIndex = parts.machine.appliedIndex;
   }
 
-  /** The snapshot that raft may announce now. */
+  /** Returns the snapshot that Raft may announce now. */
   offer(): Snapshot | null {
     const { appliedIndex, appliedTerm, confState } = this.#parts.machine;
     if (appliedIndex === 0 || this.#stopped) return null;
     return { index: appliedIndex, term: appliedTerm, confState, data: EMPTY_BYTES };
   }
 
-  /** The number of snapshots on their way. */
+  /** The number of snapshots that are being sent or waiting to be sent. */
   get sendingCount(): number {
     return this.#sending.size + this.#waiting.length;
   }
@@ -62,7 +62,7 @@ export class SnapshotSender {
     const failedAt = this.#failedAt.get(to) ?? Number.NEGATIVE_INFINITY;
     const isTooSoon = this.#parts.clock.now() < failedAt + SNAPSHOT_RETRY_MS;
     if (this.#stopped || isKnown || isTooSoon || this.sendingCount >= SNAPSHOT_SENDS_MAX) {
-      // It comes back here with the peer's next sign of life.
+      // Raft retries when it next hears from the peer.
       this.#parts.report(to, false);
       return;
     }
@@ -76,7 +76,7 @@ export class SnapshotSender {
     if (this.#waiting.length > 0) this.#startDue();
   }
 
-  /** Lets go of all views. */
+  /** Releases all backend views. */
   stop(): void {
     this.#stopped = true;
     this.#waiting = [];

@@ -1,11 +1,11 @@
-/** Room for a database until all of it has come: its pages can only be read then, and in any order. */
+/** Buffers an incoming database file. Its pages are read in random order, so it must be complete first. */
 import type { BoltSource } from '../../bolt/index.js';
 import { concatBytes } from '../../stdx/index.js';
 
 export interface Spool extends BoltSource {
   /** Appends the chunk, which must not change any more. Calls do not overlap, and none comes after the first `read`. */
   write(chunk: Uint8Array): Promise<void>;
-  /** Removes it, also while something is being written. */
+  /** Removes the spool, even during a write. */
   discard(): Promise<void>;
 }
 

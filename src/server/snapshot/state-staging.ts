@@ -1,7 +1,7 @@
 /**
- * The staging of another member's state: in a staged backend, and in a store that is built beside the one that serves,
- * a little at a time. The record that makes the state whole comes last, when all else is checked and durable: a state
- * without it after a crash was never complete.
+ * Stages a snapshot from another member: in a staged backend, and in a store that is built incrementally beside the
+ * live one. The record that marks the snapshot as complete is written last, when everything else is verified and
+ * durable. After a crash, a staged snapshot without that record is incomplete.
  */
 import type { BackendTransaction, StagedBackend, StoreBuilder, Table } from '../../mvcc/index.js';
 import type { Clock } from '../../platform/index.js';
@@ -23,29 +23,29 @@ interface StagedRecord {
   readonly value: Uint8Array;
 }
 
-/** A whole state that waits to be put in place. */
+/** A complete snapshot that is ready to be installed. */
 export interface StagedState {
-  /** The announcement to raft. */
+  /** The metadata to announce to Raft. */
   readonly snapshot: Snapshot;
   readonly staged: StagedBackend;
   readonly builder: StoreBuilder;
 }
 
 export interface SnapshotIntakeParts {
-  /** As announced by the sender. */
+  /** The metadata that the sender announced. */
   readonly snapshot: Snapshot;
   readonly identity: Identity;
   readonly clock: Clock;
-  /** Begins to stage; called once. */
+  /** Creates the staged backend. It is called once. */
   stage(): Promise<StagedBackend>;
   readonly builder: StoreBuilder;
-  /** All is there and durable. What it throws is what `finish` rejects with. */
+  /** Called when the snapshot is complete and durable. If it throws, `finish` rejects with that error. */
   onComplete(state: StagedState): void;
-  /** It came to nothing, and nothing is left of it; `error` is why, if it was not given up by the sender. */
+  /** Called after a failed snapshot was cleaned up. `error` is undefined if the sender aborted. */
   onDropped(error: Error | undefined): void;
 }
 
-/** How much larger than the first transactions the next one of a state is of which so much is staged. */
+/** Returns the factor by which staging transactions have grown once `stagedBytes` are staged. */
 export function commitGrowth(stagedBytes: number): number {
   const growth = (stagedBytes * SNAPSHOT_COMMIT_SHARE) / SNAPSHOT_COMMIT_BYTES;
   return Math.min(Math.max(growth, 1), SNAPSHOT_COMMIT_GROWTH_MAX);
@@ -66,7 +66,7 @@ export class StateStaging {
     this.#staging.catch(() => {});
   }
 
-  /** Does a part of the work, unless it was given up meanwhile; gives up if it fails. */
+  /** Runs one step unless staging was aborted, and aborts if the step fails. */
   async attempt(work: () => Promise<void>): Promise<void> {
     try {
       this.#assertOpen();
@@ -77,13 +77,13 @@ export class StateStaging {
     }
   }
 
-  /** Takes a record for the backend; it must not change any more. */
+  /** Adds a record for the backend. The caller must not modify it afterwards. */
   put(table: Table, key: Uint8Array, value: Uint8Array): void {
     this.#batch.push({ table, key, value });
     this.#batchBytes += key.length + value.length;
   }
 
-  /** Commits what is gathered if it is enough for a transaction. Waits while too many are under way. */
+  /** Commits the buffered records if they fill a transaction. Waits while too many commits are in progress. */
   commitGathered(): Promise<void> {
     const growth = commitGrowth(this.#stagedBytes);
     return this.#commitAbove(SNAPSHOT_COMMIT_BYTES * growth, SNAPSHOT_COMMIT_RECORDS * growth);
@@ -97,7 +97,7 @@ export class StateStaging {
     return staged;
   }
 
-  /** Lets others have their turn. Throws if this was given up meanwhile. */
+  /** Yields to the event loop. Throws if staging was aborted in the meantime. */
   async nextTurn(): Promise<void> {
     await new Promise<void>((resolve) => this.#parts.clock.defer(resolve));
     this.#assertOpen();
@@ -114,7 +114,7 @@ export class StateStaging {
     }
   }
 
-  /** Makes the state whole with what `fill` writes: it must be the one of `snapshot` then. */
+  /** Completes the snapshot with the records that `fill` writes. The result must match `snapshot`. */
   async complete(snapshot: Snapshot, fill: (tx: BackendTransaction) => void): Promise<void> {
     const staged = await this.#staging;
     await staged.commit(fill);
@@ -162,7 +162,7 @@ export class StateStaging {
       await Promise.allSettled(this.#commits.splice(0));
       await staged.discard();
     } catch {
-      // The next staging meets the same trouble, and reports it.
+      // The next attempt to stage hits the same error and reports it.
     }
     this.#parts.onDropped(error);
   }

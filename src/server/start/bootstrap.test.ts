@@ -61,7 +61,7 @@ test('ids come from the settings of the first start, and stay', async () => {
   assert.notEqual(clusterId, memberId);
   await fixture.close();
   fixture.reopen();
-  // As in etcd, a log decides: the settings of a first start count no more.
+  // As in etcd, an existing log overrides the initial cluster settings.
   await fixture.start({
     initialCluster: OTHER_URL,
     initialClusterToken: 'other',
@@ -171,11 +171,11 @@ test('a joiner begins with the ids it was told and an empty log, and asks again 
     [[9n], [9n]],
   );
   fixture.crash();
-  // Its log is of that cluster: it does not found another one.
+  // Its log belongs to that cluster, so it does not found another one.
   assert.match(await refusal(fixture, {}), /was begun with other initial settings and holds nothing/);
   fixture.crash();
   await fixture.open(joining);
-  // The word of a leader, which the joiner writes down.
+  // The joiner persists the term of a leader.
   const hardState = { term: 4, vote: 9n, commit: 0 };
   await fixture.finish(new Promise<void>((resolve) => fixture.wal.append(hardState, [], () => resolve())));
   const before = asked;
@@ -294,8 +294,8 @@ interface Proposed {
 }
 
 /**
- * The heart of it: acknowledged writes are there after a crash at any moment, at the revision of their answer; others
- * may be there, but only as a prefix of what was proposed.
+ * Checks that acknowledged writes survive a crash at any moment, at the revision in their response. Other writes may
+ * survive too, but only as a prefix of what was proposed.
  */
 async function crashOften(seed: number, rounds: number): Promise<void> {
   const prng = new Prng(seed);
@@ -348,7 +348,7 @@ async function crashOften(seed: number, rounds: number): Promise<void> {
   }
 }
 
-/** Restarts and looks which requests the crash left: those that were answered, and nothing behind a missing one. */
+/** Restarts and checks which requests survived: all acknowledged ones, and none after a missing one. */
 async function checkUnacknowledged(
   fixture: MemberFixture,
   proposed: readonly Proposed[],

@@ -1,6 +1,6 @@
 /**
- * Brings a member to where it was, or to a beginning. The log decides: where there is one, its ids and the backend's
- * state hold and the settings of the first start are ignored, as in etcd.
+ * Restores a member from its data or creates a new one. If a log exists, its ids and the backend's state are used and
+ * the initial cluster settings are ignored, as in etcd.
  */
 import { EtcdEntries } from '../../formats/index.js';
 import { Cluster, type Member as ClusterMember } from '../../membership/index.js';
@@ -44,17 +44,17 @@ export interface BootstrapOptions extends Omit<MemberOptions, 'clusterId' | 'mem
   readonly name: string;
   readonly walDir: string;
   readonly preVote: boolean;
-  /** Shortens the first election time-out. Default: no. */
+  /** Shortens the first election timeout. It is off by default. */
   readonly initialElectionTickAdvance?: boolean;
-  /** Differences from a server's raft; for simulators. */
+  /** Overrides the server's Raft settings, for simulators. */
   readonly raft?: RaftChoices;
   /** Sizes of the log's segments; for simulators. */
   readonly segments?: Pick<WalOptions, 'segmentBytesFirst' | 'segmentBytesMax'>;
-  /** The protocol of a new cluster; a joiner learns it. Default: etcd's. */
+  /** The protocol of a new cluster, etcd's by default. A joiner learns the protocol from its peers. */
   readonly peerProtocol?: ProtocolName;
-  /** The release of etcd's to which the cluster may rise, `3.6`; default: the one that it has. */
+  /** The etcd version that the cluster may upgrade to, such as `3.6`. The default is its current version. */
   readonly peerVersion?: string;
-  /** Makes a member with data the only one of its cluster. Default: no. */
+  /** Turns a member with data into the only member of its cluster. It is off by default. */
   readonly forceNewCluster?: boolean;
   /** Hashes the passwords in log entries of etcd 3.4. */
   readonly hashPassword?: (password: string) => Uint8Array;
@@ -73,8 +73,8 @@ export interface NetworkIdentity {
   readonly clusterId: bigint;
   readonly memberId: bigint;
   /**
-   * Members that a joiner has learned of. It must be able to answer them before its own log has the present members:
-   * entries of long ago may name others.
+   * The members that a joiner has learned of. It must be able to respond to them before its log has the current
+   * membership, because old entries may name other members.
    */
   readonly remotes: readonly Peer[];
 }
@@ -82,17 +82,17 @@ export interface NetworkIdentity {
 export interface BootstrapPorts extends FirstStartPorts {
   readonly disk: Disk;
   readonly backend: ReplaceableBackend;
-  /** Restored already. */
+  /** The store, which must already be restored. */
   readonly store: Store;
   readonly checksum: Checksum;
   readonly random: Random;
-  /** Makes room for a snapshot that is being received. */
+  /** Opens the buffer for an incoming snapshot. */
   readonly openSpool: OpenSpool;
   readonly events: MemberEvents;
   readonly observer?: MemberObserver | undefined;
-  /** Makes the node that the member drives. Default: a plain one. */
+  /** Creates the Raft node that the member drives. The default is a plain node. */
   readonly makeNode?: (config: RaftConfig, log: LogStorage) => RaftNode;
-  /** Makes the way to the other members, once; undefined if there are none. */
+  /** Opens the peer network and is called once. Undefined if the member has no peers. */
   readonly openNetwork?: ((self: NetworkIdentity) => PeerNetwork) | undefined;
 }
 
@@ -100,13 +100,13 @@ interface Recovery {
   readonly wal: Wal;
   readonly recovered: RecoveredWal;
   readonly remotes: readonly Peer[];
-  /** Of members of etcd's, when this one has just joined them: its own state says nothing of that yet. */
+  /** The versions of an etcd cluster that this member has just joined, which its own state does not record yet. */
   readonly versions?: MemberVersions | undefined;
 }
 
 export interface Bootstrapped {
   readonly member: Member;
-  /** The member's own: to look at, not to drive. */
+  /** Exposed for inspection only. The member drives it. */
   readonly node: RaftNode;
   readonly wal: Wal;
 }
@@ -233,13 +233,13 @@ function etcdEntries(
   });
 }
 
-/** Ticks that are left of the shortest first election time-out: a leader there is must have had time for a heartbeat. */
+/** The ticks that remain of the shortened election timeout. An existing leader needs them to send a heartbeat. */
 const FIRST_ELECTION_TICKS = 2;
 
 /**
- * No leader was heard for as long as the member was down, so it need not wait a whole election time-out for a
- * leader (etcd's `--initial-election-tick-advance`). Only with pre-vote: otherwise a hasty candidate deposes a leader
- * whose connection takes a moment.
+ * The member heard no leader while it was down, so it need not wait a full election timeout (etcd's
+ * `--initial-election-tick-advance`). This requires pre-vote. Without it, an early candidate would depose a leader that
+ * is still connecting.
  */
 function advanceElection(node: RaftNode, options: BootstrapOptions): void {
   if (!options.preVote) return;
@@ -262,7 +262,7 @@ async function openLog(options: BootstrapOptions, ports: BootstrapPorts): Promis
   const { entries, snapshotMarker, hardState } = recovered;
   const isEmpty = entries.length === 0 && snapshotMarker.index === 0 && hardState.term === 0;
   if (!isEmpty) return { wal, recovered, remotes: [] };
-  // Killed between the creation of the log and the first write to it: begin again.
+  // The member was killed between creating the log and first writing to it, so the first start is repeated.
   const { metadata, founders, remotes, versions } = await firstStart(options, ports, true);
   if (
     metadata.clusterId !== recovered.metadata.clusterId ||
@@ -295,8 +295,8 @@ async function createLog(options: BootstrapOptions, ports: BootstrapPorts): Prom
 }
 
 /**
- * The first start of a new cluster: every member writes the same first entries, one conf change per member, as committed
- * (etcd does the same), so that all logs agree from index 1 on. A joiner has no founders and writes nothing.
+ * In a new cluster every member writes the same initial entries, one committed conf change per member, so that all logs
+ * agree from index 1 on. etcd does the same. A joiner has no founders and writes nothing.
  */
 async function writeFirstEntries(
   wal: Wal,
@@ -322,7 +322,7 @@ async function writeFirstEntries(
   return { ...empty, hardState, entries };
 }
 
-/** Log and backend must be of one member: parts of two would give a state that never was. */
+/** The log and the backend must belong to the same member. Mixing them would produce a state that never existed. */
 function claimBackend(machine: StateMachine, recovered: RecoveredWal, walDir: string): void {
   const { clusterId, memberId } = recovered.metadata;
   const found = machine.identity;
@@ -339,7 +339,7 @@ const LOST_DATABASE =
   '; the database is empty, and the log no longer goes back to the beginning: put the data directory back, ' +
   'or remove the log, too, and add the member anew or restore a snapshot';
 
-/** Raft's view of what the disk holds: the log from the snapshot marker on, with the state machine's configuration. */
+/** Rebuilds Raft's log from disk: the entries after the snapshot marker, with the state machine's configuration. */
 function rebuildLog(recovered: RecoveredWal, machine: StateMachine, walDir: string): MemoryStorage {
   const { snapshotMarker: marker, entries, hardState } = recovered;
   const last = entries.length === 0 ? marker.index : entries[entries.length - 1]!.index;
@@ -357,11 +357,11 @@ function rebuildLog(recovered: RecoveredWal, machine: StateMachine, walDir: stri
   const log = new MemoryStorage();
   if (marker.index > 0) log.installSnapshot({ ...marker, data: new Uint8Array(0) });
   log.append(entries);
-  // Members of etcd's could not read what stands before the change.
+  // etcd members cannot read the entries before the protocol switch.
   const { changedAt } = machine.protocol;
   if (recovered.metadata.protocol === 'etcd' && changedAt > marker.index) log.compact(changedAt);
   log.setConfState(machine.confState);
-  // Applied entries were committed, even if the commit index that says so was not written any more.
+  // Applied entries are committed, even if the commit index was not written before the member stopped.
   log.setHardState({ ...hardState, commit: Math.max(hardState.commit, machine.appliedIndex) });
   return log;
 }

@@ -1,20 +1,20 @@
 /**
- * The release of etcd's for which a member passes among others: the cluster's own, so that members of it can still come back.
- * A wish for a later one lets the cluster rise once all its members are as far.
+ * The etcd version that a member reports to its peers. It is the cluster version, so that etcd members of that version
+ * can still rejoin. Configuring a later version lets the cluster upgrade once all members have reached it.
  */
 import type { StateMachine } from '../../state-machine/index.js';
 
-/** The oldest etcd whose members can be in one cluster with Quoin's. */
+/** The oldest etcd minor version that can share a cluster with Quoin members. */
 export const MINOR_MIN = 5;
 
-/** `major.minor.patch`. `joined` is what the others said of the cluster when this member came. */
+/** Returns `major.minor.patch`. `joined` is the cluster version that the peers reported when this member joined. */
 export function etcdVersionOf(
   { version, downgrade }: Pick<StateMachine, 'version' | 'downgrade'>,
   wished: string | undefined,
   joined: string | undefined,
 ): string {
   const known = version.minor || minorOf(joined) || MINOR_MIN;
-  // On the way down the cluster's version falls first, and its members follow.
+  // In a downgrade the cluster version is lowered first, and the members follow.
   const wish = downgrade.target.enabled ? 0 : minorOf(wished);
   return `3.${Math.max(known, wish)}.0`;
 }

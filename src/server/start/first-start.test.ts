@@ -20,10 +20,10 @@ const OPTIONS: FirstStartOptions = {
 };
 const EXISTING = { ...OPTIONS, initialClusterState: 'existing' } as const;
 
-/** Ids beyond 2^53, as real ones are: what rounds them takes them for one another. */
+/** These ids exceed 2^53, like real ones, so code that rounds them confuses them. */
 const IDS = [0xffff_ffff_ffff_fff1n, 0xffff_ffff_ffff_fff2n, 0xffff_ffff_ffff_fff3n];
 
-/** `url` of `newcomer` has not been started yet. */
+/** The member at the URL `newcomer` has not been started yet. */
 const remoteJson = (urls: readonly string[], newcomer = 'http://a:1'): string =>
   `[${urls
     .map((url, i) => {
@@ -37,7 +37,7 @@ interface World extends FirstStartPorts {
   readonly lines: string[];
 }
 
-/** Peers that answer by URL: a body, or nothing but `status N`; one that is not listed refuses the connection. */
+/** Fakes peers by URL. Each returns a body or only `status N`. An unlisted URL refuses the connection. */
 function world(
   answers: Readonly<Record<string, string>>,
   hosts: Readonly<Record<string, string>> = {},
@@ -163,7 +163,7 @@ test('a joiner whose settings do not fit the cluster is refused', async () => {
 
 const PEERS = ['http://c:1', 'http://a:1', 'http://b:1'];
 
-/** A cluster with members of etcd's, asked by one that can speak with them; `answers` are added, or take the place of others. */
+/** Fakes a cluster of etcd members. `answers` adds to or overrides the default responses. */
 function etcds(
   versions: readonly [server: string, cluster: string][],
   answers: Record<string, string> = {},
@@ -200,7 +200,7 @@ test('a joiner of a cluster with members of etcd’s learns its protocol and its
       etcds([['3.5.30', '3.5.0']], { 'http://b:1/downgrade/enabled': 'false\n' }),
       { server: '3.5.0', cluster: '3.5.0' },
     ],
-    // On its way from 3.6 to 3.5.
+    // This cluster is downgrading from 3.6 to 3.5.
     [
       etcds([['3.6.1', '3.5.0']], { 'http://b:1/downgrade/enabled': 'true\n' }),
       { server: '3.6.0', cluster: '3.5.0' },

@@ -1,7 +1,7 @@
 /**
- * A member's identity when it starts for the first time. In a new cluster that follows from the settings alone, which are
- * the same on all its members: equal settings give equal ids, and an equal beginning of the log. A member that joins a
- * running cluster was given its id when it was added, and asks the others for it.
+ * Determines a member's identity at its first start. In a new cluster it follows from the settings, which are the same
+ * on all members and so yield the same ids and initial log. A member that joins a running cluster got its id when it
+ * was added, and asks its peers for it.
  */
 import {
   type Member as ClusterMember,
@@ -22,12 +22,12 @@ import { BootstrapError } from './bootstrap-error.js';
 
 export interface FirstStartOptions {
   readonly name: string;
-  /** Name and peer URLs of each member of the first start. */
+  /** The name and peer URLs of each initial member. */
   readonly initialCluster: ReadonlyMap<string, readonly string[]>;
   /** `existing` joins a running cluster, to which the member was added before. */
   readonly initialClusterState: 'new' | 'existing';
   readonly initialClusterToken: string;
-  /** The member's peer URLs as advertised, which a new cluster's settings must agree with; undefined if they are not. */
+  /** The advertised peer URLs, if any. The settings of a new cluster must agree with them. */
   readonly advertisePeerUrls?: readonly string[];
 }
 
@@ -45,18 +45,18 @@ export interface FirstStartPorts {
 
 export interface FirstStart {
   readonly metadata: WalMetadata;
-  /** The members whose conf changes begin the log, by ascending id; none for a joiner, which is sent the others' log. */
+  /** The members whose conf changes begin the log, by ascending id. Empty for a joiner, which receives the log. */
   readonly founders: readonly ClusterMember[];
-  /** The others, as far as a joiner knows. */
+  /** The other members, as far as a joiner knows them. */
   readonly remotes: readonly ClusterMember[];
-  /** Of a cluster with members of etcd's: the lowest version of theirs, and the one agreed upon, if there is one yet. */
+  /** In a cluster that uses etcd's protocol, the lowest member version and the cluster version, if it is decided. */
   readonly versions?: MemberVersions;
 }
 
 /**
- * `hasLog` says that the member has begun before and has a log, to which nothing was written.
+ * `hasLog` is true if an earlier start created a log but wrote nothing to it.
  *
- * Rejects with {@link BootstrapError} for settings with which no member can start.
+ * Rejects with {@link BootstrapError} if the settings are invalid.
  */
 export async function firstStart(
   options: FirstStartOptions,
@@ -78,7 +78,7 @@ export async function firstStart(
   return found(options, ports);
 }
 
-/** The URLs of the settings as one text, as the flag is written. */
+/** Formats the initial cluster in the syntax of its flag. */
 function textOf(cluster: ReadonlyMap<string, readonly string[]>): string {
   return [...cluster]
     .flatMap(([name, urls]) => urls.map((url) => `${name}=${url}`))
@@ -119,7 +119,7 @@ function hostLookup(ports: FirstStartPorts): HostLookup | undefined {
   return resolve && { resolve, clock, deadline: clock.now() + RESOLVE_HOSTS_MS };
 }
 
-/** Peer URLs of all others. */
+/** Returns the peer URLs of all other members. */
 function urlsOfOthers(options: FirstStartOptions): string[] {
   return [...options.initialCluster].filter(([name]) => name !== options.name).flatMap(([, urls]) => urls);
 }
@@ -140,7 +140,7 @@ async function found(options: FirstStartOptions, ports: FirstStartPorts): Promis
   });
   founders.sort((a, b) => (a.id < b.id ? -1 : 1));
   const memberId = founders.find(({ name }) => name === options.name)!.id;
-  // Without its log a member must not vote again as if it never had: it would break what it promised before.
+  // A member that lost its log must not vote again as if it were new, because it could contradict an earlier vote.
   const remote = await fetchRemoteCluster(urlsOfOthers(options), ports.http, ASK_BEFORE_NEW_MS, undefined);
   refuseIfStarted(remote?.members.find(({ id }) => id === memberId));
   const ids = founders.map(({ id }) => id);
@@ -160,8 +160,8 @@ async function join(
   }
   const memberId = await identify(options, remote, ports);
   const remotes = remote.members.filter(({ id }) => id !== memberId);
-  // The others count on what it has acknowledged and promised. A log to which nothing was written yet proves that this
-  // is nothing, even if the member was quick enough to announce its URLs.
+  // The peers rely on the member's earlier votes and acknowledgements. An empty log proves that there were none, even
+  // if the member has already published its URLs.
   if (!hasLog) refuseIfStarted(remote.members.find(({ id }) => id === memberId));
   const metadata = { clusterId: remote.clusterId, memberId };
   const versions = await versionsOfEtcds(remote, remotes, ports);
@@ -188,7 +188,7 @@ async function versionsOfEtcds(
   }
 }
 
-/** Which of the cluster's members this one is. The settings must name all members, by the URLs that the cluster knows. */
+/** Finds this member in the cluster. The settings must list all members by the URLs that the cluster knows. */
 async function identify(
   options: FirstStartOptions,
   remote: RemoteCluster,
@@ -197,7 +197,7 @@ async function identify(
   const unmatched = new Map(options.initialCluster);
   if (unmatched.size !== remote.members.length) throw mismatch(remote, 'member count is unequal');
   const names = new Map<bigint, string>();
-  // Those that are equal as text first: names are resolved for what is left only.
+  // Match URLs as text first, and resolve host names only for those that remain.
   let lastProblem = '';
   for (const hosts of [undefined, hostLookup(ports)]) {
     if (unmatched.size === 0) break;

@@ -8,7 +8,7 @@ import { MemberChange, PutRequest, RequestKind } from '../../wire/index.js';
 import { BootstrapError } from './bootstrap-error.js';
 
 const THREE = new Map(['m1', 'm2', 'm3'].map((name) => [name, [`http://${name}:1`]] as const));
-/** The last of the entries with which a cluster of three begins. */
+/** The index of the last initial entry of a three-member cluster. */
 const FOUNDED = THREE.size;
 
 function putEntry(index: number, key: string): Entry {
@@ -23,7 +23,7 @@ function changeEntry(index: number, type: 'remove' | 'add-learner', nodeId: bigi
   return { index, term: 2, kind: EntryKind.CONF_CHANGE, data };
 }
 
-/** One of three members, which has written these entries down and knows `commit` to be committed, and was killed. */
+/** Creates one of three members that wrote these entries with commit index `commit` and was then killed. */
 async function oneOfThree(entriesOf: (ids: bigint[]) => Entry[], commit: number): Promise<MemberFixture> {
   const fixture = new MemberFixture(new Prng(4));
   await fixture.open({ initialCluster: THREE });

@@ -1,8 +1,8 @@
 /**
- * `--force-new-cluster`: a member that has lost its majority for good becomes the only one of its cluster, with all that
- * was committed as far as it knows. Entries that are not known to be committed are dropped; behind the others the log is
- * given the removal of all others, as committed, so that it is replayed like any other change of the members
- * (etcd's restart as a standalone node). The ids stay. A member that is alone already has nothing to force.
+ * Implements `--force-new-cluster`: a member that has lost its quorum for good becomes the only member of its cluster
+ * and keeps every entry it knows to be committed. Later entries are dropped. The removal of all other members is then
+ * appended as committed entries, which are replayed like any membership change (etcd's restart as a standalone node).
+ * The ids do not change. For a member that is already alone this does nothing.
  */
 import { Cluster, type Member } from '../../membership/index.js';
 import type { LogSink } from '../../platform/index.js';
@@ -13,7 +13,7 @@ import { MemberChange } from '../../wire/index.js';
 import type { EntryFormat } from '../protocol.js';
 import { BootstrapError } from './bootstrap-error.js';
 
-/** The members as of the last committed entry: the state machine's, and the changes that it has not seen yet. */
+/** Returns the membership at the last committed entry, including changes that the state machine has not applied. */
 function membersAt(machine: StateMachine, entries: readonly Entry[], format: EntryFormat): Cluster {
   const cluster = new Cluster();
   for (const member of machine.cluster.list()) cluster.add(member);
@@ -30,7 +30,7 @@ interface Step {
   readonly context: Partial<MemberChange>;
 }
 
-/** The changes that make `self` the only member. It comes first: a cluster is never without a voter. */
+/** Returns the changes that make `self` the only member. Its promotion comes first, so there is always a voter. */
 function stepsTo(self: Member, members: readonly Member[]): Step[] {
   const promotion: Step = {
     step: { type: 'add-voter', nodeId: self.id },
@@ -42,7 +42,7 @@ function stepsTo(self: Member, members: readonly Member[]): Step[] {
   return self.isLearner ? [promotion, ...removals] : removals;
 }
 
-/** Writes that to the log, and returns what the log holds then. */
+/** Writes the changes to the log and returns the log's new content. */
 export async function forceNewCluster(
   wal: Wal,
   recovered: RecoveredWal,
@@ -60,7 +60,7 @@ export async function forceNewCluster(
   if (self === undefined) {
     throw new BootstrapError('the member has been permanently removed from the cluster');
   }
-  // A term of its own: no other member ever has, or had, other entries of the same index and term.
+  // A new term ensures that no other member ever has different entries with the same index and term.
   const term = recovered.hardState.term + 1;
   const added = stepsTo(self, cluster.list()).map(
     ({ step, context }, i): Entry => ({

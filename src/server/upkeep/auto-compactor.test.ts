@@ -23,7 +23,7 @@ class FakeMember {
   };
 }
 
-/** Lets time pass in minutes, `perMinute` revisions in each. */
+/** Advances the clock by `minutes`, adding `perMinute` revisions each minute. */
 function run(clock: ManualClock, member: FakeMember, minutes: number, perMinute: number): void {
   for (let i = 0; i < minutes; i++) {
     member.machine.store.revision += perMinute;
@@ -66,7 +66,7 @@ test('periodic: what is compacted was current at least a period ago', () => {
       );
     }
   }
-  // The first after three hours, then one an hour.
+  // The first compaction runs after three hours, and then one runs every hour.
   assert.ok(
     member.compacted.length >= 6 && member.compacted.length <= 8,
     `${member.compacted.length} compactions`,

@@ -1,9 +1,9 @@
 /**
- * Compacts by itself, on the leader only (etcd's `--auto-compaction-mode` and `--auto-compaction-retention`).
+ * Compacts automatically, on the leader only (etcd's `--auto-compaction-mode` and `--auto-compaction-retention`).
  *
- * Periodic: keeps at least the history of the last `periodMs`. The revision is noted ten times per interval (the period,
- * at most an hour); what was current a whole period ago is compacted, first when a period has passed, then once per
- * interval. Revision: every five minutes all but the newest `revisions` are compacted.
+ * Periodic mode keeps at least the last `periodMs` of history. It samples the revision ten times per interval (the
+ * period, at most an hour) and compacts to the revision of one period ago, first after a full period and then once per
+ * interval. Revision mode compacts all but the newest `revisions` every five minutes.
  */
 import type { Clock, LogSink, Timer } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
@@ -18,7 +18,7 @@ const HOUR_MS = 60 * 60 * 1000;
 const NOTES_PER_INTERVAL = 10;
 const REVISION_CHECK_MS = 5 * 60 * 1000;
 
-/** The part of a member that is needed. */
+/** The part of a member that the compactor needs. */
 export type Compactable = Pick<Member, 'isLeader' | 'propose'> & {
   readonly machine: { readonly store: Pick<StateMachine['store'], 'revision'> };
 };
@@ -29,7 +29,7 @@ export class AutoCompactor {
   readonly #sink: LogSink;
   readonly #policy: AutoCompaction;
   readonly #intervalMs: number;
-  /** Revisions noted at each step, oldest first; as many as a period has steps, and one. */
+  /** The sampled revisions, oldest first. There is one for each step of a period, plus one. */
   #notes: number[] = [];
   readonly #notesMax: number;
   #lastSuccessAt: number;
@@ -85,7 +85,7 @@ export class AutoCompactor {
     this.#compact(target);
   }
 
-  /** Notes go on while another member leads, so that a new leader has a period's worth. */
+  /** Sampling continues while another member leads, so that a new leader has a full period of samples. */
   #periodicTarget(): number | undefined {
     if (this.#policy.mode !== 'periodic') return undefined;
     const oldest = this.#notes[0];
@@ -113,7 +113,7 @@ export class AutoCompactor {
     this.#member.propose(RequestKind.COMPACTION, body, 0, body.length, {
       reply: done,
       finish: (_code, message) => {
-        // Another member was faster: that is as good.
+        // Another member has already compacted this revision, which counts as success.
         if (message === Reason.COMPACTED.message) return done();
         this.#sink.log('warn', `failed auto ${mode} compaction`, { revision, error: message });
       },

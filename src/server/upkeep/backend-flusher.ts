@@ -1,6 +1,7 @@
 /**
- * Decides when the backend commits: at so many changes or bytes, when a compaction waits, or so long after the first change.
- * The write-ahead log makes requests durable; a backend commit only bounds how much of the log a restart replays and lets segments go.
+ * Decides when the backend commits: after a number of changes or bytes, when a compaction waits, or a fixed time after
+ * the first change. The write-ahead log makes requests durable. A backend commit only limits how much of the log a
+ * restart replays, and releases segments.
  */
 
 import type { Clock, Timer } from '../../platform/index.js';
@@ -24,12 +25,12 @@ export class BackendFlusher {
   #timer: Timer | undefined;
   #outstanding = 0;
   #outstandingBytes = 0;
-  /** Applied index that the last transaction carries. */
+  /** The applied index in the latest transaction. */
   #handedIndex: number;
   #stopped = false;
   #failed = false;
   readonly #counters: MemberCounters;
-  /** Counts the contents that the backend has had. */
+  /** Incremented whenever the backend's content is replaced. */
   #epoch = 0;
   #onSettled: (() => void) | undefined;
 
@@ -50,12 +51,12 @@ export class BackendFlusher {
     this.#handedIndex = machine.appliedIndex;
   }
 
-  /** So far behind that proposals should wait. */
+  /** True if the backend lags so far that proposals should wait. */
   get isBehind(): boolean {
     return this.#outstandingBytes + this.#machine.store.pendingBytes > BACKEND_BACKLOG_BYTES_MAX;
   }
 
-  /** After entries were applied or a compaction has worked. */
+  /** Called after entries were applied or a compaction slice has run. */
   noteChanges(): void {
     const store = this.#machine.store;
     const isFull =
@@ -70,24 +71,26 @@ export class BackendFlusher {
     }
   }
 
-  /** The backend's content was replaced by a state that needs no commit. What is under way concerns the old one. */
+  /**
+   * A snapshot has replaced the backend's content and needs no commit. Commits in progress belong to the old content.
+   */
   noteReplaced(): void {
     this.#epoch++;
     this.#handedIndex = this.#machine.appliedIndex;
     this.noteChanges();
   }
 
-  /** Commits the rest and waits for all that is under way. Nothing is committed, or reported, afterwards. */
+  /** Commits the remaining changes and waits for all commits. Nothing is committed or reported afterwards. */
   async stop(): Promise<void> {
     this.#halt();
     if (this.#machine.store.isFlushingInParts) await this.#settled();
     if (this.#failed) return;
-    // An entry that was abandoned for a snapshot stays half applied; the log has it.
+    // An entry that was abandoned for a snapshot stays partly applied. It is still in the log.
     if (this.#isDirty() && !this.#machine.isBusy) void this.#commit();
     await this.#settled();
   }
 
-  /** Resolves when nothing is under way. */
+  /** Resolves when no commit is in progress. */
   #settled(): Promise<void> {
     if (this.#outstanding === 0 || this.#failed) return Promise.resolve();
     return new Promise((resolve) => {
@@ -95,7 +98,7 @@ export class BackendFlusher {
     });
   }
 
-  /** Commits nothing any more: the state may be half of something. */
+  /** Stops all commits, because the state may be inconsistent. */
   abandon(): void {
     this.#halt();
     this.#failed = true;
@@ -112,9 +115,9 @@ export class BackendFlusher {
     return this.#machine.store.pendingCount > 0 || this.#machine.appliedIndex > this.#handedIndex;
   }
 
-  /** Commits what has been applied, unless it has to wait for something that ends in {@link noteChanges}. */
+  /** Commits the applied changes. If it cannot yet, a later call of {@link noteChanges} retries. */
   flush(): void {
-    // Half an entry is nothing to commit; its end brings the flusher back here.
+    // A partly applied entry must not be committed. The flusher is called again when the entry completes.
     if (this.#stopped || this.#machine.isBusy || this.#machine.store.isFlushingInParts) return;
     if (this.#outstanding >= BACKEND_COMMITS_MAX || !this.#isDirty()) return;
     this.#timer?.cancel();

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { BACKGROUND_REST_FACTOR, BACKGROUND_REST_MS_MAX } from '../limits.js';
 import { BackgroundWork } from './background-work.js';
 
-/** A clock that jumps to whatever comes next. */
+/** Sets up a clock that jumps to the next event. */
 function setUp() {
   const now = { ms: 0, pending: 0, rests: [] as number[] };
   const due: (() => void)[] = [];
@@ -19,7 +19,7 @@ function setUp() {
     },
   };
   const work = new BackgroundWork(clock, () => now.pending);
-  /** Slices whose writes leave at the end of the turn, which takes as long again. */
+  /** Runs slices whose output is sent at the end of the event-loop iteration, which doubles their duration. */
   const slices = (count: number, ms: number): void => {
     for (let i = 0; i < count; i++) {
       work.run(() => {

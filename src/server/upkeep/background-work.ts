@@ -1,7 +1,7 @@
 /**
- * Work that can wait, such as bringing watchers to the front that are behind: done in slices, one a turn. While clients
- * wait for their changes, a slice or several that have taken a while are followed by a rest: a change passes through
- * some turns before it is answered, and would meet a slice in each of them.
+ * Runs low-priority work, such as catching up slow watchers, in one slice per event-loop iteration. While writes are
+ * pending, it pauses after it has run for a while. A write takes several iterations to complete and would otherwise be
+ * delayed by a slice in each.
  */
 import type { Clock } from '../../platform/index.js';
 import { BACKGROUND_REST_FACTOR, BACKGROUND_REST_MS_MAX, BACKGROUND_STRETCH_MS } from '../limits.js';
@@ -9,21 +9,21 @@ import { BACKGROUND_REST_FACTOR, BACKGROUND_REST_MS_MAX, BACKGROUND_STRETCH_MS }
 export class BackgroundWork {
   readonly #clock: Clock;
   readonly #pendingProposals: () => number;
-  /** Since the last rest. */
+  /** The time worked since the last pause. */
   #workedMs = 0;
 
-  /** `pendingProposals` are requests of clients that are not answered yet. */
+  /** `pendingProposals` returns the number of client requests that have no response yet. */
   constructor(clock: Clock, pendingProposals: () => number) {
     this.#clock = clock;
     this.#pendingProposals = pendingProposals;
   }
 
-  /** Calls `slice` once, after the events at hand or, unless it is urgent, after the rest that is due. */
+  /** Calls `slice` once, after the pending events and, unless it is urgent, after any pause that is due. */
   run(slice: () => void, isUrgent = false): void {
     const timed = (): void => {
       const began = this.#clock.now();
       slice();
-      // Its output leaves at the end of the turn.
+      // The slice's output is sent at the end of the event-loop iteration, and that time counts too.
       this.#clock.defer(() => {
         this.#workedMs += this.#clock.now() - began;
       });

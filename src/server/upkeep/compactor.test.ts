@@ -5,12 +5,12 @@ import { type Store, StoreCounters } from '../../mvcc/index.js';
 import { Reason } from '../../wire/index.js';
 import { Compactor } from './compactor.js';
 
-/** A store with so many slices of removal to do. */
+/** A store with a given number of removal slices to run. */
 class FakeStore {
   compactedRevision = -1;
   finishedCompactRevision = -1;
   slices = 0;
-  /** Slices before those, which only read. */
+  /** The number of read-only slices that come first. */
   readingSlices = 0;
   readonly steps: number[] = [];
   readonly counters = new StoreCounters();

@@ -1,6 +1,6 @@
 /**
- * Removes in slices what a compaction made unreadable, so that no request waits for it: `compaction-batch-limit`
- * records, a pause, and so on.
+ * Removes compacted records in slices, so that no request waits for it. It pauses after each `compaction-batch-limit`
+ * records.
  */
 import type { Store } from '../../mvcc/index.js';
 import type { Clock, Timer } from '../../platform/index.js';
@@ -14,7 +14,7 @@ export interface CompactorOptions {
   readonly compactionSleepMs: number;
 }
 
-/** Hears of each compaction as it is applied, and when all that it removes is gone from the backend. */
+/** Is notified when a compaction is applied, and again when its records are gone from the backend. */
 export interface CompactionListener {
   onBegan(revision: number): void;
   onFinished(revision: number, tookMs: number): void;
@@ -22,7 +22,7 @@ export interface CompactionListener {
 
 const NO_LISTENER: CompactionListener = { onBegan: () => {}, onFinished: () => {} };
 
-/** Called with undefined once the removal is durable, else with the reason why that is not known. */
+/** Called with undefined once the removal is durable, or with an error if its outcome is unknown. */
 export type CompactionContinuation = (refusal: Refusal | undefined) => void;
 
 export class Compactor {
@@ -37,10 +37,10 @@ export class Compactor {
   #stopped = false;
   readonly #counters: MemberCounters;
   readonly #listener: CompactionListener;
-  /** The last one that was reported to the listener, and how long the removal took. */
+  /** The last revision reported to the listener, and how long its removal took. */
   #toldRevision: number;
   #tookMs = 0;
-  /** When the work at hand began; undefined if there is none. */
+  /** When the current removal began, or undefined if there is none. */
   #beganAt: number | undefined;
 
   constructor(
@@ -62,7 +62,7 @@ export class Compactor {
     this.#working = true;
   }
 
-  /** After entries were applied: a compaction may be among them. */
+  /** Called after entries were applied, because one of them may be a compaction. */
   noteChanges(): void {
     const { compactedRevision } = this.#store;
     if (compactedRevision === this.#seenRevision) return;
@@ -72,7 +72,7 @@ export class Compactor {
     this.#arm();
   }
 
-  /** The store has another content, with compactions of its own. */
+  /** A snapshot has replaced the store's content, including its compaction state. */
   noteReplaced(): void {
     this.#seenRevision = this.#store.compactedRevision;
     this.#toldRevision = this.#store.finishedCompactRevision;

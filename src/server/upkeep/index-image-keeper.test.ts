@@ -34,7 +34,7 @@ async function setUp() {
     background: { run: (slice) => void slices.push(slice) },
     sink: { log: () => {} },
   });
-  /** Lets so many slices be done. */
+  /** Runs `count` slices. */
   const run = async (count: number): Promise<void> => {
     for (let i = 0; i < count; ) {
       await new Promise((resolve) => setImmediate(resolve));
@@ -48,7 +48,7 @@ async function setUp() {
   return { backend, store, disk, file, clock, saved, slices, keeper, run };
 }
 
-/** Head, entries, order of the keys, end. */
+/** The slices write the header, the entries, the key order and the trailer. */
 const SLICES = 1 + 5 + 5 + 1;
 
 test('an image that is due is written in slices, and a start can use it', async () => {

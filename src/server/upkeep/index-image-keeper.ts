@@ -1,4 +1,4 @@
-/** Writes an image of the store's index when a start would have to read much without it, beside traffic. */
+/** Writes an image of the store's index in the background whenever a start would have to read a lot without one. */
 import type { ImageWriter, Store } from '../../mvcc/index.js';
 import { type Clock, durationText, type LogSink, type Timer } from '../../platform/index.js';
 import type { IndexImageFile } from '../../storage/index.js';
@@ -13,7 +13,7 @@ export interface IndexImageKeeperParts {
   readonly sink: LogSink;
 }
 
-/** Not an error: the next attempt is under way already, or nobody wants one any more. */
+/** Cancels a write that is superseded or no longer wanted. It is not a failure. */
 class GivenUp extends Error {}
 
 export class IndexImageKeeper {
@@ -54,12 +54,12 @@ export class IndexImageKeeper {
       sink.log('info', 'saved an image of the index', { entries: writer.entries, took });
     } catch (error) {
       if (error instanceof GivenUp) return;
-      // A start takes longer without it; whoever needs the disk more will say what is wrong with it.
+      // A missing image only slows the next start. The log or the backend will report a real disk problem.
       sink.log('warn', 'failed to save an image of the index', { error: (error as Error).message });
     }
   }
 
-  /** The next chunk, made in a turn of its own. */
+  /** Produces the next chunk in its own event-loop iteration. */
   #next(writer: ImageWriter, isWanted: () => boolean): Promise<Uint8Array | undefined> {
     return new Promise((resolve, reject) => {
       this.#parts.background.run(() => {

@@ -40,7 +40,7 @@ export class PeerComparison {
   #earliestAt = 0;
   /** An early comparison is due once the store has reached this revision. */
   #dueAtRevision = Number.POSITIVE_INFINITY;
-  /** Asked again next time: a member that has applied a write too many is always ahead of its peers. 0 for none. */
+  /** A revision to ask for again, or 0. A member that has applied one write too many is always ahead of its peers. */
   #unansweredRevision = 0;
   #contestedCount = 0;
   #hasMetEtcd = false;
@@ -50,7 +50,7 @@ export class PeerComparison {
   #isSuspicious = false;
   /** When each Quoin member was first found to differ from the majority. */
   #blamedAt = new Map<bigint, number>();
-  /** Called at the end of the round that is under way. Undefined between rounds. */
+  /** Called at the end of the current round. Undefined between rounds. */
   #waiting: (() => void)[] | undefined;
   #hashing: Timer | undefined;
   #isStopped = false;

@@ -1,13 +1,13 @@
 /**
- * How much the backend may hold. What counts are the bytes in use, not the size of the file: what was deleted and
- * compacted away makes room at once, and a member leaves the alarm without a defragmentation.
+ * Limits the size of the backend. The quota counts bytes in use rather than the file size, so deleting and compacting
+ * frees space at once and the alarm can be cleared without defragmentation.
  */
 import type { Backend } from '../../mvcc/index.js';
 import { bytesText, type LogSink } from '../../platform/index.js';
 import { QUOTA_BYTES_DEFAULT, QUOTA_BYTES_RECOMMENDED_MAX } from '../limits.js';
 
 export class Quota {
-  /** As in Status; negative: there is none. */
+  /** The quota as Status reports it. A negative value means that there is none. */
   readonly bytes: number;
   readonly #backend: Pick<Backend, 'size'>;
   #usedBytes = 0;
@@ -45,7 +45,7 @@ export class Quota {
     return this.#usedBytes + costBytes < this.bytes;
   }
 
-  /** The backend has another size now. */
+  /** Invalidates the cached backend size. */
   noteCommitted(): void {
     this.#isUsedKnown = false;
   }

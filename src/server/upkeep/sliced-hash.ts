@@ -4,7 +4,7 @@ import type { StateHash } from '../../wire/index.js';
 import { COMPARISON_PAUSE_MS, COMPARISON_RECORDS } from '../limits.js';
 import { workAtStretch } from './stretch.js';
 
-/** Computes a HashKV between other work. `done` gets the hash, or why the revision cannot be read. */
+/** Computes a HashKV in slices. `done` receives the hash, or an error if the revision cannot be read. */
 export function hashInSlices(
   { clock, isStopped }: { readonly clock: Clock; readonly isStopped?: () => boolean },
   run: HashKvRun,

@@ -6,7 +6,7 @@ import { RequestKind, StateHash } from '../../wire/index.js';
 import { COMPARED_BYTES_MAX, COMPARISON_INTERVAL_MS } from '../limits.js';
 import { StateComparison } from './state-comparison.js';
 
-/** A member with what it proposed, and how often it found itself to differ. */
+/** Creates a member that records its proposals and how often it found a difference. */
 function member(clock: ManualClock, intervalMs?: number) {
   const fixture = new StateMachineFixture();
   const proposed: Uint8Array[] = [];
@@ -25,7 +25,7 @@ function member(clock: ManualClock, intervalMs?: number) {
 
 type Tested = ReturnType<typeof member>;
 
-/** Lets the interval pass; returns what the leader has proposed, applied by all. */
+/** Advances by one interval, applies the leader's proposal on all members and returns it. */
 function compare(clock: ManualClock, leader: Tested, others: readonly Tested[]): StateHash | undefined {
   clock.advance(COMPARISON_INTERVAL_MS);
   leader.comparison.tick(true);

@@ -1,6 +1,6 @@
 /**
- * The comparison of keys in a cluster that uses the legacy protocol; `peer-comparison.ts` serves all others. The leader puts its
- * HashKV into the log, and each member that applies the entry hashes its own keys at that revision.
+ * Compares keys in a cluster that uses the legacy protocol. `peer-comparison.ts` serves all other clusters. The leader
+ * puts its HashKV into the log, and each member that applies the entry hashes its own keys at that revision.
  */
 import type { Clock, Timer } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
@@ -13,9 +13,9 @@ export interface StateComparisonParts {
   readonly clock: Clock;
   /** Default: {@link COMPARISON_INTERVAL_MS}, and not for a store of more than {@link COMPARED_BYTES_MAX}. */
   readonly intervalMs?: number | undefined;
-  /** Has the others compare this leader's hash with theirs. */
+  /** Replicates the leader's hash so that the other members compare theirs. */
   readonly announce: (own: StateHash) => void;
-  /** This member's keys are not the leader's. */
+  /** Called when this member's keys differ from the leader's. */
   readonly onDifference: (leader: StateHash, own: StateHash) => void;
 }
 
@@ -53,7 +53,7 @@ export class StateComparison {
     });
   }
 
-  /** A sole member has nobody to differ from. */
+  /** A sole member has no peer to compare with. */
   #isWorthwhile(): boolean {
     const { machine, intervalMs } = this.#parts;
     const isAsked = intervalMs !== undefined;
@@ -66,7 +66,7 @@ export class StateComparison {
   }
 
   #compare(leader: StateHash): void {
-    // Its own: as the leader's, if it still leads.
+    // Skip the hash that this member announced itself as the leader.
     if (this.#seen?.revision === leader.revision && this.#seen.hash === leader.hash) return;
     this.#hash(leader.revision, (own) => {
       if (own.compactRevision !== leader.compactRevision || own.hash === leader.hash) return;
@@ -74,7 +74,7 @@ export class StateComparison {
     });
   }
 
-  /** One at a time: a later one takes the place of an earlier. */
+  /** Only one hash runs at a time. A new one cancels the previous one. */
   #hash(revision: number, done: (own: StateHash) => void): void {
     if (this.#stopped) return;
     this.#timer?.cancel();

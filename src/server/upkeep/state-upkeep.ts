@@ -1,6 +1,6 @@
 /**
- * Upkeep of the state after entries were applied: the backend gets it, the log lets go of what the backend has, and
- * compaction removes revisions that cannot be read any more.
+ * Maintains the state after entries are applied. It commits the backend, releases the log entries that the backend
+ * covers, and removes compacted revisions.
  */
 
 import type { Clock } from '../../platform/index.js';
@@ -97,8 +97,8 @@ export class StateUpkeep {
   }
 
   /**
-   * The log has gone over to etcd's words, and the backend has all before: nobody needs that any more but followers, who
-   * get it while it is on its way to them, and else a state. Members of etcd's could not read it.
+   * Drops the legacy entries once the log has switched to etcd's format and the backend covers them, because etcd
+   * members cannot read them. They are kept while a follower is still receiving them. Other followers get a snapshot.
    */
   #leaveOldWords({ machine, log, wal }: UpkeepParts, durableIndex: number, owner: UpkeepOwner): void {
     const { changedAt } = machine.protocol;
@@ -107,7 +107,7 @@ export class StateUpkeep {
     if (changedAt >= log.firstIndex() && owner.followersHave() >= changedAt) log.compact(changedAt);
   }
 
-  /** So far behind that proposals should wait. */
+  /** True if the backend lags so far that proposals should wait. */
   get isBehind(): boolean {
     return this.#flusher.isBehind;
   }
@@ -123,7 +123,7 @@ export class StateUpkeep {
     this.#compactor.noteChanges();
   }
 
-  /** The log will be replaced by a snapshot of this index: its marker is on the way to the disk. */
+  /** A snapshot at this index is about to replace the log. Its marker is being written. */
   noteReplacing(index: number): void {
     this.#retention.noteReplacing(index);
   }
@@ -140,12 +140,12 @@ export class StateUpkeep {
     this.#compactor.whenFinished(revision, done);
   }
 
-  /** Has the backend commit before its interval is over. */
+  /** Commits the backend without waiting for the batch interval. */
   commitBackend(): void {
     this.#flusher.flush();
   }
 
-  /** Begins nothing new. */
+  /** Stops starting new work. */
   quiesce(): void {
     this.#compactor.stop();
   }
@@ -155,7 +155,7 @@ export class StateUpkeep {
     return this.#flusher.stop();
   }
 
-  /** Commits nothing any more: the state may be half of something. */
+  /** Stops all commits, because the state may be inconsistent. */
   abandon(): void {
     this.#flusher.abandon();
   }

@@ -2,8 +2,9 @@ import type { Clock } from '../../platform/index.js';
 import { RECORDS_PER_STEP, RECORDS_STRETCH_MS } from '../limits.js';
 
 /**
- * Does about `recordsMax` records' worth of work in small steps, and less if they take long: what is in no memory is read from
- * the disk meanwhile, and everybody waits. `step` is given its share of the records, and returns whether there is more to do; so does this.
+ * Processes about `recordsMax` records in small steps, and stops early if they are slow, because reading uncached pages
+ * blocks the event loop. `step` receives its share of the records. Both `step` and this function return whether work
+ * remains.
  */
 export function workAtStretch(clock: Clock, recordsMax: number, step: (records: number) => boolean): boolean {
   const began = clock.now();

@@ -1,4 +1,4 @@
-/** Log lines of upkeep, in the words that operators and their alerts look for in etcd's log. */
+/** Logs maintenance events with the messages that operators and their alerts expect from etcd. */
 import type { Backend, CompactionHash } from '../../mvcc/index.js';
 import { type Clock, databaseSizeFields, durationText, type LogSink } from '../../platform/index.js';
 import { SNAPSHOT_LOG_MS } from '../limits.js';
@@ -35,7 +35,9 @@ export class UpkeepLog {
     sink.log('info', 'storing new hash', { hash, revision, 'compact-revision': compactRevision });
   }
 
-  /** The state up to `index` needs the log no more, of which memory holds what is above `compactIndex`. Often, under load. */
+  /**
+   * A restart needs no entry up to `index`, and memory holds those above `compactIndex`. This is frequent under load.
+   */
   logCut(index: number, compactIndex: number): void {
     const { sink, clock } = this.#parts;
     if (clock.now() < this.#snapshotLoggedAt + SNAPSHOT_LOG_MS) return;

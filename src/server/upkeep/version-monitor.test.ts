@@ -6,7 +6,7 @@ import { ClusterVersion, DowngradeTarget, RequestKind } from '../../wire/index.j
 import type { Member } from '../member.js';
 import { VersionMonitor } from './version-monitor.js';
 
-/** A leader beside two others, whose versions the test sets; what it proposes is applied. */
+/** Creates a leader with two peers whose versions the test sets. Its proposals are applied immediately. */
 function leader(versions: Record<string, string | undefined>) {
   const fixture = new StateMachineFixture(undefined, 'etcd');
   for (const id of [1n, 2n, 3n]) {

@@ -1,6 +1,6 @@
 /**
- * The version of a cluster with members of etcd's: its leader asks the others now and then which version they are of, and has
- * the cluster agree on the lowest. It rises by itself, and falls only while a downgrade is under way.
+ * Maintains the cluster version under etcd's protocol. The leader polls the members' versions and proposes the lowest.
+ * The cluster version rises automatically and falls only during a downgrade.
  */
 import type { Clock, LogSink, Timer } from '../../platform/index.js';
 import { ClusterVersion, DowngradeTarget, RequestKind } from '../../wire/index.js';
@@ -8,9 +8,9 @@ import type { Member } from '../member.js';
 import type { MemberQuestions } from '../peer-network.js';
 import { MINOR_MIN } from '../start/etcd-version.js';
 
-/** As often as etcd does. */
+/** etcd polls at the same interval. */
 const INTERVAL_MS = 4000;
-/** While there is no version yet: nobody can join before. */
+/** The interval until the cluster has a version, because no member can join before that. */
 const FIRST_INTERVAL_MS = 100;
 
 export class VersionMonitor {
@@ -54,7 +54,7 @@ export class VersionMonitor {
     const minors = [minorOf(this.#ownVersion())!];
     let answers = 0;
     const decide = (): void => {
-      // While a member does not say its version, the lowest is unknown.
+      // The lowest version is unknown until every member has reported its own.
       if (++answers > others.length && minors.length === answers) this.#decide(minors);
     };
     for (const { id } of others) {
@@ -73,7 +73,7 @@ export class VersionMonitor {
     const lowest = Math.min(...minors);
     const { enabled, version: wanted } = downgrade.target;
     const target = enabled ? minorOf(wanted) : undefined;
-    // No member of Quoin's could follow, and a leader of etcd 3.5 does not go ahead of its members either.
+    // No Quoin member could follow this downgrade, and an etcd 3.5 leader does not run ahead of its members either.
     if (target !== undefined && target < MINOR_MIN) return;
     if (target !== undefined && target < version.minor) return this.#setVersion(target);
     if (target !== undefined && minors.every((minor) => minor === target)) return this.#endDowngrade();
@@ -95,7 +95,7 @@ export class VersionMonitor {
     this.#propose(RequestKind.DOWNGRADE_TARGET, DowngradeTarget.toBytes({ enabled: false, version: '' }));
   }
 
-  /** A lost question comes again with the next interval. */
+  /** A lost proposal is retried in the next interval. */
   #propose(kind: RequestKind, body: Uint8Array): void {
     this.#member.propose(kind, body, 0, body.length, { reply: () => {}, finish: () => {} });
   }

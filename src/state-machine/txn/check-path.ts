@@ -6,8 +6,8 @@ import { type LeaseTable, needsKey } from '../apply-kv.js';
 import type { TxnPath } from './choose-path.js';
 
 /**
- * The checks of a chosen path against the state before the transaction: first all puts, then all ranges (as etcd).
- * `withoutOuter` leaves out the outermost ranges.
+ * Checks a chosen path against the state before the transaction: first all puts and then all ranges, as etcd does.
+ * `withoutOuter` skips the outermost ranges.
  */
 export function checkTxnPath(
   store: Store,
@@ -18,7 +18,7 @@ export function checkTxnPath(
   return checkPuts(store, leases, path, new KeyFate()) ?? checkRanges(store, path, withoutOuter);
 }
 
-/** Which of the keys before the transaction are left after the operations so far. */
+/** Tracks which existing keys survive the operations so far. */
 class KeyFate {
   readonly #deletes: DeleteRangeRequest[] = [];
   #puts: Set<string> | undefined;
@@ -28,14 +28,14 @@ class KeyFate {
     this.#puts = undefined;
   }
 
-  /** Puts count only behind a deletion. */
+  /** A put matters only after a deletion. */
   notePut(key: Uint8Array): void {
     if (this.#deletes.length === 0) return;
     this.#puts ??= new Set();
     this.#puts.add(decodeLatin1(key));
   }
 
-  /** True if a key that lived before the transaction is gone at this point. */
+  /** True if a key that existed before the transaction is deleted at this point. */
   isGone(key: Uint8Array): boolean {
     if (this.#puts?.has(decodeLatin1(key)) === true) return false;
     return this.#deletes.some((request) => {
@@ -48,9 +48,9 @@ class KeyFate {
 }
 
 /**
- * Depth first, in the order of execution. The key is asked for before the lease, unlike in a stand-alone put. A deletion
- * that the static check does not see (open-ended, or of a nested transaction) may take away the key that a later put
- * needs; etcd's server dies of that, here the transaction is refused.
+ * Checks puts depth first, in execution order. Unlike in a stand-alone put, the key is checked before the lease. A
+ * deletion that the static check misses (open-ended or nested) may remove a key that a later put needs. That crashes
+ * etcd, whereas Quoin rejects the transaction.
  */
 function checkPuts(store: Store, leases: LeaseTable, path: TxnPath, fate: KeyFate): Refusal | undefined {
   for (let i = 0; i < path.ops.length; i++) {
@@ -71,7 +71,7 @@ function checkPuts(store: Store, leases: LeaseTable, path: TxnPath, fate: KeyFat
   return undefined;
 }
 
-/** True if all ranges ask for a revision that there is. */
+/** Returns an error if a range asks for a compacted or future revision. */
 export function checkRanges(store: Store, path: TxnPath, withoutOuter = false): Refusal | undefined {
   for (let i = 0; i < path.ops.length; i++) {
     const { requestRange: range, requestTxn } = path.ops[i]!;

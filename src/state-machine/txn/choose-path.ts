@@ -14,23 +14,23 @@ import type { Slices } from '../apply-kv.js';
 export interface TxnPath {
   readonly succeeded: boolean;
   readonly ops: readonly RequestOp[];
-  /** By position in `ops`; undefined where the operation is no transaction. */
+  /** Indexed like `ops`, and undefined where the operation is not a transaction. */
   readonly nested: readonly (TxnPath | undefined)[];
 }
 
 const NO_PATHS: readonly undefined[] = [];
 
-/** Keys compared between two looks at the slice. */
+/** The keys compared between two checks of the slice budget. */
 const COMPARES_AT_ONCE = 1024;
 
 /** A transaction's view: the newest state with its own changes, or one revision if it changes nothing. */
 export interface TxnView {
   readonly store: Store;
-  /** 0: the newest. */
+  /** 0 selects the newest revision. */
   readonly revision: number;
 }
 
-/** {@link chooseTxnPath} of a transaction that is about single keys and has no other within, as most are; else undefined. */
+/** The fast path of {@link chooseTxnPath} for single keys without nesting. Returns undefined for other transactions. */
 export function choosePlainPath(view: TxnView, request: TxnRequest): TxnPath | undefined {
   let succeeded = true;
   for (const compare of request.compare) {
@@ -45,7 +45,7 @@ export function choosePlainPath(view: TxnView, request: TxnRequest): TxnPath | u
   return { succeeded, ops, nested: NO_PATHS };
 }
 
-/** Decides all compares of the tree that matter. */
+/** Evaluates all compares on the path that the transaction takes. */
 export function* chooseTxnPath(view: TxnView, request: TxnRequest): Slices<TxnPath> {
   let succeeded = true;
   for (let i = 0; i < request.compare.length && succeeded; i++) {
@@ -82,7 +82,7 @@ function* holdsForRange({ store, revision }: TxnView, compare: Compare): Slices<
   return found ? all : holdsForAbsent(compare);
 }
 
-/** No key: its numbers are 0; a comparison of its value never holds, not even "not equal". */
+/** For a missing key all numbers are 0, and a value comparison never holds, not even "not equal". */
 function holdsForAbsent(compare: Compare): boolean {
   if (compare.target === CompareTarget.VALUE) return false;
   return decide(compare.result, order(compare, 0, 0, 0, 0n));
@@ -96,7 +96,7 @@ function holdsFor(compare: Compare, kv: KeyValueCursor): boolean {
   return decide(compare.result, order(compare, kv.version, kv.createRevision, kv.modRevision, kv.lease));
 }
 
-/** The sign of "stored minus given"; a member of the union that does not fit the target reads as 0. */
+/** Returns the sign of the stored minus the given value. A union member that does not match the target reads as 0. */
 function order(compare: Compare, version: number, create: number, mod: number, lease: bigint): number {
   switch (compare.target) {
     case CompareTarget.VERSION:

@@ -34,7 +34,7 @@ export function changeByPlainPath(store: Store, path: TxnPath): void {
   }
 }
 
-/** Runs an operation on one key; false if it is about more. */
+/** Runs an operation on a single key. Returns false if the operation may cover more keys. */
 export function executeKeyOp(view: TxnView, op: RequestOp, out: ByteWriter): boolean {
   if (op.requestPut !== undefined) executeOpPut(view.store, op.requestPut, out);
   else if (op.requestRange?.rangeEnd.length === 0) executeOpGet(view, op.requestRange, out);
@@ -71,7 +71,7 @@ function executeOpPut(store: Store, request: PutRequest, out: ByteWriter): void 
   endLength(out, start);
 }
 
-/** A range of one key. */
+/** Executes a range on a single key. */
 function executeOpGet({ store, revision }: TxnView, request: RangeRequest, out: ByteWriter): void {
   out.byte(0x0a);
   const start = beginLength(out);

@@ -16,8 +16,8 @@ import type { TxnPath, TxnView } from './choose-path.js';
 import { executeKeyOp, putFields } from './single-key.js';
 
 /**
- * Runs a checked path within the store's open write transaction (or, for a read-only one, without) and appends fields
- * 2 and 3 of the TxnResponse. A refusal is that of a range whose revision has gone meanwhile: only without a transaction.
+ * Runs a checked path, within the store's open write transaction unless it is read-only, and appends fields 2 and 3 of
+ * the TxnResponse. Only a read-only path can fail, when a range's revision becomes unavailable between slices.
  */
 export function* executeTxnPath(view: TxnView, path: TxnPath, answer: Answer): Slices<Refusal | undefined> {
   const { store } = view;
@@ -47,8 +47,8 @@ export function* executeTxnPath(view: TxnView, path: TxnPath, answer: Answer): S
 }
 
 /**
- * Makes the changes of a checked path within the store's open write transaction, for a member without a waiting caller:
- * nothing is read that only an answer would show.
+ * Makes the changes of a checked path within the store's open write transaction, on a member where no caller waits. It
+ * skips the reads that only the response needs.
  */
 export function* changeByTxnPath(store: Store, path: TxnPath): Slices<void> {
   for (let i = 0; i < path.ops.length; i++) {
@@ -105,7 +105,7 @@ function* executeNested(view: TxnView, nested: TxnPath, answer: Answer): Slices<
   const { out } = answer;
   out.byte(0x22);
   const mark = answer.begin();
-  // etcd leaves the header of a nested answer empty.
+  // etcd leaves the header of a nested response empty.
   out.byte(0x0a);
   out.byte(0);
   yield* executeTxnPath(view, nested, answer);
