@@ -1,8 +1,8 @@
 /**
- * The addresses of members. The configuration has those of its members. Guests are those it does not name: the others
- * of a cluster that this member is about to join, and members that have connected to us, since a member that is still
- * reading old entries knows less than those it must answer. URLs that a member has announced itself are also used for a
- * member of the configuration, after the URLs that are written there.
+ * The peer URLs of members. Most come from the configuration. A guest is a member that the configuration does not name:
+ * a member of the cluster that this one is joining, or one that has connected to it. Guests exist because a member that
+ * is still replaying old entries must respond to members it does not know yet. URLs that a configured member announces
+ * itself are tried after its configured URLs.
  */
 
 import type { Peer } from '../server/index.js';
@@ -11,7 +11,7 @@ import { GUESTS_MAX } from './limits.js';
 export class AddressBook {
   readonly #peers = new Map<bigint, readonly string[]>();
   readonly #announced = new Map<bigint, readonly string[]>();
-  /** Of the other members that a joiner knows. */
+  /** The URLs of the other members, as a joiner learned them. */
   readonly #told = new Map<bigint, readonly string[]>();
   #removed: ReadonlySet<bigint> = new Set();
 
@@ -33,7 +33,7 @@ export class AddressBook {
     return this.#peers.has(id);
   }
 
-  /** True if the cluster itself has named the member, in its configuration or to a joiner. */
+  /** True if the cluster has named the member, in its configuration or in the list given to a joiner. */
   isMember(id: bigint): boolean {
     return !this.#removed.has(id) && (this.#peers.has(id) || this.#told.has(id));
   }
@@ -54,12 +54,12 @@ export class AddressBook {
     }
   }
 
-  /** True if the cluster itself says that the member is at the URL, and not only a connection in its name. */
+  /** True if the URL comes from the cluster, rather than only from a connection that claims to be the member. */
   isVouchedFor(id: bigint, url: string): boolean {
     return this.#peers.get(id)?.includes(url) === true || this.#told.get(id)?.includes(url) === true;
   }
 
-  /** A member gives its own URLs. Returns the member whose URLs are forgotten for it, if there are too many. */
+  /** Records the URLs that a member announces. Returns the member whose URLs were evicted to make room, if any. */
   announce(id: bigint, urls: readonly string[]): bigint | undefined {
     if (urls.length === 0 || this.#removed.has(id)) return undefined;
     this.#announced.delete(id);
@@ -70,7 +70,7 @@ export class AddressBook {
     return oldest;
   }
 
-  /** Best first; empty for an unknown member. */
+  /** Returns the URLs in order of preference, or none for an unknown member. */
   urlsOf(id: bigint): readonly string[] {
     const written = this.#peers.get(id);
     const announced = this.#announced.get(id);

@@ -1,6 +1,6 @@
 /**
- * How long to wait before the next attempt: doubling from {@link BACK_OFF_MS_MIN} up to a bound, each time between half
- * and all of it, so that members that lost one another at once do not come back in step.
+ * Exponential backoff from {@link BACK_OFF_MS_MIN} up to a limit. Each delay is randomized between half and all of its
+ * value, so that members that were disconnected together do not reconnect in lockstep.
  */
 import type { Random } from '../platform/index.js';
 import { BACK_OFF_MS_MIN } from './limits.js';
@@ -19,7 +19,7 @@ export class BackOff {
     this.#ms = BACK_OFF_MS_MIN;
   }
 
-  /** The next wait, in milliseconds. */
+  /** Returns the next delay in milliseconds. */
   next(): number {
     const ms = this.#ms;
     this.#ms = Math.min(this.#msMax, 2 * ms);

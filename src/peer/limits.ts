@@ -1,44 +1,47 @@
-/** Bounds of what members say to one another. */
+/** The limits that both peer protocols share. */
 
-/** First wait after a failed connection; doubles with each failure. A peer that restarts is back within this many times a few. */
+/**
+ * The first delay after a failed connection, which doubles with each failure. A restarting peer is back within a few
+ * delays.
+ */
 export const BACK_OFF_MS_MIN = 10;
 
-/** Wait after a refusal (other cluster, other member, removed): nothing that the next 100 ms would change. */
+/** The delay after a rejection (wrong cluster, wrong member, removed), which a quick retry would not change. */
 export const REFUSED_RETRY_MS = 2000;
 
-/** Members that have connected, or are said to exist, and are in no configuration applied here. Clusters have up to 7. */
+/** The most members that are known but in no configuration applied here. A cluster has up to 7 members. */
 export const GUESTS_MAX = 64;
 
 /**
- * Members that are counted one by one: all that a cluster has had in the life of a process, many times over. A client
- * that connects may have made its id up, so there is a bound.
+ * The most peers with their own counters, far more than a cluster has during the life of a process. The limit exists
+ * because a client can connect with a made-up id.
  */
 export const PEERS_COUNTED_MAX = 1024;
 
-/** Peer URLs a member may announce. */
+/** The most peer URLs that a member may announce. */
 export const ANNOUNCED_URLS_MAX = 16;
 
-/** Between two log lines about the same refusal. */
+/** The minimum time between two log lines about the same error. */
 export const REFUSAL_LOG_MS = 10_000;
 
-/** Distinct refusals remembered for the line above; beyond it the oldest is forgotten. */
+/** How many distinct errors are remembered for that purpose. The oldest is forgotten first. */
 export const REFUSALS_REMEMBERED = 256;
 
 /**
- * A snapshot of which the receiver has taken nothing for so many election time-outs is given up: its disk hangs, though
- * it still answers pings, and others wait for their turn. Longer than the lanes' silence, as Node.js reports progress
- * only when up to a mebibyte has left.
+ * A snapshot is aborted if the receiver consumes nothing for this many election timeouts. Its disk may hang while it
+ * still responds to pings, and other snapshots are waiting. This is longer than the lanes' silence timeout, because
+ * Node.js reports progress only after up to 1 MiB has been sent.
  */
 export const SNAPSHOT_STALL_FACTOR = 20;
 
 /**
- * How long a receiver that has the whole snapshot may take to say so: it builds the index of all keys first, in slices
- * beside its clients, which for tens of millions of keys takes minutes.
+ * How long a receiver may take to confirm a complete snapshot. It first builds the key index in the background, which
+ * takes minutes for tens of millions of keys.
  */
 export const SNAPSHOT_FINISH_MS = 600_000;
 
-/** The longest answer to a call: a lease may have a million keys. */
+/** The largest response to a call. A lease may have a million keys. */
 export const CALL_ANSWER_BYTES_MAX = 67_108_864;
 
-/** A call that is not answered within so many election time-outs is asked again of the leader of that time. */
+/** A call without a response after this many election timeouts is retried with the current leader. */
 export const CALL_TIMEOUT_FACTOR = 2;

@@ -1,4 +1,4 @@
-/** Peers to which something was lost, reported once a turn. */
+/** Collects the peers that lost a message, and reports them once per event-loop iteration. */
 import type { Clock } from '../platform/index.js';
 
 export class LostPeers {

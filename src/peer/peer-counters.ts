@@ -11,7 +11,7 @@ export class SnapshotCounters {
   readonly seconds = new BucketHistogram(exponentialBounds(0.1, 2, 10));
 }
 
-/** A snapshot is no more under way. */
+/** Counts the end of a snapshot transfer. */
 export function noteEnd(counters: SnapshotCounters, ok: boolean, tookMs: number): void {
   counters.underWay--;
   if (!ok) {
@@ -28,16 +28,19 @@ export class PeerCounters {
   /** Messages that could not be sent: no connection, or one that is too slow. */
   failedSends = 0;
   receivedBytes = 0;
-  /** Streams of the peer that were ended for what came on them. */
+  /** Streams from the peer that were closed because of invalid data. */
   failedReceives = 0;
-  /** Connections to the peer that stood and were lost. */
+  /** Established connections to the peer that were lost. */
   disconnections = 0;
   readonly roundTripSeconds = new BucketHistogram(exponentialBounds(0.0001, 2, 16));
   readonly sentSnapshots = new SnapshotCounters();
   readonly receivedSnapshots = new SnapshotCounters();
 }
 
-/** By member; those that are gone stay, as counters must not go back. Too many of them are counted as one, {@link NOBODY}. */
+/**
+ * Counters by member. Former members stay, because counters must not decrease. Members beyond the limit share the id
+ * {@link NOBODY}.
+ */
 export class PeerCounterTable {
   readonly #byPeer = new Map<bigint, PeerCounters>();
 

@@ -1,11 +1,11 @@
-/** The network's log lines. About what keeps failing in the same way: one at once, then one every {@link REFUSAL_LOG_MS}. */
+/** Logs for the peer network. A repeated failure is logged at once and then every {@link REFUSAL_LOG_MS}. */
 import type { Clock, LogSink } from '../platform/index.js';
 import { REFUSAL_LOG_MS, REFUSALS_REMEMBERED } from './limits.js';
 
 export class PeerLog {
   readonly #clock: Clock;
   readonly #log: LogSink;
-  /** When each was logged last, oldest first. */
+  /** When each key was last logged, oldest first. */
   readonly #loggedAt = new Map<string, number>();
 
   constructor(clock: Clock, log: LogSink) {
@@ -13,12 +13,12 @@ export class PeerLog {
     this.#log = log;
   }
 
-  /** Logs events that are rare by themselves. */
+  /** Logs an event that is rare enough to need no rate limit. */
   note(message: string, fields: Readonly<Record<string, unknown>>): void {
     this.#log.log('info', message, fields);
   }
 
-  /** Logs a warning, unless the same `key` was logged just now. */
+  /** Logs a warning, unless the same `key` was logged recently. */
   warn(key: string, message: string, fields: Readonly<Record<string, unknown>>): void {
     const now = this.#clock.now();
     const last = this.#loggedAt.get(key);

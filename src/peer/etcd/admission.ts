@@ -1,8 +1,8 @@
 /**
- * The admission of peers: the headers by which members know one another, and etcd's checks in etcd's order.
+ * Admits peer requests: the headers that identify a member, and etcd's checks in etcd's order.
  *
- * A member of etcd's that is answered 410 to a stream or 403 to a message takes itself for removed, and ends for good. So
- * these two are for removed members alone.
+ * An etcd member that gets status 410 for a stream or 403 for a message concludes that it was removed and shuts down
+ * permanently. These two statuses are therefore sent only to removed members.
  */
 import { assert } from '../../stdx/index.js';
 import { ANNOUNCED_URLS_MAX } from '../limits.js';
@@ -12,12 +12,12 @@ import type { Answer, IncomingRequest } from './incoming-request.js';
 const MIN_CLUSTER_VERSION = '3.0.0';
 const TEXT = 'text/plain; charset=utf-8';
 
-/** The network as the checks need it. */
+/** What the checks need from the network. */
 export interface Members {
   isRemoved(id: bigint): boolean;
   /** True if the cluster has named the other member to this one. */
   isMember(id: bigint): boolean;
-  /** A sender has given its URLs. */
+  /** Called when a sender announces its URLs. */
   onHeardOf(id: bigint, peerUrls: readonly string[]): void;
 }
 
@@ -53,13 +53,13 @@ export function idOf(text: string | undefined): bigint | undefined {
   return text !== undefined && /^[0-9a-f]{1,16}$/i.test(text) ? BigInt(`0x${text}`) : undefined;
 }
 
-/** Major and minor as one number that can be compared; a member that says nothing is of 2.0. */
+/** Combines major and minor into one comparable number. A missing version counts as 2.0. */
 function releaseOf(version: string | undefined): number {
   const match = /^(\d{1,4})\.(\d{1,4})\./.exec(version ?? '2.0.0');
   return match === null ? 0 : Number(match[1]) * 10_000 + Number(match[2]);
 }
 
-/** A refusal for all of `/raft…`. */
+/** Checks the headers that all `/raft…` requests share, and returns an error response if they do not match. */
 export function clusterRefusal(env: EtcdPeerEnvironment, request: IncomingRequest): Answer | undefined {
   const isTooOld = releaseOf(request.header('x-server-version')) < releaseOf(MIN_CLUSTER_VERSION);
   const isTooNew = releaseOf(request.header('x-min-cluster-version')) > releaseOf(env.version());
@@ -73,7 +73,7 @@ export function announcedUrls(request: IncomingRequest): readonly string[] {
   return urls.slice(0, ANNOUNCED_URLS_MAX);
 }
 
-/** Why a stream is not given to `from`; undefined if it is. */
+/** Returns the error response if `from` may not open a stream. */
 export function streamRefusal(
   env: EtcdPeerEnvironment,
   members: Members,
@@ -88,7 +88,7 @@ export function streamRefusal(
   return refusal(env, 412, 'to field mismatch');
 }
 
-/** Why a message or a snapshot is not taken; undefined if it is. */
+/** Returns the error response if a message or a snapshot is not accepted. */
 export function messageRefusal(
   env: EtcdPeerEnvironment,
   members: Members,

@@ -1,4 +1,4 @@
-/** Answers to other members about leases, members, versions and checksums. */
+/** Serves peer requests about leases, members, versions and hashes. */
 import type { LeaseResponder, MemberAnswers } from '../../server/index.js';
 import { joinPieces, MalformedError } from '../../stdx/index.js';
 import {
@@ -18,7 +18,7 @@ import { type Answer, type IncomingRequest, type Respond, readWhole } from './in
 import { unwrapped, wrapped } from './lease-envelope.js';
 import { QUESTION_BYTES_MAX } from './limits.js';
 
-/** The member's cluster, for answers. */
+/** The cluster information that the responses need. */
 export interface ClusterView {
   /** The members as JSON. */
   members(): string;
@@ -32,7 +32,7 @@ const PROMOTION = '/members/promote/';
 const JSON_TYPE = { 'Content-Type': 'application/json' };
 const PROTOBUF = { 'Content-Type': 'application/protobuf' };
 
-/** The parts of the member that answer; undefined before it takes part. */
+/** The parts of the member that serve requests. They are undefined until the member has started. */
 export interface Answerer {
   readonly leases?: LeaseResponder;
   readonly answers?: MemberAnswers;
@@ -47,7 +47,7 @@ export class Answers {
     this.#answerer = answerer;
   }
 
-  /** False if the path is none of these. */
+  /** Returns false if the path is not one of these endpoints. */
   serve(request: IncomingRequest, respond: Respond, view: ClusterView): boolean {
     const { path } = request;
     if (path === '/leases') this.#renew(request, respond);
@@ -59,7 +59,7 @@ export class Answers {
     return true;
   }
 
-  /** Reads a request's body and answers it; what cannot be read is refused. */
+  /** Reads a request's body and responds. A malformed body is rejected. */
   #answer(
     request: IncomingRequest,
     respond: Respond,
@@ -101,7 +101,7 @@ export class Answers {
       leases.timeToLiveForPeer(id, keys, (found) => {
         if (found === undefined) return this.#cannot(respond);
         if (found.ttl < 0) return this.#noLease(respond);
-        // A member of etcd's completes the header for its client, and ends if there is none.
+        // An etcd member fills in the header for its client, and crashes if there is none.
         const header = ResponseHeader.create({});
         const bytes = LeaseTimeToLiveResponse.toBytes({ ...found, keys: [], header, id });
         const answer = joinPieces([{ bytes, block: undefined }, ...found.keys]);
@@ -168,7 +168,7 @@ export class Answers {
     return { ...answerHeaders(this.#env), ...type };
   }
 
-  /** The caller will ask again, or ask another member. */
+  /** Responds with 408, so that the caller retries here or with another member. */
   #cannot(respond: Respond): void {
     respond(refusal(this.#env, 408, 'this member cannot tell now'));
   }
@@ -178,7 +178,7 @@ export class Answers {
   }
 }
 
-/** Members know each other's texts without the name of the program that clients see. */
+/** Between members, error texts lack the `etcdserver: ` prefix that clients see. */
 function mvccText(message: string): string {
   return message.replace('etcdserver: ', '');
 }

@@ -22,7 +22,7 @@ const WHOLE = 2;
 
 export const APPEND_SIGN_OF_LIFE = Uint8Array.of(SIGN_OF_LIFE);
 
-/** The memory that both ends have of a stream. */
+/** The last term and index, which both ends of a stream track. */
 class StreamPosition {
   term = 0;
   index = 0;
@@ -40,7 +40,7 @@ class StreamPosition {
 export class AppendStreamWriter {
   readonly #position = new StreamPosition();
 
-  /** The message goes on where the last one ended. */
+  /** True if the message continues where the last one ended. */
   isContinuedBy(message: AppendMessage): boolean {
     return this.#position.isContinuedBy(message);
   }
@@ -74,19 +74,19 @@ export class AppendStreamReader {
   readonly #bytes = new ArrivedBytes();
   readonly #position = new StreamPosition();
   #part: Part = 'kind';
-  /** Bytes that the next part has. */
+  /** The length of the next part. */
   #need = 1;
   #entries: Entry[] = [];
   #entriesLeft = 0;
   #entryBytes = 0;
 
-  /** `from` and `to` are not in every frame. */
+  /** `from` and `to` are parameters because not every frame carries them. */
   constructor(from: NodeId, to: NodeId, onMessage: (message: Message) => void) {
     this.#ends = { from, to };
     this.#onMessage = onMessage;
   }
 
-  /** Takes the chunk over: entries are views of it. Throws MalformedError; the stream is of no use after that. */
+  /** Takes ownership of the chunk, because entries are views of it. After a MalformedError the stream is unusable. */
   push(chunk: Uint8Array): void {
     this.#bytes.push(chunk);
     while (this.#bytes.length >= this.#need) this.#read(this.#part);

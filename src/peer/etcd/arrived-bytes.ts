@@ -1,12 +1,12 @@
-/** The bytes of a stream that have come and are not read yet. */
+/** Buffers the bytes of a stream that have arrived but are not read yet. */
 import { ByteReader, copyBytes, EMPTY_BYTES, MalformedError, readUint32BE } from '../../stdx/index.js';
 
-/** Chunks below that size are joined: each by itself would take more memory than its bytes. */
+/** Chunks below this size are joined, because their overhead would exceed their content. */
 const SMALL_CHUNK_BYTES = 1024;
 const JOINED_BYTES = 16_384;
 
 export class ArrivedBytes {
-  /** Bytes that may be taken. */
+  /** The number of bytes available. */
   length = 0;
   readonly #chunks: Uint8Array[] = [];
   /** Bytes of the first chunk that have been taken. */
@@ -16,7 +16,7 @@ export class ArrivedBytes {
   #joinedEnd = 0;
   readonly #reader = new ByteReader();
 
-  /** Takes the chunk over. */
+  /** Takes ownership of the chunk. */
   push(chunk: Uint8Array): void {
     this.length += chunk.length;
     if (this.#chunks.length > 0 && chunk.length < SMALL_CHUNK_BYTES) {
@@ -40,7 +40,7 @@ export class ArrivedBytes {
     this.#chunks[last] = this.#joined.subarray(byteOffset, this.#joinedEnd);
   }
 
-  /** The next `count` bytes, which must have come; copied only if they came in several chunks. */
+  /** Returns the next `count` bytes, which must be available. They are copied only if they span several chunks. */
   take(count: number): Uint8Array {
     if (count === 0) return EMPTY_BYTES;
     const first = this.#chunks[0]!;
@@ -53,7 +53,7 @@ export class ArrivedBytes {
     return bytes;
   }
 
-  /** {@link take} for callers that read them at once: the reader is the same each time. */
+  /** Like {@link take}, for callers that read the bytes immediately. The returned reader is reused. */
   read(count: number): ByteReader {
     const reader = this.#reader;
     const first = this.#chunks[0];
@@ -88,7 +88,7 @@ export class ArrivedBytes {
     return bytes;
   }
 
-  /** A length, a count or an index: 8 bytes, big-endian; not above `max`. */
+  /** Reads a length, count or index as 8 big-endian bytes. Throws if it exceeds `max`. */
   takeNumber(max: number): number {
     const { buf, pos } = this.read(8);
     const value = readUint32BE(buf, pos) * 2 ** 32 + readUint32BE(buf, pos + 4);

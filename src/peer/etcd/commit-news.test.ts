@@ -6,7 +6,7 @@ import type { AppendMessage } from '../../raft/index.js';
 import { CommitNews } from './commit-news.js';
 import { ASKING_MS } from './limits.js';
 
-/** A leader's appends: `e7` has entry 7, `c7` says that it is committed. */
+/** Records a leader's appends: `e7` carries entry 7, and `c7` reports that it is committed. */
 class Fixture {
   readonly clock = new ManualClock();
   sent: string[] = [];
@@ -52,7 +52,7 @@ test('news are sent at once until entries follow them closely, and then with the
   assert.equal(f.take(), 'e4 c4 e5 e6 e7');
   f.clock.advance(1);
   assert.equal(f.take(), 'c7');
-  // That was the last for a while.
+  // No entry follows for a while.
   f.clock.advance(50);
   f.entry();
   f.committed();
@@ -78,7 +78,7 @@ test('news do not wait while the follower asks for its clients, nor for what doe
   put();
   put();
   assert.equal(f.take(), 'e4 c4 e5 e6');
-  // Another leader, whose commit index is not above.
+  // Another leader takes over, and its commit index is no higher.
   f.news.send({ ...(append(1n, 2n, 3, 1) as AppendMessage), term: 2 }, false);
   assert.equal(f.take(), 'c6 e3');
 });

@@ -1,9 +1,10 @@
 /**
- * Appends that say nothing but the commit index. Raft sends one to each follower after every commit, which wakes it and is
- * answered. While entries follow one another closely the next append says the same: then such news wait a moment for it.
+ * Delays commit notifications, which are appends that carry only the commit index. Raft sends one to each follower
+ * after every commit, and each costs the follower a wakeup and a response. Under load the next append carries the same
+ * index, so a notification briefly waits for it.
  *
- * They do not wait for a follower that passes on what its clients propose, or asks for the read index: these clients wait
- * until it has applied their entries.
+ * Notifications are not delayed for a follower that forwards proposals or requests read indexes, because its clients
+ * are waiting for it to apply entries.
  */
 import type { Clock, Timer } from '../../platform/index.js';
 import type { AppendMessage } from '../../raft/index.js';
@@ -17,20 +18,20 @@ export class CommitNews {
   readonly #clock: Clock;
   readonly #write: (message: AppendMessage) => void;
   #waiting: AppendMessage | undefined;
-  /** When the last news were to be sent. */
+  /** When the last notification was requested. */
   #newsAt = Number.NEGATIVE_INFINITY;
-  /** The last news were followed by entries in time. */
+  /** True if entries followed the last notification within the delay. */
   #isFollowed = false;
   #askedAt = Number.NEGATIVE_INFINITY;
   #timer: Timer | undefined;
 
-  /** `write` sends a message, in the order in which it is called. */
+  /** `write` sends messages in the order of its calls. */
   constructor(clock: Clock, write: (message: AppendMessage) => void) {
     this.#clock = clock;
     this.#write = write;
   }
 
-  /** Sends the message now, or soon. News must follow on what was sent last. */
+  /** Sends the message now or soon. A notification is delayed only if it continues the last message sent. */
   send(message: AppendMessage, isContinuation: boolean): void {
     const now = this.#clock.now();
     const waiting = this.#waiting;
@@ -49,13 +50,13 @@ export class CommitNews {
     this.#write(message);
   }
 
-  /** The follower's clients wait. */
+  /** Stops delaying notifications for a while, because the follower's clients are waiting. */
   hurry(): void {
     this.#askedAt = this.#clock.now();
     this.release();
   }
 
-  /** Sends what waits. */
+  /** Sends the delayed notification, if any. */
   release(): void {
     const waiting = this.#waiting;
     this.#waiting = undefined;
@@ -67,7 +68,7 @@ export class CommitNews {
     this.#waiting = undefined;
   }
 
-  /** The timer goes on for news that came after it was set. */
+  /** Restarts the timer for a notification that arrived after it was set. */
   #look(): void {
     this.#timer = undefined;
     if (this.#waiting === undefined) return;

@@ -1,4 +1,4 @@
-/** Entries of raft as etcd's members send them: `Entry {1 type, 2 term, 3 index, 4 data}`. */
+/** Encodes Raft entries as etcd does: `Entry {1 type, 2 term, 3 index, 4 data}`. */
 import { type Entry, EntryKind, type ProposedEntry } from '../../raft/index.js';
 import {
   assert,
@@ -14,10 +14,10 @@ const TERM = 0x10;
 const INDEX = 0x18;
 const DATA = 0x22;
 
-/** Longest entry without its data: three numbers, a length, and their keys. */
+/** The largest size of an entry without its data: three numbers, a length, and their tags. */
 export const ENTRY_HEAD_BYTES = 40;
 
-/** Data from this size on is sent from where it lies. */
+/** Data of at least this size is sent by reference rather than copied. */
 const REFERRED_BYTES_MIN = 4096;
 
 function fieldBytes(value: number): number {
@@ -30,7 +30,7 @@ export function entryLength({ kind, data }: ProposedEntry, term: number, index: 
   return fieldBytes(kind) + fieldBytes(term) + fieldBytes(index) + dataBytes;
 }
 
-/** Refuses changes of the second kind: an etcd member that applies one ends. */
+/** A ConfChangeV2 entry is not allowed, because an etcd member that applies one crashes. */
 export function writeEntry(pieces: PieceWriter, entry: ProposedEntry, term: number, index: number): void {
   assert(entry.kind !== EntryKind.CONF_CHANGE_V2, 'members of etcd know changes of one member only');
   const { data } = entry;
@@ -47,7 +47,7 @@ export function writeEntry(pieces: PieceWriter, entry: ProposedEntry, term: numb
   else out.raw(data);
 }
 
-/** An index, a term or a position in the log. */
+/** Reads an index, a term or a log position. */
 export function readNumber(reader: ByteReader): number {
   const value = reader.uvarint();
   if (!Number.isSafeInteger(value)) throw new MalformedError('number out of range');

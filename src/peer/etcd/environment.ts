@@ -1,4 +1,4 @@
-/** The common parts of the network. */
+/** The dependencies that all parts of the network share. */
 import type { Clock, HttpCaller, Random } from '../../platform/index.js';
 import type { FlushQueue } from '../../transport/index.js';
 import type { PeerCounterTable } from '../peer-counters.js';
@@ -14,7 +14,7 @@ export interface EtcdSelf {
 
 export interface EtcdPeerEnvironment {
   readonly self: EtcdSelf;
-  /** `major.minor.patch` of the etcd release that this member passes for. */
+  /** The etcd version that this member reports, as `major.minor.patch`. */
   readonly version: () => string;
   readonly http: HttpCaller;
   readonly requests: Requests;

@@ -1,6 +1,6 @@
 /**
- * The connections with one other member. The reader of a stream asks for it: two are read here, and two are written to
- * once the peer has asked for them. Until then, and to members that are only guests, messages go one by one.
+ * The connections to one peer. The reader of a stream opens it, so this member opens two streams to read and writes to
+ * the two that the peer opens. Until then, and for guests, each message is posted separately.
  */
 import type { Message, MessageKind } from '../../raft/index.js';
 import type { EtcdPeerEnvironment } from './environment.js';
@@ -12,9 +12,9 @@ import type { StreamKind, StreamSender } from './stream-sender.js';
 const PASSED_ON: readonly MessageKind[] = ['propose', 'read-index', 'transfer-leader'];
 
 export interface LinkOwner {
-  /** The peer's URLs, best first. */
+  /** Returns the peer's URLs in order of preference. */
   urlsOf(peer: bigint): readonly string[];
-  /** True if the URL is the peer's by the word of the cluster itself. */
+  /** True if the cluster itself lists the URL for the peer. */
   isVouchedFor(id: bigint, url: string): boolean;
   onMessage(message: Message): void;
   onConnected(peer: bigint, header: (name: string) => string | undefined, isRequest: boolean): void;
@@ -24,7 +24,7 @@ export interface LinkOwner {
 
 export class EtcdLink implements ListenerOwner, PostLaneOwner {
   readonly peer: bigint;
-  /** As of its last request for a stream. */
+  /** The program that the peer ran when it last opened a stream. */
   program: 'quoin' | 'etcd' | undefined;
   readonly #env: EtcdPeerEnvironment;
   readonly #owner: LinkOwner;
@@ -42,7 +42,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     this.#posts = new PostLane(env, this);
   }
 
-  /** Asks for the peer's streams: it is a member, and no guest. */
+  /** Opens the peer's streams. This is done for members, but not for guests. */
   listen(): void {
     this.#prober ??= new Prober(this.peer, this.#env, () => this.url);
     this.#listeners ??= {
@@ -51,14 +51,14 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     };
   }
 
-  /** When the later of both directions got its stream; undefined while one has none. */
+  /** When both directions had a stream, or undefined while one of them has none. */
   get connectedSince(): number | undefined {
     const heard = this.#listeners?.message.openSince;
     const spoken = this.#senders.message?.openSince;
     return heard === undefined || spoken === undefined ? undefined : Math.max(heard, spoken);
   }
 
-  /** The URL by which the peer was reached last, or else the first it has. */
+  /** The URL at which the peer was last reached, or else its first URL. */
   get url(): string | undefined {
     const urls = this.urls();
     return this.#url !== undefined && urls.includes(this.#url) ? this.#url : urls[0];
@@ -68,14 +68,14 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     return this.#owner.urlsOf(this.peer);
   }
 
-  /** Takes a message; false if it is dropped. */
+  /** Sends a message. Returns false if it is dropped. */
   send(message: Message): boolean {
     const { msgapp, message: all } = this.#senders;
     const sender = message.kind === 'append' ? (msgapp ?? all) : all;
     return sender === undefined ? this.#posts.send(message) : sender.send(message);
   }
 
-  /** The peer has asked for a stream. It replaces an earlier one, of which the last messages may be lost. */
+  /** Attaches a stream that the peer opened. It replaces any earlier one, whose last messages may be lost. */
   attach(sender: StreamSender): void {
     const replaced = this.#senders[sender.kind];
     replaced?.close();
@@ -85,7 +85,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     this.#noteActivity('');
   }
 
-  /** The peer reads the stream no more. */
+  /** Closes a stream that the peer no longer reads. */
   detach(sender: StreamSender, reason: string): void {
     sender.close();
     if (this.#senders[sender.kind] !== sender) return;
@@ -94,13 +94,13 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     this.#noteActivity(reason);
   }
 
-  /** The peer has given a sign of life: streams that wait for another attempt are asked for at once. */
+  /** The peer is known to be up, so streams that are backing off reconnect immediately. */
   wake(): void {
     this.#listeners?.message.wake();
     this.#listeners?.msgapp.wake();
   }
 
-  /** The last messages may matter most: that the peer was removed, or shall lead. */
+  /** Sends the queued messages before closing, because they may tell the peer that it was removed or should lead. */
   stop(): void {
     this.#prober?.stop();
     this.#posts.stop();
@@ -109,7 +109,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     for (const sender of Object.values(this.#senders)) sender.end();
   }
 
-  /** Takes nothing in another member's name but what may have been passed on. */
+  /** Accepts a message from a sender other than the peer only if it is of a kind that may be forwarded. */
   onMessage(message: Message): void {
     if (message.kind === 'propose' || message.kind === 'read-index') this.#senders.msgapp?.hurry();
     if (message.from === this.peer || PASSED_ON.includes(message.kind)) this.#owner.onMessage(message);
@@ -131,7 +131,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     this.#noteActivity(reason);
   }
 
-  /** A peer that is not heard may not hear, either: messages go by new connections until it asks for streams again. */
+  /** A silent peer may not be receiving either, so messages use new connections until it reopens its streams. */
   onSilent(reason: string): void {
     for (const sender of Object.values(this.#senders)) this.detach(sender, reason);
   }

@@ -30,7 +30,7 @@ export class EtcdLinks implements LinkOwner, Members {
     this.connectMembers();
   }
 
-  /** Asks for the streams of members that are not asked yet. */
+  /** Opens the streams of all members that have none yet. */
   connectMembers(): void {
     if (this.#receiver === undefined || this.#isStopped) return;
     for (const id of this.#book.members()) this.linkTo(id)?.listen();
@@ -39,14 +39,14 @@ export class EtcdLinks implements LinkOwner, Members {
   send(message: Message): void {
     if (this.#isStopped) return;
     assert(message.kind !== 'snapshot', 'snapshots have a method of their own');
-    // There is no way to refuse a read; the caller will ask again.
+    // etcd's protocol cannot reject a read. The requester will retry.
     if (message.kind === 'read-index-response' && message.reject) return;
     if (this.linkTo(message.to)?.send(message) === true) return;
     this.#env.counters.of(message.to).failedSends++;
     this.onUnreachable(message.to);
   }
 
-  /** The link to a member, or to a guest that is to be answered; made if need be. */
+  /** Returns the link to a member or guest, creating it if necessary. */
   linkTo(id: bigint): EtcdLink | undefined {
     const known = this.#links.get(id);
     if (known !== undefined) return known;
@@ -99,7 +99,7 @@ export class EtcdLinks implements LinkOwner, Members {
     this.#links.get(id)?.wake();
   }
 
-  /** Messages for another member, from one that was removed, or about the arrival of a state are not delivered. */
+  /** Drops messages for another member or from a removed one, and snapshot messages, which need their data. */
   onMessage(message: Message): void {
     if (this.#isStopped || message.to !== this.#env.self.memberId || message.kind === 'snapshot') return;
     if (!this.#book.isRemoved(message.from)) this.#receiver?.receive(message);
@@ -114,12 +114,12 @@ export class EtcdLinks implements LinkOwner, Members {
       etcdPeers?.noteConnected(peer, undefined);
       if (parseRelease(former) !== undefined) etcdPeers?.noteFormer(former);
     } else if (isRequest || !version.endsWith('.0')) {
-      // Quoin 0.2 names itself only in requests. In responses it passes for patch release 0.
+      // Quoin 0.2 identifies itself only in requests. In responses it reports patch release 0.
       etcdPeers?.noteConnected(peer, version);
     }
   }
 
-  /** The headers by which a Quoin member is told from etcd. */
+  /** Returns the headers that distinguish a Quoin member from an etcd member. */
   programHeaders(): Record<string, string> {
     const release = this.#receiver?.etcdPeers?.lastRelease ?? '';
     return { 'X-Server-Program': 'quoin', ...(release !== '' && { 'X-Etcd-Release': release }) };

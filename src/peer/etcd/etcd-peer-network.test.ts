@@ -137,7 +137,7 @@ test('a stream that is asked for again replaces the first', async () => {
   const { web, a, b } = await pair();
   const [first] = web.open('/raft/stream/message/2');
   assert.ok(first !== undefined);
-  // The reader has lost it, and the writer does not know.
+  // The reader has lost the stream, and the writer does not know.
   const { request } = first;
   const second = web.call(request, { onHead: () => {}, onData: () => {}, onEnd: () => {} });
   await web.run(0);
@@ -153,7 +153,7 @@ test('a reader that takes nothing any more loses its stream, and before that mes
   const { web, a } = await pair();
   const [stream] = web.open('/raft/stream/msgapp/2');
   assert.ok(stream !== undefined);
-  // It goes on saying that it lives, so only the writer can notice.
+  // The peer keeps sending keepalives, so only the writer can notice.
   stream.isFrozen = true;
   for (let i = 0; i < 70; i++) {
     a.network.send(append(1n, 2n, i + 1, 1_000_000));
@@ -171,7 +171,7 @@ test('messages to a peer that asks for no streams go one by one, a few at a time
   a.start(b);
   for (let i = 0; i < 100; i++) a.network.send(heartbeat(1n, 2n, i));
   assert.equal(web.open('/raft').filter(({ request }) => request.path === '/raft').length, 4);
-  // It is not started, so it takes nothing in.
+  // It is not started, so it receives nothing.
   await web.run(0);
   assert.deepEqual(b.received, []);
   assert.equal(a.network.counters.of(2n).failedSends, 32);
@@ -288,7 +288,7 @@ test('whatever is asked is answered, and leaves the member whole', async () => {
     if (ends === 0) call.destroy();
   }
   await web.run(5000);
-  // Each kind of answer was given, and a member beside is heard.
+  // Every kind of response occurred, and messages from a real member still arrive.
   for (const status of [200, 204, 400, 404, 405, 408, 412])
     assert.ok((statuses.get(status) ?? 0) > 0, `${status}`);
   assert.ok(!statuses.has(403) && !statuses.has(410), 'these end a member of etcd, and none was removed');

@@ -1,9 +1,9 @@
 /**
- * The way to the other members, whether they are of Quoin's or of etcd's: etcd's protocol over HTTP/1.1.
+ * The peer network for Quoin and etcd members alike: etcd's protocol over HTTP/1.1.
  *
- * Each member asks every other for two streams and is asked for two; the answers to these requests never end, and carry
- * messages. What finds no stream goes as a request of its own, and so do states. The promises are those of
- * `grpc-peer-network.ts`, but for one: proposals and answers share a stream with heartbeats.
+ * Each member opens two streams to every other member. A stream is an endless HTTP response that carries messages.
+ * Without a stream, each message is sent as a separate request, and snapshots always are. The guarantees are those of
+ * `grpc-peer-network.ts`, except that proposals and responses share a stream with heartbeats.
  */
 import type { Clock, HttpCaller, LogSink, Random } from '../../platform/index.js';
 import type { Message, SnapshotMessage } from '../../raft/index.js';
@@ -31,9 +31,9 @@ import { States } from './states.js';
 
 export interface EtcdPeerNetworkOptions {
   readonly self: EtcdSelf;
-  /** `major.minor.patch` of the etcd release that this member passes for: not above the cluster's, or that would rise. */
+  /** The etcd version that this member reports. A version above the cluster's would cause a cluster upgrade. */
   readonly version: () => string;
-  /** Known before any configuration is: of a member that joins, the others. */
+  /** The peers that a joining member knows before it has a configuration. */
   readonly remotes: readonly Peer[];
   readonly http: HttpCaller;
   readonly clock: Clock;
@@ -43,11 +43,11 @@ export interface EtcdPeerNetworkOptions {
 }
 
 export class EtcdPeerNetwork {
-  /** None by HTTP/2. */
+  /** This network has no gRPC services. */
   readonly services: ServiceTable = new Map();
   readonly messageBytesMax = 0;
   readonly counters = new PeerCounterTable();
-  /** Questions about leases go to the leader, others to any member. */
+  /** Lease requests go to the leader. The other requests may go to any member. */
   readonly leases: LeaseForwarder;
   readonly questions: MemberQuestions;
   /** This member's own version. */
@@ -115,10 +115,10 @@ export class EtcdPeerNetwork {
     return this.#links.connectedSince(peer);
   }
 
-  /** Answers a request at the peer port; false if it is none of the network's. */
+  /** Serves a request on the peer port. Returns false if the path does not belong to the network. */
   serve(request: IncomingRequest, respond: Respond, view: ClusterView): boolean {
     const { path } = request;
-    // A message taken now would be lost without a word.
+    // A message accepted now would be lost silently.
     if (this.#isStopped) respond(refusal(this.#env, 503, 'the member has stopped'));
     else if (path === '/raft/probing') serveProbe(this.#env, respond);
     else if (path === '/raft') serveMessage(this.#env, this.#links, request, respond);

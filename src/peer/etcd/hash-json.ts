@@ -1,4 +1,4 @@
-/** A checksum of the keys as etcd's members ask for it, and answer, in JSON. */
+/** The JSON of etcd's peer request for a key hash, and of its response. */
 import { decodeUtf8, encodeUtf8 } from '../../stdx/index.js';
 import type { StateHash } from '../../wire/index.js';
 
@@ -19,7 +19,7 @@ export function hashRequest(revision: number): Uint8Array {
   return encodeUtf8(JSON.stringify({ revision }));
 }
 
-/** The revision that is asked for; 0 is the present one. */
+/** Returns the requested revision, where 0 means the current one. */
 export function revisionAsked(bytes: Uint8Array): number | undefined {
   const request = parsed(bytes);
   const revision = integerOf(request?.['revision'] ?? 0);
@@ -30,7 +30,7 @@ export function hashAnswer({ revision, hash, compactRevision }: StateHash): stri
   return JSON.stringify({ header: { revision }, hash, compact_revision: compactRevision });
 }
 
-/** The answer says the revision that the member is at, which may be beyond the one that was asked for. */
+/** The response carries the member's current revision, which may be later than the requested one. */
 export function hashOf(bytes: Uint8Array, revision: number): StateHash | undefined {
   const answer = parsed(bytes);
   const hash = integerOf(answer?.['hash'] ?? 0);

@@ -1,4 +1,4 @@
-/** Requests at the peer port and their answers, as far as the network needs them. */
+/** The parts of peer port requests and responses that the network needs. */
 import type { BytesWriter, HttpRequest, HttpResponse } from '../../platform/index.js';
 import { concatBytes } from '../../stdx/index.js';
 
@@ -8,7 +8,7 @@ export type Answer = HttpResponse<BytesWriter>;
 
 export type Respond = (answer: Answer) => void;
 
-/** Reads a body as a whole; undefined if it is longer than `bytesMax`. */
+/** Reads a whole body. Yields undefined if it is longer than `bytesMax`. */
 export function readWhole(
   request: IncomingRequest,
   bytesMax: number,

@@ -1,6 +1,6 @@
 /**
- * One state on its way in. What comes while the member writes is written next, in one piece; the sender is held back once
- * much waits.
+ * Receives one snapshot. Data that arrives during a write is combined into the next write, and the sender is paused
+ * when too much is buffered.
  */
 import type { BodyFlow } from '../../platform/index.js';
 import type { SnapshotMessage } from '../../raft/index.js';
@@ -21,14 +21,14 @@ export interface IncomingStateOwner {
 
 export class IncomingState {
   readonly from: bigint;
-  /** On the clock of the environment. */
+  /** When the transfer began, on the environment's clock. */
   readonly began: number;
   readonly #env: EtcdPeerEnvironment;
   readonly #owner: IncomingStateOwner;
   readonly #respond: Respond;
   readonly #flow: BodyFlow;
   readonly #bytes = new ArrivedBytes();
-  /** Of raft's message, once it is known. */
+  /** The length of the Raft message, once it is known. */
   #headBytes: number | undefined;
   #writer: SnapshotWriter | undefined;
   #isWriting = false;
@@ -62,7 +62,7 @@ export class IncomingState {
     });
   }
 
-  /** Ends it without success; the sender learns it if it still listens. */
+  /** Fails the transfer, and responds to the sender if it is still connected. */
   end(status: number, reason: string): void {
     if (this.#isOver) return;
     this.#isOver = true;
@@ -72,7 +72,7 @@ export class IncomingState {
     });
     this.#writer?.abort();
     this.#respond(refusal(this.#env, status, reason));
-    // Further chunks are read and forgotten.
+    // Further chunks are read and discarded.
     this.#flow.resume();
     this.#owner.onEnd(this, false);
   }
@@ -95,7 +95,7 @@ export class IncomingState {
     }
   }
 
-  /** Reads what comes before the state; false if it has not come yet, or is refused. */
+  /** Reads the Raft message that precedes the data. Returns false if it is incomplete or rejected. */
   #begin(): boolean {
     const bytes = this.#bytes;
     if (this.#headBytes === undefined) {

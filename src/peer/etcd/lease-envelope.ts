@@ -1,4 +1,4 @@
-/** Questions and answers about how long a lease lives come as the only field of a message. */
+/** A lease TTL request or response is wrapped as the only field of another message. */
 import { ByteReader, ByteWriter, EMPTY_BYTES } from '../../stdx/index.js';
 
 export function wrapped(message: Uint8Array): Uint8Array {

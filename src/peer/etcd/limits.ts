@@ -1,65 +1,64 @@
-/** Bounds of the protocol between etcd's members. */
+/** The limits of etcd's peer protocol. */
 
-/** The longest message on a stream: etcd's. Its memory is taken only as its bytes arrive. */
+/** The largest message on a stream, as in etcd. Memory is allocated only as its bytes arrive. */
 export const FRAME_BYTES_MAX = 512 * 1024 * 1024;
 
-/** Entries in one message: a mebibyte of the shortest ones, which is what a leader sends at once, are a fifth of that. */
+/**
+ * The most entries in one message. A leader sends 1 MiB at a time, which is a fifth of this with the smallest entries.
+ */
 export const ENTRIES_MAX = 1 << 20;
 
-/** The longest message in a request of its own, open to every client: as between members of Quoin. */
+/** The largest posted message, the same as in the legacy protocol. Any client can reach this endpoint. */
 export const POSTED_BYTES_MAX = 64 * 1024 * 1024;
 
-/** The same of a snapshot without its state: etcd's later releases have this limit. */
+/** The largest snapshot message, excluding its data. Later etcd releases have the same limit. */
 export const SNAPSHOT_HEAD_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Bytes of a state that may wait while others are written: each write is a way to another thread and back. */
+/** The snapshot bytes that may be buffered during a write. Each write costs a round trip to another thread. */
 export const SNAPSHOT_WAITING_BYTES = 1024 * 1024;
 
-/** A stream says that it lives this often: etcd's readers count on three signs in five seconds. */
+/** The keepalive interval of a stream. etcd's readers expect three keepalives in five seconds. */
 export const SIGN_OF_LIFE_MS = 5000 / 3;
 
-/** A stream on which nothing has come for so long is given up, and asked for anew. */
+/** A stream that has been silent for this long is closed and reopened. */
 export const SILENCE_MS = 5000;
 
-/** ...unless bytes are read within this: after a pause of the process its timers fire first. */
+/** The grace period before a silent stream is closed. After the process was paused, timers fire before data is read. */
 export const DOUBT_MS = 100;
 
-/**
- * A stream whose reader has taken nothing for so long is closed: Node.js reports progress only when a write has left as
- * a whole.
- */
+/** A stream is closed if its reader consumes nothing for this long. Node.js reports progress only for whole writes. */
 export const STALL_MS = 20_000;
 
-/** A peer must accept a connection within an election time-out and this: etcd's bound. */
+/** A peer must accept a connection within an election timeout plus this time, as in etcd. */
 export const DIAL_MS = 1000;
 
-/** From then on it has at least this long for the TLS handshake, and again for its response: etcd's bound for a read. */
+/** The minimum time allowed for the TLS handshake, and again for the response. This is etcd's read timeout. */
 export const RESPONSE_MS = 5000;
 
-/** Bytes that may wait for the reader of a stream: raft has at most as many under way to it. */
+/** The most bytes queued for the reader of a stream. Raft never has more than this in flight to a peer. */
 export const STREAM_QUEUE_BYTES_MAX = 67_108_864;
 
-/** Messages that wait to be sent by requests of their own, and such requests at once; etcd's bounds. */
+/** The most messages waiting to be posted, and the most concurrent posts, as in etcd. */
 export const POSTS_WAITING_MAX = 64;
 export const POSTS_MAX = 4;
 
-/** Bytes of a refusal that are read, for the log. */
+/** How much of an error response is read for the log. */
 export const REFUSAL_BYTES_MAX = 1024;
 
-/** Questions of other members are a few numbers. */
+/** The largest body of a peer request, which holds only a few numbers. */
 export const QUESTION_BYTES_MAX = 65_536;
 
-/** The promotion of a learner is a change of the members: the time that a client's request has, as in etcd. */
+/** A learner promotion is a membership change, so it gets the timeout of a client request, as in etcd. */
 export const PROMOTION_MS = 7000;
 
-/** A checksum of all keys takes a while. */
+/** The timeout for hashing all keys, which is slow. */
 export const HASH_MS = 60_000;
 
-/** Interval between measurements of a peer's response time: short enough to keep the connection. */
+/** The interval between probes of a peer's response time. It is short enough to keep the connection open. */
 export const PROBE_MS = 4000;
 
-/** News of the commit index may wait so long for entries that take them along. */
+/** How long a commit notification may wait for an append that carries the same index. */
 export const NEWS_MS = 1;
 
-/** A follower that has asked something for its clients is expected to ask more for so long. */
+/** After a follower has forwarded a client request, more are expected for this long. */
 export const ASKING_MS = 1000;

@@ -1,4 +1,4 @@
-/** Numbers and words of etcd's raft messages. */
+/** The constants of etcd's Raft messages. */
 import { encodeUtf8, MalformedError, putUint32BE, readUint32BE } from '../../stdx/index.js';
 
 export const Type = {
@@ -18,15 +18,15 @@ export const Type = {
   PRE_VOTE_RESP: 18,
 } as const;
 
-/** In a request for a vote: the present leader asked for this campaign. */
+/** The context of a vote request whose campaign the current leader asked for. */
 export const CAMPAIGN_TRANSFER = encodeUtf8('CampaignTransfer');
 
-/** Key of an entry in a message. */
+/** The tag of an entry in a message. */
 export const ENTRIES = 0x3a;
 
 const CONTEXT_BYTES = 8;
 
-/** The context of heartbeats and reads: 8 bytes as a number. */
+/** Encodes the context of a heartbeat or read as 8 bytes. */
 export function contextBytes(context: bigint): Uint8Array {
   const bytes = new Uint8Array(CONTEXT_BYTES);
   putUint32BE(bytes, 0, Number(context >> 32n));

@@ -1,6 +1,6 @@
 /**
- * One state on its way to a peer: a request whose body is raft's message, after its length in 8 bytes, and the state's
- * bytes up to the end. It has arrived when the peer answers that there is nothing to say.
+ * Sends one snapshot to a peer. The request body is the length of the Raft message in 8 bytes, the message, and then
+ * the snapshot data. The peer confirms receipt with 204 No Content.
  */
 import type { HttpCall, Timer } from '../../platform/index.js';
 import type { SnapshotMessage } from '../../raft/index.js';
@@ -22,7 +22,7 @@ export class OutgoingState {
   readonly #call: HttpCall;
   #timer: Timer;
   #sentBytes = 0;
-  /** Bytes of them that have left, and when the last ones did. */
+  /** The bytes that have been sent, and when the last ones were. */
   #leftBytes = 0;
   #leftAt: number;
   #isSent = false;
@@ -65,7 +65,6 @@ export class OutgoingState {
     this.#send().catch((error: unknown) => this.#finish(false, `reading the snapshot: ${String(error)}`));
   }
 
-  /** Gives it up. */
   cancel(reason: string): void {
     this.#finish(false, reason);
   }
@@ -80,7 +79,7 @@ export class OutgoingState {
       const chunk = await this.#body.next();
       if (this.#isOver) return;
       if (chunk === undefined) break;
-      // The reader uses the chunk's memory again.
+      // The chunk is copied because the reader reuses its memory.
       if (this.#write(chunk.slice())) continue;
       await new Promise<void>((resolve) => {
         this.#onDrain = resolve;
@@ -97,7 +96,7 @@ export class OutgoingState {
     resume?.();
   }
 
-  /** Gives up if the peer has taken nothing for too long. */
+  /** Aborts if the peer has consumed nothing for too long. */
   #look(): void {
     const { clock, electionMs } = this.#env;
     const heldBytes = this.#call.bufferedBytes;
@@ -119,7 +118,7 @@ export class OutgoingState {
     this.#timer.cancel();
     this.#body.close();
     this.#call.destroy();
-    // The loop above sees that it is over.
+    // Wake the send loop so that it sees the transfer has ended.
     this.#resume();
     this.#onEnd(ok, reason);
   }

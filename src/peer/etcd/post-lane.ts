@@ -1,4 +1,4 @@
-/** Messages to a peer that reads no stream: each is a request of its own. */
+/** Posts each message as a separate request to a peer that has no stream open. */
 import type { Message } from '../../raft/index.js';
 import { concatBytes, PieceWriter } from '../../stdx/index.js';
 import { requestHeaders } from './admission.js';
@@ -11,7 +11,7 @@ const NO_CONTENT = 204;
 
 export interface PostLaneOwner {
   readonly url: string | undefined;
-  /** A message may be lost. */
+  /** Called when a message may have been lost. */
   onFailed(reason: string): void;
 }
 
@@ -19,7 +19,7 @@ export class PostLane {
   readonly #env: EtcdPeerEnvironment;
   readonly #owner: PostLaneOwner;
   readonly #waiting: Message[] = [];
-  /** Kept, since a new one would take a whole block for a message. */
+  /** Reused, because a new writer would allocate a whole block for each message. */
   readonly #pieces = new PieceWriter();
   #underWay = 0;
   #isStopped = false;
@@ -29,7 +29,7 @@ export class PostLane {
     this.#owner = owner;
   }
 
-  /** Takes a message; false if too many wait already. */
+  /** Queues a message. Returns false if the queue is full. */
   send(message: Message): boolean {
     if (this.#waiting.length >= POSTS_WAITING_MAX) return false;
     this.#waiting.push(message);

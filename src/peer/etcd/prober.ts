@@ -1,4 +1,4 @@
-/** Measures how long a peer takes to answer, now and then. */
+/** Periodically measures a peer's response time. */
 import type { Timer } from '../../platform/index.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';
 import type { EtcdPeerEnvironment } from './environment.js';

@@ -1,4 +1,4 @@
-/** Questions to other members about leases, members, versions and checksums. */
+/** Sends peer requests about leases, members, versions and hashes. */
 import type {
   LeaseForwarder,
   LeaseTimeToLive,
@@ -129,7 +129,7 @@ export class Questions implements LeaseForwarder, MemberQuestions {
     this.#ask(peer, question, (answer) => done(answer?.status === OK ? versionsOf(answer.body) : undefined));
   }
 
-  /** `done` is called once, later; with undefined if there is no answer. */
+  /** `done` is called once and asynchronously, with undefined if there is no response. */
   #ask(peer: bigint, question: Question, done: (answer: WholeAnswer | undefined) => void): void {
     const server = this.#urlOf(peer);
     if (server === undefined) {
@@ -168,7 +168,7 @@ function decodedWrapped(body: Uint8Array): ReturnType<typeof decodeTimeToLive> |
   });
 }
 
-/** Undefined if it does not lead, or gave up. */
+/** Returns undefined if the peer does not lead or timed out. */
 function outcomeOf({ status, body }: WholeAnswer): PromotionOutcome | undefined {
   if (status === OK) return { refusal: undefined };
   if (status === NOT_FOUND) return { refusal: Reason.MEMBER_NOT_FOUND };

@@ -1,4 +1,4 @@
-/** Requests of the other members below `/raft`: streams to read, and to take messages. */
+/** Serves the peer endpoints under `/raft`, which open streams and accept messages. */
 import { ByteReader, MalformedError } from '../../stdx/index.js';
 import {
   answerHeaders,

@@ -1,4 +1,4 @@
-/** Raft's messages as any version of etcd writes them; see `write-message.ts`. */
+/** Decodes Raft messages from any version of etcd. See `write-message.ts` for the format. */
 import { type Entry, type Message, NOBODY } from '../../raft/index.js';
 import { type ByteReader, EMPTY_BYTES, equalBytes, MalformedError } from '../../stdx/index.js';
 import { readEntry, readNumber } from './entry-codec.js';
@@ -67,7 +67,7 @@ function readInnerEntry(reader: ByteReader, entries: Entry[]): void {
   reader.end = end;
 }
 
-/** Entries of an append follow one another, and what they follow on. */
+/** Checks that the entries of an append are consecutive and follow `prevIndex`. */
 export function checkPlaces(entries: readonly Entry[], prevIndex: number): void {
   for (let i = 0; i < entries.length; i++) {
     if (entries[i]!.index !== prevIndex + 1 + i)
@@ -88,8 +88,8 @@ function heartbeatResponse({ from, to, term, context }: Fields): Message {
 }
 
 /**
- * Reads up to the reader's end, which must be that of the message; entries are views. Undefined for what says nothing to
- * another member: signs of life, messages of a member to itself, types of later versions.
+ * Reads a message that extends to the reader's end. Its entries are views. Returns undefined for keepalives, local
+ * messages and types from later versions.
  *
  * @throws MalformedError
  */
@@ -97,7 +97,7 @@ export function readMessage(reader: ByteReader): Message | undefined {
   const fields = readFields(reader);
   const { type, from, to, term, logTerm, index, reject } = fields;
   if (from === NOBODY || to === NOBODY) return undefined;
-  // No spreads: V8 makes those objects in its runtime, some with a new shape each time.
+  // Avoid object spreads here. V8 builds those objects in its runtime, some with a new shape each time.
   switch (type) {
     case Type.APP: {
       const { commit, entries } = fields;

@@ -1,4 +1,4 @@
-/** Why a request was refused, as far as its answer says it. */
+/** Collects the text of an error response. */
 import { concatBytes, decodeUtf8 } from '../../stdx/index.js';
 import { REFUSAL_BYTES_MAX } from './limits.js';
 
@@ -12,7 +12,7 @@ export class RefusalText {
     this.#bytes += chunk.length;
   }
 
-  /** Empty if nothing was said. */
+  /** Returns the text, which is empty if the response had no body. */
   toString(): string {
     const text = concatBytes(this.#chunks).subarray(0, REFUSAL_BYTES_MAX);
     return decodeUtf8(text, 0, text.length).trim();

@@ -1,4 +1,4 @@
-/** Messages between real members of etcd, recorded at their peer ports. */
+/** Replays messages between real etcd members, recorded at their peer ports. */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ interface HttpMessage {
   readonly body: Uint8Array;
 }
 
-/** The messages of one direction of a connection; of the last one, as much as was recorded. */
+/** Parses the messages of one direction of a connection. The last one may be truncated. */
 function httpMessages(bytes: Buffer): HttpMessage[] {
   const messages: HttpMessage[] = [];
   for (let at = 0; ; ) {

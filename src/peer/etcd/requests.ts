@@ -1,4 +1,4 @@
-/** Requests to other members that are answered as a whole, and soon. */
+/** Short requests to peers whose responses are read in one piece. */
 import type { Clock, HttpCall, HttpCaller, OutgoingRequest, Timer } from '../../platform/index.js';
 import { concatBytes } from '../../stdx/index.js';
 import { CALL_ANSWER_BYTES_MAX } from '../limits.js';
@@ -9,7 +9,7 @@ export interface WholeAnswer {
   readonly body: Uint8Array;
 }
 
-/** A text is the reason why there is no answer. */
+/** A string is the reason why there is no response. */
 export type AnswerDone = (answer: WholeAnswer | string) => void;
 
 export interface RequestPorts {
@@ -26,9 +26,9 @@ export class Requests {
   }
 
   /**
-   * `done` is called once, later; not after {@link stop}. The first response on a new connection gets at least
-   * {@link RESPONSE_MS}: a request that gave up would close the connection, and the next one would be as slow. With
-   * `isPatient` every response gets that long once the request has a connection.
+   * `done` is called once and asynchronously, but not after {@link stop}. The first response on a new connection gets
+   * at least {@link RESPONSE_MS}, because a timeout would close the connection and the next request would be just as
+   * slow. With `isPatient` every response gets that long once the request has a connection.
    */
   send(request: OutgoingRequest, timeoutMs: number, done: AnswerDone, isPatient = false): void {
     const { clock } = this.#ports;

@@ -1,4 +1,4 @@
-/** Raft's snapshots as etcd's members send them: `Snapshot {1 data, 2 metadata {1 configuration, 2 index, 3 term}}`. */
+/** Encodes Raft snapshots as etcd does: `Snapshot {1 data, 2 metadata {1 configuration, 2 index, 3 term}}`. */
 import { type ConfState, EMPTY_CONF_STATE, type Snapshot } from '../../raft/index.js';
 import { assert, ByteReader, type ByteWriter, EMPTY_BYTES } from '../../stdx/index.js';
 import { beginLength, endLength } from '../../wire/index.js';
@@ -11,7 +11,7 @@ function writeIds(out: ByteWriter, field: number, ids: readonly bigint[]): void 
   }
 }
 
-/** Refuses joint configurations: etcd's members have none. */
+/** A joint configuration is not allowed, because etcd members never have one. */
 export function writeSnapshot(out: ByteWriter, { data, confState, index, term }: Snapshot): void {
   assert(
     confState.votersOutgoing.length === 0 && confState.learnersNext.length === 0,

@@ -1,4 +1,4 @@
-/** The states under way, in and out. */
+/** Tracks incoming and outgoing snapshots. */
 import type { SnapshotMessage } from '../../raft/index.js';
 import type { PeerReceiver, SnapshotReader, SnapshotWriter } from '../../server/index.js';
 import { noteEnd } from '../peer-counters.js';
@@ -24,7 +24,7 @@ export class States implements IncomingStateOwner {
     this.#receiver = receiver;
   }
 
-  /** Sends one; `url` is undefined if the peer's address is unknown. */
+  /** Sends a snapshot. `url` is undefined if the peer's address is unknown. */
   send(
     message: SnapshotMessage,
     body: SnapshotReader,

@@ -1,6 +1,6 @@
 /**
- * One stream of another member that this one reads: the endless answer to a request, which is made anew whenever the
- * stream is lost, at the peer's URLs in turn.
+ * Reads one stream from a peer. The stream is the endless response to a request, which is retried at each of the peer's
+ * URLs in turn whenever the stream is lost.
  */
 import type { HttpCall, Timer } from '../../platform/index.js';
 import type { Message } from '../../raft/index.js';
@@ -16,15 +16,15 @@ import { RefusalText } from './refusal-text.js';
 import type { StreamKind } from './stream-sender.js';
 
 export interface ListenerOwner {
-  /** The peer's URLs, best first; may change. */
+  /** Returns the peer's current URLs in order of preference. */
   urls(): readonly string[];
   onMessage(message: Message): void;
   /** `header` reads the response. */
   onOpen(url: string, header: (name: string) => string | undefined): void;
   onLost(wasOpen: boolean, reason: string): void;
-  /** Nothing came for too long, not even signs of life; `onLost` follows. */
+  /** Nothing arrived for too long, not even a keepalive. `onLost` is called next. */
   onSilent(reason: string): void;
-  /** The member at the URL refuses us as removed. */
+  /** The member at the URL reports that this member was removed. */
   onRemoved(url: string): void;
 }
 
@@ -38,7 +38,7 @@ export class StreamListener {
   readonly #env: EtcdPeerEnvironment;
   readonly #owner: ListenerOwner;
   readonly #backOff: BackOff;
-  /** The present attempt or stream; handlers of an earlier one are recognized by it. */
+  /** The current attempt or stream. Handlers compare against it to ignore earlier ones. */
   #call: HttpCall | undefined;
   #openSince: number | undefined;
   #heardAt = 0;
@@ -60,7 +60,7 @@ export class StreamListener {
     return this.#openSince;
   }
 
-  /** The peer has given a sign of life: an attempt that waits is made at once. */
+  /** The peer is known to be up, so a pending retry runs immediately. */
   wake(): void {
     if (!this.#mayWake) return;
     this.#backOff.reset();
@@ -133,7 +133,7 @@ export class StreamListener {
     this.#owner.onOpen(url, header);
   }
 
-  /** Gives up a silent stream. After a pause of the process its timers fire before arrived bytes are read. */
+  /** Closes a silent stream after a grace period. After the process was paused, timers fire before data is read. */
   #watch(call: HttpCall, isDoubted = false): void {
     const { clock } = this.#env;
     const leftMs = SILENCE_MS - (clock.now() - this.#heardAt);
@@ -173,7 +173,7 @@ export class StreamListener {
       status,
       error: refusal,
     });
-    // A peer that has not started yet, or not heard of this member, will have, soon.
+    // A peer that has not started yet, or does not know this member yet, soon will.
     this.#lose(call, refusal, NOT_YET.includes(status) ? undefined : REFUSED_RETRY_MS);
     if (status === GONE) this.#owner.onRemoved(url);
   }
@@ -188,7 +188,7 @@ export class StreamListener {
     if (since === undefined) this.#urlIndex++;
     else this.#env.counters.of(this.#peer).disconnections++;
     if (since !== undefined && this.#env.clock.now() - since >= this.#env.electionMs) this.#backOff.reset();
-    // A stream that is given and broken again is no reason to hurry.
+    // A stream that opened and then broke does not skip its backoff.
     this.#mayWake = retryMs === undefined && since === undefined;
     this.#retryIn(retryMs ?? this.#backOff.next());
     this.#owner.onLost(since !== undefined, reason);
@@ -199,7 +199,7 @@ export class StreamListener {
   }
 }
 
-/** The answer to one request: a stream, or why there is none. */
+/** The response to one request, which is either a stream or an error. */
 class StreamAnswer {
   status = 0;
   readonly #reader: { push(chunk: Uint8Array): void };

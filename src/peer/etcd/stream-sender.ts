@@ -1,4 +1,4 @@
-/** A stream that another member reads: the messages of a turn leave together. */
+/** Writes a stream that a peer reads. The messages of one event-loop iteration are sent together. */
 import type { BytesWriter, Timer } from '../../platform/index.js';
 import type { AppendMessage, Message } from '../../raft/index.js';
 import { PieceWriter } from '../../stdx/index.js';
@@ -10,7 +10,7 @@ import { SIGN_OF_LIFE_MS, STALL_MS, STREAM_QUEUE_BYTES_MAX } from './limits.js';
 import { MESSAGE_SIGN_OF_LIFE } from './message-stream.js';
 import { writeMessage } from './write-message.js';
 
-/** `msgapp` carries appends alone, `message` all else, and appends while there is no other. */
+/** `msgapp` carries only appends. `message` carries everything else, and appends while `msgapp` is down. */
 export type StreamKind = 'msgapp' | 'message';
 
 export class StreamSender implements Flushable {
@@ -25,13 +25,13 @@ export class StreamSender implements Flushable {
   readonly #news: CommitNews;
   #isDue = false;
   #timer: Timer;
-  /** All bytes written, those of them that have left, and when the last ones did. */
+  /** The bytes written, the bytes sent, and when the last ones were sent. */
   #writtenBytes = 0;
   #leftBytes = 0;
   #leftAt: number;
   #isOver = false;
 
-  /** `onStalled`: the reader takes nothing any more. */
+  /** `onStalled` is called when the reader has stopped consuming data. */
   constructor(
     kind: StreamKind,
     peer: bigint,
@@ -51,7 +51,7 @@ export class StreamSender implements Flushable {
     this.#signOfLife();
   }
 
-  /** Takes a message; false if too much waits already. */
+  /** Queues a message. Returns false if the queue is full. */
   send(message: Message): boolean {
     const pieces = this.#pieces;
     if (pieces.bytes + this.#writer.bufferedBytes > STREAM_QUEUE_BYTES_MAX) return false;
@@ -64,7 +64,7 @@ export class StreamSender implements Flushable {
     return true;
   }
 
-  /** The peer asks something for its clients: they wait for entries to be committed. */
+  /** The peer has forwarded a client request, so commit notifications must not be delayed. */
   hurry(): void {
     this.#news.hurry();
   }
@@ -86,7 +86,7 @@ export class StreamSender implements Flushable {
     if (this.#writer.bufferedBytes === 0) this.#pieces.reuseTaken();
   }
 
-  /** Sends what waits, then ends it. */
+  /** Sends the queued messages and then ends the stream. */
   end(): void {
     if (this.#isOver) return;
     this.#news.release();
@@ -97,7 +97,7 @@ export class StreamSender implements Flushable {
     this.#writer.end();
   }
 
-  /** Closes it at once: its reader will ask for another. */
+  /** Closes the stream immediately. Its reader will open another. */
   close(): void {
     if (this.#isOver) return;
     this.#isOver = true;

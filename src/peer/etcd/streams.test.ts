@@ -44,7 +44,7 @@ test(`a stream of messages gives the same ones wherever it is cut (seed ${SEED})
   }
 });
 
-/** Appends as a leader sends them: most follow on the last one, some go back, and terms change. */
+/** Generates appends as a leader sends them. Most continue the previous one, some go back, and terms change. */
 function appends(prng: Prng): AppendMessage[] {
   let term = 1 + prng.below(3);
   let prevIndex = prng.below(10);

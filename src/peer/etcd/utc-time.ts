@@ -1,7 +1,7 @@
-/** A moment as RFC 3339 writes it, from milliseconds since 1970. */
+/** Formats Unix milliseconds as an RFC 3339 timestamp. */
 const DAY_MS = 86_400_000;
 
-/** Days from the first of March of the year 0, where a leap day is the last of its year, to 1970. */
+/** The days from March 1 of year 0 to 1970. Years start in March so that a leap day is their last day. */
 const EPOCH_DAYS = 719_468;
 const ERA_DAYS = 146_097;
 

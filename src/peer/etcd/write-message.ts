@@ -1,7 +1,7 @@
 /**
- * Raft's messages as etcd's members send them: `Message {1 type, 2 to, 3 from, 4 term, 5 log term, 6 index, 7 entries,
- * 8 commit, 9 snapshot, 10 reject, 11 reject hint, 12 context}`. Fields are written in order and without zeros, as by
- * 3.7; the form of any version is read.
+ * Encodes Raft messages as etcd does: `Message {1 type, 2 to, 3 from, 4 term, 5 log term, 6 index, 7 entries, 8 commit,
+ * 9 snapshot, 10 reject, 11 reject hint, 12 context}`. Like etcd 3.7, this writes fields in order and omits zeros. The
+ * decoder accepts the encoding of any version.
  */
 import {
   type Entry,
@@ -26,13 +26,13 @@ import { writeSnapshot } from './snapshot-codec.js';
 const NO_ENTRIES: readonly Entry[] = [];
 const UNPLACED = { term: 0, index: 0 };
 
-/** The length before a frame. */
+/** The size of a frame's length prefix. */
 export const LENGTH_BYTES = 8;
 
-/** Room for the key of an entry and its length. */
+/** Room for the tag and length of an entry. */
 const ENTRY_KEY_BYTES = 11;
 
-/** Messages without entries are a few dozen bytes, but snapshots bring the members in JSON. */
+/** Messages without entries are a few dozen bytes, but snapshot messages carry the members in JSON. */
 const HEAD_BYTES_KEPT = 4096;
 
 /** The parts of a message before and after its entries. */
@@ -55,7 +55,9 @@ function writeLogPosition(term: number, index: number): void {
   head.intField(6, index);
 }
 
-/** The context that a heartbeat carries and its answer brings back: another leader's, or our own round of reads. */
+/**
+ * Writes the context that a heartbeat carries and its response echoes: another leader's, or this member's read round.
+ */
 function writeRound({ echo, readRound }: HeartbeatMessage | HeartbeatResponseMessage): void {
   const context = echo ?? BigInt(readRound);
   if (echo !== undefined || readRound !== 0) tail.bytesField(12, contextBytes(context));
@@ -126,13 +128,13 @@ function writeFields(message: Message): readonly ProposedEntry[] {
 }
 
 function entryLengthIn(message: Message, entry: ProposedEntry): number {
-  // Proposals have no place in the log yet.
+  // Proposals have no index or term yet.
   if (message.kind !== 'append') return entryLength(entry, 0, 0);
   const { term, index } = entry as Entry;
   return entryLength(entry, term, index);
 }
 
-/** Writes the message; with its length before it, in 8 bytes, if `isFramed`. Returns that length. */
+/** Writes the message and returns its length. With `isFramed`, that length precedes it in 8 bytes. */
 export function writeMessage(pieces: PieceWriter, message: Message, isFramed: boolean): number {
   head.resetWithin(HEAD_BYTES_KEPT);
   tail.reset();
@@ -157,7 +159,7 @@ export function writeMessage(pieces: PieceWriter, message: Message, isFramed: bo
   return length;
 }
 
-/** 8 bytes, big-endian. */
+/** Writes a length as 8 big-endian bytes. */
 export function writeLength(out: ByteWriter, length: number): void {
   out.reserve(LENGTH_BYTES);
   putUint32BE(out.buf, out.len, Math.floor(length / 2 ** 32));
