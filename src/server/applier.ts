@@ -243,7 +243,7 @@ export class Applier {
 
   /** Runs another slice of the partly applied entry. Returns true if it was the last. */
   #applyMore(entry: Entry): boolean {
-    assert(entry.index === this.#machine.appliedIndex + 1, 'the entry that was begun is resumed');
+    assert(entry.index === this.#machine.appliedIndex + 1, 'the partly applied entry is resumed');
     const outcome = this.#machine.goOn(this.#isAwaited ? this.#answer : undefined);
     if (outcome === undefined) return false;
     const { refusal, pieces } = outcome;

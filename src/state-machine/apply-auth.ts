@@ -131,7 +131,7 @@ function change(auth: AuthStore, logins: LoginListener, entry: AuthEntry): Refus
       return authReason(auth.revokePermission(role, key, rangeEnd));
     }
     default:
-      assert(false, 'a change of users, roles or permissions');
+      assert(false, 'the request changes users, roles or permissions');
   }
 }
 

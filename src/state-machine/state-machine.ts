@@ -118,7 +118,7 @@ export class StateMachine {
 
   /** Registers the single listener for committed logins. */
   listenToLogins(listener: LoginListener): void {
-    assert(this.#logins === NO_LOGINS, 'one listener hears of logins');
+    assert(this.#logins === NO_LOGINS, 'there is only one login listener');
     this.#logins = listener;
   }
 

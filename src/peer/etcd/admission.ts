@@ -22,7 +22,7 @@ export interface Members {
 }
 
 function semantic(version: string): string {
-  assert(/^\d+\.\d+\.\d+$/.test(version), 'a member of etcd ends at a version that is not semantic');
+  assert(/^\d+\.\d+\.\d+$/.test(version), 'the version is semantic, because any other crashes an etcd member');
   return version;
 }
 

@@ -1,11 +1,11 @@
 /**
- * The stream `msgapp`, which carries appends alone. Its frames begin with a byte:
+ * The `msgapp` stream carries only appends. Each frame begins with a type byte:
  *
- *     0  a sign of life
+ *     0  a keepalive
  *     1  count, 8 bytes · each entry after its length in 8 bytes · commit, 8 bytes
  *     2  length, 8 bytes · a whole message
  *
- * Both ends remember the last term and index. A frame 1 goes on from there: all entries up to that index are of the message's
+ * Both ends remember the last term and index. Frame type 1 continues from there: all entries up to that index are of the message's
  * own term, as its leader has them.
  */
 import type { AppendMessage, Entry, Message, NodeId } from '../../raft/index.js';
@@ -124,7 +124,7 @@ export class AppendStreamReader {
       case 'message': {
         const message = readMessage(bytes.read(this.#need));
         this.#expect('kind', 1);
-        if (message?.kind !== 'append') throw new MalformedError('a message that is no append');
+        if (message?.kind !== 'append') throw new MalformedError('the message is not an append');
         this.#position.follow(message);
         this.#onMessage(message);
       }

@@ -32,7 +32,7 @@ export function entryLength({ kind, data }: ProposedEntry, term: number, index: 
 
 /** A ConfChangeV2 entry is not allowed, because an etcd member that applies one crashes. */
 export function writeEntry(pieces: PieceWriter, entry: ProposedEntry, term: number, index: number): void {
-  assert(entry.kind !== EntryKind.CONF_CHANGE_V2, 'members of etcd know changes of one member only');
+  assert(entry.kind !== EntryKind.CONF_CHANGE_V2, 'etcd members support only single-member conf changes');
   const { data } = entry;
   const isReferred = data.length >= REFERRED_BYTES_MIN;
   pieces.makeRoom(ENTRY_HEAD_BYTES + (isReferred ? 0 : data.length));

@@ -38,7 +38,7 @@ export class EtcdLinks implements LinkOwner, Members {
 
   send(message: Message): void {
     if (this.#isStopped) return;
-    assert(message.kind !== 'snapshot', 'snapshots have a method of their own');
+    assert(message.kind !== 'snapshot', 'snapshots are sent with sendSnapshot');
     // etcd's protocol cannot reject a read. The requester will retry.
     if (message.kind === 'read-index-response' && message.reject) return;
     if (this.linkTo(message.to)?.send(message) === true) return;

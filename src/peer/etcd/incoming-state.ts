@@ -113,7 +113,7 @@ export class IncomingState {
   }
 
   #missing(): false {
-    if (this.#hasEnded) throw new MalformedError('it ends early');
+    if (this.#hasEnded) throw new MalformedError('the snapshot is truncated');
     return false;
   }
 

@@ -35,6 +35,6 @@ export function contextBytes(context: bigint): Uint8Array {
 }
 
 export function contextOf(bytes: Uint8Array): bigint {
-  if (bytes.length !== CONTEXT_BYTES) throw new MalformedError('a context that is not of 8 bytes');
+  if (bytes.length !== CONTEXT_BYTES) throw new MalformedError('the context is not 8 bytes long');
   return (BigInt(readUint32BE(bytes, 0)) << 32n) | BigInt(readUint32BE(bytes, 4));
 }

@@ -71,12 +71,12 @@ function readInnerEntry(reader: ByteReader, entries: Entry[]): void {
 export function checkPlaces(entries: readonly Entry[], prevIndex: number): void {
   for (let i = 0; i < entries.length; i++) {
     if (entries[i]!.index !== prevIndex + 1 + i)
-      throw new MalformedError('entries that do not follow one another');
+      throw new MalformedError('the entries do not follow one another');
   }
 }
 
 function askedContext({ entries }: Fields): bigint {
-  if (entries.length !== 1) throw new MalformedError('a question for the read index without a context');
+  if (entries.length !== 1) throw new MalformedError('the read index request has no context');
   return contextOf(entries[0]!.data);
 }
 

@@ -115,7 +115,7 @@ function writeFields(message: Message): readonly ProposedEntry[] {
       writeEnvelope(Type.READ_INDEX, to, from, 0);
       return [readEntryOf(message.context)];
     case 'read-index-response':
-      assert(!message.reject, 'etcd would take a refused read for one at index 0');
+      assert(!message.reject, 'a rejected read is not sent, because etcd would take it for index 0');
       writeEnvelope(Type.READ_INDEX_RESP, to, from, 0);
       writeLogPosition(0, message.index);
       return [readEntryOf(message.context)];

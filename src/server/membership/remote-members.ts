@@ -37,20 +37,20 @@ export async function fetchRemoteCluster(
 }
 
 function parseId(text: string | undefined): bigint {
-  if (text === undefined || !/^[0-9a-f]{1,16}$/i.test(text)) throw new Error('the answer has no cluster id');
+  if (text === undefined || !/^[0-9a-f]{1,16}$/i.test(text)) throw new Error('the response has no cluster id');
   return BigInt(`0x${text}`);
 }
 
 /** The ids in this JSON are 64-bit numbers. They are quoted before parsing so that they are not rounded. */
 function parseMembers(json: string): ClusterMember[] {
   const list: unknown = JSON.parse(json.replaceAll(/"id":\s*(\d+)/g, '"id":"$1"'));
-  if (!Array.isArray(list)) throw new Error('the answer is no list of members');
+  if (!Array.isArray(list)) throw new Error('the response is not a member list');
   return list.map(memberOf).sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
 function memberOf(record: unknown): ClusterMember {
   const { id, name, peerURLs, clientURLs, isLearner } = (record ?? {}) as Record<string, unknown>;
-  if (typeof id !== 'string' || !/^\d{1,20}$/.test(id)) throw new Error('a member of the answer has no id');
+  if (typeof id !== 'string' || !/^\d{1,20}$/.test(id)) throw new Error('a member in the response has no id');
   return {
     id: BigInt(id),
     name: typeof name === 'string' ? name : '',

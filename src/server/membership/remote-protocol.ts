@@ -80,7 +80,7 @@ async function versionsOf(
       if (status !== 200) throw new Error(`status ${status}`);
       const { etcdserver, etcdcluster } = Object(JSON.parse(body)) as Record<string, unknown>;
       const server = minorOf(etcdserver);
-      if (server === undefined) throw new Error('the answer has no version');
+      if (server === undefined) throw new Error('the response has no version');
       return { server, cluster: minorOf(etcdcluster) };
     } catch (error) {
       log.log('warn', 'failed to get version', {

@@ -106,20 +106,20 @@ export class SnapshotReceiver {
 
   /** Records that Raft has accepted the announced snapshot. */
   accept(snapshot: Snapshot): void {
-    assert(this.#state !== undefined && !this.#isAccepted, 'raft installs what is staged, once');
-    assert(this.#state.snapshot.index === snapshot.index, 'raft installs the state that it was told of');
+    assert(this.#state !== undefined && !this.#isAccepted, 'Raft accepts a staged snapshot once');
+    assert(this.#state.snapshot.index === snapshot.index, 'Raft accepts the announced snapshot');
     this.#isAccepted = true;
   }
 
   /** Installs the accepted snapshot. Its marker must be durable in the log. */
   install(): void {
     const state = this.#state;
-    assert(state !== undefined && this.#isAccepted, 'what raft has accepted is installed');
+    assert(state !== undefined && this.#isAccepted, 'only an accepted snapshot is installed');
     const { machine, backend, sink } = this.#parts;
     state.staged.promote();
     machine.store.replace(state.builder);
     machine.restore(backend);
-    assert(machine.appliedIndex === state.snapshot.index, 'the state is the one that was announced');
+    assert(machine.appliedIndex === state.snapshot.index, 'the announced snapshot was installed');
     this.#state = undefined;
     this.#isAccepted = false;
     this.installedCount++;

@@ -93,7 +93,7 @@ export class SnapshotSender {
     const { machine, clusterId, clock, network, sink, snapshots } = this.#parts;
     const view = machine.store.snapshot();
     const point = must(readStatePoint(view), 'a backend that is durable up to an index says so');
-    assert(point.index >= message.snapshot.index, 'the snapshot is at least as new as Raft was told');
+    assert(point.index >= message.snapshot.index, 'the snapshot is at least as new as Raft announced');
     assert(!this.#sending.has(message.to), 'a peer receives one snapshot at a time');
     const announced = { ...message, snapshot: { ...point, data: snapshots.announcement(view) } };
     const header = { clusterId, index: point.index, term: point.term };

@@ -120,10 +120,10 @@ export class StateStaging {
     await staged.commit(fill);
     this.#assertOpen();
     const point = readStatePoint(staged);
-    assert(point !== undefined, 'what was committed is there');
+    assert(point !== undefined, 'a complete snapshot has an applied index');
     const isSame = point.index === snapshot.index && point.term === snapshot.term;
     if (!isSame || !sameConfState(point.confState, snapshot.confState)) {
-      throw new MalformedError('the records of the snapshot are of another state than its header says');
+      throw new MalformedError('the records of the snapshot do not match its header');
     }
     this.#state = 'complete';
     this.#parts.onComplete({ snapshot, staged, builder: this.#parts.builder });
@@ -134,7 +134,7 @@ export class StateStaging {
   }
 
   #assertOpen(): void {
-    if (this.#state !== 'open') throw new Error('the snapshot was given up');
+    if (this.#state !== 'open') throw new Error('the snapshot was aborted');
   }
 
   async #commitAbove(bytesMax: number, recordsMax: number): Promise<void> {
