@@ -220,7 +220,7 @@ export async function openMember(
     },
   );
   // A return to release 0.1 comes before the log has etcd's words: it cannot read those either.
-  backend.mayPack = () => member.machine.protocol.isEtcds;
+  backend.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const watchable = openWatchable(member, store);
   // Before anything is applied: the log has logins, too.
   const logins = new Logins(member, {

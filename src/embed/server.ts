@@ -43,7 +43,7 @@ import { openTls } from './listeners/tls-files.js';
 import { type Monitoring, openMonitoring } from './monitoring.js';
 import { type OpenMember, openMember } from './open-member.js';
 import { peerEndpoints } from './peer-endpoints.js';
-import { startProtocolUpkeep } from './protocol-upkeep.js';
+import { startProtocolMaintenance } from './protocol-maintenance.js';
 import { closingFields, noteServing, noteStart } from './start-note.js';
 import { startPatiently } from './start-patiently.js';
 import { type OpenStorage, openOnDisk } from './storage.js';
@@ -94,7 +94,8 @@ function servePeers(open: OpenMember, listeners: PeerListeners, fatal: (error: E
     members: () => member.machine.cluster.list(),
     // The first version waits for all members, also for one that waits to join; etcd's clusters are of 3.0 until then.
     clusterVersion: () =>
-      member.machine.version.text || (member.isReady && member.machine.protocol.isEtcds ? '3.0.0' : ''),
+      member.machine.version.text ||
+      (member.isReady && member.machine.protocol.usesEtcdFormat ? '3.0.0' : ''),
     isDowngrading: (done) =>
       member.readBarrier((refusal) =>
         done(refusal === undefined ? member.machine.downgrade.target.enabled : undefined),
@@ -294,7 +295,7 @@ export class Server {
     if (closing.hasBegun) return closing.run();
     const compactor = startAutoCompaction(config, member, log);
     closing.add(() => compactor?.stop());
-    closing.add(startProtocolUpkeep(config, open, tls.peers, log));
+    closing.add(startProtocolMaintenance(config, open, tls.peers, log));
     serveClients(config, log, api, clientListeners, await readLab(config), fatal);
     closing.add(() => clientListeners.close(member.requestTimeoutMs, () => api.openEnded.end()));
     // First of all, so that the others need not find out that a leader is gone: after an election time-out they would.

@@ -37,7 +37,7 @@ export class LeaseDeadlines implements LeaseListener {
   #changes = 0;
   #makesCheckpoints = true;
   /** Up to then a leader may have renewed any lease without a checkpoint. */
-  #untoldUntilMs = Number.NEGATIVE_INFINITY;
+  #unreportedUntilMs = Number.NEGATIVE_INFINITY;
 
   /** `now` gives the lease time. */
   constructor(lessor: Lessor, extensionMs: number, now: () => number) {
@@ -78,8 +78,8 @@ export class LeaseDeadlines implements LeaseListener {
   }
 
   /** The leader may be etcd's now, which tells the log of no renewal. */
-  noteUntoldRenewals(): void {
-    this.#untoldUntilMs = this.#now();
+  noteUnreportedRenewals(): void {
+    this.#unreportedUntilMs = this.#now();
   }
 
   /** This member leads, and has applied all that earlier leaders have committed. */
@@ -89,7 +89,7 @@ export class LeaseDeadlines implements LeaseListener {
     const now = this.#now();
     const leases = [...this.#lessor.all()];
     for (const lease of leases) {
-      const countedFrom = lease.keptAlive ? now : Math.max(lease.countedFromMs, this.#untoldUntilMs);
+      const countedFrom = lease.keptAlive ? now : Math.max(lease.countedFromMs, this.#unreportedUntilMs);
       lease.deadlineMs = countedFrom + lease.believedTtl * 1000 + this.#extensionMs;
       lease.checkpointPending = false;
       lease.renewalsPending = 0;

@@ -6,7 +6,7 @@ import { PromotionJudge } from './log/promotion-judge.js';
 import { QuoinEntries } from './log/quoin-entries.js';
 import { ChangingEntries } from './migration/changing-entries.js';
 import { changingSnapshots } from './migration/changing-snapshots.js';
-import { isProtocolChange, ProposalWords } from './migration/proposal-words.js';
+import { isProtocolChange, LegacyTranscoder } from './migration/legacy-transcoder.js';
 import { usesLegacyProtocol } from './migration/protocol-probe.js';
 import { QUOIN_SNAPSHOTS } from './snapshot/quoin-snapshots.js';
 
@@ -31,7 +31,7 @@ export const LEGACY_PROTOCOL: LegacyProtocol = {
   encodeFounder: FROZEN_LEGACY_PROTOCOL.encodeFounder,
   formatOf: (committed, { protocol }, etcd) => {
     const changedAt = committed.find(isProtocolChange)?.index ?? protocol.changedAt;
-    return new ChangingEntries({ isEtcds: changedAt > 0, changedAt }, new QuoinEntries(), etcd);
+    return new ChangingEntries({ usesEtcdFormat: changedAt > 0, changedAt }, new QuoinEntries(), etcd);
   },
   open: openMigrating,
 };
@@ -51,7 +51,7 @@ function openMigrating({
     formats.set(member, format);
     return format;
   };
-  const words = new ProposalWords({ node, protocol, auth, quoin, etcdOf });
+  const words = new LegacyTranscoder({ node, protocol, auth, quoin, etcdOf });
   const judge = new PromotionJudge(node, machine, strictReconfigCheck);
   return {
     entries: new ChangingEntries(protocol, quoin, own.entries),

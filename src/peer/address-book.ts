@@ -12,7 +12,7 @@ export class AddressBook {
   readonly #peers = new Map<bigint, readonly string[]>();
   readonly #announced = new Map<bigint, readonly string[]>();
   /** The URLs of the other members, as a joiner learned them. */
-  readonly #told = new Map<bigint, readonly string[]>();
+  readonly #remotes = new Map<bigint, readonly string[]>();
   #removed: ReadonlySet<bigint> = new Set();
 
   setPeers(peers: readonly Peer[]): void {
@@ -35,11 +35,13 @@ export class AddressBook {
 
   /** True if the cluster has named the member, in its configuration or in the list given to a joiner. */
   isMember(id: bigint): boolean {
-    return !this.#removed.has(id) && (this.#peers.has(id) || this.#told.has(id));
+    return !this.#removed.has(id) && (this.#peers.has(id) || this.#remotes.has(id));
   }
 
   members(): bigint[] {
-    return [...new Set([...this.#peers.keys(), ...this.#told.keys()])].filter((id) => !this.#removed.has(id));
+    return [...new Set([...this.#peers.keys(), ...this.#remotes.keys()])].filter(
+      (id) => !this.#removed.has(id),
+    );
   }
 
   peers(): IterableIterator<bigint> {
@@ -49,14 +51,14 @@ export class AddressBook {
   /** The members of the cluster that this one joins. */
   setRemotes(remotes: readonly Peer[]): void {
     for (const { id, peerUrls } of remotes) {
-      this.#told.set(id, peerUrls);
+      this.#remotes.set(id, peerUrls);
       this.announce(id, peerUrls);
     }
   }
 
   /** True if the URL comes from the cluster, rather than only from a connection that claims to be the member. */
   isVouchedFor(id: bigint, url: string): boolean {
-    return this.#peers.get(id)?.includes(url) === true || this.#told.get(id)?.includes(url) === true;
+    return this.#peers.get(id)?.includes(url) === true || this.#remotes.get(id)?.includes(url) === true;
   }
 
   /** Records the URLs that a member announces. Returns the member whose URLs were evicted to make room, if any. */

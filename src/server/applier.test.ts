@@ -78,7 +78,7 @@ function answersByTurn(count: number, bytes: number, takesMs: number): number[] 
   for (clock.runDeferred(); isDue; clock.runDeferred()) {
     isDue = false;
     turns.push(0);
-    applier.goOn();
+    applier.resume();
   }
   return turns;
 }

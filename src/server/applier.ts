@@ -106,7 +106,7 @@ export class Applier {
   }
 
   /** Runs another slice and returns the entries that it completed. */
-  goOn(): readonly Entry[] {
+  resume(): readonly Entry[] {
     assert(this.#rest.length > 0, 'entries are waiting');
     return this.#work(this.#rest);
   }
@@ -244,7 +244,7 @@ export class Applier {
   /** Runs another slice of the partly applied entry. Returns true if it was the last. */
   #applyMore(entry: Entry): boolean {
     assert(entry.index === this.#machine.appliedIndex + 1, 'the partly applied entry is resumed');
-    const outcome = this.#machine.goOn(this.#isAwaited ? this.#answer : undefined);
+    const outcome = this.#machine.resume(this.#isAwaited ? this.#answer : undefined);
     if (outcome === undefined) return false;
     const { refusal, pieces } = outcome;
     const request = this.#request;

@@ -148,7 +148,7 @@ test('after a stop everything is refused, also what still waits', async () => {
   const fixture = await started();
   const put = fixture.put('a', '1');
   const physical: (string | undefined)[] = [];
-  fixture.member.upkeep.whenCompacted(1, (refusal) => physical.push(refusal?.message));
+  fixture.member.maintenance.whenCompacted(1, (refusal) => physical.push(refusal?.message));
   const stopped = fixture.finish(fixture.member.stop());
   assert.deepEqual(physical, [Reason.STOPPED.message]);
   await stopped;
@@ -156,7 +156,7 @@ test('after a stop everything is refused, also what still waits', async () => {
   assert.deepEqual(fixture.put('b', '1').refusals, [Reason.STOPPED.message]);
   const reads: (string | undefined)[] = [];
   fixture.member.readBarrier((refusal) => reads.push(refusal?.message));
-  fixture.member.upkeep.whenCompacted(1, (refusal) => reads.push(refusal?.message));
+  fixture.member.maintenance.whenCompacted(1, (refusal) => reads.push(refusal?.message));
   assert.deepEqual(reads, [Reason.STOPPED.message, Reason.STOPPED.message]);
   await fixture.close();
 });
@@ -220,11 +220,11 @@ test('a physical compaction is told of when its removals are durable', async () 
   const compaction = fixture.compact(50);
   await fixture.settle(compaction);
   const done: (Refusal | undefined)[] = [];
-  fixture.member.upkeep.whenCompacted(50, (refusal) => done.push(refusal));
+  fixture.member.maintenance.whenCompacted(50, (refusal) => done.push(refusal));
   assert.equal(done.length, 0);
   await fixture.until(() => done.length > 0);
   assert.deepEqual([done, fixture.store.finishedCompactRevision], [[undefined], 50]);
-  fixture.member.upkeep.whenCompacted(50, (refusal) => done.push(refusal));
+  fixture.member.maintenance.whenCompacted(50, (refusal) => done.push(refusal));
   assert.equal(done.length, 2, 'what is finished is told of at once');
   await fixture.close();
 });

@@ -15,6 +15,7 @@ import { LeaseKeeper } from './lease/lease-keeper.js';
 import { READ_RETRY_MS, REQUEST_TIMEOUT_BASE_MS } from './limits.js';
 import { LogWriter, type WriteOrder } from './log/log-writer.js';
 import { StorageGuard } from './log/storage-guard.js';
+import { StateMaintenance } from './maintenance/state-maintenance.js';
 import { MemberCounters } from './member-counters.js';
 import type { MemberEvents, MemberOptions, MemberParts } from './member-parts.js';
 import { Publication } from './membership/publication.js';
@@ -29,7 +30,6 @@ import { isTooLarge } from './request-limit.js';
 import { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import { holdsNewestState, isSoleVoter } from './sole-voter.js';
 import { UpdateHandler } from './update-handler.js';
-import { StateUpkeep } from './upkeep/state-upkeep.js';
 import type { Waiter } from './waiter.js';
 
 export type { MemberOptions, MemberParts } from './member-parts.js';
@@ -43,7 +43,7 @@ export class Member {
   readonly reconfiguration: Reconfiguration;
   readonly leases: LeaseKeeper;
   readonly guard: StorageGuard;
-  readonly upkeep: StateUpkeep;
+  readonly maintenance: StateMaintenance;
   readonly #node: RaftNode;
   readonly #sink: LogSink;
   readonly #proposals: Proposals;
@@ -92,7 +92,7 @@ export class Member {
     });
     this.#roster = new Roster(options, parts.clock, parts.network, () => parts.events.onRemoved());
     this.#applier = new Applier(parts, proposals, this.reconfiguration, options, () =>
-      this.#advance(() => this.#updates.noteApplied(this.#applier.goOn())),
+      this.#advance(() => this.#updates.noteApplied(this.#applier.resume())),
     );
     const isKnown = (): boolean => (parts.machine.cluster.get(options.memberId)?.clientUrls.length ?? 0) > 0;
     this.#publication = new Publication(proposals, options, isKnown);
@@ -104,7 +104,7 @@ export class Member {
       onDurable: (orders) => this.#onDurable(orders),
       onFailure: fail,
     });
-    this.upkeep = new StateUpkeep(options, parts, {
+    this.maintenance = new StateMaintenance(options, parts, {
       followersHave: () => this.#snapshots.followersHave(),
       onDurable: (index) => {
         this.#snapshots.noteDurable(index);
@@ -113,7 +113,7 @@ export class Member {
       },
       onFailure: fail,
     });
-    const keptLogBytes = (): number => this.upkeep.keptLogBytes;
+    const keptLogBytes = (): number => this.maintenance.keptLogBytes;
     this.#snapshots = new SnapshotExchange(options, { ...parts, keptLogBytes }, (event) =>
       this.#advance(() => void this.#node.step(event)),
     );
@@ -150,7 +150,7 @@ export class Member {
       applier: this.#applier,
       reads: this.#reads,
       snapshots: this.#snapshots,
-      upkeep: this.upkeep,
+      maintenance: this.maintenance,
       roster: this.#roster,
       publication: this.#publication,
       onLeader: (leader) => this.#noteLeader(leader),
@@ -165,7 +165,7 @@ export class Member {
       reads: this.#reads,
       reconfiguration: this.reconfiguration,
       writer: this.#writer,
-      upkeep: this.upkeep,
+      maintenance: this.maintenance,
       guard: (work) => {
         if (!this.#stopped) this.#guard(work);
       },
@@ -310,7 +310,7 @@ export class Member {
     this.#network.stop();
     this.#giveUp(Reason.STOPPED);
     await this.#snapshots.stop();
-    await this.upkeep.stop();
+    await this.maintenance.stop();
   }
 
   /** Stops accepting new work. */
@@ -322,7 +322,7 @@ export class Member {
     this.#roster.stop();
     this.#readsAreLocal = false;
     this.#tickTimer?.cancel();
-    this.upkeep.quiesce();
+    this.maintenance.quiesce();
   }
 
   #giveUp(refusal: Refusal): void {
@@ -337,7 +337,7 @@ export class Member {
     if (this.#failed) return;
     this.#failed = true;
     this.#quiesce();
-    this.upkeep.abandon();
+    this.maintenance.abandon();
     this.#network.stop();
     void this.#snapshots.stop();
     void this.#writer.stop();

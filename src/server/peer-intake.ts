@@ -3,13 +3,13 @@ import type { Clock } from '../platform/index.js';
 import type { Message, ProposeMessage, RaftNode, SnapshotMessage } from '../raft/index.js';
 import type { EtcdPeers, StateMachine } from '../state-machine/index.js';
 import type { LeaseResponder } from './lease/lease-forwarder.js';
+import type { PeerComparison } from './maintenance/peer-comparison.js';
 import { PeerAnswers } from './membership/peer-answers.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Roster } from './membership/roster.js';
 import type { MemberAnswers, PeerReceiver, SnapshotWriter } from './peer-network.js';
 import type { Proposals } from './proposals.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
-import type { PeerComparison } from './upkeep/peer-comparison.js';
 
 export interface PeerIntakeParts {
   readonly node: RaftNode;
@@ -47,14 +47,14 @@ export class PeerIntake implements PeerReceiver {
   }
 
   /** Steps all messages of an event-loop iteration first, and then processes their updates once. */
-  receive(message: Message, isEtcds = false): void {
+  receive(message: Message, usesEtcdFormat = false): void {
     const { isStopped, guard, reconfiguration, node, schedule, process } = this.#parts;
     if (isStopped()) return;
     guard(() => {
-      const taken = isEtcds ? message : reconfiguration.judgeForwarded(message);
+      const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
       const result = node.step({ kind: 'receive', message: taken });
       if (message.kind !== 'propose') return;
-      if (result !== 'ok') this.#adopt(message, isEtcds);
+      if (result !== 'ok') this.#adopt(message, usesEtcdFormat);
       // A relayed proposal is encoded in the current entry format, which the next applied entry may change.
       else if (node.role !== 'leader') process();
     });
@@ -65,9 +65,9 @@ export class PeerIntake implements PeerReceiver {
    * Peers keep forwarding proposals to a member that is transferring leadership or has lost it. They never resend them,
    * so this member relays them to the next leader. Otherwise their callers would time out.
    */
-  #adopt({ entries }: ProposeMessage, isEtcds: boolean): void {
+  #adopt({ entries }: ProposeMessage, usesEtcdFormat: boolean): void {
     const { proposals, clock } = this.#parts;
-    proposals.adopt(entries, clock.now() + this.#adoptedMs, isEtcds);
+    proposals.adopt(entries, clock.now() + this.#adoptedMs, usesEtcdFormat);
   }
 
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined {
@@ -80,6 +80,6 @@ export class PeerIntake implements PeerReceiver {
   }
 
   removed(): void {
-    this.#parts.roster.told();
+    this.#parts.roster.noteRemoved();
   }
 }

@@ -50,7 +50,7 @@ export interface PeerNetwork {
 /** The network's interface to the member. It is never called from within the member's own code, such as `send`. */
 export interface PeerReceiver {
   /** `usesEtcdFormat` is true for proposals that arrived over etcd's protocol and so use its entry format. */
-  receive(message: Message, isEtcds?: boolean): void;
+  receive(message: Message, usesEtcdFormat?: boolean): void;
   /** Starts receiving a snapshot. Returns undefined if another is in progress, and the sender then retries. */
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined;
   /** Reports that the latest messages to the peer were definitely lost. */

@@ -16,9 +16,9 @@ interface QueuedProposal extends ProposedEntry {
   /** The id of a local request. An adopted proposal has `expiresAt` instead. */
   readonly requestId: number;
   /** When an adopted proposal is dropped. */
-  readonly uselessFrom?: number;
+  readonly expiresAt?: number;
   /** True if an adopted proposal arrived over etcd's protocol and must not be re-encoded. */
-  readonly isEtcds?: boolean;
+  readonly usesEtcdFormat?: boolean;
   /** Set if only the leader of this term may propose the entry. */
   readonly term?: number;
 }
@@ -111,11 +111,11 @@ export class Proposals {
    * Queues forwarded entries that Raft did not accept, so that they can be relayed. No caller waits for them here, and
    * no other member will propose them again. They are dropped at `expiresAt`, or at once if the queue is full.
    */
-  adopt(entries: readonly ProposedEntry[], uselessFrom: number, isEtcds = false): void {
+  adopt(entries: readonly ProposedEntry[], expiresAt: number, usesEtcdFormat = false): void {
     for (const { kind, data } of entries) {
       if (this.#queuedBytes > this.#bytesMax) return;
       this.#queuedBytes += data.length;
-      this.#queue.push({ kind, data, requestId: ++this.#lastId, uselessFrom, isEtcds });
+      this.#queue.push({ kind, data, requestId: ++this.#lastId, expiresAt, usesEtcdFormat });
     }
   }
 
@@ -214,8 +214,8 @@ export class Proposals {
         this.#waiting.delete(entry.requestId);
         this.#counters.failedProposals++;
       }
-      const isUseless = entry.uselessFrom !== undefined && entry.uselessFrom <= now;
-      if (hasGone || isUseless || entry.requestId <= old) this.#queuedBytes -= entry.data.length;
+      const isExpired = entry.expiresAt !== undefined && entry.expiresAt <= now;
+      if (hasGone || isExpired || entry.requestId <= old) this.#queuedBytes -= entry.data.length;
       else kept.push(entry);
     }
     this.#queue = kept;

@@ -5,10 +5,10 @@
 import type { Clock } from '../platform/index.js';
 import { NOBODY, type RaftNode } from '../raft/index.js';
 import type { LogWriter } from './log/log-writer.js';
+import type { StateMaintenance } from './maintenance/state-maintenance.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Proposals } from './proposals.js';
 import type { ReadBarrier } from './read-barrier.js';
-import type { StateUpkeep } from './upkeep/state-upkeep.js';
 
 export interface RequestBatcherParts {
   readonly node: RaftNode;
@@ -17,7 +17,7 @@ export interface RequestBatcherParts {
   readonly reads: ReadBarrier;
   readonly reconfiguration: Reconfiguration;
   readonly writer: LogWriter;
-  readonly upkeep: StateUpkeep;
+  readonly maintenance: StateMaintenance;
   /** Runs the work unless the member has stopped, and fails the member if it throws. */
   guard(work: () => void): void;
   /** Carries out Raft's updates. */
@@ -61,9 +61,9 @@ export class RequestBatcher {
 
   /** A leader collects the proposals that arrive during a log write for the next write. A follower need not wait. */
   #mayPropose(): boolean {
-    const { node, proposals, writer, upkeep } = this.#parts;
+    const { node, proposals, writer, maintenance } = this.#parts;
     if (proposals.queuedCount === 0 || node.leader === NOBODY) return false;
-    return node.role !== 'leader' || (!writer.busy && !upkeep.isBehind);
+    return node.role !== 'leader' || (!writer.busy && !maintenance.isBehind);
   }
 
   #askForReads(): void {

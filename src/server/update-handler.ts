@@ -6,13 +6,13 @@ import type { AppendWork, Entry, Message, NodeId, Snapshot, Update } from '../ra
 import { assert } from '../stdx/index.js';
 import type { Applier } from './applier.js';
 import type { LogWriter, WriteOrder } from './log/log-writer.js';
+import type { StateMaintenance } from './maintenance/state-maintenance.js';
 import type { MemberOptions, MemberParts } from './member-parts.js';
 import type { Publication } from './membership/publication.js';
 import type { Roster } from './membership/roster.js';
 import type { PeerNetwork } from './peer-network.js';
 import type { ReadBarrier } from './read-barrier.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
-import type { StateUpkeep } from './upkeep/state-upkeep.js';
 
 export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | 'machine'> {
   readonly network: PeerNetwork;
@@ -20,7 +20,7 @@ export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | '
   readonly applier: Applier;
   readonly reads: ReadBarrier;
   readonly snapshots: SnapshotExchange;
-  readonly upkeep: StateUpkeep;
+  readonly maintenance: StateMaintenance;
   readonly roster: Roster;
   readonly publication: Publication;
   /** Called when the leader or this member's role has changed. */
@@ -74,7 +74,7 @@ export class UpdateHandler {
       assert(snapshot.index > this.#parts.machine.appliedIndex, 'a snapshot moves the state forward');
       this.#parts.applier.abandon();
       this.#parts.snapshots.accept(snapshot);
-      this.#parts.upkeep.noteReplacing(snapshot.index);
+      this.#parts.maintenance.noteReplacing(snapshot.index);
     }
     const isAcknowledging = append !== null && (append.responses.length > 0 || append.ack !== null);
     const mustWrite = update.mustSync || entries.length > 0 || snapshot !== null;
@@ -113,7 +113,7 @@ export class UpdateHandler {
   #install(snapshot: Snapshot): void {
     this.#parts.log.installSnapshot(snapshot);
     this.#parts.snapshots.install();
-    this.#parts.upkeep.noteReplaced(snapshot.index);
+    this.#parts.maintenance.noteReplaced(snapshot.index);
     this.#parts.roster.update(this.#parts.machine.cluster);
     this.#parts.publication.noteInstalled();
   }
@@ -127,6 +127,6 @@ export class UpdateHandler {
       'Raft learns the index that the state has reached',
     );
     this.#parts.node.step({ kind: 'applied', index: last.index });
-    this.#parts.upkeep.noteApplied(entries);
+    this.#parts.maintenance.noteApplied(entries);
   }
 }

@@ -130,7 +130,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
       return node;
     },
   });
-  if (packed !== undefined) packed.mayPack = () => member.machine.protocol.isEtcds;
+  if (packed !== undefined) packed.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const background = new BackgroundWork(clock, () => member.counters.pendingProposals());
   const watchable = new WatchableStore(store, {
     defer: (fn) => clock.defer(fn),

@@ -255,7 +255,7 @@ class Simulation {
       const members = this.#hosts
         .map((host) => host.process?.member)
         .filter((member) => member !== undefined);
-      if (members.some(({ machine }) => machine.protocol.isEtcds)) return;
+      if (members.some(({ machine }) => machine.protocol.usesEtcdFormat)) return;
       const body = ProtocolChange.toBytes({ protocol: 'etcd' });
       const waiter = { reply: () => {}, finish: () => {} };
       for (const member of members) {

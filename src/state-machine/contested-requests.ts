@@ -38,7 +38,7 @@ const ALARM_KEEPS_AUTH_SINCE = 6;
 /** Called for a committed request that an alarm or a permission forbids. True if the etcd members carry it out anyway. */
 export function isCarriedOutByEtcd(machine: Judges, request: ReplicatedRequestView): boolean {
   const { etcdPeers, protocol } = machine;
-  if (!protocol.isEtcds || etcdPeers.lastRelease === '' || !isCarriedOutBySome(machine, request))
+  if (!protocol.usesEtcdFormat || etcdPeers.lastRelease === '' || !isCarriedOutBySome(machine, request))
     return false;
   etcdPeers.contestedCount++;
   return refusalWith(machine, request, (quirk) => etcdPeers.follows(quirk, request.isFromEtcd)) === undefined;
@@ -58,7 +58,7 @@ export function contestedProposal(
     if (kind !== RequestKind.TXN || !auth.enabled) return undefined;
     if (permissions.txn(caller, decodeTxnRequest(buf, start, end)) === undefined) return undefined;
   }
-  if (!protocol.isEtcds) return undefined;
+  if (!protocol.usesEtcdFormat) return undefined;
   const credentials = caller && { username: encodeLossless(caller.user), authRevision: caller.revision };
   const request = new ReplicatedRequestView();
   request.decode(encodeReplicatedRequest(kind, 0, credentials, buf, start, end));

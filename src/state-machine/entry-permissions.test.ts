@@ -18,8 +18,8 @@ const WITH_KEY = 1n;
 const WITHOUT_KEYS = 2n;
 
 /** Returns the outcome of a revocation whose credentials have an old auth revision. */
-function revoke(isEtcds: boolean, id: bigint, user?: string): Refusal | undefined {
-  const state = new StateMachineFixture(undefined, isEtcds ? 'etcd' : 'quoin');
+function revoke(usesEtcdFormat: boolean, id: bigint, user?: string): Refusal | undefined {
+  const state = new StateMachineFixture(undefined, usesEtcdFormat ? 'etcd' : 'quoin');
   const { machine } = state;
   for (const lease of [WITH_KEY, WITHOUT_KEYS])
     state.applyBytes(RequestKind.LEASE_GRANT, LeaseGrantRequest.toBytes({ id: lease, ttl: 60 }));

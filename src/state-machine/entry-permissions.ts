@@ -39,7 +39,7 @@ export class EntryPermissions {
   }
 
   /** Called only while auth is enabled. Internal requests need no permission. `usesEtcdFormat` describes the log. */
-  check(request: ReplicatedRequestView, isEtcds = true): AuthRefusal | undefined {
+  check(request: ReplicatedRequestView, usesEtcdFormat = true): AuthRefusal | undefined {
     const { buf, requestStart: start, requestEnd: end } = request;
     const caller = this.#callerOf(request);
     switch (request.kind) {
@@ -67,7 +67,7 @@ export class EntryPermissions {
         return this.#permissions.anyUser(caller);
       case RequestKind.LEASE_REVOKE: {
         const { id } = LeaseRevokeRequest.decode(buf, start, end);
-        return isEtcds
+        return usesEtcdFormat
           ? this.#permissions.revokeAsEtcd(caller, id)
           : this.#permissions.changeLease(caller, id);
       }

@@ -22,26 +22,26 @@ export class LogProtocol {
   /** The index of the last entry in the legacy format, or 0 if the log never switched. */
   changedAt = 0;
   /** True if the log has used etcd's format from its first entry. */
-  readonly #isEtcdsByBirth: boolean;
+  readonly #beganWithEtcdFormat: boolean;
   #isUnwritten = false;
 
-  constructor(isEtcdsByBirth: boolean) {
-    this.#isEtcdsByBirth = isEtcdsByBirth;
+  constructor(beganWithEtcdFormat: boolean) {
+    this.#beganWithEtcdFormat = beganWithEtcdFormat;
   }
 
   /** True if the next entry uses etcd's format. */
-  get isEtcds(): boolean {
-    return this.#isEtcdsByBirth || this.changedAt > 0;
+  get usesEtcdFormat(): boolean {
+    return this.#beganWithEtcdFormat || this.changedAt > 0;
   }
 
   /** The longest name of a new user or role, in bytes. A longer one would crash every etcd member. */
   get nameBytesMax(): number {
-    return this.isEtcds ? 32_768 : 1024;
+    return this.usesEtcdFormat ? 32_768 : 1024;
   }
 
   /** Applies the switch at `index`. A second switch has no effect. */
   apply(index: number): void {
-    if (this.isEtcds) return;
+    if (this.usesEtcdFormat) return;
     this.changedAt = index;
     this.#isUnwritten = true;
   }

@@ -78,7 +78,7 @@ export class StateMachine {
   readonly alarms = new Alarms();
   readonly etcdPeers = new EtcdPeers();
   readonly downgrade = new Downgrade();
-  readonly version = new AgreedVersion(() => this.protocol.isEtcds);
+  readonly version = new AgreedVersion(() => this.protocol.usesEtcdFormat);
   /** Entries in etcd's format are applied the way most etcd members apply them. */
   readonly protocol: LogProtocol;
   /** The users' current permissions. */
@@ -200,7 +200,7 @@ export class StateMachine {
   /**
    * Runs the next slice of the current entry and returns the outcome if it was the last. `out` is as in {@link apply}.
    */
-  goOn(out: ByteWriter | undefined): LongOutcome | undefined {
+  resume(out: ByteWriter | undefined): LongOutcome | undefined {
     return this.#context.resume(out);
   }
 
@@ -246,7 +246,7 @@ export class StateMachine {
       if (refusal !== undefined && !isCarriedOutByEtcd(this, request)) return refusal;
     }
     if (this.auth.enabled) {
-      const refusal = this.#entryPermissions.check(request, this.protocol.isEtcds);
+      const refusal = this.#entryPermissions.check(request, this.protocol.usesEtcdFormat);
       if (refusal !== undefined && !isCarriedOutByEtcd(this, request)) return authReason(refusal);
     }
     const context = this.#context;
@@ -300,7 +300,7 @@ export class StateMachine {
 
   /** True if most members would change the keys of the transaction even if an outermost range cannot be answered. */
   outlivesRanges({ success, failure }: TxnRequest): boolean {
-    if (!this.protocol.isEtcds || this.version.minor >= ETCD_CHECKS_ALL_RANGES) return false;
+    if (!this.protocol.usesEtcdFormat || this.version.minor >= ETCD_CHECKS_ALL_RANGES) return false;
     // The cluster version stays below that of the etcd members for as long as a Quoin member holds it back.
     if (this.etcdPeers.count > 0 && !this.etcdPeers.follows('txn-range-unchecked', true)) return false;
     const isAtRevision = ({ requestRange }: RequestOp): boolean => (requestRange?.revision ?? 0) !== 0;
@@ -324,7 +324,7 @@ export class StateMachine {
   #applyAuth(entry: Entry, request: ReplicatedRequestView, out: ByteWriter | undefined): Refusal | undefined {
     const { kind, buf, requestStart: start, requestEnd: end } = request;
     // etcd's tokens carry the index of the entry before the login.
-    const index = this.protocol.isEtcds ? entry.index - 1 : entry.index;
+    const index = this.protocol.usesEtcdFormat ? entry.index - 1 : entry.index;
     const refusal = applyAuth(this.auth, this.#logins, {
       kind,
       buf,

@@ -27,7 +27,7 @@ const RIGHTS_AT_PROPOSE: ClusterMutant = {
     'rights are asked for when a put is proposed, and not when it is applied',
     {
       file: 'state-machine/state-machine',
-      find: 'const refusal = this.#entryPermissions.check(request, this.protocol.isEtcds);',
+      find: 'const refusal = this.#entryPermissions.check(request, this.protocol.usesEtcdFormat);',
       replace: 'const refusal = undefined;',
     },
     {

@@ -13,7 +13,7 @@ export function refusalBefore(
   kind: RequestKind,
   caller: Credentials | undefined,
 ): Refusal | undefined {
-  if (!machine.protocol.isEtcds) return undefined;
+  if (!machine.protocol.usesEtcdFormat) return undefined;
   if (kind === RequestKind.COMPACTION) return authReason(machine.permissions.admin(caller));
   return kind === RequestKind.LEASE_GRANT ? authReason(machine.permissions.anyUser(caller)) : undefined;
 }

@@ -38,7 +38,7 @@ export async function refuseContestedTail(
   for (const entry of tail) {
     if (isRequest(entry)) machine.apply(entry, request, undefined);
     else machine.applyEmpty(entry);
-    while (machine.isBusy) machine.goOn(undefined);
+    while (machine.isBusy) machine.resume(undefined);
     if (machine.etcdPeers.contestedCount === 0) continue;
     throw new EtcdDataError(
       path,

@@ -22,8 +22,8 @@ import {
   TxnRequest,
 } from '../../wire/index.js';
 import { FIELD_OF_KIND, Field } from './fields.js';
+import { needsReencoding } from './reencoding.js';
 import { writeRequestId } from './request-id.js';
-import { needsRewording } from './rewording.js';
 
 /** More than tags, lengths, id and the revision of users and roles take. */
 const OVERHEAD_BYTES = 48;
@@ -59,7 +59,7 @@ export function writeRequest(
 ): Uint8Array {
   const field = kind === RequestKind.TXN ? Field.TXN : FIELD_OF_KIND.get(kind);
   const type = CLIENT_WORDED.get(kind);
-  if (type !== undefined && needsRewording(kind, buf, start, end)) {
+  if (type !== undefined && needsReencoding(kind, buf, start, end)) {
     buf = type.toBytes(type.decode(buf, start, end));
     start = 0;
     end = buf.length;

@@ -1,6 +1,6 @@
 /** All that actions work on. */
 import type { LabClient } from '../client/lab-client.js';
-import type { MessageEyes } from '../view/message-eyes.js';
+import type { MessageViewBuilder } from '../view/message-view-builder.js';
 import type { LabWorld } from '../world/lab-world.js';
 import type { Operator } from './operator.js';
 
@@ -8,5 +8,5 @@ export interface Stage {
   readonly world: LabWorld;
   readonly operator: Operator;
   readonly client: LabClient;
-  readonly messages: MessageEyes;
+  readonly messages: MessageViewBuilder;
 }

@@ -9,9 +9,9 @@ import { OperationLog } from '../client/operation-log.js';
 import { Directory } from '../view/directory.js';
 import { EntryViews } from '../view/entry-views.js';
 import type { LabEventCause } from '../view/event-view.js';
-import { MemberEyes } from '../view/member-eyes.js';
 import type { MemberView } from '../view/member-view.js';
-import { MessageEyes } from '../view/message-eyes.js';
+import { MemberViewBuilder } from '../view/member-view-builder.js';
+import { MessageViewBuilder } from '../view/message-view-builder.js';
 import { RequestReader } from '../view/request-reader.js';
 import type { CutView, LabView } from '../view/view.js';
 import { NodeProbe } from '../world/node-probe.js';
@@ -32,7 +32,7 @@ const NO_MOMENTS: readonly LabView[] = [];
 
 /** A machine as it was at the last look. */
 interface Glimpse {
-  readonly eyes: MemberEyes;
+  readonly eyes: MemberViewBuilder;
   life: number;
   state: SimHost['state'];
   isPaused: boolean;
@@ -73,7 +73,7 @@ export class Recorder implements HostObserver {
   readonly #probes = new Map<number, NodeProbe>();
   readonly #glimpses: Glimpse[] = [];
   #world!: ObservedWorld;
-  #messages!: MessageEyes;
+  #messages!: MessageViewBuilder;
   #history!: History;
   #members: readonly MemberView[] = [];
   readonly #touched = new Set<SimHost>();
@@ -101,7 +101,7 @@ export class Recorder implements HostObserver {
     this.#script = script;
     this.#world = world;
     const { messageMs } = this.#options;
-    this.#messages = new MessageEyes(
+    this.#messages = new MessageViewBuilder(
       world.network,
       this.directory,
       messageMs,
@@ -120,7 +120,7 @@ export class Recorder implements HostObserver {
     return this.#history;
   }
 
-  get messages(): MessageEyes {
+  get messages(): MessageViewBuilder {
     return this.#messages;
   }
 
@@ -259,7 +259,7 @@ export class Recorder implements HostObserver {
 
   #meet(host: SimHost): Glimpse {
     const { heartbeatMs, diskMs } = this.#options;
-    const eyes = new MemberEyes({
+    const eyes = new MemberViewBuilder({
       host,
       id: host.address + 1,
       directory: this.directory,

@@ -10,7 +10,7 @@ export const NO_CONFIGURATION: ConfigurationView = {
 };
 
 /** A member's configuration, made anew when it switches to another one. */
-export class ConfigurationEyes {
+export class ConfigurationViewBuilder {
   #seen: ConfState = EMPTY_CONF_STATE;
   #view: ConfigurationView = NO_CONFIGURATION;
 

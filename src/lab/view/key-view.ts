@@ -7,7 +7,7 @@ import { shownText } from './text.js';
 const EVERYTHING = new Uint8Array([0]);
 
 /** The keys of a member's store, read again when its revision has changed. */
-export class KeyEyes {
+export class KeyViewBuilder {
   #store: Store | undefined;
   #revision = -1;
   #view: readonly KeyView[] = [];

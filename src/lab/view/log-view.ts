@@ -4,7 +4,7 @@ import type { EntryViews } from './entry-views.js';
 import type { EntryView } from './member-view.js';
 
 /** The newest entries of a member's log. Logs that end alike are alike (thesis 3.5), so only the end is compared. */
-export class LogEyes {
+export class LogViewBuilder {
   readonly #entries: EntryViews;
   #firstShown = 0;
   #lastIndex = 0;

@@ -4,7 +4,7 @@ import type { EntryFormat } from '../../server/index.js';
 /** See `state-machine/log-protocol.ts`. */
 export interface Changeable {
   readonly changedAt: number;
-  readonly isEtcds: boolean;
+  readonly usesEtcdFormat: boolean;
 }
 
 export class ChangingEntries implements EntryFormat {
@@ -26,7 +26,7 @@ export class ChangingEntries implements EntryFormat {
   }
 
   get #present(): EntryFormat {
-    return this.#protocol.isEtcds ? this.#etcd : this.#quoin;
+    return this.#protocol.usesEtcdFormat ? this.#etcd : this.#quoin;
   }
 
   #at(index: number): EntryFormat {

@@ -29,7 +29,7 @@ export interface ChangingPeerNetworkOptions {
   /** Called once, when it is needed. */
   readonly openEtcd: () => EtcdPeerNetwork;
   /** Of this member's log: see `state-machine/log-protocol.ts`. */
-  readonly protocol: { readonly isEtcds: boolean; readonly changedAt: number };
+  readonly protocol: { readonly usesEtcdFormat: boolean; readonly changedAt: number };
   /** True if the operator wants the change. */
   readonly isWanted: boolean;
 }
@@ -54,7 +54,7 @@ export class ChangingPeerNetwork implements PeerNetwork {
 
   /** etcd's half, if this member's log needs it. */
   get #needed(): EtcdPeerNetwork | undefined {
-    return this.#options.protocol.isEtcds ? this.#wake() : undefined;
+    return this.#options.protocol.usesEtcdFormat ? this.#wake() : undefined;
   }
 
   get counters(): PeerCounterTable {
@@ -88,19 +88,19 @@ export class ChangingPeerNetwork implements PeerNetwork {
   }
 
   send(message: Message): void {
-    const { isEtcds } = this.#options.protocol;
-    const etcd = isEtcds ? this.#wake() : this.#etcd;
+    const { usesEtcdFormat } = this.#options.protocol;
+    const etcd = usesEtcdFormat ? this.#wake() : this.#etcd;
     const reaches = (network: GrpcPeerNetwork | EtcdPeerNetwork | undefined): boolean =>
       network?.connectedSince(message.to) !== undefined;
-    const isByEtcd = reaches(etcd) && this.#isForAll(message) && (isEtcds || !reaches(this.#quoin));
+    const isByEtcd = reaches(etcd) && this.#isForAll(message) && (usesEtcdFormat || !reaches(this.#quoin));
     if (isByEtcd) etcd?.send(message);
     else this.#quoin.send(message);
   }
 
   /** By etcd's protocol only etcd's words are sent: the peer may know no others. */
   #isForAll(message: Message): boolean {
-    const { isEtcds, changedAt } = this.#options.protocol;
-    if (message.kind === 'propose') return isEtcds;
+    const { usesEtcdFormat, changedAt } = this.#options.protocol;
+    if (message.kind === 'propose') return usesEtcdFormat;
     return message.kind !== 'append' || message.entries.length === 0 || message.entries[0]!.index > changedAt;
   }
 
@@ -127,7 +127,7 @@ export class ChangingPeerNetwork implements PeerNetwork {
       return true;
     }
     // Until this member has come to the change, newcomers are to take the cluster for one of Quoin's.
-    const isForAll = this.#options.protocol.isEtcds;
+    const isForAll = this.#options.protocol.usesEtcdFormat;
     const isFromMember = /^\/raft(\/stream\/.*|\/snapshot)?$/.test(request.path);
     return (isForAll || isFromMember) && this.#wake().serve(request, respond, view);
   }

@@ -32,7 +32,7 @@ export class ProtocolMonitor {
 
   /** Goes on until the log has changed. */
   start(): void {
-    if (this.#isStopped || this.#member.machine.protocol.isEtcds) return;
+    if (this.#isStopped || this.#member.machine.protocol.usesEtcdFormat) return;
     this.#timer = this.#parts.clock.setTimer(INTERVAL_MS, () => {
       void this.#look().then(() => this.start());
     });
@@ -48,7 +48,7 @@ export class ProtocolMonitor {
     if (!isLeader) return;
     const others = machine.cluster.list().filter(({ id }) => id !== options.memberId);
     const answers = await Promise.all(others.map(({ peerUrls }) => this.#isTold(peerUrls)));
-    const isMoot = this.#isStopped || !this.#member.isLeader || machine.protocol.isEtcds;
+    const isMoot = this.#isStopped || !this.#member.isLeader || machine.protocol.usesEtcdFormat;
     if (isMoot || answers.includes(false)) return;
     this.#parts.sink.log('info', "the cluster goes over to etcd's peer protocol", {
       members: others.length + 1,

@@ -52,11 +52,11 @@ export class RangeRun {
     if (this.#sorted !== undefined) return this.#sorted.step(page, out, pieces);
     page.keysMax = this.#remaining;
     reader.page(this.query, page, out, pieces);
-    return this.goOnFrom(page);
+    return this.addPage(page);
   }
 
   /** Takes a piece into account that was read at the run's revision; true if it was the last. */
-  goOnFrom(page: RangePage): boolean {
+  addPage(page: RangePage): boolean {
     const { query } = this;
     this.#count += page.count;
     this.#remaining -= page.appended;
@@ -100,7 +100,7 @@ export function beginRange(
   if (own.revision <= 0 && !isWriting) own.revision = revision;
   const run = new RangeRun(parts, own);
   if (!isSorted) {
-    run.goOnFrom(page);
+    run.addPage(page);
     return run;
   }
   if (!run.step(page, out)) return run;

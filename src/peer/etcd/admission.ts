@@ -22,7 +22,10 @@ export interface Members {
 }
 
 function semantic(version: string): string {
-  assert(/^\d+\.\d+\.\d+$/.test(version), 'the version is semantic, because any other crashes an etcd member');
+  assert(
+    /^\d+\.\d+\.\d+$/.test(version),
+    'the version is semantic, because any other crashes an etcd member',
+  );
   return version;
 }
 

@@ -18,7 +18,7 @@ export const SNAPSHOT_HEAD_BYTES_MAX = 64 * 1024 * 1024;
 export const SNAPSHOT_WAITING_BYTES = 1024 * 1024;
 
 /** The keepalive interval of a stream. etcd's readers expect three keepalives in five seconds. */
-export const SIGN_OF_LIFE_MS = 5000 / 3;
+export const KEEPALIVE_INTERVAL_MS = 5000 / 3;
 
 /** A stream that has been silent for this long is closed and reopened. */
 export const SILENCE_MS = 5000;
@@ -58,7 +58,7 @@ export const HASH_MS = 60_000;
 export const PROBE_MS = 4000;
 
 /** How long a commit notification may wait for an append that carries the same index. */
-export const NEWS_MS = 1;
+export const COMMIT_NOTIFICATION_DELAY_MS = 1;
 
 /** After a follower has forwarded a client request, more are expected for this long. */
 export const ASKING_MS = 1000;

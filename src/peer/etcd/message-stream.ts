@@ -9,7 +9,7 @@ import { readMessage } from './read-message.js';
 import { LENGTH_BYTES } from './write-message.js';
 
 /** The keepalive frame: its length and its type, which is 8. */
-export const MESSAGE_SIGN_OF_LIFE = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 2, 8, 8);
+export const MESSAGE_KEEPALIVE = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 2, 8, 8);
 
 export class MessageStreamReader {
   readonly #bytes = new ArrivedBytes();

@@ -4,10 +4,10 @@ import type { AppendMessage, Message } from '../../raft/index.js';
 import { PieceWriter } from '../../stdx/index.js';
 import type { Flushable } from '../../transport/index.js';
 import { APPEND_SIGN_OF_LIFE, AppendStreamWriter } from './append-stream.js';
-import { CommitNews } from './commit-news.js';
+import { CommitNotifier } from './commit-notifier.js';
 import type { EtcdPeerEnvironment } from './environment.js';
-import { SIGN_OF_LIFE_MS, STALL_MS, STREAM_QUEUE_BYTES_MAX } from './limits.js';
-import { MESSAGE_SIGN_OF_LIFE } from './message-stream.js';
+import { KEEPALIVE_INTERVAL_MS, STALL_MS, STREAM_QUEUE_BYTES_MAX } from './limits.js';
+import { MESSAGE_KEEPALIVE } from './message-stream.js';
 import { writeMessage } from './write-message.js';
 
 /** `msgapp` carries only appends. `message` carries everything else, and appends while `msgapp` is down. */
@@ -22,7 +22,7 @@ export class StreamSender implements Flushable {
   readonly #onStalled: (sender: StreamSender) => void;
   readonly #pieces = new PieceWriter();
   readonly #appends = new AppendStreamWriter();
-  readonly #news: CommitNews;
+  readonly #notifier: CommitNotifier;
   #isDue = false;
   #timer: Timer;
   /** The bytes written, the bytes sent, and when the last ones were sent. */
@@ -46,8 +46,8 @@ export class StreamSender implements Flushable {
     this.#onStalled = onStalled;
     this.openSince = env.clock.now();
     this.#leftAt = this.openSince;
-    this.#news = new CommitNews(env.clock, (message) => this.#writeAppend(message));
-    this.#timer = env.clock.setTimer(SIGN_OF_LIFE_MS, () => this.#look());
+    this.#notifier = new CommitNotifier(env.clock, (message) => this.#writeAppend(message));
+    this.#timer = env.clock.setTimer(KEEPALIVE_INTERVAL_MS, () => this.#look());
     this.#signOfLife();
   }
 
@@ -56,7 +56,7 @@ export class StreamSender implements Flushable {
     const pieces = this.#pieces;
     if (pieces.bytes + this.#writer.bufferedBytes > STREAM_QUEUE_BYTES_MAX) return false;
     if (this.kind === 'msgapp' && message.kind === 'append') {
-      this.#news.send(message, this.#appends.isContinuedBy(message));
+      this.#notifier.send(message, this.#appends.isContinuedBy(message));
       return true;
     }
     writeMessage(pieces, message, true);
@@ -66,7 +66,7 @@ export class StreamSender implements Flushable {
 
   /** The peer has forwarded a client request, so commit notifications must not be delayed. */
   hurry(): void {
-    this.#news.hurry();
+    this.#notifier.hurry();
   }
 
   #writeAppend(message: AppendMessage): void {
@@ -89,10 +89,10 @@ export class StreamSender implements Flushable {
   /** Sends the queued messages and then ends the stream. */
   end(): void {
     if (this.#isOver) return;
-    this.#news.release();
+    this.#notifier.release();
     this.flush();
     this.#isOver = true;
-    this.#news.stop();
+    this.#notifier.stop();
     this.#timer.cancel();
     this.#writer.end();
   }
@@ -101,7 +101,7 @@ export class StreamSender implements Flushable {
   close(): void {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#news.stop();
+    this.#notifier.stop();
     this.#timer.cancel();
     this.#writer.destroy();
   }
@@ -115,7 +115,7 @@ export class StreamSender implements Flushable {
   }
 
   #signOfLife(): void {
-    this.#write([this.kind === 'msgapp' ? APPEND_SIGN_OF_LIFE : MESSAGE_SIGN_OF_LIFE]);
+    this.#write([this.kind === 'msgapp' ? APPEND_SIGN_OF_LIFE : MESSAGE_KEEPALIVE]);
   }
 
   #look(): void {
@@ -130,6 +130,6 @@ export class StreamSender implements Flushable {
       return;
     }
     this.#signOfLife();
-    this.#timer = this.#env.clock.setTimer(SIGN_OF_LIFE_MS, () => this.#look());
+    this.#timer = this.#env.clock.setTimer(KEEPALIVE_INTERVAL_MS, () => this.#look());
   }
 }

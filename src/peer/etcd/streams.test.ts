@@ -4,7 +4,7 @@ import { entriesAfter, randomMessages } from '../../../tests/support/peer/etcd-m
 import type { AppendMessage, Message } from '../../raft/index.js';
 import { concatBytes, MalformedError, PieceWriter, Prng } from '../../stdx/index.js';
 import { APPEND_SIGN_OF_LIFE, AppendStreamReader, AppendStreamWriter } from './append-stream.js';
-import { MESSAGE_SIGN_OF_LIFE, MessageStreamReader } from './message-stream.js';
+import { MESSAGE_KEEPALIVE, MessageStreamReader } from './message-stream.js';
 import { writeMessage } from './write-message.js';
 
 const SEED = Number(process.env['RAFT_MESSAGE_SEED'] ?? 1);
@@ -35,7 +35,7 @@ test(`a stream of messages gives the same ones wherever it is cut (seed ${SEED})
       writeMessage(pieces, message, true);
       sent.push(message);
       if (!prng.chance(0.3)) continue;
-      parts.push(...pieces.take(), MESSAGE_SIGN_OF_LIFE);
+      parts.push(...pieces.take(), MESSAGE_KEEPALIVE);
     }
     parts.push(...pieces.take());
     const received: Message[] = [];

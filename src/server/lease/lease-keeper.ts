@@ -83,14 +83,15 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
       this.#leaseClock.read(clock.now()),
     );
     this.#ids = new LeaseIds(options.memberId, clock.wallTime());
-    const isEtcds = (): boolean => parts.entries.name === 'etcd';
+    const usesEtcdFormat = (): boolean => parts.entries.name === 'etcd';
     const propose: Proposer = (kind, body, waiter) => {
       // An entry in etcd's format does not name the term it is valid in, so it must not reach another leader.
-      if (isEtcds()) proposals.add(kind, body, 0, body.length, waiter, rootOf(machine), this.#primaryTerm);
+      if (usesEtcdFormat())
+        proposals.add(kind, body, 0, body.length, waiter, rootOf(machine), this.#primaryTerm);
       else proposals.add(kind, body, 0, body.length, waiter);
       schedule();
     };
-    this.#notices = new LeaseNotices(this.deadlines, propose, isEtcds);
+    this.#notices = new LeaseNotices(this.deadlines, propose, usesEtcdFormat);
     this.#timeoutMs = REQUEST_TIMEOUT_BASE_MS + 2 * options.electionMs;
     this.#ttlMin = leaseTtlMin(options);
   }
@@ -147,7 +148,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     const now = this.#parts.clock.now();
     // The lease clock ignores long gaps between readings, so it must be read even when nothing needs the time.
     this.#leaseClock.read(now);
-    this.#lookForEtcds();
+    this.#checkForEtcdMembers();
     this.#notices.scan();
     if (this.#questions.size === 0) return;
     const oldest = now - this.#timeoutMs;
@@ -197,21 +198,21 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   }
 
   /** Any voter may lead without this member knowing, and a voter that has not been heard from may be an etcd member. */
-  #lookForEtcds(): void {
+  #checkForEtcdMembers(): void {
     const { entries, network } = this.#parts;
     if (entries.name !== 'etcd' || network.programOf === undefined) return;
-    let hasEtcds = false;
+    let hasEtcdMembers = false;
     for (const { id, isLearner } of this.machine.cluster.list()) {
       const program = id === this.#options.memberId ? 'quoin' : network.programOf(id);
-      if (program === 'etcd') hasEtcds = true;
-      if (program !== 'quoin' && !isLearner) this.deadlines.noteUntoldRenewals();
+      if (program === 'etcd') hasEtcdMembers = true;
+      if (program !== 'quoin' && !isLearner) this.deadlines.noteUnreportedRenewals();
     }
-    this.deadlines.makesCheckpoints = !hasEtcds;
+    this.deadlines.makesCheckpoints = !hasEtcdMembers;
   }
 
   #changeRole(primaryTerm: number): void {
     assert(primaryTerm === 0 || this.#leader === this.#options.memberId, 'only the leader expires leases');
-    this.#lookForEtcds();
+    this.#checkForEtcdMembers();
     this.deadlines.demote();
     this.#primaryTerm = primaryTerm;
     this.#notices.begin(primaryTerm);

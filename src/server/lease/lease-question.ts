@@ -151,15 +151,15 @@ export class TimeToLiveQuestion implements LeaseQuestion {
       this.#settle({ ...answer, keys: atOnce(work)! });
       return;
     }
-    const goOn = (): void => {
+    const resume = (): void => {
       if (this.isSettled) return;
       const step = work.next();
       this.isUnderWay = step.done !== true;
-      if (step.done !== true) leader.defer(goOn);
+      if (step.done !== true) leader.defer(resume);
       else if (step.value === undefined) leader.askAgain(this);
       else this.#settle({ ...answer, keys: step.value });
     };
-    goOn();
+    resume();
   }
 
   forward(forwarder: LeaseForwarder, leader: bigint, failed: () => void): void {

@@ -4,8 +4,8 @@ import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { StateMachineFixture } from '../../../tests/support/state-machine/state-machine-fixture.js';
 import { AlarmRequest, AlarmType, RequestKind } from '../../wire/index.js';
 import { QUOTA_BYTES_DEFAULT } from '../limits.js';
+import { Quota } from '../maintenance/quota.js';
 import { NO_NETWORK } from '../peer-network.js';
-import { Quota } from '../upkeep/quota.js';
 import type { Waiter } from '../waiter.js';
 import { StorageGuard } from './storage-guard.js';
 

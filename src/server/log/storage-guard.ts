@@ -4,11 +4,11 @@ import { bytesText, type Clock, type LogSink } from '../../platform/index.js';
 import type { RaftNode } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { AlarmAction, AlarmRequest, AlarmType, RequestKind, StateHash } from '../../wire/index.js';
+import { PeerComparison } from '../maintenance/peer-comparison.js';
+import { Quota } from '../maintenance/quota.js';
+import { StateComparison } from '../maintenance/state-comparison.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { Proposals } from '../proposals.js';
-import { PeerComparison } from '../upkeep/peer-comparison.js';
-import { Quota } from '../upkeep/quota.js';
-import { StateComparison } from '../upkeep/state-comparison.js';
 
 export interface StorageGuardOptions {
   readonly memberId: bigint;
@@ -58,7 +58,7 @@ export class StorageGuard {
       clock,
       intervalMs: options.stateComparisonMs,
       announce: (own) => {
-        if (machine.protocol.isEtcds) return;
+        if (machine.protocol.usesEtcdFormat) return;
         const body = StateHash.toBytes(own);
         proposals.add(RequestKind.STATE_HASH, body, 0, body.length, undefined);
         schedule();
@@ -70,7 +70,7 @@ export class StorageGuard {
   /** Called at each tick of the member. */
   tick(): void {
     const { machine, node } = this.#parts;
-    if (machine.protocol.isEtcds) this.comparison.tick();
+    if (machine.protocol.usesEtcdFormat) this.comparison.tick();
     else this.#legacyComparison.tick(node.leader === this.#memberId);
   }
 

@@ -2,9 +2,9 @@
 import type { Clock } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { Reason, type Refusal, type StateHash } from '../../wire/index.js';
+import type { PeerComparison } from '../maintenance/peer-comparison.js';
+import { hashInSlices } from '../maintenance/sliced-hash.js';
 import type { MemberAnswers, PromotionOutcome } from '../peer-network.js';
-import type { PeerComparison } from '../upkeep/peer-comparison.js';
-import { hashInSlices } from '../upkeep/sliced-hash.js';
 import type { Reconfiguration } from './reconfiguration.js';
 
 export interface PeerAnswersParts {

@@ -37,7 +37,8 @@ export async function fetchRemoteCluster(
 }
 
 function parseId(text: string | undefined): bigint {
-  if (text === undefined || !/^[0-9a-f]{1,16}$/i.test(text)) throw new Error('the response has no cluster id');
+  if (text === undefined || !/^[0-9a-f]{1,16}$/i.test(text))
+    throw new Error('the response has no cluster id');
   return BigInt(`0x${text}`);
 }
 

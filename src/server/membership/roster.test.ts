@@ -64,7 +64,7 @@ test('a member that applies its own removal stays for two election time-outs, an
   assert.deepEqual(setting.told, []);
   setting.clock.advance(1);
   assert.deepEqual(setting.told, [start + 2000]);
-  setting.roster.told();
+  setting.roster.noteRemoved();
   setting.update();
   setting.clock.advance(5000);
   assert.equal(setting.told.length, 1);
@@ -82,7 +82,7 @@ test('a member that a peer refuses leaves at once, also while it stays', () => {
   const setting = new Setting();
   setting.cluster.remove(SELF);
   setting.update();
-  setting.roster.told();
+  setting.roster.noteRemoved();
   assert.equal(setting.told.length, 1);
   setting.clock.advance(5000);
   assert.equal(setting.told.length, 1);
@@ -93,7 +93,7 @@ test('a member that stops for another reason does not leave as well', () => {
   setting.cluster.remove(SELF);
   setting.update();
   setting.roster.stop();
-  setting.roster.told();
+  setting.roster.noteRemoved();
   setting.clock.advance(5000);
   assert.deepEqual(setting.told, []);
 });

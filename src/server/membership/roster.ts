@@ -45,11 +45,11 @@ export class Roster {
     this.#network.setRemoved(new Set(cluster.removedIds()));
     this.#isLearner = cluster.get(this.#memberId)?.isLearner ?? false;
     if (this.#timer !== undefined || this.#isOver || !cluster.isRemoved(this.#memberId)) return;
-    this.#timer = this.#clock.setTimer(this.#stayMs, () => this.told());
+    this.#timer = this.#clock.setTimer(this.#stayMs, () => this.noteRemoved());
   }
 
   /** Called when a peer reports that this member was removed. */
-  told(): void {
+  noteRemoved(): void {
     if (this.#isOver) return;
     this.stop();
     this.#onRemoved();

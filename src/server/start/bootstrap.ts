@@ -67,7 +67,7 @@ export type RaftChoices = Partial<
 /** The member's identity, for its network. */
 export interface NetworkIdentity {
   readonly protocol: ProtocolName;
-  readonly logProtocol: Pick<LogProtocol, 'isEtcds' | 'changedAt'>;
+  readonly logProtocol: Pick<LogProtocol, 'usesEtcdFormat' | 'changedAt'>;
   /** See `etcd-version.ts`. */
   etcdVersion(): string;
   readonly clusterId: bigint;

@@ -164,13 +164,13 @@ async function join(
   // if the member has already published its URLs.
   if (!hasLog) refuseIfStarted(remote.members.find(({ id }) => id === memberId));
   const metadata = { clusterId: remote.clusterId, memberId };
-  const versions = await versionsOfEtcds(remote, remotes, ports);
+  const versions = await etcdClusterVersions(remote, remotes, ports);
   if (versions === undefined) return { metadata, founders: [], remotes };
   return { metadata: { ...metadata, protocol: 'etcd' }, founders: [], remotes, versions };
 }
 
 /** Undefined if the cluster uses the legacy protocol. */
-async function versionsOfEtcds(
+async function etcdClusterVersions(
   { peerUrl }: RemoteCluster,
   remotes: readonly ClusterMember[],
   { http, legacyProtocol, sink }: FirstStartPorts,

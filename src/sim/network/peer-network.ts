@@ -26,7 +26,7 @@ export interface Identity {
   /** Of its log when it was opened; `etcd`: it does not know Quoin's own words. */
   readonly protocol?: ProtocolName;
   etcdVersion(): string;
-  readonly logProtocol?: { readonly isEtcds: boolean };
+  readonly logProtocol?: { readonly usesEtcdFormat: boolean };
 }
 
 /** Listens to all messages of members: the checks. */
@@ -128,7 +128,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
       clusterId: this.#clusterId,
       from: this.machine.address,
       bytes: encodeMessage(message),
-      isEtcds: this.#self.logProtocol?.isEtcds === true,
+      usesEtcdFormat: this.#self.logProtocol?.usesEtcdFormat === true,
     };
     // A proposal that came twice would be carried out twice; the transport resends nothing, so that does not happen.
     const isRepeatable = message.kind !== 'propose';
@@ -224,14 +224,14 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   }
 
   /** A message has reached this machine. */
-  arrive({ clusterId, from, bytes, isEtcds }: Parcel): void {
+  arrive({ clusterId, from, bytes, usesEtcdFormat }: Parcel): void {
     if (clusterId !== this.#clusterId) return;
     this.machine.whenAwake('message', () => {
       // Memory of its own, as each frame of a real connection has.
       const message = readRaftMessage(copyOf(bytes));
       if (this.#stopped || message.to !== this.#memberId) return;
       // Between processes there is no way for it: members of etcd's have none either.
-      if (message.kind === 'propose' && this.#self.protocol === 'etcd' && !isEtcds) return;
+      if (message.kind === 'propose' && this.#self.protocol === 'etcd' && !usesEtcdFormat) return;
       if (this.#removed.has(message.from)) {
         this.#network.listenerAt(from)?.refuse(message.from);
         return;

@@ -22,10 +22,14 @@ export function toJson(members: readonly Member[]): string {
   return `[${records.join(',')}]`;
 }
 
-function answerOf(path: string, { clusterId, members }: ClusterNews, isEtcds: boolean): HttpClientAnswer {
+function answerOf(
+  path: string,
+  { clusterId, members }: ClusterNews,
+  usesEtcdFormat: boolean,
+): HttpClientAnswer {
   const bodies: Readonly<Record<string, string>> = {
     '/members': toJson(members),
-    ...(isEtcds && {
+    ...(usesEtcdFormat && {
       '/raft/probing': '{"OK":true}',
       '/version': ETCD_VERSIONS,
       '/downgrade/enabled': 'false',
@@ -34,7 +38,7 @@ function answerOf(path: string, { clusterId, members }: ClusterNews, isEtcds: bo
   const headers: Readonly<Record<string, string>> = {
     'x-etcd-cluster-id': clusterId.toString(16),
     // A joiner takes a member without this header for a real etcd, and refuses release 3.5.0 of that.
-    ...(isEtcds && path === '/raft/probing' && { 'x-server-version': '3.5.0' }),
+    ...(usesEtcdFormat && path === '/raft/probing' && { 'x-server-version': '3.5.0' }),
   };
   return {
     status: bodies[path] === undefined ? 404 : 200,
@@ -48,16 +52,16 @@ export class SimHttp implements HttpClient {
   readonly #machine: Machine;
   readonly #newsAt: (address: number) => ClusterNews | undefined;
 
-  readonly #isEtcds: boolean;
+  readonly #usesEtcdFormat: boolean;
 
-  /** `newsAt`: what the member at an address knows; undefined if none runs there. `isEtcds`: they speak as etcd's do. */
+  /** `newsAt`: what the member at an address knows; undefined if none runs there. `usesEtcdFormat`: they speak as etcd's do. */
   constructor(
     network: SimNetwork,
     machine: Machine,
     newsAt: (address: number) => ClusterNews | undefined,
-    isEtcds = false,
+    usesEtcdFormat = false,
   ) {
-    this.#isEtcds = isEtcds;
+    this.#usesEtcdFormat = usesEtcdFormat;
     this.#network = network;
     this.#machine = machine;
     this.#newsAt = newsAt;
@@ -78,7 +82,7 @@ export class SimHttp implements HttpClient {
       this.#machine.later(ms, 'http-answer', () => {
         const news = this.#newsAt(to);
         if (news === undefined) reject(new Error('connection refused'));
-        else resolve(answerOf(path!, news, this.#isEtcds));
+        else resolve(answerOf(path!, news, this.#usesEtcdFormat));
       });
     });
   }

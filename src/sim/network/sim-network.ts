@@ -31,7 +31,7 @@ export interface Parcel {
   readonly from: number;
   readonly bytes: Uint8Array;
   /** The sender's log has etcd's words. */
-  readonly isEtcds: boolean;
+  readonly usesEtcdFormat: boolean;
 }
 
 /** One life of a member, as the network sees it. */

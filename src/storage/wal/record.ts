@@ -126,14 +126,14 @@ export function decodeRecords(payload: Uint8Array): Records {
 
 function decodeHeader(reader: ByteReader): SegmentHeader {
   const version = reader.uvarint();
-  const isEtcds = version === FORMAT_VERSIONS.etcd;
-  if (!isEtcds && version !== FORMAT_VERSIONS.quoin)
+  const usesEtcdFormat = version === FORMAT_VERSIONS.etcd;
+  if (!usesEtcdFormat && version !== FORMAT_VERSIONS.quoin)
     throw new MalformedError(`unknown format version ${version}`);
   const salt = reader.uvarint();
   const segmentBytes = reader.uvarint();
   const segmentBytesMin = reader.uvarint();
   const ids = { clusterId: reader.uvarint64(), memberId: reader.uvarint64() };
-  const metadata: WalMetadata = isEtcds ? { ...ids, protocol: 'etcd' } : ids;
+  const metadata: WalMetadata = usesEtcdFormat ? { ...ids, protocol: 'etcd' } : ids;
   return { salt, segmentBytes, segmentBytesMin, metadata };
 }
 

@@ -180,7 +180,7 @@ class Applier {
       machine.applyEmpty(entry);
     } else {
       machine.apply(entry, this.#request, undefined);
-      while (machine.isBusy) machine.goOn(undefined);
+      while (machine.isBusy) machine.resume(undefined);
     }
   }
 }

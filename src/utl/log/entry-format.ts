@@ -31,8 +31,8 @@ export function entryFormatOf(
     hashPassword: hashPasswordSync,
   });
   // Of a log that has changed, the newest segment says etcd's, and older ones may be there still.
-  const isEtcds = name === 'etcd' && protocol.changedAt === 0;
-  return isEtcds ? etcd : new ChangingEntries(protocol, new QuoinEntries(), etcd);
+  const usesEtcdFormat = name === 'etcd' && protocol.changedAt === 0;
+  return usesEtcdFormat ? etcd : new ChangingEntries(protocol, new QuoinEntries(), etcd);
 }
 
 /** Finds the format of entries as their log is read from the beginning. */
@@ -51,7 +51,7 @@ export class LogFormat {
     // Entries of a later leader may replace the one that said so.
     const first = entries[0]?.index ?? Number.POSITIVE_INFINITY;
     if (first <= this.#protocol.changedAt) this.#protocol.changedAt = 0;
-    if (!this.#protocol.isEtcds) this.#noteChange(entries);
+    if (!this.#protocol.usesEtcdFormat) this.#noteChange(entries);
   }
 
   #noteChange(entries: readonly Entry[]): void {

@@ -119,7 +119,7 @@ export class FakeMember {
     this.transfers.push({ to, done });
   }
 
-  readonly upkeep = {
+  readonly maintenance = {
     whenCompacted: (revision: number, done: (refusal: Refusal | undefined) => void): void => {
       this.compactions.push({ revision, done });
     },

@@ -25,7 +25,7 @@ export function withTokenForLeader(
   const { machine, member, logins } = context;
   const token = tokenOf(call);
   const isMissing =
-    token === undefined && machine.auth.enabled && machine.protocol.isEtcds && !member.isLeader;
+    token === undefined && machine.auth.enabled && machine.protocol.usesEtcdFormat && !member.isLeader;
   const caller = isMissing ? certifiedCaller(context, call) : undefined;
   if (caller === undefined) return next(token);
   void logins

@@ -119,7 +119,7 @@ function compact(context: ApiContext, call: ServerCall, buf: Uint8Array, start: 
   const waiter: Waiter = {
     reply(message, from, to) {
       const answer = message.slice(from, to);
-      context.member.upkeep.whenCompacted(request.revision, (refusal) => {
+      context.member.maintenance.whenCompacted(request.revision, (refusal) => {
         if (refusal !== undefined) refuse(call, refusal);
         else call.reply(answer, 0, answer.length);
       });

@@ -136,10 +136,10 @@ async function service(isRoot: boolean) {
   const commit = (index: number): Promise<void> =>
     backend.commit((tx) => tx.put('meta', encodeUtf8('applied'), Uint8Array.of(index, 1)));
   await commit(4);
-  const upkeep = { commitBackend: mock.fn() };
+  const maintenance = { commitBackend: mock.fn() };
   const context = {
     log: { log: () => {} },
-    member: { clock, upkeep, counters: new MemberCounters(), hasLeader: true, isLearner: true },
+    member: { clock, maintenance, counters: new MemberCounters(), hasLeader: true, isLearner: true },
     machine: {
       appliedIndex: 5,
       store: { snapshot: () => backend.snapshot() },
@@ -164,13 +164,13 @@ async function service(isRoot: boolean) {
     }
     clock.run();
   };
-  return { begin, pass, commit, upkeep };
+  return { begin, pass, commit, maintenance };
 }
 
 test('the file holds what was applied before the call', async () => {
-  const { begin, pass, commit, upkeep } = await service(true);
+  const { begin, pass, commit, maintenance } = await service(true);
   const call = begin();
-  assert.equal(upkeep.commitBackend.mock.callCount(), 1, 'it does not wait for the next interval');
+  assert.equal(maintenance.commitBackend.mock.callCount(), 1, 'it does not wait for the next interval');
   for (let i = 0; i < 5; i++) pass();
   assert.deepEqual([call.messages.length, call.status], [0, undefined]);
   await commit(5);

@@ -61,7 +61,7 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
         if (refusal !== undefined) return refuse(call, refusal);
         if (streams >= SNAPSHOT_STREAMS_MAX) return refuse(call, Reason.TOO_MANY_REQUESTS);
         streams++;
-        context.member.upkeep.commitBackend();
+        context.member.maintenance.commitBackend();
         begin(call, context.machine.appliedIndex);
       });
     };

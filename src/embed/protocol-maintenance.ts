@@ -9,7 +9,7 @@ import type { ServerConfig } from './config/server-config.js';
 import type { OpenMember } from './open-member.js';
 
 /** Returns what ends it. */
-export function startProtocolUpkeep(
+export function startProtocolMaintenance(
   { peerProtocol }: ServerConfig,
   { member, network, etcdVersion }: OpenMember,
   tls: ReloadingFiles,

@@ -8,18 +8,18 @@
  */
 import type { Clock, Timer } from '../../platform/index.js';
 import type { AppendMessage } from '../../raft/index.js';
-import { ASKING_MS, NEWS_MS } from './limits.js';
+import { ASKING_MS, COMMIT_NOTIFICATION_DELAY_MS } from './limits.js';
 
 function says(message: AppendMessage, { term, prevIndex, commit }: AppendMessage): boolean {
   return message.term === term && message.prevIndex === prevIndex && message.commit >= commit;
 }
 
-export class CommitNews {
+export class CommitNotifier {
   readonly #clock: Clock;
   readonly #write: (message: AppendMessage) => void;
   #waiting: AppendMessage | undefined;
   /** When the last notification was requested. */
-  #newsAt = Number.NEGATIVE_INFINITY;
+  #notifiedAt = Number.NEGATIVE_INFINITY;
   /** True if entries followed the last notification within the delay. */
   #isFollowed = false;
   #askedAt = Number.NEGATIVE_INFINITY;
@@ -38,12 +38,12 @@ export class CommitNews {
     this.#waiting = undefined;
     if (waiting !== undefined && !says(message, waiting)) this.#write(waiting);
     if (message.entries.length > 0) {
-      this.#isFollowed = now - this.#newsAt <= NEWS_MS;
+      this.#isFollowed = now - this.#notifiedAt <= COMMIT_NOTIFICATION_DELAY_MS;
     } else if (isContinuation) {
-      if (waiting === undefined) this.#newsAt = now;
+      if (waiting === undefined) this.#notifiedAt = now;
       if (this.#isFollowed && now - this.#askedAt > ASKING_MS) {
         this.#waiting = message;
-        this.#timer ??= this.#clock.setTimer(NEWS_MS, () => this.#look());
+        this.#timer ??= this.#clock.setTimer(COMMIT_NOTIFICATION_DELAY_MS, () => this.#look());
         return;
       }
     }
@@ -72,7 +72,7 @@ export class CommitNews {
   #look(): void {
     this.#timer = undefined;
     if (this.#waiting === undefined) return;
-    const leftMs = this.#newsAt + NEWS_MS - this.#clock.now();
+    const leftMs = this.#notifiedAt + COMMIT_NOTIFICATION_DELAY_MS - this.#clock.now();
     if (leftMs > 0) {
       this.#timer = this.#clock.setTimer(leftMs, () => this.#look());
       return;

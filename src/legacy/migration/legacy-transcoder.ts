@@ -9,7 +9,7 @@ import { copyOf, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
 import { ReplicatedRequestView, RequestKind } from '../../wire/index.js';
 import type { Changeable } from './changing-entries.js';
 
-export interface ProposalWordsParts {
+export interface LegacyTranscoderParts {
   readonly node: Pick<RaftNode, 'role' | 'term' | 'unapplied'>;
   readonly protocol: Changeable;
   readonly auth: { readonly enabled: boolean };
@@ -36,15 +36,15 @@ export function isProtocolChange({ kind, data }: Pick<Entry, 'kind' | 'data'>): 
   return kind === EntryKind.NORMAL && data[0] === RequestKind.PROTOCOL_CHANGE;
 }
 
-export class ProposalWords {
-  readonly #parts: ProposalWordsParts;
+export class LegacyTranscoder {
+  readonly #parts: LegacyTranscoderParts;
   readonly #request = new ReplicatedRequestView();
   /** The term in which this member leads and has looked into its log. */
   #term = 0;
   /** The log of that term has the change, which may not be applied yet. */
   #isInLog = false;
 
-  constructor(parts: ProposalWordsParts) {
+  constructor(parts: LegacyTranscoderParts) {
     this.#parts = parts;
   }
 
@@ -52,26 +52,29 @@ export class ProposalWords {
   fit(entries: readonly ProposedEntry[], proposer: bigint): readonly ProposedEntry[] | undefined {
     const { node, protocol } = this.#parts;
     // A follower, too: it forwards by etcd's protocol now, and what comes by that goes into the log as it is.
-    if (protocol.isEtcds) return entries.map((entry) => this.#inEtcds(entry, proposer));
+    if (protocol.usesEtcdFormat) return entries.map((entry) => this.#toEtcdFormat(entry, proposer));
     if (node.role !== 'leader') return undefined;
     if (this.#term !== node.term) {
       this.#term = node.term;
       this.#isInLog = node.unapplied().some(isProtocolChange);
     }
-    if (this.#isInLog) return entries.map((entry) => this.#inEtcds(entry, proposer));
+    if (this.#isInLog) return entries.map((entry) => this.#toEtcdFormat(entry, proposer));
     const at = entries.findIndex(isProtocolChange);
     if (at < 0) return undefined;
     // Raft may not take them now: the next time the log says whether it did.
     this.#term = 0;
     // Changes of the members before it would want the leader's verdict.
     const before = entries.slice(0, at).map((entry) => (entry.kind === EntryKind.NORMAL ? entry : NOTHING));
-    const behind = entries.slice(at + 1).map((entry) => this.#inEtcds(entry, proposer));
+    const behind = entries.slice(at + 1).map((entry) => this.#toEtcdFormat(entry, proposer));
     return [...before, entries[at]!, ...behind];
   }
 
-  #inEtcds(entry: ProposedEntry & { readonly isEtcds?: boolean }, proposer: bigint): ProposedEntry {
+  #toEtcdFormat(
+    entry: ProposedEntry & { readonly usesEtcdFormat?: boolean },
+    proposer: bigint,
+  ): ProposedEntry {
     // Adopted, perhaps from a member of etcd's: those do not begin with the header.
-    if (entry.isEtcds === true) return entry;
+    if (entry.usesEtcdFormat === true) return entry;
     const etcd = this.#parts.etcdOf(proposer);
     if (entry.data.length === 0 || etcd.recognizes(entry)) return entry;
     if (entry.kind !== EntryKind.NORMAL) return NOTHING;

@@ -9,7 +9,7 @@ import { MESSAGE_DEPTH_MAX, RequestKind, TxnKey } from '../../wire/index.js';
 const reader = new ByteReader();
 
 /** Of the request in `buf[start, end)`. */
-export function needsRewording(kind: RequestKind, buf: Uint8Array, start: number, end: number): boolean {
+export function needsReencoding(kind: RequestKind, buf: Uint8Array, start: number, end: number): boolean {
   reader.reset(buf, start, end);
   try {
     if (kind === RequestKind.TXN) return inTxn(end, 0);

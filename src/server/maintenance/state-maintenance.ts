@@ -12,22 +12,22 @@ import { LogRetention, type RetentionOptions } from '../log/log-retention.js';
 import type { MemberCounters } from '../member-counters.js';
 import { BackendFlusher } from './backend-flusher.js';
 import { type CompactionContinuation, Compactor, type CompactorOptions } from './compactor.js';
-import { UpkeepLog, type UpkeepLogParts } from './upkeep-log.js';
+import { MaintenanceLog, type MaintenanceLogParts } from './maintenance-log.js';
 
-export interface UpkeepOptions extends RetentionOptions, CompactorOptions {
+export interface StateMaintenanceOptions extends RetentionOptions, CompactorOptions {
   readonly backendBatchMs: number;
   readonly backendBatchLimit: number;
   readonly retention?: RetentionOptions;
 }
 
-export interface UpkeepParts extends UpkeepLogParts {
+export interface MaintenanceParts extends MaintenanceLogParts {
   readonly machine: StateMachine;
   readonly log: MemoryStorage;
   readonly wal: MarkedLog & Pick<Wal, 'changeProtocol'>;
   readonly counters: MemberCounters;
 }
 
-export interface UpkeepOwner {
+export interface MaintenanceOwner {
   /** See {@link LogRetention}. */
   followersHave(): number;
   /** The backend is durable up to this index. */
@@ -51,20 +51,20 @@ function timedMarkers(wal: MarkedLog, clock: Clock, { markerSeconds }: MemberCou
   };
 }
 
-export class StateUpkeep {
+export class StateMaintenance {
   readonly #flusher: BackendFlusher;
   readonly #retention: LogRetention;
   readonly #compactor: Compactor;
 
-  constructor(options: UpkeepOptions, parts: UpkeepParts, owner: UpkeepOwner) {
+  constructor(options: StateMaintenanceOptions, parts: MaintenanceParts, owner: MaintenanceOwner) {
     const { machine, clock, log, wal, counters } = parts;
-    const upkeepLog = new UpkeepLog(parts);
+    const maintenanceLog = new MaintenanceLog(parts);
     this.#retention = new LogRetention(
       log,
       timedMarkers(wal, clock, counters),
       options.retention ?? options,
       () => owner.followersHave(),
-      (index, compactIndex) => upkeepLog.logCut(index, compactIndex),
+      (index, compactIndex) => maintenanceLog.logCut(index, compactIndex),
       () => machine.store.sizeBytes,
     );
     const flush = { batchLimit: options.backendBatchLimit, batchMs: options.backendBatchMs };
@@ -75,7 +75,7 @@ export class StateUpkeep {
       (marker) => {
         assert(marker.index <= machine.appliedIndex, 'the backend is never ahead of the state');
         this.#retention.noteDurable(marker);
-        this.#leaveOldWords(parts, marker.index, owner);
+        this.#dropLegacyEntries(parts, marker.index, owner);
         this.#compactor.noteCommitted();
         owner.onDurable(marker.index);
       },
@@ -89,9 +89,9 @@ export class StateUpkeep {
       () => this.#flusher.noteChanges(),
       counters,
       {
-        onBegan: (revision) => upkeepLog.compactionBegan(revision),
+        onBegan: (revision) => maintenanceLog.compactionBegan(revision),
         onFinished: (revision, tookMs) =>
-          upkeepLog.compactionFinished(revision, tookMs, machine.store.compactionHash(revision)),
+          maintenanceLog.compactionFinished(revision, tookMs, machine.store.compactionHash(revision)),
       },
     );
   }
@@ -100,7 +100,11 @@ export class StateUpkeep {
    * Drops the legacy entries once the log has switched to etcd's format and the backend covers them, because etcd
    * members cannot read them. They are kept while a follower is still receiving them. Other followers get a snapshot.
    */
-  #leaveOldWords({ machine, log, wal }: UpkeepParts, durableIndex: number, owner: UpkeepOwner): void {
+  #dropLegacyEntries(
+    { machine, log, wal }: MaintenanceParts,
+    durableIndex: number,
+    owner: MaintenanceOwner,
+  ): void {
     const { changedAt } = machine.protocol;
     if (changedAt === 0 || durableIndex < changedAt) return;
     wal.changeProtocol('etcd');

@@ -38,7 +38,7 @@ export class Compactor {
   readonly #counters: MemberCounters;
   readonly #listener: CompactionListener;
   /** The last revision reported to the listener, and how long its removal took. */
-  #toldRevision: number;
+  #reportedRevision: number;
   #tookMs = 0;
   /** When the current removal began, or undefined if there is none. */
   #beganAt: number | undefined;
@@ -52,7 +52,7 @@ export class Compactor {
     listener: CompactionListener = NO_LISTENER,
   ) {
     this.#listener = listener;
-    this.#toldRevision = store.finishedCompactRevision;
+    this.#reportedRevision = store.finishedCompactRevision;
     this.#counters = counters;
     this.#store = store;
     this.#clock = clock;
@@ -67,7 +67,7 @@ export class Compactor {
     const { compactedRevision } = this.#store;
     if (compactedRevision === this.#seenRevision) return;
     this.#seenRevision = compactedRevision;
-    if (compactedRevision > this.#toldRevision) this.#listener.onBegan(compactedRevision);
+    if (compactedRevision > this.#reportedRevision) this.#listener.onBegan(compactedRevision);
     this.#working = true;
     this.#arm();
   }
@@ -75,7 +75,7 @@ export class Compactor {
   /** A snapshot has replaced the store's content, including its compaction state. */
   noteReplaced(): void {
     this.#seenRevision = this.#store.compactedRevision;
-    this.#toldRevision = this.#store.finishedCompactRevision;
+    this.#reportedRevision = this.#store.finishedCompactRevision;
     this.#working = true;
     this.#arm();
     this.noteCommitted();
@@ -93,8 +93,8 @@ export class Compactor {
   /** The backend has committed: removals may be durable now. */
   noteCommitted(): void {
     const finished = this.#store.finishedCompactRevision;
-    if (finished > this.#toldRevision) {
-      this.#toldRevision = finished;
+    if (finished > this.#reportedRevision) {
+      this.#reportedRevision = finished;
       this.#listener.onFinished(finished, this.#tookMs);
     }
     if (this.#waiting.length === 0) return;

@@ -13,14 +13,14 @@ import {
 } from '../../wire/index.js';
 import { QuoinEntries } from '../log/quoin-entries.js';
 import { ChangingEntries } from './changing-entries.js';
-import { ProposalWords } from './proposal-words.js';
+import { LegacyTranscoder } from './legacy-transcoder.js';
 
 const LEADER = 1n;
 const FOLLOWER = 2n;
 
 /** A leader whose log has `unapplied` behind what is applied. */
 function leader() {
-  const protocol = { changedAt: 0, isEtcds: false };
+  const protocol = { changedAt: 0, usesEtcdFormat: false };
   const unapplied: Entry[] = [];
   const node = { role: 'leader' as Role, term: 1, unapplied: () => unapplied };
   const quoin = new QuoinEntries();
@@ -32,7 +32,7 @@ function leader() {
   );
   const etcdOf = (member: bigint): EtcdEntries => etcds.get(member)!;
   const auth = { enabled: false };
-  const words = new ProposalWords({ node, protocol, auth, quoin, etcdOf });
+  const words = new LegacyTranscoder({ node, protocol, auth, quoin, etcdOf });
   return { words, auth, node, protocol, unapplied, quoin, etcdOf };
 }
 
@@ -75,7 +75,7 @@ test('a change that raft did not take has changed nothing, one of an earlier lea
 
 test('what is in the words of etcd stays, what comes again or wants a right is dropped', () => {
   const { words, protocol, etcdOf } = leader();
-  protocol.isEtcds = true;
+  protocol.usesEtcdFormat = true;
   protocol.changedAt = 5;
   const own = etcdOf(FOLLOWER).encodeRequest(RequestKind.PUT, 5, undefined, PUT, 0, PUT.length);
   const change = { type: 'add-voter', nodeId: 9n } as const;
@@ -108,7 +108,7 @@ test('entries are read by their place', () => {
   const view = new ReplicatedRequestView();
   const old = proposal(RequestKind.PUT, PUT);
   assert.equal(entries.name, 'quoin');
-  protocol.isEtcds = true;
+  protocol.usesEtcdFormat = true;
   protocol.changedAt = 5;
   assert.equal(entries.name, 'etcd');
   const data = entries.encodeRequest(RequestKind.PUT, 78, undefined, PUT, 0, PUT.length);
@@ -125,7 +125,7 @@ test('a follower that has come to the change words anew what has waited: its lea
   const { words, node, protocol, etcdOf } = leader();
   node.role = 'follower';
   const waiting = [proposal(RequestKind.PUT, PUT)];
-  Object.assign(protocol, { changedAt: 5, isEtcds: true });
+  Object.assign(protocol, { changedAt: 5, usesEtcdFormat: true });
   const [sent] = words.fit(waiting, FOLLOWER) ?? waiting;
   const view = new ReplicatedRequestView();
   assert.equal(etcdOf(FOLLOWER).decodeRequest({ ...sent!, index: 9, term: 1 }, view), true);
@@ -134,15 +134,15 @@ test('a follower that has come to the change words anew what has waited: its lea
 
 test("what was adopted from a member of etcd's stays, though its header comes last", () => {
   const { words, protocol } = leader();
-  Object.assign(protocol, { changedAt: 5, isEtcds: true });
+  Object.assign(protocol, { changedAt: 5, usesEtcdFormat: true });
   const data = Uint8Array.of(0x22, PUT.length, ...PUT, 0xa2, 0x06, 2, 0x08, 1);
-  const adopted = { kind: EntryKind.NORMAL, data, isEtcds: true };
+  const adopted = { kind: EntryKind.NORMAL, data, usesEtcdFormat: true };
   assert.deepEqual(words.fit([adopted], LEADER), [adopted]);
 });
 
 test('with auth on, a compaction without a user is dropped: it would be done as root', () => {
   const { words, protocol, auth } = leader();
-  Object.assign(protocol, { changedAt: 5, isEtcds: true });
+  Object.assign(protocol, { changedAt: 5, usesEtcdFormat: true });
   auth.enabled = true;
   const compaction = CompactionRequest.toBytes({ revision: 3, physical: false });
   assert.equal(words.fit([proposal(RequestKind.COMPACTION, compaction)], FOLLOWER)![0]!.data.length, 0);

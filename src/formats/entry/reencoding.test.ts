@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ByteWriter, encodeUtf8 } from '../../stdx/index.js';
 import { DeleteRangeRequest, RequestKind, TxnRequest } from '../../wire/index.js';
-import { needsRewording } from './rewording.js';
+import { needsReencoding } from './reencoding.js';
 
 const KEY = encodeUtf8('k');
 
-const has = (kind: RequestKind, body: Uint8Array): boolean => needsRewording(kind, body, 0, body.length);
+const has = (kind: RequestKind, body: Uint8Array): boolean => needsReencoding(kind, body, 0, body.length);
 
 /** {1 key, FIELD range_end, empty} */
 function withEmptyEnd(field: number): Uint8Array {

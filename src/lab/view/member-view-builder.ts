@@ -2,18 +2,18 @@
 import type { RaftCore } from '../../raft/index.js';
 import type { SimHost } from '../../sim/index.js';
 import type { NodeProbe } from '../world/node-probe.js';
-import { ConfigurationEyes, NO_CONFIGURATION } from './configuration-view.js';
+import { ConfigurationViewBuilder, NO_CONFIGURATION } from './configuration-view.js';
 import type { Directory } from './directory.js';
 import type { EntryViews } from './entry-views.js';
-import { KeyEyes } from './key-view.js';
-import { LogEyes } from './log-view.js';
+import { KeyViewBuilder } from './key-view.js';
+import { LogViewBuilder } from './log-view.js';
 import type { MemberState, MemberView, ProgressView, TimerView } from './member-view.js';
 import { keptList, sameFields } from './same.js';
 
 /** Timers that start less than this apart are the same one: sums of ticks are not exact. */
 const TIMER_TOLERANCE_MS = 0.5;
 
-export interface EyesParts {
+export interface ViewBuilderParts {
   readonly host: SimHost;
   readonly id: number;
   readonly directory: Directory;
@@ -26,7 +26,7 @@ export interface EyesParts {
 const NOBODY_VOTED: readonly number[] = [];
 const NO_PROGRESS: readonly ProgressView[] = [];
 
-function emptyView({ id, host, diskMs }: EyesParts): MemberView {
+function emptyView({ id, host, diskMs }: ViewBuilderParts): MemberView {
   return {
     id,
     name: host.name,
@@ -60,18 +60,18 @@ function emptyView({ id, host, diskMs }: EyesParts): MemberView {
   };
 }
 
-export class MemberEyes {
-  readonly #parts: EyesParts;
-  readonly #configuration = new ConfigurationEyes();
-  readonly #log: LogEyes;
-  readonly #keys = new KeyEyes();
+export class MemberViewBuilder {
+  readonly #parts: ViewBuilderParts;
+  readonly #configuration = new ConfigurationViewBuilder();
+  readonly #log: LogViewBuilder;
+  readonly #keys = new KeyViewBuilder();
   #view: MemberView;
   /** The life that was looked at. */
   #probe: NodeProbe | undefined;
 
-  constructor(parts: EyesParts) {
+  constructor(parts: ViewBuilderParts) {
     this.#parts = parts;
-    this.#log = new LogEyes(parts.entries);
+    this.#log = new LogViewBuilder(parts.entries);
     this.#view = emptyView(parts);
   }
 

@@ -36,11 +36,11 @@ export class VersionMonitor {
   }
 
   start(): void {
-    const { isEtcds } = this.#member.machine.protocol;
-    const isMissing = isEtcds && this.#member.machine.version.text === '';
+    const { usesEtcdFormat } = this.#member.machine.protocol;
+    const isMissing = usesEtcdFormat && this.#member.machine.version.text === '';
     this.#timer = this.#clock.setTimer(isMissing ? FIRST_INTERVAL_MS : INTERVAL_MS, () => {
       this.start();
-      if (this.#member.isLeader && this.#member.machine.protocol.isEtcds) this.#ask();
+      if (this.#member.isLeader && this.#member.machine.protocol.usesEtcdFormat) this.#ask();
     });
   }
 

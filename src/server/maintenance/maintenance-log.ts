@@ -3,17 +3,17 @@ import type { Backend, CompactionHash } from '../../mvcc/index.js';
 import { type Clock, databaseSizeFields, durationText, type LogSink } from '../../platform/index.js';
 import { SNAPSHOT_LOG_MS } from '../limits.js';
 
-export interface UpkeepLogParts {
+export interface MaintenanceLogParts {
   readonly sink: LogSink;
   readonly clock: Clock;
   readonly backend: Pick<Backend, 'size'>;
 }
 
-export class UpkeepLog {
-  readonly #parts: UpkeepLogParts;
+export class MaintenanceLog {
+  readonly #parts: MaintenanceLogParts;
   #snapshotLoggedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: UpkeepLogParts) {
+  constructor(parts: MaintenanceLogParts) {
     this.#parts = parts;
   }
 

@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { append } from '../../../tests/support/peer/recorders.js';
 import type { AppendMessage } from '../../raft/index.js';
-import { CommitNews } from './commit-news.js';
+import { CommitNotifier } from './commit-notifier.js';
 import { ASKING_MS } from './limits.js';
 
 /** Records a leader's appends: `e7` carries entry 7, and `c7` reports that it is committed. */
 class Fixture {
   readonly clock = new ManualClock();
   sent: string[] = [];
-  readonly news = new CommitNews(this.clock, ({ entries, prevIndex, commit }) =>
+  readonly notifier = new CommitNotifier(this.clock, ({ entries, prevIndex, commit }) =>
     this.sent.push(entries.length > 0 ? `e${prevIndex + 1}` : `c${commit}`),
   );
   #last = 0;
@@ -26,7 +26,7 @@ class Fixture {
 
   #send(index: number, commit: number, hasEntry: boolean): void {
     const message = append(1n, 2n, index, 1) as AppendMessage;
-    this.news.send({ ...message, commit, entries: hasEntry ? message.entries : [] }, true);
+    this.notifier.send({ ...message, commit, entries: hasEntry ? message.entries : [] }, true);
   }
 
   take(): string {
@@ -69,7 +69,7 @@ test('news do not wait while the follower asks for its clients, nor for what doe
   put();
   put();
   assert.equal(f.take(), 'e1 c1 e2');
-  f.news.hurry();
+  f.notifier.hurry();
   assert.equal(f.take(), 'c2');
   put();
   assert.equal(f.take(), 'e3 c3');
@@ -79,7 +79,7 @@ test('news do not wait while the follower asks for its clients, nor for what doe
   put();
   assert.equal(f.take(), 'e4 c4 e5 e6');
   // Another leader takes over, and its commit index is no higher.
-  f.news.send({ ...(append(1n, 2n, 3, 1) as AppendMessage), term: 2 }, false);
+  f.notifier.send({ ...(append(1n, 2n, 3, 1) as AppendMessage), term: 2 }, false);
   assert.equal(f.take(), 'c6 e3');
 });
 
@@ -90,7 +90,7 @@ test('after the end no timer is left', () => {
     f.committed();
   }
   assert.equal(f.clock.timerCount, 1);
-  f.news.stop();
+  f.notifier.stop();
   assert.equal(f.clock.timerCount, 0);
   assert.equal(f.take(), 'e1 c1 e2');
 });

@@ -58,7 +58,7 @@ class ShownMessage implements MessageView {
 /** A stream's messages take a few trips; this is only a guess for the eye. */
 const STREAM_TRIPS = 5;
 
-export class MessageEyes implements FlightObserver {
+export class MessageViewBuilder implements FlightObserver {
   readonly #network: SimNetwork;
   readonly #directory: Directory;
   readonly #usualMs: number;
