@@ -1,4 +1,4 @@
-/** A leader's upkeep besides the state: which protocol the members speak, and which version of it. */
+/** Starts the leader's monitors of the cluster's peer protocol and version. */
 import { ProtocolMonitor } from '../legacy/index.js';
 import { systemClock } from '../node/clock.js';
 import { NodeHttpClient } from '../node/http/http-client.js';

@@ -32,11 +32,11 @@ test('a transfer that is given up, or that damage ends, leaves nothing behind', 
     ['announced', () => follower.deliver({ ...message, snapshot: { ...snapshot, index: NEW + 1 } }, chunks)],
     ['announced', () => follower.deliver({ ...message, snapshot: { ...snapshot, term: 1 } }, chunks)],
     [
-      'another state',
+      'do not match its header',
       () => follower.deliver({ ...message, snapshot: { ...snapshot, confState: foreign } }, chunks),
     ],
     [
-      'given up',
+      'aborted',
       async () => {
         const writer = follower.network.receiver!.beginSnapshot(message)!;
         const writing = writer.write(chunks[0]!);
