@@ -52,7 +52,7 @@ test('a transfer that is given up, or that damage ends, leaves nothing behind', 
     assert.equal(await follower.backend.leftover(), undefined, what);
     assert.equal(follower.digest(), before, what);
     // After a failure of its own it takes nothing for a while.
-    if (what !== 'given up') assert.equal(await follower.deliver(message, chunks), false, what);
+    if (what !== 'aborted') assert.equal(await follower.deliver(message, chunks), false, what);
     follower.clock.advance(SNAPSHOT_REST_MS);
   }
   await follower.finish(follower.deliver(message, chunks));

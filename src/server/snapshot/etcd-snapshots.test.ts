@@ -92,7 +92,7 @@ test('what does not fit its announcement, or is damaged, is refused and leaves n
     [/the file is truncated/, () => follower.deliver(message, [file.subarray(0, -4096)])],
     [/it is not a bbolt file/, () => follower.deliver(message, [new Uint8Array(100)])],
     [
-      /given up/,
+      /aborted/,
       async () => {
         const writer = follower.network.receiver!.beginSnapshot(message)!;
         for (const chunk of chunks) await writer.write(chunk);

@@ -137,7 +137,7 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
     await follower.finish(old.write(chunks[0]!.subarray(10, 20)));
     const newer = { ...message, term: message.term + 1 };
     assert.equal(receiver!.beginSnapshot(newer), undefined);
-    await assert.rejects(old.write(chunks[0]!.subarray(20)), /given up/);
+    await assert.rejects(old.write(chunks[0]!.subarray(20)), /aborted/);
     let taken = false;
     await follower.until(() => {
       if (!taken) taken = receiver!.beginSnapshot(newer) !== undefined;
@@ -154,8 +154,8 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
     await follower.finish(writer.write(chunks[0]!));
     const writing = writer.write(chunks[1] ?? chunks[0]!).catch((error: Error) => error.message);
     await follower.close();
-    assert.match(String(await writing), /given up|undefined/);
-    await assert.rejects(writer.finish(), /given up/);
+    assert.match(String(await writing), /aborted|undefined/);
+    await assert.rejects(writer.finish(), /aborted/);
     assert.equal(await follower.backend.leftover(), undefined);
   });
 
