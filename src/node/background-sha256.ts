@@ -1,17 +1,21 @@
 /**
- * A running SHA-256 in a thread of the pool: it is a fifth of a snapshot's work. Node.js hashes only whole messages there, so this
- * calls the OpenSSL that Node.js exports to addons. A worker thread would need a heap of its own, and ends the process without one.
+ * An incremental SHA-256 in the thread pool, since hashing is a fifth of a snapshot's work. Node.js hashes
+ * only whole messages there, so this calls the OpenSSL that Node.js exports to addons. A worker thread would
+ * need its own heap, and aborts the process if it cannot get one.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { assert, ByteWriter } from '../stdx/index.js';
 import { loadPackage } from './load-package.js';
 
-/** Less is hashed sooner than the library is loaded. */
+/** Smaller inputs take less time to hash than the library takes to load. */
 export const BACKGROUND_BYTES_MIN = 16 * 1024 * 1024;
 /** OpenSSL's SHA256_CTX takes 112. */
 const CONTEXT_BYTES = 256;
 const DIGEST_BYTES = 32;
-/** Holds the backlog that snapshots allow: buffers that grow leave megabytes of garbage, for which V8 marks its heap. */
+/**
+ * Large enough for a snapshot's backlog. Growing buffers would leave megabytes of garbage and trigger V8's
+ * marking.
+ */
 const BUFFER_BYTES = 1024 * 1024;
 
 interface OpenSsl {
@@ -47,7 +51,7 @@ export class BackgroundSha256 {
   readonly #library: OpenSsl;
   readonly #context = new Uint8Array(CONTEXT_BYTES);
   #waiting = new ByteWriter(BUFFER_BYTES);
-  /** The thread's, as the context is, while it is not empty. */
+  /** While this is not empty, the pool thread owns it and the context. */
   #hashing = new ByteWriter(BUFFER_BYTES);
   #next: (() => void) | undefined;
 
@@ -56,12 +60,12 @@ export class BackgroundSha256 {
     assert(library.init(this.#context) === 1, 'a hash begins');
   }
 
-  /** Given, and not hashed yet. */
+  /** The number of bytes that are waiting to be hashed. */
   get backlogBytes(): number {
     return this.#waiting.len + this.#hashing.len;
   }
 
-  /** Takes a copy. */
+  /** Copies the bytes. */
   update(bytes: Uint8Array): void {
     this.#waiting.raw(bytes, 0, bytes.length);
     this.#hashWaiting();
@@ -94,7 +98,7 @@ export class BackgroundSha256 {
   }
 }
 
-/** A running SHA-256 for so many bytes. */
+/** Returns an incremental SHA-256 that suits an input of this size. */
 export function newSha256(bytes: number): BackgroundSha256 | Hash {
   if (bytes < BACKGROUND_BYTES_MIN) return createHash('sha256');
   openSsl ??= loadOpenSsl();

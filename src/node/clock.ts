@@ -1,7 +1,9 @@
 import { setImmediate } from 'node:timers';
 import type { Clock, Timer } from '../platform/index.js';
 
-/** Kept from the time of loading. Fake timers in a program's tests would otherwise stop every write to a socket. */
+/**
+ * Captured at load time, because fake timers in a program's tests would otherwise block every socket write.
+ */
 const realImmediate = setImmediate;
 
 /** The time of day, also while a program's tests fake `Date`. */
@@ -13,7 +15,7 @@ const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 /** The system's time. `defer` is `setImmediate`: it runs when the input of one poll has been handled. */
 export const systemClock: Clock = {
   now(): number {
-    // `performance` would be one more part of Node.js to load, and takes longer.
+    // `performance` is slower, and would load one more Node.js module.
     const [seconds, nanoseconds] = process.hrtime();
     return seconds * 1e3 + nanoseconds / 1e6;
   },
@@ -28,7 +30,7 @@ export const systemClock: Clock = {
   },
 };
 
-/** Waits in stretches that a time-out can hold. */
+/** Splits a long wait into intervals that fit a Node.js timer. */
 class LongTimer implements Timer {
   readonly #fn: () => void;
   #handle: NodeJS.Timeout;

@@ -1,9 +1,10 @@
 /**
- * A CommonJS file that was compiled beforehand, into `FILE.v8`: to compile a large one takes a short command longer than all
- * the rest of its run.
+ * A CommonJS file that was compiled beforehand, into `FILE.v8`: compiling a large file takes longer than the
+ * rest of a short command.
  *
- * V8 checks little of what it is given, and crashes on code that is damaged or comes from another build of Node.js with the same
- * V8 version. So the file begins with a checksum of the build, the source and the code, and is ignored unless that matches.
+ * V8 checks little of what it is given, and crashes on code that is damaged or comes from another build of
+ * Node.js with the same V8 version. So the file begins with a checksum of the build, the source and the code,
+ * and is ignored unless that matches.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire, Module } from 'node:module';
@@ -40,7 +41,7 @@ function compiledCodeOf(path: string, source: Buffer): Buffer | undefined {
   try {
     content = readFileSync(compiledOf(path));
   } catch {
-    // Tools that make images smaller leave out files of unknown kinds.
+    // Tools that shrink container images drop files of unknown types.
     return undefined;
   }
   const code = content.subarray(STAMP_BYTES);
@@ -53,7 +54,7 @@ export async function compileFile(path: string): Promise<void> {
   const source = readFileSync(path);
   setFlagsFromString('--no-lazy');
   const script = scriptOf(path, source);
-  // V8 compares flags: those that hold now are written down.
+  // V8 records the current flags in the cache, and compares them when it loads the code.
   setFlagsFromString('--lazy');
   const code = script.createCachedData();
   writeFileSync(compiledOf(path), Buffer.concat([stampOf(source, code), code]));

@@ -31,7 +31,7 @@ export class DataDirInUseError extends Error {
 export interface DataDirLockOptions {
   /** Where the log is, if not below the data directory. */
   readonly walDir?: string;
-  /** How long to wait for a process that is about to end. Default: not at all. */
+  /** How long to wait for a process that is about to exit. Default: 0. */
   readonly patienceMs?: number;
   readonly log?: LogSink;
   /** For readers only: no file is made or written. Default: no. */
@@ -44,7 +44,7 @@ interface Folder {
   readonly file: string;
 }
 
-/** The process as the file has it; containers number theirs anew, so the host counts. */
+/** The process named in the lock file. Each container has its own pids, so the host name matters. */
 interface Holder {
   readonly pid: number;
   readonly host: string | undefined;
@@ -56,7 +56,7 @@ type Release = () => Promise<void>;
 const O_EXLOCK = 0x20;
 const FILE_NAME = 'lock';
 const RETRY_MS = 50;
-/** Bytes of a socket's name, which Node.js 20 fills up with zeros. */
+/** The size of a socket's name, which Node.js 20 pads with zeros. */
 const SOCKET_NAME_BYTES = 108;
 
 export class DataDirLock {
@@ -86,7 +86,7 @@ export class DataDirLock {
     }
   }
 
-  /** Lets others use the directories. Not needed before the process ends. */
+  /** Releases the directories. The lock is also released when the process exits. */
   async release(): Promise<void> {
     for (const release of this.#releases) await release();
   }
@@ -172,7 +172,7 @@ async function lockOnLinux(folder: Folder, file: string, options: DataDirLockOpt
   }
 }
 
-/** Where there is no such file, or none could be written to, no member runs. */
+/** If the file is missing or not writable, no member is running. */
 function isWritable(path: string): boolean {
   try {
     fs.accessSync(path, fs.constants.W_OK);
@@ -209,8 +209,8 @@ function openLocked(folder: Folder, path: string, log: LogSink | undefined): num
 }
 
 /**
- * Holds the name that Quoin 0.1.0 holds, in both of its forms: Node.js 20 fills names up with zeros, later ones do not.
- * Undefined if one is taken.
+ * Holds the socket name that Quoin 0.1 locks, in both forms: Node.js 20 pads names with zeros, later versions
+ * do not. Returns undefined if either is taken.
  */
 async function holdSocketOfOldVersions(dir: string): Promise<Release[] | undefined> {
   const name = `quoin-data-dir:${identityOf(dir)}`;
@@ -218,7 +218,8 @@ async function holdSocketOfOldVersions(dir: string): Promise<Release[] | undefin
   if (filled === undefined) return undefined;
   const plain = await holdName(`\0${name}`);
   if (plain !== undefined) return [filled, plain];
-  // This Node.js fills names up itself and met its own. It cannot take the plain one, but see whether another has it.
+  // This Node.js pads names, so it collided with itself. It cannot bind the plain name, but can check whether
+  // it is in use.
   if (!isSocketOpen(name)) return [filled];
   await filled();
   return undefined;
@@ -232,7 +233,7 @@ function isSocketOpen(name: string): boolean {
   }
 }
 
-/** Listens at a name of which there is one only; undefined if it is taken. */
+/** Listens on an exclusive name. Returns undefined if it is taken. */
 function holdName(name: string): Promise<Release | undefined> {
   return new Promise((resolve, reject) => {
     const server = createServer((socket) => socket.destroy());
@@ -273,7 +274,7 @@ function sign(fd: number): void {
     fs.ftruncateSync(fd);
     fs.writeSync(fd, signature(), 0);
   } catch {
-    // For people only: a full disk must not keep a member from its data.
+    // The owner is only informational, and a full disk must not stop a member from opening its data.
   }
 }
 

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 
-/** The objection to the directory's permissions, in etcd's words; undefined if only the owner may use it. */
+/** Returns etcd's warning about the directory's permissions, or undefined if only the owner has access. */
 export function dirPermissionProblem(dir: string): string | undefined {
   if (process.platform === 'win32') return undefined;
   const mode = statSync(dir).mode & 0o777;

@@ -7,7 +7,7 @@ type Inspector = Pick<typeof import('node:inspector'), 'url' | 'close'>;
 
 const INVITED = /(^|\s)--inspect(-brk|-wait)?(=|\s|$)/;
 
-/** The signal passes a thread of its own, so the debugger may open this much later than it came. */
+/** Another thread handles the signal, so the debugger may open up to this long after it arrives. */
 const WATCHED_MS = 10_000;
 const LOOK_MS = 50;
 

@@ -1,7 +1,7 @@
 /**
- * A lock on an open file, as etcd has it: an exclusive one of the open file description (`F_OFD_SETLK`). The kernel, or the
- * server of a network file system, keeps it with the file and drops it when the descriptor is closed, however that comes
- * about. Node.js has no call for it; the binary of `fs-native-extensions` has.
+ * An exclusive open file description lock (`F_OFD_SETLK`), as etcd uses. The kernel, or the server of a
+ * network file system, releases it when the descriptor is closed for any reason. Node.js has no such call, so
+ * this uses the binary of `fs-native-extensions`.
  */
 
 import { dirname, join } from 'node:path';
@@ -14,8 +14,8 @@ interface Binding {
 const PACKAGE = 'fs-native-extensions';
 
 /**
- * The binary itself: the package's own loader finds none on Alpine Linux, where the common one works as well. Undefined
- * if there is none for this machine.
+ * Loads the binary directly, because the package's loader finds none on Alpine Linux, where the common one
+ * works. Returns undefined if there is none for this machine.
  */
 function loadBinding(): Binding | undefined {
   const load = requireFor(`${PACKAGE}/package`);
@@ -32,10 +32,13 @@ function loadBinding(): Binding | undefined {
 
 let binding: Binding | undefined;
 
-/** `unknown`: this machine has no such locks. Throws what else the system says, such as `ENOLCK` of a file system without. */
+/**
+ * `unknown` means that this machine has no such locks. Other errors are thrown, such as a file system's
+ * `ENOLCK`.
+ */
 export type FileLockResult = 'locked' | 'in-use' | 'unknown';
 
-/** Locks the whole file until `fd`, which may be written to, is closed. */
+/** Locks the whole file until `fd` is closed. `fd` must be open for writing. */
 export function tryLockFile(fd: number): FileLockResult {
   binding ??= loadBinding();
   if (binding === undefined) return 'unknown';
@@ -45,7 +48,7 @@ export function tryLockFile(fd: number): FileLockResult {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EAGAIN' || code === 'EACCES') return 'in-use';
-    // A kernel that does not know the command: Linux before 3.15, and some sandboxes that stand in for it.
+    // The kernel does not support the command: Linux before 3.15, and some sandboxes that emulate it.
     if (code === 'EINVAL' || code === 'ENOSYS') return 'unknown';
     throw error;
   }

@@ -1,10 +1,13 @@
-/** A file that is written front to back, then read, and gone when it is closed or the process ends. */
+/**
+ * A temporary file that is written sequentially and then read. It disappears on close or when the process
+ * exits.
+ */
 import { unlinkSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import type { BoltSource } from '../bolt/index.js';
 import { ReadAhead } from './read-ahead.js';
 
-/** Left to the system, gigabytes would be written at once, and a log on the same disk would wait for seconds. */
+/** Otherwise the kernel would flush gigabytes at once, and stall a log on the same disk for seconds. */
 const UNSYNCED_BYTES_MAX = 4 * 1024 * 1024;
 
 export class FileSpool implements BoltSource {
@@ -21,7 +24,7 @@ export class FileSpool implements BoltSource {
   /** Rejects with the system's error if there is no room for it at `path`. */
   static async open(path: string): Promise<FileSpool> {
     const handle = await open(path, 'w+', 0o600);
-    // Without a name the file is gone after a crash, too.
+    // An unlinked file also disappears after a crash.
     unlinkSync(path);
     return new FileSpool(path, handle);
   }

@@ -1,7 +1,7 @@
-/** Gzip, with a bound on what comes out. */
+/** Decompresses gzip with a limit on the output size. */
 import { gunzipSync } from 'node:zlib';
 
-/** Undefined if the bytes are no gzip, 'too large' if the content would exceed `maxBytes`. */
+/** Returns undefined for invalid gzip, and 'too large' if the content would exceed `maxBytes`. */
 export function gunzip(bytes: Uint8Array, maxBytes: number): Uint8Array | undefined | 'too large' {
   try {
     const content = gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes) });

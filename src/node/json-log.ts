@@ -19,7 +19,7 @@ export interface LogOptions {
   readonly format: 'json' | 'console';
   /** `stderr`, `stdout`, or file paths. */
   readonly outputs: readonly string[];
-  /** Of files; undefined: they grow. */
+  /** Applies to files. If undefined, they grow without limit. */
   readonly rotation?: LogRotation | undefined;
 }
 
@@ -92,7 +92,7 @@ export class JsonLog implements LogSink {
     logger?: string,
   ): void {
     if (SEVERITY[level] < this.#threshold) return;
-    // The content of a part with a name is made up each time.
+    // A named logger's messages are built dynamically, so it is looked up by its name.
     const known = this.#callers.of(logger ?? message, this.log);
     if (logger === undefined && !mayRepeat(known, Date.now())) return;
     const { caller } = known;

@@ -71,7 +71,7 @@ export function openJwtSigner(options: JwtOptions): TokenSigner {
         if (typeof user !== 'string' || typeof authRevision !== 'number') return undefined;
         return { user, authRevision, expiresAt: exp === undefined ? Number.POSITIVE_INFINITY : exp * 1000 };
       } catch {
-        // Malformed, expired, signed with another key: all the same to the caller.
+        // The caller does not distinguish malformed, expired and wrongly signed tokens.
         return undefined;
       }
     },

@@ -3,7 +3,7 @@
  * line itself, so it is taken once for each message.
  */
 
-/** Messages that are remembered: far more than there are in the source, so only texts that are made up reach it. */
+/** Far more than the messages in the source, so only dynamically built texts reach this limit. */
 const MESSAGES_MAX = 1000;
 
 /** Files that only pass lines on. */
@@ -11,7 +11,7 @@ const PASSES_ON = /-log\.[a-z]+$/;
 
 const FRAMES_MAX = 4;
 
-/** Of the same message so many in a second are written, and then one in so many: zap's figures. */
+/** zap's sampling: the first 100 lines of a message in each second are written, and then every 100th. */
 const REPEATS_MAX = 100;
 const REPEATS_EACH = 100;
 const SECOND_MS = 1000;
@@ -24,7 +24,9 @@ export interface KnownMessage {
   count: number;
 }
 
-/** True if one more line is written: repetitions, which an attacker may cause, must not fill the disk. */
+/**
+ * True if this line may be written. Repeated messages, which an attacker can trigger, must not fill the disk.
+ */
 export function mayRepeat(message: KnownMessage, now: number): boolean {
   const second = Math.floor(now / SECOND_MS);
   if (message.second !== second) {

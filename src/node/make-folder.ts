@@ -6,8 +6,8 @@ function isFolder(path: string): boolean {
 }
 
 /**
- * Makes the folder, and those above it, unless they are there. `mkdir` of Node.js with `recursive` tries for ever where a
- * folder takes no others and says that there is none, as `/proc` does.
+ * Creates the directory and any missing parents. Node.js's recursive `mkdir` loops forever if a directory
+ * refuses new children with ENOENT, as `/proc` does.
  */
 export function makeFolder(path: string, mode = 0o777): void {
   if (isFolder(path)) return;

@@ -1,15 +1,18 @@
-/** How much memory there is, and what clients may have of it: what the log and the store need must be left. */
+/**
+ * The available memory, and the share that client requests may use. The rest is left for the log and the
+ * store.
+ */
 import { totalmem } from 'node:os';
 
-/** Of requests that wait for the log, and again of those that are still on their way in. */
+/** The limit applies separately to requests that wait for the log and to those still being received. */
 const REQUEST_BYTES_MAX = 256 * 1024 * 1024;
 const REQUEST_SHARE = 1 / 16;
-/** Some of the largest requests there are by default. */
+/** Enough for a few requests of the default maximum size. */
 const REQUEST_BYTES_MIN = 8 * 1024 * 1024;
 
-/** The machine's, or what the process's control group may have. */
+/** The machine's memory, or the limit of the process's control group. */
 export function memoryBytes(): number {
-  // Without a limit it is 0, or more than there is.
+  // Without a limit this is 0, or more than the machine has.
   const limit = process.constrainedMemory();
   return limit > 0 ? Math.min(limit, totalmem()) : totalmem();
 }

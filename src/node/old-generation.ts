@@ -1,6 +1,6 @@
 /**
- * Gives a small heap room between two markings. V8 allows it some 10 MiB, and counts buffers against them: a member under load
- * marked its heap every 40,000 entries of its log (docs/decisions/0003-young-generation.md).
+ * Lets a small heap grow further between two markings. V8 allows it about 10 MiB, buffers included, so a
+ * member under load marked its heap every 40,000 log entries (docs/decisions/0003-young-generation.md).
  */
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
@@ -8,9 +8,9 @@ import { memoryBytes } from './memory-limit.js';
 import { nodeOptions } from './node-options.js';
 
 const ROOM_BYTES = 32 * 1024 * 1024;
-/** With less memory than this the room is worth more than the time. */
+/** With less memory than this, saving memory matters more than saving CPU time. */
 const MEMORY_BYTES_MIN = 1024 ** 3;
-/** Below, V8 allows as much by itself. Above, it would never do so. */
+/** Below the minimum, V8 allows as much growth by itself. It never allows more than the maximum. */
 const PERCENT_MIN = 50;
 const PERCENT_MAX = 300;
 
@@ -20,7 +20,7 @@ export function growthPercent(heapBytes: number): number {
   return percent < PERCENT_MIN ? 0 : Math.min(percent, PERCENT_MAX);
 }
 
-/** From now on, for the life of the process. What was chosen for the heap at its start is left to V8. */
+/** Takes effect for the life of the process, unless heap options were given at startup. */
 export function widenOldGeneration(memory = memoryBytes()): void {
   if (memory < MEMORY_BYTES_MIN || /heap[-_]growing|old[-_]space/.test(nodeOptions())) return;
   const look = (): void => {

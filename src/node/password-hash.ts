@@ -1,7 +1,7 @@
 /**
- * bcrypt in the thread pool: a hash takes some 60 ms, which the main thread must not. The log's writes need the pool,
- * too, so that no more than half of it hashes, nor more threads than there are processors; later hashes wait for a
- * turn.
+ * Runs bcrypt in the thread pool, because a hash takes about 60 ms and must not block the main thread. Log
+ * writes need the pool too, so hashing uses at most half of it, and at most one thread per CPU. Further
+ * hashes are queued.
  */
 import { availableParallelism } from 'node:os';
 import type { PasswordHasher } from '../platform/index.js';
@@ -9,7 +9,7 @@ import { loadPackage } from './load-package.js';
 
 const { compare, hash } = loadPackage<typeof import('bcrypt')>('bcrypt');
 
-/** libuv's threads without the variable. */
+/** libuv's pool size if `UV_THREADPOOL_SIZE` is not set. */
 const POOL_THREADS_DEFAULT = 4;
 
 export function bcryptHasher(cost: number): PasswordHasher {
@@ -24,7 +24,7 @@ export function bcryptHasher(cost: number): PasswordHasher {
   };
 }
 
-/** Lets so much work run at a time, and the rest in the order in which it came. */
+/** Limits the number of concurrent tasks, and runs the rest in arrival order. */
 export class Turns {
   #free: number;
   readonly #waiting: (() => void)[] = [];

@@ -1,10 +1,10 @@
-/** Reads of a file that mostly follow one another: these are served from blocks, the others one by one. */
+/** Serves sequential reads of a file from buffered blocks, and other reads individually. */
 import { readSync } from 'node:fs';
 
 const BLOCK_BYTES = 256 * 1024;
 
 export class ReadAhead {
-  /** Asked each time: a file that is closed has none, and another one may get its number. */
+  /** Called for each read, because a closed file's descriptor may be reused for another file. */
   readonly #descriptor: () => number;
   /** For the error if there are fewer bytes than asked for. */
   readonly #path: string;

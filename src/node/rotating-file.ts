@@ -1,5 +1,5 @@
 /**
- * A log file that is put aside when it has grown too large, as lumberjack does it for etcd: `x.log` becomes
+ * A log file that is rotated when it grows too large, as lumberjack does for etcd: `x.log` becomes
  * `x-2006-01-02T15-04-05.000.log` beside it, and old ones are removed by number and by age, or compressed.
  */
 import { closeSync, fstatSync, openSync, renameSync, writeSync } from 'node:fs';
@@ -58,7 +58,7 @@ export class RotatingFile {
     this.#tend();
   }
 
-  /** Old files are compressed and removed in the background; this is when that is done. */
+  /** Resolves when the background compression and removal of old files is done. */
   get tended(): Promise<void> {
     return this.#tending;
   }
@@ -69,7 +69,7 @@ export class RotatingFile {
       try {
         this.#rotate();
       } catch {
-        // A file that cannot be put aside goes on to grow: better than to lose the line.
+        // If rotation fails, the file keeps growing, which is better than losing the line.
       }
     }
     writeSync(this.#descriptor, bytes);
@@ -93,7 +93,7 @@ export class RotatingFile {
     try {
       fresh = openSync(this.#path, 'a', MODE);
     } catch (error) {
-      // No room or no descriptor for a new one: the old one goes on, under the name that readers know.
+      // There is no space or descriptor for a new file, so keep the old one under its usual name.
       renameSync(backup, this.#path);
       throw error;
     }

@@ -48,7 +48,7 @@ function networkBytes(): { readonly received: number; readonly sent: number } {
   return { received, sent };
 }
 
-/** Observers of the runtime begin to run with the first one of these; a process has one. */
+/** The first instance starts the runtime's observers. A process has only one. */
 export class RuntimeMetrics {
   readonly #registry = new Registry();
 
@@ -59,7 +59,7 @@ export class RuntimeMetrics {
     this.#gauge('process_virtual_memory_max_bytes', 'Maximum amount of virtual memory.', addressSpaceLimit);
   }
 
-  /** The text that a scrape shows of them. */
+  /** Returns these metrics in the Prometheus text format. */
   async text(): Promise<string> {
     return `${await this.#registry.metrics()}\n${networkText()}`;
   }
@@ -76,7 +76,7 @@ export class RuntimeMetrics {
   }
 }
 
-/** Counters that are read and not counted are not in the library's book. */
+/** The library does not support counters whose value is read rather than incremented. */
 function networkText(): string {
   const { received, sent } = networkBytes();
   return [

@@ -1,6 +1,6 @@
 /**
- * Tells systemd, or what else gives us `NOTIFY_SOCKET`, how far the service is (`sd_notify`). The message must come from this
- * process, which systemd knows, and by a datagram, which Node.js has for the internet only; so the C library sends it.
+ * Reports the service's state to systemd, or whatever sets `NOTIFY_SOCKET` (`sd_notify`). The message must be
+ * a Unix datagram from this process. Node.js supports only UDP datagrams, so the C library sends it.
  */
 import { constants } from 'node:os';
 import type { LogSink } from '../platform/index.js';
@@ -11,14 +11,14 @@ const SOCK_CLOEXEC = 0o2000000;
 const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 
-/** Of `struct sockaddr_un`, less the zero byte at the end of a path. */
+/** The path size in `struct sockaddr_un`, without the terminating zero. */
 const PATH_BYTES_MAX = 107;
 
-/** A receiver that is busy (systemd while it loads itself anew) has no room for a while. */
+/** A busy receiver, such as systemd during a reload, may have a full queue for a while. */
 const ATTEMPTS = 100;
 const PAUSE_MS = 50;
 
-/** Linux's `struct sockaddr_un`. An `@` begins a name that is no path. */
+/** Builds Linux's `struct sockaddr_un`. A leading `@` marks an abstract name. */
 function addressOf(name: string): Buffer {
   const path = Buffer.from(name, 'utf8');
   if (!/^[/@]./.test(name) || path.length > PATH_BYTES_MAX) {
@@ -54,10 +54,7 @@ async function sendDatagram(address: Buffer, message: Buffer): Promise<void> {
   }
 }
 
-/**
- * Sends `READY=1` or the like, if a service manager listens. A message that cannot be delivered is a matter for the log
- * alone.
- */
+/** Sends a state such as `READY=1` to the service manager, if there is one. A failure is only logged. */
 export async function notifyServiceManager(state: string, log: LogSink): Promise<void> {
   const name = process.env['NOTIFY_SOCKET'] ?? '';
   if (process.platform !== 'linux' || name === '') return;

@@ -1,23 +1,23 @@
 /**
- * Gives memory back to the system once a load is over. V8 collects when something is allocated, hardly when nothing happens; and the
- * C library keeps what is free between buffers that are in use (docs/decisions/0006-memory-of-a-member.md).
+ * Returns memory to the system after a period of load. V8 rarely collects while idle, and the C library keeps
+ * free space between live buffers (docs/decisions/0006-memory-of-a-member.md).
  */
 import { Buffer } from 'node:buffer';
 import { dropFreeBlocks } from '../stdx/index.js';
 
-/** How often it is looked whether there is a load. */
+/** The interval between load checks. */
 const LOOK_MS = 5000;
-/** A member without one takes 0.01 to 0.03 of a processor. */
+/** An idle member uses 0.01 to 0.03 CPUs. */
 const LOAD_PROCESSORS_MIN = 0.05;
-/** Pauses of a load are not its end. */
+/** A short pause does not count as the end of the load. */
 const QUIET_LOOKS = 3;
 /** V8 begins to collect when 64 MiB have been allocated outside of its heap since the last time. */
 const PROMPTING_BYTES = 80 * 1024 * 1024;
 
-/** Told at each look what processor time the process has used so far, says when memory is to be given back: once after a load. */
+/** Decides from the process's cumulative CPU time when to return memory: once after each period of load. */
 export class LoadEnds {
   #cpuMs = 0;
-  /** Looks without a load until it is time; undefined if there has been none since. */
+  /** Idle checks left until memory is returned; undefined if there has been no load since the last time. */
   #looksLeft: number | undefined;
 
   look(cpuMs: number, elapsedMs = LOOK_MS): boolean {
@@ -36,18 +36,22 @@ export class LoadEnds {
 }
 
 /**
- * Makes V8 collect in steps, as under a load; `gc()` would stop everything for as long as all of them take. The buffer is never
- * touched, so the system gives no memory for it. It comes from a call, since a bundler leaves out a `new` of which nothing is used.
+ * Triggers an incremental collection; `gc()` would pause the process for the whole of it. The buffer is never
+ * touched, so it uses no physical memory. It comes from a call because a bundler would remove an unused
+ * `new`.
  */
 export function promptCollection(): void {
   try {
     Buffer.allocUnsafeSlow(PROMPTING_BYTES);
   } catch {
-    // The process may not have so many addresses (`ulimit -v`): V8 collects when it must.
+    // The address space may be limited (`ulimit -v`). V8 then collects when it has to.
   }
 }
 
-/** Gives free pages of the C library's heaps back, in a thread of the pool. False where the library has no way to do so (glibc's). */
+/**
+ * Returns the C library's free heap pages to the system, in the thread pool. Resolves false without glibc's
+ * call.
+ */
 export async function trimHeaps(): Promise<boolean> {
   if (process.platform !== 'linux') return false;
   try {
@@ -60,7 +64,7 @@ export async function trimHeaps(): Promise<boolean> {
   }
 }
 
-/** From now on, for the life of the process, which it does not prolong. */
+/** Runs for the life of the process, without keeping it alive. */
 export function returnSpareMemory(): void {
   const ends = new LoadEnds();
   const timer = setInterval(() => {

@@ -1,6 +1,6 @@
 /** Text as people's editors save it: UTF-8 with or without a byte order mark, and UTF-16, which PowerShell writes. */
 
-/** Bytes that are no text. `line` counts from 1. */
+/** The bytes are not valid text. `line` counts from 1. */
 export class TextError extends Error {
   override readonly name = 'TextError';
   readonly line: number;
@@ -73,7 +73,7 @@ export function pemBytes(bytes: Buffer): Buffer {
   try {
     return Buffer.from(decodeText(bytes).replaceAll(/^[^\S\n]+|[^\S\n]+$/gm, ''), 'utf8');
   } catch {
-    // Remarks in an old code page between the blocks, which are not read.
+    // Comments between the blocks may use a legacy code page. They are not read anyway.
     return bytes;
   }
 }

@@ -22,8 +22,8 @@ export function youngHalfBytes(): number {
 }
 
 /**
- * Lets each half grow to `bytes` and no further, but for growth between two turns of the event loop. A size chosen at
- * the start of the process is left to V8.
+ * Lets each half grow to `bytes`, and further only within one event-loop iteration. A size given at startup
+ * is left alone.
  */
 export function boundYoungGeneration(bytes = YOUNG_HALF_BYTES): void {
   setFlagsFromString(GROW);

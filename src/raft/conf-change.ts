@@ -12,7 +12,10 @@ export type ConfChangeType = 'add-voter' | 'remove' | 'update' | 'add-learner';
 
 export interface ConfChangeStep {
   readonly type: ConfChangeType;
-  /** 0n is skipped: a change that was found invalid when applied is neutralised that way. */
+  /**
+   * A step for node 0n is skipped. This neutralises a change that turned out to be invalid when it was
+   * applied.
+   */
   readonly nodeId: NodeId;
 }
 

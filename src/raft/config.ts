@@ -12,29 +12,30 @@ export interface RaftConfig {
   readonly electionTicks: number;
   /** Ticks between a leader's heartbeats; well below `electionTicks`. */
   readonly heartbeatTicks: number;
-  /** Ask before campaigning, so that a node that was cut off cannot raise the term (thesis 9.6). */
+  /** Holds a pre-vote before campaigning, so that a partitioned node cannot raise the term (thesis 9.6). */
   readonly preVote: boolean;
   /** A leader that does not hear from a quorum for an election time-out steps down; voters keep its lease meanwhile. */
   readonly checkQuorum: boolean;
   readonly readOnly: ReadOnlyMode;
-  /** Payload of one append; at least one entry is always sent. */
+  /** Maximum payload of one append. At least one entry is always sent. */
   readonly bytesPerMessageMax: number;
-  /** Appends under way to one follower. */
+  /** Maximum number of appends in flight to one follower. */
   readonly inflightMessagesMax: number;
-  /** Payload under way to one follower; Infinity for no bound. */
+  /** Maximum payload in flight to one follower; Infinity for no limit. */
   readonly inflightBytesMax: number;
-  /** Proposed and not yet committed at the leader; Infinity for no bound. */
+  /** Maximum payload that the leader has appended but not committed; Infinity for no limit. */
   readonly uncommittedBytesMax: number;
-  /** Committed entries handed out and not yet applied. */
+  /** Maximum size of the committed entries that were handed out but not yet applied. */
   readonly applyingBytesMax: number;
   /** Which of the two contracts of {@link Update} holds. */
   readonly asyncStorageWrites: boolean;
   /** Followers drop proposals instead of forwarding them. */
   readonly disableProposalForwarding: boolean;
   /**
-   * A leader steps down when it applies its own removal or demotion, instead of leading on without counting itself (thesis
-   * 4.2.2) until its owner ends it. It may do so before any other node knows that the change is committed; it must run on
-   * for a while, so that a candidate which still needs its vote can learn that from it.
+   * A leader steps down when it applies its own removal or demotion, instead of continuing to lead without
+   * counting itself (thesis 4.2.2) until its owner stops it. It may do so before any other node knows that
+   * the change is committed; it must keep running for a while, so that a candidate which still needs its vote
+   * can learn that from it.
    */
   readonly stepDownOnRemoval: boolean;
   /** A term begins with an empty entry, so that its leader can commit those before it (thesis 6.4); false: as in the paper's figure 8. */
@@ -45,7 +46,7 @@ export interface RaftConfig {
   readonly applied: number;
   /** Uniform in [0, 1): spreads the election time-outs (thesis 3.4). */
   readonly random: () => number;
-  /** Takes each decision, with its reason; must not call back. */
+  /** Receives each decision with its reason. It must not call back into the node. */
   readonly trace: ((event: TraceEvent) => void) | null;
 }
 

@@ -32,14 +32,17 @@ export class RaftCore {
   electionElapsed = 0;
   /** Leader: ticks since the last heartbeats. */
   heartbeatElapsed = 0;
-  /** Drawn anew at each change of role or term, so that split votes do not repeat (thesis 3.4). */
+  /** Chosen again at each change of role or term, so that split votes do not repeat (thesis 3.4). */
   randomizedElectionTicks = 0;
 
   /** Leader: the node to which the leadership is being handed over. */
   transferee: NodeId = NOBODY;
-  /** Leader: a TimeoutNow has left in this term, so another node may be elected within the lease. */
+  /** Leader: a TimeoutNow was sent in this term, so another node may be elected within the lease. */
   leaseVoided = false;
-  /** Leader: no conf change is appended before this index is applied. An upper bound: a new leader does not look. */
+  /**
+   * Leader: no conf change is appended until this index is applied. It is an upper bound, because a new
+   * leader does not scan its log.
+   */
   pendingConfIndex = 0;
   /** Leader: payload appended and not yet applied. */
   uncommittedBytes = 0;
@@ -82,13 +85,16 @@ export class RaftCore {
     return this.role === 'leader';
   }
 
-  /** A message that depends on nothing unstable. */
+  /** Sends a message that does not depend on unstable state. */
   send(message: Message): void {
     assert(message.to !== NOBODY, 'a message has a receiver');
     this.messages.push(message);
   }
 
-  /** A promise about term, vote or log, requests for votes included: it must not leave before those are durable (thesis 3.8). */
+  /**
+   * Sends a message once the term, vote and log that it depends on are durable (thesis 3.8). This includes
+   * vote requests.
+   */
   sendAfterAppend(message: Message): void {
     assert(message.to !== NOBODY, 'a message has a receiver');
     this.messagesAfterAppend.push(message);
@@ -100,7 +106,10 @@ export class RaftCore {
     return progress !== null && !progress.learner && this.log.unstable.snapshot === null;
   }
 
-  /** Only then does a leader know what is committed (thesis 6.4, step 1). */
+  /**
+   * A leader knows what is committed only after it has committed an entry of its own term (thesis 6.4, step
+   * 1).
+   */
   get committedInTerm(): boolean {
     return this.log.term(this.log.committed) === this.term;
   }

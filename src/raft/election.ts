@@ -19,7 +19,7 @@ function isConfChange(entry: Entry): boolean {
 function hasUnappliedConfChange(raft: RaftCore): boolean {
   const { log } = raft;
   let low = log.applied + 1;
-  // While a snapshot is pending the node is not promotable, so the log is whole from `applied` on.
+  // While a snapshot is pending the node is not promotable, so the log is complete from `applied` on.
   while (low <= log.committed) {
     const page = log.slice(low, log.committed + 1, CONF_CHANGE_SCAN_BYTES);
     if (page.some(isConfChange)) return true;
@@ -55,7 +55,7 @@ function runCampaign(raft: RaftCore, campaign: Campaign): void {
   const last = raft.log.lastPosition();
   for (const to of raft.tracker.voterIds()) {
     if (to === raft.id) {
-      // The own vote counts like any other, once it is durable (thesis 3.8).
+      // The node's own vote counts like any other, once it is durable (thesis 3.8).
       const kind = preVote ? 'pre-vote-response' : 'vote-response';
       raft.sendAfterAppend({ kind, from: raft.id, to, term, reject: false, commitIndex: 0, commitTerm: 0 });
       continue;
@@ -70,13 +70,14 @@ function runCampaign(raft: RaftCore, campaign: Campaign): void {
       transfer: campaign === 'transfer',
     };
     if (preVote) raft.send({ kind: 'pre-vote', ...request });
-    // A request for votes is a promise, too: a node that forgot its term and the end of its log in a crash could ask again
-    // in the same term with a shorter log, and count votes that were given to the longer one. Pre-votes decide nothing.
+    // A vote request must wait for the write too. A node that lost its term and the end of its log in a crash
+    // could ask again in the same term with a shorter log, and count votes given to the longer one. Pre-votes
+    // decide nothing.
     else raft.sendAfterAppend({ kind: 'vote', ...request });
   }
 }
 
-/** Counts an answer to the present campaign, and ends that if it decides. */
+/** Counts a vote response, and ends the campaign if the result is decided. */
 export function countVote(raft: RaftCore, from: NodeId, granted: boolean): void {
   const preVote = raft.role === 'pre-candidate';
   assert(preVote || raft.role === 'candidate', 'only candidates count votes');
@@ -87,11 +88,11 @@ export function countVote(raft: RaftCore, from: NodeId, granted: boolean): void 
   raft.trace?.({ kind: 'votes-counted', id: raft.id, term: raft.term, preVote, granted: yes, rejected: no });
   if (tally.result === 'won') {
     if (preVote) runCampaign(raft, 'vote');
-    // The votes of others may come before the own one is durable. A leader without it that crashed would not know of
-    // its term: it could win the same term once more, with other entries.
+    // Other votes may arrive before the node's own is durable. If it became leader now and crashed, it would
+    // forget its term, and could win the same term again with different entries.
     else if (raft.tracker.votes.get(raft.id) === true) win(raft);
   } else if (tally.result === 'lost') {
-    // The answers have come with our own term, so the leader of that term is still unknown.
+    // The responses carried our own term, so the leader of that term is still unknown.
     becomeFollower(raft, raft.term, NOBODY, 'votes-lost');
   }
 }

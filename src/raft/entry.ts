@@ -1,4 +1,4 @@
-/** Kinds of entries that differ for raft. Their data is the state machine's business. */
+/** The entry kinds that raft distinguishes. Only the state machine interprets their data. */
 export const EntryKind = { NORMAL: 0, CONF_CHANGE: 1, CONF_CHANGE_V2: 2 } as const;
 export type EntryKind = (typeof EntryKind)[keyof typeof EntryKind];
 
@@ -14,7 +14,7 @@ export interface Entry {
 export type NodeId = bigint;
 export const NOBODY: NodeId = 0n;
 
-/** Durable before any message that depends on it leaves (thesis 3.8). */
+/** State that must be durable before any message that depends on it is sent (thesis 3.8). */
 export interface HardState {
   readonly term: number;
   /** The candidate that got this node's vote in `term`, or {@link NOBODY}. */

@@ -1,4 +1,7 @@
-/** Trace events in the log lines of etcd-io/raft, byte by byte: its scripts and etcd's operators know them. */
+/**
+ * Formats trace events as the exact log lines of etcd-io/raft, which its test scripts and etcd's operators
+ * expect.
+ */
 import type { ConfChange, ConfChangeType } from './conf-change.js';
 import type { NodeId } from './entry.js';
 import { NOBODY } from './entry.js';

@@ -11,7 +11,10 @@ export type RaftEvent =
   | { readonly kind: 'receive'; readonly message: Message }
   /** Appends the batch at the leader, or forwards it to the leader. The arrays and bytes must not change afterwards. */
   | { readonly kind: 'propose'; readonly entries: readonly ProposedEntry[] }
-  /** As V1 (exactly one change, `auto`) for logs that old readers must understand; V2 otherwise. */
+  /**
+   * Proposes a conf change: as V1 (exactly one change, `auto`) if old readers must understand it, otherwise
+   * as V2.
+   */
   | { readonly kind: 'propose-conf-change'; readonly change: ConfChange; readonly v1: boolean }
   /** Starts an election (a pre-vote one if configured) as if the election time-out had passed. */
   | { readonly kind: 'campaign' }
@@ -29,11 +32,11 @@ export type RaftEvent =
   | { readonly kind: 'transfer-leader'; readonly to: NodeId }
   /** A follower forgets its leader, so that it may grant pre-votes (not with lease reads). */
   | { readonly kind: 'forget-leader' }
-  /** The last message to this peer was lost for sure. */
+  /** The last message to this peer was definitely lost. */
   | { readonly kind: 'report-unreachable'; readonly peer: NodeId }
   /**
-   * The snapshot to this peer was sent, or given up. To be stepped for every snapshot message, for the peer gets no
-   * entries until then, unless its ack comes first.
+   * The snapshot for this peer was sent or abandoned. The caller must report every snapshot message, because
+   * the peer gets no entries until then, unless its ack arrives first.
    */
   | { readonly kind: 'report-snapshot'; readonly peer: NodeId; readonly ok: boolean };
 

@@ -1,6 +1,6 @@
 /**
- * The whole protocol on one page: the handlers of each role and message. Terms have been compared before (see
- * `terms.ts`), so a message that belongs to a term belongs to ours.
+ * The handler for each role and message kind. Terms have already been compared (see `terms.ts`), so any
+ * message with a term has the current one.
  */
 import { AssertionError } from '../stdx/index.js';
 import type { RaftCore } from './core.js';
@@ -26,7 +26,7 @@ type Receive<M> = (raft: RaftCore, message: M) => void;
 
 const ignore = (): void => {};
 
-/** Two leaders in one term: what raft exists to prevent. */
+/** Two leaders in one term would violate raft's election safety. */
 const impossible = (): never => {
   throw new AssertionError('a leader hears no other leader of its term');
 };

@@ -33,7 +33,8 @@ function assertLog(raft: RaftCore): void {
   assert(unstable.inProgressEnd <= unstable.offset + unstable.count, 'in progress <= end');
   const lastTerm = log.term(last);
   assert(lastTerm !== null, 'the last term is known');
-  // A node may be started from a made-up snapshot without a term of its own, but entries it has accepted in a term.
+  // A node may start from a synthetic snapshot without having a term itself, but it always accepts entries in
+  // a term.
   if (last >= log.firstIndex()) assert(lastTerm <= raft.term, 'no entry is of a later term than the node');
 }
 
@@ -42,7 +43,7 @@ function assertRole(raft: RaftCore): void {
   if (role === 'leader') {
     assert(leader === id, 'a leader knows itself');
     assert(vote === id, 'a leader has voted for itself');
-    // It began its term with one (thesis 6.4), and only appends.
+    // A leader begins its term with an entry (thesis 6.4), and only appends after that.
     assert(raft.log.lastPosition().term === raft.term, 'the log of a leader ends in its term');
   } else {
     assert(leader !== id, 'only a leader leads');
@@ -69,7 +70,7 @@ function assertConfChanges(raft: RaftCore): void {
   }
 }
 
-/** Of one node, at any time between two events. */
+/** Checks the invariants of one node. They hold between any two events. */
 export function assertState(raft: RaftCore): void {
   assertRole(raft);
   assertLog(raft);
@@ -79,7 +80,7 @@ export function assertState(raft: RaftCore): void {
   for (const progress of raft.tracker.members) assertProgress(raft, progress);
 }
 
-/** Of one node, between an earlier and a later status in one life (or, without `applied`, across a restart). */
+/** Checks two successive statuses of one node, within one run or (except for `applied`) across a restart. */
 export function assertStep(before: RaftStatus, after: RaftStatus): void {
   assert(before.id === after.id, 'a step is one node’s');
   assert(after.term >= before.term, 'the term never falls');

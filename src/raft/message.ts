@@ -1,14 +1,16 @@
 /**
- * Messages between raft nodes (thesis figures 3.1 and 5.3, sections 3.10, 6.4 and 9.6). These are plain values;
- * their bytes are made in `wire`. A message is immutable once it has left the node: it may wait in a queue while the
- * node goes on.
+ * Messages between raft nodes (thesis figures 3.1 and 5.3, sections 3.10, 6.4 and 9.6). These are plain
+ * values; `wire` encodes them. A message is immutable once it has left the node: it may wait in a queue while
+ * the node continues.
  *
- * `term` is the sender's term, except in vote requests and their answers (the campaign's term) and in the forwarded
- * requests, which belong to no term and carry none.
+ * `term` is the sender's term, except in vote requests and their responses (the campaign's term) and in the
+ * forwarded requests, which belong to no term and carry none.
  */
 import type { ConfState, Entry, EntryKind, NodeId } from './entry.js';
 
-/** A state up to and including `index`, and the configuration it was taken in (thesis 5.1). */
+/**
+ * The state machine's content up to and including `index`, and the configuration at that index (thesis 5.1).
+ */
 export interface Snapshot {
   readonly index: number;
   readonly term: number;
@@ -39,7 +41,9 @@ export interface AppendMessage extends Envelope {
   readonly entries: readonly Entry[];
 }
 
-/** The answer to an append or a snapshot; leaves only after what it speaks of is durable. */
+/**
+ * The response to an append or a snapshot. It is sent only after the data that it acknowledges is durable.
+ */
 export interface AppendResponseMessage extends Envelope {
   readonly kind: 'append-response';
   readonly term: number;
@@ -68,10 +72,10 @@ export interface VoteResponseMessage extends Envelope {
   readonly term: number;
   readonly reject: boolean;
   /**
-   * In the rejection of a node that is no voter in its own configuration: the last entry it knows to be committed. The
-   * candidate may need this vote only because it does not know that the change which removed the voter is committed;
-   * without this a cluster could be left with no node that can win. A candidate that knows of more answers in turn.
-   * Elsewhere 0 and 0.
+   * Set when a node that is not a voter in its own configuration rejects the request: the last entry that it
+   * knows to be committed. Otherwise both are 0. The candidate may need this vote only because it does not
+   * know that the voter's removal is committed; without these fields the cluster could be left with no node
+   * that can win. A candidate with a higher commit index sends that back.
    */
   readonly commitIndex: number;
   readonly commitTerm: number;
@@ -85,7 +89,9 @@ export interface HeartbeatMessage extends Envelope {
   readonly commit: number;
   /** The latest round of read confirmation in this term; 0 if there was none. */
   readonly readRound: number;
-  /** Bytes that a leader of another make wants back, as a number; undefined if it sent none. */
+  /**
+   * The context that a leader of another implementation expects back, as a number; undefined if it sent none.
+   */
   readonly echo?: bigint;
 }
 
@@ -128,11 +134,14 @@ export interface ReadIndexResponseMessage extends Envelope {
   readonly context: bigint;
   /** Meaningless if `reject`. */
   readonly index: number;
-  /** The leader gave the request up (it lost its leadership or has too many waiting); it may be asked anew. */
+  /**
+   * The leader dropped the request, because it lost leadership or has too many waiting. The read may be
+   * retried.
+   */
   readonly reject: boolean;
 }
 
-/** A follower passes on the wish that `transferee` should lead. */
+/** A follower forwards a request to transfer leadership to `transferee`. */
 export interface TransferLeaderMessage extends Envelope {
   readonly kind: 'transfer-leader';
   readonly transferee: NodeId;

@@ -34,7 +34,7 @@ import { tick } from './tick.js';
 import type { AppendWork, Role, Update } from './update.js';
 
 /**
- * Answers to questions that only members are asked: from other nodes they are left over from an earlier configuration.
+ * Requests go only to members, so a response from any other node is left over from an earlier configuration.
  */
 function isResponse(message: Message): boolean {
   switch (message.kind) {
@@ -74,7 +74,7 @@ export class RaftNode {
     this.#reporter = new Reporter(raft);
   }
 
-  /** The state itself, for simulators and pictures. To change it breaks raft's promises. */
+  /** Exposes the internal state to simulators and visualisations. Changing it breaks raft's guarantees. */
   static coreOf(node: RaftNode): RaftCore {
     return node.#raft;
   }
@@ -110,7 +110,7 @@ export class RaftNode {
     return this.#raft.log.lastIndex();
   }
 
-  /** The log behind the last applied entry, whether it is committed or not. */
+  /** The entries after the last applied one, committed or not. */
   unapplied(): readonly Entry[] {
     const { log } = this.#raft;
     return log.entriesFrom(log.applied + 1, Number.POSITIVE_INFINITY) ?? [];
@@ -186,7 +186,7 @@ export class RaftNode {
     if (append.ack !== null) persisted(this.#raft, append.ack);
   }
 
-  /** True if {@link takeUpdate} has anything to say. */
+  /** True if {@link takeUpdate} would return any work. */
   hasUpdate(): boolean {
     return this.#reporter.hasUpdate();
   }
@@ -235,7 +235,7 @@ export class RaftNode {
     assertState(this.#raft);
   }
 
-  /** Overrides the present election time-out until it is drawn anew (role or term change). For tests and scripts. */
+  /** Overrides the election time-out until the next change of role or term. For tests and scripts. */
   setRandomizedElectionTicks(ticks: number): void {
     this.#raft.randomizedElectionTicks = ticks;
   }

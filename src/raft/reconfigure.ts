@@ -35,7 +35,9 @@ export function applyConfChange(raft: RaftCore, change: ConfChange): ConfState {
   return raft.tracker.confState;
 }
 
-/** Puts a configuration into force, and does what a leader owes to the new quorum. */
+/**
+ * Activates a configuration. A leader then re-evaluates commits, reads and transfers against the new quorum.
+ */
 export function switchConfiguration(raft: RaftCore, to: Configuration): void {
   const { tracker } = raft;
   tracker.switchTo(to.confState, to.nodes, raft.log.lastIndex());
@@ -43,12 +45,12 @@ export function switchConfiguration(raft: RaftCore, to: Configuration): void {
   const own = tracker.get(raft.id);
   const isVoter = own !== null && !own.learner;
   if (!raft.isLeader) {
-    // The votes that are on their way must not make a leader of a node without a vote.
+    // Votes in flight must not elect a node that is no longer a voter.
     if (raft.role !== 'follower' && !isVoter) becomeFollower(raft, raft.term, NOBODY, 'removed');
     return;
   }
   if (!isVoter) {
-    // It may lead on without counting itself (thesis 4.2.2) until its successor is known.
+    // It may keep leading without counting itself (thesis 4.2.2) until its successor is known.
     if (raft.config.stepDownOnRemoval) becomeFollower(raft, raft.term, NOBODY, 'removed');
     return;
   }

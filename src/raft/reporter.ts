@@ -12,7 +12,7 @@ const NO_CONTEXTS: readonly bigint[] = [];
 
 /** Synchronous contract: what `advance` has to count. */
 export interface Completion {
-  /** Promises of the node to itself. */
+  /** Responses that the node addressed to itself. */
   readonly responses: readonly Message[];
   readonly ack: AppendAck | null;
   /** 0 if nothing was applied. */
@@ -99,14 +99,15 @@ export class Reporter {
     };
   }
 
-  /** Term and vote must not be forgotten; a commit index that lags behind is learnt anew. */
+  /** Term and vote must be durable. A stale commit index is harmless, because the node learns it again. */
   #promiseChanged(): boolean {
     return this.#raft.term !== this.#hardState.term || this.#raft.vote !== this.#hardState.vote;
   }
 
   /**
-   * The ack that will come with this write. It speaks for all that is unstable, handed out now or before: a write that
-   * has only a hard state confirms the entries of those before it, whose acks may have been overtaken by a new term.
+   * The ack that will come with this write. It covers everything that is unstable, handed out now or before:
+   * a write that has only a hard state confirms the entries of those before it, whose acks may have been
+   * overtaken by a new term.
    */
   #ackFor(snapshot: AppendAck['snapshot']): AppendAck | null {
     const { log, term } = this.#raft;
@@ -117,7 +118,10 @@ export class Reporter {
     return { term, index: last.index, indexTerm: last.term, snapshot };
   }
 
-  /** Synchronous contract: the node's own promises wait for `advance`, the others leave with the messages. */
+  /**
+   * Synchronous contract: the node's responses to itself wait for `advance`; the others are sent with the
+   * messages.
+   */
   #completeLater(
     messages: Message[],
     after: readonly Message[],

@@ -1,7 +1,9 @@
 import type { ConfState, NodeId } from './entry.js';
 import type { Role } from './update.js';
 
-/** How the leader feeds a follower: feeling for its log, streaming, or waiting for a snapshot to arrive. */
+/**
+ * How the leader replicates to a follower: probing its log, streaming, or waiting for a snapshot to arrive.
+ */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 
 /** A follower as its leader sees it. */

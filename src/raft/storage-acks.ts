@@ -7,8 +7,8 @@ import type { AppendAck } from './update.js';
 export function persisted(raft: RaftCore, ack: AppendAck): void {
   const { id, term, log } = raft;
   if (ack.term < term) {
-    // Index and term are not enough here: a leader of the term between may have overwritten the entry, and a later one
-    // have put it back, while storage still has both writes before it.
+    // Index and term are not enough here: one leader may have overwritten the entry and a later one restored
+    // it, while both writes are still pending in storage.
     raft.trace?.({ kind: 'ack-stale', id, term, ackTerm: ack.term });
   } else if (ack.index > 0) {
     const result = log.stableTo({ index: ack.index, term: ack.indexTerm });
@@ -24,7 +24,7 @@ export function persisted(raft: RaftCore, ack: AppendAck): void {
   applied(raft, ack.snapshot.index);
 }
 
-/** The state machine has everything up to `index`; an older report is no news. */
+/** Records that the state machine has applied everything up to `index`. Stale reports are harmless. */
 export function applied(raft: RaftCore, index: number): void {
   const { log } = raft;
   const payloadBytes = log.appliedTo(index > log.applied ? index : log.applied);

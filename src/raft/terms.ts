@@ -10,7 +10,10 @@ type TermMessage = Extract<Message, { term: number }>;
 const isFromLeader = (message: Message): boolean =>
   message.kind === 'append' || message.kind === 'heartbeat' || message.kind === 'snapshot';
 
-/** While a leader is heard, voters stand by it: else a node that was cut off could depose it (thesis 4.2.3). */
+/**
+ * A voter that hears from a leader ignores vote requests; otherwise a partitioned node could depose it
+ * (thesis 4.2.3).
+ */
 function leaseForbids(raft: RaftCore, message: TermMessage): boolean {
   if (message.kind !== 'vote' && message.kind !== 'pre-vote') return false;
   const inLease =
@@ -49,9 +52,9 @@ function receiveHigher(raft: RaftCore, message: TermMessage): boolean {
 }
 
 /**
- * A message of a term that is over has no effect, but sometimes an answer: a deposed leader must learn of our term, for
- * with pre-vote or check-quorum no other message would carry it, and we could not follow it either. Nor
- * would one of a node that cannot campaign, such as a voter that has become a learner.
+ * A message from an old term has no effect, but may need a response. A deposed leader must learn our term: we
+ * cannot follow it, and with pre-vote or check-quorum no other message would carry the term. The same holds
+ * for a node that cannot campaign, such as a voter that has become a learner.
  */
 function receiveLower(raft: RaftCore, message: TermMessage): void {
   const { id, term, config } = raft;
@@ -88,7 +91,7 @@ function receiveLower(raft: RaftCore, message: TermMessage): void {
   }
 }
 
-/** Brings our term up to the message's. False if the message is done with. */
+/** Advances our term to the message's. Returns false if the message needs no further handling. */
 export function compareTerms(raft: RaftCore, message: Message): boolean {
   if (!('term' in message)) return true;
   if (message.term > raft.term) return receiveHigher(raft, message);

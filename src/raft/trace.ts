@@ -44,7 +44,7 @@ export type ConfChangeRefusal =
   | { readonly reason: 'not-joint' };
 
 interface Base {
-  /** The node, and its term when it speaks. */
+  /** The node, and its term at the time of the event. */
   readonly id: NodeId;
   readonly term: number;
 }

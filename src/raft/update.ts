@@ -2,20 +2,22 @@
  * The work that a raft node asks for, in the order in which it must be done (thesis 3.8 and 10.2).
  *
  * Asynchronous contract (`asyncStorageWrites`), for each update:
- * 1. send {@link Update.messages} at once: a leader's appends go out in parallel to its own write (thesis 10.2.1). Requests
- *    for votes are not among them: see `append.responses`;
- * 2. if {@link Update.append} is set, write `entries`, `snapshot` and `hardState` to stable storage, in the order of the
- *    updates (a snapshot replaces the log; entries overwrite what is stored from their first index on). When durable,
- *    put them into the {@link LogStorage}, send those of `append.responses` that are addressed to others, and step
- *    `{ kind: 'persisted', append }`, which counts the node's own. Without `mustSync` the write need not be synced for
- *    safety, but `persisted` and its responses must still wait for all writes ordered before it: the ack speaks for them;
- * 3. apply {@link Update.committedEntries} in order; for a conf change call `applyConfChange`; then step
- *    `{ kind: 'applied', index }`. Steps 2 and 3 may run at the same time, also with those of later updates. From the
- *    update on that has a snapshot, entries at or below its index that still wait to be applied are skipped, conf changes
- *    included: its configuration is in force already, and its state comes with the write.
+ * 1. send {@link Update.messages} at once: a leader's appends go out in parallel to its own write (thesis
+ *    10.2.1). Requests for votes are not among them: see `append.responses`;
+ * 2. if {@link Update.append} is set, write `entries`, `snapshot` and `hardState` to stable storage, in the
+ *    order of the updates (a snapshot replaces the log; entries overwrite what is stored from their first
+ *    index on). When durable, put them into the {@link LogStorage}, send those of `append.responses` that are
+ *    addressed to others, and step `{ kind: 'persisted', append }`, which counts the node's own. Without
+ *    `mustSync` the write need not be synced for safety, but `persisted` and its responses must still wait
+ *    for all writes ordered before it: the ack covers them;
+ * 3. apply {@link Update.committedEntries} in order; for a conf change call `applyConfChange`; then step `{
+ *    kind: 'applied', index }`. Steps 2 and 3 may run at the same time, also with those of later updates.
+ *    From the update on that has a snapshot, entries at or below its index that still wait to be applied are
+ *    skipped, conf changes included: its configuration is in force already, and its state comes with the
+ *    write.
  *
- * Synchronous contract: write, apply, send `messages`, then `advance()`; `append` is null, and the messages that depend on
- * the write are among `messages`.
+ * Synchronous contract: write, apply, send `messages`, then `advance()`; `append` is null, and the messages
+ * that depend on the write are among `messages`.
  */
 import type { Entry, HardState, NodeId } from './entry.js';
 import type { Message, Snapshot } from './message.js';
@@ -50,7 +52,7 @@ export interface AppendAck {
 
 /** The part of an update that waits for the write. */
 export interface AppendWork {
-  /** Promises. To release only when the write is durable, in order; some are addressed to the node itself. */
+  /** Responses to release in order, once the write is durable. Some are addressed to the node itself. */
   readonly responses: readonly Message[];
   readonly ack: AppendAck | null;
 }

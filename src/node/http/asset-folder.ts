@@ -1,4 +1,4 @@
-/** The files of a folder, read once: what a page is made of. */
+/** Reads a web page's static files from a directory, once. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 

@@ -1,6 +1,6 @@
 /**
- * Outgoing requests: short ones, which share connections, by `node:http`, others on the socket itself. How to connect, and
- * whether by TLS, is the dialler's business.
+ * Outgoing HTTP requests. Short ones share connections through `node:http`; others use the socket directly.
+ * The dialler decides how to connect and whether to use TLS.
  */
 import { Agent, type ClientRequest, type IncomingMessage, type RequestOptions, request } from 'node:http';
 import type { Socket } from 'node:net';
@@ -9,8 +9,8 @@ import type { HttpCall, HttpCaller, HttpCallHandlers, OutgoingRequest } from '..
 import { OwnConnectionCall } from '../net/own-connection-call.js';
 
 /**
- * Connects to a server by its URL. Rejects, at once or later, if there is no way or `signal` aborts. It may call `onAccepted`
- * when the connection is made and a handshake is still to come.
+ * Connects to a server by its URL. Rejects, at once or later, if it cannot connect or `signal` aborts. It may
+ * call `onAccepted` when the connection is made and a handshake is still to come.
  */
 export type HttpDialler = (server: string, signal: AbortSignal, onAccepted: () => void) => Promise<Socket>;
 
@@ -19,13 +19,13 @@ interface DialOptions extends RequestOptions {
   readonly dial: () => Promise<Socket>;
 }
 
-/** Short requests to one server at once; more wait. */
+/** Maximum number of concurrent short requests to one server. Further requests wait. */
 const SHARED_CONNECTIONS_MAX = 4;
 
-/** Members of etcd's close a connection that rests for five seconds; ours close earlier, so that no request meets its end. */
+/** etcd closes a connection after five idle seconds. We close earlier, so that no request races with that. */
 const REST_MS = 4500;
 
-/** The limit of a dial that belongs to no request. */
+/** The time-out of a dial that belongs to no request. */
 const REPLACE_MS = 10_000;
 
 /** Keeps connections by the server's URL, which `node:http` would not know how to dial. */
@@ -69,7 +69,8 @@ export class NodeHttpCaller implements HttpCaller {
       return socket;
     };
     if (!outgoing.sharesConnection) return new OwnConnectionCall(dial, outgoing, headers, handlers);
-    // A dial ends with its request, or connections to a slow server would pile up and make it slower still.
+    // A dial is cancelled with its request; otherwise connections would pile up on a slow server and slow it
+    // further.
     let givenUp: AbortController | undefined;
     let isOwnDial = true;
     const options: DialOptions = {
@@ -83,7 +84,7 @@ export class NodeHttpCaller implements HttpCaller {
       path,
       headers: {
         ...headers,
-        // Node.js would leave it out of a GET, which etcd's members send with a body.
+        // Node.js would omit this header from a GET, but etcd members send a GET with a body.
         ...(body !== undefined && body.length > 0 && { 'Content-Length': String(body.length) }),
       },
       agent: this.#agent,

@@ -1,4 +1,7 @@
-/** HTTP/1.1 GETs by `node:http` or `node:https`, each on a connection of its own: there are a handful in a member's life. */
+/**
+ * HTTP/1.1 GETs through `node:http` or `node:https`. Each has its own connection, since a member makes only a
+ * few.
+ */
 import { type ClientRequest, get, type IncomingMessage } from 'node:http';
 import { get as getSecurely } from 'node:https';
 import type { Socket } from 'node:net';
@@ -11,7 +14,7 @@ import type { ReloadingFiles } from '../tls/reloading-files.js';
 /** A list of a few members takes a few kilobytes. */
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
 
-/** `tls` is for URLs that begin with `https:`; without it they cannot be asked. */
+/** `tls` is required for `https:` URLs. */
 export class NodeHttpClient implements HttpClient {
   readonly #tls: ReloadingFiles | undefined;
 
@@ -46,7 +49,7 @@ export class NodeHttpClient implements HttpClient {
         });
       });
       request.on('error', fail);
-      // Last: what is thrown until here rejects, and must leave no timer behind that counts on a request.
+      // The timer is set last, so that an exception above does not leave a timer without a request.
       const late = systemClock.setTimer(timeoutMs, () =>
         request.destroy(new Error(`GET ${url}: no response in ${timeoutMs} ms`)),
       );

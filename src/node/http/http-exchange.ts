@@ -1,4 +1,4 @@
-/** One request of `node:http` and its answer, as the endpoints see them. */
+/** A `node:http` request and its response, as the endpoints see them. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type {
@@ -14,12 +14,15 @@ import { addressOf } from '../net/socket-address.js';
 import { SocketWriter } from '../net/socket-writer.js';
 import { writeChunk } from '../write-chunk.js';
 
-/** The way of a body over HTTP/1.1. */
+/** Writes an HTTP/1.1 response body. */
 export type HttpBodyWriter = BodyWriter & BytesWriter;
 
 export type HttpAnswer = HttpResponse<HttpBodyWriter>;
 
-/** A target may be a whole URL, which servers must take although proxies alone are sent such (RFC 9112, section 3.2.2). */
+/**
+ * Servers must accept an absolute URL as the target, although only proxies are sent one (RFC 9112, section
+ * 3.2.2).
+ */
 const ORIGIN = /^https?:\/\/[^/?]*/i;
 
 export class HttpExchange implements HttpRequest {
@@ -70,7 +73,7 @@ export class HttpExchange implements HttpRequest {
     return { pause: () => void request.pause(), resume: () => void request.resume() };
   }
 
-  /** After the request has been handed in: an unread body is in the way of the next request. */
+  /** Called after the handler has seen the request. An unread body would block the next request. */
   dropBodyUnlessTaken(): void {
     if (!this.#isTaken) this.#request.resume();
   }
@@ -102,7 +105,7 @@ class ResponseWriter implements HttpBodyWriter {
     const response = this.#response;
     const { socket } = response;
     if (response.destroyed) return true;
-    // Behind an earlier answer on the connection there is no socket yet.
+    // A response that is queued after an earlier one on the connection has no socket yet.
     if (socket !== null && response.chunkedEncoding) {
       this.#writer ??= new SocketWriter(socket);
       return writeChunk(this.#writer, pieces);
@@ -128,14 +131,14 @@ export function writeAnswer(method: string, response: ServerResponse, answer: Ht
   const { status, headers, body } = answer;
   if (typeof body === 'function') {
     response.writeHead(status, headers);
-    // The client shall know that it is served before there is any content.
+    // Send the headers now, so that the client knows it is being served before any content arrives.
     response.flushHeaders();
     if (method === 'HEAD') response.end();
     else body(new ResponseWriter(response));
     return;
   }
   if (status === 204) {
-    // There is no body, not even one of no length.
+    // A 204 response has no body, not even an empty one.
     response.writeHead(status, headers).end();
     return;
   }

@@ -5,7 +5,7 @@ import type { HttpRequest } from '../../platform/index.js';
 import { type HttpAnswer, HttpExchange, writeAnswer } from './http-exchange.js';
 import { type NodeWebSocket, WebSocketAcceptor } from './web-socket.js';
 
-/** Handles a WebSocket that a request asks for; undefined if it shall be answered as if it had not asked. */
+/** Returns the handler for a requested WebSocket, or undefined to serve the request without an upgrade. */
 export type UpgradeHandler = (request: HttpRequest) => ((socket: NodeWebSocket) => void) | undefined;
 
 export interface HttpServerOptions {
@@ -19,24 +19,24 @@ export type HttpHandler = (request: HttpRequest, respond: (answer: HttpAnswer) =
 /** A request's head must have arrived after this long (etcd's ReadHeaderTimeout). */
 const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
 
-/** Headers of one request together: what HTTP/2 is allowed, too. */
+/** Maximum total size of a request's headers, the same as for HTTP/2. */
 const HEADER_BYTES_MAX = 65_536;
 
 /**
- * Ends connections on which a request's head takes too long. A server that listens does it by itself, but this one is
- * given its sockets.
+ * Closes connections whose request headers take too long. A listening server does this itself, but this one
+ * is given its sockets.
  */
 class HeadTimeouts {
   readonly #ms: number;
   readonly #timers = new WeakMap<Socket, NodeJS.Timeout>();
-  /** Answers under way: clients may ask on before they have one. */
+  /** The number of responses in progress, since clients may pipeline requests. */
   readonly #answers = new WeakMap<Socket, number>();
 
   constructor(ms: number) {
     this.#ms = ms;
   }
 
-  /** A connection was made. One that comes back, after an offer that was not taken, is known. */
+  /** Starts timing a connection. It is already known if it returns after a declined upgrade. */
   begin(socket: Socket): void {
     if (!this.#timers.has(socket)) socket.once('close', () => this.end(socket));
     this.#await(socket);
@@ -64,14 +64,13 @@ class HeadTimeouts {
 }
 
 /**
- * A server that is given its sockets by `emit('connection', socket)`. Their giver closes them: the server keeps no
- * list.
+ * Creates a server that receives sockets through `emit('connection', socket)`. It does not track them, so the
+ * caller must close them.
  */
 export function createHttpServer(handler: HttpHandler, options: HttpServerOptions = {}): Server {
   const heads = new HeadTimeouts(options.headTimeoutMs ?? HEAD_TIMEOUT_MS);
-  // Requests may go on for as long as they like: a watch is one.
-  // Between two of them a connection may rest, as with etcd, until the next head is late: closed earlier, it would end
-  // under clients that are about to use it again.
+  // Requests have no time limit, because a watch is a request. As in etcd, an idle connection stays open
+  // until the header time-out; closing it earlier would race with clients that are about to reuse it.
   const limits = { maxHeaderSize: HEADER_BYTES_MAX, requestTimeout: 0, keepAliveTimeout: 0 };
   const server = createServer(limits, (request: IncomingMessage, response: ServerResponse) => {
     const { socket } = request;
@@ -81,7 +80,7 @@ export function createHttpServer(handler: HttpHandler, options: HttpServerOption
       heads.answerEnds(socket);
       if (!response.writableFinished) exchange.onGone?.();
     });
-    // A body that breaks off shows by the answer's close.
+    // An aborted body is reported by the response's close event.
     request.on('error', () => {});
     response.on('error', () => {});
     handler(exchange, (answer) => writeAnswer(exchange.method, response, answer));
@@ -93,8 +92,8 @@ export function createHttpServer(handler: HttpHandler, options: HttpServerOption
 }
 
 /**
- * Node.js gives away every connection that offers to speak something else, be it HTTP/2 as curl does. One whose offer is
- * not taken is handed in again, without the offer.
+ * Node.js detaches every connection that offers an upgrade, including curl's offer of HTTP/2. If we decline
+ * the offer, the connection is handed back to the server without it.
  */
 function takeUpgrades(
   server: Server,
@@ -113,7 +112,7 @@ function takeUpgrades(
   });
 }
 
-/** Headers of an offer to speak something else. */
+/** The headers of an upgrade offer. */
 const OFFER_HEADERS = ['upgrade', 'connection', 'http2-settings'];
 
 function headWithoutOffer({ method, url, httpVersion, rawHeaders, headers }: IncomingMessage): Buffer {

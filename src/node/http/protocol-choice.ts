@@ -1,7 +1,7 @@
 /**
- * Tells HTTP/2 from HTTP/1.1. The first bytes say it: a connection that begins with the HTTP/2 preface (RFC 9113,
- * section 3.4) is HTTP/2, everything else is left to an HTTP/1.1 server, which is given the socket as if it had accepted
- * it itself.
+ * Distinguishes HTTP/2 from HTTP/1.1 by the first bytes: a connection that begins with the HTTP/2 preface
+ * (RFC 9113, section 3.4) is HTTP/2, everything else is left to an HTTP/1.1 server, which is given the socket
+ * as if it had accepted it itself.
  */
 import type { Socket } from 'node:net';
 import type { ByteStream } from '../../platform/index.js';
@@ -17,13 +17,13 @@ export interface ConnectionHandlers {
 /** Enough to decide: no HTTP/1.1 request line begins with `PRI * `. */
 const PREFACE_START = Buffer.from('PRI * HTTP/2.0');
 
-/** A connection that says nothing for so long is dropped. */
+/** A connection that sends nothing for this long is closed. */
 const FIRST_BYTES_TIMEOUT_MS = 60_000;
 
 /** The first byte of a connection by TLS: a record of its handshake (RFC 8446, section 5.1). */
 const TLS_HANDSHAKE = 0x16;
 
-/** Waits for the first byte where both plain text and TLS are spoken. One of the three is called, once. */
+/** Waits for the first byte on a port that serves both plain text and TLS. Exactly one callback is called. */
 export function chooseSecurity(
   socket: Socket,
   { onPlain, onSecure, onGone }: { onPlain(): void; onSecure(): void; onGone(): void },
@@ -48,8 +48,8 @@ export function chooseSecurity(
 }
 
 /**
- * Waits for the first bytes and hands the socket over. `onDecided` is called once: it is one or the other, or gone.
- * `certifiedName` is the name in the other side's certificate, if that counts.
+ * Waits for the first bytes and hands the socket over. `onDecided` is called once, when the protocol is known
+ * or the socket closes. `certifiedName` is the name in the peer's certificate, if it is used.
  */
 export function chooseProtocol(
   socket: Socket,
@@ -82,7 +82,7 @@ export function chooseProtocol(
     }
   };
   socket.setTimeout(FIRST_BYTES_TIMEOUT_MS, giveUp);
-  // Stays: an unhandled error of a socket would end the process.
+  // This listener is never removed, because an unhandled socket error would crash the process.
   socket.on('error', giveUp);
   socket.on('end', giveUp);
   socket.once('close', onDecided);

@@ -1,9 +1,9 @@
-/** WebSockets by `ws`, on connections that the HTTP server gives away. */
+/** WebSockets through `ws`, on connections that the HTTP server has upgraded. */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
 
-/** Left unsent, below which waiting writers may go on. */
+/** Waiting writers resume when fewer bytes than this are unsent. */
 const DRAINED_BYTES = 32_768;
 
 /** The sub-protocol by which browsers send a token. */
@@ -18,7 +18,7 @@ export class NodeWebSocket {
   constructor(socket: WebSocket) {
     this.#socket = socket;
     socket.on('message', (message: RawData) => {
-      // Of the kinds there are, `nodebuffer`, the default, gives a buffer.
+      // The default binary type, `nodebuffer`, delivers a Buffer.
       const bytes = message as Buffer;
       this.onMessage?.(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
     });

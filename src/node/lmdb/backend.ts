@@ -1,7 +1,7 @@
 /**
- * The backend port on lmdb: one file, and beside it, while another state is staged, a second one that is renamed over
- * the first. Both are open when that happens, so no read finds a gap; the old file has no name then and goes away with
- * its last reader.
+ * The backend port on lmdb. It uses one file, plus a second while a snapshot is staged, which is then renamed
+ * over the first. Both are open during the rename, so reads never find a gap. The old file is unlinked and
+ * disappears with its last reader.
  */
 import { existsSync, renameSync } from 'node:fs';
 import type {
@@ -21,18 +21,18 @@ import { holdLargeFile, isUnbegun, LOCK_SUFFIX, removeLmdbFiles } from './files.
 
 const STAGED_SUFFIX = '.staged';
 const COPY_SUFFIX = '.copy';
-/** With less to gain than this a defragmentation leaves the file as it is. */
+/** Defragmentation is skipped if it would free less than this. */
 const FREE_BYTES_WORTHWHILE = 1024 * 1024;
 
 export class LmdbBackend implements ReplaceableBackend {
   readonly #path: string;
   #environment: LmdbEnvironment;
   #staged: LmdbEnvironment | undefined;
-  /** Former environments that are on their way out, and when they are gone. */
+  /** Replaced environments that are closing, each with a promise that resolves when it is closed. */
   readonly #retiring = new Map<LmdbEnvironment, Promise<void>>();
   #copy: LmdbCopy | undefined;
   #defragmenting: Promise<boolean> | undefined;
-  /** Files were half moved: which one a start would find is not known. */
+  /** Set if a rename failed halfway, so that it is unknown which file a restart would find. */
   #failure: Error | undefined;
   #closed = false;
 
@@ -46,7 +46,7 @@ export class LmdbBackend implements ReplaceableBackend {
    * {@link CorruptBackendError} when the file is damaged.
    */
   static async open(path: string): Promise<LmdbBackend> {
-    // Remains of a copy after a crash were never in use.
+    // A copy left by a crash was never in use.
     removeLmdbFiles(path + COPY_SUFFIX);
     return new LmdbBackend(path, await LmdbEnvironment.open(path));
   }
@@ -64,7 +64,9 @@ export class LmdbBackend implements ReplaceableBackend {
     return this.#copy === undefined ? this.#environment.commit(fill) : this.#copy.commit(fill);
   }
 
-  /** See the port. A copy that is being made notes commits as a whole, and may take minutes: it gets all parts at once. */
+  /**
+   * See the port. A running copy records whole commits and may take minutes, so it gets all parts at once.
+   */
   commitInParts(fill: (tx: BackendTransaction) => boolean): Promise<void> {
     if (this.#copy === undefined && this.#failure === undefined) return this.#environment.commitInParts(fill);
     return this.commit((tx) => {
@@ -80,7 +82,7 @@ export class LmdbBackend implements ReplaceableBackend {
     return this.#environment.snapshot();
   }
 
-  /** Views of the present content that are open. */
+  /** The number of open views of the current content. */
   get snapshotCount(): number {
     return this.#environment.snapshotCount;
   }
@@ -90,8 +92,8 @@ export class LmdbBackend implements ReplaceableBackend {
   }
 
   /**
-   * Moves the content to a file without gaps, beside traffic. Resolves with whether that was worthwhile; rejects if it
-   * came to nothing, with everything as it was. Calls meanwhile get the same answer.
+   * Copies the content to a compact file while serving traffic. Resolves with whether that was worthwhile. On
+   * failure it rejects and leaves the database unchanged. Concurrent calls share one result.
    */
   defragment(): Promise<boolean> {
     assert(!this.#closed, 'a closed backend is left alone');
@@ -175,7 +177,7 @@ export class LmdbBackend implements ReplaceableBackend {
       return this.#stagedAs(await this.#openStaged());
     } catch (error) {
       if (!(error instanceof CorruptBackendError)) throw error;
-      // Cut off as it was made: nothing was ever promised about it.
+      // The file was cut off during its creation, so nothing in it was acknowledged.
       removeLmdbFiles(this.#stagedPath);
       return undefined;
     }
@@ -186,10 +188,10 @@ export class LmdbBackend implements ReplaceableBackend {
     this.#closed = true;
     this.#copy?.abandon('the backend is closed');
     await this.#defragmenting?.catch(() => undefined);
-    // A staged content stays on the disk: the next start knows whether it is wanted.
+    // Staged content stays on disk, because the next start decides whether it is needed.
     await this.#staged?.close();
     await this.#environment.close();
-    // Readers of a former one go on without a file's name to come back to: nothing is lost with it.
+    // Do not wait for readers of a replaced environment. Its file is unlinked, so nothing can be lost.
     await Promise.all([...this.#retiring].map(([old, gone]) => (old.isShown ? undefined : gone)));
   }
 
@@ -235,7 +237,7 @@ export class LmdbBackend implements ReplaceableBackend {
     try {
       renameSync(from, path);
       isMoved = true;
-      // The lock's content is worth nothing after the last process has closed it; until then it goes with its file.
+      // The lock file matters only while a process has it open, and until then must move with its database.
       renameSync(from + LOCK_SUFFIX, path + LOCK_SUFFIX);
       syncDirOf(path);
     } catch (error) {
@@ -253,12 +255,12 @@ export class LmdbBackend implements ReplaceableBackend {
       this.#retiring.delete(old);
       release();
     };
-    // A commit that fails there does not matter any more.
+    // A failed commit to the old environment no longer matters.
     this.#retiring.set(old, old.retire().then(forget, forget));
   }
 }
 
-/** A failed copy takes no room. */
+/** Removes the files if opening fails, so that a failed copy uses no disk space. */
 async function openFresh(path: string): Promise<LmdbEnvironment> {
   try {
     return await LmdbEnvironment.open(path);

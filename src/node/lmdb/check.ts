@@ -1,9 +1,9 @@
 /**
- * Looks over a database file before lmdb maps it. lmdb trusts its file: a wrong page number or a file cut short ends in
- * a crash of the process (SIGSEGV, SIGBUS) at the first read that meets it. This reader walks the trees from the newest
- * meta page, level by level so that the file is read in ascending order, and checks what keeps lmdb within bounds: page
- * numbers, page kinds, node offsets, key order, that no page is used twice or free and used at once.
- * Contents of values are not covered: lmdb keeps no checksums.
+ * Checks a database file before lmdb maps it. lmdb trusts its file: a wrong page number or a file cut short
+ * crashes the process (SIGSEGV, SIGBUS) at the first read that meets it. This reader walks the trees from the
+ * newest meta page, level by level so that the file is read in ascending order, and checks what keeps lmdb
+ * within bounds: page numbers, page kinds, node offsets, key order, that no page is used twice or free and
+ * used at once. Contents of values are not covered: lmdb keeps no checksums.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { compareSlices } from '../../stdx/index.js';
@@ -37,9 +37,12 @@ export class CorruptBackendError extends Error {
   }
 }
 
-/** Files up to this size are checked to the last leaf; of larger ones the branches, which is where a cut file shows. */
+/**
+ * Files up to this size are checked in full. In larger ones only the branches are, which still reveals
+ * truncation.
+ */
 const FULL_CHECK_BYTES_MAX = 1024 * 1024 * 1024;
-/** Pages read at once where they follow one another. */
+/** Maximum number of consecutive pages per read. */
 const READ_PAGES_MAX = 256;
 
 const META_PAGES = 2;
@@ -63,7 +66,7 @@ interface Meta {
   readonly transaction: bigint;
 }
 
-/** How much of a large file is looked at: `whole`, or so much that a start does not take long. */
+/** How much of a large file is checked: all of it, or only enough to keep startup fast. */
 export type CheckDepth = 'whole' | 'quick';
 
 /** Throws {@link CorruptBackendError} if the file at `path` cannot be a sound database. */
@@ -277,7 +280,7 @@ class FileCheck {
   #checkOverflow(tree: Tree, page: number, view: DataView, value: number, size: number): void {
     const first = this.#number(view, value, page);
     const pages = this.#number(view, value + 16, page);
-    // More pages than needed: a shorter value was put in the place of a longer one.
+    // There may be more pages than needed, if a shorter value replaced a longer one.
     if (pages < Math.ceil((size + PAGE_HEADER_BYTES) / this.#pageBytes)) {
       this.#fail(page, `a value of ${size} bytes on ${pages} overflow pages`);
     }

@@ -1,21 +1,21 @@
 /**
- * Copies an environment into a fresh one beside traffic: lmdb gives pages back to itself only, so a file that was once
- * large stays so. A view is copied in slices; commits go on meanwhile and are noted, and follow the view into the copy in
- * their order. For the last of them commits are held back, for as long as one takes; then the copy takes over.
+ * Copies an environment into a new one while serving traffic, because lmdb reuses free pages but never
+ * shrinks its file. A view is copied in slices. Concurrent commits are recorded, and replayed into the copy
+ * in order. New commits are held back while the last batch is written; then the copy takes over.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type BackendReader, type BackendTransaction, TABLES, type Table } from '../../mvcc/index.js';
 import { assert, EMPTY_BYTES, Slab, successorOf } from '../../stdx/index.js';
 import type { LmdbEnvironment } from './environment.js';
 
-/** Of one commit, which is read in several turns. */
+/** The size of one commit to the copy. It is read over several event-loop iterations. */
 const SLICE_BYTES = 1024 * 1024;
 const SLICE_RECORDS = 2000;
 const TURN_RECORDS = 500;
 const SLAB_SIZES = { first: 64 * 1024, others: SLICE_BYTES, pieceMax: 64 * 1024 };
-/** Bytes that may be noted while the view is copied; there is no use in a copy that never catches up. */
+/** Limit on the changes recorded while the view is copied. A copy that cannot catch up is abandoned. */
 const NOTED_BYTES_MAX = 256 * 1024 * 1024;
-/** Noted changes are written without holding commits back as long as there are more than these, so often. */
+/** Maximum number of rounds in which recorded changes are written without holding commits back. */
 const ROUNDS_MAX = 20;
 
 interface Change {
@@ -31,7 +31,7 @@ interface HeldCommit {
   readonly reject: (error: unknown) => void;
 }
 
-/** Why a copy came to nothing; the original is as it was. */
+/** The copy was abandoned, and the original is unchanged. */
 export class CopyAbandonedError extends Error {}
 
 export class LmdbCopy {
@@ -48,14 +48,14 @@ export class LmdbCopy {
     this.#to = to;
   }
 
-  /** Stands in for the original's commit while the copy is made. */
+  /** Replaces the original's `commit` while the copy runs. */
   commit(fill: (tx: BackendTransaction) => void): Promise<void> {
     if (this.#held !== undefined) return this.#hold(this.#held, fill);
     return this.#from.commit((tx) => {
       fill({
         put: (table, key, value) => {
           tx.put(table, key, value);
-          // Its owner may change it once it is committed.
+          // The caller may reuse the bytes after the commit.
           this.#note({ table, key: key.slice(), value: value.slice() });
         },
         delete: (table, key) => {
@@ -66,19 +66,19 @@ export class LmdbCopy {
     });
   }
 
-  /** The copy is not wanted any more: {@link run} comes to an end soon. */
+  /** Cancels the copy. {@link run} settles soon afterwards. */
   abandon(reason: string): void {
     this.#reason ??= reason;
   }
 
   /**
-   * Resolves after `takeOver`, which is called once the copy has all that was ever committed, and makes it the backend's
-   * content. Rejects, with what was held back handed to the original, if it did not come to that; what `takeOver` throws
-   * is fatal to all commits.
+   * Runs the copy. Once it has every commit, calls `takeOver` to make it the backend's content, and resolves.
+   * On an earlier failure it passes held-back commits to the original and rejects. An exception from
+   * `takeOver` fails all commits.
    */
   async run(takeOver: () => void): Promise<void> {
     try {
-      // All that was handed over before it was noted is in the view.
+      // Flush the commits submitted before recording began, so that the view includes them.
       await this.#from.commit(() => {});
       this.#check();
       await this.#copyView();
@@ -94,7 +94,7 @@ export class LmdbCopy {
     try {
       takeOver();
     } catch (error) {
-      // A start could find either of the two files: nothing may be promised any more.
+      // A restart could find either file, so no further commit may be acknowledged.
       this.#settleHeld(({ reject }) => reject(error));
       throw error;
     }
@@ -155,7 +155,7 @@ export class LmdbCopy {
     }
   }
 
-  /** Fills `slice`; returns the key to go on from, if there may be more. */
+  /** Fills `slice`, and returns the key to resume from if there may be more. */
   async #readSlice(
     view: BackendReader,
     table: Table,

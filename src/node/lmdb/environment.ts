@@ -1,11 +1,13 @@
 /**
- * One lmdb file, as the backend port sees it. The library gathers all writes of one event-loop turn in one transaction, which a thread of
- * the pool commits with `fdatasync` before the promise resolves; it takes the address of each value, not a copy.
+ * One lmdb file, as the backend port sees it. The library gathers all writes of one event-loop iteration in
+ * one transaction, which a thread of the pool commits with `fdatasync` before the promise resolves; it takes
+ * the address of each value, not a copy.
  *
- * Settings that matter, each measured: `overlappingSync` off and `noSync` never, for power failures; values go through
- * an encoder that does nothing and are read by `getBinaryFast`, or every read would copy twice; `maxReaders` far above
- * the default of 126, since each snapshot takes a slot. No synchronous transaction may run while asynchronous writes are
- * outstanding: the library would commit the first half of a batch to let it in.
+ * Settings that matter, each measured: `overlappingSync` off and `noSync` never, for power failures; values
+ * go through an encoder that does nothing and are read by `getBinaryFast`, or every read would copy twice;
+ * `maxReaders` far above the default of 126, since each snapshot takes a slot. No synchronous transaction may
+ * run while asynchronous writes are outstanding: the library would commit the first half of a batch to let it
+ * in.
  */
 import { chmodSync, closeSync, existsSync, fsyncSync, openSync, statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -60,7 +62,7 @@ interface EnvironmentStats extends TreeStats {
   readonly lastPageNumber: number;
 }
 
-/** To ask an array for its buffer is a call into V8's runtime, and it is nearly always the same array. */
+/** Cached, because reading an array's `buffer` calls into V8's runtime and the array rarely changes. */
 let lastRead = { shared: EMPTY_BYTES, buffer: EMPTY_BYTES.buffer, offset: 0 };
 
 /** The library reads into a shared array whose `length` lies, so the size comes separately. */
@@ -69,7 +71,7 @@ function viewOfRead(shared: Uint8Array, size: number): Uint8Array {
   return new Uint8Array(lastRead.buffer, lastRead.offset, size);
 }
 
-/** Values as they are. */
+/** Passes values through unchanged. */
 const ENCODER = { encode: (value: Uint8Array): Uint8Array => value, decode: viewOfRead };
 const STORE_OPTIONS = {
   encoding: 'custom',
@@ -88,12 +90,12 @@ const ROOT_OPTIONS = {
 
 function openTable(root: RootDatabase<Uint8Array, Uint8Array>, table: Table): Store {
   const store = root.openDB<Uint8Array, Uint8Array>(table, STORE_OPTIONS) as unknown as Store;
-  // Keys of a scan as plain bytes; the library would make them Buffers.
+  // Return scanned keys as plain bytes instead of the library's Buffers.
   store.readKey = copyOf;
   return store;
 }
 
-/** Makes the names in the directory of `path` certain. */
+/** Makes the entries of the directory that contains `path` durable. */
 export function syncDirOf(path: string): void {
   if (process.platform === 'win32') return;
   const fd = openSync(dirname(path), 'r');
@@ -116,27 +118,29 @@ function toBackendError(error: unknown, path: string): Error {
   });
 }
 
-/** Also the ground of what is staged: a backend has one, or one after the other. */
+/** One open lmdb file. It holds either a backend's current content or its staged content. */
 export class LmdbEnvironment {
   /** Where the file is; it may have been moved since it was opened. */
   path: string;
   readonly #root: RootDatabase<Uint8Array, Uint8Array>;
   readonly #stores: Record<Table, Store>;
-  /** The file, for views to read: by then it may have another name, and the process no descriptor to spare. */
+  /**
+   * A descriptor for views, opened early because later the file may be renamed or descriptors may run out.
+   */
   readonly #fd: number;
   readonly #pageBytes: number;
   readonly #snapshots = new Set<LmdbSnapshot>();
   readonly #recorder = new Recorder();
   readonly #lastKeys: LastKeys;
   #lastCommit: Promise<void> = Promise.resolve();
-  /** Transactions that are being written, wait for that, or have failed. */
+  /** The number of transactions that are being written, are waiting, or have failed. */
   #uncommitted = 0;
-  /** A commit that takes several turns. */
+  /** A commit that spans several event-loop iterations. */
   #inParts: Promise<void> | undefined;
   #closed = false;
   #onUnshown: (() => void) | undefined;
 
-  /** With what is there of an unfinished commit. */
+  /** A reader that also sees the written parts of an unfinished commit. */
   readonly #raw: BackendReader = {
     get: (table, key) => getFrom(this.#stores[table], key, undefined, this.path),
     scan: (table, from, to, visit) => scanFrom(this.#stores[table], from, to, visit),
@@ -231,9 +235,10 @@ export class LmdbEnvironment {
     } finally {
       recorder.end();
     }
-    // It goes with those that wait already, or there is nothing to write.
+    // These changes join the commit that is already waiting, or there is nothing to write.
     if (waiting > 0 || recorder.count === 0) return this.#lastCommit;
-    // The library goes on after a transaction that failed: the next one would bring an applied index without its records.
+    // The library continues after a failed transaction, so the next one would store an applied index without
+    // its records.
     this.#lastCommit =
       this.#uncommitted++ === 0
         ? this.#commitRecorded()
@@ -264,21 +269,23 @@ export class LmdbEnvironment {
       if (promise !== committed) promises.push(promise);
       committed = promise;
     }
-    // Each appended record has a promise of its own, and all fail together: only then are they worth a handler.
+    // Each appended record has its own promise, and all fail together, so handlers are attached only on
+    // failure.
     committed?.catch(() => {
       for (const promise of promises) promise.catch(NOTHING);
     });
     recorder.cutTo(0);
     lastKeys.keep();
-    // The library has one more promise for the batch itself, made at the end of this turn, which has no handler: a
-    // failed commit would end the process as an unhandled rejection before it could say why.
+    // At the end of this event-loop iteration the library creates a promise for the batch, without a handler.
+    // A failed commit would crash the process with an unhandled rejection before we could report the cause.
     if (count > 0) setImmediate(() => void this.#root.committed.then(NOTHING, NOTHING));
     return committed;
   }
 
   snapshot(): BackendSnapshot {
     assert(!this.#closed, 'snapshot of a closed backend');
-    // The shared read transaction may have begun earlier in this turn, before the last commit.
+    // The shared read transaction may have begun earlier in this event-loop iteration, before the last
+    // commit.
     this.#root.resetReadTxn();
     const transaction = this.#root.useReadTransaction() as unknown as Transaction;
     const main = this.#root as unknown as Store;
@@ -353,7 +360,7 @@ async function commitFailure(error: unknown, path: string): Promise<never> {
   const code: DiskErrorCode = isNoSpace(cause.message, path) ? 'ENOSPC' : 'EIO';
   let detail = cause.message;
   if (code === 'ENOSPC') detail = `no space left on device (${detail})`;
-  // Room may have been made since: lmdb has no other word for a write that was cut short.
+  // Space may have been freed since then, and lmdb reports a short write only as an I/O error.
   else if (detail === 'Input/output error') detail += ', or no space left on device when it was written';
   const failure = new DiskError(code, 'write', path, detail);
   failure.cause = cause;
@@ -374,7 +381,7 @@ function isDiskFull(path: string): boolean {
   }
 }
 
-/** Collects what is written next. Parallel arrays that are used again: nothing is allocated per operation. */
+/** Collects the next writes in reused parallel arrays, so that nothing is allocated per operation. */
 class Recorder implements BackendTransaction {
   readonly tables: Table[] = [];
   readonly keys: (Uint8Array | undefined)[] = [];

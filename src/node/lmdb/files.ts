@@ -1,7 +1,7 @@
 /**
- * The files of an lmdb environment, as lmdb does not look after them. It maps `<path>-lock`, which it makes with holes: on a
- * full disk the first reader in one of them ends the process by SIGBUS. So every block of it is written before. And a
- * database file that a full disk did not let begin is taken for none.
+ * Protects lmdb's files against a full disk. lmdb creates `<path>-lock` as a sparse file and maps it, so on a
+ * full disk the first reader to touch a hole crashes with SIGBUS. We therefore write every block first. A
+ * database file whose creation was cut short by a full disk is treated as missing.
  */
 import { close, closeSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { DiskError } from '../../platform/index.js';
@@ -10,11 +10,11 @@ export const LOCK_SUFFIX = '-lock';
 
 /** lmdb needs 65,744 with 1,024 readers; a larger file has room for more of them. */
 const LOCK_FILE_BYTES = 18 * 4096;
-/** Freeing less takes no time worth a descriptor. */
+/** Smaller files are freed too quickly to be worth holding a descriptor. */
 const LARGE_FILE_BYTES = 16 * 1024 * 1024;
 /** The unit in which `stat` counts blocks. */
 const STAT_BLOCK_BYTES = 512;
-/** lmdb writes its two meta pages at once, before anything else: where a full disk cut that short there was never anything. */
+/** lmdb first writes its two meta pages together. If a full disk cut that short, the file never held data. */
 const FIRST_PAGES_BYTES = 2 * 4096;
 
 export function removeLmdbFiles(path: string): void {
@@ -25,9 +25,8 @@ export function removeLmdbFiles(path: string): void {
 }
 
 /**
- * Keeps the blocks of a large file that is about to lose its name and its users: the last one to let go of it waits
- * until the system has freed them, half a second for half a gigabyte. The returned function lets go in a thread of the
- * pool.
+ * Holds a large file open before it is unlinked. The last close blocks until the kernel has freed its blocks,
+ * about half a second for half a gigabyte. The returned function closes it in the thread pool.
  */
 export function holdLargeFile(path: string): () => void {
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
@@ -36,7 +35,7 @@ export function holdLargeFile(path: string): () => void {
   try {
     fd = openSync(path, 'r');
   } catch {
-    // Without a descriptor to spare it takes its time.
+    // Without a spare descriptor, the removal simply blocks.
     return () => {};
   }
   return () => close(fd, () => {});
@@ -48,7 +47,7 @@ export function isUnbegun(path: string): boolean {
   return size !== undefined && size < FIRST_PAGES_BYTES && size % STAT_BLOCK_BYTES === 0;
 }
 
-/** The environment is not open. Throws {@link DiskError} if there is no room. */
+/** Prepares the files before the environment is opened. Throws {@link DiskError} if the disk is full. */
 export function prepareLmdbFiles(path: string): void {
   if (isUnbegun(path)) rmSync(path);
   const lockPath = path + LOCK_SUFFIX;

@@ -1,7 +1,8 @@
 /**
- * The greatest key that each table of a database has ever had. lmdb splits a full page in the middle, also when keys come in
- * their order, as revisions do: two records of 1.5 kB would take three pages. A key that is greater than all of them may be
- * appended, which fills the pages; lmdb would drop one that is not, so this must never err to the other side.
+ * The greatest key that each table of a database has ever had. lmdb splits a full page in the middle, also
+ * when keys come in their order, as revisions do: two records of 1.5 kB would take three pages. A key that is
+ * greater than all of them may be appended, which fills the pages; lmdb would drop any other appended key, so
+ * the tracked key must never be too small.
  */
 import { TABLES, type Table } from '../../mvcc/index.js';
 import { compareBytes, EMPTY_BYTES } from '../../stdx/index.js';
@@ -28,7 +29,7 @@ export class LastKeys {
     return true;
   }
 
-  /** Before the keys' bytes may change. */
+  /** Copies the keys. Call this before their bytes may change. */
   keep(): void {
     for (const [table, key] of this.#keys) this.#keys.set(table, key.slice());
   }

@@ -6,7 +6,7 @@
 
 export const PAGE_HEADER_BYTES = 24;
 export const PAGE_FLAGS_AT = 18;
-/** Of the bytes that the offsets of a page's nodes take. */
+/** Position of the field that holds the total size of a page's node offsets. */
 export const OFFSETS_BYTES_AT = 20;
 export const PageFlag = { BRANCH: 1, LEAF: 2, OVERFLOW: 4, META: 8 } as const;
 

@@ -1,23 +1,24 @@
 /**
- * Commits that take several turns. lmdb has one write transaction at a time, and the library ends it with the turn, so each part
- * is a transaction of its own; what makes them one is a mark in the table `meta`. It names the first record of the commit, and goes
- * with the last part. While it is there, records of the table `key` from that one on are not there for any reader, and an
- * opening of the file removes them: whoever wrote them will do so again.
+ * Commits that span several event-loop iterations. lmdb allows one write transaction at a time, and the
+ * library ends it with the iteration, so each part is its own transaction. A marker in the `meta` table makes
+ * them atomic: it names the commit's first record and is deleted with the last part. While it exists, readers
+ * do not see records of the `key` table from that one on. Opening the file removes them, and their writer
+ * will write them again.
  */
 import type { BackendReader, BackendTransaction, Table } from '../../mvcc/index.js';
 import { assert, compareBytes, copyOf, encodeUtf8, equalBytes } from '../../stdx/index.js';
 
 const MARK_KEY = encodeUtf8('unfinished');
-/** Removed at a time after a crash. */
+/** The number of records removed per commit after a crash. */
 const REMOVED_AT_ONCE = 4096;
 
-/** One is written while the next is made. What is alive of more of them would lengthen each collection of garbage. */
+/** One part is written while the next is built. Keeping more alive would lengthen each garbage collection. */
 const PARTS_UNDER_WAY_MAX = 2;
 const NOTHING = (): void => {};
 
 type Commit = (fill: (tx: BackendTransaction) => void) => Promise<void>;
 
-/** Writes all that `fill` gives, part by part, by `commit`. The library may write some of them as one. */
+/** Writes everything that `fill` produces, one part per `commit`. The library may merge some parts. */
 export async function commitParts(fill: (tx: BackendTransaction) => boolean, commit: Commit): Promise<void> {
   const underWay: Promise<void>[] = [];
   let isMarked = false;

@@ -6,7 +6,7 @@ import { checkLmdbFile } from './check.js';
 import { FinishedReader } from './parts.js';
 import { type LmdbTree, LmdbTrees, treeAt } from './trees.js';
 
-/** In a meta page. */
+/** Offsets within a meta page. */
 const MAIN_TREE_AT = 96;
 const TRANSACTION_AT = 152;
 const PAGE_BYTES_AT = 48;
@@ -46,7 +46,7 @@ export class LmdbFileReader implements BackendReader {
     return fstatSync(this.#fd).size;
   }
 
-  /** Where in the file the record lies that was visited last. */
+  /** The file offset of the last visited record. */
   get offset(): number {
     return this.#trees.offset;
   }

@@ -1,4 +1,7 @@
-/** A read transaction as the port's view. Views are for reading everything: they go past the library, to the file's pages. */
+/**
+ * A read transaction as the port's view. Views serve full scans, so they bypass the library and read the
+ * file's pages.
+ */
 import {
   type BackendReader,
   type BackendSnapshot,
@@ -9,7 +12,7 @@ import { assert } from '../../stdx/index.js';
 import { FinishedReader } from './parts.js';
 import type { LmdbTree, LmdbTrees } from './trees.js';
 
-/** An open read transaction: lmdb uses none of its pages again. */
+/** An open read transaction, whose pages lmdb will not reuse. */
 export interface HeldTransaction {
   treeOf(table: Table): LmdbTree;
   close(): void;

@@ -1,7 +1,8 @@
 /**
- * Walks trees of a database file without lmdb (lmdb-layout.ts describes the layout). The library takes a call into C, a copy and
- * several objects for each record; here leaves that follow one another in the file are read at once, and their records shown where
- * they lie. The pages of a tree must not change meanwhile: its member has stopped, or a read transaction keeps them.
+ * Walks trees of a database file without lmdb (layout.ts describes the layout). The library needs a call into
+ * C, a copy and several objects for each record; here leaves that follow one another in the file are read at
+ * once, and their records visited in place. The pages of a tree must not change meanwhile: its member has
+ * stopped, or a read transaction keeps them.
  */
 import { readSync } from 'node:fs';
 import {
@@ -26,7 +27,7 @@ import {
   TREE_ROOT_AT,
 } from './layout.js';
 
-/** Two megabytes: the branches of a database of some hundred. */
+/** Two megabytes, enough for the branches of a database of a few hundred megabytes. */
 const BRANCHES_KEPT = 512;
 /** Leaves read at once stay in the processor's cache until they are used. */
 const RUN_BYTES_MAX = 128 * 1024;
@@ -51,7 +52,7 @@ interface Scan {
   readonly memory: ScanMemory;
 }
 
-/** What the views of one scan lie in. */
+/** The buffers that back the views of one scan. */
 class ScanMemory {
   leaves = EMPTY_BYTES;
   /** The pages that `leaves` holds. */
@@ -62,7 +63,9 @@ class ScanMemory {
   readonly keys: Uint8Array[] = [];
 }
 
-/** Of the record at `at` that the main tree has for each table, and a meta page for the main tree. */
+/**
+ * Reads the tree record at `at`. The main tree has one per table, and a meta page has one for the main tree.
+ */
 export function treeAt(record: Uint8Array, at = 0): LmdbTree {
   return { root: readUint64LE(record, at + TREE_ROOT_AT), depth: readUint16LE(record, at + TREE_DEPTH_AT) };
 }
@@ -72,9 +75,9 @@ export class LmdbTrees {
   readonly #pageBytes: number;
   readonly #path: string;
   readonly #branches = new Map<number, Uint8Array>();
-  /** Undefined while a scan has it: a visitor may begin another one. */
+  /** Undefined while a scan is using it, since a visitor may start another scan. */
   #memory: ScanMemory | undefined;
-  /** Where in the file the record lies that was visited last. */
+  /** The file offset of the last visited record. */
   offset = 0;
 
   constructor(fd: number, pageBytes: number, path: string) {
@@ -174,7 +177,10 @@ export class LmdbTrees {
     return page;
   }
 
-  /** Reads the child `index` of a branch, and those behind it that follow it in the file: more of them as long as reads go on in order. */
+  /**
+   * Reads child `index` of a branch, and later children that follow it in the file. The run grows while reads
+   * are sequential.
+   */
   #readRun(memory: ScanMemory, branch: Uint8Array, index: number, count: number): void {
     const first = childOf(branch, index);
     const isInOrder = follows(memory.firstPage + memory.pageCount - 1, first);
@@ -205,7 +211,7 @@ export class LmdbTrees {
     }
   }
 
-  /** The nodes of the page at `at`, which must be the one that was asked for. */
+  /** Returns the node count of the page at `at`, after checking that it is the requested page. */
   #countOf(buf: Uint8Array, at: number, number: number, flag: number): number {
     const offsetsBytes = readUint16LE(buf, at + OFFSETS_BYTES_AT);
     const isSound =
@@ -253,12 +259,12 @@ function compareNode(buf: Uint8Array, page: number, index: number, key: Uint8Arr
   return compareSlices(buf, start, start + readUint16LE(buf, node + KEY_BYTES_AT), key, 0, key.length);
 }
 
-/** Of a leaf. */
+/** Searches a leaf. */
 function firstNodeFrom(buf: Uint8Array, page: number, count: number, key: Uint8Array): number {
   return firstIndex(0, count, (index) => compareNode(buf, page, index, key) >= 0);
 }
 
-/** Of a branch, whose first node has no key. */
+/** Searches a branch, whose first node has no key. */
 function firstNodeAbove(buf: Uint8Array, page: number, count: number, key: Uint8Array): number {
   return firstIndex(1, count, (index) => compareNode(buf, page, index, key) > 0);
 }

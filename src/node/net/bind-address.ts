@@ -14,7 +14,7 @@ export type ListenTarget =
 const ANY_IPV4 = '0.0.0.0';
 const ANY = '::';
 
-/** Where the system has no IPv6. */
+/** Error codes that mean that the system has no IPv6. */
 const NO_IPV6: ReadonlySet<string | undefined> = new Set(['EAFNOSUPPORT', 'EADDRNOTAVAIL', 'EINVAL']);
 
 const BACKLOG_CONNECTIONS = 4096;
@@ -30,7 +30,7 @@ function listen(server: Server, options: ListenOptions): Promise<void> {
   });
 }
 
-/** Listens there. Rejects if the address cannot be had. */
+/** Listens on the target. Rejects if the address cannot be bound. */
 export async function bind(server: Server, target: ListenTarget): Promise<void> {
   if ('path' in target) {
     await removeDeadSocket(target.path);
@@ -41,7 +41,7 @@ export async function bind(server: Server, target: ListenTarget): Promise<void> 
     return listen(server, { ...target, host: host === 'localhost' ? await resolveHost(host) : host });
   }
   try {
-    // Any address is any address, whichever family it was written in.
+    // The wildcard address covers both families, however it was written.
     await listen(server, { ...target, host: ANY });
   } catch (error) {
     if (!NO_IPV6.has((error as NodeJS.ErrnoException).code)) throw error;

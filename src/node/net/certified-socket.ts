@@ -1,4 +1,7 @@
-/** The name in the certificate of a socket's other side, kept at the socket, which is all that HTTP/1.1 is given. */
+/**
+ * The name in the peer's certificate. It is stored on the socket, because the HTTP/1.1 server receives
+ * nothing else.
+ */
 import type { Socket } from 'node:net';
 
 const CERTIFIED_NAME = Symbol('certified name');
@@ -11,7 +14,7 @@ export function rememberCertifiedName(socket: Socket, name: string): void {
   (socket as CertifiedSocket)[CERTIFIED_NAME] = name;
 }
 
-/** Undefined if it was not asked to show one as its user's. */
+/** Undefined unless a client certificate was requested to identify the user. */
 export function certifiedNameOf(socket: Socket): string | undefined {
   return (socket as CertifiedSocket)[CERTIFIED_NAME];
 }

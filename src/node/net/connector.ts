@@ -17,8 +17,8 @@ export interface TlsTarget {
 }
 
 /**
- * Connects at once: bytes written before the connection stands wait for it. A connection that cannot be made ends
- * with `onClose`, like one that is lost.
+ * Returns a stream immediately, and buffers writes until the connection is established. A failure to connect
+ * is reported through `onClose`, like a lost connection.
  */
 export function connect(target: ConnectTarget): ByteStream {
   return new PendingStream((signal) => connected(target, signal));
@@ -33,7 +33,7 @@ export function connectByTls(target: TlsTarget, files: TlsSource): ByteStream {
   return new PendingStream((signal) => connectedByTls(target, files, signal, farewell));
 }
 
-/** Resolves when the connection stands; rejects with the system's error. */
+/** Resolves when the connection is established; rejects with the system's error. */
 export async function connected(target: ConnectTarget, signal?: AbortSignal): Promise<SocketStream> {
   return new SocketStream(await dial(target, signal));
 }

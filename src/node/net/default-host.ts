@@ -24,7 +24,7 @@ export function defaultHost(
     if (name === undefined) return undefined;
     return interfaces()[name]?.find(({ family, internal }) => family === 'IPv4' && !internal)?.address;
   } catch {
-    // Another system, or one that does not show its routes.
+    // This system is not Linux, or does not expose its routes.
     return undefined;
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Connects to a host that may have several addresses, of both families ("Happy Eyeballs", RFC 8305): the next one is tried
- * as soon as one fails, or does not answer at once, and the first that answers is taken. No attempt is given up for the next
- * one: on a long way all of them take longer than that.
+ * Connects to a host that may have several addresses, of both families ("Happy Eyeballs", RFC 8305): the next
+ * one is tried as soon as one fails, or does not answer at once, and the first that answers is taken. No
+ * attempt is given up for the next one: on a high-latency path they all take longer than that delay.
  */
 import { connect, isIP, type Socket } from 'node:net';
 
@@ -11,12 +11,12 @@ export type ConnectTarget = { readonly host: string; readonly port: number } | {
 const NEXT_ADDRESS_MS = 300;
 
 /**
- * TCP probes a connection that has been silent for so long, ten times in as many seconds: one that waits for an answer would
- * not notice that the other machine has lost its power.
+ * After this much silence TCP sends ten probes, one per second. Otherwise a caller that waits for a response
+ * would not notice that the other machine has lost power.
  */
 const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 5000 };
 
-/** The families in turn, beginning with that of the resolver's first address. */
+/** Alternates the address families, beginning with that of the resolver's first address. */
 function inTurns(addresses: readonly string[]): string[] {
   const family = isIP(addresses[0] ?? '');
   const first = addresses.filter((address) => isIP(address) === family);
@@ -33,7 +33,10 @@ async function targetsOf(target: ConnectTarget): Promise<readonly ConnectTarget[
   return inTurns(await addressesOf(target.host)).map((host) => ({ host, port: target.port }));
 }
 
-/** Rejects with what was wrong at the first address. When `signal` comes, attempts are given up. With `isUnref` the socket does not keep the process alive. */
+/**
+ * Rejects with the first address's error. `signal` aborts the attempts. With `isUnref` the socket does not
+ * keep the process alive.
+ */
 export async function dial(target: ConnectTarget, signal?: AbortSignal, isUnref = false): Promise<Socket> {
   const targets = await targetsOf(target);
   signal?.throwIfAborted();

@@ -11,15 +11,15 @@ export async function addressesOf(host: string): Promise<readonly string[]> {
   try {
     return await find(host);
   } catch (error) {
-    // A hosts file has names without the dot that says that they are whole.
+    // A hosts file lists names without the trailing dot.
     if (!host.endsWith('.')) throw error;
     return await find(host.slice(0, -1));
   }
 }
 
 /**
- * The address that a host stands for where there can be one only, as in Go: its first one of IPv4, or else its first one.
- * `localhost` has both in most hosts files, in either order. Rejects if there is none.
+ * Resolves a host to a single address as Go does: the first IPv4 address, or else the first address. Most
+ * hosts files list both for `localhost`, in either order. Rejects if there is none.
  */
 export async function resolveHost(host: string): Promise<string> {
   const found = await addressesOf(host);
@@ -30,7 +30,7 @@ export async function resolveHost(host: string): Promise<string> {
 export async function namesOf(address: string): Promise<readonly string[]> {
   const resolver = new Resolver({ timeout: REVERSE_TIMEOUT_MS, tries: 2 });
   const names: string[] = await resolver.reverse(address).catch(() => []);
-  // Of several names in a hosts file, the answer above lacks the first.
+  // If a hosts file lists several names, the reverse lookup above omits the first.
   const first = await lookupService(address, 0).catch(() => undefined);
   if (first !== undefined && isIP(first.hostname) === 0) names.unshift(first.hostname);
   return names.map((name) => name.replace(/\.$/, ''));

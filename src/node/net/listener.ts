@@ -19,7 +19,7 @@ export interface Listener {
   readonly port: number;
   /** `127.0.0.1:2379`, or the path of a socket. */
   readonly address: string;
-  /** Stops accepting; connections go on, but for those that have not said yet what they are. */
+  /** Stops accepting. Existing connections stay open, except those whose protocol is not yet known. */
   close(): Promise<void>;
 }
 
@@ -34,8 +34,8 @@ export interface SecureHandlers extends ConnectionHandlers {
 const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 30_000 };
 
 /**
- * Plain text, TLS, or both: then the first byte decides. `admit` is asked first, and closes those that it refuses.
- * Rejects if the address cannot be had.
+ * Serves plain text, TLS, or both, in which case the first byte decides. `admit` is called first, and closes
+ * the sockets that it rejects. Rejects if the address cannot be bound.
  */
 export async function listenClient(
   target: ListenTarget,
@@ -71,7 +71,7 @@ export async function listenClient(
     }
   });
   await bind(server, target);
-  // A connection that could not be taken (no descriptor was left) is lost; that is no reason to end.
+  // A failed accept (no descriptor left) loses that connection, but must not crash the process.
   server.on('error', () => {});
   const bound = server.address();
   const { address, port } =

@@ -1,14 +1,14 @@
 /**
- * Connections that were accepted at all ports together, so that they leave descriptors for the log, the database and
- * the connections to other members. etcd takes clients up to the limit of open files less 150, and so do we; the other
- * members may have some of those 150. Connections above that are closed, and may try again.
+ * Limits accepted connections across all ports, to leave descriptors for the log, the database and peer
+ * connections. Like etcd, we accept clients up to the open file limit minus 150; peers may use some of those
+ * 150. Connections above the limit are closed, and may retry.
  */
 import type { Socket } from 'node:net';
 import type { LogSink } from '../../platform/index.js';
 
 /** Descriptors that connections from each side leave free. */
 const KEPT_FREE = { client: 150, peer: 90 } as const;
-/** Where the limit is not much more than that, connections get this share of it. */
+/** If the open file limit is very low, connections still get this share of it. */
 const SHARE_MIN = 0.25;
 const NOTE_INTERVAL_MS = 60_000;
 

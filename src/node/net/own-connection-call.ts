@@ -1,6 +1,6 @@
 /**
- * One request by HTTP/1.1 on a connection of its own, for bodies that flow for as long as their connection stands: written
- * to the socket and read from it, where `node:http` takes as much time for a message as the rest of its way does.
+ * One HTTP/1.1 request on its own connection, for bodies that stream as long as the connection lasts. It uses
+ * the socket directly, because `node:http` would double the time spent on each message.
  */
 import type { Socket } from 'node:net';
 import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../platform/index.js';
@@ -36,7 +36,7 @@ export class OwnConnectionCall implements HttpCall {
   #isBodyOver: boolean;
   #isOver = false;
 
-  /** `dial` rejects if there is no way, or once its signal aborts. */
+  /** `dial` rejects if it cannot connect, or when its signal aborts. */
   constructor(
     dial: (signal: AbortSignal) => Promise<Socket>,
     request: OutgoingRequest,

@@ -1,4 +1,4 @@
-/** A connection that is still being made, as a byte stream: what is written waits, and goes first once it stands. */
+/** A byte stream for a connection in progress. Writes are buffered, and sent first once it is established. */
 import type { ByteStream, ByteStreamHandlers } from '../../platform/index.js';
 import { connectionErrorText } from '../tls/go-words.js';
 import { LINGER_MS } from './socket-stream.js';
@@ -8,14 +8,14 @@ const UNSET: ByteStreamHandlers = { onData: () => {}, onDrain: () => {}, onClose
 export class PendingStream implements ByteStream {
   readonly #giveUp = new AbortController();
   #handlers: ByteStreamHandlers = UNSET;
-  /** Undefined until the connection stands. */
+  /** Undefined until the connection is established. */
   #stream: ByteStream | undefined;
   #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
   #isPaused = false;
   #isEnded = false;
 
-  /** `connect` rejects with the reason if there is no way, or once its signal aborts. */
+  /** `connect` rejects if it cannot connect, or when its signal aborts. */
   constructor(connect: (signal: AbortSignal) => Promise<ByteStream>) {
     connect(this.#giveUp.signal).then(
       (stream) => this.#begin(stream),
@@ -85,7 +85,7 @@ export class PendingStream implements ByteStream {
     const hasRoom = stream.writeAll(this.#waiting);
     this.#waiting = [];
     if (this.#isEnded) stream.end();
-    // If it has none, the stream calls back when it has.
+    // If the stream has no room, it calls `onDrain` itself later.
     else if (hasRoom) this.#handlers.onDrain();
   }
 }

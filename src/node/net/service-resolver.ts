@@ -13,7 +13,7 @@ export interface ServiceRecord {
 
 const DNS_PORT = 53;
 
-/** The resolver's codes in Go's words. */
+/** Go's error texts for the resolver's codes. */
 const ERROR_TEXTS: Readonly<Record<string, string>> = {
   ENOTFOUND: 'no such host',
   ENODATA: 'no such host',

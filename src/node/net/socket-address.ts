@@ -1,7 +1,7 @@
-/** Where the other side of a socket is, as Go writes it. */
+/** Formats a socket's remote address as Go does. */
 import type { Socket } from 'node:net';
 
-/** At a socket of both families IPv4 addresses come in IPv6's clothes. */
+/** A dual-stack socket reports IPv4 addresses as IPv4-mapped IPv6 addresses. */
 function plainAddress(address: string): string {
   return address.replace(/^::ffff:(?=\d+\.)/, '');
 }

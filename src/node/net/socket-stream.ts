@@ -1,6 +1,6 @@
 /**
- * A Node.js socket (TCP, Unix or TLS) as a byte stream. Chunks become plain `Uint8Array` views of the same memory: the
- * pure code then sees one kind of array, which the compiler rewards.
+ * A Node.js socket (TCP, Unix or TLS) as a byte stream. Chunks become plain `Uint8Array` views of the same
+ * memory: the pure code then sees one kind of array, which V8 optimises better.
  */
 import type { Socket } from 'node:net';
 import type { ByteStream, ByteStreamHandlers } from '../../platform/index.js';
@@ -74,7 +74,7 @@ export class SocketStream implements ByteStream {
 
   end(): void {
     const socket = this.#socket;
-    // The peer may never close its side: once what is queued has gone, ours is closed for both.
+    // The peer may never close its side, so the socket is destroyed once the queued data is sent.
     socket.end(() => socket.destroySoon());
     setTimeout(() => socket.destroy(), LINGER_MS).unref();
   }

@@ -1,6 +1,7 @@
 /**
- * Writes to a socket. What the system takes at once, as it nearly always does, goes past the socket's stream, which makes a request
- * object and a callback for each write and more for each piece of it. The stream gets the rest, and reports all errors.
+ * Writes directly to a socket's descriptor, which nearly always accepts the data at once. This bypasses the
+ * Node.js stream, which allocates a request and a callback per write, and more per piece. The stream gets the
+ * remainder and reports all errors.
  */
 import { writeSync, writevSync } from 'node:fs';
 import type { Socket } from 'node:net';
@@ -8,7 +9,10 @@ import type { Socket } from 'node:net';
 /** The system's bound on the pieces of one call: libuv would go on after a short write. */
 const PIECES_MAX = 1024;
 
-/** Node.js shows it nowhere else. Sockets have none on Windows, and that of a TLS socket is for what it has encrypted. */
+/**
+ * Node.js exposes the descriptor nowhere else. Windows sockets have none, and a TLS socket's carries
+ * encrypted data.
+ */
 function descriptorOf(socket: Socket): number {
   if ('encrypted' in socket) return -1;
   return (socket as { _handle?: { fd?: number } | null })._handle?.fd ?? -1;
@@ -57,7 +61,10 @@ export class SocketWriter {
     return hasRoom;
   }
 
-  /** Nothing waits in the stream. Once that is not writable its descriptor may be another file's. */
+  /**
+   * True if the stream has nothing queued. Once it is not writable, its descriptor may belong to another
+   * file.
+   */
   get #isFree(): boolean {
     const socket = this.#socket;
     return this.#fd >= 0 && socket.writable && socket.writableLength === 0;

@@ -1,8 +1,8 @@
 /**
- * The accepting half of TLS: makes a connection of a socket that has just been accepted, or drops it and says why. The
- * files are looked at before each handshake. Handshakes are bounded in time and number, see `limits.ts`.
+ * The server side of TLS. It secures a newly accepted socket, or closes it and reports why. The files are
+ * checked for changes before each handshake. Handshakes are limited in time and number; see `limits.ts`.
  *
- * OpenSSL is asked for the other side's certificate and not what it thinks of it: see `chain.ts`.
+ * OpenSSL supplies the peer's certificate, but we verify it ourselves; see `chain.ts`.
  */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
@@ -18,11 +18,11 @@ import type { ReloadingFiles, TlsMaterial } from './reloading-files.js';
 import { asksForCertificate } from './settings.js';
 import { distrustOf, type ShownCertificates, shownCertificates } from './shown-certificates.js';
 
-/** A connection that was not let in. */
+/** A rejected connection. */
 export interface Rejection {
   readonly remoteAddress: string;
   readonly serverName: string;
-  /** Of the certificate that was shown, if there was one. */
+  /** The names in the peer's certificate, if it presented one. */
   readonly names: AlternativeNames | undefined;
   readonly error: string;
 }
@@ -32,7 +32,7 @@ export interface TlsAcceptorOptions {
   /** Protocols that may be spoken (ALPN), best first. */
   readonly protocols: readonly string[];
   onRejected(rejection: Rejection): void;
-  /** Bytes for a client that speaks HTTP/2 if its certificate is not taken; default: none. */
+  /** Returns the bytes to send to an HTTP/2 client whose certificate is rejected. Default: none. */
   readonly farewell?: (error: string, isHttp2: boolean) => Uint8Array;
   /** Default: {@link HANDSHAKE_TIMEOUT_MS} and {@link HANDSHAKES_MAX}. */
   readonly handshakeTimeoutMs?: number;
@@ -42,11 +42,11 @@ export interface TlsAcceptorOptions {
 /** `certifiedName` is the common name of the certificate that was asked for, if client certificates are. */
 export type OnSecure = (socket: TLSSocket, certifiedName: string | undefined) => void;
 
-/** One that is under way, or whose certificate is being looked at. */
+/** A handshake that is in progress, or whose certificate is being verified. */
 interface Handshake {
   readonly socket: TLSSocket;
   readonly material: TlsMaterial;
-  /** Lost with the socket, so kept here. */
+  /** Saved here because a closed socket no longer reports it. */
   readonly remoteAddress: string;
   readonly host: string | undefined;
   readonly late: NodeJS.Timeout;
@@ -119,7 +119,7 @@ export class TlsAcceptor {
         shown = shownCertificates(socket);
         problem = await this.#problemOf(shown, handshake);
       } catch (error) {
-        // A certificate that cannot be read is none to let in.
+        // A certificate that cannot be parsed is rejected.
         problem = (error as Error).message;
       }
       if (problem !== undefined) {

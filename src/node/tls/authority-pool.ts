@@ -1,4 +1,4 @@
-/** Authorities that are trusted, or that were shown to lead to one, by their names. */
+/** Trusted or intermediate certificate authorities, indexed by subject. */
 import { X509Certificate } from 'node:crypto';
 import { type ParsedCertificate, parseCertificate } from './parsed-certificate.js';
 
@@ -23,13 +23,16 @@ export class AuthorityPool {
     return this.#known.has(certificate.source.fingerprint256);
   }
 
-  /** All of the name that the certificate gives for its issuer: there may be an old key and a new one. */
+  /**
+   * All authorities with the certificate's issuer name. There may be one with an old key and one with a new
+   * key.
+   */
   issuersOf(certificate: ParsedCertificate): readonly ParsedCertificate[] {
     return this.#bySubject.get(certificate.issuer) ?? [];
   }
 }
 
-/** Of certificates in PEM. Throws if one of them cannot be read. */
+/** Builds a pool from PEM certificates. Throws if one cannot be parsed. */
 export function poolOf(blocks: readonly string[]): AuthorityPool {
   return new AuthorityPool(blocks.map((block) => parseCertificate(new X509Certificate(block))));
 }

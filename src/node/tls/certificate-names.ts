@@ -1,4 +1,4 @@
-/** Judges the names in a certificate by Go's rules: the common name counts for no host. */
+/** Matches the names in a certificate by Go's rules: the common name never matches a host. */
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { addressText, canonicalAddress } from './general-names.js';
@@ -13,7 +13,7 @@ export function alternativeNames({ names }: ParsedCertificate): AlternativeNames
   return { ips: (names?.addresses ?? []).map(addressText), hosts: names?.hosts ?? [] };
 }
 
-/** An address with a zone is a name to Go. */
+/** Go treats an address with a zone as a host name. */
 function isAddress(host: string): boolean {
   return isIP(host) !== 0 && !host.includes('%');
 }
@@ -31,7 +31,10 @@ function isHostName(labels: readonly string[], isPattern: boolean): boolean {
   return labels.every((label, i) => LABEL.test(label) || (isPattern && i === 0 && label === '*'));
 }
 
-/** A star is the whole first label, of any name, `*.etcd` too. What is no name of a host counts only as it is written. */
+/**
+ * A wildcard must be the whole first label, and even `*.etcd` is allowed. Invalid host names match only
+ * literally.
+ */
 function isSameHost(pattern: string, host: string): boolean {
   const wanted = lowerCase(pattern).split('.');
   const given = lowerCase(host).replace(/\.$/, '').split('.');
@@ -44,7 +47,7 @@ function isSameHost(pattern: string, host: string): boolean {
   );
 }
 
-/** True if the certificate is one of the host, which may be an address. */
+/** True if the certificate is valid for the host, which may be an address. */
 export function isForHost(certificate: ParsedCertificate, host: string): boolean {
   const { ips, hosts } = alternativeNames(certificate);
   if (isAddress(host)) return ips.includes(canonicalAddress(host));
@@ -57,7 +60,7 @@ export function commonNameOf(certificate: X509Certificate): string {
   return (Array.isArray(name) ? name.at(-1) : name) ?? '';
 }
 
-/** The objection to a certificate that is not of a host, in Go's words. */
+/** Go's error text for a certificate that does not match the host. */
 export function hostMismatchText(certificate: ParsedCertificate, host: string): string {
   const { ips, hosts } = alternativeNames(certificate);
   if (certificate.names === undefined && isSameHost(commonNameOf(certificate.source), host)) {

@@ -1,10 +1,10 @@
 /**
- * Judges whether a certificate leads to an authority that is trusted, by the rules of Go's `crypto/x509` and in its
- * words.
+ * Verifies that a certificate chains to a trusted authority, with the rules and error texts of Go's
+ * `crypto/x509`.
  *
- * OpenSSL, whose verdict Node.js passes on, has other rules: it wants a root at the end, takes a certificate that is
- * named like its authority for self-signed, and looks at the key usage of the certificate that is shown.
- * `docs/decisions` says why we judge ourselves.
+ * OpenSSL, which Node.js uses, has different rules: it requires a root at the end, treats a certificate with
+ * its issuer's name as self-signed, and checks the leaf's key usage. `docs/decisions` explains why we verify
+ * chains ourselves.
  */
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { AuthorityPool } from './authority-pool.js';
@@ -34,10 +34,10 @@ const RSA_BITS_MIN = 1024;
 
 const UNKNOWN_AUTHORITY = 'x509: certificate signed by unknown authority';
 
-/** From the one that was shown up to a trusted one. */
+/** Ordered from the leaf to a trusted certificate. */
 type Chain = readonly ParsedCertificate[];
 
-/** Why Go would not take the certificate's key; undefined if it would. */
+/** Returns why Go would reject the certificate's key, or undefined if it would accept it. */
 export function keyProblem(certificate: X509Certificate): string | undefined {
   let key: KeyObject;
   try {
@@ -67,7 +67,7 @@ class ChainBuilder {
   readonly #shown: AuthorityPool;
   readonly #nowMs: number;
   #checks = 0;
-  /** Of the last authority that fits but for something else. */
+  /** Why the last otherwise matching authority was rejected. */
   problem: string | undefined;
 
   constructor(authorities: AuthorityPool, shown: AuthorityPool, nowMs: number) {
@@ -76,7 +76,7 @@ class ChainBuilder {
     this.#nowMs = nowMs;
   }
 
-  /** All chains there are; `chain` is the beginning of each. */
+  /** Yields every chain that begins with `chain`. */
   *build(chain: Chain): Generator<Chain> {
     const last = chain.at(-1)!;
     let hint = '';
@@ -108,7 +108,7 @@ class ChainBuilder {
     const { basicConstraints, validFromMs, validToMs } = certificate;
     if (certificate.hasUnknownCritical) return 'x509: unhandled critical extension';
     const now = this.#nowMs;
-    // Not "before" and "after", so that a time that cannot be read is none to be valid at.
+    // The test is negated so that an unparsable time is invalid.
     if (!(now >= validFromMs && now <= validToMs)) {
       const limit = now < validFromMs ? `before ${timeText(validFromMs)}` : `after ${timeText(validToMs)}`;
       return `x509: certificate has expired or is not yet valid: current time ${timeText(now)} is ${limit}`;
@@ -124,7 +124,7 @@ class ChainBuilder {
   }
 }
 
-/** Mutual signatures would go round in circles. */
+/** Detects cycles of cross-signed certificates. */
 function isIn(chain: Chain, issuer: ParsedCertificate): boolean {
   return chain.some(
     ({ subject, publicKeyInfo, names }) =>
@@ -156,7 +156,7 @@ function isFor(chain: Chain, purpose: Purpose): boolean {
   );
 }
 
-/** Constraints are for all that comes before the one that has them. */
+/** A certificate's name constraints apply to all certificates before it in the chain. */
 function chainConstraintProblem(chain: Chain): string | undefined {
   for (const [i, { nameConstraints }] of chain.entries()) {
     if (nameConstraints === undefined) continue;
@@ -184,8 +184,8 @@ export interface Expectation {
 }
 
 /**
- * Why the first of the certificates that were shown is not to be believed; undefined if it is. The others, in any order,
- * may lead from it to an authority.
+ * Returns why the first presented certificate is not trusted, or undefined if it is. The others are
+ * intermediates, in any order.
  */
 export function verificationProblem(
   shown: Chain,
@@ -198,7 +198,7 @@ export function verificationProblem(
   const invalid = builder.validityProblem(leaf, [], false);
   if (invalid !== undefined) return invalid;
   if (host !== undefined && !isForHost(leaf, host)) return hostMismatchText(leaf, host);
-  // Trusted itself, regardless of its signature.
+  // A certificate in the pool is trusted regardless of its signature.
   if (authorities.has(leaf)) return chainProblem([leaf], purpose);
   let problem: string | undefined;
   for (const chain of builder.build([leaf])) {

@@ -35,7 +35,7 @@ const OPENSSL_NAMES = buildNames();
 /** Always on where TLS 1.3 is; OpenSSL takes them in the same list, and switches TLS 1.3 off if none is in it. */
 const TLS13_SUITES = ['TLS_AES_128_GCM_SHA256', 'TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256'];
 
-/** A name that is none. The message is etcd's. */
+/** An unknown cipher suite name. The message is etcd's. */
 export class CipherSuiteError extends Error {
   override readonly name = 'CipherSuiteError';
 }

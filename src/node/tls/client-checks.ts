@@ -11,7 +11,7 @@ import type { ShownCertificates } from './shown-certificates.js';
 
 const NOT_ALLOWED = 'client certificate authentication failed';
 
-/** Why the certificate is not among those that may come in; undefined if it is, or if all are. */
+/** Returns why the allow lists exclude the certificate, or undefined if it is allowed. */
 export function exclusionOf(certificate: ParsedCertificate, settings: TlsSettings): string | undefined {
   const { allowedNames, allowedHostnames } = settings;
   if (allowedHostnames.length > 0) {
@@ -43,7 +43,10 @@ export async function foreignAddress(
   return `tls: ${JSON.stringify(address)} does not match any of DNSNames [${quoted}]`;
 }
 
-/** By the addresses of the hosts, or else by the names of the address: there a star is for any number of labels. */
+/**
+ * Checks by forward lookup of the hosts, then by reverse lookup of the address, where `*` matches any number
+ * of labels.
+ */
 async function isAddressOf(hosts: readonly string[], address: string): Promise<boolean> {
   const endings = hosts.filter((host) => host.startsWith('*.')).map((host) => host.slice(1));
   const names = hosts.filter((host) => !host.startsWith('*.'));

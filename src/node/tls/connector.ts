@@ -7,12 +7,12 @@ import { closeWith } from './farewell.js';
 import type { TlsSource } from './reloading-files.js';
 import { distrustOf, shownCertificates } from './shown-certificates.js';
 
-/** The name that the other side must have. One in other letters than ASCII's is looked for as DNS has it. */
+/** The name that the server must have. An internationalised name is converted to its DNS form. */
 function asciiName(serverName: string): string {
   return /^[\0-\x7f]*$/.test(serverName) ? serverName : domainToASCII(serverName) || serverName;
 }
 
-/** The name in the greeting, which may be no address and has no dot at its end (RFC 6066, section 3). */
+/** The SNI name, which must not be an address or end with a dot (RFC 6066, section 3). */
 function greetedName(name: string): string {
   return isIP(name) === 0 ? name.replace(/\.+$/, '') : '';
 }
@@ -29,9 +29,10 @@ function problemOf(socket: TLSSocket, name: string, files: TlsSource): string | 
 }
 
 /**
- * Shakes hands on a socket that is connected. Resolves once the other side has shown that it is `serverName`, so that
- * strangers get no data; rejects, and closes the socket, if it has not. `farewell` is then sent to it: a member of Quoin's knows
- * HTTP/2 by its first bytes, whatever was agreed upon, and to others it is noise. `signal` gives up the handshake.
+ * Performs the handshake on a connected socket. Resolves once the peer has proved that it is `serverName`, so
+ * that no data goes to anyone else. Otherwise it sends `farewell`, closes the socket and rejects. A Quoin
+ * member recognises the farewell as HTTP/2 by its first bytes, whatever was negotiated; to others it is
+ * noise. `signal` aborts the handshake.
  */
 export function secure(
   socket: Socket,
@@ -48,7 +49,7 @@ export function secure(
       socket,
       secureContext: files.current().client(),
       servername: greetedName(name),
-      // OpenSSL's verdict is not asked for: see `chain.ts`.
+      // We verify the chain ourselves; see `chain.ts`.
       rejectUnauthorized: false,
       ALPNProtocols: [...protocols],
     });

@@ -31,7 +31,7 @@ export function isIdentifier(content: Buffer): boolean {
   );
 }
 
-/** The elements of DER, one after the other. Throws for what ends too early or is of another kind. */
+/** Reads DER elements in order. Throws if an element is truncated or has an unexpected tag. */
 export class DerReader {
   readonly #bytes: Buffer;
   #at = 0;
@@ -103,7 +103,7 @@ export class DerReader {
     return BigInt.asIntN(8 * content.length, BigInt(`0x${content.toString('hex')}`));
   }
 
-  /** One that fits 64 bits, to the nearest number. */
+  /** Reads an integer that fits 64 bits, rounded to the nearest `number`. */
   takeInteger(tag: number = DerTag.INTEGER): number {
     const value = this.takeBigInteger(tag);
     if (value !== BigInt.asIntN(64, value)) throw new Error('an integer is too large');

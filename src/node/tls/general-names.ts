@@ -16,7 +16,7 @@ export interface GeneralNames {
   readonly addresses: readonly Buffer[];
   readonly emails: readonly string[];
   readonly uris: readonly string[];
-  /** There are none of these kinds. */
+  /** True if there are no names of these kinds. */
   readonly isEmpty: boolean;
   /** The DER, to be compared. */
   readonly text: string;
@@ -49,7 +49,7 @@ export function readGeneralNames(value: Buffer): GeneralNames {
   return { hosts, addresses, emails, uris, isEmpty, text: value.toString('latin1') };
 }
 
-/** An IPv6 address in its one shortest form; an IPv4 address in IPv6's clothes as IPv4. */
+/** Returns the shortest form of an IPv6 address, and an IPv4-mapped address as IPv4. */
 export function canonicalAddress(address: string): string {
   if (isIPv4(address)) return address;
   const short = new URL(`http://[${address}]`).hostname.slice(1, -1);

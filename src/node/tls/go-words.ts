@@ -1,4 +1,4 @@
-/** The errors of files and handshakes in the words that operators of etcd know, which are those of Go's libraries. */
+/** File and handshake errors with the texts of Go's libraries, which etcd operators know. */
 
 const ERRNO_TEXTS: Readonly<Record<string, string>> = {
   ENOENT: 'no such file or directory',
@@ -13,7 +13,7 @@ export function fileErrorText(path: string, error: unknown): string {
   return `open ${path}: ${ERRNO_TEXTS[code ?? ''] ?? message}`;
 }
 
-/** OpenSSL's codes of errors. Others keep OpenSSL's words. */
+/** Go's texts for OpenSSL's error codes. Other errors keep OpenSSL's text. */
 const HANDSHAKE_TEXTS: Readonly<Record<string, string>> = {
   ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: "tls: client didn't provide a certificate",
   ERR_SSL_HTTP_REQUEST: 'tls: first record does not look like a TLS handshake',
@@ -59,7 +59,7 @@ interface SocketError extends NodeJS.ErrnoException {
   readonly hostname?: string;
 }
 
-/** Why a connection cannot be made or goes on no more: `dial tcp 127.0.0.1:2380: connect: connection refused`. */
+/** Why a connection failed or was lost: `dial tcp 127.0.0.1:2380: connect: connection refused`. */
 export function connectionErrorText(error: Error): string {
   const { code = '', syscall, address, port, hostname } = error as SocketError;
   const text = SOCKET_TEXTS[code];

@@ -9,9 +9,9 @@ export const HANDSHAKE_TIMEOUT_MS = 10_000;
  */
 export const HANDSHAKES_MAX = 1000;
 
-/** Go's bounds for what a stranger may let us compute: signatures on the way to an authority, and the size of a key. */
+/** Go's limits on the work that an unverified peer can cause: signature checks in a chain, and key size. */
 export const SIGNATURE_CHECKS_MAX = 100;
 export const SHOWN_RSA_BITS_MAX = 8192;
 
-/** How long one that is not let in may take to read why. */
+/** How long a rejected peer has to read the reason. */
 export const REFUSAL_LINGER_MS = 1000;

@@ -84,14 +84,14 @@ function mailboxOf(email: string): { domain: string; text: string } {
   return { domain, text: `${match[1]}@${domain}` };
 }
 
-/** `.example.com` is for what is below it, `example.com` for itself, too. */
+/** `.example.com` matches only subdomains; `example.com` also matches itself. */
 function isBelow(domain: string, constraint: string): boolean {
   const [name, wanted] = [domain.toLowerCase(), constraint.toLowerCase()];
   if (wanted === '' || name === wanted) return true;
   return name.endsWith(wanted.startsWith('.') ? wanted : `.${wanted}`);
 }
 
-/** `*.example.com` stands for each of its hosts, the excluded one among them. */
+/** `*.example.com` covers each of its hosts, including an excluded one. */
 function standsFor(host: string, excluded: string): boolean {
   const parent = excluded.toLowerCase().replace(/^[^.]*/, '');
   return host.startsWith('*') && parent !== '' && host.toLowerCase().replace(/^[^.]*/, '') === parent;
@@ -103,7 +103,7 @@ function isWithin(address: Buffer, network: Buffer): boolean {
   return address.every((byte, i) => ((byte ^ network[i]!) & network[length + i]!) === 0);
 }
 
-/** The host of a URI, without which it cannot be held against constraints. */
+/** Returns a URI's host. A URI without one cannot be checked against constraints. */
 function hostOfUri(uri: string): string {
   const host = /^[a-z][a-z0-9+.-]*:\/\/(?:[^/?#]*@)?(\[[^\]]*\]|[^/?#:]*)/i.exec(uri)?.[1] ?? '';
   if (host === '' || host.startsWith('[') || isIP(host) !== 0 || !isDomain(host)) {
@@ -136,7 +136,7 @@ function problemOf<T, C>(check: Check<T, C>): string | undefined {
   return undefined;
 }
 
-/** Why the names are none for the authority to sign; undefined if they are. */
+/** Returns why the authority may not sign these names, or undefined if it may. */
 export function constraintProblem(
   names: GeneralNames,
   { permitted, excluded }: NameConstraints,

@@ -1,4 +1,7 @@
-/** Why a certificate and its key cannot be used: OpenSSL names neither the file nor the cause. The first words are Go's. */
+/**
+ * Why a certificate and its key cannot be used: OpenSSL names neither the file nor the cause. Each message
+ * begins with Go's text.
+ */
 import { createPrivateKey } from 'node:crypto';
 import { certificateBlocks } from './pem.js';
 

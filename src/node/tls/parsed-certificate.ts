@@ -1,6 +1,6 @@
 /**
- * The fields of a certificate by which a chain is judged and which `node:crypto` leaves out (RFC 5280, section 4).
- * Certificates that Go's parser refuses are refused here, too: one that one side cannot read is none.
+ * The fields of a certificate by which a chain is verified and which `node:crypto` leaves out (RFC 5280,
+ * section 4). Certificates that Go's parser refuses are refused here, too, so that both sides agree.
  */
 import type { X509Certificate } from 'node:crypto';
 import {
@@ -61,7 +61,7 @@ interface Extensions extends Policies {
   extendedUsages: readonly string[];
   names: GeneralNames | undefined;
   nameConstraints?: NameConstraints;
-  /** It says something that must be understood, and is not. */
+  /** True if the certificate has a critical extension that we do not understand. */
   hasUnknownCritical: boolean;
 }
 
@@ -144,7 +144,7 @@ function readExtension(found: Extensions, id: string, value: Buffer): boolean {
       return true;
     case Extension.KEY_USAGE: {
       const [bits = 0, more = 0] = new DerReader(value).takeBits();
-      // As in Go, none at all is as good as no key usage.
+      // As in Go, a key usage with no bits set is treated as absent.
       found.maySignCertificates = (bits | (more & 0x80)) === 0 || (bits & MAY_SIGN_CERTIFICATES) !== 0;
       return true;
     }

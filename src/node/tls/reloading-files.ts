@@ -1,7 +1,7 @@
 /**
- * The certificate, key, authorities and revocation list of one side, as they are in the files now. Each handshake asks;
- * changes are read then, so that nothing has to be restarted and no connection is lost. (etcd does so for certificates
- * and revocation lists, and never for authorities.) An unusable change is reported once, and the former state goes on.
+ * The current certificate, key, authorities and revocation list of one side. Each handshake reloads changed
+ * files, so no restart is needed and no connection is lost. (etcd reloads certificates and revocation lists,
+ * but not authorities.) An unusable change is logged once, and the previous content stays in use.
  */
 import { constants } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
@@ -33,8 +33,8 @@ export interface TlsMaterial {
 }
 
 /**
- * No renegotiation: it lets a client make the server work. No tickets: a handshake is always whole, so that every new
- * connection is held against the authorities and the list of today.
+ * Renegotiation is off because it lets a client load the server. Tickets are off so that every new connection
+ * does a full handshake against the current authorities and revocation list.
  */
 const SECURE_OPTIONS = constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_TICKET;
 
@@ -44,7 +44,7 @@ const SESSION_CONTEXT = 'quoin';
 /** Where the material comes from. */
 export interface TlsSource {
   readonly settings: TlsSettings;
-  /** The material of now; another object if it has changed. */
+  /** Returns the current material, as a new object if it has changed. */
   current(): TlsMaterial;
 }
 
@@ -129,7 +129,7 @@ export class ReloadingFiles implements TlsSource {
 /** A pipe, such as `<(command)`, can be read once per process. */
 const PIPES_READ = new Map<string, Buffer>();
 
-/** A file that is replaced has another inode, one that is rewritten another time. */
+/** A replaced file has a new inode, and a rewritten file has a new timestamp. */
 function looksOf(path: string): string {
   try {
     if (PIPES_READ.has(path)) return 'pipe';
@@ -165,7 +165,7 @@ function readPair(certFile: string, keyFile: string): Pair {
   };
 }
 
-/** A file of which a part is passed over would trust no certificate, without a word. */
+/** Parses strictly, because skipping part of the file could silently leave no certificate trusted. */
 function readAuthorities(path: string): { blocks: string[]; pool: AuthorityPool } {
   const blocks = [...certificateBlocks(readTlsFile(path))];
   if (blocks.length === 0) throw new TlsFileError(`${path}: no certificate found`);

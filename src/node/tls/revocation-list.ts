@@ -1,8 +1,9 @@
 /**
- * Certificate revocation lists (RFC 5280, section 5.1), in PEM or DER. As in etcd the serial numbers alone are looked at.
+ * Certificate revocation lists (RFC 5280, section 5.1), in PEM or DER. As in etcd only the serial numbers are
+ * checked.
  *
- * They are read here and not by the library that makes certificates: that one finds no entries in a list that does not say
- * when the next will come, which it need not say.
+ * They are read here and not by the library that makes certificates: that one finds no entries in a list
+ * without the optional `nextUpdate` field.
  */
 
 import { DerReader, DerTag } from './der-reader.js';
@@ -30,7 +31,7 @@ function serialsOf(der: Buffer): bigint[] {
 export class RevocationList {
   readonly #serials: ReadonlySet<bigint>;
 
-  /** Throws for what is no list. */
+  /** Throws if the content is not a revocation list. */
   constructor(content: Buffer) {
     const blocks = [...content.toString('latin1').matchAll(PEM_BLOCK)];
     const lists = blocks.length === 0 ? [content] : blocks.map(([, text]) => Buffer.from(text!, 'base64'));

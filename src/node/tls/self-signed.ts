@@ -33,7 +33,7 @@ export async function selfSignedPair(options: SelfSignedOptions): Promise<SelfSi
   if (existsSync(pair.certFile) && existsSync(pair.keyFile)) return pair;
   makeFolder(options.folder, 0o700);
   const { cert, key } = await makePair(options);
-  // The key first: a pair that is half there after a crash is made anew as a whole.
+  // The key is written first. After a crash, an incomplete pair is generated again.
   await writeFile(pair.keyFile, key, { mode: 0o600 });
   options.log.log('info', 'created key file', { path: pair.keyFile });
   await writeFile(pair.certFile, cert, { mode: 0o644 });

@@ -26,11 +26,11 @@ export type TlsVersion = 'TLSv1.2' | 'TLSv1.3';
 export interface TlsVersions {
   readonly min: TlsVersion;
   readonly max: TlsVersion;
-  /** OpenSSL's names for TLS 1.2; undefined for its own choice. */
+  /** OpenSSL's cipher list for TLS 1.2; undefined for its default. */
   readonly ciphers: string | undefined;
 }
 
-/** Of a program that only connects. */
+/** Returns the settings for a program that is only a client. */
 export function settingsToConnect(files: {
   readonly caFile: string;
   readonly certFile: string;
@@ -53,7 +53,7 @@ export function settingsToConnect(files: {
   };
 }
 
-/** As etcd's `Empty`: nothing to serve TLS with. */
+/** The opposite of etcd's `Empty`: true if a certificate or key is configured. */
 export function hasCertificate(settings: TlsSettings): boolean {
   return settings.certFile !== '' || settings.keyFile !== '';
 }

@@ -1,4 +1,4 @@
-/** The certificates that the other side of a connection has shown, and the verdict on them. */
+/** The certificates that a peer has presented, and their verification. */
 
 import type { TLSSocket } from 'node:tls';
 import { realWallTime } from '../clock.js';
@@ -7,7 +7,7 @@ import { type Expectation, keyProblem, verificationProblem } from './chain.js';
 import { SHOWN_RSA_BITS_MAX } from './limits.js';
 import { type ParsedCertificate, parseCertificate } from './parsed-certificate.js';
 
-/** The one that speaks for the other side first; empty if it has shown none. */
+/** The leaf comes first. Empty if the peer presented none. */
 export type ShownCertificates = readonly ParsedCertificate[];
 
 /** To be called once for each connection: Node.js forgets the others as it returns them. Throws for unreadable ones. */
@@ -29,7 +29,7 @@ export function shownCertificates(socket: TLSSocket): ShownCertificates {
   return shown;
 }
 
-/** Why the other side's certificate is refused, in Go's words; undefined if it is good. */
+/** Returns Go's error text for an untrusted peer certificate, or undefined if it is trusted. */
 export function distrustOf(
   shown: ShownCertificates,
   authorities: AuthorityPool,

@@ -10,7 +10,7 @@ import { AuthorityPool } from './authority-pool.js';
 import { parseCertificate } from './parsed-certificate.js';
 import { certificateBlocks } from './pem.js';
 
-/** The first one that is there. */
+/** The first file that exists is used. */
 const FILES = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
@@ -29,7 +29,7 @@ function read(path: string): Buffer | undefined {
   }
 }
 
-/** Without the second names that point to files beside them. */
+/** Skips symbolic links to files in the same directory. */
 function filesIn(folder: string): string[] {
   try {
     return readdirSync(folder, { withFileTypes: true })
@@ -77,7 +77,7 @@ export function readSystemAuthorities(
     try {
       pool.add(parseCertificate(new X509Certificate(block)));
     } catch {
-      // One of many, which vouches for nothing then, as in Go.
+      // As in Go, a certificate that cannot be parsed is skipped.
     }
   }
   return pool;

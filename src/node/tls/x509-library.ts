@@ -1,7 +1,6 @@
 /**
- * The library that makes certificates, loaded only by members that make one. It brings a
- * container for dependency injection, which asks for a part of a proposed standard, metadata of classes, that Node.js
- * does not have. Here is as much of that as it uses.
+ * The library that generates certificates, loaded only when needed. Its dependency injection container
+ * requires the proposed class metadata API, which Node.js lacks, so this file provides the part that it uses.
  */
 
 export type X509Library = typeof import('@peculiar/x509');

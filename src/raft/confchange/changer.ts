@@ -107,7 +107,7 @@ function votersChanged(before: readonly NodeId[], after: ReadonlySet<NodeId>): n
   return before.length - common + (after.size - common);
 }
 
-/** One step after the other, which together change one voter at most (thesis 4.1). */
+/** Applies the steps in order. Together they may change at most one voter (thesis 4.1). */
 export function simpleChange(from: Configuration, steps: readonly ConfChangeStep[]): ChangeResult {
   if (from.confState.votersOutgoing.length > 0)
     return refuse("can't apply simple config change in joint config");
@@ -136,7 +136,7 @@ export function enterJoint(
   return finish(draft);
 }
 
-/** Lets the outgoing half go. */
+/** Leaves the joint configuration by dropping its outgoing half. */
 export function leaveJoint(from: Configuration): ChangeResult {
   if (from.confState.votersOutgoing.length === 0) return refuse("can't leave a non-joint config");
   const draft = draftOf(from);

@@ -1,7 +1,8 @@
 /**
- * The payload of conf change entries: raft must read it (a leader validates what others propose), so its bytes are made
- * here. Field numbers are those of etcd's raftpb: a V1 change {2 type, 3 node, 4 context}, a V2 change {1 transition,
- * 2 changes {1 type, 2 node}, 3 context}. A V2 change that says nothing is empty, and means: leave the joint configuration.
+ * The payload of conf change entries: it is encoded here because raft must read it (a leader validates what
+ * others propose). Field numbers are those of etcd's raftpb: a V1 change {2 type, 3 node, 4 context}, a V2
+ * change {1 transition, 2 changes {1 type, 2 node}, 3 context}. A V2 change with no fields set is empty, and
+ * means: leave the joint configuration.
  */
 import { assert, ByteReader, ByteWriter, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
 import type { ConfChange, ConfChangeStep, ConfChangeTransition, ConfChangeType } from '../conf-change.js';
@@ -31,7 +32,7 @@ export function encodeConfChange(change: ConfChange, v1: boolean): Uint8Array {
     inner.reset();
     inner.intField(1, TYPES.indexOf(step.type));
     inner.int64Field(2, step.nodeId);
-    // A step of defaults is empty and must still be counted.
+    // A step with only default values encodes to no bytes, but must still be present.
     out.bytesFieldAlways(2, inner.view());
   }
   out.bytesField(3, change.context);

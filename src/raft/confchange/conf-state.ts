@@ -11,7 +11,7 @@ const sameIds = (a: readonly NodeId[], b: readonly NodeId[]): boolean => {
   return x.length === y.length && x.every((id, i) => id === y[i]);
 };
 
-/** Equal but for the order of the ids. */
+/** True if the configurations are equal, ignoring the order of the ids. */
 export function sameConfState(a: ConfState, b: ConfState): boolean {
   return (
     sameIds(a.voters, b.voters) &&

@@ -70,7 +70,7 @@ function refusalOf(raft: RaftCore, change: ConfChange): ConfChangeRefusal | null
   return null;
 }
 
-/** A change of unreadable bytes is refused like any other impossible one. */
+/** A change that cannot be decoded is rejected like any other invalid one. */
 function readConfChange(entry: ProposedEntry): ConfChange | null {
   try {
     return decodeConfChange(entry.kind, entry.data);
@@ -113,9 +113,9 @@ function drop(raft: RaftCore, reason: 'not-member' | 'transferring' | 'uncommitt
   return reason;
 }
 
-/** Appends a batch and sends it to all followers; the costs beside the entries themselves are per batch. */
+/** Appends a batch and sends it to all followers. The overhead is per batch, not per entry. */
 export function proposeAsLeader(raft: RaftCore, proposed: readonly ProposedEntry[]): StepResult {
-  // A leader that was removed leads on until that is noticed, but may not fill its log any more.
+  // A removed leader keeps leading until the removal is noticed, but must not append any more.
   if (raft.tracker.get(raft.id) === null) return drop(raft, 'not-member');
   if (raft.transferee !== NOBODY) return drop(raft, 'transferring');
   const pendingBefore = raft.pendingConfIndex;

@@ -14,7 +14,7 @@ function leaseHolds(raft: RaftCore): boolean {
 
 /** Begins to confirm a read that `from` has asked for. */
 export function readAsLeader(raft: RaftCore, from: NodeId, context: bigint): void {
-  // Before that the leader does not know what its predecessors have committed (thesis 6.4, step 1).
+  // Until then the leader does not know what its predecessors committed (thesis 6.4, step 1).
   if (!raft.committedInTerm) raft.reads.postpone(from, context);
   else if (raft.tracker.isOnlyVoter(raft.id) || leaseHolds(raft)) {
     answerRead(raft, from, context, raft.log.committed);

@@ -46,11 +46,12 @@ function isMember({ confState }: Snapshot, id: NodeId): boolean {
 }
 
 function maybeSendSnapshot(raft: RaftCore, to: Progress): boolean {
-  // To a silent follower a snapshot would only be lost; its next sign of life comes back here.
+  // A snapshot sent to an inactive follower would be lost. Its next response triggers another attempt.
   if (!to.recentActive) return false;
   const snapshot = raft.log.snapshot();
   if (snapshot === null || !isMember(snapshot, to.id)) {
-    // A node outside of a snapshot's configuration ignores it. The owner makes newer ones; heartbeats come back here.
+    // A node ignores a snapshot whose configuration omits it. The owner makes newer ones, and heartbeats
+    // trigger a retry.
     const reason = snapshot === null ? 'none' : 'older-than-member';
     raft.trace?.({ kind: 'snapshot-awaited', id: raft.id, term: raft.term, progress: to.status(), reason });
     return false;
@@ -68,14 +69,14 @@ function maybeSendSnapshot(raft: RaftCore, to: Progress): boolean {
   return true;
 }
 
-/** One append to each follower that is not paused, even if it has nothing but the commit index. */
+/** Sends one append to each follower that is not paused, even if it only carries the commit index. */
 export function broadcastAppend(raft: RaftCore): void {
   for (const progress of raft.tracker.members) {
     if (progress.id !== raft.id) maybeSendAppend(raft, progress, true);
   }
 }
 
-/** The regular heartbeats; their answers also make up for lost appends. */
+/** Sends the regular heartbeats. Their responses also trigger the resending of lost appends. */
 export function tickHeartbeat(raft: RaftCore): void {
   for (const progress of raft.tracker.members) {
     if (progress.probesDue < PROBES_DUE_MAX) progress.probesDue++;
@@ -83,7 +84,7 @@ export function tickHeartbeat(raft: RaftCore): void {
   broadcastHeartbeat(raft);
 }
 
-/** Heartbeats to all followers, which also begin the round that reads are waiting for. */
+/** Sends heartbeats to all followers, and begins the round that reads are waiting for. */
 export function broadcastHeartbeat(raft: RaftCore): void {
   const reads = raft.reads;
   reads.beginRound();

@@ -38,7 +38,7 @@ export class EntryRun {
     return { index, term: this.term(index), kind: this.#field(index, KIND) as EntryKind, data };
   }
 
-  /** Lets go of the bytes of entries up to and including `index`: each may be megabytes. */
+  /** Releases the data of entries up to and including `index`, since each may hold megabytes. */
   release(index: number): void {
     this.#buffers.fill(undefined, 0, index + 1 - this.firstIndex);
   }

@@ -58,7 +58,7 @@ export class RaftLog {
   term(index: number): number | null {
     const held = this.unstable.term(index);
     if (held !== null) return held;
-    // The position before the first entry is known, too: it is what an append follows.
+    // The term of the index before the first entry is also known, because an append may refer to it.
     if (index + 1 < this.firstIndex() || index > this.lastIndex()) return null;
     return this.#storage.term(index);
   }
@@ -118,7 +118,7 @@ export class RaftLog {
   stableTo(position: LogPosition): StableResult {
     const result = this.unstable.stableTo(position.index, position.term);
     if (result.kind === 'stable') {
-      // An ack also speaks for writes ordered before its own: it must not overtake them.
+      // An ack also covers the writes ordered before its own, so it must not overtake them.
       assert(this.#storage.term(position.index) === position.term, 'what is acknowledged is in storage');
     }
     return result;

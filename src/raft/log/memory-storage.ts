@@ -6,7 +6,10 @@ import { entryBytes } from './entry-bytes.js';
 import { EntryRun } from './entry-run.js';
 import type { LogStorage } from './storage.js';
 
-/** Entries in a run: enough that its own cost does not show, and far fewer than come between two garbage collections. */
+/**
+ * Entries per run: enough to make a run's overhead negligible, and far fewer than arrive between two garbage
+ * collections.
+ */
 const RUN_ENTRIES = 128;
 
 /**
@@ -111,7 +114,10 @@ export class MemoryStorage implements LogStorage {
     this.#runs.pop();
   }
 
-  /** Entries up to and including `index` will seldom be read again: they become cheaper to keep, and dearer to read. */
+  /**
+   * Packs the entries up to and including `index`, which are rarely read again: they become cheaper to keep
+   * and slower to read.
+   */
   settle(index: number): void {
     const count = Math.min(index, this.lastIndex()) + 1 - this.#tailIndex;
     if (count < RUN_ENTRIES) return;

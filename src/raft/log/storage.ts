@@ -2,11 +2,11 @@ import type { ConfState, Entry, HardState } from '../entry.js';
 import type { Snapshot } from '../message.js';
 
 /**
- * The stable part of the log as raft reads it. All calls answer at once from memory or page cache; a broken disk is the
- * owner's affair and stops the member before it can reach raft.
+ * The stable part of the log as raft reads it. All calls return immediately from memory or the page cache.
+ * The owner handles disk errors and stops the member before they reach raft.
  *
- * Guarantees: entries are contiguous from `firstIndex()` to `lastIndex()`; `firstIndex()` is above everything compacted
- * away; `lastIndex() >= firstIndex() - 1`.
+ * Guarantees: entries are contiguous from `firstIndex()` to `lastIndex()`; `firstIndex()` is above everything
+ * compacted away; `lastIndex() >= firstIndex() - 1`.
  */
 export interface LogStorage {
   /** The durable state at the start; read once, by the constructor. */

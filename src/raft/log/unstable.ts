@@ -43,7 +43,9 @@ export class Unstable {
     return this.#entries.length;
   }
 
-  /** The index before the first that storage alone answers for: the pending snapshot's, or null. */
+  /**
+   * The index after the pending snapshot, or null if there is none and storage determines the first index.
+   */
   firstIndex(): number | null {
     return this.snapshot === null ? null : this.snapshot.index + 1;
   }

@@ -34,8 +34,8 @@ export class Progress {
   /** The latest read-confirmation round this node has answered, see `reads.ts`. */
   readRound = 0;
   /**
-   * Regular heartbeats whose answer may set off a probe. Heartbeats that only confirm reads do not count here: under many
-   * reads and writes each would cost an append that says nothing new.
+   * The number of regular heartbeats whose response may trigger a probe. Heartbeats that only confirm reads
+   * do not count: under heavy load each would cost a redundant append.
    */
   probesDue = 0;
   readonly inflights: Inflights;
@@ -73,7 +73,10 @@ export class Progress {
     this.sentCommit = snapshotIndex;
   }
 
-  /** The follower may not have received what carried a higher commit index than the entries it is now known to lack. */
+  /**
+   * The follower may have missed the messages that carried a commit index above the entries it is known to
+   * have.
+   */
   #lowerSentCommit(): void {
     if (this.sentCommit > this.next - 1) this.sentCommit = this.next - 1;
   }
@@ -102,7 +105,7 @@ export class Progress {
     this.sentCommit = commit;
   }
 
-  /** An ack for everything up to `index`. False if that was known. */
+  /** Records an ack for everything up to `index`. Returns false if that was already known. */
   acked(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;

@@ -45,8 +45,9 @@ export class Tracker {
   }
 
   /**
-   * Switches to `confState`. A new member is probed from the last entry on: mostly it lacks everything, and one
-   * rejection with its hint finds out. It counts as active, lest check-quorum depose the leader for its sake.
+   * Switches to `confState`. A new member is probed from the last entry on: usually it has no entries, which
+   * one rejection and its hint reveal. It counts as active, so that check-quorum does not depose the leader
+   * because of it.
    */
   switchTo(confState: ConfState, nodes: TrackedNodes, lastIndex: number): void {
     const next = new Map<NodeId, Progress>();
@@ -139,7 +140,7 @@ export class Tracker {
     return jointVote(half(this.#incoming), half(this.#outgoing)) === 'won';
   }
 
-  /** Answers to the present campaign, by voter. */
+  /** The responses in the current campaign, by voter. */
   get votes(): ReadonlyMap<NodeId, boolean> {
     return this.#votes;
   }
@@ -148,7 +149,7 @@ export class Tracker {
     this.#votes.clear();
   }
 
-  /** A voter's first answer counts; a repeated or contradicting one is ignored. */
+  /** Only a voter's first response counts; later ones are ignored. */
   recordVote(id: NodeId, granted: boolean): void {
     if (!this.#votes.has(id)) this.#votes.set(id, granted);
   }
@@ -157,7 +158,7 @@ export class Tracker {
     let granted = 0;
     let rejected = 0;
     for (const progress of this.members) {
-      // Only voters are asked, but a learner's answer may come from the time when it was one.
+      // Only voters are asked, but a learner may have responded while it was still a voter.
       if (progress.learner) continue;
       const vote = this.#votes.get(progress.id);
       if (vote === true) granted++;

@@ -7,7 +7,7 @@ export function jointIndex(incoming: number[], outgoing: number[]): number {
   return Math.min(majorityIndex(incoming), majorityIndex(outgoing));
 }
 
-/** Won in both or it is not won; lost in one is lost. */
+/** A vote is won only if both halves are won, and lost if either is lost. */
 export function jointVote(incoming: VoteResult, outgoing: VoteResult): VoteResult {
   if (incoming === outgoing) return incoming;
   if (incoming === 'lost' || outgoing === 'lost') return 'lost';

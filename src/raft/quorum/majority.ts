@@ -7,7 +7,7 @@
 
 export type VoteResult = 'won' | 'pending' | 'lost';
 
-/** Ascending, in place. A handful of numbers: insertion beats the library's sort and allocates nothing. */
+/** Sorts in place. For a handful of numbers, insertion sort beats the built-in sort and allocates nothing. */
 function sortAscending(values: number[]): void {
   for (let i = 1; i < values.length; i++) {
     const value = values[i]!;

@@ -7,7 +7,7 @@ export function answerRead(raft: RaftCore, from: NodeId, context: bigint, index:
   else raft.send({ kind: 'read-index-response', from: raft.id, to: from, context, index, reject: false });
 }
 
-/** Says that a read will not be answered: a read that fails at once can be tried again, one that hangs cannot. */
+/** Rejects a read, so that the caller can retry at once instead of hanging. */
 export function refuseRead(raft: RaftCore, from: NodeId, context: bigint): void {
   raft.trace?.({ kind: 'read-dropped', id: raft.id, term: raft.term, context, from });
   if (from === raft.id) raft.reads.dropped.push(context);

@@ -1,10 +1,11 @@
 /**
- * Linearizable reads without the log (thesis 6.4). A leader notes its commit index as a read arrives, makes sure by a
- * round of heartbeats that it still led after that, and then answers with the noted index.
+ * Linearizable reads without the log (thesis 6.4). A leader notes its commit index as a read arrives, makes
+ * sure by a round of heartbeats that it still led after that, and then answers with the noted index.
  *
- * Rounds are numbered within a term. All reads that arrive between two updates share one round, whose number travels in
- * the heartbeats and comes back in their answers; a round that a quorum has answered confirms every earlier one. Since a
- * number is never used twice in a term and answers of other terms are dropped, an old answer cannot release a new read.
+ * Rounds are numbered within a term. All reads that arrive between two updates share one round, whose number
+ * travels in the heartbeats and comes back in their responses; a round that a quorum has answered confirms
+ * every earlier one. Since a number is never used twice in a term and responses of other terms are dropped,
+ * an old response cannot release a new read.
  */
 import { assert } from '../../stdx/index.js';
 import type { NodeId } from '../entry.js';
@@ -36,7 +37,7 @@ export class ReadQueue {
   #forwarded = new Set<bigint>();
   #forwardedBefore = new Set<bigint>();
   #forwardedTicks = 0;
-  /** The last round whose heartbeats have left in this term. */
+  /** The last round whose heartbeats were sent in this term. */
   round = 0;
   /** Reads wait for a round that has not begun. */
   roundWanted = false;
@@ -94,7 +95,7 @@ export class ReadQueue {
     return count === 0 ? [] : this.#waiting.splice(0, count);
   }
 
-  /** Ends the leadership: takes all reads that were not confirmed, and starts rounds anew. */
+  /** Called when leadership ends. Removes and returns all unconfirmed reads, and resets the round counter. */
   takeAll(): readonly PostponedRead[] {
     const all: PostponedRead[] = [...this.#waiting, ...this.#postponed];
     this.#waiting = [];
@@ -108,7 +109,7 @@ export class ReadQueue {
     this.#forwarded.add(context);
   }
 
-  /** True if an answer to a forwarded read is still waited for; each counts once. */
+  /** True if the forwarded read was still waiting for a response. Only the first response counts. */
   takeForwarded(context: bigint): boolean {
     return this.#forwarded.delete(context) || this.#forwardedBefore.delete(context);
   }
@@ -120,7 +121,9 @@ export class ReadQueue {
     this.#forwarded.clear();
   }
 
-  /** Gives up forwarded reads after one to two times `ticksMax`: request or answer was lost. */
+  /**
+   * Drops forwarded reads after one to two times `ticksMax`, assuming that the request or response was lost.
+   */
   tickForwarded(ticksMax: number): void {
     if (++this.#forwardedTicks < ticksMax) return;
     this.#forwardedTicks = 0;

@@ -21,7 +21,7 @@ function advanceState(raft: RaftCore, from: Progress, index: number): void {
   if (from.state === 'probe') {
     from.becomeReplicate();
   } else if (from.state === 'snapshot') {
-    // Whichever snapshot it has: entries from here on connect to it.
+    // Replication can resume from any snapshot that the follower has, as long as our log continues from it.
     if (from.match + 1 < raft.log.firstIndex()) return;
     raft.trace?.({ kind: 'snapshot-caught-up', id: raft.id, term: raft.term, progress: from.status() });
     from.becomeProbe();
@@ -40,7 +40,8 @@ export function receiveAppendResponse(raft: RaftCore, message: AppendResponseMes
     receiveRejection(raft, from, message);
     return;
   }
-  // No node holds more of this leader's log than the leader: such an ack is from another life of that member.
+  // No node holds more of this leader's log than the leader: such an ack is from an earlier incarnation of
+  // that member.
   if (message.index > raft.log.lastIndex()) return;
   const fresh = from.acked(message.index);
   if (!fresh && !(from.match === message.index && from.state === 'probe')) return;

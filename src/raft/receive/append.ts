@@ -3,7 +3,7 @@ import type { RaftCore } from '../core.js';
 import type { Entry } from '../entry.js';
 import type { AppendMessage } from '../message.js';
 
-/** Accepts what is acknowledged, or says where the logs may meet. */
+/** Acknowledges the append up to `index`. */
 function respond(raft: RaftCore, to: AppendMessage, index: number): void {
   const { id, term } = raft;
   raft.sendAfterAppend({
@@ -77,7 +77,7 @@ export function receiveAppend(raft: RaftCore, message: AppendMessage): void {
   const { log } = raft;
   const { prevIndex, prevTerm, entries } = message;
   if (prevIndex < log.committed) {
-    // All of it up to there is the same in both logs; the leader should go on from there.
+    // The logs are identical up to the commit index, so the leader should continue from there.
     respond(raft, message, log.committed);
     return;
   }
@@ -86,7 +86,7 @@ export function receiveAppend(raft: RaftCore, message: AppendMessage): void {
     return;
   }
   appendNew(raft, entries);
-  // Only up to what this append has verified: further entries here may be a deposed leader's.
+  // Commit only what this append has verified, because later entries may come from a deposed leader.
   const verified = prevIndex + entries.length;
   log.commitTo(Math.min(message.commit, verified));
   respond(raft, message, verified);

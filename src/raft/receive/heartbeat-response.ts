@@ -3,7 +3,9 @@ import { releaseConfirmedReads } from '../leader/reads.js';
 import { maybeSendAppend } from '../leader/replication.js';
 import type { HeartbeatResponseMessage } from '../message.js';
 
-/** A follower is reachable: whatever was lost may be sent again, and reads of its round are a vote nearer. */
+/**
+ * The follower is reachable, so lost appends may be resent. The response also counts toward its read round.
+ */
 export function receiveHeartbeatResponse(raft: RaftCore, message: HeartbeatResponseMessage): void {
   const from = raft.tracker.get(message.from);
   if (from === null) return;
@@ -11,7 +13,8 @@ export function receiveHeartbeatResponse(raft: RaftCore, message: HeartbeatRespo
   if (from.probesDue > 0) {
     from.probesDue--;
     from.flowPaused = false;
-    // With a full window this sends an empty append, whose ack or refusal shows what became of the window.
+    // With a full window this sends an empty append, whose response reveals what happened to the appends in
+    // flight.
     if (from.match < raft.log.lastIndex() || from.state === 'probe') maybeSendAppend(raft, from, true);
   }
   if (message.readRound <= from.readRound || message.readRound > raft.reads.round) return;

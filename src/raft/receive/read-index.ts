@@ -19,13 +19,15 @@ export function requestReadIndex(raft: RaftCore, context: bigint): StepResult {
   return 'ok';
 }
 
-/** A follower asks. A node that does not lead says so, instead of passing it on in circles. */
+/**
+ * Handles a follower's read request. A node that is not the leader rejects it, since forwarding could loop.
+ */
 export function receiveReadIndex(raft: RaftCore, message: ReadIndexMessage): void {
   if (!raft.isLeader || raft.reads.full) refuseRead(raft, message.from, message.context);
   else readAsLeader(raft, message.from, message.context);
 }
 
-/** An answer counts once, and only while it is waited for. */
+/** A response counts only once, and only while the read is still waiting. */
 export function receiveReadIndexResponse(raft: RaftCore, message: ReadIndexResponseMessage): void {
   const { context, index } = message;
   if (!raft.reads.takeForwarded(context)) return;

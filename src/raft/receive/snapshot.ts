@@ -13,7 +13,8 @@ function ignoreReason(raft: RaftCore, snapshot: Snapshot): IgnoreReason | null {
   const { log, id } = raft;
   if (snapshot.index <= log.committed) return 'old';
   const { voters, learners, votersOutgoing } = snapshot.confState;
-  // Learners to be are outgoing voters. A node outside would lose the configuration that could add it.
+  // `learnersNext` are among the outgoing voters. A non-member would lose the configuration that could add
+  // it.
   if (!voters.includes(id) && !learners.includes(id) && !votersOutgoing.includes(id)) return 'not-member';
   if (log.matches(snapshot)) return 'log-has-it';
   return null;

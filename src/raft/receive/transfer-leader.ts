@@ -11,7 +11,7 @@ function ignore(raft: RaftCore, to: NodeId, reason: IgnoreReason): void {
   raft.trace?.({ kind: 'transfer-ignored', id: raft.id, term: raft.term, to, reason });
 }
 
-/** Hands the leadership to `to`, or passes the wish on to the leader (thesis 3.10). */
+/** Transfers leadership to `to`, or forwards the request to the leader (thesis 3.10). */
 export function transferLeader(raft: RaftCore, to: NodeId): void {
   if (raft.isLeader) {
     startTransfer(raft, to);

@@ -3,7 +3,9 @@ import type { RaftCore } from '../core.js';
 import { countVote } from '../election.js';
 import type { VoteResponseMessage } from '../message.js';
 
-/** An answer counts in the kind of campaign it was given for; a late pre-vote is nothing to a candidate. */
+/**
+ * A response counts only in the kind of campaign that requested it, so a candidate ignores late pre-votes.
+ */
 export function receiveVoteResponse(raft: RaftCore, message: VoteResponseMessage): void {
   const expected = raft.role === 'pre-candidate' ? 'pre-vote-response' : 'vote-response';
   if (message.kind === expected) countVote(raft, message.from, !message.reject);
@@ -24,9 +26,9 @@ export function learnCommit(raft: RaftCore, message: VoteResponseMessage): void 
 }
 
 /**
- * A node that is no voter in its own configuration may have the longer log and be the only one that can win, by a
- * promotion that it does not know to be committed. An answer brings it that commit index, since nodes of any version
- * take nothing else from a candidate.
+ * A node that is not a voter in its own configuration may have the longer log and be the only one that can
+ * win, by a promotion that it does not know to be committed. A response gives it that commit index, since
+ * nodes of any version accept nothing else from a candidate.
  */
 function shareCommit(raft: RaftCore, { from, reject, commitIndex }: VoteResponseMessage): void {
   if (!reject || commitIndex === 0) return;

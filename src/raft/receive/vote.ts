@@ -52,7 +52,7 @@ export function receiveVote(raft: RaftCore, message: VoteMessage): void {
     kind: preVote ? 'pre-vote-response' : 'vote-response',
     from: id,
     to: message.from,
-    // A granted pre-vote speaks for the term asked for, else the candidate would take it for an old one.
+    // A granted pre-vote carries the requested term; otherwise the candidate would discard it as stale.
     term: message.term,
     reject: false,
     commitIndex: 0,

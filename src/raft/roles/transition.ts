@@ -60,7 +60,9 @@ export function becomeCandidate(raft: RaftCore): void {
   enter(raft, 'candidate', 'campaign');
 }
 
-/** Asks first: term, vote and time-outs stay as they are, so that a refusal leaves no trace (thesis 9.6). */
+/**
+ * A pre-candidate keeps its term, vote and time-outs, so that a failed pre-vote has no effect (thesis 9.6).
+ */
 export function becomePreCandidate(raft: RaftCore): void {
   assert(raft.role !== 'leader', 'a leader does not campaign');
   raft.tracker.clearVotes();
@@ -68,7 +70,7 @@ export function becomePreCandidate(raft: RaftCore): void {
   enter(raft, 'pre-candidate', 'campaign');
 }
 
-/** The role alone; the empty entry that opens the term is appended by the caller, see `election.ts`. */
+/** Only changes the role. The caller appends the empty entry that opens the term; see `election.ts`. */
 export function becomeLeader(raft: RaftCore): void {
   assert(raft.role === 'candidate', 'only a candidate becomes leader');
   assert(raft.vote === raft.id, 'a candidate has voted for itself');
@@ -80,6 +82,6 @@ export function becomeLeader(raft: RaftCore): void {
   assert(progress !== null, 'a candidate is a member');
   progress.becomeReplicate();
   progress.recentActive = true;
-  // There may be a change among the entries not yet applied; to look would cost more than to wait.
+  // An unapplied entry may be a conf change. Waiting for all of them is cheaper than scanning the log.
   raft.pendingConfIndex = raft.log.lastIndex();
 }
