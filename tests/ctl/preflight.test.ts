@@ -49,3 +49,8 @@ test('CORRUPT always blocks, and NOSPACE only on 3.5 with auth', () => {
   assert.deepEqual(blockersOf(withStatus({ errors }, true)), ['alarm-with-auth']);
   assert.deepEqual(blockersOf(withStatus({ errors, version: '3.6.4' }, true)), []);
 });
+
+test('an endpoint that demands a login is not reported as unreachable', () => {
+  const endpoints = silentMember(1).endpoints.map((each) => ({ ...each, state: 'denied' as const }));
+  assert.deepEqual(blockersOf(factsOf([], { endpoints })), ['login-needed']);
+});

@@ -21,6 +21,8 @@ export const preflight: Command = {
     if (call.args.length > 0)
       throw badArguments('preflight takes no argument: use --endpoints or --data-dir');
     checkPreflightFormat(call.format);
+    if (call.text('wal-dir') !== '' && call.text('data-dir') === '')
+      throw badArguments('--wal-dir needs --data-dir: a running cluster is checked without either');
     const directories = givenFlags(call, ['data-dir', 'wal-dir']);
     if (directories.length > 0) return runUtility(call, ['preflight', ...directories]);
     const probe = await openProbe(call);

@@ -49,7 +49,8 @@ export class Probe {
 
   /** From what the member itself has: a cluster without a leader has members, too. */
   members(endpoint: string): Promise<MemberListResponse> {
-    return this.#options.client.rpc.cluster.memberList({ linearizable: false }, this.#only(endpoint));
+    const options = { ...this.#only(endpoint), requireLeader: false };
+    return this.#options.client.rpc.cluster.memberList({ linearizable: false }, options);
   }
 
   /** Of all keys up to a revision, which every member has by then. */

@@ -80,10 +80,14 @@ function releases(facts: Facts): Remark[] {
 
 function availability(facts: Facts): Remark[] {
   if (facts.members.length === 0) {
-    return facts.endpoints.map(({ endpoint, problem }) => ({
-      code: 'unreachable',
-      message: `${endpoint} does not respond: ${problem}`,
-    }));
+    return facts.endpoints.map(({ endpoint, state, problem }) =>
+      state === 'denied'
+        ? {
+            code: 'login-needed',
+            message: `${endpoint} denies access (${problem}). Run the check as the root user, with --user.`,
+          }
+        : { code: 'unreachable', message: `${endpoint} does not respond: ${problem}` },
+    );
   }
   const silent = votersOf(facts)
     .filter(({ status }) => status === undefined)

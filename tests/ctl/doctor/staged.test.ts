@@ -196,3 +196,18 @@ test('a learner that the log does not reach', async (t) => {
   await Promise.all(Array.from({ length: 1500 }, (_, i) => client.put(`key${i}`, 'value')));
   assert.deepEqual(await untilFound(leader.endpoints, 'learner-lags'), ['b']);
 });
+
+test('a cluster without a leader is reported by doctor and by preflight', async () => {
+  const [left, stopped] = await startCluster(['a', 'b'], {
+    'heartbeat-interval': 50,
+    'election-timeout': 500,
+  });
+  await using survivor = left!;
+  await stopped!.close();
+  await using client = connect(survivor.endpoints);
+  await until(async () => (await client.maintenance.status()).leader === 0n, 'the loss of the leader');
+  const flags = [`--endpoints=${survivor.endpoints}`, '--command-timeout=2s'];
+  const [checked, diagnosed] = await Promise.all([run('preflight', ...flags), run('doctor', ...flags)]);
+  assert.match(checked.output, /The cluster has no leader.*b does not respond/s);
+  assert.deepEqual([checked.code, diagnosed.code], [2, 2]);
+});
