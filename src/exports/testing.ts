@@ -41,19 +41,18 @@ const turn = (): Promise<void> => scheduler.yield();
 /** Jest can fake it before anything is loaded. */
 const isNextTickFaked = 'clock' in real.nextTick || '_isMockFunction' in real.nextTick;
 
-/** Node.js's exit code for a top-level await that never settled. */
-const EXIT_UNSETTLED_AWAIT = 13;
-
 let exitText: string | undefined;
 let isListening = false;
 
 function explainExit(text: string): () => void {
   exitText = text;
   if (!isListening) {
-    process.once('exit', () => {
-      if (exitText !== undefined && process.exitCode === EXIT_UNSETTLED_AWAIT)
-        process.stderr.write(`${exitText}\n`);
-    });
+    // With nothing left to run, Node.js fails a pending top-level await, and node:test a pending test.
+    process.once('beforeExit', () =>
+      process.once('exit', () => {
+        if (exitText !== undefined && process.exitCode) process.stderr.write(`${exitText}\n`);
+      }),
+    );
   }
   isListening = true;
   return () => {

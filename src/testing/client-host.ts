@@ -6,7 +6,7 @@ import type { FrontDoor } from './front-door.js';
 import { type ProgramClock, programClock } from './program-clock.js';
 import type { SimStream } from './sim-stream.js';
 import type { Time } from './time.js';
-import type { Waits } from './waits.js';
+import { StallError, type Waits } from './waits.js';
 
 const OPEN_ENDED = /\/(Watch|LeaseKeepAlive|Observe)$/;
 
@@ -146,14 +146,22 @@ export class ClientHost {
     };
   }
 
-  #track<T>(what: string, work: Promise<T>, loop?: object): Promise<T> {
+  async #track<T>(what: string, work: Promise<T>, loop?: object): Promise<T> {
     const { time, waits } = this.#parts;
-    return new Promise((resolve, reject) => {
+    const tracked = new Promise<T>((resolve, reject) => {
       const forget = waits.add(this.#describe(what), reject, loop);
       work.finally(forget).then(resolve, reject);
       // Time may be standing still already, and has to notice the new wait.
       time.wake();
     });
+    try {
+      return await tracked;
+    } catch (error) {
+      // A timer made the error. Here the stack shows the line of the test that waits.
+      const v8 = Error as { captureStackTrace?(error: object): void };
+      if (error instanceof StallError) v8.captureStackTrace?.(error);
+      throw error;
+    }
   }
 
   async #connect(endpoint: string): Promise<ByteStream> {

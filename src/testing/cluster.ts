@@ -77,6 +77,7 @@ const MEMBERS = rule(
   'an array of members of the cluster',
   (value) => Array.isArray(value) && value.every((member) => member instanceof SimulatedMember),
 );
+const GOAL = rule('a function or a promise', (value) => typeof value === 'function' || isThenable(value));
 const CLIENT_OPTIONS = new OptionRules({ members: MEMBERS, ...CLIENT_RULES }, [
   'members',
   'prefix',
@@ -269,6 +270,8 @@ export class SimulatedCluster implements AsyncDisposable {
   until<T>(goal: () => T, timeoutMs?: number): Promise<Truthy<Awaited<T>>>;
   until<T>(goal: PromiseLike<T> | (() => T), timeoutMs?: number): Promise<T>;
   async until<T>(goal: PromiseLike<T> | (() => T), timeoutMs = UNTIL_MS_MAX): Promise<T> {
+    checkValue('until: the goal', goal, GOAL);
+    checkValue('until: the time limit', timeoutMs, MILLISECONDS);
     const end = this.now + timeoutMs;
     let outcome: { readonly value: T } | { readonly error: unknown } | undefined;
     let isPending = false;

@@ -24,6 +24,12 @@ const CHECK_MS = 10_000;
 
 const ADVICE =
   'Let time pass with cluster.until(promise) or cluster.advance(ms), or cause what it waits for.';
+/** The simulation cannot see a promise that the test has made itself. */
+const ADVICE_IF_UNKNOWN =
+  'If the test waits for an event, a signal or a timer, let time pass with cluster.until(promise) or cluster.advance(ms).';
+
+/** A wait that cannot end. */
+export class StallError extends Error {}
 
 export class Waits {
   readonly #ports: StallPorts;
@@ -85,14 +91,15 @@ export class Waits {
    */
   onStandstill(): void {
     const { setRealTimer, warn, explainExit } = this.#ports;
-    const text = `simulated time stands still, and the test waits for ${this.description || 'something else'}`;
-    const report = `quoin/testing: ${text} (seed ${this.#seed}). ${ADVICE}`;
+    const isKnown = this.#open.size > 0;
+    const text = `simulated time stands still${isKnown ? `, and the test waits for ${this.description}` : ''}`;
+    const report = `quoin/testing: ${text} (seed ${this.#seed}). ${isKnown ? ADVICE : ADVICE_IF_UNKNOWN}`;
     this.#cancels.push(explainExit(report));
-    if (this.#stallMs === 0 || this.#open.size === 0) return;
+    if (this.#stallMs === 0) return;
     const stuck = [...this.#open].filter(({ loopAt }) => loopAt === undefined || loopAt === this.#actions);
     const onStall = (): void => {
       const still = stuck.filter((wait) => this.#open.has(wait));
-      if (stuck.length === 0 && this.#open.size > 0) warn(report);
+      if (stuck.length === 0 && (!isKnown || this.#open.size > 0)) warn(report);
       for (const wait of still) this.#fail(wait, text, ADVICE);
     };
     this.#cancels.push(setRealTimer(this.#stallMs, onStall, stuck.length > 0));
@@ -101,7 +108,9 @@ export class Waits {
   #fail(wait: Wait, problem: string, advice = ''): void {
     this.#open.delete(wait);
     wait.fail(
-      new Error(`the simulation cannot make progress: ${problem} (seed ${this.#seed}). ${advice}`.trim()),
+      new StallError(
+        `the simulation cannot make progress: ${problem} (seed ${this.#seed}). ${advice}`.trim(),
+      ),
     );
   }
 }

@@ -18,6 +18,8 @@ test('a wait that cannot end fails, and says what it waits for', async () => {
     /followed map/,
   );
   await assert.rejects(client.queue('q').dequeue(), /the queue "q"/);
+  const takeLock = async (): Promise<void> => void (await client.lock('reports'));
+  await assert.rejects(takeLock(), { stack: /takeLock .*stalls.test/ });
   await assert.rejects(cluster.clock.sleep(5000), /clock.sleep\(5000\)/);
   await assert.rejects(cluster.until(client.lock('reports'), 100), /not reached.*the lock "reports"/);
 });
@@ -52,6 +54,25 @@ test('a script that awaits something unknown is told that time stands still', as
     cwd: REPOSITORY_ROOT,
   });
   assert.equal(code, 13);
+  assert.match(stderr, /time stands still.*seed 5/);
+});
+
+test('a test that awaits an event or a timer is told that time stands still', async (t) => {
+  const { mock } = t.mock.method(process, 'emitWarning', () => {});
+  await using cluster = await simulate(1, { seed: 6, stallMs: 20 });
+  for (let i = 0; i < 500 && mock.callCount() === 0; i++) await sleep(10);
+  assert.match(String(mock.calls[0]?.arguments[0]), /time stands still.*seed 6.*an event/);
+  await assert.rejects(cluster.until(cluster.leader as never), /a function or a promise/);
+
+  const script = `import { simulate } from 'quoin/testing';
+    import { test } from 'node:test';
+    test('waits', async () => {
+      const { clock } = await simulate(1, { seed: 5 });
+      await new Promise((resolve) => clock.setTimeout(resolve, 1000));
+    });`;
+  const { stderr } = await runCommand(process.execPath, ['--input-type=module', '-e', script], {
+    cwd: REPOSITORY_ROOT,
+  });
   assert.match(stderr, /time stands still.*seed 5/);
 });
 
