@@ -27,7 +27,7 @@ function declarationsOf(text) {
     const declaration = node.declaration ?? node;
     const name = declaration.id?.name ?? declaration.declarations?.[0]?.id?.name;
     if (name === undefined) continue;
-    if (node.declaration) exported.push([name, name]);
+    if (node.declaration && !declared.has(name)) exported.push([name, name]);
     const before = text.slice(0, node.start);
     const comment = /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*$/.exec(before)?.[1] ?? '';
     const entry = declared.get(name) ?? { comment, code: [] };

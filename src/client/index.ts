@@ -2,7 +2,7 @@ export { onAbort } from './abort.js';
 export type { Alarm, Maintenance } from './admin/maintenance.js';
 export type { Members } from './admin/members.js';
 export type { Access, Auth, KeySelection, RolePermission, Roles, Users } from './admin/users.js';
-export { OptionRules, type Warn } from './checks/options.js';
+export { NAMES_CLUSTER, OptionRules, type Warn, withWord } from './checks/options.js';
 export {
   ANYTHING,
   BOOLEAN,

@@ -1,5 +1,5 @@
 /** Options of a client. */
-import { ANYTHING, type EngineOptions, OptionRules } from '../client/index.js';
+import { ANYTHING, type EngineOptions, NAMES_CLUSTER, OptionRules } from '../client/index.js';
 import type { CallOptionsFactory } from './call-options.js';
 
 export interface IOptions {
@@ -56,7 +56,7 @@ const DIAL_TIMEOUT_MS = 30_000;
 /** For calls without a deadline. Servers give writes up long before; a large read or a compaction may take its time. */
 const CALL_TIMEOUT_MS = 30_000;
 
-const WITHOUT_HOSTS = new OptionRules({ hosts: ANYTHING });
+const WITHOUT_HOSTS = new OptionRules({ hosts: ANYTHING }, NAMES_CLUSTER);
 
 const SECURE = /^https:\/\//;
 /** `dns://` is gRPC's own, for what is looked up anyway. */

@@ -23,6 +23,13 @@ const REFUSED: readonly ((c: Untyped) => unknown)[] = [
   (c) => c.deleteAll({ prefx: 'tmp/' }),
   (c) => c.deleteAll({ startWith: 'tmp/' }),
   (c) => c.deleteAll({ startsWith: undefined }),
+  (c) => c.deleteAll({ prefix: undefined }),
+  (c) => c.deleteAll(/^tmp/),
+  (c) => c.deleteAll(new Set(['b'])),
+  (c) => c.deleteAll({ olderThan: 60 }),
+  (c) => c.deleteAll({ keyContains: 'tmp' }),
+  (c) => c.ops.deleteAll({ suffix: '.tmp' }),
+  (c) => c.ops.deleteAll({ prefix: undefined }),
   (c) => c.deleteAll({ limit: 1 }),
   (c) => c.deleteAll({ maxModRevision: 1 }),
   (c) => c.deleteAll({ dryRun: true }),
@@ -30,6 +37,12 @@ const REFUSED: readonly ((c: Untyped) => unknown)[] = [
   (c) => c.delete('a', { ifValue: 'x' }),
   (c) => c.put('a', '1', { ifRevison: 3 }),
   (c) => c.put('a', '1', { NX: true }),
+  (c) => c.put('a', '1', { onlyIfNew: true }),
+  (c) => c.put('a', '1', { mustNotExist: true }),
+  (c) => c.put('a', '1', { ignoreValue: true }),
+  (c) => c.put('a', '1', { expirationTtl: 5 }),
+  (c) => c.put('a', '1', { max_age: 5 }),
+  (c) => c.put('a', '1', { leaseTTL: 5 }),
   (c) => c.put('a', '1', { EX: 5 }),
   (c) => c.put('a', '1', 'EX', 5),
   (c) => c.put('a', '1', { ttl: 0 }),
@@ -71,6 +84,9 @@ const REFUSED: readonly ((c: Untyped) => unknown)[] = [
   (c) => c.semaphore('s', 0),
   (c) => c.queue('q').enqueue('1', { delayMs: 10 }),
   (c) => c.service('s').register('a:1'),
+  (c) => c.barrier('a').release({ fence: {} }),
+  (c) => c.maintenance.compact(1, { dryRun: true }),
+  (c) => c.rpc.kv.put({ key: Uint8Array.of(97) }, { ifRevision: 1 }),
   (c) => c.on('connected', () => {}),
   (c) => c.members.add(['http://a:1'], { learner: true }),
   (c) => c.members.remove('1234'),
@@ -85,6 +101,12 @@ const REFUSED: readonly ((c: Untyped) => unknown)[] = [
   () => connect({ keyPrefix: 'mine/' } as Untyped),
   () => connect({ tls: { ca: '/etc/ca.pem' } }),
   () => connect({ tls: { rootCertificate: 'x' } } as Untyped),
+  () => connect({ tls: { caPath: '/etc/ca.pem' } } as Untyped),
+  () => connect({ connectionString: 'a:1' } as Untyped),
+  () => connect({ etcdHosts: ['a:1'] } as Untyped),
+  () => connect('a:1', { keyPrefix: 'mine/' } as Untyped),
+  () => connect('a:1', { endpoints: 'b:1' } as Untyped),
+  () => connect(null as Untyped),
   () => connect(2379 as Untyped),
 ];
 
@@ -135,4 +157,16 @@ test('a URL names the endpoint, and a number the time to live', async () => {
   assert.deepEqual(connect(new URL('http://127.0.0.1:1')).endpoints, ['127.0.0.1:1']);
   await using lease = await client.lease(60);
   assert.equal(lease.ttl, 60);
+});
+
+test('options after the endpoints are honoured, and unrelated names are only warned about', async (t) => {
+  t.mock.method(process, 'emitWarning', () => {});
+  await using secure = connect('127.0.0.1:1', { tls: { caFile: '/no/such/ca.pem' }, timeoutMs: 2000 });
+  await assert.rejects(secure.get('a'), /no\/such\/ca.pem/);
+  await using damaged = connect('127.0.0.1:1', { tls: { cert: '-----BEGIN X', key: '-----BEGIN X' } });
+  await assert.rejects(damaged.get('a'), /check ca, cert, key/);
+  assert.deepEqual(connect({ endpoints: 'a:1', metricsUrl: 'b:1' } as Untyped).endpoints, ['a:1']);
+  assert.deepEqual(['a:1'].map(connect as Untyped).length, 1);
+  await client.put('a', '1', { throttle: 1, notify: true, releaseName: 'x' } as Untyped);
+  assert.equal(await client.prefix('none/').deleteAll({ traceId: 'x' } as Untyped), 0);
 });

@@ -7,18 +7,39 @@ import { checkValue, describe, isBytes, isObject, type ValueRule } from './value
 
 const namesOf = (text: string): readonly string[] => text.split(/\s+/);
 
+/** Names of options. A pattern is tested on the name in the form `words-with-dashes`. */
+type Names = readonly (string | RegExp)[];
+
+/** Matches a name that contains one of these words. */
+export const withWord = (words: string): RegExp => new RegExp(`(^|-)(${namesOf(words).join('|')})(-|$)`);
+
 /** Our own names, and those that people bring from etcdctl, other etcd clients and Redis clients. */
 export const SELECTS_KEYS = namesOf(`startsWith beginsWith endsWith prefix withPrefix isPrefix key keys from
   fromKey to range rangeEnd inRange start end before after gt gte lt lte offset skip limit max count match
   pattern glob regex filter filters where only except exclude include recursive minModRevision maxModRevision
   minCreateRevision maxCreateRevision`);
 export const SELECTS_REVISION = namesOf('revision rev atRevision startRevision fromRevision since');
-export const GUARDS =
-  namesOf(`if ifRevision fence fencingToken lock condition conditions compare cas when unless
+export const GUARDS = [
+  withWord('if unless exists? absent etag'),
+  ...namesOf(`if ifRevision fence fencingToken lock condition conditions compare cas when unless
   guard nx xx onlyIf create createOnly overwrite exists prevExist prevValue prevIndex expected expectedRevision
-  expectedValue version modRevision createRevision dryRun`);
-export const EXPIRES = namesOf(`ttl ttlMs ttlSeconds ex px exat pxat expire expires expiry expiresIn expiresAt
-  expireAfter lease leaseId session keepLease ignoreLease keepTtl autoKeepAlive keepAlive`);
+  expectedValue version modRevision createRevision dryRun ignoreValue keepValue`),
+];
+export const EXPIRES = [
+  withWord('ttl expir[a-z]+ max-age lifetime'),
+  ...namesOf(`ttl ttlMs ttlSeconds ex px exat pxat expire expires expiry expiresIn expiresAt
+  expireAfter lease leaseId session keepLease ignoreLease keepTtl autoKeepAlive keepAlive`),
+];
+/** For calls that would otherwise delete every key. */
+export const NARROWS = [
+  withWord(`keys? prefix prefixes suffix range starts? starting ends? ending contains
+  containing match matches matching pattern filter older newer before after since until under below value`),
+];
+/** For a client that would otherwise connect to the default endpoint. */
+export const NAMES_CLUSTER = [
+  withWord('endpoints? hosts? urls? uris? addrs? address connection-string dsn seeds'),
+  ...namesOf('cluster target'),
+];
 /** These apply to every call. */
 const DIRECTS =
   namesOf(`endpoint endpoints host hosts hostname port url urls uri address addresses server servers
@@ -42,18 +63,19 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
 };
 
 const normalized = (name: string): string => name.toLowerCase().replace(/[-_]/g, '');
+const dashed = (name: string): string => name.replace(/(?<=[a-z])(?=[A-Z])|_/g, '-').toLowerCase();
 
 /** Reports a problem that does not stop the call. */
 export type Warn = (message: string) => void;
 
 export class OptionRules {
   readonly #rules: ReadonlyMap<string, ValueRule>;
-  readonly #critical: readonly (readonly string[])[];
+  readonly #critical: Names;
 
   /** `critical`: names that must not be ignored by this call. Misspellings of them are refused as well. */
-  constructor(rules: Readonly<Record<string, ValueRule>>, ...critical: (readonly string[])[]) {
+  constructor(rules: Readonly<Record<string, ValueRule>>, ...critical: Names[]) {
     this.#rules = new Map(Object.entries(rules));
-    this.#critical = [DIRECTS, ...critical];
+    this.#critical = [DIRECTS, ...critical].flat();
   }
 
   /** Throws if `options` would not be honoured. `call` names the function in messages. */
@@ -71,6 +93,14 @@ export class OptionRules {
     }
   }
 
+  /** Like {@link check}, and also refuses an unsupported name that selects keys if its value happens to be undefined. */
+  checkStrictly(call: string, options: object | undefined, warn: Warn | undefined): void {
+    this.check(call, options, warn);
+    for (const name in options) {
+      if (!this.#rules.has(name) && SELECTS_KEYS.includes(name)) this.#onUnknown(call, name, undefined);
+    }
+  }
+
   #onUnknown(call: string, name: string, warn: Warn | undefined): void {
     const meant = this.#suggestionFor(normalized(name));
     const hint =
@@ -85,10 +115,10 @@ export class OptionRules {
 
   #isCritical(name: string): boolean {
     const given = normalized(name);
-    if (this.#critical.includes(GUARDS) && /^if[A-Z_-]/.test(name)) return true;
-    const matches = (each: string): boolean =>
-      each.length > 5 ? isSpeltLike(given, normalized(each)) : given === normalized(each);
-    return this.#critical.some((names) => names.some(matches));
+    return this.#critical.some((each) => {
+      if (typeof each !== 'string') return each.test(dashed(name));
+      return each.length > 5 ? isSpeltLike(given, normalized(each)) : given === normalized(each);
+    });
   }
 
   #suggestionFor(given: string): string | undefined {
@@ -100,14 +130,19 @@ export class OptionRules {
   }
 }
 
-/** A lease, a lock, a signal or a promise in the place of the options that should contain it. */
+const BUILT_IN = /^\[object (RegExp|Set|Map|Date)\]$/;
+
+/** A value in the place of the options that should contain it, such as a lease, a promise, a pattern or a set of keys. */
 function isMisplaced(options: Record<string, unknown>): boolean {
   if (options.constructor === Object) return false;
+  if (BUILT_IN.test(Object.prototype.toString.call(options))) return true;
   return 'aborted' in options || 'isAlive' in options || 'isHeld' in options || 'catch' in options;
 }
 
 function describeMisplaced(value: unknown): string {
   if (!isObject(value)) return describe(value);
+  const builtIn = BUILT_IN.exec(Object.prototype.toString.call(value));
+  if (builtIn !== null) return `a ${builtIn[1]}`;
   if ('aborted' in value) return 'a signal: write { signal }';
   if ('isAlive' in value) return 'a lease: write { lease }';
   return 'isHeld' in value ? 'a lock: write { fence: lock }' : describe(value);

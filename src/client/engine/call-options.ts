@@ -42,7 +42,7 @@ export const CALL_RULES = {
   endpoint: STRING,
 };
 
-export const CALL_OPTIONS = new OptionRules(CALL_RULES);
+export const CALL_OPTIONS = new OptionRules(CALL_RULES, ['fence', 'dryRun', /^if-/]);
 
 /** A method as the client needs it for a call. */
 export interface MethodTraits {

@@ -186,7 +186,7 @@ export class Keyspace<Out, In = Out> {
 
   /** Atomically deletes all keys of the keyspace, or the selected ones. Resolves with their number. */
   async deleteAll(options?: DeleteAllOptions): Promise<number> {
-    DELETE_ALL_OPTIONS.check('deleteAll', options, this.format.warn);
+    DELETE_ALL_OPTIONS.checkStrictly('deleteAll', options, this.format.warn);
     if (options === null) throw invalidArgument('deleteAll: the options must be an object, not null');
     checkGuards(this.context, 'deleteAll', options);
     return (await this.#deleteRange(this.format.rangeToDelete(options ?? {}), options ?? {})).deleted ?? 0;

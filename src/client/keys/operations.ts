@@ -70,7 +70,7 @@ export class Operations<Out, In> {
 
   /** Deletes all keys of the keyspace, or the selected ones. The result is their number. */
   deleteAll(options?: RangeOptions): Operation<number> {
-    RANGE_OPTIONS.check('ops.deleteAll', options, this.#format.warn);
+    RANGE_OPTIONS.checkStrictly('ops.deleteAll', options, this.#format.warn);
     return this.#delete(this.#format.rangeToDelete(options ?? {}));
   }
 

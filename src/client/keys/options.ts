@@ -1,6 +1,6 @@
 /** Options of operations on keys, beside those of every request, and the rules that check them. */
 import type { Compare } from '../../wire/index.js';
-import { EXPIRES, GUARDS, OptionRules, SELECTS_KEYS, SELECTS_REVISION } from '../checks/options.js';
+import { EXPIRES, GUARDS, NARROWS, OptionRules, SELECTS_KEYS, SELECTS_REVISION } from '../checks/options.js';
 import {
   BOOLEAN,
   COUNT,
@@ -150,6 +150,7 @@ export const DELETE_OPTIONS = new OptionRules(
 );
 export const DELETE_ALL_OPTIONS = new OptionRules(
   { ...FENCED_RULES, ...RANGE_RULES },
+  NARROWS,
   SELECTS_KEYS,
   SELECTS_REVISION,
   GUARDS,
@@ -182,5 +183,5 @@ export const FOLLOW_OPTIONS = new OptionRules(
 
 /** For the parts of a transaction, which support few options. */
 export function partOptions(rules: ConstructorParameters<typeof OptionRules>[0]): OptionRules {
-  return new OptionRules(rules, SELECTS_KEYS, SELECTS_REVISION, GUARDS, EXPIRES, ORDERS);
+  return new OptionRules(rules, NARROWS, SELECTS_KEYS, SELECTS_REVISION, GUARDS, EXPIRES, ORDERS);
 }

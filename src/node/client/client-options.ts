@@ -5,8 +5,11 @@ import {
   CLIENT_RULES,
   type ClientPorts,
   type ClientOptions as CoreOptions,
+  checkValue,
   invalidArgument,
   isObject,
+  NAMES_CLUSTER,
+  OBJECT,
   OptionRules,
   rule,
   STRING,
@@ -34,21 +37,24 @@ export interface ClientOptions extends Omit<CoreOptions, 'endpoints'> {
 const ENDPOINT_DEFAULT = '127.0.0.1:2379';
 
 const isEndpoint = (value: unknown): boolean => STRING.accepts(value) || value instanceof URL;
-const OPTIONS = new OptionRules(
-  {
-    endpoints: rule('a string or an array of strings', (value) => [value].flat().every(isEndpoint)),
-    discovery: rule('a domain', (value) => STRING.accepts(isObject(value) ? value['domain'] : value)),
-    tls: rule('an object', (value) => typeof value === 'object' || typeof value === 'boolean'),
-    openTelemetry: ANYTHING,
-    ...CLIENT_RULES,
-  },
-  CLIENT_CRITICAL,
-);
+const RULES = {
+  endpoints: rule('a string or an array of strings', (value) => [value].flat().every(isEndpoint)),
+  discovery: rule('a domain', (value) => STRING.accepts(isObject(value) ? value['domain'] : value)),
+  tls: rule('an object', (value) => typeof value === 'object' || typeof value === 'boolean'),
+  openTelemetry: ANYTHING,
+  ...CLIENT_RULES,
+};
+const OPTIONS = new OptionRules(RULES, CLIENT_CRITICAL);
+const OPTIONS_WITHOUT_CLUSTER = new OptionRules(RULES, CLIENT_CRITICAL, NAMES_CLUSTER);
 
 /** The parts of a client. */
-export function settled(given: ClientOptions | string | URL | readonly string[]): [CoreOptions, ClientPorts] {
-  const options = (isEndpoint(given) || Array.isArray(given) ? { endpoints: given } : given) as ClientOptions;
-  OPTIONS.check('connect', options, warnOnce);
+export function settled(
+  given: ClientOptions | string | URL | readonly string[],
+  more?: ClientOptions,
+): [CoreOptions, ClientPorts] {
+  const options = merged(given, more);
+  const namesCluster = (options.endpoints ?? options.discovery) !== undefined;
+  (namesCluster ? OPTIONS : OPTIONS_WITHOUT_CLUSTER).check('connect', options, warnOnce);
   const { endpoints, discovery, openTelemetry = findOpenTelemetry(), tls, ...rest } = options;
   const tlsOptions = isObject(tls) ? (tls as TlsOptions) : {};
   const ports = nodePorts({
@@ -62,6 +68,17 @@ export function settled(given: ClientOptions | string | URL | readonly string[])
   const find = async (): Promise<string[]> =>
     (await import('./service-records.js')).findByServiceRecords(records);
   return [{ ...rest, endpoints: find }, ports];
+}
+
+function merged(given: unknown, more: unknown): ClientOptions {
+  const first = isEndpoint(given) || Array.isArray(given) ? { endpoints: given } : given;
+  checkValue('connect: the options', first, OBJECT);
+  // `endpoints.map(connect)` passes an index.
+  if (!isObject(more)) return first as ClientOptions;
+  OPTIONS.check('connect', more, warnOnce);
+  if (more['endpoints'] !== undefined)
+    throw invalidArgument('connect: endpoints belong in the first argument');
+  return { ...more, ...(first as ClientOptions) };
 }
 
 function listOf(

@@ -1,6 +1,14 @@
 /** The `tls` option of `connect`. */
 import { readFileSync } from 'node:fs';
-import { BOOLEAN, invalidArgument, isBytes, OptionRules, rule, STRING } from '../../client/index.js';
+import {
+  BOOLEAN,
+  invalidArgument,
+  isBytes,
+  OptionRules,
+  rule,
+  STRING,
+  withWord,
+} from '../../client/index.js';
 import type { TlsSource } from '../tls/reloading-files.js';
 import { settingsToConnect } from '../tls/settings.js';
 import { warnOnce } from './warnings.js';
@@ -42,7 +50,9 @@ const RULES = {
 };
 const FOREIGN =
   'rootCertificate certChain privateKey cacert pfx crl checkServerIdentity secureContext minVersion';
-const OPTIONS = new OptionRules(RULES, Object.keys(RULES), FOREIGN.split(' '));
+const OPTIONS = new OptionRules(RULES, Object.keys(RULES), FOREIGN.split(' '), [
+  withWord('cas? certs? certificates? key'),
+]);
 
 /** Checks the options now. Files are read when the result is first called. */
 export function sourceOf(tls: TlsOptions): () => Promise<TlsSource> {
@@ -80,5 +90,11 @@ async function open(tls: TlsOptions): Promise<TlsSource> {
     return file === '' ? undefined : readFileSync(file);
   };
   const pair = { certChain: read(cert, certFile), privateKey: read(key, keyFile), passphrase };
-  return new TlsPems({ rootCertificate: read(ca, caFile), ...pair }, skipVerify);
+  const rootCertificate = read(ca, caFile);
+  try {
+    return new TlsPems({ rootCertificate, ...pair }, skipVerify);
+  } catch (cause) {
+    // OpenSSL's messages do not say what they are about.
+    throw new Error(`tls: check ca, cert, key and passphrase: ${(cause as Error).message}`, { cause });
+  }
 }
