@@ -1,6 +1,6 @@
 /**
- * A walk over a tree's records in key order. Keys must ascend strictly over the whole walk, and lie where the branches
- * above say; so a walk ends, whatever a damaged file links to what.
+ * Iterates over a tree's records in key order. Keys must ascend strictly and agree with the branches above
+ * them, so the iteration terminates however a damaged file is linked.
  */
 import { compareSlices, copyOf, toHex } from '../stdx/index.js';
 import { TREE_DEPTH_MAX } from './limits.js';
@@ -99,7 +99,7 @@ export class BoltCursor {
     }
   }
 
-  /** The element's key lies behind all that was met before. */
+  /** Checks that the element's key sorts after all earlier keys. */
   #checkAscends(page: Page, element: PageElement): void {
     const last = this.#lastBuf;
     if (last === undefined) return;

@@ -15,7 +15,7 @@ import { PageReader } from './page-reader.js';
 import { PageUse } from './page-use.js';
 import type { BoltSource } from './source.js';
 
-/** Steps of the check between two times that the caller may do something else: about a millisecond. */
+/** The check yields after this many steps, about a millisecond. */
 const STEPS_PER_SLICE = 4096;
 
 export class BoltFile {
@@ -26,7 +26,7 @@ export class BoltFile {
     this.#pages = new PageReader(source);
   }
 
-  /** Bytes of the file's pages; what follows is no part of it. */
+  /** The total size of the file's pages. Any later bytes are not part of the database. */
   get sizeBytes(): number {
     const { pageBytes, pageCount } = this.#pages.meta;
     return pageBytes * pageCount;
@@ -38,7 +38,7 @@ export class BoltFile {
     return new BoltCursor(pages, pages.readPage(pages.meta.root));
   }
 
-  /** A walk over the bucket that another walk has come to. */
+  /** Returns a cursor over the bucket at which `parent` is positioned. */
   bucketAt(parent: BoltCursor): BoltCursor {
     const { page, buf, keyEnd: at, valueEnd } = parent;
     if (valueEnd - at < BUCKET_HEADER_BYTES) page.fail('a bucket has no header');
@@ -99,7 +99,7 @@ export class BoltFile {
   }
 }
 
-/** True if a walk has come to a bucket rather than a value. */
+/** True if the cursor is at a bucket rather than a value. */
 export function isBucket(cursor: BoltCursor): boolean {
   return (cursor.elementFlags & BUCKET_ELEMENT) !== 0;
 }

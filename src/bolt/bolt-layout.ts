@@ -1,6 +1,7 @@
 /**
- * The first of two passes of writing a file: the first pages say how many there are and where the root is. It learns that from the
- * sizes of all records, so that the second, `BoltWriter`, never has to come back. Both must be given the same records.
+ * The first of two passes that write a file. The first pages hold the page count and the root, so this pass
+ * computes them from the record sizes, and the second, `BoltWriter`, never has to seek back. Both must be
+ * given the same records.
  */
 import { assert, compareBytes } from '../stdx/index.js';
 import { BUCKET_HEADER_BYTES } from './format.js';
@@ -19,7 +20,7 @@ export interface BucketLayout {
 export class BoltLayout {
   readonly pageBytes: number;
   readonly buckets: BucketLayout[] = [];
-  /** Of the tree of the buckets, which comes last. Set by {@link finish}. */
+  /** The root page of the bucket tree, which comes last. Set by {@link finish}. */
   rootPage = 0;
   #bucketName: Uint8Array | undefined;
   #tree!: TreeLayout;

@@ -17,7 +17,7 @@ import {
 import { type PageSink, TreeWriter } from './tree-writer.js';
 
 const FREELIST_PAGE = 2;
-/** A new file of bbolt's has transactions 0 and 1; the first commit is 2. */
+/** A new bbolt file has transactions 0 and 1; the first commit is 2. */
 const FIRST_TRANSACTION = 2;
 
 interface BucketValue {

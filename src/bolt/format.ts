@@ -1,15 +1,15 @@
 /**
  * The file format of bbolt, the B+tree that etcd keeps its state in. All numbers are little-endian.
  *
- * A file is a row of pages of one size. Page: u64 id, u16 flags, u16 count, u32 overflow (how many pages follow that
- * belong to this one), then `count` elements of 16 bytes, then the bytes that the elements point to. A leaf's element:
- * u32 flags (1: the value is a bucket), u32 position of the key counted from the element itself, u32 key length, u32
- * value length; the value stands right behind the key. A branch's: u32 position, u32 key length, u64 child page, where the
- * key is not above the child's first one.
+ * A file is a sequence of pages of one size. Page: u64 id, u16 flags, u16 count, u32 overflow (how many pages
+ * follow that belong to this one), then `count` elements of 16 bytes, then the bytes that the elements point
+ * to. A leaf's element: u32 flags (1: the value is a bucket), u32 position of the key counted from the
+ * element itself, u32 key length, u32 value length; the value directly follows the key. A branch's: u32
+ * position, u32 key length, u64 child page, where the key is not above the child's first one.
  *
- * Pages 0 and 1 are metas: each commit writes the one whose turn it is, and the valid one with the higher transaction id
- * counts. A bucket is a tree of its own; its value in the tree above is u64 root page, u64 sequence. A small bucket has
- * root 0 and follows inline as the image of a leaf page.
+ * Pages 0 and 1 are metas: commits write them alternately, and the valid one with the higher transaction id
+ * counts. A bucket is a tree of its own; its value in the tree above is u64 root page, u64 sequence. A small
+ * bucket has root 0 and follows inline as the image of a leaf page.
  */
 import { must, putUint32LE, readUint32LE, readUint64LE } from '../stdx/index.js';
 
@@ -28,7 +28,7 @@ export const FREELIST_COUNT_ELSEWHERE = 0xffff;
 const MAGIC = 0xed0cdaed;
 const VERSION = 2;
 const TWO_32 = 4294967296;
-/** Where the checksum stands: over all bytes of the meta before it. */
+/** The offset of the checksum, which covers all earlier bytes of the meta. */
 const CHECKSUM_AT = 56;
 /** The page id of a freelist that is not stored. */
 const NO_FREELIST = 0xffff_ffff_ffff_ffffn;
@@ -79,7 +79,7 @@ function readBigUint64(buf: Uint8Array, at: number): bigint {
   return (BigInt(readUint32LE(buf, at + 4)) << 32n) | BigInt(readUint32LE(buf, at));
 }
 
-/** Reads the meta at `at`, behind its page header; undefined if it is damaged or none. */
+/** Reads the meta at `at`, after its page header. Returns undefined if it is damaged or not a meta. */
 export function decodeMeta(buf: Uint8Array, at: number): Meta | undefined {
   if (buf.length < at + META_BYTES) return undefined;
   if (readUint32LE(buf, at) !== MAGIC || readUint32LE(buf, at + 4) !== VERSION) return undefined;

@@ -68,14 +68,14 @@ export class Page {
   }
 }
 
-/** An element, as offsets into its page's buffer. Used again for the next. */
+/** An element, as offsets into its page's buffer. The object is reused for the next element. */
 export class PageElement {
-  /** Of a leaf's element. */
+  /** Set only for a leaf element. */
   flags = 0;
   keyStart = 0;
   keyEnd = 0;
   /** The value is `[keyEnd, valueEnd)`. */
   valueEnd = 0;
-  /** Of a branch's element. */
+  /** Set only for a branch element. */
   child = 0;
 }

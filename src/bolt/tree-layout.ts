@@ -6,18 +6,18 @@
 import { copyOf, EMPTY_BYTES } from '../stdx/index.js';
 import { BUCKET_HEADER_BYTES, ELEMENT_BYTES, PAGE_HEADER_BYTES } from './format.js';
 
-/** A branch with one child would be a level for nothing, and bbolt takes it for damage. */
+/** A branch with one child would add a useless level, and bbolt treats it as damage. */
 const CHILDREN_MIN = 2;
 
 export interface Child {
-  /** The first one below it. */
+  /** The first key in the child's subtree. */
   readonly key: Uint8Array;
   readonly id: number;
 }
 
 /** Called for each page in the order of the file; it stretches over `run` pages. */
 export interface PageListener {
-  /** It has the records that were added since the last one, but for one that is being added. */
+  /** The leaf holds the records added since the previous leaf, except the one being added now. */
   onLeaf(id: number, run: number): void;
   onBranch(id: number, run: number, children: readonly Child[]): void;
 }
@@ -25,7 +25,7 @@ export interface PageListener {
 /** Pages that wait for their branch. */
 interface Level {
   readonly children: Child[];
-  /** Of a branch with all of them. */
+  /** The size of a branch that holds all these children. */
   bytes: number;
 }
 
@@ -36,12 +36,12 @@ export class TreeLayout {
   readonly #listener: PageListener | undefined;
   /** From the leaves upwards. */
   readonly #levels: Level[] = [];
-  /** Of the leaf at hand. */
+  /** The first key of the current leaf. */
   #firstKey = EMPTY_BYTES;
   #bytes = PAGE_HEADER_BYTES;
   #contentBytes = 0;
   recordCount = 0;
-  /** The first one behind those that are laid out. */
+  /** The first page after those that are laid out. */
   nextPage: number;
 
   constructor(pageBytes: number, firstPage: number, listener?: PageListener) {
@@ -109,7 +109,7 @@ export class TreeLayout {
     this.#addChild(height + 1, { key: children[0]!.key, id });
   }
 
-  /** Gives out the pages for so many bytes, and returns their number. */
+  /** Allocates pages for `bytes`, and returns their number. */
   #take(bytes: number): number {
     const run = Math.ceil(bytes / this.#pageBytes);
     this.nextPage += run;

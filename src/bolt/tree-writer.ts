@@ -11,11 +11,14 @@ export class TreeWriter implements PageListener {
   readonly #pageBytes: number;
   readonly #elementFlags: number;
   readonly #sink: PageSink;
-  /** The records of the leaf at hand stand behind the room of a page: their elements go before them, once it is known how many. */
+  /**
+   * The current leaf's records start one page into the buffer. Their elements are put before them once the
+   * count is known.
+   */
   #buf: Uint8Array;
   #end: number;
   #count = 0;
-  /** Of key and value, for each of them. */
+  /** The key length and value length of each record. */
   readonly #lengths: number[] = [];
 
   constructor(pageBytes: number, firstPage: number, elementFlags: number, sink: PageSink) {

@@ -7,10 +7,13 @@ import { settingsToConnect } from '../node/tls/settings.js';
 import type { LogSink } from '../platform/index.js';
 import { ClientConnection, FlushQueue } from '../transport/index.js';
 
-/** One for all connections: what they write in a turn of the event loop is sent together at its end. */
+/**
+ * All connections share this queue, so their writes are sent together at the end of each event-loop
+ * iteration.
+ */
 const flushQueue = new FlushQueue(systemClock);
 
-/** A run is over before its files change. */
+/** A run ends before its TLS files change, so there is nothing to log. */
 const SILENT: LogSink = { log: () => {} };
 
 /** Rejects with the system's error, which names the address. */

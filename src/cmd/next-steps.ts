@@ -5,9 +5,9 @@ export function printNextSteps(config: ServerConfig, dataDir: string): void {
   const url = config.listenClientUrls[0]!;
   const address = `${url.host === 'localhost' ? '127.0.0.1' : url.host}:${url.port}`;
   const endpoint = url.scheme === 'https' ? `https://${address}` : address;
-  // The tool looks there by itself.
+  // This is the tool's default endpoint.
   const named = endpoint === '127.0.0.1:2379' ? '' : ` --endpoints=${endpoint}`;
-  // No authority vouches for certificates that were made here; given ones have one that their owner knows.
+  // Self-signed certificates have no authority. The owner of a configured certificate knows its authority.
   const isOwn = config.autoTls.clients && config.clientTls.certFile === '';
   const trust = url.scheme !== 'https' ? '' : isOwn ? ' --insecure-skip-tls-verify' : ' --cacert=FILE';
   const curlTrust = trust === '' ? '' : isOwn ? '-k ' : '--cacert FILE ';

@@ -3,7 +3,7 @@ import { runCtl } from '../ctl/run-ctl.js';
 import { Terminal } from '../ctl/terminal.js';
 import { rawArguments } from '../tool/raw-text.js';
 
-// The reader of the output may have had enough of it, as `head` does.
+// The reader, such as `head`, may close the pipe early.
 process.stdout.on('error', () => process.exit(1));
 /** Each is opened when it is used. */
 const streams = {

@@ -1,4 +1,4 @@
-/** The server as a program: its log, the signals that end it, and the exit code that says how it ended. */
+/** The server as a program: its log, its shutdown signals and its exit code. */
 import { resolve } from 'node:path';
 import type { ResolvedFlags } from '../embed/config/resolved-flags.js';
 import type { ServerConfig } from '../embed/config/server-config.js';
@@ -11,7 +11,7 @@ import { boundYoungGeneration } from '../node/young-generation.js';
 import { printNextSteps } from './next-steps.js';
 import { onShutdownSignal } from './signals.js';
 
-/** Opens the log, or ends the process with a line that says why there is none. */
+/** Opens the log, or prints the reason and exits. */
 function openLog(config: ServerConfig): JsonLog {
   const options = { level: config.logLevel, format: config.logFormat, rotation: config.logRotation };
   try {
@@ -24,7 +24,7 @@ function openLog(config: ServerConfig): JsonLog {
   }
 }
 
-/** Resolves once the member serves; the process ends by a signal or a fatal error. */
+/** Resolves once the member serves. The process exits on a signal or a fatal error. */
 export async function runServer(config: ServerConfig, flags: ResolvedFlags): Promise<void> {
   const log = openLog(config);
   for (const note of [...flags.notes, ...config.notes]) log.log(note.level, note.message, note.fields);
@@ -54,7 +54,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
     process.exit(1);
   }
   void server.ended.then((end) => {
-    // A failure has ended the process already, and a signal will.
+    // After a failure the process has already exited, and after a signal the signal handler exits.
     if (end.kind === 'removed') process.exit(0);
   });
   if (!server.isServing) return;

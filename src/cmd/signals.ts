@@ -1,8 +1,8 @@
 import type { LogSink } from '../platform/index.js';
 
 /**
- * SIGTERM and SIGINT end the server in order; then the signal is raised again, so that the parent process sees the
- * cause (exit code 143 or 130), as with etcd. Signals during the shutdown change nothing.
+ * SIGTERM and SIGINT shut the server down gracefully; then the signal is raised again, so that the parent
+ * process sees the cause (exit code 143 or 130), as with etcd. Signals during the shutdown change nothing.
  */
 export function onShutdownSignal(log: LogSink, shutDown: () => Promise<void>): void {
   let stopping = false;
@@ -26,9 +26,9 @@ export function onShutdownSignal(log: LogSink, shutDown: () => Promise<void>): v
 }
 
 function endBy(signal: NodeJS.Signals): void {
-  // The kernel ignores what the first process of a container sends itself; etcd ends with 0 there.
+  // The kernel ignores a signal that a container's first process sends to itself. etcd exits with 0 there.
   if (process.pid === 1) process.exit(0);
-  // Windows has no signals to end by: a shell there gets the code that a Unix shell would report.
+  // A Windows process cannot exit by a signal, so use the code that a Unix shell would report.
   if (process.platform === 'win32') process.exit(signal === 'SIGINT' ? 130 : 143);
   process.removeAllListeners(signal);
   process.kill(process.pid, signal);

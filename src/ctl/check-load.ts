@@ -35,7 +35,10 @@ export async function checkPrefixEmpty(call: Call, client: RpcClient, prefix: st
   throw new CommandError(message, INVALID_INPUT);
 }
 
-/** Deletes what was written, where an interrupted check ends; with the flags for it, gives the space back, too. */
+/**
+ * Deletes the written keys, also after an interrupted check. If the flags ask for it, also reclaims the
+ * space.
+ */
 export async function cleanUp(
   call: Call,
   client: RpcClient,

@@ -12,7 +12,7 @@ import { type Format, printView, type View } from './print/view.js';
 import type { Terminal } from './terminal.js';
 
 export interface Command {
-  /** The operands behind its name: `<key> [range_end]`. */
+  /** The operands after its name: `<key> [range_end]`. */
   readonly operands: string;
   /** A command line that works as it is written, without the program's name. */
   readonly example: string;
@@ -69,17 +69,17 @@ export class Call extends Arguments {
     return this.#connection.http();
   }
 
-  /** The first call looks at the settings of the connection; the first request connects. */
+  /** The first call validates the connection settings. The first request connects. */
   connect(): Promise<RpcClient> {
     return this.#connection.client();
   }
 
-  /** With locks and elections. */
+  /** Returns the full client, which includes locks and elections. */
   connectWhole(): Promise<Client> {
     return this.#connection.wholeClient();
   }
 
-  /** A command's end, whatever waits yet. */
+  /** Aborted when the command ends, whatever is still pending. */
   get ending(): AbortSignal {
     return this.#connection.ending;
   }

@@ -1,4 +1,4 @@
-/** The client that a command talks through, made of the global flags when it is first asked for. */
+/** The client that a command uses. It is built from the global flags on first use. */
 import { accessSync, constants } from 'node:fs';
 import type { Client } from '../client/index.js';
 import type { ToolFlagValue } from '../flags/pflag.js';
@@ -34,7 +34,7 @@ export class Connection {
     return (this.#client ??= this.#open().then(connectRpc));
   }
 
-  /** With locks and elections, which take longer to load. */
+  /** Returns the full client with locks and elections, which takes longer to load. */
   wholeClient(): Promise<Client> {
     return (this.#wholeClient ??= this.#open().then(async (options) => {
       const { connect } = await import('../node/client/connect.js');
@@ -51,7 +51,7 @@ export class Connection {
     return endpointsOf(this.#settings, this.#terminal);
   }
 
-  /** An endpoint for a request to it alone: with TLS asked for, that holds there, too. */
+  /** Returns the address for a request to one endpoint, with TLS if the flags ask for it. */
   addressOf(endpoint: string): string {
     const isPlain = /^\w+:/.test(endpoint) && !/^[^/]+:\d+$/.test(endpoint);
     return isPlain || tlsOptions(this.#settings, this.#given) === undefined
@@ -90,7 +90,7 @@ async function openFiles(tls: Tls): Promise<ReloadingFiles> {
   return new ReloadingFiles(settingsToConnect({ caFile, certFile, keyFile, skipVerify }), { log: () => {} });
 }
 
-/** Reports errors in the files at once: a connection that fails is tried again, which does not mend them. */
+/** Reports errors in the TLS files immediately, because retrying the connection would not fix them. */
 export async function checkUsable(tls: Tls): Promise<void> {
   try {
     await openFiles(tls);
@@ -148,7 +148,7 @@ export async function endpointsOf(settings: Settings, terminal: Terminal): Promi
   }
   if (settings.get('insecure-discovery') !== true) {
     for (const endpoint of found.filter((each) => !each.startsWith('https://'))) {
-      // With the dot that DNS has behind a whole name.
+      // Add the trailing dot of a fully qualified DNS name.
       const written = JSON.stringify(endpoint.replace(/(?=:\d+$)/, '.'));
       terminal.note(`ignoring discovered insecure endpoint ${written}`);
     }
@@ -202,7 +202,10 @@ function checkReadable(path: string): void {
   }
 }
 
-/** `name:password`, or the name alone if the password is given apart; else it is asked for. */
+/**
+ * Reads `name:password`, or only the name if the password is given separately. A missing password is prompted
+ * for.
+ */
 export async function userOf(
   user: string,
   password: string,

@@ -1,20 +1,20 @@
-/** Failed requests, in etcdctl's words. */
+/** Reports failed requests with etcdctl's messages. */
 import type { EtcdError } from '../client/index.js';
 import { CommandError } from '../tool/command-error.js';
 
-/** By its shape: the class is loaded with the client only. */
+/** Checks by shape, because the class is loaded only with the client. */
 export function isEtcdError(error: unknown): error is EtcdError {
   return error instanceof Error && 'reason' in error && 'code' in error;
 }
 
-/** Scripts know etcdctl's text for what did not come in time, whatever stood in the way. */
+/** Scripts expect etcdctl's text for a time-out, whatever its cause. */
 export function messageOf(error: EtcdError): string {
   return error.reason === 'UNREACHABLE' || error.reason === 'DEADLINE_EXCEEDED'
     ? 'context deadline exceeded'
     : error.message;
 }
 
-/** Waits for a request whose failure ends the command with another code, or in a sentence of its own. */
+/** Awaits a request whose failure needs its own exit code or message. */
 export async function orFail<T>(
   request: Promise<T>,
   exitCode: number,
@@ -28,7 +28,7 @@ export async function orFail<T>(
   }
 }
 
-/** True for failures that another connection or another leader mends. */
+/** True for transient failures, which a new connection or a new leader resolves. */
 export function isPassing(reason: EtcdError['reason']): boolean {
   return ['CONNECTION_LOST', 'UNREACHABLE', 'NO_LEADER', 'LEADER_CHANGED', 'STOPPED'].includes(reason);
 }

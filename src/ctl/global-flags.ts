@@ -45,7 +45,7 @@ export const GLOBAL_FLAGS: readonly ToolFlag[] = [
   flag('debug', 'bool', false, 'Print the settings in effect'),
 ];
 
-/** Own names first; those of etcdctl mean the same. */
+/** Our own prefix takes precedence. etcdctl's means the same. */
 const PREFIXES = ['QUOINCTL_', 'ETCDCTL_'];
 /** Known to etcdctl, but not global flags. */
 const OTHER_VARIABLES = ['WATCH_KEY', 'WATCH_RANGE_END', 'API', 'CLUSTER'];
@@ -84,7 +84,7 @@ export function withEnvironment(
   return { ...parsed, values, given };
 }
 
-/** Those by which another command reaches the same cluster. What the environment says holds there, too. */
+/** The flags that another command needs to reach the same cluster. It inherits the environment anyway. */
 const CONNECTION_FLAGS = [
   'endpoints',
   'cacert',
@@ -131,7 +131,7 @@ function valueIn(
   }
 }
 
-/** A variable that is no flag, under either name. */
+/** Reads a variable that has no flag, under either prefix. */
 export function variable(name: string, environment: Environment): string {
   const found = PREFIXES.map((prefix) => environment[prefix + name]).find((text) => text);
   return found ?? '';

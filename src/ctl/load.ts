@@ -6,18 +6,18 @@ export interface LoadOptions {
   /** How many may be under way together. */
   readonly concurrency: number;
   readonly total: number;
-  /** In a second; `Infinity` for as many as there can be. */
+  /** Writes per second; `Infinity` for no limit. */
   readonly rate: number;
   readonly write: (index: number) => Promise<unknown>;
   /** Ends the load early, once the writes under way are answered. */
   readonly signal: AbortSignal;
-  /** Told a few times a second what part is done, from 0 to 1. */
+  /** Called a few times a second with the fraction done, from 0 to 1. */
   readonly onProgress: (part: number) => void;
 }
 
 export interface LoadResult {
   readonly seconds: number;
-  /** Of each write that succeeded, in seconds. */
+  /** The latency of each successful write, in seconds. */
   readonly latencies: readonly number[];
   /** How often each failure came. */
   readonly failures: ReadonlyMap<string, number>;

@@ -14,11 +14,11 @@ const RETRY_MS = 1000;
 
 export interface MirrorOptions {
   readonly prefix: string;
-  /** Stands at the destination where `prefix` stands here. */
+  /** Replaces `prefix` at the destination. */
   readonly targetPrefix: string;
   readonly operationsMax: number;
   readonly note: (line: string) => void;
-  /** Told now and then how many keys were written so far. */
+  /** Called periodically with the number of keys written so far. */
   readonly report: (keys: number) => void;
 }
 
@@ -38,7 +38,7 @@ export class Mirror {
     this.#targetPrefix = rawBytes(options.targetPrefix);
   }
 
-  /** Copies the present state first, unless the changes from some revision on are asked for. Ends by failing only. */
+  /** Copies the current keys first, unless a start revision is given. It ends only on an error. */
   async run(revision: number): Promise<void> {
     const timer = setInterval(() => this.#options.report(this.#written), REPORT_MS);
     try {
@@ -49,7 +49,7 @@ export class Mirror {
     }
   }
 
-  /** All of one revision, which it gives back. */
+  /** Copies all keys at one revision, and returns that revision. */
   async #copyState(): Promise<number> {
     const { rangeEnd, ...first } = rangeOfPrefix(this.#prefix);
     let key = first.key;
@@ -83,7 +83,7 @@ export class Mirror {
     }
   }
 
-  /** Repeats a write until it is done, which a second time changes nothing: the mirror outlives any outage. */
+  /** Retries an idempotent write until it succeeds, so that the mirror survives any outage. */
   async #insist(write: () => Promise<unknown>): Promise<void> {
     for (;;) {
       try {

@@ -3,7 +3,7 @@ import { CommandError } from '../tool/command-error.js';
 
 const DIGITS = { 10: /^\d+$/, 16: /^[0-9a-fA-F]+$/ } as const;
 
-/** The reason in Go's words. */
+/** The message is Go's error text. */
 export class NumberError extends Error {
   override readonly name = 'NumberError';
 }
@@ -36,7 +36,7 @@ export function leaseHex(id: bigint): string {
   return BigInt.asUintN(64, id).toString(16).padStart(16, '0');
 }
 
-/** `what` names the argument in the refusal. */
+/** `what` names the argument in the error. */
 export function parseLeaseId(text: string, what = 'lease ID arg'): bigint {
   return orRefuse(
     () => parseInt64(text, 16),

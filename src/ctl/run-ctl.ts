@@ -18,7 +18,10 @@ const EXIT_ERROR = 1;
 const EXIT_BAD_CONNECTION = 2;
 const EXIT_INTERRUPTED = 130;
 
-/** Runs a command line; the exit code. By the name `etcdctl`, which a link may have, the tool speaks of itself so. */
+/**
+ * Runs a command line and returns the exit code. If invoked as `etcdctl`, through a link, the tool uses that
+ * name.
+ */
 export async function runCtl(
   argv: readonly string[],
   terminal: Terminal,
@@ -89,7 +92,7 @@ function report(error: unknown, terminal: Terminal): number {
   const origin = error instanceof CommandError ? error.cause : error;
   if (isEtcdError(origin) && origin.reason === 'UNREACHABLE') terminal.note(origin.message);
   if (error instanceof CommandError) {
-    // Without a message the command has said all.
+    // An empty message means that the command has already reported the problem.
     if (error.message !== '') terminal.note(`Error: ${error.message}`);
     return error.exitCode;
   }

@@ -40,7 +40,7 @@ export class Terminal {
     return this.#streams.errors;
   }
 
-  /** One line of what is no result. */
+  /** Writes one diagnostic line to standard error. */
   note(line: string): void {
     this.#errors.write(`${line}\n`);
   }
@@ -53,7 +53,7 @@ export class Terminal {
     this.#errors.write(`\r[${bar}] ${(part * 100).toFixed(0).padStart(3)}%${part === 1 ? '\n' : ''}`);
   }
 
-  /** The next line of input, or undefined behind the last one. */
+  /** Returns the next line of input, or undefined after the last. */
   async readLine(): Promise<string | undefined> {
     // Byte by byte: a line need not be UTF-8.
     this.#lines ??= linesOf(this.input.setEncoding('latin1'));
@@ -107,14 +107,14 @@ export class Terminal {
     });
   }
 
-  /** Aborted by the first SIGINT or SIGTERM; a second one ends the process. */
+  /** Aborted by the first SIGINT or SIGTERM; a second one kills the process. */
   stopSignal(): AbortSignal {
     const stopping = new AbortController();
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stopping.abort());
     return stopping.signal;
   }
 
-  /** Input without a reader must not keep the process. */
+  /** Unread input must not keep the process alive. */
   close(): void {
     (this.#input as { destroy?: () => void } | undefined)?.destroy?.();
   }
@@ -140,7 +140,7 @@ async function* linesOf(input: NodeJS.ReadableStream): AsyncGenerator<string> {
   if (begun !== '') yield begun;
 }
 
-/** As a shell's user knows it. */
+/** Explains why a program could not start, in the terms that a shell user knows. */
 function startProblem(name: string, error: Error): string {
   if (name.includes('/')) return `fork/exec ${name}: ${fileProblem(error)}`;
   return `exec: ${JSON.stringify(name)}: executable file not found in $PATH`;

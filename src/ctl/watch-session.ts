@@ -1,4 +1,4 @@
-/** One watch that outlives connections: it goes on behind the last change that came. */
+/** A watch that survives lost connections by resuming after the last event received. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Draft, MessageStream } from '../client/index.js';
 import type { RpcClient } from '../node/client/rpc-client.js';
@@ -21,7 +21,7 @@ export class WatchSession {
     this.#nextRevision = request.startRevision ?? 0;
   }
 
-  /** Answers with changes, progress, or the end of the watch; after the end there are no more. */
+  /** Yields responses with events, progress, or the cancellation of the watch, which is the last. */
   async *answers(): AsyncGenerator<WatchResponse, void> {
     for (;;) {
       const stream = this.#open();

@@ -12,7 +12,7 @@ export class Arguments {
     return this.#parsed.args;
   }
 
-  /** How many arguments stand before `--`. */
+  /** The number of arguments before `--`. */
   get separatorAt(): number | undefined {
     return this.#parsed.separatorAt;
   }

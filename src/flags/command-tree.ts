@@ -1,4 +1,7 @@
-/** Finds the command that a command line names. Flags may stand between its words, and a word may be an unambiguous prefix. */
+/**
+ * Finds the command that a command line names. Flags may appear between its words, and a word may be an
+ * unambiguous prefix.
+ */
 import type { ToolFlag } from './pflag.js';
 import { commandSuggestion } from './suggestions.js';
 

@@ -1,7 +1,7 @@
 /**
- * The grammar of Go's `flag` package, which etcd's command line follows: one or two dashes are the same, `-f=v` or
- * `-f v`, a boolean takes a value only after `=`, parsing stops at the first word that is no flag or after `--`, the
- * last occurrence wins.
+ * The grammar of Go's `flag` package, which etcd's command line follows: one or two dashes are the same,
+ * `-f=v` or `-f v`, a boolean takes a value only after `=`, parsing stops at the first word that is not a
+ * flag or after `--`, the last occurrence wins.
  */
 import { flagSuggestion } from './suggestions.js';
 
@@ -24,7 +24,7 @@ export interface FlagSpec {
 /** A parsed value: text for string, a boolean, a number (duration: milliseconds), or the items of a comma list. */
 export type FlagValue = string | boolean | number | readonly string[];
 
-/** The error, in Go's words. */
+/** The message is Go's error text. */
 export class FlagError extends Error {
   override readonly name = 'FlagError';
 }
@@ -61,15 +61,15 @@ export function parseDuration(text: string): number | undefined {
   return match[1] === '-' ? -total : total;
 }
 
-/** Of 64 bits with a sign, to the nearest double: such numbers mean "without a limit". */
+/** The largest signed 64-bit integer, rounded to a double. Such values mean "no limit". */
 export const INTEGER_MAX = 2 ** 63;
 
 const GO_INTEGER =
   /^([+-]?)(?:(0[xX](?:_?[0-9a-fA-F])+|0[oO](?:_?[0-7])+|0[bB](?:_?[01])+|[1-9](?:_?\d)*)|0((?:_?[0-7])*))$/;
 
 /**
- * A Go integer: decimal, 0x, 0o, 0b, or octal behind a zero, with `_` between digits; undefined if malformed. One that
- * is unsigned has no sign either.
+ * A Go integer: decimal, 0x, 0o, 0b, or octal after a zero, with `_` between digits; undefined if malformed.
+ * An unsigned integer must not have a sign.
  */
 export function parseInteger(text: string, isSigned = true): number | undefined {
   const match = GO_INTEGER.exec(text);
@@ -118,7 +118,7 @@ export function parseFlagValue(spec: FlagSpec, text: string, variable?: string):
 export interface ParsedFlags {
   /** Flags that were given, by name. */
   readonly given: ReadonlyMap<string, FlagValue>;
-  /** Arguments behind the flags. */
+  /** The arguments after the flags. */
   readonly rest: readonly string[];
   readonly help: boolean;
 }
@@ -140,7 +140,7 @@ export function parseFlags(specs: ReadonlyMap<string, FlagSpec>, argv: readonly 
     const spec = specs.get(name);
     if (spec === undefined) {
       if (name === 'h' || name === 'help') {
-        // Arguments behind it are not looked at any more.
+        // Later arguments are ignored.
         return { given, rest: [], help: true };
       }
       const current = [...specs.values()].filter(({ status }) => status === 'works' || status === 'accepted');

@@ -27,7 +27,7 @@ export interface ParsedCommand {
   readonly help: boolean;
 }
 
-/** The error, in Go's words. */
+/** The message is Go's error text. */
 export class ToolFlagError extends Error {
   override readonly name = 'ToolFlagError';
 }

@@ -1,6 +1,7 @@
 /**
- * Flags of etcd 3.3 to 3.6 that nothing has taken the place of. Units and argument lists carry them on, mostly with values
- * that change nothing: they are taken with a note. One that asks for what would now become something else is refused.
+ * Flags of etcd 3.3 to 3.6 that have no replacement. Unit files and argument lists still carry them, usually
+ * with harmless values, so they are accepted with a note. A value that asks for behaviour that no longer
+ * exists is rejected.
  */
 import type { FlagKind, FlagSpec, FlagValue } from './go-flags.js';
 
@@ -8,7 +9,7 @@ interface Retired {
   readonly kind: FlagKind;
   /** Why it has no effect. */
   readonly because: string;
-  /** The value that can be taken, if others cannot, and what to say of those. */
+  /** The only accepted value, if there is such a restriction, and the error for other values. */
   readonly only?: { readonly value: string; readonly refusal: string };
 }
 
@@ -54,7 +55,7 @@ export const RETIRED_FLAGS: readonly FlagSpec[] = [...RETIRED].map(([name, { kin
   status: 'retired',
 }));
 
-/** Why the flag cannot be taken with this value; undefined if it can. */
+/** Returns why the flag's value is rejected, or undefined if it is accepted. */
 export function refusalOf(name: string, value: FlagValue): string | undefined {
   const only = RETIRED.get(name)?.only;
   return only === undefined || value === only.value ? undefined : only.refusal;

@@ -19,7 +19,7 @@ export interface ByteStream {
   /** Closes at once; what is queued is lost. */
   destroy(): void;
   handlers: ByteStreamHandlers;
-  /** The connection was asked for, and not answered yet. */
+  /** True while the connection is being established. */
   readonly connecting?: boolean;
   /** Where the other side is, for logs: `127.0.0.1:40312`. */
   readonly remoteAddress: string;
@@ -33,6 +33,6 @@ export interface ByteStreamHandlers {
   onData(bytes: Uint8Array): void;
   /** After `write` returned false: the queue is short again. */
   onDrain(): void;
-  /** The stream is gone; nothing is called afterwards. `reason` is for logs, if more is known than that it has ended. */
+  /** Called when the stream has closed; nothing is called afterwards. `reason`, if known, is for logs. */
   onClose(reason?: string): void;
 }

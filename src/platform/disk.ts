@@ -34,7 +34,7 @@ export type DiskOperation =
   | 'remove'
   | 'sync-dir';
 
-/** An operation of the disk failed. `message` names the operation, the path and the system's own words. */
+/** An operation of the disk failed. `message` names the operation, the path and the system's error text. */
 export class DiskError extends Error {
   override readonly name = 'DiskError';
   readonly code: DiskErrorCode;

@@ -1,4 +1,4 @@
-/** Outgoing HTTP/1.1 requests whose bodies and answers flow. */
+/** Outgoing HTTP/1.1 requests with streaming request and response bodies. */
 export interface HttpCaller {
   /**
    * Begins a request. `handlers.onEnd` is called once, later than this returns, whatever happens, unless the call is
@@ -15,9 +15,9 @@ export interface OutgoingRequest {
   readonly server: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** Without it the body is written to the call, by and by; it has no length then. */
+  /** If omitted, the body is streamed through the call and has no declared length. */
   readonly body?: Uint8Array;
-  /** For short requests: a connection that an earlier one has left, or a new one that is kept. */
+  /** For short requests: reuse an idle connection, or open one and keep it. */
   readonly sharesConnection: boolean;
 }
 
@@ -33,7 +33,7 @@ export interface HttpCallHandlers {
   onData(chunk: Uint8Array): void;
   /** After {@link HttpCall.write} returned false: there is room again. */
   onDrain?(): void;
-  /** `problem` is undefined if the whole answer has come. */
+  /** `problem` is undefined if the whole response has arrived. */
   onEnd(problem: string | undefined): void;
 }
 

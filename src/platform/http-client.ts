@@ -1,6 +1,6 @@
-/** Asks HTTP servers: for what members ask one another before they have streams. */
+/** A simple HTTP client for the requests that members make before they have streams. */
 export interface HttpClient {
-  /** One GET. Rejects if there is no complete answer after `timeoutMs`, and for an answer that is unreasonably large. */
+  /** Sends one GET. Rejects if the response is incomplete after `timeoutMs`, or is unreasonably large. */
   get(url: string, timeoutMs: number): Promise<HttpClientAnswer>;
 }
 

@@ -1,8 +1,9 @@
 /**
- * An HTTP request and its answer, without a server: HTTP/1.1, HTTP/2 and WebSockets all become this.
+ * An HTTP request and its response, independent of the server. HTTP/1.1, HTTP/2 and WebSockets all map to
+ * this.
  *
- * Bodies flow. A request's body comes in pieces to its reader; an answer's body is text, bytes, or a function that writes it
- * as it comes about.
+ * Bodies are streamed. A request body reaches its reader in pieces. A response body is text, bytes, or a
+ * function that writes it incrementally.
  */
 export interface HttpRequest {
   readonly method: string;
@@ -16,15 +17,15 @@ export interface HttpRequest {
   readonly remoteAddress: string;
   /** True if it came by TLS. */
   readonly isSecure: boolean;
-  /** The common name of the client's certificate, if that speaks for its user; '' without one. */
+  /** The common name of the client's certificate, if it identifies the user; otherwise ''. */
   readonly certificateName: string;
-  /** Takes the body over. A body that is not taken while the request is handed in is read and dropped. */
+  /** Starts reading the body. If the handler does not call this before it returns, the body is discarded. */
   readBody(reader: BodyReader): BodyFlow;
-  /** Called once if the client goes away before its answer was complete. */
+  /** Called once if the client disconnects before the response is complete. */
   onGone: (() => void) | undefined;
 }
 
-/** The parameters behind the question mark (a `URLSearchParams` is one). */
+/** The query parameters. A `URLSearchParams` fits this interface. */
 export interface QueryLike {
   get(name: string): string | null;
   getAll(name: string): string[];
@@ -53,7 +54,7 @@ export interface BodyWriter {
   onDrain: (() => void) | undefined;
 }
 
-/** Where pieces of bytes are written to, in an endless answer by HTTP/1.1. */
+/** Writes bytes to an endless HTTP/1.1 response. */
 export interface BytesWriter {
   /** Pieces that leave together; they do not change while bytes are buffered. Returns false when the client reads too slowly. */
   writeAll(pieces: readonly Uint8Array[]): boolean;

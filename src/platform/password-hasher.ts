@@ -1,7 +1,7 @@
-/** Slow on purpose, and therefore never on the main thread. */
+/** Hashing is deliberately slow, so it never runs on the main thread. */
 export interface PasswordHasher {
   /** A salted bcrypt hash as its usual text. At most 72 bytes of password count. */
   hash(password: string): Promise<Uint8Array>;
-  /** True if the password is the one that was hashed; false also if `stored` is no hash. */
+  /** True if the password matches the hash. False also if `stored` is not a valid hash. */
   matches(password: string, stored: Uint8Array): Promise<boolean>;
 }

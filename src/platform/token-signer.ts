@@ -1,4 +1,4 @@
-/** Tokens that carry what they say, signed, so that no member has to remember them (JSON web tokens, RFC 7519). */
+/** Signed, self-contained tokens, which no member has to remember (JSON web tokens, RFC 7519). */
 export interface TokenSigner {
   /** False if there is only a key to verify with. */
   readonly canSign: boolean;
@@ -11,6 +11,6 @@ export interface TokenSigner {
 export interface SignedLogin {
   readonly user: string;
   readonly authRevision: number;
-  /** Milliseconds since the Unix epoch; Infinity for a token without an end. */
+  /** Milliseconds since the Unix epoch; Infinity if the token never expires. */
   readonly expiresAt: number;
 }

@@ -17,7 +17,7 @@ export function must<T>(value: T | null | undefined, message: string): T {
   return value;
 }
 
-/** The end of an exhaustive `switch`: reached only if the types were lied to. */
+/** Ends an exhaustive `switch`. It is reached only if a value violates its type. */
 export function unreachable(value: never): never {
   throw new AssertionError(`unreachable: ${String(value)}`);
 }

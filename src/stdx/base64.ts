@@ -27,7 +27,7 @@ export function encodeBase64(bytes: Uint8Array): string {
   return raw.padEnd(Math.ceil(raw.length / 4) * 4, '=');
 }
 
-/** Undefined if the text is no base64 or has padding. */
+/** Returns undefined if the text is not base64 or has padding. */
 export function decodeRawBase64(text: string): Uint8Array | undefined {
   if (text.length % 4 === 1) return undefined;
   const out = new Uint8Array(Math.floor((text.length * 3) / 4));
@@ -47,7 +47,7 @@ export function decodeRawBase64(text: string): Uint8Array | undefined {
   return out;
 }
 
-/** Undefined if the text is no base64, or lacks its padding. Line ends are skipped, as many decoders do. */
+/** Undefined if the text is not base64, or lacks its padding. Line ends are skipped, as many decoders do. */
 export function decodeBase64(text: string): Uint8Array | undefined {
   const clean = text.replace(/[\r\n]/g, '');
   if (clean.length % 4 !== 0) return undefined;

@@ -1,11 +1,14 @@
 /** Memory for long messages. Blocks that are given back are used again: fresh ones cost more than what is copied into them. */
 export const BLOCK_BYTES = 65_536;
 
-/** 64 MiB: a long list of Kubernetes'. For every few dozen megabytes of fresh blocks V8 marks its whole heap. */
+/**
+ * 64 MiB, the size of a large Kubernetes list. V8 marks its whole heap for every few dozen megabytes of new
+ * blocks.
+ */
 const FREE_BLOCKS_MAX = 1024;
 const freeBlocks: Uint8Array[] = [];
 
-/** A block with any content. */
+/** Returns a block with arbitrary content. */
 export function takeBlock(): Uint8Array {
   return freeBlocks.pop() ?? new Uint8Array(BLOCK_BYTES);
 }

@@ -66,7 +66,7 @@ export function copyOf(src: Uint8Array, start = 0, end = src.length): Uint8Array
   return out;
 }
 
-/** The least byte string behind `key`. */
+/** The smallest byte string that sorts after `key`. */
 export function successorOf(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1);
   next.set(key);

@@ -1,6 +1,6 @@
 /**
- * Any bytes as a string of their own, and back. A byte that is not UTF-8 stands in it as a lone surrogate, U+DC80 to U+DCFF,
- * which no decoded text has (the device of Python's PEP 383).
+ * Converts arbitrary bytes to a unique string and back. A byte that is not UTF-8 becomes a lone surrogate,
+ * U+DC80 to U+DCFF, which decoded text never contains (as in Python's PEP 383).
  */
 import { concatBytes } from './bytes.js';
 import { decodeUtf8, encodeUtf8, isUtf8 } from './utf8.js';

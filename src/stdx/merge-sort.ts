@@ -1,7 +1,10 @@
 /** Entries compared between two pauses: about a millisecond. */
 const GRAIN = 2048;
 
-/** Sorts numbers in place or into another array, which is returned. Pauses now and then: the caller decides when to go on. */
+/**
+ * Sorts numbers in place or into another array, which is returned. It yields periodically, and the caller
+ * decides when to resume.
+ */
 export function* mergeSorted(
   numbers: Uint32Array,
   compare: (a: number, b: number) => number,
@@ -25,7 +28,7 @@ export function* mergeSorted(
         right = middle;
         end = Math.min(left + 2 * width, from.length);
         if (right === end || compare(from[right - 1]!, from[right]!) <= 0) {
-          // Much of what is sorted is in order before.
+          // Much of the input is already in order.
           to.set(from.subarray(left, end), at);
           at = end - 1;
           yield;

@@ -24,7 +24,7 @@ export class PieceWriter {
   /** Where the piece begins that is being written. */
   #from = 0;
   #cutBytes = 0;
-  /** Of the pieces that were taken last; earlier ones are left to the garbage collector. */
+  /** The blocks of the pieces that were taken last. Earlier ones are left to the garbage collector. */
   #takenBlocks: (Uint8Array | undefined)[] = [];
 
   /** Bytes written so far. */

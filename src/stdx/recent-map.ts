@@ -1,7 +1,7 @@
 /**
- * A map whose keys are numbers that ascend as they are added, and mostly leave again soon: requests and streams. A `Map` that
- * fills and empties all the time makes tables all the time. Here a key has a place by its lowest bits. One that is still there when
- * its place is wanted again has the table grow if that is half full, and else moves to a `Map`.
+ * A map for ascending numeric keys that are usually removed soon, such as request and stream ids. A `Map`
+ * that keeps filling and emptying keeps allocating tables. Here a key's lowest bits select its slot. On a
+ * collision the table grows if it is half full; otherwise the older key moves to a `Map`.
  */
 const CAPACITY_FIRST = 16;
 const CAPACITY_MAX = 4096;
@@ -69,7 +69,7 @@ export class RecentMap<V> {
     this.#keys = new Array(capacity).fill(0);
     this.#values = new Array(capacity).fill(undefined);
     for (const [i, value] of values.entries()) {
-      // Two that had places of their own have them in a larger table, too.
+      // Keys in distinct slots also have distinct slots in a larger table.
       if (value === undefined) continue;
       const at = keys[i]! & this.#mask;
       this.#keys[at] = keys[i]!;

@@ -6,7 +6,7 @@ import { assert } from './assert.js';
 import { ByteWriter } from './byte-writer.js';
 
 export interface SlabSizes {
-  /** Of the first slab: few pieces may come. */
+  /** The size of the first slab, which is separate because there may be few pieces. */
   readonly first: number;
   readonly others: number;
   /** Larger pieces get memory of their own. */

@@ -1,4 +1,6 @@
-/** A command that ends with `Error: message` and a code: etcd's 1 for what went wrong, 128 for bad arguments. */
+/**
+ * Makes a command print `Error: message` and exit with etcd's code: 1 for a failure, 128 for bad arguments.
+ */
 export class CommandError extends Error {
   override readonly name = 'CommandError';
   readonly exitCode: number;

@@ -1,4 +1,4 @@
-/** The reason why a file could not be had, in the words of Go's programs. */
+/** Returns Go's error text for a file that could not be opened. */
 export function fileProblem(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException;
   const known: Readonly<Record<string, string>> = {

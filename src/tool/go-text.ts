@@ -13,7 +13,7 @@ const SHORT: Readonly<Record<string, string>> = {
   '"': '\\"',
 };
 
-/** In double quotes; what is no text is escaped. */
+/** Puts the value in double quotes, and escapes anything that is not printable text. */
 export function goQuoted(value: Uint8Array | string): string {
   const bytes = Buffer.from(value as Uint8Array);
   let quoted = '"';
@@ -48,7 +48,7 @@ function characterAt(bytes: Buffer, at: number): string | undefined {
 function escaped(character: string): string {
   const short = SHORT[character];
   if (short !== undefined) return short;
-  // In here, as V8 takes its time for these classes when it first meets them.
+  // This pattern is kept inside the function, because V8 is slow to compile these classes on first use.
   if (/^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u.test(character)) return character;
   const code = character.codePointAt(0)!;
   if (code < 0x80) return `\\x${hexByte(code)}`;

@@ -26,7 +26,7 @@ export function arrayJson(items: readonly string[]): string {
   return `[${items.join(',')}]`;
 }
 
-/** Go escapes what HTML would take for its own. */
+/** Go escapes the characters that are special in HTML. */
 export function jsonText(text: string): string {
   return JSON.stringify(text).replace(
     /[<>&\u2028\u2029]/g,

@@ -1,4 +1,4 @@
-/** Text and bytes on their way out, written in one piece: keys and values are whatever bytes they are. */
+/** Buffers output and writes it in one piece. Keys and values are written as raw bytes. */
 const CHUNK_BYTES_MAX = 1 << 20;
 
 export class Output {

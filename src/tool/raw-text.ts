@@ -6,7 +6,10 @@ export const rawText = (bytes: Uint8Array): string => decodeLossless(bytes);
 
 export const rawBytes = (text: string): Buffer => Buffer.from(encodeLossless(text));
 
-/** The program's arguments. Node.js puts U+FFFD for bytes that are no UTF-8; Linux still knows them. */
+/**
+ * Returns the program's arguments. Node.js replaces invalid UTF-8 with U+FFFD, but Linux still has the
+ * original bytes.
+ */
 export function rawArguments(): string[] {
   const decoded = process.argv.slice(2);
   if (!decoded.some((word) => word.includes('\ufffd'))) return decoded;
@@ -20,6 +23,6 @@ export function rawArguments(): string[] {
     .split('\0')
     .slice(-1 - decoded.length, -1)
     .map((word) => Buffer.from(word, 'latin1'));
-  // A title of the process overwrites them.
+  // Setting the process title overwrites the original arguments.
   return decoded.every((word, i) => words[i]?.toString() === word) ? words.map(rawText) : decoded;
 }

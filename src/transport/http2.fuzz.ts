@@ -22,7 +22,7 @@ import { ClientConnection } from './grpc/client-connection.js';
 
 const HELLO = Uint8Array.of(104, 105);
 const UNREAD_BYTES_MAX = 40_000_000;
-/** Of the whole process: no sequence may make it large. */
+/** No sequence may grow the process beyond this. */
 const RSS_MIB_MAX = 700;
 
 function runDeferred(clock: ManualClock): void {
@@ -30,7 +30,7 @@ function runDeferred(clock: ManualClock): void {
   while (clock.runDeferred()) assert(++turns < 100, 'deferred work comes to an end');
 }
 
-/** Feeds bytes in random pieces, with answers taken and time passing now and then. */
+/** Feeds bytes in random pieces, occasionally reading responses and advancing time. */
 function feed(
   prng: Prng,
   bytes: Uint8Array,

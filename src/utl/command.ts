@@ -4,7 +4,7 @@ import type { ParsedCommand, ToolFlag } from '../flags/pflag.js';
 import type { LogSink } from '../platform/index.js';
 import { CommandError } from '../tool/command-error.js';
 
-/** The program is what it is called: scripts that know etcd's tool find it under its own name. */
+/** The program uses the name it was invoked by, so that scripts written for etcdutl keep working. */
 export type ProgramName = 'quoinutl' | 'etcdutl';
 
 export interface Listed {
@@ -15,7 +15,7 @@ export interface Listed {
 }
 
 export interface Command {
-  /** The operands behind its name: `<filename>`. */
+  /** The operands after its name: `<filename>`. */
   readonly operands: string;
   /** A command line that works as it is written, without the program's name. */
   readonly example: string;

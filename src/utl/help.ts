@@ -14,7 +14,7 @@ export function usageOf(
   return `Usage:\n  ${line}\n\nExample:\n  ${program} ${example}\n\n${own}Global Flags:\n${flagLines(GLOBAL_FLAGS)}\n`;
 }
 
-/** The commands below a group of them; below none: all. */
+/** Lists the commands of a group, or all commands if the group is empty. */
 export function overview(catalog: readonly Listed[], group: readonly string[], program: ProgramName): string {
   const listed = catalog.filter(({ path }) => group.every((word, i) => path[i] === word));
   const width = Math.max(...listed.map(({ path }) => path.join(' ').length));

@@ -23,7 +23,7 @@ export function numberField(
 
 const FORMATS = ['simple', 'json', 'fields', 'table', 'protobuf'];
 
-/** Prints a result of one row; throws CommandError for a format that there is not. */
+/** Prints a one-row result. Throws CommandError for an unknown format. */
 export function printFields(format: string, row: readonly Field[]): void {
   switch (format) {
     case 'simple':

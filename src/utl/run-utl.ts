@@ -9,7 +9,7 @@ import { findCommand } from './find-command.js';
 import { GLOBAL_FLAGS } from './global-flags.js';
 import { overview, usageOf } from './help.js';
 
-/** Runs a command line; the exit code. */
+/** Runs a command line and returns the exit code. */
 export async function runUtl(argv: readonly string[], program: ProgramName = 'quoinutl'): Promise<number> {
   const isHelp = argv[0] === 'help';
   const { command, group, rest, unknown, suggestion } = findCommand(CATALOG, isHelp ? argv.slice(1) : argv);

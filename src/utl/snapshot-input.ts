@@ -1,4 +1,4 @@
-/** A snapshot file as an argument: opened, its trailing hash compared, its structure looked over. */
+/** Opens a snapshot file argument, and verifies its trailing hash and its structure. */
 import { createHash } from 'node:crypto';
 import { BoltFile, CorruptBoltError } from '../bolt/index.js';
 import { FileBoltSource } from '../node/bolt-source.js';
@@ -11,7 +11,7 @@ const HASH_BYTES = 32;
 const SECTOR_BYTES = 512;
 const READ_BYTES = 4 * 1024 * 1024;
 
-/** `required`: a file without a hash is refused. `if-present`: it is not. `skip`: the hash is not looked at. */
+/** `required` rejects a file without a hash, `if-present` accepts one, and `skip` ignores the hash. */
 export type HashCheck = 'required' | 'if-present' | 'skip';
 
 /** Opens the file; `operation` is what the message about a missing one begins with. */
@@ -28,7 +28,7 @@ export function isQuoinDatabase(source: FileBoltSource): boolean {
   return source.sizeBytes >= SECTOR_BYTES && isLmdbFileStart(source.read(0, SECTOR_BYTES));
 }
 
-/** Checks what can be checked of the file before anything is believed. Throws CommandError. */
+/** Verifies the file as far as possible before it is used. Throws CommandError. */
 export function checkedBoltFile(source: FileBoltSource, check: HashCheck): BoltFile {
   if (isQuoinDatabase(source)) {
     throw new CommandError(

@@ -1,8 +1,8 @@
-/** etcdserverpb.ResponseHeader: the first field of nearly every answer. */
+/** etcdserverpb.ResponseHeader: the first field of nearly every response. */
 import { int64, uint64, uint64Id } from './field.js';
 import { MessageType } from './message.js';
 
-/** The member that answered, and how far its store was. */
+/** The member that responded, and the revision of its store. */
 export interface ResponseHeader {
   readonly clusterId: bigint;
   /** The member that answered, not the leader. */

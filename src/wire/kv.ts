@@ -5,11 +5,11 @@ import { MessageType } from './message.js';
 /** One key at one revision. A deletion has `key` and `modRevision` alone. */
 export interface KeyValue {
   readonly key: Uint8Array;
-  /** Revision of the put that began the key's present life. */
+  /** The revision at which the key was last created. */
   readonly createRevision: number;
   /** Revision of the last put, or of the deletion. */
   readonly modRevision: number;
-  /** Puts in the present life: 1 after the first. */
+  /** The number of puts since the key was last created: 1 after the first. */
   readonly version: number;
   readonly value: Uint8Array;
   /** The lease the key is attached to, 0n without one. */
@@ -29,7 +29,7 @@ export const EventType = { PUT: 0, DELETE: 1 } as const;
 export type EventType = (typeof EventType)[keyof typeof EventType];
 const EVENT_TYPE: EnumType = { protoName: 'mvccpb.Event.EventType', values: EventType };
 
-/** One change, in a watch answer. */
+/** One change in a watch response. */
 export interface Event {
   /** An {@link EventType}. */
   readonly type: number;

@@ -1,6 +1,6 @@
 /**
- * The keys in a LeaseTimeToLiveResponse. There may be a million of them: they are passed on as they are encoded, one field
- * behind the other.
+ * The keys in a LeaseTimeToLiveResponse. There may be a million, so they are passed on encoded, as
+ * consecutive fields.
  */
 import { ByteReader, ByteWriter, copyOf, MalformedError } from '../stdx/index.js';
 import { LeaseTimeToLiveResponse } from './rpc-lease.js';

@@ -10,7 +10,7 @@ export interface LeaseRecord {
   readonly ttl: number;
   /** Seconds left at the leader's last checkpoint; 0: all. */
   readonly remainingTtl: number;
-  /** The leader renews it without telling. */
+  /** True if the leader renews the lease without recording each renewal in the log. */
   readonly keptAlive: boolean;
 }
 export const LeaseRecord: MessageType<LeaseRecord> = new MessageType('leasepb.Lease', {
@@ -28,7 +28,7 @@ export const LeaseRenewals: MessageType<LeaseRenewals> = new MessageType('quoin.
   ids: repeated(int64Id(1, 'id')),
 });
 
-/** The leader's answer: the seconds granted by position, 0 for a lease that is gone. */
+/** The leader's response: the TTL in seconds for each requested lease, or 0 if it no longer exists. */
 export interface LeaseRenewalTtls {
   readonly ttls: readonly number[];
 }
@@ -36,7 +36,7 @@ export const LeaseRenewalTtls: MessageType<LeaseRenewalTtls> = new MessageType('
   ttls: repeated(int64(1, 'ttl')),
 });
 
-/** Leases that have ended, as the leader of `term` says. In an entry of another term it is void. */
+/** Leases that the leader of `term` has expired. It is ignored in an entry of any other term. */
 export interface LeaseExpiry {
   readonly term: number;
   readonly ids: readonly bigint[];
@@ -46,7 +46,7 @@ export const LeaseExpiry: MessageType<LeaseExpiry> = new MessageType('quoin.Leas
   ids: repeated(int64Id(2, 'id')),
 });
 
-/** How much is left of leases, as the leader of `term` says. In an entry of another term it is void. */
+/** The remaining TTLs according to the leader of `term`. It is ignored in an entry of any other term. */
 export interface LeaseTimes {
   readonly term: number;
   readonly checkpoints: readonly LeaseCheckpoint[];

@@ -1,10 +1,11 @@
 /**
- * The table-driven protobuf codec: one {@link MessageType} per message, made from a table of fields. It serves every
- * message of the API; the few that dominate the load have codecs of their own in `hot/`.
+ * The table-driven protobuf codec: one {@link MessageType} per message, made from a table of fields. It
+ * serves every message of the API; the few that dominate the load have codecs of their own in `hot/`.
  *
- * Decoding follows proto3: absent fields get their default, unknown fields are skipped, repeated numbers may be
- * packed or not, the last member of a oneof wins, and a message given twice is merged. Malformed input throws
- * MalformedError with the text etcd would answer. Byte strings are views of the input: copy what must outlive it.
+ * Decoding follows proto3: absent fields get their default, unknown fields are skipped, repeated numbers may
+ * be packed or not, the last member of a oneof wins, and a message given twice is merged. Malformed input
+ * throws MalformedError with the text etcd would return. Byte strings are views of the input: copy what must
+ * outlive it.
  */
 import {
   ByteReader,
@@ -58,14 +59,14 @@ interface Binding {
   readonly absent: Rec;
 }
 
-/** Its strings may be any bytes. */
+/** A reader that accepts strings that are not valid UTF-8. */
 class UncheckedReader extends ByteReader {}
 
 export class MessageType<T> implements MessageCodec {
   /** With package: `etcdserverpb.PutRequest`. */
   readonly protoName: string;
   readonly #table: FieldTable<T>;
-  /** Made when the first message of this type comes: a program meets few of them. */
+  /** Built on first use, since a program uses few message types. */
   #binding: Binding | undefined;
 
   constructor(protoName: string, table: FieldTable<T>) {
@@ -90,7 +91,10 @@ export class MessageType<T> implements MessageCodec {
     return target;
   }
 
-  /** {@link decode} of what a member of etcd's may have taken: up to 3.6 it does not check that strings are UTF-8. */
+  /**
+   * Like {@link decode}, for a request that an etcd member may have accepted: up to 3.6, etcd does not check
+   * that strings are UTF-8.
+   */
   decodeUnchecked(buf: Uint8Array, start = 0, end: number = buf.length): T {
     const target = this.blank();
     this.readInto(target as Rec, new UncheckedReader(buf, start, end), 0);
@@ -322,7 +326,8 @@ function writeValue(out: ByteWriter, field: BoundField, value: unknown): void {
       out.byte(value === true ? 1 : 0);
       return;
     case Kind.INT64:
-      // The greatest numbers were rounded up when they were read: cut, lest they come back with another sign.
+      // The largest numbers were rounded up when they were read. Clamp them, so that their sign does not
+      // flip.
       if ((value as number) >= 2 ** 63) out.varint64(INT64_MAX);
       else out.varint(value as number);
       return;

@@ -15,8 +15,8 @@ export const MemberAttributes: MessageType<MemberAttributes> = new MessageType('
 });
 
 /**
- * The context of a conf change: what raft does not need to know of it. The first five fields are those of
- * etcdserverpb.Member, as which the conf changes of a cluster's first entries were written once.
+ * The context of a conf change, which is opaque to raft. The first five fields match etcdserverpb.Member,
+ * which was once the context of a cluster's first conf changes.
  */
 export interface MemberChange {
   readonly id: bigint;
@@ -30,7 +30,10 @@ export interface MemberChange {
   readonly isPromotion: boolean;
   /** The number of learners allowed after a learner is added. */
   readonly learnersMax: number;
-  /** A {@link MemberChangeVerdict}: the leader sees what others cannot, and its word travels with the change. */
+  /**
+   * A {@link MemberChangeVerdict}. Only the leader can make this decision, so it is replicated with the
+   * change.
+   */
   readonly verdict: number;
 }
 export const MemberChangeVerdict = { NONE: 0, LEARNER_NOT_READY: 1, NOT_ENOUGH_STARTED: 2 } as const;
@@ -60,7 +63,7 @@ export const ClusterVersion: MessageType<ClusterVersion> = new MessageType('quoi
   version: string(1),
 });
 
-/** True while the cluster is on its way to an older version. */
+/** True while a downgrade of the cluster is in progress. */
 export interface DowngradeTarget {
   readonly enabled: boolean;
   readonly version: string;
@@ -70,7 +73,7 @@ export const DowngradeTarget: MessageType<DowngradeTarget> = new MessageType('qu
   version: string(2),
 });
 
-/** The protocol of all later entries, which is one that Quoin's members know besides their own. */
+/** The protocol of all later entries. It is one that Quoin members support besides their own. */
 export interface ProtocolChange {
   readonly protocol: string;
 }
@@ -78,7 +81,7 @@ export const ProtocolChange: MessageType<ProtocolChange> = new MessageType('quoi
   protocol: string(1),
 });
 
-/** The leader's checksum of its keys (HashKV), for the others to hold their own against. */
+/** The leader's checksum of its keys (HashKV), which the other members compare with their own. */
 export interface StateHash {
   readonly revision: number;
   /** The compaction it takes into account; −1: none. */
@@ -98,7 +101,7 @@ export interface TokenIssue {
   /** Revision of the auth store at which the password was checked, or {@link AS_OF_ENTRY}. */
   readonly authRevision: number;
 }
-/** The proposer looks itself whether anything has changed since it checked the password. */
+/** The proposer itself checks whether anything has changed since it verified the password. */
 export const AS_OF_ENTRY = -1;
 export const TokenIssue: MessageType<TokenIssue> = new MessageType('quoin.TokenIssue', {
   name: string(1),

@@ -31,7 +31,7 @@ export const RequestKind = {
   DOWNGRADE_TARGET: 35,
   /** StateHash. */
   STATE_HASH: 36,
-  /** ProtocolChange. Behind it the log has no words of Quoin's own any more. */
+  /** ProtocolChange. No later entry uses Quoin's own format. */
   PROTOCOL_CHANGE: 37,
 
   /** AuthEnableRequest. */

@@ -35,7 +35,9 @@ export function etcdRequestBytes(
   return header + tagBytes(kind) + varintLength(requestBytes) + requestBytes;
 }
 
-/** Etcd's field numbers up to 15 are taken by the first requests it had, here the kinds up to ALARM; later ones need two bytes. */
+/**
+ * etcd's oldest requests (the kinds up to ALARM) have field numbers up to 15. Later ones need a two-byte tag.
+ */
 function tagBytes(kind: RequestKind): number {
   return kind <= RequestKind.ALARM ? 1 : 2;
 }

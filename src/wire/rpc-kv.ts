@@ -75,7 +75,7 @@ export const RangeResponse: MessageType<RangeResponse> = new MessageType('etcdse
   count: int64(4),
 });
 
-/** Since 3.7. Merging all messages of a stream gives the answer to the plain range. */
+/** Since 3.7. Merging all messages of a stream gives the response of a plain range. */
 export interface RangeStreamResponse {
   readonly rangeResponse: RangeResponse | undefined;
 }
@@ -168,7 +168,7 @@ export const RequestOp: MessageType<RequestOp> = new MessageType('etcdserverpb.R
   ),
 });
 
-/** The answer to one {@link RequestOp}: exactly one property is defined. */
+/** The response to one {@link RequestOp}: exactly one property is defined. */
 export interface ResponseOp {
   readonly responseRange: RangeResponse | undefined;
   readonly responsePut: PutResponse | undefined;
@@ -204,7 +204,7 @@ export const CompareTarget = { VERSION: 0, CREATE: 1, MOD: 2, VALUE: 3, LEASE: 4
 export type CompareTarget = (typeof CompareTarget)[keyof typeof CompareTarget];
 const COMPARE_TARGET: EnumType = { protoName: 'etcdserverpb.Compare.CompareTarget', values: CompareTarget };
 
-/** A condition of a transaction. Of the five values that which `target` names counts, and absence is 0 or empty. */
+/** A condition of a transaction. Only the value that `target` names is used; if absent, it is 0 or empty. */
 export interface Compare {
   /** A {@link CompareResult}. */
   readonly result: number;
@@ -216,7 +216,7 @@ export interface Compare {
   readonly modRevision: number | undefined;
   readonly value: Uint8Array | undefined;
   readonly lease: bigint | undefined;
-  /** Then the condition must hold for every key of the interval. */
+  /** If set, the condition must hold for every key in the range. */
   readonly rangeEnd: Uint8Array;
 }
 export const Compare: MessageType<Compare> = new MessageType('etcdserverpb.Compare', {
@@ -255,7 +255,7 @@ export const TxnResponse: MessageType<TxnResponse> = new MessageType('etcdserver
 
 export interface CompactionRequest {
   readonly revision: number;
-  /** Answer only when the old revisions are gone from the disk. */
+  /** Respond only after the old revisions are removed from disk. */
   readonly physical: boolean;
 }
 export const CompactionRequest: MessageType<CompactionRequest> = new MessageType(

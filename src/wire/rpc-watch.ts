@@ -24,7 +24,7 @@ export interface WatchCreateRequest {
   readonly prevKv: boolean;
   /** 0: the server chooses. */
   readonly watchId: number;
-  /** Large answers may be split. */
+  /** Large responses may be split. */
   readonly fragment: boolean;
 }
 export const WatchCreateRequest: MessageType<WatchCreateRequest> = new MessageType(

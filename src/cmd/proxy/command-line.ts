@@ -1,11 +1,11 @@
-/** The command lines of `quoin gateway` and `quoin grpc-proxy`: flags as etcd has them, help, and what is said of mistakes. */
+/** The command lines of `quoin gateway` and `quoin grpc-proxy`: etcd's flags, help, and error messages. */
 
 import { parseToolFlags, type ToolFlag, ToolFlagError, type ToolFlagValue } from '../../flags/pflag.js';
 import { commandSuggestion } from '../../flags/suggestions.js';
 import { durationText } from '../../platform/index.js';
 
 export interface ProxyFlag extends ToolFlag {
-  /** A value that one would give. */
+  /** A typical value. */
   readonly example: string;
 }
 
@@ -59,7 +59,8 @@ export function flag(
 }
 
 /**
- * The arguments behind the command's name; a text if that is all there is to answer. Throws {@link CommandLineError}.
+ * Parses the arguments after the command's name. Returns text if that only needs printing. Throws {@link
+ * CommandLineError}.
  */
 export function readCommandLine(command: ProxyCommand, argv: readonly string[]): Settings | string {
   const [verb, ...rest] = argv;

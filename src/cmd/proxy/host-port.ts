@@ -4,14 +4,14 @@ export interface HostPort {
   readonly port: number;
 }
 
-/** Undefined if it is none. */
+/** Returns undefined if the text is not `host:port`. */
 export function parseHostPort(text: string): HostPort | undefined {
   const match = /^(?:\[([^\]]*)\]|([^:[\]]*)):(\d{1,5})$/.exec(text);
   if (match === null || Number(match[3]) > 65_535) return undefined;
   return { host: match[1] ?? match[2]!, port: Number(match[3]) };
 }
 
-/** Of `http://host:port/` what is between the slashes. */
+/** Extracts `host:port` from `http://host:port/`. */
 export function withoutScheme(endpoint: string): string {
   return /^\w+:\/\/([^/]+)/.exec(endpoint)?.[1] ?? endpoint;
 }

@@ -1,4 +1,4 @@
-/** `--experimental-enable-grpc-logging`: each message of each call as a line of the log, in etcd's words. */
+/** `--experimental-enable-grpc-logging`: logs each message of each call, in etcd's format. */
 import { writeJson } from '../../api/gateway/json-writer.js';
 import type { LogSink } from '../../platform/index.js';
 import { concatBytes, MalformedError, type Piece } from '../../stdx/index.js';

@@ -8,13 +8,13 @@ import { CommandLineError, type Settings } from './command-line.js';
 import { discoveredMembers, urlOf } from './discovered-members.js';
 import { tlsToMembers } from './proxy-tls.js';
 
-/** As a client's own; etcd allows a ping each five seconds. */
+/** The same interval as the client's. etcd allows one ping every five seconds. */
 const PING_INTERVAL_MS = 5000;
 
 export class ProxiedMembers {
   /** Carries the callers' requests. */
   readonly engine: Engine;
-  /** Makes those of the proxy itself. */
+  /** Makes the proxy's own requests. */
   readonly client: Client;
   readonly #files: () => ReloadingFiles;
   readonly #log: LogSink;
@@ -43,7 +43,7 @@ export class ProxiedMembers {
     };
     let files = given;
     const plain = { caFile: '', certFile: '', keyFile: '', skipVerify: false };
-    // An endpoint may say `https:` where no flag does: then the system's authorities vouch for it.
+    // An endpoint may use `https:` without any TLS flag. The system's authorities are then trusted.
     const members = new ProxiedMembers(
       options,
       () => (files ??= new ReloadingFiles(settingsToConnect(plain), log)),

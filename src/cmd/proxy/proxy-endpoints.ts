@@ -1,4 +1,4 @@
-/** A proxy's answers by HTTP: its health, the cluster's, and the counters of both. */
+/** A proxy's HTTP endpoints: its own health and metrics, and the cluster's. */
 import { type Endpoint, METHOD_NOT_ALLOWED, metricsEndpoint } from '../../api/index.js';
 import { CallMetrics } from '../../api/metrics/call-metrics.js';
 import type { Exposition } from '../../api/metrics/exposition.js';
@@ -22,7 +22,7 @@ const SCRAPE_TIMEOUT_MS = 10_000;
 const TEXT = { 'Content-Type': 'text/plain; charset=utf-8' };
 const METRICS = { 'Content-Type': 'text/plain; version=0.0.4' };
 
-/** Members refuse a proxy without a user like this once there are users: they are well. */
+/** With auth enabled, healthy members return these errors to a proxy that has no user. */
 const DECIDED = new Set(['PERMISSION_DENIED', 'USER_EMPTY']);
 
 async function problemOf(ask: () => Promise<unknown>): Promise<string> {
@@ -48,7 +48,7 @@ function healthEndpoint(path: string, check: () => Promise<string>): Endpoint {
   ];
 }
 
-/** Those of any member that answers. */
+/** Returns the metrics of the first member that responds. */
 async function memberMetrics(members: ProxiedMembers): Promise<HttpResponse> {
   for (const { name, isSecure } of members.engine.endpoints) {
     try {
@@ -57,7 +57,7 @@ async function memberMetrics(members: ProxiedMembers): Promise<HttpResponse> {
       const { status, body } = await http.get(url, SCRAPE_TIMEOUT_MS);
       return { status, headers: METRICS, body };
     } catch {
-      // The next one may be there.
+      // Try the next member.
     }
   }
   return { status: 500, headers: TEXT, body: 'Internal server error\n' };

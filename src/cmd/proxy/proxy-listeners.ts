@@ -9,7 +9,7 @@ import { CommandLineError, type Settings } from './command-line.js';
 import { parseHostPort } from './host-port.js';
 
 const UINT32_MAX = 2 ** 32 - 1;
-/** How long a shutdown waits for answers that are owed, as etcd's members do. */
+/** How long a shutdown waits for outstanding responses, as in etcd. */
 const GRACE_MS = 7000;
 
 function listenUrl(settings: Settings, isSecure: boolean): MemberUrl {
@@ -22,7 +22,7 @@ function listenUrl(settings: Settings, isSecure: boolean): MemberUrl {
 
 export class ProxyListeners {
   readonly #callers: HeldListeners;
-  /** Of `--metrics-addr`. */
+  /** The listeners for `--metrics-addr`. */
   readonly #watchers: HeldListeners | undefined;
 
   constructor(settings: Settings, tls: ReloadingFiles | undefined, log: LogSink) {

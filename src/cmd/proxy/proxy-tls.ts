@@ -26,7 +26,7 @@ export function tlsToMembers(settings: Settings, log: LogSink): ReloadingFiles |
   return files;
 }
 
-/** Members take the common name for the user, and all callers would be that one. */
+/** Members treat the common name as the user, so all callers would act as that user. */
 function checkNobody(certFile: string): void {
   const name = commonNameOf(new X509Certificate(readTlsFile(certFile)));
   if (name !== '') throw new CommandLineError(`cert has non empty Common Name (${name}): ${certFile}`);

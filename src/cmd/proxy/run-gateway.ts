@@ -14,10 +14,12 @@ import { CommandLineError, type Settings } from './command-line.js';
 import { discoveredMembers } from './discovered-members.js';
 import { type HostPort, parseHostPort, withoutScheme } from './host-port.js';
 
-/** etcd's listeners have it, too: a client that is gone without a word is found out. */
+/** As on etcd's listeners, TCP keepalive detects clients that vanish without closing. */
 const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 30_000 };
 
-/** Resolves once it listens, with what ends it. Rejects with {@link CommandLineError} for what cannot be. */
+/**
+ * Resolves with a stop function once it listens. Rejects with {@link CommandLineError} for invalid settings.
+ */
 export async function runGateway(settings: Settings, log: LogSink): Promise<() => Promise<void>> {
   const discovered = await discoveredMembers(settings, settings.text('trusted-ca-file'), log);
   const targets = discovered.length > 0 ? discovered : settings.list('endpoints').map(targetOf);
@@ -54,7 +56,7 @@ function targetOf(endpoint: string): Target {
   return { ...address, priority: 0, weight: 0 };
 }
 
-/** A gateway that forwards to itself would do so until nothing is left. */
+/** A gateway that forwards to itself would loop until it runs out of resources. */
 async function checkNotItself(
   listen: HostPort,
   targets: readonly Target[],

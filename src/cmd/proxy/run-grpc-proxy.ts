@@ -1,4 +1,4 @@
-/** `quoin grpc-proxy start`: the proxy with its listeners and its way to the members. */
+/** `quoin grpc-proxy start`: the proxy, its listeners and its connections to the members. */
 import { hostname } from 'node:os';
 import { HttpRouter, OpenEndedCalls } from '../../api/index.js';
 import type { Client } from '../../client/index.js';
@@ -51,7 +51,7 @@ function registryOf(settings: Settings): string {
   return prefix === '' ? '' : settings.text('namespace') + prefix;
 }
 
-/** The proxies in the place of the members, if callers shall not go past them. */
+/** Lists the proxies instead of the members, if callers must not bypass them. */
 function withMemberList(
   services: ServiceTable,
   settings: Settings,
@@ -90,7 +90,7 @@ function servingOf(
       maxRecvMessageBytes: Math.max(RECEIVE_BYTES, sendBytesMax + RECEIVE_OVERHEAD_BYTES),
       intake: { heldBytes: 0, bytesMax: requestBytesMax(), refusal: Reason.TOO_MANY_REQUESTS },
       gunzip,
-      // An error in a handler is a bug in this process: go on from a known state or not at all.
+      // An error in a handler is a bug. Exit rather than continue in an unknown state.
       onHandlerError: (error: unknown) => {
         log.log('fatal', 'the proxy cannot go on', { error: String((error as Error).stack) });
         process.exit(1);
@@ -101,7 +101,9 @@ function servingOf(
   };
 }
 
-/** Resolves once it serves, with what ends it. Rejects with {@link CommandLineError} for what cannot be. */
+/**
+ * Resolves with a stop function once it serves. Rejects with {@link CommandLineError} for invalid settings.
+ */
 export async function runGrpcProxy(settings: Settings, log: LogSink): Promise<() => Promise<void>> {
   checkRegistration(settings);
   noteIdleFlags(settings, log);

@@ -1,4 +1,7 @@
-/** `quoin gateway` and `quoin grpc-proxy` as programs: their log, the signals that end them, and their exit codes. */
+/**
+ * `quoin gateway` and `quoin grpc-proxy` as programs: their log, the signals that stop them, and their exit
+ * codes.
+ */
 import { JsonLog } from '../../node/json-log.js';
 import { notifyServiceManager } from '../../node/service-manager.js';
 import { boundYoungGeneration } from '../../node/young-generation.js';
@@ -12,7 +15,7 @@ import { runGrpcProxy } from './run-grpc-proxy.js';
 
 interface Program {
   readonly command: ProxyCommand;
-  /** Resolves once it serves, with what ends it. */
+  /** Resolves with a stop function once it serves. */
   run(settings: Settings, log: LogSink): Promise<() => Promise<void>>;
 }
 

@@ -13,7 +13,7 @@ export const authEnable: Command = {
     try {
       await client.rpc.auth.authEnable();
     } catch (error) {
-      // The user is there, but not what makes it the master of all.
+      // The root user exists, but lacks the root role.
       if (!isEtcdError(error) || error.reason !== 'ROOT_ROLE_MISSING') throw error;
       await makeRoot(client);
       await client.rpc.auth.authEnable();

@@ -71,7 +71,7 @@ function judge(call: Call, failures: ReadonlyMap<string, number>, bytes: number)
   throw new CommandError('');
 }
 
-/** The member's own figure. */
+/** Returns the memory use that the member itself reports. */
 async function memoryOf(probe: Probe, endpoint: string, when: string): Promise<number> {
   const value = (await probe.metrics(endpoint))?.sum(METRIC);
   if (value === undefined)

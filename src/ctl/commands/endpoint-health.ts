@@ -59,7 +59,7 @@ function jsonOf({ endpoint, took, problem }: Health): string {
   });
 }
 
-/** A member is healthy if it gets a read through the cluster, and no alarm is on. */
+/** A member is healthy if a linearizable read succeeds and no alarm is raised. */
 async function healthOf(call: Call, client: RpcClient, endpoint: string): Promise<Health> {
   const start = performance.now();
   let problem = '';
@@ -67,7 +67,7 @@ async function healthOf(call: Call, client: RpcClient, endpoint: string): Promis
     await client.rpc.kv.range({ key: Buffer.from('health') }, call.only(endpoint));
   } catch (error) {
     if (!isEtcdError(error)) throw error;
-    // A refused permission is an answer all the same.
+    // A permission error still shows that the member responds.
     if (error.reason !== 'PERMISSION_DENIED') problem = messageOf(error);
   }
   const took = goDuration(performance.now() - start);

@@ -64,7 +64,7 @@ export const get: Command = {
   },
 };
 
-/** The pieces merged as protobuf does it, which gives the answer of `Range`. */
+/** Merges the streamed pieces as protobuf does, which yields the response of `Range`. */
 async function streamedRange(
   { rpc }: RpcClient,
   request: RangeRequest,

@@ -35,7 +35,7 @@ export const leaseKeepAlive: Command = {
   },
 };
 
-/** One stream for each renewal: a lost connection costs nothing, as the next renewal finds another. */
+/** Each renewal uses its own stream, so after a lost connection the next one simply reconnects. */
 async function renew(client: RpcClient, id: bigint): Promise<LeaseKeepAliveResponse> {
   const stream = client.rpc.keepAlive();
   stream.send({ id });

@@ -46,7 +46,7 @@ async function runHolding(call: Call, held: Lock, program: readonly string[]): P
   if (end.problem !== '') throw new CommandError(end.problem, end.code);
 }
 
-/** Resolves when the command is stopped; the loss of the lock or the lead is an error. */
+/** Resolves when the command is stopped. Losing the lock or the leadership is an error. */
 export function untilEnd(lost: AbortSignal, stop: AbortSignal, message = 'session expired'): Promise<void> {
   return new Promise((resolve, reject) => {
     const onLoss = (): void => reject(new CommandError(message));

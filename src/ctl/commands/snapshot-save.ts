@@ -6,7 +6,7 @@ import { badArguments, type Command } from '../command.js';
 import { orFail } from '../failures.js';
 
 const FAILED = 5;
-/** A database is whole pages, and pages are multiples of this; behind it stands a SHA-256. */
+/** A database consists of whole pages, which are multiples of this size. A SHA-256 follows it. */
 const PAGE_BYTES_MIN = 512;
 const HASH_BYTES = 32;
 
@@ -28,7 +28,10 @@ export const snapshotSave: Command = {
   },
 };
 
-/** Under another name until it is whole and on the disk: a file with the name that was asked for is a snapshot. */
+/**
+ * Uses a temporary name until the file is complete and synced, so that a file at `path` is always a valid
+ * snapshot.
+ */
 async function save(client: RpcClient, path: string, timeoutMs: number): Promise<void> {
   const partial = `${path}.part`;
   try {

@@ -12,9 +12,9 @@ import { Screen } from '../top/screen.js';
 import { type Frame, frameJson, frameLines } from '../top/view.js';
 
 const INTERVAL_MS_MIN = 100;
-/** Looks at busy prefixes that are averaged. */
+/** The number of busy-prefix samples that are averaged. */
 const LOOKS_MAX = 5;
-/** Where there is no window. */
+/** The width to use without a terminal. */
 const WIDTH_DEFAULT = 120;
 
 export const top: Command = {
@@ -48,7 +48,7 @@ export const top: Command = {
   },
 };
 
-/** Undefined where there is none to draw on. */
+/** Returns undefined if there is no terminal to draw on. */
 function screenOf(call: Call, onQuit: () => void): Screen | undefined {
   const { output, input } = call.terminal;
   const isWindow = (output as WriteStream).isTTY === true && call.format === 'simple' && !call.is('once');

@@ -5,7 +5,7 @@ export const version: Command = {
   operands: '',
   example: 'version',
   async run(call) {
-    // Programs choose what they ask of etcdctl by its version.
+    // Programs choose which etcdctl features to use by its version.
     const version = call.program === 'etcdctl' ? API_VERSION : QUOIN_VERSION;
     call.say(`${call.program} version: ${version}\nAPI version: ${API_VERSION.replace(/\.\d+$/, '')}`);
   },

@@ -84,7 +84,7 @@ async function runFor(
   throw new CommandError('');
 }
 
-/** Each line begins another watch; the first that ends, ends the command. */
+/** Each line starts another watch. The command exits when the first watch ends. */
 async function takeLines(call: Call, variables: WatchVariables): Promise<void> {
   const client = await call.connect();
   const note = (line: string): void => call.terminal.note(line);

@@ -8,18 +8,18 @@ export interface Facts {
   readonly endpoints: readonly EndpointFacts[];
   /** As the cluster lists them. */
   readonly members: readonly MemberFacts[];
-  /** Undefined without an answer. */
+  /** Undefined if no member responded. */
   readonly isAuthEnabled: boolean | undefined;
   /** The files that this program was given. */
   readonly ownCertificates: readonly CertificateFacts[];
 }
 
-/** How one address was found. */
+/** The result of probing one address. */
 export interface EndpointFacts {
   readonly endpoint: string;
   /**
-   * `closed`: nothing listens, or nothing can be reached. `refused`: something listens, but no connection comes about.
-   * `silent`: it takes connections, and does not answer. `denied`: it demands a login.
+   * `closed`: nothing listens, or the address is unreachable. `refused`: something listens, but the
+   * connection fails. `silent`: it accepts connections but does not respond. `denied`: it requires a login.
    */
   readonly state: 'answers' | 'closed' | 'refused' | 'silent' | 'denied';
   /** Why there is no status. */
@@ -44,14 +44,14 @@ export interface MemberFacts {
   /** How far its clock is ahead of this machine's, to about a second. */
   readonly clockAheadMs: number | undefined;
   readonly metrics: Metrics | undefined;
-  /** The flags of its command line; undefined if it does not tell. */
+  /** The flags on its command line; undefined if it does not report them. */
   readonly flags: ReadonlyMap<string, string> | undefined;
   readonly hash: HashFacts | undefined;
 }
 
 export interface HashFacts {
   readonly hash: number;
-  /** Hashes of one revision can be compared if as much of the history was dropped. */
+  /** Hashes are comparable only if both the revision and the compact revision are equal. */
   readonly revision: number;
   readonly compactRevision: number;
 }
@@ -76,7 +76,7 @@ export function quorumOf(facts: Facts): number {
   return Math.floor(votersOf(facts).length / 2) + 1;
 }
 
-/** It answers; or it cannot be reached from here, but others are connected with it. */
+/** True if the member responds, or is unreachable from here but connected to other members. */
 export function isAlive({ members }: Facts, { id, status, endpoints }: MemberFacts): boolean {
   if (status !== undefined) return true;
   const remote = { Remote: id.toString(16) };

@@ -1,10 +1,10 @@
 import type { Facts } from './facts.js';
 
-/** One thing that is wrong with a cluster: what, why it matters, and how it is mended. */
+/** One problem of a cluster: what it is, why it matters, and how to fix it. */
 export interface Finding {
   /** `error`: something does not work, or is about to fail. `warning`: it works, but not as it should. */
   readonly severity: 'error' | 'warning';
-  /** A word that stays, for scripts. */
+  /** A stable identifier for scripts. */
   readonly code: string;
   /** The members or endpoints in question; empty for the cluster as a whole. */
   readonly subjects: readonly string[];

@@ -6,7 +6,7 @@ import type { Probe } from './probe.js';
 
 export interface GatherOptions {
   readonly endpoints: readonly string[];
-  /** Compares the members' data, which each of them reads for it. */
+  /** Whether to compare the members' data, which makes each of them read all of it. */
   readonly hashes: boolean;
 }
 
@@ -53,7 +53,7 @@ const UNKNOWN = {
   hash: undefined as HashFacts | undefined,
 };
 
-/** A member may know less than another, or refuse to tell. */
+/** A member may know less than another, or refuse the request. */
 async function firstList(probe: Probe, answering: readonly EndpointFacts[]): Promise<MemberListResponse> {
   let failure: unknown;
   for (const { endpoint } of answering) {
@@ -81,7 +81,7 @@ async function lookFor(
   return { id, name, isLearner, peerUrls, clientUrls, endpoints, status };
 }
 
-/** Entries that were committed at the first question, and are not applied at the second. */
+/** Counts the entries that were committed at the first request and still unapplied at the second. */
 function lagOf(leaderIndex: number, later: StatusResponse | undefined): number | undefined {
   return later === undefined ? undefined : Math.max(0, leaderIndex - later.raftAppliedIndex);
 }

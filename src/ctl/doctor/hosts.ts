@@ -21,7 +21,7 @@ PRIVATE.addSubnet('fc00::', 7, 'ipv6');
 PRIVATE.addSubnet('fe80::', 10, 'ipv6');
 PRIVATE.addAddress('::', 'ipv6');
 
-/** '' for a Unix socket, and for what is no URL. */
+/** Returns '' for a Unix socket or an invalid URL. */
 export function hostOf(url: string): string {
   return URL.canParse(url) ? new URL(url).hostname.replace(/^\[|\]$/g, '') : '';
 }

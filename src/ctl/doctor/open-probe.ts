@@ -1,7 +1,7 @@
 import type { Call } from '../command.js';
 import { Probe } from './probe.js';
 
-/** With the connection that the command line asks for. */
+/** Creates a probe with the connection settings of the command line. */
 export async function openProbe(call: Call): Promise<Probe> {
   return new Probe({
     client: await call.connect(),

@@ -1,4 +1,6 @@
-/** The questions that can be asked of one endpoint. What is not answered is undefined: that, too, is a fact. */
+/**
+ * The requests that can be made to one endpoint. A missing response yields undefined, which is also a fact.
+ */
 import { X509Certificate } from 'node:crypto';
 import type { EtcdError } from '../../client/index.js';
 import { parseEndpoint } from '../../client/index.js';
@@ -47,13 +49,13 @@ export class Probe {
     return orUndefined(this.#status(endpoint));
   }
 
-  /** From what the member itself has: a cluster without a leader has members, too. */
+  /** Reads the member's local list, so that it also works without a leader. */
   members(endpoint: string): Promise<MemberListResponse> {
     const options = { ...this.#only(endpoint), requireLeader: false };
     return this.#options.client.rpc.cluster.memberList({ linearizable: false }, options);
   }
 
-  /** Of all keys up to a revision, which every member has by then. */
+  /** Hashes all keys up to a revision that every member has reached. */
   async hash(endpoint: string, revision: number): Promise<HashFacts | undefined> {
     const request = this.#options.client.rpc.maintenance.hashKv({ revision }, this.#only(endpoint));
     const answer = await orUndefined(request);
@@ -108,7 +110,7 @@ export class Probe {
     return { endpoint: addressOf(endpoint), timeoutMs };
   }
 
-  /** Servers tell whole seconds: the middle of the second is meant. */
+  /** Servers report whole seconds, so assume the middle of the second. */
   async #clock(endpoint: string): Promise<number | undefined> {
     const startMs = Date.now();
     const answer = await this.#get(endpoint, '/version');

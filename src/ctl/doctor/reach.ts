@@ -1,6 +1,6 @@
 /**
- * A connection to an address, and the certificate there. It is made below gRPC, whose client says no more than that it
- * did not get through, and takes a request's whole time for it.
+ * Connects to an address and reads its certificate. This bypasses the gRPC client, which would wait for the
+ * whole request time-out and then report only that it could not connect.
  */
 import type { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
@@ -11,9 +11,9 @@ import type { CertificateFacts, EndpointFacts } from './facts.js';
 
 export type Reached = Pick<EndpointFacts, 'state' | 'problem' | 'certificate'>;
 
-/** The client's half of the greeting (RFC 9113, section 3.4), with no settings. */
+/** The client's connection preface (RFC 9113, section 3.4), with empty settings. */
 const GREETING = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0', 'latin1');
-/** Type of the server's first frame, behind a length that has no third byte. */
+/** The type of the server's first frame. It follows a length whose high byte is zero. */
 const SETTINGS_TYPE = 4;
 
 export async function reach(endpoint: Endpoint, timeoutMs: number): Promise<Reached> {
@@ -51,7 +51,7 @@ function greet(socket: Socket): Promise<Reached> {
   });
 }
 
-/** The certificate is taken whatever it is worth: that it has expired is what is looked for. */
+/** Accepts any certificate, because an expired one is what we are looking for. */
 function shakeHands(socket: Socket, { name, address }: Endpoint): Promise<Reached> {
   const host = 'host' in address && isIP(address.host) === 0 ? address.host : '';
   return new Promise((resolve) => {

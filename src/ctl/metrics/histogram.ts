@@ -11,7 +11,7 @@ export class Histogram {
     return this.#buckets.at(-1)?.[1] ?? 0;
   }
 
-  /** The value that a part of all stays below, evenly spread within its bucket; undefined if there are none. */
+  /** Returns the quantile, interpolated linearly within its bucket, or undefined if there are no samples. */
   quantile(part: number): number | undefined {
     const rank = part * this.count;
     const at = this.#buckets.findIndex(([, upTo]) => upTo >= rank && upTo > 0);

@@ -14,7 +14,7 @@ interface Sample {
 export class Metrics {
   /** Labels are read when they are asked for: most lines never are. */
   readonly #lines = new Map<string, (readonly [labels: string, value: number])[]>();
-  /** Once: `top` asks hundreds of questions of the thousand samples of one name. */
+  /** Cached, because `top` makes hundreds of queries against the thousand samples of one name. */
   readonly #samples = new Map<string, readonly Sample[]>();
 
   constructor(text: string) {
@@ -30,7 +30,7 @@ export class Metrics {
     }
   }
 
-  /** Of one name, those with these labels. */
+  /** Returns the samples of a name that have these labels. */
   samples(name: string, wanted: Labels = {}): Sample[] {
     let all = this.#samples.get(name);
     if (all === undefined) {

@@ -1,4 +1,4 @@
-/** Alarms: those that are raised, or those that were ended. */
+/** Prints alarms that are raised, or that were disarmed. */
 import { AlarmResponse, AlarmType } from '../../wire/index.js';
 import { field, headerFields } from './fields.js';
 import { messageFormats, type View } from './view.js';

@@ -1,4 +1,4 @@
-/** Answers that say no more than that it was done. */
+/** Prints responses that only confirm success. */
 import type { MessageType, ResponseHeader } from '../../wire/index.js';
 import { headerFields } from './fields.js';
 import { messageFormats, type View } from './view.js';

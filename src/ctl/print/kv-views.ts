@@ -1,4 +1,4 @@
-/** Answers about keys, alone and as parts of a transaction's. */
+/** Prints key-value responses, alone or as parts of a transaction's response. */
 
 import { hexEscaped } from '../../tool/go-text.js';
 import type { Output } from '../../tool/output.js';

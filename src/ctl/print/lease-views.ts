@@ -1,4 +1,7 @@
-/** Answers about leases: their header stands among the other members, and protobuf is the header alone, as in etcdctl. */
+/**
+ * Prints lease responses. As in etcdctl, the header's fields are inlined in JSON, and protobuf is the header
+ * alone.
+ */
 
 import { messageJson, objectJson } from '../../tool/json.js';
 import { ResponseHeader } from '../../wire/index.js';

@@ -1,4 +1,4 @@
-/** Answers about members; with `--hex` their ids are hexadecimal in JSON, too. */
+/** Prints member responses. With `--hex` their ids are hexadecimal in JSON too. */
 
 import { goQuoted } from '../../tool/go-text.js';
 import { arrayJson, jsonText, messageJson, objectJson } from '../../tool/json.js';

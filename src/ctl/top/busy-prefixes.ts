@@ -1,13 +1,13 @@
 /**
- * Where keys are written most, by looking at a share of the changes: a watch on all keys that is open for a part of each
- * interval, and closed early when much is written. A cluster under load must not pay for being looked at.
+ * Finds the most written prefixes by sampling. A watch on all keys is open for part of each interval, and
+ * closes early under heavy writes, so that monitoring does not slow a loaded cluster.
  */
 
 import { decodeKey } from '../../client/index.js';
 import type { RpcClient } from '../../node/client/rpc-client.js';
 import { isEtcdError } from '../failures.js';
 
-/** Of the interval. */
+/** The fraction of the interval for which the watch is open. */
 const OPEN_PART = 0.25;
 const CHANGES_MAX = 1000;
 
@@ -62,7 +62,7 @@ export async function lookForBusy(
   return { prefixes, problem: '' };
 }
 
-/** The average of the latest looks: with few writes most of them see none. */
+/** Averages the latest samples, because with few writes most samples are empty. */
 export function averaged(looks: readonly Busy[]): Busy {
   const sums = new Map<string, number>();
   for (const { prefixes } of looks) {

@@ -1,4 +1,4 @@
-/** Tables that fit into the window: what matters least goes first. */
+/** Tables that fit the terminal. The least important columns are dropped first. */
 export interface Column<T> {
   readonly title: string;
   readonly isText?: boolean;
@@ -29,7 +29,7 @@ export function tableLines<T>(columns: readonly Column<T>[], rows: readonly T[],
   return lines;
 }
 
-/** Broken between words. */
+/** Wraps the text at word boundaries. */
 export function wrapped(text: string, width: number): string[] {
   const lines = [''];
   for (const word of text.split(' ')) {
@@ -41,7 +41,7 @@ export function wrapped(text: string, width: number): string[] {
   return lines;
 }
 
-/** Nothing may wrap: a line too many moves all others. */
+/** Lines must not wrap, because an extra line would shift all the others. */
 export function fit(lines: readonly string[], width: number, height: number): string[] {
   return lines.slice(0, height).map((line) => cut(line.replace(/[\p{Cc}\p{Cf}]/gu, '\ufffd'), width));
 }

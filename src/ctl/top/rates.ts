@@ -11,11 +11,11 @@ export interface Rates {
 
 export interface MemberRates {
   readonly sample: MemberSample;
-  /** Undefined where a member does not tell. */
+  /** Undefined if the member does not report it. */
   readonly requestsPerSecond: number | undefined;
   readonly sentBytesPerSecond: number | undefined;
   readonly watchers: number | undefined;
-  /** Of one processor. */
+  /** CPU use as a fraction of one core. */
   readonly processorPart: number | undefined;
   readonly memoryBytes: number | undefined;
   readonly syncSeconds: number | undefined;
@@ -26,7 +26,7 @@ export interface RequestRates {
   readonly kind: string;
   readonly perSecond: number;
   readonly failedPerSecond: number;
-  /** Only newer servers tell. */
+  /** Only newer servers report this. */
   readonly slowestSeconds: number | undefined;
 }
 
@@ -48,7 +48,7 @@ export function ratesBetween(before: Sample, after: Sample): Rates {
   return { members, requests: requestRates(pairs, seconds) };
 }
 
-/** A member that was started meanwhile counts from zero: it is new. */
+/** A member that restarted between the samples has reset its counters, so it is treated as new. */
 function pairOf(before: Metrics | undefined, after: Metrics | undefined): Pair | undefined {
   if (before === undefined || after === undefined) return undefined;
   const start = 'process_start_time_seconds';
@@ -85,7 +85,7 @@ function requestRates(pairs: readonly Pair[], seconds: number): RequestRates[] {
     const count = (labels: Labels): number =>
       pairs.reduce((sum, pair) => sum + grown(pair, HANDLED, { grpc_method: kind, ...labels }), 0);
     const handled = Math.max(0, count({}) - (OWN_REQUESTS[kind]?.(pairs.length) ?? 0));
-    // A call that its caller gave up has not failed; streams end so.
+    // A call that its caller cancelled has not failed. Streams normally end that way.
     const fine = count({ grpc_code: 'OK' }) + count({ grpc_code: 'Canceled' });
     const times = pairs.map((pair) => newer(pair, 'etcd_server_request_duration_seconds', { type: kind }));
     const slowest = times.flatMap((each) => each.quantile(SLOW_PART) ?? []);

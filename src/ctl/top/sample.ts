@@ -17,7 +17,7 @@ export interface MemberSample {
   readonly name: string;
   readonly status: StatusResponse | undefined;
   readonly metrics: Metrics | undefined;
-  /** How long the question for its status took, from here. */
+  /** The round-trip time of the status request. */
   readonly answerMs: number;
 }
 

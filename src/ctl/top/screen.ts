@@ -1,9 +1,9 @@
-/** A terminal that is drawn on in place, and given back as it was. */
+/** A terminal that is redrawn in place, and restored afterwards. */
 import type { ReadStream, WriteStream } from 'node:tty';
 import { fit } from './layout.js';
 
 const ESCAPE = '\u001b[';
-/** Another screen than that of the shell, without a cursor. */
+/** Switches to the alternate screen and hides the cursor. */
 const ENTER = `${ESCAPE}?1049h${ESCAPE}?25l`;
 const LEAVE = `${ESCAPE}?25h${ESCAPE}?1049l`;
 const HOME = `${ESCAPE}H`;
@@ -29,7 +29,7 @@ export class Screen {
     this.#isOpen = true;
     this.#output.write(ENTER);
     this.#output.on('resize', this.#redraw);
-    // Whatever ends the process must not leave the shell without a cursor.
+    // Restore the cursor however the process exits.
     process.on('exit', this.#restore);
     this.#input?.setRawMode(true);
     this.#input?.on('data', this.#onKeys);
@@ -48,7 +48,7 @@ export class Screen {
     this.#restore();
   }
 
-  /** In one piece, and without clearing first: nothing flickers. */
+  /** Writes the frame at once, without clearing first, to avoid flicker. */
   readonly #redraw = (): void => {
     const { columns, rows } = this.#output;
     const shown = fit(this.#linesFor(columns), columns, rows);

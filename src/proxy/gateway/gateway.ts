@@ -1,6 +1,6 @@
 /**
- * Forwards connections to the members of a cluster as they are: whatever is spoken, by TLS or not, is between client and
- * member. One that cannot be reached is passed over, and looked for again from time to time.
+ * Forwards connections to a cluster's members unchanged, so protocol and TLS are between client and member.
+ * An unreachable member is skipped, and retried periodically.
  */
 import type { ByteStream, Clock, LogSink, Random, Timer } from '../../platform/index.js';
 import { joinStreams } from './join-streams.js';
@@ -9,7 +9,7 @@ import { type Target, Targets } from './targets.js';
 
 export interface GatewayOptions {
   readonly targets: readonly Target[];
-  /** Between two looks at the targets that have failed. */
+  /** The interval between retries of failed targets. */
   readonly retryMs: number;
 }
 
@@ -97,7 +97,7 @@ export class Gateway {
           (await this.#dial(target)).destroy();
           this.#noteReached(target);
         } catch {
-          // It stays where it is until the next look.
+          // The target stays marked as failed until the next retry.
         }
       }),
     );

@@ -1,7 +1,7 @@
-/** Two connections as one: what comes on either leaves on the other, no faster than it is taken there. */
+/** Pipes two connections into each other, with backpressure. */
 import type { ByteStream } from '../../platform/index.js';
 
-/** The end of one ends the other, once that has what was sent before. */
+/** When one closes, the other is closed after it has received the remaining data. */
 export function joinStreams(one: ByteStream, other: ByteStream, onClose: () => void): void {
   let hasEnded = false;
   const relay = (from: ByteStream, to: ByteStream): void => {

@@ -28,14 +28,14 @@ export class Targets {
     return this.#failed;
   }
 
-  /** Returns whether that is news. */
+  /** Returns true if the target was not already marked as failed. */
   noteFailed(target: Target): boolean {
     const isNews = !this.#failed.has(target);
     this.#failed.add(target);
     return isNews;
   }
 
-  /** Returns whether that is news. */
+  /** Returns true if the target was marked as failed. */
   noteReached(target: Target): boolean {
     return this.#failed.delete(target);
   }

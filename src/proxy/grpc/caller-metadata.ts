@@ -1,15 +1,18 @@
-/** The part of a caller's metadata that goes on to the members: its token, its demands, and its trace. */
+/** The caller's metadata that is forwarded to the members: its token, its requirements and its trace. */
 import type { Metadata, ServerCall } from '../../transport/index.js';
 import { METADATA_REMEMBERED_MAX } from './limits.js';
 
 const PASSED_ON = ['token', 'authorization', 'hasleader', 'client-api-version', 'traceparent', 'tracestate'];
 
-/** Of a trace each call has its own. */
+/** Trace headers differ in every call. */
 const NEVER_AGAIN = new Set(['traceparent', 'tracestate']);
 
 const NONE: Metadata = Object.freeze([]);
 
-/** Equal metadata are the same object: calls that may share an answer have it in common, and the transport encodes it once. */
+/**
+ * Interns metadata, so that calls that may share a response have the same object and the transport encodes it
+ * once.
+ */
 export class CallerMetadata {
   #known = new Map<string, Metadata>();
 
@@ -26,7 +29,7 @@ export class CallerMetadata {
     return isPassing ? fields : this.#shared(fields);
   }
 
-  /** Without what is different in each call. */
+  /** Returns the metadata without the fields that differ in every call. */
   lasting(call: ServerCall): Metadata {
     const fields = this.of(call).filter(([name]) => !NEVER_AGAIN.has(name));
     return fields.length === 0 ? NONE : this.#shared(fields);

@@ -21,7 +21,7 @@ export interface GrpcProxyOptions {
   readonly namespace: Uint8Array;
   /** Larger requests are refused. */
   readonly sendBytesMax: number;
-  /** No serializable range may be older than an answer before. */
+  /** If true, no serializable range may be older than an earlier response. */
   readonly ordersReads: boolean;
 }
 
@@ -29,7 +29,7 @@ const KV = '/etcdserverpb.KV/';
 const RANGE = '/etcdserverpb.KV/Range';
 /** RangeRequest.serializable. */
 const FIELD_SERIALIZABLE = 7;
-/** Longer ranges are not looked for among those under way. */
+/** Larger range requests are not coalesced. */
 const JOINED_RANGE_BYTES_MAX = 4096;
 
 const NO_REWRITERS: ReadonlyMap<string, Rewriters> = new Map();
@@ -141,7 +141,7 @@ export class GrpcProxy {
   }
 }
 
-/** False also for a request that cannot be read: a member has the right error for it. */
+/** Also false for a malformed request, so that a member returns the proper error. */
 function isShareable(request: Uint8Array): boolean {
   if (request.length > JOINED_RANGE_BYTES_MAX) return false;
   const reader = new ByteReader(request);

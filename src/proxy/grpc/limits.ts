@@ -13,13 +13,18 @@ export const RETRY_MS_MAX = 500;
 /** Callers' tokens, and what else they send along, that are remembered; a token takes some hundred bytes. */
 export const METADATA_REMEMBERED_MAX = 10_000;
 
-/** Answers from here on are handed over without being copied. */
+/** Responses of at least this size are forwarded without a copy. */
 export const LONG_ANSWER_BYTES = 65_536;
 
-/** Bytes that wait for a slow reader before it gets a watch of its own again, which a member holds back. */
+/**
+ * When this many bytes wait for a slow client, it is moved to its own watch, where backpressure reaches the
+ * member.
+ */
 export const SHARED_BACKLOG_BYTES = 4_194_304;
 
-/** A progress request that no member has answered by then is made again: one that is not up to date says nothing. */
+/**
+ * A progress request is retried after this long, because a member that is not up to date does not respond.
+ */
 export const PROGRESS_RETRY_MS = 200;
 export const PROGRESS_RETRIES_MAX = 25;
 

@@ -1,4 +1,4 @@
-/** Requests that the proxy reads itself, and cannot: it answers as grpc-go does. */
+/** Rejects malformed requests that the proxy parses itself, with grpc-go's error. */
 import { MalformedError, Status } from '../../stdx/index.js';
 import type { ServerCall } from '../../transport/index.js';
 

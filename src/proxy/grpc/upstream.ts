@@ -1,4 +1,4 @@
-/** The members behind a proxy: the choice of one for a call, the time that it has, and the meaning of its failures. */
+/** The members behind a proxy: picks one for a call, limits its time, and decides which failures to retry. */
 import { type Engine, isMemberUnfit, type Link, nextStep, reasonOf } from '../../client/index.js';
 import type { Clock, LogSink } from '../../platform/index.js';
 import { Status } from '../../stdx/index.js';
@@ -8,7 +8,7 @@ import { PATIENCE_MS, RETRY_MS_MAX, RETRY_MS_MIN } from './limits.js';
 export interface Outcome {
   readonly code: number;
   readonly message: string;
-  /** The member has surely not begun it. */
+  /** True if the member certainly has not begun the call. */
   readonly untouched: boolean;
 }
 
@@ -39,8 +39,8 @@ export class Upstream {
   }
 
   /**
-   * Gives `next` a member that is connected, at once if there is one; undefined if there is none in {@link PATIENCE_MS}. Not
-   * one of `tried`, if there is another. What is returned gives it up.
+   * Calls `next` with a connected member, immediately if possible, or with undefined after {@link
+   * PATIENCE_MS}. Members not in `tried` are preferred. The returned function cancels the wait.
    */
   reach(next: (link: Link | undefined) => void, tried: ReadonlySet<Link> = NOBODY): GiveUp {
     const { links } = this.#engine;
@@ -83,12 +83,12 @@ export class Upstream {
     return { code, message, untouched: true };
   }
 
-  /** True if a call that ended so may be made again, at another member if possible. */
+  /** True if a call with this outcome may be retried, preferably on another member. */
   mayRetry(outcome: Outcome, isRepeatable: boolean, link: Link | undefined): boolean {
     const reason = reasonOf(outcome.code, outcome.message);
     if (link !== undefined && isMemberUnfit(reason)) this.#engine.links.rest(link);
     if (this.isClosed || outcome.code === Status.OK) return false;
-    // It stays one for a while, and there is no other member.
+    // The member will stay a learner for a while, and there is no other.
     if (reason === 'NOT_FOR_LEARNER' && this.memberCount === 1) return false;
     const isRetried = nextStep({ ...outcome, reason }, isRepeatable, false) === 'retry';
     const fields = { endpoint: link?.endpoint.name, code: outcome.code, error: outcome.message };

@@ -31,7 +31,7 @@ export class MethodCounters {
   }
 }
 
-/** Calls of clients that say the same of themselves. */
+/** Counts the calls of clients that report the same API version. */
 export interface ClientCounter {
   readonly kind: 'unary' | 'stream';
   /** The value of `client-api-version`. */
@@ -43,10 +43,10 @@ export class CallCounters {
   readonly #isTimed: boolean;
   readonly #methods = new Map<string, MethodCounters>();
   readonly #clients = new Map<string, ClientCounter>();
-  /** Of calls that never reached a method. */
+  /** Counters for calls that never reached a method. */
   readonly unserved = new MethodCounters(false);
 
-  /** `isTimed`: whether to measure how long calls take, which costs a look at the clock at both ends. */
+  /** If `isTimed`, call durations are measured, at the cost of two clock reads per call. */
   constructor(isTimed = false) {
     this.#isTimed = isTimed;
   }
@@ -61,7 +61,7 @@ export class CallCounters {
     return counters;
   }
 
-  /** Clients choose what they call themselves, so the names are bounded; those beyond count as unknown. */
+  /** Clients choose their version strings, so their number is limited; further ones count as unknown. */
   client(kind: ClientCounter['kind'], version: string | undefined): ClientCounter {
     const key = `${kind} ${version ?? 'unknown'}`;
     let counter = this.#clients.get(key);

@@ -1,7 +1,6 @@
 /**
- * How long the unary calls of a method took. A look at the clock at both ends would cost more than some calls do, so it is
- * looked at once in a turn of the event loop, and calls that are answered in the turn in which they came get even shares of
- * it.
+ * The durations of a method's unary calls. Reading the clock twice would cost more than some calls do, so it
+ * is read once per event-loop iteration. Calls that begin and end in one iteration share its duration evenly.
  */
 import { BucketHistogram, exponentialBounds } from '../../stdx/index.js';
 
@@ -9,24 +8,26 @@ import { BucketHistogram, exponentialBounds } from '../../stdx/index.js';
 const CALL_SECONDS = exponentialBounds(0.001, 2, 14);
 const WORK_SECONDS = exponentialBounds(0.0001, 2, 20);
 
-/** Of the calls that were answered, or of those that were refused. */
+/** The durations of either the successful or the failed calls. */
 export class OutcomeTimes {
-  /** From the request to the answer. */
+  /** The time from request to response. */
   readonly callSeconds = new BucketHistogram(CALL_SECONDS);
-  /** The work on the answer, without what it waited for before. */
+  /** The time spent working on the response, excluding earlier waits. */
   readonly workSeconds = new BucketHistogram(WORK_SECONDS);
-  /** Calls that ended in the present turn: all, and those that came in it. */
+  /** Calls that ended in this event-loop iteration: all of them, and those that also began in it. */
   #ended = 0;
   #cameAndEnded = 0;
 
-  /** A call has ended that came so long before this turn. Returns whether it is the first one of the turn. */
+  /**
+   * Records a call that began `waitedMs` before this iteration. Returns whether it is the first to end in it.
+   */
   note(waitedMs: number): boolean {
     if (waitedMs > 0) this.callSeconds.observe(waitedMs / 1000);
     else this.#cameAndEnded++;
     return this.#ended++ === 0;
   }
 
-  /** The turn is over; each call that ended in it took such a share. */
+  /** Ends the event-loop iteration, and charges `shareSeconds` to each call that ended in it. */
   endTurn(shareSeconds: number): void {
     if (this.#cameAndEnded > 0) this.callSeconds.observe(shareSeconds, this.#cameAndEnded);
     this.workSeconds.observe(shareSeconds, this.#ended);

@@ -23,15 +23,20 @@ export interface ServerCall {
   readonly finished: boolean;
   /** The first value of a metadata key (lower case), or undefined. */
   metadata(name: string): string | undefined;
-  /** Unary answer: message and status OK in one go. */
+  /** Sends a unary response and the status OK together. */
   reply(message: Uint8Array, start: number, end: number): void;
   /** {@link reply} of a long message in pieces, which are not copied: they must not change any more. */
   replyPieces(pieces: readonly Piece[]): void;
-  /** True if the connection has room for a long answer: not while much of what was sent before waits. */
+  /**
+   * True if the connection has room for a large response, that is, if little earlier data is still unsent.
+   */
   readonly hasRoom: boolean;
   /** Calls `next` once there is room; never if the call ends before. */
   whenRoom(next: () => void): void;
-  /** One message of a streamed answer. Returns false when the caller reads too slowly: wait for `onDrain`. */
+  /**
+   * Sends one message of a response stream. Returns false when the caller reads too slowly: wait for
+   * `onDrain`.
+   */
   send(message: Uint8Array, start: number, end: number): boolean;
   /** Bytes sent with `send` that the connection has not been able to hand over yet. */
   readonly bufferedBytes: number;
@@ -48,9 +53,12 @@ export interface StreamCall extends ServerCall {
   onHalfClose: (() => void) | undefined;
   /** {@link send} of a long message in pieces, which are not copied: they must not change any more. */
   sendPieces(pieces: readonly Piece[]): boolean;
-  /** Unsent bytes from which on `send` returns false; set by senders that keep their data more cheaply elsewhere. */
+  /**
+   * `send` returns false once this many bytes are unsent. Set by senders that can hold their data more
+   * cheaply.
+   */
   queueBytesHigh?: number;
-  /** Bytes that would leave at once now; undefined if that is not known. */
+  /** The number of bytes that could be sent immediately; undefined if unknown. */
   readonly roomBytes?: number;
   /** After `send` returned false: there is room again. */
   onDrain: (() => void) | undefined;

@@ -3,7 +3,7 @@ import { EMPTY_BYTES } from '../../stdx/index.js';
 import { Http2Stream } from '../http2/stream.js';
 import type { MessageAssembler } from './message-assembler.js';
 
-/** `message[start, end)` is the answer when `status` is 0; the receiver may keep the bytes. */
+/** `message[start, end)` is the response when `status` is 0; the receiver may keep the bytes. */
 export type UnaryDone = (
   status: number,
   statusMessage: string,
@@ -12,12 +12,12 @@ export type UnaryDone = (
   end: number,
 ) => void;
 
-/** A call that can be given up. */
+/** A call that can be cancelled. */
 export interface ClientCall {
   /** Resets the stream; the call ends with CANCELLED. */
   cancel(): void;
   readonly finished: boolean;
-  /** The call failed, and the server has surely not begun it: it can be made again elsewhere without harm. */
+  /** True if the call failed before the server began it, so that it can safely be retried elsewhere. */
   readonly untouched: boolean;
   /** On the connection's clock; Infinity without one. */
   readonly deadlineAt: number;
@@ -62,7 +62,7 @@ export class GrpcClientCall extends Http2Stream implements ClientStream {
   heldStatus = -1;
   heldMessage = '';
   assembler: MessageAssembler | undefined = undefined;
-  /** The answer of a unary call, while its trailers are on their way. */
+  /** The response of a unary call, kept until its trailers arrive. */
   answer: Uint8Array = EMPTY_BYTES;
   answerStart = 0;
   answerEnd = 0;

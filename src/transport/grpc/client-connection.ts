@@ -1,4 +1,4 @@
-/** The client's end of one connection: the public face. */
+/** The public interface of a client connection. */
 import type { ByteStream } from '../../platform/index.js';
 import { Http2Connection } from '../http2/connection.js';
 import { FlushQueue } from '../http2/flush-queue.js';
@@ -36,7 +36,7 @@ export class ClientConnection {
     let pingedAt = 0;
     const host = this.#host;
     this.#host.pong = () => options.onRoundTrip?.(options.clock.now() - pingedAt);
-    // Handshakes below take as long as they take; callers have time-outs of their own.
+    // Keepalive starts only once the server is heard. Until then, callers rely on their own time-outs.
     this.#connection.onHeard = () => {
       const alive = new Keepalive(options.clock, keepaliveOptions, {
         get isIdle() {
@@ -69,7 +69,7 @@ export class ClientConnection {
     return this.#host.unary(path, message, metadata, onDone, timeoutMs);
   }
 
-  /** A call with a stream on either side or both. Set its callbacks before the next turn. */
+  /** Starts a streaming call. Set its callbacks before the next event-loop iteration. */
   stream(path: string, metadata?: Metadata, timeoutMs: number = Number.POSITIVE_INFINITY): ClientStream {
     return this.#host.stream(path, metadata, timeoutMs);
   }

@@ -1,7 +1,8 @@
 /**
- * Calls of one client connection. As on the server, the common unary call is one pass each way: head and message are
- * written to the output buffer together, and an answer that is one DATA frame is handed on from the input buffer.
- * Calls above the server's stream limit wait here, in order, with their messages in their queues.
+ * Calls of one client connection. As on the server, the common unary call is one pass each way: head and
+ * message are written to the output buffer together, and a response that is one DATA frame is handed on from
+ * the input buffer. Calls above the server's stream limit wait here, in order, with their messages in their
+ * queues.
  */
 
 import { readUint32BE, Status } from '../../stdx/index.js';
@@ -43,7 +44,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
   #waiting: WaitingCall[] = [];
   #waitingHead = 0;
   #isReady = false;
-  /** Why there are no new calls: the server's GOAWAY, the end, or ids used up. */
+  /** Why new calls are refused: the server sent GOAWAY, the connection closed, or the stream ids ran out. */
   #refusal: string | undefined;
 
   constructor(options: ClientOptions, onClosed: (reason: string) => void) {
@@ -199,14 +200,15 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     this.#abort(call, Status.CANCELLED, 'context canceled');
   }
 
-  /** Our own end of a call, of which server and caller are informed. */
+  /** Aborts a call from our side, and informs both the server and the caller. */
   #abort(call: GrpcClientCall, status: number, message: string): void {
     if (call.id === 0) this.#connection.sender.drop(call);
     else this.#connection.reset(call, ErrorCode.CANCEL);
     this.#finish(call, status, message);
   }
 
-  // --- answers ---------------------------------------------------------------------------------------------------
+  // --- responses
+  // -------------------------------------------------------------------------------------------------
 
   parseHead(fields: readonly HeaderField[], overflowed: boolean): ResponseHead {
     return parseResponseHead(fields, overflowed);
@@ -304,7 +306,8 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     if (assembler !== undefined) {
       this.#deliver(call, assembler);
       if (call.finished) return;
-      // Not for what waits here still: a receiver that pauses after each message takes a window at a time.
+      // Undelivered bytes earn no credit, so a receiver that pauses after each message gets one window at a
+      // time.
       const delivered = call.uncreditedBytes - (call.paused ? assembler.unreadBytes : 0);
       if (delivered > 0) {
         call.uncreditedBytes -= delivered;
@@ -370,7 +373,10 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     this.#openWaiting();
   }
 
-  /** Calls above the last id were not begun and can be made again elsewhere; the others are finished here. */
+  /**
+   * Calls above the last id were not begun and can be retried elsewhere. The others complete on this
+   * connection.
+   */
   onGoAway(lastStreamId: number, errorCode: number, text: string): void {
     this.#refusal = `server closes the connection: error code ${errorCode}${text === '' ? '' : `, ${text}`}`;
     const refusal = this.#refusal;

@@ -9,20 +9,22 @@ export interface ClientOptions {
   readonly authority: string;
   readonly scheme?: 'http' | 'https';
   readonly userAgent?: string;
-  /** Largest answer message accepted; without it there is no limit. */
+  /** The largest response message accepted. Default: no limit. */
   readonly maxRecvMessageBytes?: number;
-  /** Detects that a server is dead which was heard once; without it there are no pings. */
+  /** Detects a server that dies after its first response. Without this option no pings are sent. */
   readonly keepalive?: KeepaliveOptions;
-  /** Takes the time that the answer to each ping of the keepalive took. */
+  /** Receives the round-trip time of each keepalive ping. */
   readonly onRoundTrip?: (ms: number) => void;
   /**
-   * Deadlines are kept here and not sent: a call that is too late is reset, which says the same, and one header less is
-   * encoded for each call.
+   * Enforces deadlines locally instead of sending them. Resetting a late call has the same effect, and saves
+   * encoding one header per call.
    */
   readonly keepsDeadlines?: boolean;
   /** One for all connections of a program; without it the connection has its own. */
   readonly flushQueue?: FlushQueue;
-  /** The server has spoken HTTP/2: it is there, and not only its system. */
+  /**
+   * Called once the server has sent HTTP/2, which shows that the process is alive and not only its kernel.
+   */
   readonly onReady?: () => void;
   /** The connection is over, after its calls have ended. */
   readonly onClose?: (reason: string) => void;

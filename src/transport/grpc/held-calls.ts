@@ -1,7 +1,7 @@
 /**
- * Calls of one server connection that wait while its answers pile up unsent: requests that are not handled yet, whose
- * flow-control credit is withheld, and calls that are about to prepare a long answer. So a client that does not read cannot
- * make us hold more than it has asked for by then.
+ * The calls of a server connection that wait while unsent responses pile up: unhandled requests, whose
+ * flow-control credit is withheld, and calls that are about to build a large response. A client that does not
+ * read therefore cannot make us hold more than it has already requested.
  */
 import type { Http2Connection } from '../http2/connection.js';
 import { UNSENT_BYTES_MAX } from '../http2/limits.js';
@@ -42,7 +42,7 @@ export class HeldCalls {
     return true;
   }
 
-  /** For a long answer. */
+  /** True if there is room for a large response. */
   get hasRoom(): boolean {
     return this.#connection.sender.longBytes <= UNSENT_BYTES_MAX;
   }
@@ -52,7 +52,7 @@ export class HeldCalls {
     else this.#waiting.push({ call, next });
   }
 
-  /** Answers have left: lets go as many as there is room for. */
+  /** Called after responses were sent. Releases as many calls as there is room for. */
   release(): void {
     if (this.#isReleasing || (this.#parked.length === 0 && this.#waiting.length === 0)) return;
     this.#isReleasing = true;

@@ -1,6 +1,6 @@
 /**
- * A request that is no gRPC on a connection where such are answered, too: by TLS, where clients negotiate HTTP/2 and then
- * ask for what they like. Its body and its answer's are bytes without the prefix of messages.
+ * A plain HTTP request on a connection that also serves gRPC. This happens over TLS, where clients negotiate
+ * HTTP/2 for any kind of request. The request and response bodies have no gRPC message prefix.
  */
 import type { HeaderField } from '../http2/hpack-table.js';
 import type { RequestHead } from './request-head.js';
@@ -14,15 +14,15 @@ export interface HttpCall {
   readonly certifiedName: string | undefined;
   /** A piece of the body; the receiver may keep the memory. */
   onMessage: ((bytes: Uint8Array, start: number, end: number) => void) | undefined;
-  /** The body is whole. */
+  /** Called when the body is complete. */
   onHalfClose: (() => void) | undefined;
-  /** The client is gone before its answer was whole. */
+  /** Called if the client disconnects before the response is complete. */
   onCancel: (() => void) | undefined;
   onDrain: (() => void) | undefined;
   /** Stops and resumes the body (flow control holds the client back; what is on its way still comes). */
   pause(): void;
   resume(): void;
-  /** The head of the answer; names in lower case. */
+  /** Sends the response headers. Names must be in lower case. */
   respond(status: number, fields: readonly (readonly [name: string, value: string])[]): void;
   /** Returns false when the client reads too slowly: wait for `onDrain`. Bytes are copied. */
   write(bytes: Uint8Array): boolean;

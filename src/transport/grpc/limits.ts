@@ -24,11 +24,11 @@ export const GOAWAY_GRACE_MS = 1000;
 /** Calls a client connection holds back while the server's stream limit is reached. */
 export const WAITING_CALLS_MAX = 100_000;
 
-/** Lines about slow calls in a second, and of those beyond one in so many. */
+/** Slow calls are logged up to the first number per second, and then one in every `SLOW_CALL_LINES_EACH`. */
 export const SLOW_CALL_LINES_MAX = 100;
 export const SLOW_CALL_LINES_EACH = 100;
 
-/** Names of client versions that are counted apart; the names are the clients' own. */
+/** Maximum number of distinct client version strings that are counted separately. */
 export const CLIENT_VERSIONS_MAX = 64;
 
 /** Distinct method paths for which a client connection remembers the encoded header block. */

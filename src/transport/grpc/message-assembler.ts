@@ -72,7 +72,7 @@ export class MessageAssembler {
     this.#inputEnd = this.#backlog.len;
   }
 
-  /** The next whole message, if there is one. After `TOO_LARGE` the stream is beyond use. */
+  /** Returns the next complete message, if any. After `TOO_LARGE` the stream is unusable. */
   next(): number {
     if (this.#partial === undefined) {
       if (!this.#readPrefix()) return Assembly.NONE;

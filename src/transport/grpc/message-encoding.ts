@@ -1,4 +1,4 @@
-/** Compressed request messages (gRPC over HTTP/2, "Message-Encoding"): gzip, with grpc-go's words for what fails. */
+/** Compressed request messages (gRPC over HTTP/2, "Message-Encoding"): gzip, with grpc-go's error texts. */
 
 import { readUint32BE, Status } from '../../stdx/index.js';
 import { MESSAGE_PREFIX_BYTES } from '../http2/sender.js';

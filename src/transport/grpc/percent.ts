@@ -41,7 +41,7 @@ function isPlain(c: number): boolean {
   return c >= 0x20 && c <= 0x7e && c !== PERCENT;
 }
 
-/** -1 if it is none (NaN, past the end, neither). */
+/** Returns -1 for anything but a hex digit, including the NaN read past the end of a string. */
 function hexDigit(c: number): number {
   if (c >= 0x30 && c <= 0x39) return c - 0x30;
   const letter = c | 0x20;

@@ -1,6 +1,7 @@
 /**
- * Header blocks of requests. The block of a path is encoded once; from the second call on, every field of it stands in
- * the server's dynamic table and a call's head takes seven bytes or so. Metadata and time-out follow it as literals.
+ * Header blocks of requests. The block of a path is encoded once; from the second call on, every field of it
+ * is in the server's dynamic table and a call's head takes seven bytes or so. Metadata and time-out follow it
+ * as literals.
  */
 import { ByteWriter } from '../../stdx/index.js';
 import type { HpackEncoder } from '../http2/hpack-encoder.js';
@@ -26,7 +27,7 @@ export class RequestBlocks {
   readonly #encoder: HpackEncoder;
   readonly #origin: RequestOrigin;
   readonly #paths = new Map<string, PathBlock>();
-  /** By metadata that is frozen, and thus the same in every call: a token, a demand for a leader. */
+  /** Blocks for frozen metadata, such as a token or require-leader, which is the same in every call. */
   readonly #withMetadata = new WeakMap<Metadata, Map<string, PathBlock>>();
   readonly #scratch = new ByteWriter(512);
 
@@ -50,7 +51,7 @@ export class RequestBlocks {
     return bytes;
   }
 
-  /** The block of a call that will come again as it is; undefined if this one will not. */
+  /** Returns the block of a call whose headers will repeat exactly, or undefined if they will not. */
   fixed(path: string, metadata: Metadata, timeoutMs: number): Uint8Array | undefined {
     if (timeoutMs !== Number.POSITIVE_INFINITY) return undefined;
     if (metadata.length === 0) return this.plain(path);
@@ -60,7 +61,7 @@ export class RequestBlocks {
     if (cached !== undefined && cached.generation === this.#encoder.generation) return cached.bytes;
     const bytes = this.extended(path, metadata, timeoutMs).finish();
     if (paths === undefined) this.#withMetadata.set(metadata, (paths = new Map()));
-    // A block that has put fields into the table is good once.
+    // A block that inserts fields into the table is valid only once.
     const generation = this.#paths.get(path)?.generation ?? -1;
     if (paths.size < CACHED_PATHS_MAX) paths.set(path, { bytes, generation });
     return bytes;

@@ -1,6 +1,6 @@
 /**
- * A request's header list as the server understands it: which handler, which deadline, or why not (RFC 9113, section 8.3;
- * gRPC over HTTP/2, "Requests"; refusals as grpc-go words them).
+ * A request's header list as the server understands it: which handler, which deadline, or why not (RFC 9113,
+ * section 8.3; gRPC over HTTP/2, "Requests"; the error texts are grpc-go's).
  */
 
 import { badBase64At, Status } from '../../stdx/index.js';
@@ -14,7 +14,7 @@ import { parseTimeout } from './timeout.js';
 
 export const PLAIN_CONTENT_TYPE = 'application/grpc';
 
-/** An answer in place of a call. */
+/** An error response that is sent instead of starting a call. */
 export interface CallRefusal {
   readonly httpStatus: number;
   readonly code: number;
@@ -23,25 +23,25 @@ export interface CallRefusal {
 
 export interface RequestHead {
   readonly path: string;
-  /** No gRPC, where such is answered, too. */
+  /** True for a plain HTTP request on a connection that serves those too. */
   readonly isHttp: boolean;
-  /** Undefined exactly when there is a refusal or an error code, or it is no gRPC. */
+  /** Undefined exactly when there is a refusal or an error code, or the request is not gRPC. */
   readonly handler: MethodHandler | undefined;
   readonly timeoutMs: number;
   /** `grpc-encoding`; empty for none. */
   readonly encoding: string;
-  /** Content type of the answer: the request's, without parameters. */
+  /** The response's content type: the request's, without parameters. */
   readonly contentType: string;
   readonly refusal: CallRefusal | undefined;
-  /** HTTP/2 error code of a request that is no request; NO_ERROR otherwise. */
+  /** The HTTP/2 error code for a malformed request; otherwise NO_ERROR. */
   readonly errorCode: number;
   /** True if there were pseudo-header fields: trailers have none. */
   readonly hasPseudo: boolean;
   readonly fields: readonly HeaderField[];
-  /** Where its calls are counted: by method, and by what the client says of itself. */
+  /** The counters for its calls, by method and by the client's reported version. */
   readonly counters: MethodCounters;
   readonly client: ClientCounter | undefined;
-  /** The metadata that was asked for last: handlers of one kind ask for the same, request by request. */
+  /** Caches the last metadata lookup, since a handler asks for the same key on every request. */
   askedName: string;
   askedValue: string | undefined;
 }
@@ -55,7 +55,7 @@ interface RequestFields {
   contentType: string;
   timeout: string | undefined;
   encoding: string;
-  /** The first `-bin` field that is no base64. */
+  /** The first `-bin` field that is not valid base64. */
   badBinary: HeaderField | undefined;
   malformed: boolean;
   hasPseudo: boolean;
@@ -156,7 +156,7 @@ function takePseudo(found: RequestFields, field: HeaderField): boolean {
 function takeRegular(found: RequestFields, field: HeaderField): void {
   switch (field.name) {
     case 'content-type':
-      // Given twice, one that is gRPC's is enough.
+      // If the header is repeated, one gRPC content type is enough.
       if (!isGrpcContentType(found.contentType)) found.contentType = field.value;
       break;
     case 'grpc-timeout':
@@ -224,7 +224,7 @@ function refusePath(path: string, services: ServiceTable): CallRefusal | undefin
   return { httpStatus: 200, code: Status.UNIMPLEMENTED, message };
 }
 
-/** A call whose time is up already, or whose messages could not be read. */
+/** Rejects a call whose deadline has passed, or whose messages could not be decoded. */
 function refuseCall(found: RequestFields, timeout: number | string): CallRefusal | undefined {
   if (typeof timeout === 'number' && timeout < TIMEOUT_MS_MIN) {
     return { httpStatus: 200, code: Status.DEADLINE_EXCEEDED, message: 'context deadline exceeded' };

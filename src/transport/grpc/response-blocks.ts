@@ -1,7 +1,6 @@
 /**
- * Header blocks of answers. `content-type` and `grpc-status: 0` go into the peer's dynamic table with the first
- * answer; from the second on the head of an answer is two bytes and its trailers one, for us to write and for the
- * client to decode.
+ * Response header blocks. The first response inserts `content-type` and `grpc-status: 0` into the peer's
+ * dynamic table. After that, a response's headers take two bytes and its trailers one.
  */
 import { ByteWriter } from '../../stdx/index.js';
 import type { HpackEncoder } from '../http2/hpack-encoder.js';
@@ -41,7 +40,7 @@ export class ResponseBlocks {
     return out;
   }
 
-  /** Trailers of a call that went well. */
+  /** The trailers of a successful call. */
   ok(): Uint8Array {
     const encoder = this.#encoder;
     if (this.#okGeneration === encoder.generation) return this.#ok;
@@ -53,7 +52,10 @@ export class ResponseBlocks {
     return this.#ok;
   }
 
-  /** Trailers with a status; `httpStatus` makes them the whole answer ("Trailers-Only"). Valid until the next call. */
+  /**
+   * Trailers with a status; `httpStatus` makes them the whole response ("Trailers-Only"). Valid until the
+   * next call.
+   */
   status(code: number, message: string, httpStatus: number | undefined, contentType: string): ByteWriter {
     const encoder = this.#encoder;
     const out = this.#begin();
@@ -66,7 +68,7 @@ export class ResponseBlocks {
     return out;
   }
 
-  /** The head of an answer that is no gRPC. Valid until the next call. */
+  /** The headers of a plain HTTP response. Valid until the next call. */
   http(status: number, fields: readonly (readonly [string, string])[]): ByteWriter {
     const out = this.#begin();
     this.#encoder.field(out, ':status', String(status), 'once');

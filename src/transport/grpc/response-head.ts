@@ -40,7 +40,7 @@ function parseStatus(value: string): number {
   return code > GRPC_STATUS_MAX ? Status.UNKNOWN : code;
 }
 
-/** The status of an answer that has only an HTTP status ("HTTP to gRPC Status Code Mapping"). */
+/** The status of a response that has only an HTTP status ("HTTP to gRPC Status Code Mapping"). */
 export function statusOfHttp(httpStatus: number): number {
   switch (httpStatus) {
     case 400:

@@ -1,8 +1,9 @@
 /**
- * Answers of one server connection: headers, messages and trailers, and the end of streams.
+ * Sends a server connection's responses: headers, messages, trailers and stream ends.
  *
- * An answer that fits the windows is written in one go, three frames in a row. A stream whose caller has not ended its
- * side when it is answered is reset, but only just before the next flush: END_STREAM often comes in the same turn.
+ * A response that fits the windows is written at once, as three consecutive frames. If the caller has not
+ * ended its side by then, the stream is reset, but only just before the next flush, because END_STREAM often
+ * arrives in the same event-loop iteration.
  */
 import { copyBytes, type Piece, Status } from '../../stdx/index.js';
 import type { Http2Connection } from '../http2/connection.js';
@@ -103,7 +104,7 @@ export class ServerAnswers {
     this.#closeLocal(call);
   }
 
-  /** The head of an answer that is no gRPC. */
+  /** Sends the headers of a plain HTTP response. */
   httpHead(call: GrpcServerCall, status: number, fields: readonly (readonly [string, string])[]): void {
     if (call.gone) return;
     this.#sender.headersFrom(call.id, this.#blocks.http(status, fields), false);
@@ -145,7 +146,10 @@ export class ServerAnswers {
     else this.#lateEnds.push(call);
   }
 
-  /** Callers that have their answer and may send no more; END_STREAM often comes in the same turn, then none is due. */
+  /**
+   * Resets answered streams that the caller has not ended. END_STREAM often arrives in the same iteration,
+   * and then no reset is needed.
+   */
   #resetLateEnds(): void {
     const calls = this.#lateEnds;
     if (calls.length === 0) return;

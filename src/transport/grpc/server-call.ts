@@ -35,7 +35,10 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   deadlineAt = Number.POSITIVE_INFINITY;
   /** When it came, if calls of its method are timed. */
   startedAt = 0;
-  /** The time at which its handler got its message, by the clock of turns; 0 before, or if calls are not timed. */
+  /**
+   * When the handler received the message, by the per-iteration clock; 0 before that, or if calls are not
+   * timed.
+   */
   dispatchedAt = 0;
   requestBytes = 0;
   /** Received while paused and not credited to the caller yet. */

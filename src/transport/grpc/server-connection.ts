@@ -1,4 +1,7 @@
-/** The server's end of one client connection: the public face over HTTP/2 connection, calls and keepalive. */
+/**
+ * The public interface of a server connection. It combines the HTTP/2 connection, the calls and the
+ * keepalive.
+ */
 import type { ByteStream, Timer } from '../../platform/index.js';
 import { Http2Connection } from '../http2/connection.js';
 import { FlushQueue } from '../http2/flush-queue.js';
@@ -12,7 +15,7 @@ import type { GrpcServerCall } from './server-call.js';
 import { ServerHost } from './server-host.js';
 import { type ServerOptions, streamWindowBytesOf } from './server-options.js';
 
-/** Marks the ping whose answer shows that the client has seen our GOAWAY. */
+/** Marks the ping whose ack shows that the client has seen our GOAWAY. */
 const GOAWAY_PING = 0x676f6177;
 const KEEPALIVE_PING = 0x6b656570;
 

@@ -1,9 +1,10 @@
 /**
  * Calls of one server connection: from header lists and DATA to handlers, and back.
  *
- * The common unary call is one DATA frame with one whole message: it goes to its handler from the input buffer, and if
- * the answer fits the windows, headers, message and trailers are written to the output buffer in one go. All else (a
- * message over several frames, compression, answers that must wait) takes the longer ways below.
+ * The common unary call is one DATA frame with one whole message: it goes to its handler from the input
+ * buffer, and if the response fits the windows, headers, message and trailers are written to the output
+ * buffer in one go. All else (a message over several frames, compression, responses that must wait) takes the
+ * slower paths below.
  */
 import { assert, lengthOfPieces, MalformedError, type Piece, Status } from '../../stdx/index.js';
 import type { Http2Connection } from '../http2/connection.js';
@@ -50,7 +51,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     );
   }
 
-  /** The connection is made with its host, so it comes second; nothing happens before. */
+  /** The connection is constructed with its host, so it is attached afterwards, before any event. */
   attach(connection: Http2Connection<GrpcServerCall, RequestHead>): void {
     this.#connection = connection;
     this.#answers = new ServerAnswers(connection, this.#onIdle);
@@ -110,7 +111,10 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     if (endStream && !call.finished) this.#ended(call);
   }
 
-  /** Such a request cannot wait for room, as its answer may have no end; one that was refused may be made again. */
+  /**
+   * A plain HTTP request cannot wait for room, since its response may be endless. It is refused and may be
+   * retried.
+   */
   #openHttp(id: number, head: RequestHead, endStream: boolean): void {
     if (this.#connection.sender.unsentBytes > UNSENT_BYTES_MAX) {
       return this.#connection.refuse(id, ErrorCode.REFUSED_STREAM);
@@ -268,8 +272,8 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   }
 
   /**
-   * Counts what is held for a call. Beyond what all connections together may have it is refused; a connection that makes us
-   * hold too much by itself loses the call that does it.
+   * Accounts for the bytes held for a call. The call fails if it exceeds either the server-wide limit or the
+   * connection's own.
    */
   #hold(call: GrpcServerCall, bytes: number): void {
     const { intake } = this.#options;
@@ -293,7 +297,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     }
     const handler = call.head.handler;
     if (call.assembler?.midMessage === true) {
-      // grpc-go's words: it reads the prefix first, then the message.
+      // These are grpc-go's error texts: it reads the prefix first, then the message.
       this.finish(call, Status.UNKNOWN, call.assembler.prefixRead ? 'unexpected EOF' : 'EOF');
     } else if (handler !== undefined && handler.kind === 'unary') {
       if (!call.dispatched) this.finish(call, Status.UNKNOWN, 'EOF');
@@ -328,7 +332,8 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     this.#connection.consume(call, delivered);
   }
 
-  // --- answers ---------------------------------------------------------------------------------------------------
+  // --- responses
+  // -------------------------------------------------------------------------------------------------
 
   reply(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void {
     this.#replied(call, end - start);
@@ -434,7 +439,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   onSettings(): void {}
 
-  /** A client that says goodbye still waits for its answers. */
+  /** A client that sends GOAWAY still waits for its responses. */
   onGoAway(_lastStreamId: number, errorCode: number, text: string): void {
     if (errorCode === ErrorCode.INADEQUATE_SECURITY) this.#options.onDistrusted?.(text);
   }
@@ -462,7 +467,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   #expire(call: GrpcServerCall): void {
     if (call.finished) {
-      // Answered, but the caller does not take the answer.
+      // The call has finished, but the caller is not reading the response.
       if (call.queuedBytes > 0) this.#connection.reset(call, ErrorCode.CANCEL);
       return;
     }

@@ -8,7 +8,7 @@ import type { HttpCallHandler } from './http-call.js';
 import type { SlowCalls } from './slow-calls.js';
 
 export interface ServerKeepaliveOptions {
-  /** A client that pings more often is sent away. */
+  /** A client that pings more often is disconnected. */
   readonly minTimeMs: number;
   /** Lets a client ping without a call. */
   readonly permitWithoutStream: boolean;
@@ -21,7 +21,7 @@ export interface ServerKeepaliveOptions {
 export interface Intake {
   heldBytes: number;
   readonly bytesMax: number;
-  /** The status of a call that would go beyond. */
+  /** The status of a call that would exceed the limit. */
   readonly refusal: { readonly code: number; readonly message: string };
 }
 
@@ -31,9 +31,9 @@ export interface ServerOptions {
   readonly maxRecvMessageBytes: number;
   readonly maxConcurrentStreams: number;
   readonly keepalive: ServerKeepaliveOptions;
-  /** True if other members connect: they may have more under way. */
+  /** True if other members connect here. They may have more data in flight. */
   readonly servesMembers?: boolean;
-  /** Decompresses; undefined if the bytes are no gzip, 'too large' if the content would exceed `maxBytes`. */
+  /** Decompresses gzip. Returns undefined if it is invalid, and 'too large' if it would exceed `maxBytes`. */
   readonly gunzip: (bytes: Uint8Array, maxBytes: number) => Uint8Array | undefined | 'too large';
   /** One for all connections of a server; without it the connection has its own. */
   readonly flushQueue?: FlushQueue;
@@ -45,13 +45,16 @@ export interface ServerOptions {
   readonly counters?: CallCounters;
   /** Takes unary calls; without it they are not timed. */
   readonly slowCalls?: SlowCalls;
-  /** Answers requests that are no gRPC; without it they are refused (415). */
+  /** Serves plain HTTP requests. Without it they are refused (415). */
   readonly onHttpCall?: HttpCallHandler | undefined;
   readonly log?: LogSink;
-  /** The other side does not take our certificate, and says why. */
+  /** Called with the reason when the peer rejects our certificate. */
   readonly onDistrusted?: (reason: string) => void;
   readonly onConnectionClose?: () => void;
-  /** A handler or callback threw what is no `MalformedError`: a bug. The call has been answered with INTERNAL. */
+  /**
+   * Called when a handler or callback throws anything but `MalformedError`, which is a bug. The call has
+   * already failed with INTERNAL.
+   */
   readonly onHandlerError?: (error: unknown, path: string) => void;
 }
 
@@ -60,8 +63,9 @@ export function streamWindowBytesOf({ servesMembers }: Pick<ServerOptions, 'serv
 }
 
 /**
- * Bytes of messages begun or waiting that one connection may have: {@link ASSEMBLY_BYTES_MAX}, but never less than one
- * message of the largest size takes, with what comes behind it: a message that is promised to be taken must come through.
+ * Bytes of messages begun or waiting that one connection may have: {@link ASSEMBLY_BYTES_MAX}, but never less
+ * than one message of the largest size plus one stream window, so that any message within the size limit can
+ * be received.
  */
 export function assemblyBytesMaxOf(
   options: Pick<ServerOptions, 'maxRecvMessageBytes' | 'servesMembers'>,

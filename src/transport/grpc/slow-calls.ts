@@ -1,7 +1,8 @@
 /**
- * Log lines about unary calls that took long (etcd's `--warning-unary-request-duration`). The clock is looked at once
- * in a turn and not for each call, which would cost more than the test itself: a call that is answered in the turn in
- * which it came took no time by that clock, so a long turn is logged as a whole. By the same clock calls are timed.
+ * Logs slow unary calls (etcd's `--warning-unary-request-duration`). The clock is read once per event-loop
+ * iteration, because reading it per call would cost more than the check. A call that begins and ends in one
+ * iteration takes no time by that clock, so a long iteration is logged as a whole. Call metrics use the same
+ * clock.
  */
 import { type Clock, durationText, type LogSink } from '../../platform/index.js';
 import type { CallTimes, OutcomeTimes } from './call-times.js';
@@ -23,13 +24,13 @@ export class SlowCalls {
   readonly #sink: LogSink;
   readonly #thresholdMs: number;
   readonly #rangeThresholdMs: number;
-  /** When this turn began; undefined before its first call. */
+  /** When this event-loop iteration began; undefined before its first call. */
   #turnBegan: number | undefined;
   #turnCalls = 0;
-  /** Calls that ended in this turn, and where they are counted. */
+  /** The number of calls that ended in this iteration, and the histograms that count them. */
   #turnEnds = 0;
   #ended: OutcomeTimes[] = [];
-  /** The range with the longest answer of those that came and ended in this turn. */
+  /** The range with the largest response among those that began and ended in this iteration. */
   #longestRange: SlowCall | undefined;
   #longestBytes = 0;
   #secondBegan = Number.NEGATIVE_INFINITY;
@@ -56,7 +57,7 @@ export class SlowCalls {
     this.#thresholdMs = thresholdMs;
   }
 
-  /** A call was handed to its handler; returns the time, by the clock of turns. */
+  /** Records that a call reached its handler, and returns the time by the per-iteration clock. */
   begin(): number {
     this.#turnCalls++;
     return this.#time();
@@ -96,7 +97,7 @@ export class SlowCalls {
     return this.#turnBegan;
   }
 
-  /** The names of etcd's fields, with the spaces in them. When it began follows from the line's own time. */
+  /** The field names are etcd's, spaces included. The start time follows from the line's own timestamp. */
   #noteCall(call: SlowCall, now: number, code: number, responseBytes: number): void {
     if (!this.#mayLog(now)) return;
     const tookMs = now - call.dispatchedAt;
@@ -131,7 +132,9 @@ export class SlowCalls {
     });
   }
 
-  /** A log must not be what makes an overload worse: the first lines of a second, then some (zap does the same). */
+  /**
+   * Logging must not worsen an overload, so after the first lines of each second it is sampled, as in zap.
+   */
   #mayLog(now: number): boolean {
     if (now - this.#secondBegan >= SECOND_MS) {
       this.#secondBegan = now;

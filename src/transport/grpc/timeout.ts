@@ -14,7 +14,7 @@ export const TIMEOUT_UNIT_MS: Readonly<Record<string, number>> = {
 /** Longest header value: eight digits and the unit. */
 const TIMEOUT_CHARS_MAX = 9;
 
-/** Milliseconds (Infinity when too long to matter), or why the value is malformed, in grpc-go's words. */
+/** Returns milliseconds (Infinity if too long to matter), or grpc-go's error text for a malformed value. */
 export function parseTimeout(value: string): number | string {
   if (value.length < 2) return `transport: timeout string is too short: "${value}"`;
   if (value.length > TIMEOUT_CHARS_MAX) return `transport: timeout string is too long: "${value}"`;

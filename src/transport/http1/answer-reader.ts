@@ -1,8 +1,8 @@
-/** Reads the answer to one request by HTTP/1.1 (RFC 9112) on a connection that carries no other. */
+/** Reads one HTTP/1.1 response (RFC 9112) from a connection that carries no other. */
 import { concatBytes, decodeLatin1, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
 import { ChunkedBody } from './chunked-body.js';
 
-/** Of a status line and its headers. */
+/** Maximum size of the status line and headers. */
 const HEAD_BYTES_MAX = 16_384;
 
 const CR = 13;
@@ -18,7 +18,7 @@ export interface AnswerHandlers {
   onData(bytes: Uint8Array): void;
 }
 
-/** Where the empty line behind the headers ends; -1 if it has not come. */
+/** Returns the end of the empty line after the headers, or -1 if it has not arrived. */
 function endOfHead(bytes: Uint8Array, from: number): number {
   for (let at = bytes.indexOf(LF, from); at >= 0; at = bytes.indexOf(LF, at + 1)) {
     if (at >= 3 && bytes[at - 1] === CR && bytes[at - 2] === LF && bytes[at - 3] === CR) return at + 1;
@@ -26,7 +26,7 @@ function endOfHead(bytes: Uint8Array, from: number): number {
   return -1;
 }
 
-/** Of a line, so much that it can be known. */
+/** Quotes enough of a line to identify it. */
 function quoted(line: string): string {
   return JSON.stringify(line.slice(0, 300));
 }
@@ -57,24 +57,29 @@ export class AnswerReader {
   #head: Uint8Array = EMPTY_BYTES;
   #isBody = false;
   #chunks: ChunkedBody | undefined;
-  /** Bytes of a body without chunks that are still to come: of one without a length, those up to the connection's end. */
+  /**
+   * The bytes left in an unchunked body; Infinity if it has no length and runs until the connection closes.
+   */
   #left = Number.POSITIVE_INFINITY;
 
   constructor(handlers: AnswerHandlers) {
     this.#handlers = handlers;
   }
 
-  /** The answer has come as a whole. One without a length and without chunks never has: its connection's end is its own. */
+  /**
+   * True once the whole response has arrived. Never true for a body that is delimited by the connection's
+   * close.
+   */
   get isOver(): boolean {
     return this.#isBody && (this.#chunks?.isOver ?? this.#left === 0);
   }
 
-  /** The connection's end is the answer's. */
+  /** True if the response ends when the connection closes. */
   get endsWithConnection(): boolean {
     return this.#isBody && this.#chunks === undefined && this.#left === Number.POSITIVE_INFINITY;
   }
 
-  /** Reads what comes next; what follows the answer is dropped. Throws MalformedError. */
+  /** Reads the next bytes, and drops anything after the response. Throws MalformedError. */
   push(bytes: Uint8Array): void {
     const start = this.#isBody ? 0 : this.#readHeads(bytes);
     if (start === undefined) return;
@@ -104,7 +109,7 @@ export class AnswerReader {
       }
       this.#head = EMPTY_BYTES;
       start += end - before;
-      // Heads of the hundreds announce others.
+      // A 1xx response is followed by another response.
       if (this.#begin(linesOf(head.subarray(0, end - 4)))) return start;
     }
   }

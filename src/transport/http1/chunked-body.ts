@@ -1,10 +1,7 @@
-/**
- * Reads a body in chunks (RFC 9112, section 7.1). Extensions and trailers say nothing here: they are skipped, within
- * bounds.
- */
+/** Reads a chunked body (RFC 9112, section 7.1). Extensions and trailers are skipped, up to a size limit. */
 import { MalformedError } from '../../stdx/index.js';
 
-/** Of one extension, and of all trailers together. */
+/** The limit applies to each extension, and to all trailers together. */
 const SKIPPED_BYTES_MAX = 4096;
 
 /** A length is below 16 to this power, and so a safe integer. */
@@ -16,16 +13,16 @@ const SPACE = 32;
 const TAB = 9;
 const SEMICOLON = 59;
 
-/** The next byte. */
+/** What the next byte is expected to be. */
 const Next = {
-  /** Of a chunk's length, or what ends it. */
+  /** A digit of a chunk's length, or the character after the length. */
   LENGTH: 0,
   EXTENSION: 1,
   LENGTH_LF: 2,
   DATA: 3,
   DATA_CR: 4,
   DATA_LF: 5,
-  /** The first of a line behind the last chunk. */
+  /** The first byte of a line after the last chunk. */
   LINE: 6,
   TRAILER: 7,
   TRAILER_LF: 8,

@@ -1,6 +1,6 @@
 /**
- * Remembers what whole header blocks meant. Clients repeat a few blocks byte for byte; while the dynamic table has not
- * changed, equal bytes are the equal list, and neither HPACK nor anything after it need run again.
+ * Caches parsed header blocks. Clients repeat a few blocks byte for byte. While the dynamic table is
+ * unchanged, equal bytes mean an equal header list, so HPACK decoding and parsing can be skipped.
  */
 import { copyOf } from '../../stdx/index.js';
 import { CACHED_BLOCK_BYTES_MAX, CACHED_BLOCKS_MAX } from './limits.js';

@@ -1,4 +1,4 @@
-/** Between an HTTP/2 connection and its owner. */
+/** The interface between an HTTP/2 connection and its owner. */
 import type { HeaderField } from './hpack-table.js';
 import type { PeerSettings } from './settings.js';
 import type { Http2Stream } from './stream.js';
@@ -12,7 +12,7 @@ export interface ConnectionHost<S extends Http2Stream, H> {
   onData(stream: S, buf: Uint8Array, start: number, end: number, endStream: boolean): void;
   /** The stream was reset, by the peer or for an error of the peer; it is gone. */
   onReset(stream: S, errorCode: number): void;
-  /** Unsent bytes have become fewer. */
+  /** Called when the number of unsent bytes has dropped. */
   onRoom(): void;
   onSettings(settings: PeerSettings): void;
   onGoAway(lastStreamId: number, errorCode: number, text: string): void;

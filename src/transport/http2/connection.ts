@@ -1,10 +1,11 @@
 /**
- * One end of an HTTP/2 connection (RFC 9113), server or client, over a byte stream: reads frames, keeps streams,
- * windows and HPACK tables, answers SETTINGS and PING, and ends with the right GOAWAY. What the streams mean is the
- * host's business.
+ * One end of an HTTP/2 connection (RFC 9113), server or client, over a byte stream: reads frames, keeps
+ * streams, windows and HPACK tables, answers SETTINGS and PING, and ends with the right GOAWAY. What the
+ * streams mean is the host's business.
  *
- * Nothing waits in here: a chunk is parsed to its end in one call, whole header blocks and DATA payloads are handed to
- * the host as they come, and what the host sends is collected in one buffer and written once a turn.
+ * Nothing waits in here: a chunk is parsed to its end in one call, whole header blocks and DATA payloads are
+ * handed to the host as they come, and what the host sends is collected in one buffer and written once per
+ * event-loop iteration.
  *
  * A method `#on...` handles one type of frame and returns false when it has ended the connection.
  */
@@ -227,7 +228,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   #drained(): void {
     if (this.closed) return;
     this.sender.out.drained();
-    // Requests that were held back first: long answers would take the room again at once, drain after drain.
+    // Serve held-back requests first, or large responses would take all the room again after every drain.
     this.#host.onRoom();
     this.sender.pump();
     this.#host.onRoom();
@@ -280,7 +281,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     }
   }
 
-  /** A frame that does nothing. There may be many, not too many. */
+  /** Counts a frame that has no effect, and fails the connection if there are too many. */
   #idleFrame(): boolean {
     if (this.#floods.idle.take()) return true;
     return this.fail(ErrorCode.ENHANCE_YOUR_CALM, 'too many frames without effect');
@@ -291,14 +292,14 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     return (id & 1) === 0 || id > (this.#role === 'server' ? this.lastStreamId : this.lastOpened);
   }
 
-  /** Error of one stream; the host hears of it as of a reset. */
+  /** Handles a stream error, which the host sees as a reset. */
   #streamError(stream: S, errorCode: number): boolean {
     this.reset(stream, errorCode);
     this.#host.onReset(stream, errorCode);
     return this.#countReset();
   }
 
-  /** A stream that the peer has made end while it ran, by an early RST_STREAM or by a breach that earns it one. */
+  /** Counts a running stream that the peer ended, by sending an early RST_STREAM or provoking one. */
   #countReset(): boolean {
     if (this.#role === 'client' || this.#floods.resets.take()) return true;
     return this.fail(ErrorCode.ENHANCE_YOUR_CALM, 'too many resets');
@@ -451,7 +452,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     const active = this.sender.active;
     this.sender.active = false;
     const accepted = this.#pingPolicy === undefined || this.#pingPolicy.accept(active, this.#streams.count);
-    // A ping a round trip is how grpc-go estimates bandwidth: beside calls each is paid for by what was sent of one.
+    // grpc-go pings once per round trip to estimate bandwidth, so a ping after call data is free.
     if (accepted && (active || this.#floods.pings.take())) return true;
     return this.fail(ErrorCode.ENHANCE_YOUR_CALM, 'too_many_pings');
   }

@@ -22,7 +22,10 @@ export function writeGoAway(out: OutBuffer, lastStreamId: number, errorCode: num
   writeRaw(out, goAwayFrame(lastStreamId, errorCode, text));
 }
 
-/** The whole answer to a refused certificate: SETTINGS, which must come first, and a GOAWAY with the reason. */
+/**
+ * The whole response to a rejected certificate: SETTINGS, which must come first, and a GOAWAY with the
+ * reason.
+ */
 export function refusalFrames(role: Side, text: string): Uint8Array {
   const preface = role === 'client' ? PREFACE : new Uint8Array(0);
   const refusal = goAwayFrame(0, ErrorCode.INADEQUATE_SECURITY, text);

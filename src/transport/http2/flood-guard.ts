@@ -17,7 +17,7 @@ export class FloodGuard {
   /** Empty DATA (CVE-2019-9518), PRIORITY, unknown types, frames of closed streams. */
   readonly idle: RateLimit;
 
-  /** Of the streams that the peer has opened. */
+  /** The ages of the streams that the peer has opened. */
   readonly ages: StreamAges;
 
   constructor(clock: Clock) {

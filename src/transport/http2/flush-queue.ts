@@ -1,7 +1,7 @@
 /**
- * Flushes of many connections in one deferred call: all requests of one poll of the event loop are handled before the
- * first answer is written, so each connection's answers leave in one write. One queue is meant to serve all
- * connections of a server.
+ * Flushes of many connections in one deferred call: all requests of one poll of the event loop are handled
+ * before the first response is written, so each connection's responses are sent in one write. One queue is
+ * meant to serve all connections of a server.
  */
 import type { Clock } from '../../platform/index.js';
 

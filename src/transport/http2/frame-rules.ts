@@ -1,7 +1,9 @@
 /** Rules for every frame of a type (RFC 9113, section 6): its length, and whether it belongs to a stream. */
 import { ErrorCode, FrameType } from './frame.js';
 
-/** The code of the connection error that the frame is by its header alone; NO_ERROR if it may be read. */
+/**
+ * Returns the connection error that the frame's header alone implies, or NO_ERROR if the frame may be read.
+ */
 export function checkFrameHeader(type: number, streamId: number, length: number): number {
   switch (type) {
     case FrameType.PRIORITY:

@@ -1,4 +1,7 @@
-/** Header blocks that come in several frames (RFC 9113, sections 4.3 and 6.10), and the trimmings of HEADERS. */
+/**
+ * Header blocks that come in several frames (RFC 9113, sections 4.3 and 6.10), and the padding and priority
+ * fields of HEADERS.
+ */
 import { ByteWriter } from '../../stdx/index.js';
 import { Flag } from './frame.js';
 import { CONTINUATIONS_MAX, HEADER_BLOCK_BYTES_MAX } from './limits.js';
@@ -31,7 +34,7 @@ export class HeaderBlock {
     this.#bytes.raw(buf, start, end);
   }
 
-  /** Adds a CONTINUATION. False when they, or the block, are too many. */
+  /** Adds a CONTINUATION. Returns false if there are too many, or the block is too large. */
   add(buf: Uint8Array, start: number, end: number): boolean {
     this.#continuations++;
     if (this.#continuations > CONTINUATIONS_MAX) return false;

@@ -50,7 +50,7 @@ export class HpackDecoder {
     return true;
   }
 
-  /** Table size updates stand at the head of a block, at most two (the lowest and the last: section 4.2). */
+  /** Table size updates come at the start of a block, at most two (the lowest and the last: section 4.2). */
   #sizeUpdates(): boolean {
     for (let count = 0; this.#at < this.#end && (this.#buf[this.#at]! & 0xe0) === 0x20; count++) {
       const size = this.#integer(31);

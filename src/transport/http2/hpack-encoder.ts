@@ -10,7 +10,10 @@ import { ENTRY_OVERHEAD_BYTES, STATIC_ENTRIES, STATIC_TABLE } from './hpack-tabl
 import { huffmanEncode, huffmanEncodedLength } from './huffman.js';
 import { HEADER_TABLE_BYTES } from './limits.js';
 
-/** How a field is to be treated: sent for reuse, not worth it, or secret (no one on the way may index it either). */
+/**
+ * How to index a field: for reuse, not at all, or never, because it is secret and intermediaries must not
+ * either.
+ */
 export type Indexing = 'reuse' | 'once' | 'secret';
 
 /** Static index by `name` (lowest one) and by `name: value`. */

@@ -121,7 +121,7 @@ export class DynamicTable {
     return field;
   }
 
-  /** An entry larger than the table empties it, and that is no error (RFC 7541, section 4.4). */
+  /** An entry larger than the table empties it, and that is not an error (RFC 7541, section 4.4). */
   insert(field: HeaderField): void {
     const size = fieldBytes(field);
     this.generation++;

@@ -91,7 +91,7 @@ export function huffmanDecodedMax(length: number): number {
  * inside, padding that is longer than seven bits or not all ones). `dst` must hold {@link huffmanDecodedMax} bytes.
  */
 export function huffmanDecode(src: Uint8Array, start: number, end: number, dst: Uint8Array): number {
-  // Built when the first code comes: a short command may see none.
+  // The table is built on first use, since a short command may never need it.
   if (accepting[0] === 0) buildTransitions();
   let state = 0;
   let at = 0;

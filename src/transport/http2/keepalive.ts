@@ -1,13 +1,14 @@
 /**
  * Detects a dead peer: after `intervalMs` without a byte from it a PING is sent, and if nothing comes within
- * `timeoutMs` either, the connection is given up. Any byte counts as life. One timer at a time.
+ * `timeoutMs` either, the connection is closed. Any received byte counts as activity. At most one timer is
+ * pending.
  */
 import type { Clock, Timer } from '../../platform/index.js';
 
 export interface KeepaliveOptions {
   readonly intervalMs: number;
   readonly timeoutMs: number;
-  /** No pings while no call is open: etcd closes connections that ping for nothing. */
+  /** Sends no pings while no call is open, because etcd closes idle connections that ping. */
   readonly restsWhenIdle?: boolean;
 }
 

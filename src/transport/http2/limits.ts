@@ -25,8 +25,9 @@ export const STREAM_WINDOW_BYTES = 1_048_576;
 export const CONNECTION_WINDOW_BYTES = 8_388_608;
 
 /**
- * {@link STREAM_WINDOW_BYTES} where the sender is trusted or was asked for its data: members, and servers. Far away
- * much is under way at any time, 8 MiB at 40 MB a second and 200 ms; grpc-go's windows grow as far.
+ * Replaces {@link STREAM_WINDOW_BYTES} for senders that are trusted or were asked for their data: members and
+ * servers. A high-latency link has much in flight (8 MiB at 40 MB/s and 200 ms), and grpc-go's windows grow
+ * as large.
  */
 export const FAR_STREAM_WINDOW_BYTES = 16_777_216;
 
@@ -46,9 +47,9 @@ export const CONTINUATIONS_MAX = 32;
 export const STREAMS_MAX = 100_000;
 
 /**
- * Streams a peer may reset soon after it has opened them: a burst, then a rate. Above that it is the rapid reset attack. Calls
- * that were waited for and are then given up, be it by the thousand, are none; and honest clients, too, give up thousands
- * at once before they were answered, when their time is up.
+ * Limits resets of newly opened streams (the rapid reset attack) to a burst and then a rate. Cancelling calls
+ * that have run for a while does not count, however many. The burst is large because legitimate clients also
+ * cancel thousands of calls at once when their deadlines pass.
  */
 export const RAPID_RESET_MS = 20;
 export const RESET_BURST = 20_000;
@@ -69,31 +70,34 @@ export const IDLE_FRAMES_PER_SECOND = 1000;
 /** Bytes collected for one flush; beyond that the buffer is written at once, so that it stays in the cache. */
 export const FLUSH_BYTES = 262_144;
 
-/** Bytes of long messages that a connection hands to the system in one turn: about half a millisecond. */
+/**
+ * Bytes of large messages that a connection writes per event-loop iteration: about half a millisecond of
+ * work.
+ */
 export const TURN_BYTES_MAX = 524_288;
 
-/** First output buffer of a connection, and the largest that is kept for the next turn. */
+/** A connection's initial output buffer size, and the largest that it keeps between event-loop iterations. */
 export const OUT_BYTES_INITIAL = 4096;
 export const OUT_BYTES_KEPT = 65_536;
 
-/** Output buffers of this size go from connection to connection with what is larger than each keeps; so many at most. */
+/** The size and maximum number of the output buffers that connections share when their own is too small. */
 export const OUT_BYTES_SHARED = 131_072;
 export const OUT_SHARED_MAX = 16;
 
 /**
- * Bytes handed to the byte stream and not yet sent beyond which message bytes wait in their streams' queues. The system has
- * buffers of megabytes below; what is handed over on top of them only makes the next short message late.
+ * Above this many unsent bytes in the byte stream, messages wait in their streams' queues. The kernel already
+ * buffers megabytes, so writing more would only delay the next small message.
  */
 export const BACKLOG_BYTES_HIGH = 262_144;
 
 /** Unsent bytes with which reading stops altogether: acknowledgements and resets alone can drive it there. */
 export const BACKLOG_BYTES_STOP = 2_097_152;
 
-/** Bytes queued on a stream beyond which its sender has to wait, and below which it may go on. */
+/** A stream's sender must wait above the high mark, and may resume below the low mark. */
 export const STREAM_QUEUE_BYTES_HIGH = 131_072;
 export const STREAM_QUEUE_BYTES_LOW = 32_768;
 
-/** Unsent answer bytes of one connection beyond which further requests wait before they are handled. */
+/** Above this many unsent response bytes on a connection, new requests wait before they are handled. */
 export const UNSENT_BYTES_MAX = 16_777_216;
 
 /**

@@ -20,7 +20,7 @@ import {
 
 /** Buffers of `OUT_BYTES_SHARED` bytes that no connection uses. */
 const sharedBuffers: Uint8Array[] = [];
-/** Those, and those that connections have borrowed. */
+/** The number of shared buffers, free or borrowed. */
 let sharedCount = 0;
 
 export class OutBuffer implements Flushable {
@@ -35,21 +35,21 @@ export class OutBuffer implements Flushable {
   readonly #queue: FlushQueue;
   /** The buffer to go back to after a large write. */
   #own: Uint8Array;
-  /** `buf` is one of those that go from connection to connection. */
+  /** True if `buf` is a shared buffer. */
   #isShared = false;
   /** Bytes of the last write: the next buffer is likely to need as many. */
   #lastBytes = 0;
   #scheduled = false;
   #paused = false;
   #closed = false;
-  /** Pieces that stand between the bytes of `buf`, and before which of them each. */
+  /** Referenced pieces, and the position in `buf` at which each is inserted. */
   readonly #referred: Uint8Array[] = [];
   readonly #positions: number[] = [];
   #referredBytes = 0;
-  /** Referred to since the last flush. */
+  /** Bytes referenced since the last flush. */
   #turnBytes = 0;
   readonly #onNextTurn: () => void;
-  /** Blocks that pieces lie in: of what is not written yet, and of what the stream has not sent yet. */
+  /** The blocks that hold pieces: those not yet written, and those written but not yet sent. */
   #blocks: Uint8Array[] = [];
   #blocksOnWay: Uint8Array[] = [];
 
@@ -90,7 +90,7 @@ export class OutBuffer implements Flushable {
     if (this.#referredBytes >= FLUSH_BYTES) this.#write();
   }
 
-  /** The last piece of the block was referred to. */
+  /** Returns the block to the pool once it is sent. Its last piece must already be referenced. */
   giveBackOnceSent(block: Uint8Array): void {
     this.#blocks.push(block);
   }
@@ -200,7 +200,9 @@ export class OutBuffer implements Flushable {
     this.#referredBytes = 0;
   }
 
-  /** Memory for `need` bytes. What exceeds its own is borrowed: a thousand connections with much to send send it one by one. */
+  /**
+   * Returns a buffer for `need` bytes, preferably a shared one, since busy connections send one at a time.
+   */
   #larger(need: number): Uint8Array {
     this.#isShared = need <= OUT_BYTES_SHARED && (sharedBuffers.length > 0 || sharedCount < OUT_SHARED_MAX);
     if (this.#isShared) {
@@ -214,7 +216,7 @@ export class OutBuffer implements Flushable {
     return new Uint8Array(capacity);
   }
 
-  /** The stream has what was in `sent`; `isFree` if it has sent it as well. */
+  /** Called after `sent` was written to the stream. `isFree` is true if the stream has also sent it. */
   #giveBack(sent: Uint8Array, isFree: boolean): void {
     if (sent === this.#own) {
       if (!isFree) this.#own = new Uint8Array(OUT_BYTES_INITIAL);

@@ -1,6 +1,7 @@
 /**
- * The streams that wait for their turn to send, first in first out. A `Set` makes a new table every few turns, and each old one points
- * to the next: once one has grown old, all later ones do, and V8 marks its whole heap every hundred megabytes that are sent.
+ * A FIFO queue of the streams that are waiting to send. A `Set` would rebuild its table often, and each old
+ * table points to the next. Once one is promoted to the old generation all later ones are too, and V8 marks
+ * its whole heap for every hundred megabytes sent.
  */
 export interface Place<T> {
   readonly item: T;
@@ -16,7 +17,7 @@ export class SendOrder<T extends { place: Place<T> | undefined }> {
     return this.#first?.item;
   }
 
-  /** One that waits already keeps its place. */
+  /** An item that is already queued keeps its place. */
   add(item: T): void {
     if (item.place !== undefined) return;
     const place: Place<T> = { item, previous: this.#last, next: undefined };

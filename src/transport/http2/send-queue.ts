@@ -1,6 +1,6 @@
 /**
- * Bytes of one stream that flow control or a slow peer holds back, first in first out. Short ones are copied in; long
- * ones have memory of their own, and go on by reference.
+ * Bytes of one stream that flow control or a slow peer holds back, first in first out. Short ones are copied
+ * in; long ones have memory of their own, and are passed on by reference.
  */
 import { assert, copyBytes, copyOf } from '../../stdx/index.js';
 import type { OutBuffer } from './out-buffer.js';
@@ -11,13 +11,16 @@ const SMALL_BYTES_MAX = 6 * 1024;
 const SMALL_BYTES_MIN = 256;
 /** More than this in one piece gets memory of its own. */
 const PIECE_BYTES_MAX = 8 * CHUNK_BYTES;
-/** Of a frame's payload, what is cheaper to copy than to hand to the system as one more piece. */
+/** Payloads up to this size are cheaper to copy than to write as a separate piece. */
 const COPIED_BYTES_MAX = 2048;
 /** Chunks that no queue uses, for the next one that needs some: 4 MiB. */
 const FREE_CHUNKS_MAX = 256;
 const freeChunks: Uint8Array[] = [];
 
-/** For a queue's next `bytes`, behind a chunk of `lastBytes`; that many small pieces must not be as many chunks. */
+/**
+ * Returns a chunk for the next `bytes`, after a chunk of `lastBytes`. Sizes double, so that many small pieces
+ * need few chunks.
+ */
 function chunkFor(bytes: number, lastBytes: number): Uint8Array {
   const small = Math.max(bytes, 2 * lastBytes, SMALL_BYTES_MIN);
   if (small <= SMALL_BYTES_MAX) return new Uint8Array(small);
@@ -25,15 +28,16 @@ function chunkFor(bytes: number, lastBytes: number): Uint8Array {
 }
 
 /**
- * Which bytes of the connection a queue counts among. A long answer is bounded by itself, and others like it wait for it. A
- * long message of a stream, of which there is one at a time, holds up nobody: its caller may want an answer before it reads on.
+ * Which of the connection's byte counts a queue belongs to. Large responses have their own limit, and wait
+ * for each other. A large stream message, of which there is one at a time, blocks nothing, because its caller
+ * may need another response before it reads on.
  */
 export const QueueContent = { SHORT: 0, LONG_ANSWER: 1, LONG_MESSAGE: 2 } as const;
 export type QueueContent = (typeof QueueContent)[keyof typeof QueueContent];
 
 interface Chunk {
   bytes: Uint8Array;
-  /** Filled here, and used again; what was given is neither. */
+  /** True for a chunk that the queue fills and reuses; false for bytes given by reference. */
   readonly isOwn: boolean;
   /** The block to give back once it has been sent. */
   readonly block: Uint8Array | undefined;
@@ -47,7 +51,9 @@ export class SendQueue {
   #head = 0;
   #tail = 0;
 
-  /** Appends a copy. `more` are bytes that will follow at once: room for a little is taken only for that. */
+  /**
+   * Appends a copy. `more` is the number of bytes that follow immediately, and is used to size a small chunk.
+   */
   push(src: Uint8Array, start: number, end: number, more = 0): void {
     if (end - start > PIECE_BYTES_MAX) return this.give(copyOf(src, start, end));
     this.bytes += end - start;
@@ -69,7 +75,7 @@ export class SendQueue {
   /** Appends bytes that do not change any more; `block` is given back once they have been sent. */
   give(bytes: Uint8Array, block?: Uint8Array): void {
     if (bytes.length === 0) return;
-    // Whatever was copied in before ends where it is filled to.
+    // Trim the previous chunk to its filled length.
     const last = this.#chunks[this.#chunks.length - 1];
     if (last !== undefined && this.#tail < last.bytes.length) last.bytes = last.bytes.subarray(0, this.#tail);
     this.bytes += bytes.length;
@@ -102,7 +108,7 @@ export class SendQueue {
     }
   }
 
-  /** Gives up what is queued. */
+  /** Discards the queued bytes. */
   clear(): void {
     while (this.#chunks.length > 0) this.#dropFirst();
     this.bytes = 0;

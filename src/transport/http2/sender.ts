@@ -37,12 +37,14 @@ export class Sender {
     this.out = out;
   }
 
-  /** All streams' queues together, but for those of long messages: short ones must not wait for what they cannot cause. */
+  /**
+   * The bytes in all queues of small messages. Large ones are excluded, so that they do not delay small ones.
+   */
   get queuedBytes(): number {
     return this.#queued[QueueContent.SHORT]!;
   }
 
-  /** Queued of long answers. */
+  /** The queued bytes of large responses. */
   get longBytes(): number {
     return this.#queued[QueueContent.LONG_ANSWER]!;
   }
@@ -116,7 +118,7 @@ export class Sender {
     this.#countMore(queue, -queue.bytes);
     queue.content = content;
     this.#countMore(queue, queue.bytes);
-    // A chunk that is copied into would be cut off behind these few bytes.
+    // Passed by reference, because a chunk allocated for these few bytes would be trimmed right after them.
     queue.give(prefix.slice(0, MESSAGE_PREFIX_BYTES));
     for (const piece of pieces) queue.give(piece.bytes, piece.block);
     this.#countMore(queue, MESSAGE_PREFIX_BYTES + bytes);
@@ -240,7 +242,9 @@ export class Sender {
     this.streamOpened(stream);
   }
 
-  /** Of `wanted` bytes, those that both windows allow. Makes room for as many of them as leave in one write. */
+  /**
+   * Returns how many of `wanted` bytes both windows allow, and reserves room for as many as fit one write.
+   */
   #sendableBytes(stream: Http2Stream, wanted: number): number {
     const count = Math.min(wanted, stream.sendWindow, this.window);
     if (count > 0) {

@@ -40,8 +40,8 @@ export function defaultSettings(): PeerSettings {
 }
 
 /**
- * Reads a payload into `settings`; of a setting given twice the last counts. Returns the error code of the connection
- * error, NO_ERROR if all is well. `role` is ours: only a client may be sent no ENABLE_PUSH of 1.
+ * Reads a payload into `settings`; of a setting given twice the last counts. Returns the error code of the
+ * connection error, NO_ERROR if all is well. `role` is ours: a client must not receive an ENABLE_PUSH of 1.
  */
 export function readSettings(
   buf: Uint8Array,

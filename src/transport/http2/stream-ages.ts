@@ -1,6 +1,6 @@
 /**
- * Tells streams that have run for a while from those that were opened just now, by their ids: only a few openings look at
- * the clock, and streams between two of them count as the younger.
+ * Distinguishes older streams from newly opened ones by their ids. Only a sample of openings reads the clock,
+ * and a stream between two samples counts as being as young as the later one.
  */
 import type { Clock } from '../../platform/index.js';
 
@@ -10,9 +10,9 @@ const SAMPLED_BITS = 127;
 export class StreamAges {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #ageMs: number;
-  /** All up to here are older than the age. */
+  /** All streams up to this id are older than `ageMs`. */
   #oldId = 0;
-  /** The stream opened last at some later moment. */
+  /** The last stream that had been opened at `#markedAt`. */
   #markId = 0;
   #markedAt: number;
 

@@ -20,11 +20,11 @@ export abstract class Http2Stream {
   gone = false;
   /** Message bytes that wait for a window or a slow peer. */
   queue: SendQueue | undefined = undefined;
-  /** Among the streams that could send, while it is one of them. */
+  /** The stream's place in the send order, while it is waiting to send. */
   place: Place<Http2Stream> | undefined = undefined;
   /** Once the queue is empty, `writeEnd` is due. */
   endPending = false;
-  /** Bytes in the queue from which on a sender of many messages has to wait. */
+  /** A sender of many messages must wait once this many bytes are queued. */
   queueBytesHigh = STREAM_QUEUE_BYTES_HIGH;
   /** `drained` is due when the queue is short. */
   wantsDrain = false;

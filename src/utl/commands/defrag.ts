@@ -1,4 +1,4 @@
-/** `defrag`: gives what is free in a stopped member's database back to the disk. */
+/** `defrag`: returns the free space in a stopped member's database to the file system. */
 import { existsSync } from 'node:fs';
 import { LmdbBackend } from '../../node/lmdb/backend.js';
 import { CorruptBackendError } from '../../node/lmdb/check.js';

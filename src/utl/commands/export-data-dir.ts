@@ -1,7 +1,7 @@
 /**
- * `export-data-dir`: a data directory of etcd's from one of Quoin's, with its ids, members and history. A member of a cluster that
- * speaks etcd's protocol keeps its promises there and goes on with the others. Of a cluster of Quoin's own all directories are
- * made from one, the newest, so that no two logs differ.
+ * `export-data-dir`: converts a Quoin data directory to etcd's format, with its ids, members and history. In
+ * a cluster that uses etcd's protocol, the member keeps its Raft state and rejoins the others. In one that
+ * uses Quoin's own protocol, all directories are made from the newest one, so that the logs are identical.
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -73,7 +73,7 @@ export const exportDataDir: Command = {
   },
 };
 
-/** For whom the directory is made. */
+/** The member that will use the directory. */
 interface Export {
   readonly user: Member;
   readonly promises: Promises | undefined;
@@ -126,7 +126,7 @@ function exportOf(member: StoppedMember, call: Call): Export {
   return { user, promises };
 }
 
-/** Undefined if etcd could not read the entries: then it cannot go on with the others. */
+/** Returns undefined if etcd could not read the entries, in which case it cannot rejoin the others. */
 function promisesOf({ log, machine, entriesLeftOut }: StoppedMember): Promises | undefined {
   if (log?.metadata?.protocol !== 'etcd') return undefined;
   const { hardState } = log;
@@ -145,7 +145,10 @@ function userOf(cluster: Cluster, wanted: string, ownId: bigint): Member {
   );
 }
 
-/** The files get the name `member` when they are complete: etcd would start an empty cluster on a part of them. */
+/**
+ * The directory is renamed to `member` only when complete, because etcd would start an empty cluster on
+ * partial files.
+ */
 async function writeDirectory(target: string, member: StoppedMember, wanted: Export): Promise<void> {
   const existed = existsSync(target);
   const staged = join(target, 'member.tmp');

@@ -1,6 +1,6 @@
 /**
- * `migrate`: makes a stopped member's data fit another version of the server. All versions of Quoin so far read and write
- * the same files, whatever version of etcd's API they speak, so what is left to do is to say whether the data would start.
+ * `migrate`: prepares a stopped member's data for another server version. So far all Quoin versions use the
+ * same files, whichever etcd API version they serve, so this only checks that the data would start.
  */
 import { CommandError } from '../../tool/command-error.js';
 import { API_VERSION } from '../../wire/index.js';

@@ -171,7 +171,7 @@ async function newCluster(flags: RestoreFlags, log: LogSink): Promise<FirstStart
   }
 }
 
-/** Errors that the operator can mend are errors of the command; everything else is a bug. */
+/** Errors that the operator can fix become command errors. Anything else is a bug. */
 function commandErrorOf(error: unknown): unknown {
   const isExpected =
     error instanceof BootstrapError ||
@@ -201,7 +201,7 @@ function isEmptyDir(path: string): boolean {
   }
 }
 
-/** Makes the directory, has its backend filled, and makes a log that begins where that state ends. */
+/** Creates the directory, fills its backend, and creates a log that starts where that state ends. */
 async function fillDataDir(
   dataDir: string,
   flags: RestoreFlags,
@@ -223,14 +223,14 @@ async function fillDataDir(
     const backend = await LmdbBackend.open(folders.backendPath);
     try {
       await fill(backend);
-      // Reads it as the server will: what that would refuse is better refused now.
+      // Load the data as the server will, so that a failure shows now rather than at startup.
       new Store(backend, { hashSeed: Math.floor(systemRandom.float() * 2 ** 32) }).restore();
     } finally {
       await backend.close();
     }
     await createLog(disk, folders, start);
   } catch (error) {
-    // All of it was made here.
+    // This command created all of these files.
     const made = existed ? folders.memberDir : folders.path;
     for (const path of [made, folders.walDir]) rmSync(path, { recursive: true, force: true });
     throw error;

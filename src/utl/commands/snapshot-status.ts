@@ -34,7 +34,7 @@ function fieldsOf({ hash, revision, totalKeys, totalBytes, version }: SnapshotSt
     numberField('totalKey', 'Keys', 'TOTAL KEYS', totalKeys),
     numberField('totalSize', 'Size', 'TOTAL SIZE', totalBytes, humanBytes(totalBytes)),
   ];
-  // Files of etcd before 3.6 have none, and its tool does not speak of it.
+  // Files from before etcd 3.6 have no version, and etcdutl then omits the field.
   if (version !== '') {
     row.push({
       simple: version,

@@ -1,4 +1,4 @@
-/** `verify`: whether a stopped member's data is sound; if not, what is damaged, where, and what mends it. */
+/** `verify`: checks a stopped member's data, and reports what is damaged, where, and how to repair it. */
 import { CommandError } from '../../tool/command-error.js';
 import type { Command } from '../command.js';
 import { FOLDER_FLAGS, lockFolders, type MemberFolders, memberFolders } from '../data-dir/folders.js';
@@ -39,7 +39,7 @@ export const verify: Command = {
   },
 };
 
-/** A state from the leader may be whole, and have had no time to take the old one's place: the next start sees to it. */
+/** A snapshot from the leader may be complete but not yet installed. The next start installs it. */
 function databaseFor({ log }: LogReport, path: string): DatabaseReport {
   const markerIndex = log?.replay.marker.index ?? 0;
   const database = checkDatabase(path);
@@ -67,7 +67,7 @@ function reportOf(folders: MemberFolders, log: LogReport, database: DatabaseRepo
   };
 }
 
-/** Parts that are sound each by itself may not belong together: the same things as a start refuses. */
+/** Parts that are each intact may still not match. These are the same checks as at startup. */
 function disagreements(
   folders: MemberFolders,
   { log, last }: LogReport,

@@ -6,7 +6,7 @@ export const version: Command = {
   example: 'version',
   flags: [],
   async run({ program }) {
-    // Scripts take the version of etcd's tool for that of the API.
+    // Scripts treat etcdutl's version as the API version.
     console.log(`${program} version: ${program === 'etcdutl' ? API_VERSION : QUOIN_VERSION}`);
     console.log(`API version: ${API_VERSION.replace(/\.\d+$/, '')}`);
   },

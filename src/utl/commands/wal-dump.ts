@@ -51,7 +51,7 @@ interface FoundEntries {
   readonly problem: string | undefined;
 }
 
-/** The log's entries, up to a damage if there is one. */
+/** Reads the log's entries up to the first damage, if any. */
 async function readEntries(call: Call): Promise<FoundEntries> {
   const folders = memberFolders(call.text('data-dir'), call.text('wal-dir'));
   const lock = await lockFolders(folders, call, { isReader: true });

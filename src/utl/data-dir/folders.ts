@@ -1,4 +1,4 @@
-/** The folders of a member that does not run, as its flags name them. */
+/** The directories of a stopped member, as given by the flags. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Contents, contentsOf } from '../../embed/takeover/contents.js';
@@ -24,10 +24,10 @@ export const DATA_DIR_FLAG = flag(
 export const WAL_DIR_FLAG = flag('wal-dir', 'string', '', "The member's --wal-dir, if it has one");
 export const FOLDER_FLAGS: readonly ToolFlag[] = [DATA_DIR_FLAG, WAL_DIR_FLAG];
 
-/** A lock without end is asked for with a time-out of 0. */
+/** A time-out of 0 means waiting for the lock indefinitely. */
 const FOREVER_MS = Number.POSITIVE_INFINITY;
 
-/** The folders of Quoin's data below `path`. Throws CommandError if there are none. */
+/** The directories of Quoin's data below `path`. Throws CommandError if there are none. */
 export function memberFolders(path: string, walDir = ''): MemberFolders {
   const memberDir = join(resolve(path), 'member');
   const layout = layoutOf(path, walDir);
@@ -50,7 +50,7 @@ export function memberFolders(path: string, walDir = ''): MemberFolders {
   return { path: layout.dataDir, walDir: layout.walDir, backendPath: join(databaseDirOf(layout), 'db') };
 }
 
-/** Keeps members out of the folders until it is released. Throws CommandError if one runs there. */
+/** Locks the directories against members. Throws CommandError if a member is running there. */
 export async function lockFolders(
   { path, walDir }: Pick<MemberFolders, 'path' | 'walDir'>,
   call: Pick<Call, 'number'>,

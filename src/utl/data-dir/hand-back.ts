@@ -71,7 +71,7 @@ async function replaceFiles(layout: Layout, write: WriteEtcdFiles): Promise<stri
     for (const dir of [snapDir, stagedSnap, stagedLog]) makeDir(layout, dir);
     await write(memberFolders(dataDir, walDir), stagedSnap, stagedLog);
     deleteKept(layout, 'quoin.old');
-    // Snapshots that are not of the new log must not be found beside it.
+    // Snapshots that do not belong to the new log must not remain beside it.
     const keepStray = stepsToKeep(layout, 'quoin.old', filesIn(snapDir, FILES.etcdSnap));
     const old = [...filesIn(walDir, FILES.quoinLog), ...filesIn(databaseDirOf(layout), FILES.quoinDatabase)];
     const keepOld = stepsToKeep(layout, 'quoin.old', old);

@@ -1,4 +1,4 @@
-/** A disk on which nothing can be changed: for readers whose other callers make what they have read durable. */
+/** A read-only disk, for reading with code that otherwise makes what it has read durable. */
 import {
   type Disk,
   DiskError,

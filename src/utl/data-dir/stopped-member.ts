@@ -1,6 +1,6 @@
 /**
- * The state of a member that does not run, as a start would bring it about: the database, and on it what the log holds
- * behind it. Nothing is written where the data lies.
+ * The state of a stopped member as startup would build it: the database, with the later log entries applied.
+ * Nothing is written to the data directory.
  */
 import { existsSync } from 'node:fs';
 import { changedConfState } from '../../formats/index.js';
@@ -35,7 +35,7 @@ export class StoppedMember {
   readonly machine: StateMachine;
   /** All of the state, as a server's backend would hold it. */
   readonly backend: OverlayBackend;
-  /** Entries at the log's end that are not known to be committed, and are no part of the state. */
+  /** Entries at the end of the log that are not known to be committed, and are not part of the state. */
   readonly entriesLeftOut: readonly Entry[];
   /** Undefined if the log was not read. */
   readonly log: Pick<Replay, 'hardState' | 'metadata'> | undefined;
@@ -56,7 +56,7 @@ export class StoppedMember {
     this.#lock = lock;
   }
 
-  /** Throws CommandError for what the operator can mend. */
+  /** Throws CommandError for problems that the operator can fix. */
   static async open(
     folders: MemberFolders,
     call: Call,
@@ -65,7 +65,10 @@ export class StoppedMember {
     return StoppedMember.read(folders, entries, await lockFolders(folders, call, { isReader: true }));
   }
 
-  /** As `open`, for a caller that has locked the folders. A `lock` that is given is released with the member. */
+  /**
+   * As `open`, for a caller that has locked the directories. A `lock` that is given is released with the
+   * member.
+   */
   static async read(
     folders: MemberFolders,
     entries: EntryChoice,
@@ -100,7 +103,7 @@ function isDamage(error: unknown): error is Error {
   );
 }
 
-/** A state from the leader may have arrived whole, and the crash come before it took the old one's place. */
+/** A snapshot from the leader may have arrived completely, with the crash coming before it was installed. */
 function openDatabase(path: string, markerIndex: number): LmdbFileReader | undefined {
   const file = existsSync(path) ? new LmdbFileReader(path) : undefined;
   const staged = `${path}.staged`;
@@ -155,7 +158,7 @@ async function restoreState(
   return { machine, backend, entriesLeftOut: entries.slice(applied) };
 }
 
-/** Its own log is a majority: what is durable there is committed. */
+/** A sole voter is its own majority, so every durable entry is committed. */
 function isOnlyVoter({ voters, votersOutgoing }: ConfState, memberId: bigint): boolean {
   return voters.length === 1 && voters[0] === memberId && votersOutgoing.length === 0;
 }

@@ -1,4 +1,4 @@
-/** Writes a state as a snapshot file of etcd's: whole under its name, or not at all. */
+/** Writes the state to an etcd snapshot file. The file appears complete or not at all. */
 import { createHash } from 'node:crypto';
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeSync } from 'node:fs';
 import { SnapshotFileWriter } from '../../formats/index.js';
@@ -10,7 +10,10 @@ import { fileProblem } from '../../tool/file-problem.js';
 const RECORDS_PER_STEP = 10_000;
 const BYTES_PER_STEP = 4 * 1024 * 1024;
 
-/** With `isHashed` the file ends with the hash that a snapshot has and a database has not. Returns its size. */
+/**
+ * With `isHashed` the file ends with the hash that distinguishes a snapshot from a database. Returns its
+ * size.
+ */
 export function writeSnapshotFile(view: BackendReader, path: string, isHashed = true): number {
   const part = `${path}.part`;
   let fd: number;

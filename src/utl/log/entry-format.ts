@@ -1,7 +1,4 @@
-/**
- * The words of a stopped member's log: Quoin's own, those of a cluster that speaks as etcd's do, or first the ones and then
- * the others.
- */
+/** The entry format of a stopped member's log: Quoin's own, etcd's, or first Quoin's and then etcd's. */
 import { EtcdEntries } from '../../formats/index.js';
 import { type Changeable, ChangingEntries, isProtocolChange, QuoinEntries } from '../../legacy/index.js';
 import { hashPasswordSync } from '../../node/password-hash-sync.js';
@@ -11,12 +8,14 @@ import { LogProtocol } from '../../state-machine/index.js';
 import type { WalMetadata } from '../../storage/index.js';
 import type { Records } from '../../storage/wal/record.js';
 
-/** Of a member with the usual election time-out. */
+/** The minimum for a member with the default election time-out. */
 const LEASE_TTL_MIN = 2;
 /** From 3.6 on a cluster may have more learners than one. */
 const MINOR_OF_LEARNERS = 6;
 
-/** `minor`: of the version that the cluster speaks at the entry at hand. `protocol` says where the words change. */
+/**
+ * `minor` returns the cluster's minor version at the current entry. `protocol` says where the format changes.
+ */
 export function entryFormatOf(
   { memberId, protocol: name }: WalMetadata,
   minor: () => number,
@@ -30,7 +29,7 @@ export function entryFormatOf(
     learnersMax,
     hashPassword: hashPasswordSync,
   });
-  // Of a log that has changed, the newest segment says etcd's, and older ones may be there still.
+  // After a switch the newest segment names etcd's format, but older segments may still exist.
   const usesEtcdFormat = name === 'etcd' && protocol.changedAt === 0;
   return usesEtcdFormat ? etcd : new ChangingEntries(protocol, new QuoinEntries(), etcd);
 }
@@ -48,7 +47,7 @@ export class LogFormat {
   note({ header, entries }: Pick<Records, 'header' | 'entries'>): void {
     if (header !== undefined)
       this.#format = entryFormatOf(header.metadata, () => MINOR_OF_LEARNERS, this.#protocol);
-    // Entries of a later leader may replace the one that said so.
+    // A later leader's entries may overwrite the entry that switched the format.
     const first = entries[0]?.index ?? Number.POSITIVE_INFINITY;
     if (first <= this.#protocol.changedAt) this.#protocol.changedAt = 0;
     if (!this.#protocol.usesEtcdFormat) this.#noteChange(entries);

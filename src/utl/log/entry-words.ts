@@ -80,7 +80,7 @@ const MESSAGES: Readonly<Record<RequestKind, MessageType<never>>> = {
 } as Readonly<Record<RequestKind, MessageType<never>>>;
 
 const SECRETS = { password: '', hashedPassword: '', token: '' };
-/** Of a value no more is shown than tells it from others. */
+/** Only enough of a value is shown to distinguish it from others. */
 const VALUE_BYTES_SHOWN = 48;
 
 const request = new ReplicatedRequestView();
@@ -131,7 +131,7 @@ function changeWords({ changes, context }: ConfChange): Pick<EntryWords, 'text' 
   return { text: [steps, ...peerUrls, ...(isPromotion ? ['(promotion)'] : [])].join(' '), json };
 }
 
-/** Of the requests that most of a log consists of; undefined: its JSON says it. */
+/** Formats the most common requests. Returns undefined for the others, which are shown as JSON. */
 function requestText(kind: RequestKind, message: unknown): string | undefined {
   switch (kind) {
     case RequestKind.PUT:

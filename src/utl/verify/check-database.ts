@@ -1,4 +1,7 @@
-/** Looks over a database: the structure of the file, each record by its form, and the index that a start builds of them. */
+/**
+ * Checks a database: the file's structure, the encoding of each record, and the index that startup builds
+ * from them.
+ */
 import { existsSync } from 'node:fs';
 import { type BackendReader, Store, type StoreBuilder, TABLES, type Table } from '../../mvcc/index.js';
 import { CorruptBackendError } from '../../node/lmdb/check.js';
@@ -17,7 +20,7 @@ import { DAMAGES_MAX, type Damage } from './damage.js';
 
 export interface DatabaseReport {
   readonly damages: readonly Damage[];
-  /** Of a sound one. */
+  /** Set only if the database is intact. */
   readonly state: DatabaseState | undefined;
   /** True if there is a file. */
   readonly exists: boolean;
@@ -94,7 +97,7 @@ class DatabaseCheck {
     else checkOther(table, key, value);
   }
 
-  /** The records are sound: whether they make a state. */
+  /** Checks that the records, each of them valid, form a consistent state. */
   #stateOf(reader: BackendReader): DatabaseState | undefined {
     const point = readStatePoint(reader);
     const identity = readIdentity(reader);
@@ -137,7 +140,7 @@ class DatabaseCheck {
     try {
       return check();
     } catch (error) {
-      // A damaged file may run into any assertion; only an error of the system is no finding.
+      // A damaged file may trip any assertion, so everything but a system error counts as damage.
       if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error;
       const problem = (error as Error).message;
       const place = part === 'index' ? undefined : this.#file.offset;

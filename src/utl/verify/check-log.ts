@@ -1,4 +1,4 @@
-/** Looks over a log: every frame by its checksum and place, every entry by its form. */
+/** Checks a log: each frame's checksum and position, and each entry's encoding. */
 import { NODE_CRC32 } from '../../node/checksum.js';
 import { NodeDisk } from '../../node/disk.js';
 import { DiskError } from '../../platform/index.js';

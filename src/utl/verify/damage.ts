@@ -1,13 +1,13 @@
-/** A damage in a member's data, and its place. */
+/** One piece of damage in a member's data, and its location. */
 export interface Damage {
   readonly part: 'log' | 'database' | 'index';
   readonly file: string;
-  /** In the file; undefined if it concerns the whole of it. */
+  /** The offset in the file; undefined if the whole file is affected. */
   readonly offset: number | undefined;
-  /** The entry, or table and key; empty if the place is in none. */
+  /** The entry, or the table and key; empty if the damage is outside any record. */
   readonly record: string;
   readonly problem: string;
 }
 
-/** More of them say nothing new. */
+/** Reporting more would add nothing. */
 export const DAMAGES_MAX = 20;

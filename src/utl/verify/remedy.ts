@@ -1,8 +1,8 @@
-/** The remedy for a damage: it depends on what else there is. */
+/** The remedy for damage depends on what is still intact. */
 import type { Damage } from './damage.js';
 
 export interface Situation {
-  /** Undefined: nothing that can be read says it. */
+  /** Undefined if no readable data gives the count. */
   readonly memberCount: number | undefined;
   readonly isDatabaseSound: boolean;
   /** The log can be read and goes back to the beginning. */

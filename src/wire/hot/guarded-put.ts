@@ -1,6 +1,7 @@
 /**
- * Kubernetes' write by offsets: a TxnRequest that puts one key if a revision of it is a given one, and else perhaps reads it.
- * Only the fields of that, in their order, are known here; any other transaction is for `decodeTxnRequest`.
+ * A zero-copy view of Kubernetes' write: a TxnRequest that puts one key if its revision matches, and
+ * otherwise may read it. Only those fields, in that order, are recognised. Any other transaction goes to
+ * `decodeTxnRequest`.
  */
 import { ByteReader, MalformedError } from '../../stdx/index.js';
 import { CompareTarget } from '../rpc-kv.js';
@@ -11,7 +12,7 @@ export class GuardedPutView {
   /** The key that is compared; never empty. */
   keyStart = 0;
   keyEnd = 0;
-  /** Which of its revisions is to equal `revision`: that of its creation, or of its last change. */
+  /** True if `revision` is compared with the key's create revision, false if with its mod revision. */
   isOfCreation = false;
   revision = 0;
   /** Has a key, and none of the options but a lease. */
@@ -56,14 +57,14 @@ export class GuardedPutView {
     return put.keyEnd > put.keyStart && !put.prevKv && !put.ignoreValue && !put.ignoreLease;
   }
 
-  /** The range of one key, with which the request ends. */
+  /** Skips the single-key range that ends the request. */
   #skipGet(): boolean {
     const { end } = this.#reader;
     const isGet = this.#enter(TxnKey.FAILURE) === end && this.#enter(TxnKey.OP_RANGE) === end;
     return isGet && this.#enter(TxnKey.RANGE_KEY) === end && !this.#reader.done;
   }
 
-  /** The end of the field that comes next, at whose content the reader then is; −1 if it is another. */
+  /** Enters the next field and returns its end, or returns −1 if it has a different key. */
   #enter(key: number): number {
     const reader = this.#reader;
     if (reader.done || reader.byte() !== key) return -1;

@@ -1,4 +1,7 @@
-/** The header of every answer: the two ids never change while a member runs, so their bytes are made once. */
+/**
+ * Encodes the header of every response. The two ids never change while a member runs, so they are encoded
+ * once.
+ */
 import { ByteWriter } from '../../stdx/index.js';
 
 /** Tag, length, two ids, and two numbers with their tags: what one header takes at most. */
@@ -18,7 +21,7 @@ export class HeaderEncoder {
     this.#ids = ids.finish();
   }
 
-  /** Appends field 1 of an answer: tag, length and ResponseHeader. A revision of 0 is left out. */
+  /** Appends field 1 of a response: tag, length and ResponseHeader. A revision of 0 is left out. */
   write(out: ByteWriter, revision: number, raftTerm: number): void {
     out.reserve(HEADER_BYTES_MAX);
     const buf = out.buf;

@@ -1,4 +1,4 @@
-/** Keys of the fields of a TxnRequest and of the messages in it, as they stand in the bytes. */
+/** The encoded field keys of a TxnRequest and the messages in it. */
 export const TxnKey = {
   COMPARE: 0x0a,
   SUCCESS: 0x12,
@@ -14,6 +14,6 @@ export const TxnKey = {
   CREATE_REVISION: 0x28,
   MOD_REVISION: 0x30,
   COMPARE_RANGE_END: 0x202,
-  /** Of no field. */
+  /** Matches no field. */
   NONE: 0,
 } as const;

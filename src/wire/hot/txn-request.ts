@@ -78,7 +78,7 @@ function enter(reader: ByteReader): void {
   reader.end = reader.pos + length;
 }
 
-/** A field that no case took: of a number the message does not have, or of the wrong wire type. */
+/** Handles a field that no case matched: its number is unknown, or its wire type is wrong. */
 function unknownOrWrong(reader: ByteReader, key: number, names: readonly string[]): void {
   const wireType = key & 7;
   const name = names[(key - wireType) / 8];
@@ -170,7 +170,10 @@ function readBytes(reader: ByteReader): Uint8Array {
   return bytesOf(reader.buf, start, reader.pos);
 }
 
-/** Compares as clients write them; anything else (an unknown field, two values, a wrong type) is the table's. */
+/**
+ * Reads a compare in the form that clients send. An unknown field, two values or a wrong type go to the table
+ * codec.
+ */
 function readCompare(reader: ByteReader): Compare {
   const { pos: start, end } = reader;
   let result = 0;

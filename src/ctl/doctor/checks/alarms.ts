@@ -1,9 +1,9 @@
-/** Alarms that are on. */
+/** Reports raised alarms. */
 import { replacement, saveSnapshot } from '../commands.js';
 import { type Facts, leaderOf, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 
-/** As each member's status tells them. */
+/** The form in which a member's status lists an alarm. */
 const ALARM = /memberID:(\d+)\s+alarm:(\w+)/;
 
 export function checkAlarms(facts: Facts): Finding[] {

@@ -1,8 +1,8 @@
-/** Clocks that are apart. */
+/** Reports clock skew between members. */
 import { type Facts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 
-/** Members tell whole seconds only. */
+/** Members report only whole seconds. */
 const APART_MS_MAX = 2000;
 
 export function checkClocks({ members }: Facts): Finding[] {

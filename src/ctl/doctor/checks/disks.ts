@@ -2,9 +2,9 @@
 import { type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 
-/** Fewer say nothing: the first ones after a start are always slow. */
+/** Fewer samples are meaningless, because the first ones after startup are always slow. */
 const COUNT_MIN = 100;
-/** As long as a heartbeat's interval: from there on leaders are lost. */
+/** One heartbeat interval. Slower syncs cause leader elections. */
 const SYNC_SECONDS_MAX = 0.1;
 const COMMIT_SECONDS_MAX = 0.25;
 

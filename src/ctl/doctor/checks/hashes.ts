@@ -8,7 +8,7 @@ export function checkHashes(facts: Facts): Finding[] {
   return groups.flatMap((hashes) => (hashes.length < 2 ? [] : [different(facts, hashes)]));
 }
 
-/** Members with hashes of one revision, behind one compaction. */
+/** Groups the members whose hashes have the same revision and compact revision. */
 function comparable(members: readonly MemberFacts[]): MemberFacts[][] {
   return grouped(members, ({ hash }) =>
     hash === undefined ? undefined : `${hash.revision} ${hash.compactRevision}`,
@@ -31,7 +31,7 @@ function grouped(
   return [...groups.values()];
 }
 
-/** Most are right; where there is no majority, the leader is. */
+/** The majority is assumed to be right, and the leader breaks a tie. */
 function different(facts: Facts, hashes: readonly MemberFacts[][]): Finding {
   const leader = leaderOf(facts);
   const weight = (group: readonly MemberFacts[]): number =>

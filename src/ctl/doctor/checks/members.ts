@@ -1,4 +1,4 @@
-/** Members that were never started, do not answer, or say of themselves what is not so. */
+/** Reports members that were never started, do not respond, or advertise wrong URLs. */
 import { replacement } from '../commands.js';
 import type { EndpointFacts, Facts, MemberFacts } from '../facts.js';
 import { isAlive, nameOf } from '../facts.js';
@@ -88,7 +88,7 @@ function down(member: MemberFacts): Finding {
   };
 }
 
-/** The member lives: at a URL where it does not answer, the URL is wrong, or the way to it. */
+/** The member is alive, so if it does not respond at a URL, either the URL or the route to it is wrong. */
 function wrongUrls(member: MemberFacts): Finding[] {
   const advertised = new Set(member.clientUrls.map(addressKey));
   return member.endpoints.flatMap(({ endpoint, status, problem }) => {

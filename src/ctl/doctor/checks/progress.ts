@@ -2,7 +2,7 @@
 import { type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 
-/** Entries that a member may be behind the leader's commit index of a moment ago: a burst is more than a few. */
+/** How many entries a member may lag behind the leader's recent commit index. The limit allows for bursts. */
 export const LAG_ENTRIES_MAX = 1000;
 
 export function checkProgress({ members }: Facts): Finding[] {

@@ -1,4 +1,4 @@
-/** The majority, its leader, and the failures that it can still bear. */
+/** Checks the quorum, the leader, and how many more failures the cluster can tolerate. */
 import { saveSnapshot } from '../commands.js';
 import { type Facts, isAlive, leaderOf, nameOf, quorumOf, votersOf } from '../facts.js';
 import type { Finding } from '../finding.js';
@@ -56,7 +56,7 @@ function noLeader(): Finding {
   };
 }
 
-/** A member cut off from the others still answers, from what it had. */
+/** A partitioned member still responds, from its last known state. */
 function membersWithoutLeader({ members }: Facts): Finding[] {
   const lost = members.filter(({ status }) => status !== undefined && status.leader === 0n);
   if (lost.length === 0) return [];

@@ -5,7 +5,7 @@ import { type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { quotaOf } from './space.js';
 
-/** Flags that the members should share, with what holds without them. */
+/** Flags that the members should share, with their defaults. */
 const SHARED: Readonly<Record<string, string>> = {
   'heartbeat-interval': '100',
   'election-timeout': '1000',
@@ -39,7 +39,9 @@ function quotas({ members }: Facts): Finding[] {
   ];
 }
 
-/** Variables and files do not show: only members that have flags at all are compared. */
+/**
+ * Environment variables and config files are not visible, so only members configured by flags are compared.
+ */
 function flags({ members }: Facts): Finding[] {
   const told = members.filter((member) => (member.flags?.size ?? 0) > 1 && !member.flags!.has('config-file'));
   return Object.entries(SHARED).flatMap(([name, fallback]) => {

@@ -18,7 +18,7 @@ export function quotaOf({ status, metrics }: MemberFacts): number {
   return status?.dbSizeQuota || (metrics?.sum('etcd_server_quota_backend_bytes') ?? 0);
 }
 
-/** etcd holds the file against the quota, Quoin what is in use of it. */
+/** etcd counts the file size against the quota; Quoin counts only the part in use. */
 function countedBytes({ status, metrics }: MemberFacts): number {
   const isQuoin = metrics?.sum('nodejs_version_info') !== undefined;
   return (isQuoin ? status?.dbSizeInUse : status?.dbSize) ?? 0;

@@ -3,7 +3,7 @@ import { type Facts, nameOf, uptimeOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 
 const HOUR_SECONDS = 3600;
-/** A start, an upgrade and an accident are no pattern. */
+/** A start, an upgrade and one incident are not a pattern. */
 const CHANGES_MIN = 5;
 const CHANGES_PER_HOUR_MAX = 1;
 
@@ -15,7 +15,7 @@ function isOften(changes: number, uptimeSeconds: number): boolean {
   return changes >= CHANGES_MIN && changes / Math.max(1, uptimeSeconds / HOUR_SECONDS) > CHANGES_PER_HOUR_MAX;
 }
 
-/** The member that has seen most of them speaks for all. */
+/** Uses the count of the member that has seen the most changes. */
 function leaderChanges(facts: Facts): Finding[] {
   const seen = facts.members.flatMap((member) => {
     const changes = member.metrics?.sum('etcd_server_leader_changes_seen_total') ?? 0;
@@ -46,7 +46,7 @@ function flapping(facts: Facts): Finding[] {
       const uptime = uptimeOf(facts, other);
       return uptime !== undefined && isOften(lost, uptime) ? [{ lost, uptime, from: nameOf(other) }] : [];
     });
-    // One that has lost all others is itself the one that goes.
+    // A member that has lost all its peers is itself the one that is flapping.
     const witnesses = facts.members.filter((other) => other !== member && other.metrics !== undefined);
     if (losses.length === 0 || losses.length * 2 < witnesses.length) return [];
     const { lost, uptime, from } = losses[0]!;

@@ -1,7 +1,7 @@
 /**
- * Serializable ranges. While a member is asked one, equal ones wait for the next, which is asked once for all of them: so
- * each caller gets what a member read after it had asked, as if it had asked alone. A cache that outlived its question could
- * not tell when others write, nor when a caller loses its rights.
+ * Coalesces serializable ranges. While one is in flight, identical ones wait and then share a single new
+ * request. Each caller thus gets data that was read after it asked. A longer-lived cache could not detect
+ * other clients' writes, or a caller losing its permissions.
  */
 import { decodeLatin1 } from '../../../stdx/index.js';
 import type { Metadata } from '../../../transport/index.js';
@@ -79,7 +79,7 @@ export class JoinedRanges {
     this.#counters = counters;
   }
 
-  /** `metadata` is the same object for equal metadata. What is returned gives the question up. */
+  /** Equal `metadata` must be the same object. The returned function cancels the request. */
   ask(range: AskedRange, waiter: RangeWaiter): () => void {
     const { metadata, request } = range;
     let ranges = this.#open.get(metadata);

@@ -1,7 +1,7 @@
 /** The newest revision that callers have seen, from whichever member. */
 import { ByteReader } from '../../../stdx/index.js';
 
-/** `header` of every answer, and its `revision`. */
+/** The field numbers of every response's `header`, and of its `revision`. */
 const HEADER = 1;
 const REVISION = 3;
 
@@ -11,7 +11,7 @@ const LINEARIZABLE = Uint8Array.of(0x38, 0);
 export class LatestRevision {
   #revision = 0;
 
-  /** Returns whether the answer is as new as all before. */
+  /** Returns whether the response is at least as new as all earlier ones. */
   note(message: Uint8Array, start: number, end: number): boolean {
     const revision = revisionOf(message, start, end);
     if (revision < this.#revision) return false;
@@ -22,7 +22,7 @@ export class LatestRevision {
 
 function revisionOf(message: Uint8Array, start: number, end: number): number {
   const reader = new ByteReader(message, start, end);
-  // It stands in front.
+  // The header is the first field.
   if (reader.done || reader.tag() !== HEADER * 8 + 2) return 0;
   const header = new ByteReader(reader.bytes());
   while (!header.done) {
@@ -33,7 +33,7 @@ function revisionOf(message: Uint8Array, start: number, end: number): number {
   return 0;
 }
 
-/** The same range, answered by a member that has asked the others. */
+/** Returns the same range as a linearizable request. */
 export function linearizable(range: Uint8Array): Uint8Array {
   const request = new Uint8Array(range.length + LINEARIZABLE.length);
   request.set(range);

@@ -1,4 +1,4 @@
-/** Which methods can be asked twice without harm, and which are for the leader. */
+/** Which methods are safe to retry, and which must go to the leader. */
 import {
   AUTH_METHODS,
   CLUSTER_METHODS,
@@ -32,8 +32,8 @@ const KNOWN = new Map(
 );
 
 /**
- * Behind one address there are several members. `etcdctl move-leader` looks for the leader's endpoint by its status, and only
- * the leader can hand over.
+ * One proxy address hides several members. `etcdctl move-leader` finds the leader's endpoint by its status,
+ * and only the leader can transfer leadership.
  */
 const FOR_LEADER: Readonly<Record<string, ForwardedCall['isForLeader']>> = {
   '/etcdserverpb.Maintenance/Status': ({ code }, message, start, end) => {
@@ -44,7 +44,7 @@ const FOR_LEADER: Readonly<Record<string, ForwardedCall['isForLeader']>> = {
   '/etcdserverpb.Maintenance/MoveLeader': ({ message }) => message !== Reason.NOT_LEADER.message,
 };
 
-/** Field 2 of an answer, behind its header. */
+/** Returns field 2 of a response, which follows its header. */
 function leaderIn(message: Uint8Array): Uint8Array {
   const reader = new ByteReader(message);
   while (!reader.done) {
@@ -55,7 +55,7 @@ function leaderIn(message: Uint8Array): Uint8Array {
   return EMPTY_BYTES;
 }
 
-/** Streams that tell a state and its changes: what of a message says it. */
+/** For streams that report a state and its changes, extracts the state from a message. */
 const STATES: Readonly<Record<string, ForwardedStream['stateIn']>> = {
   '/v3electionpb.Election/Observe': leaderIn,
   '/grpc.health.v1.Health/Watch': (message) => message,

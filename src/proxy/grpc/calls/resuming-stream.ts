@@ -1,6 +1,6 @@
 /**
- * A stream to a member that is opened again, elsewhere, when it breaks. Its owner then sends its requests anew. One
- * that has stood outlives every outage, unless its callers demand a leader (`hasleader`).
+ * A stream to a member that reopens on another member when it breaks. Its owner then resends its requests.
+ * Once established, it survives any outage, unless its callers require a leader (`hasleader`).
  */
 import type { Link } from '../../../client/index.js';
 import { Status } from '../../../stdx/index.js';
@@ -10,12 +10,12 @@ import { PATIENCE_MS } from '../limits.js';
 import type { GiveUp, Outcome, Upstream } from '../upstream.js';
 
 export interface ResumingStreamOwner {
-  /** It stands, and nothing has been said on it yet. Also called when it stands again. */
+  /** Called each time the stream opens or reopens, before anything is sent on it. */
   onOpen(): void;
   onMessage(message: Uint8Array, start: number, end: number): void;
-  /** It is lost, and will be opened again. */
+  /** Called when the stream is lost. It will be reopened. */
   onBreak(): void;
-  /** It cannot be had. Nothing is called afterwards. */
+  /** Called when the stream fails permanently. Nothing is called afterwards. */
   onEnd(outcome: Outcome): void;
 }
 
@@ -38,7 +38,7 @@ export class ResumingStream {
     this.#metadata = metadata;
     this.#owner = owner;
     this.#failingSince = upstream.clock.now();
-    // Not before the owner has it in its hands.
+    // Deferred, so that the owner has the object before any callback.
     upstream.clock.defer(() => this.#open());
   }
 
@@ -110,7 +110,7 @@ export class ResumingStream {
     this.#giveUp = () => timer.cancel();
   }
 
-  /** Members end streams in order, or as cancelled, when they stop. */
+  /** A member that is stopping ends its streams with OK or CANCELLED. */
   #isTemporary(outcome: Outcome, link: Link | undefined): boolean {
     if (this.#upstream.isClosed) return false;
     if (outcome.code === Status.OK || outcome.code === Status.CANCELLED) return true;

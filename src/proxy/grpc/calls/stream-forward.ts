@@ -1,7 +1,7 @@
 /**
- * A call whose answer is a stream. Until the first message has come another member can be asked; after that only if the
- * answer is a state and its changes, the leaders of an election say, of which the present one comes first. A range in
- * pieces, or a snapshot, has to begin anew.
+ * Forwards a server-streaming call. It can be retried on another member until the first message arrives.
+ * After that it is retried only if the stream reports a state and its changes, current state first, such as
+ * an election's leaders. A streamed range or a snapshot must be restarted by the caller.
  */
 import type { Link } from '../../../client/index.js';
 import { equalBytes, Status } from '../../../stdx/index.js';
@@ -9,7 +9,7 @@ import type { ClientStream, Metadata, StreamCall } from '../../../transport/inde
 import { PATIENCE_MS } from '../limits.js';
 import type { GiveUp, Outcome, Upstream } from '../upstream.js';
 
-/** Bytes in memory of their own, or as they came. */
+/** Returns either new bytes or the original message. */
 export type Rewrite = (message: Uint8Array) => Uint8Array;
 
 export interface ForwardedStream {
@@ -17,7 +17,7 @@ export interface ForwardedStream {
   readonly metadata: Metadata;
   readonly rewriteRequest?: Rewrite | undefined;
   readonly rewriteAnswer?: Rewrite | undefined;
-  /** The part of a message that is the state; undefined if the answer is not of that kind. */
+  /** Extracts the state from a message; undefined if the stream does not report a state. */
   readonly stateIn: ((message: Uint8Array) => Uint8Array) | undefined;
 }
 
@@ -31,7 +31,7 @@ export class StreamForward {
   #wire: ClientStream | undefined;
   #giveUp: GiveUp | undefined;
   #hasAnswered = false;
-  /** As the caller knows it. */
+  /** The last state sent to the caller. */
   #state: Uint8Array | undefined;
   #failures = 0;
 
@@ -46,7 +46,7 @@ export class StreamForward {
       this.#request = options.rewriteRequest?.(request) ?? request;
       this.#open();
     };
-    // A caller that closes its side without a request gets the member's answer to that.
+    // A caller that closes its side without a request gets the member's response to that.
     caller.onHalfClose = () => {
       if (this.#request === undefined) this.#open();
     };
@@ -97,7 +97,7 @@ export class StreamForward {
     if (isResumed && this.#failures === 0) this.#since = this.#upstream.clock.now();
     const hasTime = this.#upstream.clock.now() - this.#since < PATIENCE_MS;
     const mayAsk = hasTime && (isResumed || !this.#hasAnswered);
-    // A state has no end; etcd's members end the stream in order when they lose their leader.
+    // A state stream never ends by itself, but etcd members end it with OK when they lose their leader.
     const isTemporary =
       this.#upstream.mayRetry(outcome, true, link) || (isResumed && outcome.code === Status.OK);
     if (!isTemporary || !mayAsk) {

@@ -1,23 +1,24 @@
-/** One unary call on its way to a member, and to another one where that does no harm. Its bytes are passed on as they are. */
+/** Forwards one unary call unchanged to a member, and retries it on another if that is safe. */
 import type { Link } from '../../../client/index.js';
 import { Status } from '../../../stdx/index.js';
 import type { ClientCall, Metadata, ServerCall } from '../../../transport/index.js';
 import { LONG_ANSWER_BYTES, PATIENCE_MS } from '../limits.js';
 import type { GiveUp, Outcome, Upstream } from '../upstream.js';
 
-/** Gets the answer's bytes, which it may keep. */
+/** Receives the response bytes, which it may keep. */
 export type OnAnswer = (message: Uint8Array, start: number, end: number) => void;
 
 export interface ForwardedCall {
   readonly path: string;
-  /** To make it twice does what making it once does. */
+  /** True if the call is idempotent. */
   readonly isRepeatable: boolean;
-  /** It takes as long as it takes, so that the time for a retry counts from its failure. */
+  /** True if the call may block indefinitely, so that the retry period starts at its failure. */
   readonly isOpenEnded: boolean;
   readonly request: Uint8Array;
   readonly metadata: Metadata;
   /**
-   * False if another member is to be asked, because this one does not lead. What comes from the last one counts in any case.
+   * Returns false to try another member, because this one is not the leader. The last member's response is
+   * always used.
    */
   readonly isForLeader:
     | ((outcome: Outcome, message: Uint8Array, start: number, end: number) => boolean)
@@ -44,7 +45,7 @@ export class UnaryForward {
     this.#attempt();
   }
 
-  /** Nothing is called any more. */
+  /** Cancels the call. No callback is called afterwards. */
   cancel(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
@@ -98,7 +99,7 @@ export class UnaryForward {
   }
 }
 
-/** Long answers are not copied: a member's message does not change any more. */
+/** Large responses are not copied, since a member's message never changes. */
 export function replyWith(call: ServerCall, message: Uint8Array, start: number, end: number): void {
   if (end - start < LONG_ANSWER_BYTES) call.reply(message, start, end);
   else call.replyPieces([{ bytes: message.subarray(start, end), block: undefined }]);

@@ -43,7 +43,7 @@ class KeepAliveStream implements RenewalSink {
   /** Renewals that were asked for and not answered. */
   #open = 0;
   #isHalfClosed = false;
-  /** The caller does not read its answers. */
+  /** True while the caller is not reading its responses. */
   #isBlocked = false;
   #hasEnded = false;
 

@@ -1,7 +1,7 @@
 /**
- * Renewals of leases for all callers with equal metadata, over one stream to a member. Of a lease one renewal is under way
- * at a time; callers that ask meanwhile share the next one, which begins after they have asked, so that its time counts
- * for them.
+ * Renews leases for all callers with equal metadata, over one stream to a member. Each lease has at most one
+ * renewal in flight. Callers that ask meanwhile share the next one, which starts after their request, so its
+ * TTL is valid for them.
  */
 import { MalformedError } from '../../../stdx/index.js';
 import type { Metadata } from '../../../transport/index.js';
@@ -53,7 +53,7 @@ export class RenewalPool implements ResumingStreamOwner {
     for (const id of this.#questions.keys()) this.#ask(id);
   }
 
-  /** Open questions are asked again when the stream stands. */
+  /** Pending renewals are resent when the stream reopens. */
   onBreak(): void {}
 
   onMessage(message: Uint8Array, start: number, end: number): void {
@@ -75,7 +75,9 @@ export class RenewalPool implements ResumingStreamOwner {
     for (const sink of asked) sink.onRenewed(message, start, end);
   }
 
-  /** One lease that a caller may not renew ends the stream for all: each is asked for by itself then. */
+  /**
+   * One lease that a caller may not renew ends the stream for all, so each lease is then retried separately.
+   */
   onEnd(outcome: Outcome): void {
     this.#stream = undefined;
     const questions = [...this.#questions];
@@ -100,7 +102,7 @@ export class RenewalPool implements ResumingStreamOwner {
     }
   }
 
-  /** Renewals that are under way come to nothing. */
+  /** Abandons the renewals in flight. */
   close(): void {
     this.#stream?.cancel();
     this.#stream = undefined;

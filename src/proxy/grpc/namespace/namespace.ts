@@ -9,7 +9,7 @@ export interface Interval {
 
 export class Namespace {
   readonly prefix: Uint8Array;
-  /** Its end, which stands for "no upper bound" within it. */
+  /** The end of the prefix's range, which replaces "no upper bound". */
   readonly #end: Uint8Array;
 
   constructor(prefix: Uint8Array) {
@@ -17,12 +17,12 @@ export class Namespace {
     this.#end = endOf(prefix);
   }
 
-  /** An empty key stays one: what that means is for a member to say. */
+  /** An empty key stays empty, so that the member decides what it means. */
   add(key: Uint8Array): Uint8Array {
     return key.length === 0 ? key : concatBytes([this.prefix, key]);
   }
 
-  /** Of a lock or an election: keys are made of it, so that an empty one has its prefix, too. */
+  /** Prefixes a lock or election name. Keys are derived from it, so an empty name gets the prefix too. */
   addToName(name: Uint8Array): Uint8Array {
     return concatBytes([this.prefix, name]);
   }
@@ -50,7 +50,7 @@ export class Namespace {
   }
 }
 
-/** The first key behind all that begin with the prefix; a single zero byte if there is none. */
+/** The first key after all that begin with the prefix; a single zero byte if there is none. */
 function endOf(prefix: Uint8Array): Uint8Array {
   let length = prefix.length;
   while (length > 0 && prefix[length - 1] === 0xff) length--;

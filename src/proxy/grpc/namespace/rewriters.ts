@@ -1,4 +1,7 @@
-/** Where keys stand in requests and answers, for {@link Namespace}. Methods that are not here have none. */
+/**
+ * Rewrites the keys in requests and responses for a {@link Namespace}. Methods that are not listed have no
+ * keys.
+ */
 import type { MessageType } from '../../../wire/index.js';
 import {
   CampaignRequest,

@@ -1,4 +1,4 @@
-/** The member list for callers: it names the proxies, so that clients do not go past them. */
+/** The member list for callers. It names the proxies, so that clients do not bypass them. */
 import type { Client, Follow } from '../../../client/index.js';
 import type { Clock, LogSink } from '../../../platform/index.js';
 import type { MethodHandler } from '../../../transport/index.js';
@@ -52,7 +52,7 @@ export class ListedProxies {
     }));
   }
 
-  /** In place of the members' own answer. */
+  /** Replaces the members' own MemberList response. */
   get memberList(): MethodHandler {
     return {
       kind: 'unary',
@@ -70,7 +70,7 @@ export class ListedProxies {
   }
 }
 
-/** Whatever else stands below the prefix is not for callers. */
+/** Any other value under the prefix is ignored. */
 function readEntry(text: string): ProxyEntry[] {
   try {
     const { Addr: address, Metadata: metadata } = JSON.parse(text) as Record<string, unknown>;

@@ -1,6 +1,6 @@
 /**
- * The entry of a proxy in the cluster that it serves, as etcd's proxies make it and its clients' resolvers read it. It ends
- * with the proxy, and is made again whenever its lease is lost.
+ * The entry of a proxy in the cluster that it serves, as etcd's proxies make it and its clients' resolvers
+ * read it. It expires with the proxy, and is recreated whenever its lease is lost.
  */
 import type { Client, Lease } from '../../../client/index.js';
 import type { Clock, LogSink } from '../../../platform/index.js';

@@ -1,4 +1,4 @@
-/** One caller's Watch stream: its requests, its watches, and how much of what happens it can take. */
+/** One caller's Watch stream: its requests, its watches and its backpressure. */
 import { MalformedError, Status } from '../../../stdx/index.js';
 import type { StreamCall } from '../../../transport/index.js';
 import type { WatchCreateRequest } from '../../../wire/index.js';
@@ -34,7 +34,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
     this.#pool = pool;
     this.#progress = new StreamProgress(this, pool);
     call.onMessage = (message, start, end) => this.#onMessage(message, start, end);
-    // As members have it: a caller that has closed its side still wants its events.
+    // As on a member, a caller that has closed its side still receives events.
     call.onHalfClose = undefined;
     call.onDrain = () => this.#onDrain();
     call.onCancel = () => this.#close();
@@ -139,7 +139,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
     this.#rest();
   }
 
-  /** A member keeps no stream for nothing. */
+  /** Closes the caller's own stream to the member once it has no watches. */
   #rest(): void {
     if (this.#own === undefined || this.#own.watchCount > 0) return;
     this.#own.close();
@@ -156,7 +156,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
     if (this.#call.bufferedBytes > SHARED_BACKLOG_BYTES) this.#leaveShared();
   }
 
-  /** Shared watches go on without this caller, which comes back to them when it can. */
+  /** Shared watches continue without this caller, which rejoins them when it has caught up. */
   #leaveShared(): void {
     for (const watch of this.#watches.values()) {
       if (watch.shared === undefined) continue;

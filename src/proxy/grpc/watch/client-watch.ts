@@ -1,6 +1,6 @@
 /**
- * A watch as its caller knows it. It begins on a stream of its caller's own, so that whatever is said of its creation is a
- * member's word for it; once it is up to date, and others watch the same, it may share theirs.
+ * A watch as its caller sees it. It starts on the caller's own stream, so that a member decides the creation
+ * response. Once it is up to date, it may share a watch with callers that watch the same.
  */
 import { Status } from '../../../stdx/index.js';
 import type { Outcome } from '../upstream.js';
@@ -8,18 +8,20 @@ import { type WatchMessage, watchIdField, writeControl } from './watch-message.j
 import type { SourceWatch, WatchSink } from './watch-source.js';
 import type { WatchSpec } from './watch-spec.js';
 
-/** Errors for an expired token; clients get themselves another one, and go on. */
+/** The errors for an expired token. Clients then get a new token and continue. */
 const OLD_TOKEN = /etcdserver: (invalid auth token|revision of auth store is old)/;
 
 /** The stream that the watch was asked for on. */
 export interface WatchOwner {
-  /** Gives a new watch its id; undefined if it is refused, which the caller has been answered then. */
+  /**
+   * Assigns a new watch its id. Returns undefined if it was rejected, in which case the caller has the error.
+   */
   admit(watch: ClientWatch, message: WatchMessage): bigint | undefined;
   /** The watch is up to date, and could be shared. */
   offer(watch: ClientWatch): void;
   /** The member need not watch this for the stream any more. */
   release(own: SourceWatch): void;
-  /** The watch is over; one for which a member needs what is compacted keeps its id until it is cancelled. */
+  /** Ends the watch. One that failed because of compaction keeps its id until it is cancelled. */
   end(watch: ClientWatch, keepsId: boolean): void;
   send(message: Uint8Array): void;
   /** The stream cannot go on. */
@@ -28,7 +30,7 @@ export interface WatchOwner {
 
 /** A watch at a member that serves several callers. */
 export interface SharedPlace {
-  /** Of the last message. */
+  /** The header of the last message. */
   readonly header: Uint8Array;
   leave(watch: ClientWatch): void;
 }
@@ -63,7 +65,7 @@ export class ClientWatch implements WatchSink {
   onCreated(message: WatchMessage): void {
     this.next = this.own?.next ?? this.next;
     if (this.#id !== undefined) {
-      // It goes on after a rest.
+      // The watch is resuming after a pause.
       if (message.canceled) this.onCanceled(message);
       else this.#offer(message.revision);
       return;
@@ -76,7 +78,7 @@ export class ClientWatch implements WatchSink {
     this.#offer(message.revision);
   }
 
-  /** It can be shared if nothing that has happened is still to come, and if it does not wait for a later revision. */
+  /** A watch can be shared if it has no past events pending and does not start at a future revision. */
   #offer(revision: number): void {
     if (this.next === revision + 1) this.#stream.offer(this);
   }
@@ -87,7 +89,10 @@ export class ClientWatch implements WatchSink {
     if (!this.isOver) this.#stream.offer(this);
   }
 
-  /** From a shared watch, which goes on at `next`: what the caller has been given already is left out. */
+  /**
+   * Delivers messages from a shared watch that continues at `next`, skipping those that the caller already
+   * has.
+   */
   take(messages: readonly WatchMessage[], next: number): void {
     for (const message of messages) {
       const last = message.events.length > 0 ? message.lastRevision : message.revision + 1;
@@ -108,7 +113,7 @@ export class ClientWatch implements WatchSink {
       return;
     }
     this.isOver = true;
-    // The refusal of a watch that was there before is the end of it.
+    // If the member rejects an existing watch, the caller sees a cancellation.
     const { reason } = message;
     const answer = message.created
       ? writeControl(message.header, this.#idField, { canceled: true, reason })
@@ -129,7 +134,7 @@ export class ClientWatch implements WatchSink {
     this.#stream.onEnd(outcome);
   }
 
-  /** Answers the caller's cancellation where no member does. */
+  /** Confirms the caller's cancellation when no member will. */
   confirmEnd(header: Uint8Array): void {
     this.isOver = true;
     this.#stream.end(this, false);

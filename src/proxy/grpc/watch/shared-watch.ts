@@ -13,7 +13,7 @@ export class SharedWatch implements WatchSink, SharedPlace {
   readonly #counters: ProxyCounters;
   /** Up to date on sources of their own, and ready to join. */
   readonly waiting: Set<ClientWatch>;
-  /** The member does not watch this. */
+  /** Called when the member rejects or cancels the watch. */
   readonly #onEnd: () => void;
   readonly #receivers = new Set<ClientWatch>();
   readonly #watch: SourceWatch;
@@ -45,7 +45,7 @@ export class SharedWatch implements WatchSink, SharedPlace {
     return this.#source.header;
   }
 
-  /** Lets in those that have everything that was handed out before. */
+  /** Admits the waiting watches that already have every event delivered so far. */
   gather(): void {
     if (!this.#isStanding) return;
     for (const watch of this.waiting) {

@@ -1,6 +1,6 @@
 /**
- * Answers a caller that asks up to which revision its watches have been given everything. Some are on the stream's own source
- * and some are shared: both are asked, and asked again if a watch has come, or moved from one to the other, meanwhile.
+ * Handles a caller's progress request. Some of its watches are on the stream's own source and some are
+ * shared, so both are asked. They are asked again if a watch was added or moved between them meanwhile.
  */
 
 import type { WatchMessage } from './watch-message.js';
@@ -11,7 +11,7 @@ export interface ProgressSubject {
   /** The source of what is not shared, if there is any. */
   readonly own: WatchSource | undefined;
   readonly hasShared: boolean;
-  /** A watch is on no source, so that nothing can be said. */
+  /** True if a watch is on no source, so that progress is unknown. */
   readonly isResting: boolean;
   answerProgress(message: WatchMessage): void;
 }
@@ -19,11 +19,11 @@ export interface ProgressSubject {
 interface Question {
   /** How often watches had come or moved when it was asked. */
   readonly moves: number;
-  /** The answer of the shared watches. */
+  /** The progress response of the shared watches. */
   readonly shared: WatchMessage | undefined;
 }
 
-/** Members do not answer all; beyond so many open questions the oldest is given up. */
+/** Members do not respond to every request, so beyond this many the oldest is dropped. */
 const QUESTIONS_MAX = 100;
 
 export class StreamProgress {

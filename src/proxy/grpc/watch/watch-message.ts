@@ -1,6 +1,6 @@
 /**
- * Responses of Watch as a proxy sees them: taken apart as far as it must know them, and given another watch id without
- * being decoded. Fields may stand in any order, so the id goes in front.
+ * Watch responses as the proxy sees them: parsed only as far as needed, and given another watch id without
+ * being decoded. Fields may come in any order, so the id is put first.
  */
 import { ByteReader, ByteWriter } from '../../../stdx/index.js';
 
@@ -33,7 +33,7 @@ export class WatchMessage {
   watchId = 0n;
   /** The encoded header; empty if there is none. */
   header: Uint8Array = new Uint8Array(0);
-  /** Of the header. */
+  /** The revision in the header. */
   revision = 0;
   created = false;
   canceled = false;
@@ -94,7 +94,7 @@ export class WatchMessage {
     }
   }
 
-  /** Of the last event; 0 without any. */
+  /** The revision of the last event; 0 if there is none. */
   get lastRevision(): number {
     return this.events.at(-1)?.revision ?? 0;
   }

@@ -13,7 +13,7 @@ import type { WatchMessage } from './watch-message.js';
 import { WatchSource, type WatchSourceOwner } from './watch-source.js';
 import { specOf, type WatchSpec } from './watch-spec.js';
 
-/** Members take an empty key for this one. */
+/** Members treat an empty key as this key. */
 const FIRST_KEY = new Uint8Array(1);
 
 type OnProgress = (message: WatchMessage) => void;
@@ -22,7 +22,7 @@ type OnProgress = (message: WatchMessage) => void;
 interface Group {
   readonly waiting: Set<ClientWatch>;
   shared: SharedWatch | undefined;
-  /** The member has refused to watch it anew: each watch goes on alone. */
+  /** True if the member rejected the shared watch, so that each watch continues alone. */
   isRefused: boolean;
 }
 
@@ -43,7 +43,10 @@ export class WatchPool implements WatchSourceOwner {
   readonly #onEmpty: () => void;
   readonly #groups = new Map<string, Group>();
   #source: WatchSource | undefined;
-  /** Callers that wait for progress: those that came after the question, and those of the next answer. */
+  /**
+   * Callers that wait for progress: those that came after the request was sent, and those that its response
+   * serves.
+   */
   #asking: OnProgress[] = [];
   #asked: OnProgress[] = [];
   #askingAgain: Timer | undefined;
@@ -70,7 +73,7 @@ export class WatchPool implements WatchSourceOwner {
     return new WatchSource(this.#parts.upstream, this.#metadata, owner, this.#parts.rewrite);
   }
 
-  /** A watch that is up to date: it shares one with its equals, from the second on. */
+  /** Offers an up-to-date watch for sharing, which starts once there are two equal watches. */
   offer(watch: ClientWatch): void {
     if (watch.shared !== undefined || watch.isOver) return;
     const { name } = watch.spec;
@@ -93,7 +96,7 @@ export class WatchPool implements WatchSourceOwner {
     });
   }
 
-  /** The watch is over, or goes on by itself. */
+  /** Removes a watch that has ended or continues alone. */
   withdraw(watch: ClientWatch): void {
     const group = this.#groups.get(watch.spec.name);
     if (group === undefined) return;

@@ -1,6 +1,6 @@
 /**
- * Watches on one stream to a member. When it breaks, each goes on at another member with the first revision that has not
- * been handed out, so that nothing is lost and nothing comes twice.
+ * The watches on one stream to a member. If the stream breaks, each resumes on another member at the first
+ * undelivered revision, so that no event is lost or repeated.
  */
 
 import { MalformedError, Status } from '../../../stdx/index.js';
@@ -14,11 +14,11 @@ import type { WatchSpec } from './watch-spec.js';
 const PATH = '/etcdserverpb.Watch/Watch';
 
 export interface WatchSink {
-  /** The member watches, or refuses to. Called once. */
+  /** Called once, when the member creates or rejects the watch. */
   onCreated(message: WatchMessage): void;
-  /** Events, whole revisions of them; or that there were none up to a revision. */
+  /** Receives the events of whole revisions, or a progress notification. */
   onMessages(messages: readonly WatchMessage[]): void;
-  /** The member has ended it, or does not take it any more. */
+  /** Called when the member cancels the watch, or rejects it on resumption. */
   onCanceled(message: WatchMessage): void;
 }
 
@@ -26,24 +26,24 @@ export interface WatchSink {
 export interface SourceWatch {
   readonly spec: WatchSpec;
   readonly sink: WatchSink;
-  /** The first revision that was not handed out; 0 before a member has said what "now" is. */
+  /** The first undelivered revision; 0 until a member has reported the current revision. */
   next: number;
 }
 
 interface Entry extends SourceWatch {
-  /** The member's name for it on the present stream. */
+  /** The member's id for the watch on the current stream. */
   id: bigint | undefined;
   isCreated: boolean;
   /** The member has ended it, and knows its id until it is cancelled. */
   isOver: boolean;
   /** It was cancelled, and its caller waits for the confirmation. */
   isLeaving: boolean;
-  /** Of a revision that comes in several messages, those that have come. */
+  /** The fragments received so far of a revision that spans several messages. */
   parts: WatchMessage[];
 }
 
 export interface WatchSourceOwner {
-  /** An answer to {@link WatchSource.askProgress}. */
+  /** Receives the response to {@link WatchSource.askProgress}. */
   onProgress(message: WatchMessage): void;
   /** No member takes the stream. */
   onEnd(outcome: Outcome): void;
@@ -58,7 +58,7 @@ export class WatchSource implements ResumingStreamOwner {
   #byId = new Map<bigint, Entry>();
   /** Asked for and not confirmed: the member confirms in the order in which it was asked. */
   #creating: (Entry | undefined)[] = [];
-  /** To be asked when the stream stands. */
+  /** The number of progress requests to send once the stream is open. */
   #progressQuestions = 0;
   /** The header of the last message. */
   header: Uint8Array = new Uint8Array(0);
@@ -87,8 +87,8 @@ export class WatchSource implements ResumingStreamOwner {
   }
 
   /**
-   * Ends a watch, of which nothing is handed out any more. False if there is no member to confirm it; else the member
-   * does, by `onCanceled`, if `isConfirmed` asks for that.
+   * Removes a watch, which then receives no more events. Returns false if no member can confirm that.
+   * Otherwise, if `isConfirmed`, the member confirms through `onCanceled`.
    */
   remove(watch: SourceWatch, isConfirmed: boolean): boolean {
     const entry = watch as Entry;
@@ -112,7 +112,7 @@ export class WatchSource implements ResumingStreamOwner {
     if (at >= 0) this.#creating[at] = undefined;
   }
 
-  /** Asks up to which revision all watches have been given everything. A member that is not so far says nothing. */
+  /** Requests the revision up to which all watches are current. A member that is behind does not respond. */
   askProgress(): void {
     if (this.#stream.isOpen) this.#send({ progressRequest: {} });
     else this.#progressQuestions++;
@@ -136,7 +136,7 @@ export class WatchSource implements ResumingStreamOwner {
 
   #create(entry: Entry): void {
     this.#creating.push(entry);
-    // Progress tells where a watch is to go on for which nothing has happened for long.
+    // Progress notifications advance the revision at which an idle watch would resume.
     const createRequest = {
       ...entry.spec.request,
       startRevision: entry.next,
@@ -211,7 +211,7 @@ export class WatchSource implements ResumingStreamOwner {
     const entry = this.#byId.get(message.watchId);
     if (entry === undefined) return;
     if (message.canceled) {
-      // One that needs what is compacted stays known to the member until it is cancelled.
+      // The member keeps a watch that failed because of compaction until it is cancelled.
       if (entry.isLeaving || !message.isCompacted) this.#forget(entry);
       entry.isOver = true;
       entry.sink.onCanceled(message);

@@ -1,4 +1,4 @@
-/** The range, filters and form of a watch. Watches that are equal in that can be one. */
+/** The range, filters and options of a watch. Watches that agree in these can be shared. */
 import { decodeLatin1 } from '../../../stdx/index.js';
 import type { WatchCreateRequest } from '../../../wire/index.js';
 
