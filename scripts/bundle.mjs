@@ -1,6 +1,6 @@
-// The package as it is installed: each program and each face of the library as one file with few shared pieces, in
-// dist/package. A start that loads hundreds of modules one by one costs more than all the rest of it.
-// Plain JavaScript, because it runs before anything is built.
+// The package as it is installed: each program and each entry point of the library as one file with a few
+// shared chunks, in dist/package. A start that loads hundreds of modules one by one costs more than all the
+// rest of it. Plain JavaScript, because it runs before anything is built.
 import {
   copyFileSync,
   existsSync,
@@ -33,7 +33,10 @@ const WITHOUT_WS_ADDONS = {
 const PROGRAMS = { quoinutl: 'cmd/quoinutl', 'quoin-bench': 'cmd/quoin-bench' };
 /** bin/quoin needs `debugger` before the program is there. */
 const MEMBER = { quoin: 'cmd/quoin', debugger: 'node/debugger' };
-/** CommonJS, since an ES module's import of one of Node.js's loads all that it could export. Lines stay, for the log's `caller`. */
+/**
+ * CommonJS, because an ES import of a Node.js module loads everything that it could export. Line breaks are
+ * kept for the log's `caller`.
+ */
 const MEMBER_OUTPUT = {
   format: 'cjs',
   entryFileNames: '[name].cjs',
@@ -47,9 +50,12 @@ const MEMBER_OUTPUT = {
     ],
   },
 };
-/** People wait for it to start, again and again. */
+/** People run this tool often, so its startup time matters. */
 const TOOL = { quoinctl: 'cmd/quoinctl', 'compiled-file': 'node/compiled-file' };
-/** A short command is one file, without blanks, which is compiled here; names stay, for traces. */
+/**
+ * A short command loads one file, stripped of whitespace and precompiled here. Names are kept for stack
+ * traces.
+ */
 const TOOL_START = 'tool-start';
 const TOOL_OUTPUT = {
   format: 'cjs',
@@ -66,7 +72,7 @@ const TOOL_OUTPUT = {
     ],
   },
 };
-/** Modules that can be imported, by the name behind `quoin/`. */
+/** The importable modules, by their name after `quoin/`. */
 export const FACES = {
   index: 'exports/server',
   client: 'exports/client',
@@ -102,13 +108,15 @@ async function compile(root, file) {
   await compileFile(file);
 }
 
-/** Modules of which nothing is used are left out, whatever they do when they are loaded: here that is to fill tables. */
+/** Unused modules are dropped regardless of their side effects, which here only fill tables. */
 async function bundleTool(root, folder) {
   await build(root, folder, inputsOf(root, TOOL, 'js'), TOOL_OUTPUT, [], { moduleSideEffects: false });
   await compile(root, join(folder, 'shared', `${TOOL_START}.cjs`));
 }
 
-/** All that is published: besides, the library for CommonJS, its types, and what the licences of others ask for. */
+/**
+ * Builds everything that is published, adding the CommonJS library, its types, and the third-party licences.
+ */
 export async function bundlePackage(root) {
   await replaceFolder(root, async (fresh) => {
     const faces = inputsOf(root, FACES, 'js');
@@ -124,7 +132,7 @@ export async function bundlePackage(root) {
   });
 }
 
-/** The faces of the package `quoin-client`. */
+/** The entry points of the package `quoin-client`. */
 const CLIENT_FACES = { index: FACES.client, etcd3: FACES.etcd3 };
 
 /** Where that package is, below the repository's root. */
@@ -206,7 +214,7 @@ function escapeText(file) {
   if (plain !== text) writeFileSync(file, plain);
 }
 
-/** Fills a new folder and puts it in the old one's place, so that a program that starts meanwhile finds one of them whole. */
+/** Fills a new directory and swaps it in, so that a program that starts meanwhile finds a complete one. */
 async function replaceFolder(root, fill, path = PACKAGE_FOLDER) {
   const folder = join(root, path);
   const fresh = `${folder}.${process.pid}`;
@@ -230,7 +238,7 @@ function copyTypesForCommonJs(folder) {
   }
 }
 
-/** The packages whose code is in the bundle, with the terms under which it may be. */
+/** Lists the bundled packages with their licences. */
 export function licencesOf(root, modules) {
   const folders = new Set();
   for (const module of modules) {

@@ -35,7 +35,7 @@ if (foreign.length > 0) {
   process.exit(1);
 }
 if (!buildLab()) process.exit(1);
-// Names in there carry a hash of the content, so that old ones would stay.
+// Asset names contain a content hash, so old files would otherwise accumulate.
 rmSync(join(target, 'assets'), { recursive: true, force: true });
 cpSync(join(root, 'dist', 'lab'), target, { recursive: true });
 writeFileSync(join(target, 'README.txt'), README);

@@ -68,7 +68,10 @@ function newestSource(folder) {
   return newest;
 }
 
-/** Builds unless the last build is newer than every source, and of this Node.js: V8 takes only code that its version compiled. */
+/**
+ * Builds unless the last build is newer than every source and used this Node.js, since V8 accepts only its
+ * own code cache.
+ */
 export function ensureBuilt() {
   const mark = join(root, 'dist', '.built');
   const folders = ['src', 'tests', 'bench', 'scripts', 'web']
@@ -97,7 +100,10 @@ export function buildLab() {
   return result.status === 0;
 }
 
-/** Builds the Raft Lab unless it is newer than its sources. The server serves without it, so a failure ends nothing. */
+/**
+ * Builds the Raft Lab unless it is newer than its sources. The server works without it, so a failure is not
+ * fatal.
+ */
 export function ensureLab() {
   const page = join(root, 'dist', 'lab', 'index.html');
   const newest = Math.max(newestSource(join(root, 'web')), newestSource(join(root, 'src')));

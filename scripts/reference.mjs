@@ -111,7 +111,7 @@ function proseOf(comment) {
     .trim();
 }
 
-/** Without the words that only declaration files need. */
+/** Removes the keywords that only declaration files need. */
 function shownCode(code) {
   return code.map((text) => text.replace(/^(export )?(declare )?/, '')).join('\n');
 }

@@ -1,13 +1,14 @@
 /**
- * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients N]
- * [--guests N] [--slice-keys N] [--twice] [--legacy] [--protocol-change] [--regressions]`.
- * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of release 0.1, and with
- * `--protocol-change` they migrate from it during the run. With
- * `--slice-keys` a request that looks at more keys takes several slices, between which things happen.
+ * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
+ * N] [--guests N] [--slice-keys N] [--twice] [--legacy] [--protocol-change] [--regressions]`.
  *
- * Without `--seed` it begins at a seed from the clock. `--twice` runs each seed a second time and compares the
- * fingerprints of all that happened. `--regressions` runs the recorded seeds. Ends with 1 at the first violation, with
- * the command that shows it again and the link under which the Raft Lab does.
+ * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
+ * release 0.1, and with `--protocol-change` they migrate from it during the run. With `--slice-keys`, a
+ * request that touches more keys is applied in several slices, with other events in between.
+ *
+ * Without `--seed` the first seed comes from the clock. `--twice` runs each seed a second time and compares
+ * the fingerprints. `--regressions` runs the recorded seeds. At the first violation it exits with 1, and
+ * prints a command and a Raft Lab link that reproduce it.
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

@@ -12,7 +12,7 @@ const child = spawn(process.execPath, [join(root, 'bin', 'quoin'), ...flags], {
   stdio: ['inherit', 'inherit', 'inherit'],
   env: { ...process.env, QUOIN_NEXT_STEPS: '1' },
 });
-// On Windows the console sends Ctrl-C to the server itself, and `kill` would end it without a shutdown.
+// On Windows the console sends Ctrl-C to the server itself, and `kill` would stop it without a shutdown.
 const forward = (signal) => process.platform === 'win32' || child.kill(signal);
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, forward);
 child.on('exit', (code, signal) =>

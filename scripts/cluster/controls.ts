@@ -13,7 +13,7 @@ export interface ControlledMember extends Pick<LocalMember, 'name' | 'state' | '
 
 export interface ControlsEnvironment {
   say(text: string): void;
-  /** A member's part as far as it is known, as `leader`. */
+  /** Returns a member's last known role, such as `leader`. */
   roleOf(name: string): string;
   quit(): void;
 }

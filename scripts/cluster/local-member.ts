@@ -50,7 +50,7 @@ export class LocalMember {
     });
   }
 
-  /** As a power cut would end it. */
+  /** Kills the process without a shutdown. */
   kill(): void {
     this.#child?.kill('SIGKILL');
   }
@@ -63,7 +63,7 @@ export class LocalMember {
     if (this.#child?.kill('SIGCONT')) this.#isPaused = false;
   }
 
-  /** In order; a member that does not end in time is killed. */
+  /** Stops the member gracefully, and kills it if it does not exit in time. */
   async stop(timeoutMs: number): Promise<void> {
     const child = this.#child;
     if (child === undefined) return;

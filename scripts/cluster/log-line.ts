@@ -3,7 +3,7 @@
 export interface LogLine {
   readonly text: string;
   readonly level: string;
-  /** The member's part in the cluster according to the line: its new role, or that it serves. */
+  /** What the line says about the member: its new role, or that it is serving. */
   readonly role: string | undefined;
   readonly serves: boolean;
 }
@@ -16,7 +16,7 @@ function show(value: unknown): string {
   return Array.isArray(value) ? value.map(show).join(',') : JSON.stringify(value);
 }
 
-/** A line that is no JSON object comes out as it is. */
+/** A line that is not a JSON object is returned unchanged. */
 export function readLogLine(line: string): LogLine {
   let record: Record<string, unknown>;
   try {

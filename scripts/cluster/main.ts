@@ -17,7 +17,7 @@ import {
   USAGE,
 } from './options.js';
 
-/** Longer than a member gives the calls under way. */
+/** Longer than the time that a member gives its in-flight calls. */
 const STOP_TIMEOUT_MS = 15_000;
 
 const COLOURS = [36, 33, 35, 32, 34, 96, 93, 95, 92];
@@ -60,7 +60,7 @@ class LocalCluster {
 
   start(): void {
     for (const member of this.#members) member.start();
-    // However this program ends, the members end with it.
+    // Kill the members however this program exits.
     process.on('exit', () => {
       for (const member of this.#members) member.kill();
     });

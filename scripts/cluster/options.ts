@@ -21,7 +21,10 @@ Starts members m1, m2, ... as processes on 127.0.0.1, on durable data: stopped a
 
 const SIZE_MAX = 9;
 const PORT_STEP = 10;
-/** The settings that a data directory was begun with: members know one another by their ports. */
+/**
+ * Stores the settings that a data directory was created with, because members identify each other by their
+ * ports.
+ */
 const SHAPE_FILE = 'cluster.json';
 
 interface Given {

@@ -45,7 +45,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
   };
 }
 
-/** The same for a part of the seeds, as words. */
+/** Returns the arguments that run a subset of the seeds with the same options. */
 export function partOf(options: SimOptions, first: number, seeds: number): string[] {
   const { minutes, leaseClients, guests, sliceKeys, isTwice, protocol } = options;
   const words = ['--seed', `${first}`, '--seeds', `${seeds}`, '--minutes', `${minutes}`];

@@ -3,10 +3,10 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { partOf, type SimOptions } from './options.js';
 import { merge, noTotals, type Totals } from './totals.js';
 
-/** Nearly all that a run makes dies young: large halves make it a fifteenth shorter. */
+/** Nearly all objects of a run die young, so large semi-spaces make it about a fifteenth faster. */
 const YOUNG_GENERATION = '--max-semi-space-size=32';
 
-/** All of them, or undefined if one has failed and said so; then the others are ended. */
+/** Returns the totals of all workers. If one reports a failure, stops the others and returns undefined. */
 export async function runWorkers(program: string, options: SimOptions): Promise<Totals | undefined> {
   const totals = noTotals();
   const children: ChildProcess[] = [];

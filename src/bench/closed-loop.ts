@@ -1,9 +1,10 @@
 /**
- * Closed-loop load: each client has one call under way and starts the next when the answer is there. The number of
- * clients is then the number of calls in flight, and throughput times average latency equals it (Little's law).
+ * Closed-loop load: each client has one call in flight and starts the next when the response arrives. The
+ * number of clients is then the number of calls in flight, and throughput times average latency equals it
+ * (Little's law).
  *
- * Per request there is one clock reading (an answer's arrival is the next request's start), one histogram cell, and
- * nothing allocated: a client's callback is made once.
+ * Per request there is one clock reading (a response's arrival is the next request's start), one histogram
+ * cell, and nothing allocated: a client's callback is made once.
  */
 
 import { assert } from '../stdx/index.js';
@@ -25,7 +26,7 @@ export interface LoopOptions {
   readonly clients: number;
   /** Calls in all. */
   readonly total: number;
-  /** Calls per second at most; 0: as fast as the answers come. */
+  /** Maximum calls per second; 0 for no limit. */
   readonly ratePerSecond: number;
   readonly metadata: Metadata | undefined;
   /** Milliseconds, never going back. */

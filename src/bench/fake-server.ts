@@ -1,4 +1,4 @@
-/** A server in memory for the unit tests: answers come in order, a step of virtual time apart. */
+/** An in-memory server for the unit tests. Responses arrive in order, one step of virtual time apart. */
 import { EMPTY_BYTES } from '../stdx/index.js';
 import type { Endpoint, LoadConnection, LoadStream, Metadata, UnaryDone } from './rpc.js';
 
@@ -8,7 +8,7 @@ export interface FakeCall {
   readonly metadata: Metadata | undefined;
 }
 
-/** Answers a call: the status and its text, and the answer's bytes if it is OK. */
+/** Handles a call, and returns the status, its text, and the response bytes if it is OK. */
 export type FakeHandler = (call: FakeCall) => readonly [number, string, Uint8Array?];
 
 export class FakeServer {

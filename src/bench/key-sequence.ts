@@ -4,7 +4,7 @@
  */
 import type { Prng } from '../stdx/index.js';
 
-/** Bytes that number `n`'s varint takes. */
+/** The length of the varint for key number `n`. */
 export function keyNumberBytes(n: number): number {
   let length = 1;
   for (let rest = n * 2; rest > 127; rest = Math.floor(rest / 128)) length++;

@@ -1,4 +1,4 @@
-/** Single calls with whole messages, for what surrounds a measured load: preparing it and checking its answers. */
+/** Single calls with whole messages, used to prepare a measured load and to check its results. */
 import { KV_METHODS, MAINTENANCE_METHODS, type Method } from '../client/index.js';
 import { ByteWriter } from '../stdx/index.js';
 import { callUnary, type LoadConnection, type Metadata } from './rpc.js';
@@ -6,7 +6,10 @@ import { callUnary, type LoadConnection, type Metadata } from './rpc.js';
 export const { range: RANGE, put: PUT, txn: TXN, compact: COMPACT } = KV_METHODS;
 export const STATUS = MAINTENANCE_METHODS.status;
 
-/** A connection copies the request at once; fresh memory for each would cost more than a server's whole answer. */
+/**
+ * A connection copies the request immediately. Allocating for each would cost more than a server's whole
+ * response.
+ */
 const scratch = new ByteWriter();
 
 /** Fields not given are at their defaults. Rejects with CallError. */

@@ -1,13 +1,16 @@
-/** The largest latency told apart from larger ones: 2^31 − 1 units of 100 ns, about 214 s. Calls time out sooner. */
+/** The largest latency that can be recorded: 2^31 − 1 units of 100 ns, about 214 s. Calls time out sooner. */
 export const LATENCY_UNITS_MAX = 0x7fffffff;
 
-/** A call without an answer for so long counts as failed; longer than any timeout a server has of its own. */
+/**
+ * A call without a response for this long counts as failed. It is longer than any of a server's own
+ * time-outs.
+ */
 export const CALL_TIMEOUT_MS = 60_000;
 
 /** Distinct error texts kept: a server that puts a number into each text must not fill the memory. */
 export const ERROR_TEXTS_MAX = 64;
 
-/** The arrears that a rate limit may make up for after a pause, in milliseconds' worth of requests. */
+/** How much a rate limit may catch up after a pause, in milliseconds' worth of requests. */
 export const RATE_BURST_MS = 10;
 
 /** Interval at which waiting clients are let go under a rate limit: the finest a timer gives. */

@@ -130,7 +130,7 @@ export class Options {
   }
 }
 
-/** The objection to the values together, as a sentence for the user; undefined if there is none. */
+/** Returns an error message if the values are invalid together, or undefined. */
 export function optionsProblem(parsed: ParsedCommand): string | undefined {
   const options = new Options(parsed);
   const has = (name: string): boolean => parsed.flags.has(name);

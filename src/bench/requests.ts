@@ -1,6 +1,6 @@
 /**
- * Request bytes of the measured calls (field numbers: etcd's rpc.proto). They are built once; a put's key is changed
- * in place, because a run that encodes every request anew measures its own encoder.
+ * Request bytes of the measured calls (field numbers: etcd's rpc.proto). They are built once; a put's key is
+ * changed in place, because a run that encodes every request again measures its own encoder.
  */
 import { assert, ByteReader, ByteWriter } from '../stdx/index.js';
 import { keyNumberBytes, writeKey } from './key-sequence.js';
@@ -83,7 +83,7 @@ export function txnPutTemplate(ops: number, keySize: number, value: Uint8Array):
   return templateOf(out.finish(), keyOffsets, keySize);
 }
 
-/** The objection to keys of `keySize` bytes for numbers below `space`, as a sentence; undefined if there is none. */
+/** Returns an error message if `keySize` bytes cannot hold all numbers below `space`, or undefined. */
 export function keySizeProblem(keySize: number, space: number): string | undefined {
   const need = keyNumberBytes(space - 1);
   return keySize >= need ? undefined : `--key-size ${keySize} is too small: ${space} keys need ${need} bytes`;

@@ -1,13 +1,14 @@
 /**
- * A gRPC connection as a load generator needs it; the transport's client half has this shape. Request bytes are copied
- * before a call returns, so that one buffer serves all of them; answers are passed as (buffer, start, end).
+ * A gRPC connection as a load generator needs it; the transport's client half has this shape. Request bytes
+ * are copied before a call returns, so that one buffer serves all of them; responses are passed as (buffer,
+ * start, end).
  */
 import { Status } from '../transport/index.js';
 import { CALL_TIMEOUT_MS } from './limits.js';
 
 export type Metadata = readonly (readonly [string, string])[];
 
-/** `message[start, end)` is the answer when `status` is OK. */
+/** `message[start, end)` is the response when `status` is OK. */
 export type UnaryDone = (
   status: number,
   statusMessage: string,
@@ -57,7 +58,10 @@ export interface Endpoint {
   readonly isSecure?: true;
 }
 
-/** `host:port`, with or without `http://` or `https://`; undefined if it is neither. IPv6 addresses stand in brackets. */
+/**
+ * `host:port`, with or without `http://` or `https://`; undefined if it is neither. IPv6 addresses are in
+ * brackets.
+ */
 export function parseEndpoint(text: string): Endpoint | undefined {
   const match = /^(http:\/\/|https:\/\/)?(?:\[([0-9a-fA-F:.]+)\]|([^:/[\]]+)):(\d{1,5})\/?$/.exec(
     text.trim(),
@@ -80,7 +84,7 @@ export class CallError extends Error {
   }
 }
 
-/** One call outside the measured loop; resolves to the answer's bytes, rejects with {@link CallError}. */
+/** One call outside the measured loop; resolves to the response bytes, rejects with {@link CallError}. */
 export function callUnary(
   connection: LoadConnection,
   path: string,

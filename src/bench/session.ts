@@ -23,7 +23,7 @@ export interface SessionOptions {
   readonly conns: number;
   /** `name:password`; empty: none. */
   readonly user: string;
-  /** For endpoints with `https:`, and for all if a file of it is given. */
+  /** Used for `https:` endpoints, and for all endpoints if any TLS file is given. */
   readonly tls: LoadTls;
   /** 0: no limit. */
   readonly dialTimeoutMs: number;
@@ -53,7 +53,7 @@ export async function openSession(connect: Connect, options: SessionOptions): Pr
   }
 }
 
-/** Connects; a connection that stands too late is closed. */
+/** Connects, and closes a connection that is established after the time-out. */
 function dial(connect: Connect, endpoint: Endpoint, options: SessionOptions): Promise<LoadConnection> {
   const { dialTimeoutMs: timeoutMs, tls: given } = options;
   const isSecure =

@@ -9,10 +9,10 @@ export const TEXT_CHARS_SHOWN = 40;
 /** Events whose views are kept, so that memory stays bounded; older ones are forgotten in blocks. */
 export const EVENTS_KEPT_MAX = 200_000;
 export const EVENTS_FORGOTTEN_AT_ONCE = 20_000;
-/** Messages whose way is kept, as above. */
+/** The same limits for message tracks. */
 export const TRACKS_KEPT_MAX = 300_000;
 export const TRACKS_FORGOTTEN_AT_ONCE = 30_000;
-/** Violations that are shown: one breeds many. */
+/** Maximum number of violations shown, since one causes many more. */
 export const VIOLATIONS_MAX = 20;
 /** Machines, those included that joined later. */
 export const MEMBERS_MAX = 9;

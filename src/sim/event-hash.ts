@@ -1,4 +1,4 @@
-/** Of longer byte strings every sixteenth byte counts. */
+/** In byte strings of at least this length, only every sixteenth byte is hashed. */
 const LONG_BYTES = 1024;
 
 /** A running fingerprint of all that happened: two runs of one seed must end with the same one. Not cryptographic. */

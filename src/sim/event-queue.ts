@@ -1,7 +1,7 @@
 /**
- * Simulated time. All that happens is an event in this one queue, taken in order of time and, at one time, in the order
- * in which it was asked for. Between two events everything that promises hold back must have run; the caller waits for
- * that, since the language has no way to say so.
+ * Simulated time. Everything that happens is an event in this queue, run in order of time and then of
+ * scheduling. All pending promise callbacks must run between two events. The caller has to wait for that,
+ * since the language cannot signal it.
  */
 import { assert } from '../stdx/index.js';
 import type { EventHash } from './event-hash.js';
@@ -44,7 +44,7 @@ export class EventQueue {
     return this.#executedNow;
   }
 
-  /** Of the event that ran last. */
+  /** The label of the last event that ran. */
   get label(): string {
     return this.#label;
   }

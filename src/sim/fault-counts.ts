@@ -6,10 +6,10 @@ export interface FaultCounts {
   /** All machines at once. */
   clusterCrashes: number;
   leaderCrashes: number;
-  /** Lives that ended because a write, a sync or a commit failed. */
+  /** Processes that exited because a write, a sync or a commit failed. */
   memberStops: number;
   failedStarts: number;
-  /** Lives that ended because the member was removed. */
+  /** Processes that exited because the member was removed. */
   removedStops: number;
   /** Starts that found an unfinished write at the end of the log. */
   tornTails: number;

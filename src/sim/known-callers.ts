@@ -1,4 +1,6 @@
-/** Callers who are known by name, as by their certificates: there are no tokens that could get lost with a member. */
+/**
+ * Callers are identified by name, as with certificates, so there are no tokens to lose when a member crashes.
+ */
 import type { Credentials } from '../auth/index.js';
 import { type LoginOptions, Logins, type Member } from '../server/index.js';
 

@@ -1,4 +1,4 @@
-/** One life of a member: what the server program wires together, on the ports of the simulator. */
+/** One run of a member's process: what the server program wires together, on the simulator's ports. */
 import {
   type ApiContext,
   authService,
@@ -73,7 +73,7 @@ export interface ProcessSettings {
 export interface MemberProcess {
   readonly member: Member;
   readonly node: WrappedNode;
-  /** How much of the log the member keeps; changes hold from the next cut on. */
+  /** How much of the log the member keeps. Changes take effect at the next log compaction. */
   readonly retention: { snapshotCount: number; snapshotCatchupEntries: number };
   readonly store: Store;
   readonly backend: ReplaceableBackend;
@@ -105,7 +105,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     preVote: settings.preVote ?? true,
     peerProtocol: protocol === 'etcd' ? ('etcd' as const) : ('quoin' as const),
     ...(settings.raft !== undefined && { raft: settings.raft }),
-    // Against an operator's better judgement: safety must not rest on it.
+    // An operator would leave this on, but safety must not depend on it.
     strictReconfigCheck: false,
     maxLearners: 2,
   };

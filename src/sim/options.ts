@@ -26,11 +26,13 @@ export interface FaultRates {
 
 export interface WorkloadOptions {
   readonly clients: number;
-  /** Clients that only read one key, linearizably and often, and do not wait long: they find a leader that is none. */
+  /**
+   * Clients that read one key linearizably, often and with a short time-out, in order to find a stale leader.
+   */
   readonly probes: number;
   readonly watchers: number;
   readonly keys: number;
-  /** Between an answer and the client's next request, at most; some follow at once. */
+  /** Maximum time between a response and the client's next request. Some requests follow immediately. */
   readonly thinkMsMax: number;
   /** After this long a client gives up. */
   readonly timeoutMs: number;
@@ -51,7 +53,7 @@ export interface MemberTuning {
   readonly watchLogBytes: number;
   readonly progressNotifyMs: number;
   readonly writesEachAcknowledgement?: boolean;
-  /** Keys in a slice of a long request, and the pause behind it; default: as on a server. */
+  /** The keys per slice of a long request, and the pause after each slice. Default: as on a server. */
   readonly sliceKeys?: number;
   readonly applyPauseMs?: number;
   /** Sizes of the log's segments; default: those of a server. */
@@ -101,7 +103,7 @@ function drawFaults(prng: Prng): FaultRates {
   };
 }
 
-/** Small ones are filled, left behind and used again all the time; those of a server hardly ever in a minute. */
+/** Small segments are filled and recycled constantly, which a server's rarely are within a minute. */
 const SMALL_SEGMENTS = { segmentBytesFirst: 64 * 1024, segmentBytesMax: 1024 * 1024 };
 const LARGE_SEGMENTS = { segmentBytesFirst: 4 * 1024 * 1024, segmentBytesMax: 64 * 1024 * 1024 };
 

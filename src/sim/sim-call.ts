@@ -3,7 +3,7 @@ import { copyOf, joinPieces, type Piece } from '../stdx/index.js';
 import { Status, type StreamCall } from '../transport/index.js';
 
 export interface SimCallListener {
-  /** A message of the answer, in memory of its own. Returns whether the caller has room for more. */
+  /** Receives a copy of a response message. Returns whether the caller has room for more. */
   message(bytes: Uint8Array): boolean;
   /** The call has ended with a status (0 is OK). */
   end(code: number, message: string): void;
@@ -33,7 +33,7 @@ export class SimCall implements StreamCall {
     this.#listener = listener;
   }
 
-  /** The caller's name alone, which is its own proof. */
+  /** The only metadata is the caller's name, which serves as its token. */
   metadata(name: string): string | undefined {
     return name === 'token' ? this.#user : undefined;
   }

@@ -1,7 +1,7 @@
 /**
- * A machine and the member that runs on it, over many lives. What survives a life is the disk and the backend; a new
- * life begins from what its end left of them. Everything a process has under way dies with it: timers, completions of
- * the disk, calls.
+ * A machine and the member that runs on it, across restarts. The disk and the backend survive, and the next
+ * process starts from what the last one left there. Everything that a process has in flight dies with it:
+ * timers, disk completions and calls.
  */
 import type { Sha1 } from '../membership/index.js';
 import type { ReplaceableBackend } from '../mvcc/index.js';
@@ -40,7 +40,7 @@ export interface PortWrappers {
   disk?(disk: Disk, later: (fn: () => void) => void): Disk;
   backend?(backend: ReplaceableBackend, later: (fn: () => void) => void): ReplaceableBackend;
   services?(services: ServiceTable): ServiceTable;
-  /** Before a life begins on a disk that has been written. */
+  /** Called before a process starts on a disk that has been written. */
   beforeRestart?(disk: MemoryDisk, prng: Prng): void;
 }
 
@@ -50,7 +50,7 @@ export interface HostParts {
   readonly network: SimNetwork;
   /** Carries etcd's peer protocol byte by byte. Without it, members exchange whole Raft messages over `network`. */
   readonly web?: SimWeb | undefined;
-  /** The answer of the member at an address to a joiner. */
+  /** The response that the member at an address gives to a joining member. */
   readonly newsAt: (address: number) => ClusterNews | undefined;
   readonly traffic: RaftTraffic;
   readonly applied: AppliedLog;
@@ -65,21 +65,21 @@ export interface HostParts {
   /** Default: yes. */
   readonly preVote?: boolean;
   readonly raft?: Omit<RaftChoices, 'trace'>;
-  /** How long a write takes that takes `msMax` at most; default: anything up to that. */
+  /** Returns the duration of a write, up to `msMax`. Default: a random one. */
   readonly writeMs?: (msMax: number) => number;
   readonly observer?: HostObserver | undefined;
-  /** Takes errors in callbacks whose exceptions the member would take for its own. */
+  /** Receives errors from callbacks whose exceptions the member would otherwise treat as its own. */
   readonly fail: (error: Error) => void;
 }
 
-/** Looks at machines; changes nothing, unless it is to see the effect. */
+/** Observes machines. It changes nothing, unless it wants to see the effect of a change. */
 export interface HostObserver {
   trace(host: SimHost, event: TraceEvent): void;
-  /** A life is about to take part. */
+  /** Called just before a process starts to participate. */
   opened(host: SimHost, opened: MemberProcess): void;
 }
 
-/** How a life ends: with the page cache lost or not. */
+/** How a process dies: with or without losing the page cache. */
 export type Death = 'power-failure' | 'kill';
 
 /** An operator's settings for a member's first start. */
@@ -93,11 +93,11 @@ export interface HostSettings {
   readonly address: number;
 }
 
-/** The way of one life to the others. */
+/** One process's connection to the other members. */
 interface NetworkEnd extends PeerNetwork {
   /** This member's own version; undefined if the protocol has none. */
   readonly version?: () => string;
-  /** The process is gone; without power its system is, too. */
+  /** Called when the process dies. Without power, its operating system dies too. */
   die(hasPower: boolean): void;
 }
 
@@ -117,28 +117,28 @@ export class SimHost implements Machine {
   state: 'down' | 'starting' | 'joining' | 'up' | 'stopping' = 'down';
   disk!: MemoryDisk;
   backend!: MemoryBackend;
-  /** A fault was injected into this life from which it may stop or fail to start. */
+  /** True if an injected fault may make this process stop or fail to start. */
   mayFail = false;
   /** The process has found that it must stop and acknowledges nothing any more. */
   fatal: Error | undefined;
-  /** No machine of the cluster: nothing runs on it, and its disk is empty. */
+  /** True if the machine is not in the cluster: nothing runs on it, and its disk is empty. */
   isAbsent = true;
   /** Asked at each start; undefined: not now. */
   firstStart: () => FirstStart | undefined = () => undefined;
-  /** Called when a life serves. */
+  /** Called when the member starts serving. */
   onUp: (() => void) | undefined;
   onDown: (() => void) | undefined;
   readonly #parts: HostParts;
   readonly #calls = new Set<SimCall>();
   #process: MemberProcess | undefined;
-  /** With what a life on these disks has begun. */
+  /** The settings with which a process started on these disks. */
   #lastStart: FirstStart | undefined;
   #end: NetworkEnd | undefined;
-  /** Changes when a life begins and when it ends. */
+  /** Changes whenever a process starts or exits. */
   #life = 0;
   #lives = 0;
   #pausedUntil = 0;
-  /** Work that waits for the end of a pause without one. */
+  /** Work that waits for an indefinite pause to end. */
   #asleep: (() => void)[] = [];
   readonly #check: MemberCheck;
 
@@ -201,7 +201,7 @@ export class SimHost implements Machine {
     return this.clock.now();
   }
 
-  /** Runs `fn` in the present life after simulated milliseconds. */
+  /** Runs `fn` in the current process after `ms` simulated milliseconds. */
   later(ms: number, label: string, fn: () => void): void {
     const life = this.#life;
     this.#parts.queue.after(ms, label, () => {
@@ -220,7 +220,7 @@ export class SimHost implements Machine {
     fn();
   }
 
-  /** The process gets no time for so long; the world goes on. */
+  /** Suspends the process for `ms` while the rest of the simulation continues. */
   pause(ms: number): void {
     this.#pausedUntil = this.#parts.queue.now + ms;
   }
@@ -237,7 +237,7 @@ export class SimHost implements Machine {
 
   start(): void {
     assert(this.state === 'down' && !this.isAbsent, 'a life begins when the last one is over');
-    // Once there is a log, settings count for nothing.
+    // Once a log exists, these settings are ignored.
     const firstStart = this.firstStart() ?? this.#lastStart;
     if (firstStart === undefined) return this.onDown?.();
     this.#parts.web?.lightUp(this.address);
@@ -295,7 +295,7 @@ export class SimHost implements Machine {
     this.onUp?.();
   }
 
-  /** As in a server: the leader looks after the version that all members speak. */
+  /** As in a server, the leader maintains the cluster version. */
   #watchVersions(member: Member): void {
     const { questions, version } = this.#end ?? {};
     if (questions === undefined || version === undefined) return;
@@ -377,7 +377,7 @@ export class SimHost implements Machine {
     });
   }
 
-  /** A server that was removed ends itself, and so it does after each further start. */
+  /** A removed server exits, and does so again after every restart. */
   #onRemoved(): void {
     this.#parts.counts.removedStops++;
     const life = this.#life;
@@ -386,7 +386,7 @@ export class SimHost implements Machine {
     });
   }
 
-  /** Ends the life; the next one begins from what this leaves on the disk. */
+  /** Kills the process. The next one starts from what this leaves on the disk. */
   die(death: Death): void {
     if (this.state === 'down') return;
     const { prng, wrappers } = this.#parts;

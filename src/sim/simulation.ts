@@ -1,7 +1,7 @@
 /**
- * One run: whole members, as the server program wires them, on simulated disks, clocks and chance and a simulated
- * network, under clients and faults; then the checks of what the clients saw. Everything follows from the seed, so a
- * failure can be had again.
+ * One simulation. Whole members, wired as in the server program, run on simulated disks, clocks, randomness
+ * and network, under clients and faults. Then the clients' observations are checked. Everything derives from
+ * the seed, so failures are reproducible.
  */
 import type { Sha1 } from '../membership/index.js';
 import { Prng } from '../stdx/index.js';
@@ -44,7 +44,7 @@ export interface SimulationInput {
   readonly sha1: Sha1;
   /** Default: etcd's. */
   readonly protocol?: SimProtocol;
-  /** Called between two events, and waited for; default: {@link settle}. `label`: of the event that has just happened. */
+  /** Awaited between two events, with the label of the one that just ran. Default: {@link settle}. */
   readonly settle?: (label: string) => Promise<void>;
   readonly wrappers?: PortWrappers;
   /** Clients that hold leases, beside the others; default: none. */
@@ -71,7 +71,7 @@ export interface ObservedWorld {
   readonly touched: Set<SimHost>;
 }
 
-/** Looks at a run, and changes nothing of it. */
+/** Observes a run without changing it. */
 export interface SimulationObserver extends HostObserver {
   /** Before anything happens. */
   begins(world: ObservedWorld): void;
@@ -99,7 +99,7 @@ export interface SimulationResult {
   readonly watchEvents: number;
   readonly compactions: number;
   readonly leases: LeaseCounts;
-  /** Revocations of the guests' rights, and refusals for lack of them. */
+  /** Revocations of the guests' permissions, and requests denied for lack of them. */
   readonly revocations: number;
   readonly denials: number;
 }
@@ -122,7 +122,7 @@ const PROBING = { thinkMsMax: 300, timeoutMs: 150 };
 const WATCH_MOVE_MS_MAX = 20_000;
 const PROTOCOL_CHANGE_MS_MAX = 20_000;
 const LEASES_PER_CLIENT_MAX = 1_000_000;
-/** A whole minute has a third as many; what goes on so long without time passing never ends. */
+/** A whole simulated minute has a third as many events. This many at one instant means an endless loop. */
 const EVENTS_AT_ONCE_MAX = 100_000;
 /** How long an attempt may take once everything works. */
 const INSISTING_MS_MAX = 1000;
@@ -140,7 +140,7 @@ class Simulation {
   readonly #applied = new AppliedLog();
   readonly #touched = new Set<SimHost>();
   readonly #generator: RequestGenerator;
-  /** Members of etcd's kind speak over it. */
+  /** Carries the traffic of members that use etcd's protocol. */
   readonly #web: SimWeb | undefined;
   readonly #hosts: readonly SimHost[];
   readonly #nemeses: readonly HostNemesis[];
@@ -167,7 +167,7 @@ class Simulation {
     const counts = this.#counts;
     const { fail } = this;
     const network = new SimNetwork({ queue, prng, counts, options: this.#options.network, fail });
-    // During a change both protocols are spoken: there the simulated network passes messages, whatever their form.
+    // A migration uses both protocols, so there the simulated network passes whole messages of either form.
     this.#web = this.#protocol === 'etcd' ? new SimWeb(network) : undefined;
     this.#hosts = this.#makeHosts(network);
     input.observer?.begins({
@@ -248,7 +248,9 @@ class Simulation {
     return names.map((name) => new SimHost(parts, { name, address: network.addAddress() }));
   }
 
-  /** Whoever takes itself for the leader proposes it, now and then, until a member has seen it. */
+  /**
+   * Any member that believes it is the leader proposes the switch periodically, until a member has seen it.
+   */
   #changeProtocol(): void {
     const delay = this.#prng.float() * PROTOCOL_CHANGE_MS_MAX;
     this.#queue.after(delay, 'change-protocol', () => {
@@ -265,7 +267,7 @@ class Simulation {
     });
   }
 
-  /** The answer of the member at an address to a joiner. */
+  /** The response that the member at an address gives to a joining member. */
   #newsAt(address: number): ClusterNews | undefined {
     const member = this.#hosts[address]!.process?.member;
     return member && { clusterId: member.options.clusterId, members: member.machine.cluster.list() };
@@ -350,7 +352,7 @@ class Simulation {
   #onUp(host: SimHost): void {
     host.process!.store.validate();
     if (this.#prng.chance(HASH_CHANCE)) this.#sampleHash(host);
-    // The state that a life begins with is read before anything else, and judged like any other answer.
+    // Read the state that a process starts with before anything else, and check it like any other response.
     const { timeoutMs } = this.#options.workload;
     send(this.#parts, { host, request: this.#generator.everything(), timeoutMs }, () => {});
     for (const client of this.#clients) client.wake();
@@ -422,7 +424,7 @@ class Simulation {
   /** True if all members serve, and have applied the same. */
   #areEqual(): boolean {
     if (!this.#operator.isSettled) return false;
-    // Leases without keep-alives go on ending, and each makes a revision.
+    // Leases without keep-alives keep expiring, and each creates a revision.
     const isQuiet = this.#hosts.every((host) => (host.process?.member.machine.lessor.count ?? 0) === 0);
     if (!isQuiet) return false;
     const members = this.#hosts.filter((host) => !host.isAbsent);
@@ -446,7 +448,7 @@ class Simulation {
     new OperationCheck(truth, this.#protocol !== 'legacy').check(this.#session.operations);
   }
 
-  /** Of all hosts, by time, each line beginning with it. */
+  /** Merges the logs of all hosts by the time at the start of each line. */
   #lastLog(): string[] {
     const lines = this.#hosts.flatMap((host) => host.log);
     return lines.sort((a, b) => Number.parseFloat(a) - Number.parseFloat(b)).slice(-LOG_LINES_SHOWN);

@@ -1,4 +1,4 @@
-/** Something that must never happen did: what the simulator looks for. */
+/** A broken invariant, which is what the simulator looks for. */
 export class Violation extends Error {
   override readonly name = 'Violation';
   readonly about: ViolationSubject;

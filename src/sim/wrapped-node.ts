@@ -1,4 +1,4 @@
-/** A raft node with something between it and the member that drives it: probes look, mutants change what passes. */
+/** Intercepts the calls between a member and its raft node. Probes observe them, and mutants change them. */
 import { type RaftEvent, RaftNode, type StepResult, type Update } from '../raft/index.js';
 
 export interface NodeWrapper {

@@ -60,7 +60,7 @@ export class Operator {
       host.isAbsent = true;
     };
     this.#call(via, PATHS.add, request, () => {}, refused);
-    // Even if the answer gets lost, the machine may be a member.
+    // The machine may be a member even if the response is lost.
     this.#startWhenListed(host, START_ATTEMPTS);
   }
 
@@ -84,7 +84,7 @@ export class Operator {
     this.#call(leader, PATHS.move, request, () => {});
   }
 
-  /** Members are changed one at a time, but even one change may take the way through a joint configuration. */
+  /** Members change one at a time, but even a single change may go through a joint configuration. */
   joint(change: 'remove' | 'promote', host: SimHost, stay: boolean): void {
     const id = this.#idOf(host);
     const isPromotion = change === 'promote';
@@ -106,7 +106,10 @@ export class Operator {
     this.#world.leader?.process?.node.step({ kind: 'propose-conf-change', change, v1: false });
   }
 
-  /** Without the machine, a cluster that counts on it may not be able to answer: it starts once it is listed. */
+  /**
+   * Starts the machine once it is listed, because a cluster that counts on it may be unable to respond
+   * without it.
+   */
   #startWhenListed(host: SimHost, attempts: number): void {
     this.#world.queue.after(START_RETRY_MS, 'join', () => {
       if (host.isAbsent || host.state !== 'down') return;

@@ -1,4 +1,7 @@
-/** Carries out the Lab's actions. What makes no sense at the moment (to start what runs) has no effect. */
+/**
+ * Performs the Lab's actions. One that makes no sense at the moment, such as starting a running member, has
+ * no effect.
+ */
 import type { SimHost } from '../../sim/index.js';
 import { unreachable } from '../../stdx/index.js';
 import type { LabAction } from '../script/action.js';

@@ -1,7 +1,7 @@
 /**
- * A small check of answers: a linearizable one comes from a state at least as new as any that was acknowledged before
- * the question, and acknowledged writes are still there. (The simulator checks whole histories against a model; this
- * check is for looking at.)
+ * A small check of responses: a linearizable one reflects everything acknowledged before its request, and
+ * acknowledged writes are not lost. This check is for display; the simulator checks whole histories against a
+ * model.
  */
 import { Violation } from '../../sim/index.js';
 
@@ -20,7 +20,7 @@ export interface Floor {
 /** A key as a read found it; revision 0: absent. */
 export interface ReadAnswer {
   readonly modRevision: number;
-  /** Of the state that was read. */
+  /** The revision of the state that was read. */
   readonly revision: number;
 }
 
@@ -56,7 +56,7 @@ export class Consistency {
     this.#revision = Math.max(this.#revision, revision);
   }
 
-  /** Why a read's answer is older than what was acknowledged when it began; undefined: it is not. */
+  /** Returns why a read is older than what was acknowledged when it began, or undefined if it is not. */
   staleness(key: string, { modRevision, revision }: ReadAnswer, floor: Floor): string | undefined {
     if (revision < floor.revision) {
       return `a read of ${key} was answered at revision ${revision}; revision ${floor.revision} had been acknowledged before it began`;

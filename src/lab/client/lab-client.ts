@@ -37,7 +37,7 @@ const PATHS = {
 export interface LabClientParts {
   readonly log: OperationLog;
   readonly now: () => Moment;
-  /** Takes answers into the fingerprint of the run. */
+  /** Adds a response to the run's fingerprint. */
   readonly hashBytes: (bytes: Uint8Array) => void;
   readonly fail: (error: Error) => void;
 }
@@ -45,7 +45,7 @@ export interface LabClientParts {
 interface Reading {
   readonly header: ResponseHeader | undefined;
   readonly text: string;
-  /** Of the key that was read. */
+  /** The mod revision of the key that was read. */
   readonly modRevision: number;
   readonly isChange: boolean;
 }

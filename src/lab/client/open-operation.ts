@@ -1,4 +1,4 @@
-/** An operation of a client on its way, from which views are made. */
+/** A client operation in progress, from which views are built. */
 
 import type {
   OperationKind,
@@ -54,9 +54,9 @@ export class OpenOperation {
   readonly called: Moment;
   /** The encoded request; its copy in an entry is recognised by it. */
   readonly body: Uint8Array;
-  /** Of the replicated request; 0 until it is proposed. */
+  /** The id of the replicated request; 0 until it is proposed. */
   requestId = 0;
-  /** Of a linearizable read under way; 0n: none. */
+  /** The context of a linearizable read in progress; 0n if there is none. */
   context = 0n;
   /** The round of heartbeats that confirms it, and its leader; 0: unknown. */
   round = 0;

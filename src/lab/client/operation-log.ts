@@ -105,7 +105,7 @@ export class OperationLog implements ProbeListener {
     if (entries.some((entry) => this.#recognise(entry, 0) !== undefined)) this.#onStep(member);
   }
 
-  /** The member has done what was asked, and its client is about to hear of it. */
+  /** Called when the member has completed the request, just before its client gets the response. */
   answering({ request }: OpenOperation): void {
     if (request.kind !== 'serializable-read') this.#onStep(request.via);
   }
@@ -131,7 +131,7 @@ export class OperationLog implements ProbeListener {
     return this.#views;
   }
 
-  /** The entries of long answered operations are everywhere, or their story is over. */
+  /** Stops following old finished operations. Their entries are fully replicated, or never will be. */
   #forgetOld(): void {
     for (const operation of this.#watched) {
       if (this.#watched.size <= WATCHED_MAX) return;

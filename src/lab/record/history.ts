@@ -68,7 +68,7 @@ export class History {
     this.#first += EVENTS_FORGOTTEN_AT_ONCE;
   }
 
-  /** The view behind an event; the nearest there is, if that is forgotten or to come. */
+  /** Returns the view after an event, or the nearest one if that event is forgotten or in the future. */
   viewAt(event: number): LabView {
     return this.#views[this.#slot(event)]!;
   }

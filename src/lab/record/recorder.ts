@@ -1,6 +1,7 @@
 /**
- * Looks at a run between its events and writes down what has changed. An event of the Lab is the smallest piece of a run
- * that changes the picture; what changes nothing (a tick of a time-out that goes on running) belongs to the next one.
+ * Observes a run between its events and records what changed. A Lab event is the smallest part of a run that
+ * changes the picture. Anything that changes nothing, such as a tick of a running time-out, belongs to the
+ * next one.
  */
 import { type ConfState, RaftNode, type TraceEvent } from '../../raft/index.js';
 import type { HostObserver, MemberProcess, ObservedWorld, SimHost } from '../../sim/index.js';
@@ -25,7 +26,7 @@ export interface RecorderOptions {
   readonly legacyProtocol: boolean;
 }
 
-/** Of a world without cuts that are known. */
+/** Used when the cuts of a world are not known. */
 const NO_CUTS: readonly CutView[] = [];
 const NO_TRACES: readonly TracedEvent[] = [];
 const NO_MOMENTS: readonly LabView[] = [];
@@ -56,7 +57,7 @@ const CAUSES: Readonly<Record<string, LabEventCause>> = {
   'snapshot-broken': 'snapshot',
 };
 
-/** Cuts and retired machines are known only of scripts. */
+/** Cuts and retired machines are known only in scripted runs. */
 export interface ScriptFacts {
   cuts(): readonly CutView[];
   isRetired(host: SimHost): boolean;
@@ -171,8 +172,8 @@ export class Recorder implements HostObserver {
   }
 
   /**
-   * Looks whether anything has changed, and writes that down as an event. With `action` it is one in any case. Returns
-   * whether there is one. `label`: of what set it off.
+   * Records an event if anything has changed, or always if `action` is given, and returns whether it did.
+   * `label` names the simulator event that caused it.
    */
   look(label: string, action = ''): boolean {
     const before = this.#history.last;
@@ -189,8 +190,8 @@ export class Recorder implements HostObserver {
   }
 
   /**
-   * In one event a member commits, applies and answers, or wins a vote and leads; what is between two of these is seen as
-   * it is just now.
+   * Records an intermediate state. Within one event a member may commit, apply and respond, or win a vote and
+   * become leader.
    */
   #rememberMoment(member: number): void {
     const probe = this.#probes.get(member);

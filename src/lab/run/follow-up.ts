@@ -1,6 +1,6 @@
 import type { EventQueue } from '../../sim/index.js';
 
-/** A member's work at the end of a turn belongs to the event that began the turn. */
+/** A member's work at the end of an event-loop iteration belongs to the event that began the iteration. */
 const LABELS: ReadonlySet<string | undefined> = new Set(['turn', 'wrapper']);
 
 /** True if the next event belongs to the one that has just happened. */

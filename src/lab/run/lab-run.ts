@@ -1,6 +1,6 @@
 /**
- * A run of the Lab: a cluster of whole members that goes on as far as it is asked to, remembers all its views, and can be
- * had again from any of its events. Everything follows from the script.
+ * A Lab run: a cluster of whole members that advances on request, remembers all its views, and can be
+ * replayed from any event. Everything derives from the script.
  */
 import { settle } from '../../sim/index.js';
 import { Operator } from '../act/operator.js';
@@ -25,11 +25,11 @@ export class LabRun extends RecordedRun {
   /** Done so far, and those of the script that are still to come. */
   readonly #done: TimedAction[] = [];
   #pending: TimedAction[];
-  /** The run has come so far, even if nothing happened last. */
+  /** The run's current time, which may be later than its last event. */
   #timeMs = 0;
   #isBusy = false;
 
-  /** A run from its beginning. Throws if the script is not one. */
+  /** Creates a run at its beginning. Throws if the script is invalid. */
   static async create(script: LabScript): Promise<LabRun> {
     assertScript(script);
     const run = new LabRun(script);
@@ -81,7 +81,7 @@ export class LabRun extends RecordedRun {
     return { ...this.#script, actions: [...this.#done, ...this.#pending] };
   }
 
-  /** Goes on until one of the goals is reached; which one. */
+  /** Runs until one of the goals is reached, and returns which. */
   async runUntil(goal: RunGoal): Promise<RunStop> {
     if (this.#isBusy) throw new Error('a run takes one step at a time');
     this.#isBusy = true;
@@ -105,7 +105,7 @@ export class LabRun extends RecordedRun {
       } else {
         const { nextTime } = this.#world.queue;
         if (nextTime === undefined || nextTime > ms) {
-          // A last moment without an end has no time.
+          // An unlimited goal gives no time to advance to.
           if (ms !== Number.POSITIVE_INFINITY) this.#timeMs = Math.max(this.#timeMs, ms);
           return nextTime === undefined && ms === Number.POSITIVE_INFINITY ? 'over' : 'time';
         }
@@ -121,7 +121,7 @@ export class LabRun extends RecordedRun {
     if (this.#isBusy) throw new Error('a run takes one step at a time');
     this.#isBusy = true;
     try {
-      // Actions that were to follow on later events have no place any more: those events will be others.
+      // Drop the actions that were tied to later events, because those events will now be different.
       this.#pending = this.#pending.filter(({ afterEvent }) => afterEvent === undefined);
       const isLater = this.#timeMs > this.view().timeMs;
       const afterEvent = this.eventCount;
@@ -134,7 +134,7 @@ export class LabRun extends RecordedRun {
     }
   }
 
-  /** Another run that is as this one was behind an event, to go on differently. */
+  /** Returns a new run in the state that this one had after `event`, so that it can continue differently. */
   async fork(event: number): Promise<LabRun> {
     const kept = this.#done.filter(({ afterEvent }) => afterEvent === undefined || afterEvent < event);
     const actions = [...kept, ...this.#pending.filter(({ afterEvent }) => afterEvent === undefined)];

@@ -1,6 +1,6 @@
 /**
- * A seed of the simulator, looked at like a run of the Lab: its random options, faults and clients are its own, so nothing
- * can be done to it; but it can be stepped, wound back and read event by event, and ends in the simulator's own hash.
+ * Shows a simulator seed like a Lab run. The seed determines its options, faults and clients, so it accepts
+ * no actions. It can be stepped, rewound and read event by event, and ends with the simulator's own hash.
  */
 import {
   type ObservedWorld,
@@ -43,7 +43,7 @@ export class SimRun extends RecordedRun {
   readonly #options: SimRunOptions;
   #world!: ObservedWorld;
   #goal: Goal | undefined;
-  /** Lets the simulation go on, which waits between two events. */
+  /** Resumes the simulation, which waits between two events. */
   #resume: (() => void) | undefined;
   #result: SimulationResult | undefined;
   /** The label of the event that is not over yet. */
@@ -67,7 +67,7 @@ export class SimRun extends RecordedRun {
     return this.#world.queue.now;
   }
 
-  /** At its end that of the simulator. */
+  /** At the end of the run this equals the simulator's hash. */
   get hash(): string {
     return this.#world.hash.hex;
   }
@@ -117,7 +117,7 @@ export class SimRun extends RecordedRun {
     this.#reach('over');
   }
 
-  /** Called by the simulation between two events; it goes on when this resolves. */
+  /** Called by the simulation between two events. It continues when this resolves. */
   async #between(): Promise<void> {
     const { queue } = this.#world;
     if (this.#label === '') this.#label = queue.label;

@@ -3,7 +3,7 @@ import type { LabEvent, LabMark, MemberSpan, MessageTrack } from '../view/event-
 import type { OperationView } from '../view/operation-view.js';
 import type { LabView } from '../view/view.js';
 
-/** How far to go: to whichever comes first. Without any goal it goes on until nothing is left to happen. */
+/** The run stops at whichever goal comes first. Without a goal it continues until no events are left. */
 export interface RunGoal {
   /** All that happens up to this time has happened. */
   readonly ms?: number;
@@ -11,7 +11,7 @@ export interface RunGoal {
   readonly event?: number;
   /** So many more events have happened. */
   readonly events?: number;
-  /** Asked behind each event. */
+  /** Called after each event. */
   readonly pauseWhen?: ((view: LabView) => boolean) | undefined;
 }
 

@@ -14,7 +14,7 @@ export type LabAction =
   /** Cuts every link between members of different groups. A member in several groups is a bridge between them. */
   | { readonly kind: 'partition'; readonly groups: readonly (readonly number[])[] }
   | { readonly kind: 'heal-all' }
-  /** Of a message under way, by its id. */
+  /** These refer to a message in flight by its id. */
   | { readonly kind: 'drop-message'; readonly message: number }
   | { readonly kind: 'delay-message'; readonly message: number; readonly ms: number }
   | { readonly kind: 'put'; readonly via: number; readonly key: string; readonly value: string }

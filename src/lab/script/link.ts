@@ -15,7 +15,7 @@ import { ACTION_FIELDS, ACTION_KINDS } from './action-fields.js';
 import { DEFAULT_LAB_OPTIONS, type LabOptions, type LabScript, type TimedAction } from './script.js';
 import { assertScript, ScriptError } from './validate.js';
 
-/** Where the run stood when the link was made, so that a replay can stop there and compare. */
+/** The position of the run when the link was made, so that a replay can stop there and compare. */
 export interface RunEnd {
   readonly event: number;
   readonly hash: string;
@@ -34,11 +34,11 @@ export type LabLink =
       readonly leaseClients: number;
       readonly guests: number;
       readonly protocol: LinkedProtocol;
-      /** Of the sources whose simulator it was. */
+      /** The version of the sources that produced the run. */
       readonly version: string;
     };
 
-/** A fragment that is no link, or a damaged one, and why. */
+/** The fragment is not a link, or is damaged. */
 export class LinkError extends Error {
   override readonly name = 'LinkError';
 }
@@ -95,7 +95,7 @@ function checksumOf(payload: string): string {
   return crc32c(encodeUtf8(payload)).toString(16).padStart(CHECKSUM_DIGITS, '0');
 }
 
-/** The fragment, without `#`, that brings the run back; with `end` it says where it stood. */
+/** Returns the fragment, without `#`, that replays the run. `end` records its position. */
 export function encodeScript(script: LabScript, end?: RunEnd): string {
   assertScript(script);
   const { seed, size, options, actions } = script;

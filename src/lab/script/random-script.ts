@@ -1,4 +1,4 @@
-/** Scripts by chance, for the proof that a script gives the same run on every platform. */
+/** Random scripts, used to prove that a script gives the same run on every platform. */
 import { Prng } from '../../stdx/index.js';
 import type { LabAction } from './action.js';
 import { MUTANT_NAMES } from './mutant-name.js';

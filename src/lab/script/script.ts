@@ -13,9 +13,9 @@ export interface LabOptions {
   /** Linearizable reads trust the leader's lease (thesis 6.4.1); needs `checkQuorum`. */
   readonly leaseReads: boolean;
   readonly heartbeatMs: number;
-  /** Of the shortest election time-out; each is a random one to two times as long. */
+  /** The shortest election time-out. Each actual one is a random one to two times as long. */
   readonly electionMs: number;
-  /** How long a message takes at least, and at most so much longer. */
+  /** The minimum transit time of a message, and the maximum random addition to it. */
   readonly messageMs: number;
   readonly messageJitterMs: number;
   /** Share of messages that are lost. */
@@ -24,9 +24,9 @@ export interface LabOptions {
   readonly diskMs: number;
   /** One entry an append, so that each travels and is acknowledged by itself. */
   readonly smallAppends: boolean;
-  /** So many applied entries until the log is cut and lagging members get a snapshot. */
+  /** The number of applied entries after which the log is compacted and lagging members get a snapshot. */
   readonly snapshotCount: number;
-  /** So many entries stay when it is cut, for followers that lag a little. */
+  /** The number of entries kept after a compaction, for followers that lag a little. */
   readonly keptEntries: number;
   /** Uses the formats of release 0.1, with which all runs were recorded up to release 0.2. */
   readonly legacyProtocol: boolean;
@@ -34,8 +34,8 @@ export interface LabOptions {
 }
 
 /**
- * An action and its place: behind an event of the run (with `atMs`: so long after it that this time has come, and before
- * the next one), or at a simulated time, whatever has happened by then.
+ * An action and when it happens: after an event of the run (with `atMs`, at that time but before the next
+ * event), or at a simulated time, whatever has happened by then.
  */
 export type TimedAction =
   | { readonly afterEvent: number; readonly atMs?: number; readonly action: LabAction }

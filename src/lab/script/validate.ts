@@ -5,7 +5,7 @@ import { ACTION_FIELDS, type FieldType } from './action-fields.js';
 import { MUTANT_NAMES } from './mutant-name.js';
 import { DEFAULT_LAB_OPTIONS, type LabOptions, type LabScript, type TimedAction } from './script.js';
 
-/** A script that is none, and why. */
+/** The script is invalid. */
 export class ScriptError extends Error {
   override readonly name = 'ScriptError';
 }

@@ -9,7 +9,7 @@ export const NO_CONFIGURATION: ConfigurationView = {
   joint: false,
 };
 
-/** A member's configuration, made anew when it switches to another one. */
+/** The view of a member's configuration, rebuilt when the configuration changes. */
 export class ConfigurationViewBuilder {
   #seen: ConfState = EMPTY_CONF_STATE;
   #view: ConfigurationView = NO_CONFIGURATION;

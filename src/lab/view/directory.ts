@@ -34,7 +34,7 @@ export class Directory {
     return this.#numbers.get(raftId) ?? 0;
   }
 
-  /** A text in which ids stand as hexadecimal digits, with numbers in their place. */
+  /** Replaces the hexadecimal ids in a text with member numbers. */
   named(text: string): string {
     let out = text;
     for (const [id, member] of this.#numbers) out = out.replaceAll(id.toString(16), `m${member}`);

@@ -60,7 +60,7 @@ export interface LabMark {
   readonly member: number;
 }
 
-/** For so long a member was in one state, role and term; the next span of the member ends it. */
+/** A period in which a member kept one state, role and term. The member's next span ends it. */
 export interface MemberSpan {
   readonly member: number;
   readonly fromMs: number;
@@ -70,7 +70,7 @@ export interface MemberSpan {
   readonly term: number;
 }
 
-/** A message's whole way, for the space-time diagram. */
+/** A message's whole journey, for the space-time diagram. */
 export interface MessageTrack {
   readonly id: number;
   readonly from: number;

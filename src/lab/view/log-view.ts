@@ -34,7 +34,7 @@ export class LogViewBuilder {
     return this.#view;
   }
 
-  /** A life is over: of what was shown, entries up to `index` are on its disk. */
+  /** Called when the process dies. Keeps the shown entries up to `index`, which are on its disk. */
   keepUpTo(index: number): readonly EntryView[] {
     this.#view = keptEntries(this.#view, index);
     this.#lastIndex = 0;

@@ -1,8 +1,8 @@
 import type { ProgressState, Role } from '../../raft/index.js';
 
 /**
- * `starting`: reads its disk; `joining`: takes part, but has not published itself and serves no clients yet; `paused`: gets
- * no time; `removed`: was a member and is none any more; `absent`: not a machine of the cluster.
+ * `starting`: reading its disk. `joining`: participating, but not yet published or serving clients. `paused`:
+ * suspended. `removed`: no longer a member. `absent`: not a machine of the cluster.
  */
 export type MemberState = 'absent' | 'starting' | 'joining' | 'up' | 'paused' | 'down' | 'removed';
 
@@ -38,7 +38,7 @@ export interface ProgressView {
 
 export interface ConfigurationView {
   readonly voters: readonly number[];
-  /** Of the configuration that is being left; empty unless `joint`. */
+  /** The voters of the configuration that is being left; empty unless `joint`. */
   readonly votersOutgoing: readonly number[];
   readonly learners: readonly number[];
   readonly joint: boolean;
@@ -53,8 +53,8 @@ export interface KeyView {
 }
 
 /**
- * One member. Of an entry in `log`: durable on this member's disk up to `durableIndex`, committed as far as this member
- * knows up to `commit`, applied up to `applied`.
+ * One member. An entry in `log` is durable on this member's disk up to `durableIndex`, known to be committed
+ * up to `commit`, and applied up to `applied`.
  */
 export interface MemberView {
   readonly id: number;
@@ -69,12 +69,12 @@ export interface MemberView {
   readonly vote: number;
   /** 0: unknown. */
   readonly leader: number;
-  /** Of its present campaign, itself included. */
+  /** The votes in its current campaign, including its own. */
   readonly votesGranted: readonly number[];
   readonly votesRefused: readonly number[];
   /** Null for a member that cannot campaign. */
   readonly electionTimer: TimerView | null;
-  /** A leader's. */
+  /** Set only for a leader. */
   readonly heartbeatTimer: TimerView | null;
   readonly firstIndex: number;
   readonly lastIndex: number;
@@ -83,14 +83,14 @@ export interface MemberView {
   readonly durableIndex: number;
   /** The newest entries, ascending; at most `LOG_ENTRIES_SHOWN`. */
   readonly log: readonly EntryView[];
-  /** Of all followers, if it leads. */
+  /** The progress of all followers, if it is the leader. */
   readonly progress: readonly ProgressView[];
   readonly configuration: ConfigurationView;
   readonly revision: number;
   readonly compactedRevision: number;
   /** By key; at most `KEYS_SHOWN`. */
   readonly kv: readonly KeyView[];
-  /** Writes of the log that are ordered and not durable. */
+  /** The number of log writes that were requested and are not yet durable. */
   readonly writing: number;
   /** How long a write takes about now. */
   readonly diskMs: number;

@@ -2,9 +2,10 @@
 export type OperationKind = 'put' | 'delete' | 'compare-and-put' | 'read' | 'serializable-read' | 'compact';
 
 /**
- * Of a change: received, forwarded (only if another member leads), appended, replicated, committed, applied, answered.
- * Of a linearizable read: received, asked-leader (only if another member leads), heartbeat-round, read-index, applied,
- * answered. Of a serializable one: received, answered.
+ * The steps of a change are: received, forwarded (only if another member leads), appended, replicated,
+ * committed, applied, answered. Those of a linearizable read are: received, asked-leader (only if another
+ * member leads), heartbeat-round, read-index, applied, answered. Those of a serializable read are: received,
+ * answered.
  */
 export type OperationStepName =
   | 'received'
@@ -40,16 +41,19 @@ export interface OperationView {
   readonly status: OperationStatus;
   readonly answeredMs: number | undefined;
   readonly answeredEvent: number | undefined;
-  /** A read's value, `(none)` for an absent key, a refusal's message; empty while open. */
+  /** A read's value, `(none)` for an absent key, or an error message; empty while open. */
   readonly result: string;
-  /** Of the answer's header; 0: none. */
+  /** The revision in the response's header; 0 if there is none. */
   readonly revision: number;
   /** A read that was answered with less than some client had seen acknowledged when it began. */
   readonly stale: boolean;
   /** The entry of a change; 0: none yet. */
   readonly index: number;
   readonly term: number;
-  /** The members that hold the entry durably, and how many voters there are; of a read: that answered its round. */
+  /**
+   * The members that hold the entry durably or, for a read, that confirmed its round; and the number of
+   * voters.
+   */
   readonly copies: readonly number[];
   readonly voters: number;
   /** The index that a linearizable read waits for; 0: unknown yet. */

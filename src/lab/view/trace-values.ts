@@ -3,7 +3,7 @@ import type { TraceEvent } from '../../raft/index.js';
 import type { Directory } from './directory.js';
 import type { TraceValues } from './event-view.js';
 
-/** Of `last: { index: 3, term: 1 }` come `lastIndex` and `lastTerm`; ids become the members' numbers. */
+/** `last: { index: 3, term: 1 }` becomes `lastIndex` and `lastTerm`, and ids become member numbers. */
 export function traceValues({ kind: _, ...fields }: TraceEvent, directory: Directory): TraceValues {
   const values: Record<string, string | number> = {};
   const add = (name: string, value: unknown): void => {

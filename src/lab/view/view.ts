@@ -1,5 +1,5 @@
 /**
- * A cluster as it is behind an event. Views never change, and unchanged parts are the same objects from one view to the
+ * A cluster after an event. Views never change, and unchanged parts are the same objects from one view to the
  * next, so that drawing code compares by reference.
  */
 import type { MemberView } from './member-view.js';
@@ -14,7 +14,7 @@ export interface CutView {
 
 /** A rule that was broken. */
 export interface ViolationView {
-  /** The event behind which it was seen. */
+  /** The event after which it was detected. */
   readonly event: number;
   readonly timeMs: number;
   readonly invariant: InvariantName;

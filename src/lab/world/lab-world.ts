@@ -21,7 +21,7 @@ import { sha1 } from './sha1.js';
 
 /** Even without jitter no two messages arrive at one time: which comes first would be chance, but look like a rule. */
 const TIE_BREAK_MS = 0.01;
-/** How unlike two writes of a disk are. */
+/** The relative variation in the duration of disk writes. */
 const DISK_SPREAD = 0.2;
 
 function tuningOf(options: LabOptions): MemberTuning {

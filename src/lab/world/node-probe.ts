@@ -1,4 +1,4 @@
-/** Listens to what goes into a member's raft node and comes out of it, in one life. */
+/** Observes the input and output of the raft node in one member process. */
 import {
   type Entry,
   type Message,
@@ -17,7 +17,7 @@ export interface ProbeListener {
   /** A leader has appended what a follower forwarded. */
   appendedForwarded(probe: NodeProbe, entries: readonly ProposedEntry[], firstIndex: number): void;
   readAsked(probe: NodeProbe, context: bigint): void;
-  /** A follower's question has reached the leader. */
+  /** Called when a follower's read request reaches the leader. */
   readReceived(probe: NodeProbe, context: bigint): void;
   readConfirmed(probe: NodeProbe, context: bigint, index: number): void;
   readDropped(probe: NodeProbe, context: bigint): void;

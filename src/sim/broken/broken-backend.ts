@@ -1,4 +1,4 @@
-/** Backends that break their word, put between a sound member and its records. */
+/** Deliberately faulty backends, inserted between a correct member and its records. */
 import type { BackendTransaction, ReplaceableBackend, Table } from '../../mvcc/index.js';
 
 export type Change = readonly [Table, Uint8Array, Uint8Array | undefined];
@@ -35,7 +35,7 @@ export function collect(fill: (tx: BackendTransaction) => void): Change[] {
   return changes;
 }
 
-/** The applied index and the records it speaks for are two transactions. */
+/** Commits the applied index and the records that it covers in two separate transactions. */
 export function splitCommit(indexFirst: boolean): (inner: ReplaceableBackend) => ReplaceableBackend {
   return (inner) =>
     backendWith(inner, async (fill) => {

@@ -1,7 +1,6 @@
-/** Disks that break their word, put between a sound member and its machine, to see what comes of it. */
+/** Deliberately faulty disks, inserted between a correct member and its machine. */
 import type { Disk, DiskFile } from '../../platform/index.js';
 
-/** Wraps a file. */
 export type FileWrapper = (file: DiskFile) => DiskFile;
 
 /** A disk whose files go through `wrap`. */
@@ -31,7 +30,7 @@ export function fileWith(inner: DiskFile, overrides: Partial<DiskFile>): DiskFil
   };
 }
 
-/** Acknowledges a write of the log when it is asked for. */
+/** Acknowledges a log write as soon as it is requested. */
 export function ackBeforeDurable(inner: Disk, later: (fn: () => void) => void): Disk {
   return diskWith(inner, (file) =>
     fileWith(file, {
@@ -43,7 +42,7 @@ export function ackBeforeDurable(inner: Disk, later: (fn: () => void) => void): 
   );
 }
 
-/** Takes `O_DSYNC` for a hint: what it acknowledges stays in the page cache. */
+/** Ignores `O_DSYNC`, so that acknowledged writes stay in the page cache. */
 export function volatileCache(inner: Disk): Disk {
   return diskWith(inner, (file) => file, {
     open: (path, mode) => inner.open(path, mode === 'durable' ? 'buffered' : mode),

@@ -1,4 +1,4 @@
-/** Real answers in the form in which the model gives them. */
+/** Converts real responses to the form that the model returns. */
 import { EMPTY_BYTES } from '../../stdx/index.js';
 import {
   CompactionResponse,

@@ -1,6 +1,6 @@
 /**
- * State machine safety (thesis figure 3.2): whatever a member applies at an index, every other one applies there too, in
- * all its lives, and comes to the same revision.
+ * State machine safety (thesis figure 3.2): whatever a member applies at an index, every other one applies
+ * there too, across all restarts, and reaches the same revision.
  */
 import { type Entry, EntryKind } from '../../raft/index.js';
 import { demand } from '../violation.js';
@@ -10,7 +10,7 @@ interface AppliedEntry {
   readonly term: number;
   readonly kind: EntryKind;
   readonly data: number;
-  /** Of the store, behind it. */
+  /** The store's revision after the entry. */
   readonly revision: number;
 }
 

@@ -28,7 +28,7 @@ function tombstone(key: Uint8Array): Uint8Array {
 export function checkHash(truth: Truth, sample: HashSample): void {
   const state = truth.states[sample.revision];
   demand(state !== undefined, () => `a start found revision ${sample.revision}, which nobody made`);
-  // Then what counts depends on how far the removal has come.
+  // In this case the hash depends on how far the compaction has progressed.
   if (state.size === 0 && sample.compactRevision >= 0) return;
   let hash = crc32c(TABLE_NAME);
   for (let main = 2; main <= sample.revision; main++) {

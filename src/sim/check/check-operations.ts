@@ -1,8 +1,8 @@
 /**
- * Strict serializability in the order of revisions: each answer must be the model's answer to the same request on the
- * state at its revision, which must not be older than any that a client had seen before the request; each revision must
- * be the work of exactly one request. Requests whose fate is unknown may have made a revision that no other request has
- * made.
+ * Checks strict serializability in revision order. Each response must equal the model's response to the same
+ * request at its revision, which must not be older than any that a client saw before the request. Each
+ * revision must come from exactly one request. A request with an unknown outcome may account for a revision
+ * that no other request made.
  */
 import { decodeLatin1, equalBytes } from '../../stdx/index.js';
 import { Status } from '../../transport/index.js';
@@ -57,7 +57,10 @@ export class OperationCheck {
 
   readonly #outlivesRanges: boolean;
 
-  /** `outlivesRanges`: a transaction may change keys though an outermost range of it cannot be answered, as among etcd's. */
+  /**
+   * With `outlivesRanges`, a transaction may change keys even though one of its outermost ranges fails, as in
+   * etcd.
+   */
   constructor(truth: Truth, outlivesRanges = false) {
     this.#truth = truth;
     this.#outlivesRanges = outlivesRanges;
@@ -157,10 +160,10 @@ export class OperationCheck {
     } else if (message.endsWith('key not found')) {
       isRight = this.#isRefusedSomewhere(operation, 'key not found');
     } else if (message.endsWith('lease not found')) {
-      // The lease's own client judges whether it was there still.
+      // The lease's own client checks whether it still existed.
       isRight = isLeasePut(request) || this.#isRefusedSomewhere(operation, 'lease not found');
     } else if (message.endsWith('revision of auth store is old') || message.endsWith('user name is empty')) {
-      // Made before rights changed, or before there were any, and carried out after that.
+      // The request was made before permissions changed or auth was enabled, and applied afterwards.
       isRight = operation.rightsChange;
     }
     demand(isRight, () => `${describe(operation)} was refused without reason: ${code} ${message}`);
@@ -174,7 +177,9 @@ export class OperationCheck {
     return false;
   }
 
-  /** Revisions without an acknowledged maker, matched one to one with requests of unknown fate (Kuhn's algorithm). */
+  /**
+   * Matches unacknowledged revisions one to one with requests whose outcome is unknown (Kuhn's algorithm).
+   */
   #explainTheRest(): void {
     const { states, events, revision: last } = this.#truth;
     const chosen = new Map<Operation, number>();
@@ -216,12 +221,12 @@ function isLeasePut(request: KvRequest): boolean {
   return request.kind === 'put' && isLeaseKey(request.put.key);
 }
 
-/** True if this is the effect of a lease's end; each has one key. */
+/** True if the events come from a lease's expiry. Each lease has one key. */
 function isLeaseEnd(events: readonly ModelEvent[]): boolean {
   return events.length === 1 && events[0]!.isDelete && isLeaseKey(events[0]!.kv.key);
 }
 
-/** A quick look that rules out most requests, for each value is put once. */
+/** A quick test that rules out most requests, since each value is put only once. */
 function mayHaveMade(request: KvRequest, events: readonly ModelEvent[]): boolean {
   if (request.kind === 'range' || request.kind === 'compact') return false;
   if (request.kind === 'delete') return events.every((event) => event.isDelete);

@@ -1,13 +1,13 @@
 /**
- * Checks that rights counted when a request was carried out, not when it was made: a right that was taken away was gone
- * at once.
+ * Checks that permissions are evaluated when a request is applied, not when it is made, so a revocation is
+ * immediate.
  */
 import { decodeLatin1 } from '../../stdx/index.js';
 import { demand } from '../violation.js';
 import { GUARDED_KEYS } from './guarded-keys.js';
 import type { Truth } from './truth.js';
 
-/** Revisions in which no user had the right. */
+/** A span of revisions in which no user had the permission. */
 export class Forbidden {
   readonly after: number;
   /** The last of them. */
@@ -22,7 +22,7 @@ export class Forbidden {
   }
 }
 
-/** The guest's answer. */
+/** A response that the guest received. */
 export interface GuestAnswer {
   readonly kind: 'read' | 'denied';
   readonly calledMs: number;
@@ -34,12 +34,12 @@ interface Allowed {
   toMs: number;
 }
 
-/** When the guest had the right, as the administrator knows it. */
+/** When the guest had the permission, as the administrator knows it. */
 export class RightsRecord {
   readonly forbidden: Forbidden[] = [];
   readonly answers: GuestAnswer[] = [];
   readonly #allowed: Allowed[] = [];
-  /** Between a revocation that was answered and the next grant. */
+  /** The periods between an acknowledged revocation and the next grant. */
   readonly #gaps: Allowed[] = [];
 
   /** A grant was answered. */
@@ -52,7 +52,7 @@ export class RightsRecord {
     this.#allowed.at(-1)!.toMs = ms;
   }
 
-  /** The right was gone at this revision, and stays so until further notice. */
+  /** Records that the permission was gone at this revision, until the next grant. */
   forbid(revision: number, ms: number): void {
     this.forbidden.push(new Forbidden(revision));
     this.#gaps.push({ fromMs: ms, toMs: Number.POSITIVE_INFINITY });

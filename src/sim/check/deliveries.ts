@@ -1,11 +1,11 @@
 /**
- * Messages that a network takes from one member for another, held against its promises: what is lost is reported, for raft
- * goes on as if the rest had arrived; and nothing comes from a member that was removed, or for somebody else.
+ * Checks the peer network's guarantees. Every lost message must be reported, because raft assumes that the
+ * rest arrived. No message may be delivered from a removed member, or to the wrong member.
  */
 import type { Message, NodeId } from '../../raft/index.js';
 import { demand } from '../violation.js';
 
-/** These may have been passed on, in the name of another member. */
+/** These may be forwarded on behalf of another member. */
 const PASSED_ON: readonly Message['kind'][] = ['propose', 'read-index', 'transfer-leader'];
 
 interface SentMessage {
@@ -41,7 +41,7 @@ export class Deliveries {
     messages.push({ kind: message.kind, mark: markOf(message), sentAt: now });
   }
 
-  /** `removed`: members that the receiver knows to be none any more. */
+  /** `removed` holds the members that the receiver knows to be removed. */
   received(message: Message, self: NodeId, removed: ReadonlySet<NodeId>): void {
     const { from, to, kind } = message;
     demand(to === self, () => `${self.toString(16)} was given a message for ${to.toString(16)}`);
@@ -52,22 +52,25 @@ export class Deliveries {
     const at = messages.findIndex((each) => each.kind === kind && each.mark === mark);
     if (at >= 0) messages.splice(at, 1);
     if (message.kind !== 'append') return;
-    // It brings the commit index along: earlier ones that said nothing else may have been left out for it.
+    // An append carries the commit index, so earlier ones that carried nothing else may have been skipped.
     const others = messages.filter((each) => each.kind !== kind || each.mark !== message.prevIndex);
     if (others.length < messages.length) messages.splice(0, messages.length, ...others);
   }
 
-  /** The sender was told that messages to the peer are lost. */
+  /** Records that lost messages to the peer were reported to the sender. */
   reported(from: NodeId, to: NodeId): void {
     this.#open.get(from)?.delete(to);
   }
 
-  /** The sender's process is over. */
+  /** Records that the sender's process has exited. */
   forget(from: NodeId): void {
     this.#open.delete(from);
   }
 
-  /** `members` live and have been able to reach one another for long enough to know the fate of all that was sent before. */
+  /**
+   * `members` must be alive, and connected for long enough to know the outcome of everything sent before
+   * `before`.
+   */
   check(members: readonly NodeId[], before: number): void {
     for (const from of members) {
       for (const to of members) {

@@ -1,4 +1,7 @@
-/** Of longer byte strings every sixteenth byte counts: they are mostly padding, and unique at their beginning. */
+/**
+ * Beyond this length only every sixteenth byte is hashed. Long values are unique at the start and then mostly
+ * padding.
+ */
 const LONG_BYTES = 256;
 
 /** A 32-bit fingerprint (FNV-1a) of byte strings; not cryptographic. */

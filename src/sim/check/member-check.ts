@@ -4,7 +4,7 @@ import { demand } from '../violation.js';
 import type { AppliedLog } from './applied-log.js';
 import type { RaftTraffic } from './raft-traffic.js';
 
-/** The part of a member that is looked at. */
+/** The part of a member that the checks inspect. */
 export interface ObservedMember {
   assertInvariants(): void;
   raftStatus(): RaftStatus;
@@ -28,7 +28,7 @@ export class MemberCheck {
     return this.#status?.role === 'leader';
   }
 
-  /** A life has ended or begins. */
+  /** Called when the member's process exits or starts. */
   forget(): void {
     this.#status = undefined;
     this.#revision = 0;

@@ -1,6 +1,6 @@
 /**
- * The store's semantics once more, as naively as possible: a sorted map per revision and requests as functions of it.
- * Answers are given without headers, which the checks compare themselves.
+ * A deliberately naive model of the store: a sorted map per revision, with requests as functions of it.
+ * Responses have no headers, which the checks compare separately.
  */
 import { compareBytes, decodeLatin1, EMPTY_BYTES } from '../../stdx/index.js';
 import {
@@ -32,7 +32,7 @@ export type KvRequest =
   | { readonly kind: 'txn'; readonly txn: TxnRequest }
   | { readonly kind: 'compact'; readonly compaction: CompactionRequest };
 
-/** True if a request may be answered from a state that is not the newest: it reads, and says so. */
+/** True if the request is a serializable read, which may be served from an older state. */
 export function isSerializable(request: KvRequest): boolean {
   if (request.kind === 'range') return request.range.serializable;
   if (request.kind !== 'txn') return false;
@@ -78,7 +78,9 @@ function matching(state: KvState, key: Uint8Array, rangeEnd: Uint8Array): KeyVal
   return names.map((name) => state.get(name)!);
 }
 
-/** Thrown within the model only. No Error: most of a check's time would go into stack traces. */
+/**
+ * Thrown only within the model. It is not an Error, because stack traces would dominate the time of a check.
+ */
 class Refused {
   readonly refusal: ModelRefusal;
 
@@ -97,7 +99,7 @@ interface Path {
 class Executor {
   readonly #states: readonly KvState[];
   readonly #before: number;
-  /** That of `#states` until the first change. */
+  /** Shared with `#states` until the first change. */
   #state: KvState;
   #changed: Map<string, KeyValue> | undefined;
   readonly events: ModelEvent[] = [];

@@ -1,7 +1,7 @@
 /**
- * Messages between members, held against raft's promises (thesis figure 3.2): one leader and one set of entries a term,
- * logs that match, one vote a term; and a member's statements about its log, its vote and its term, by an answer or by
- * asking for votes, must still hold after a crash.
+ * Checks the messages between members against raft's guarantees (thesis figure 3.2): one leader and one set
+ * of entries per term, matching logs, and one vote per term. What a member states about its log, vote and
+ * term, in a response or a vote request, must still hold after a crash.
  */
 import type { Entry, Message, NodeId, RaftStatus } from '../../raft/index.js';
 import { demand, type ViolationSubject } from '../violation.js';
@@ -64,7 +64,7 @@ export class RaftTraffic {
     this.#newestTerm = Math.max(this.#newestTerm, term);
   }
 
-  /** `voters`: those that count for the sender, as it knows. */
+  /** `voters` returns the voters in the sender's own configuration. */
   note(message: Message, voters: () => readonly NodeId[]): void {
     switch (message.kind) {
       case 'append':

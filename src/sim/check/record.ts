@@ -1,5 +1,6 @@
 /**
- * Records of clients, for the checks: operations with the state known before and after, and watches with their events.
+ * What clients observed, for the checks: operations with the state known before and after, and watches with
+ * their events.
  */
 import type { Event } from '../../wire/index.js';
 import type { KvRequest } from './model.js';
@@ -7,7 +8,7 @@ import type { KvRequest } from './model.js';
 export type Outcome =
   | { readonly kind: 'answered'; readonly bytes: Uint8Array }
   | { readonly kind: 'refused'; readonly code: number; readonly message: string }
-  /** It may have been carried out, or will be. */
+  /** The request may have been applied, or may still be. */
   | { readonly kind: 'lost' };
 
 export interface Operation {
@@ -22,14 +23,14 @@ export interface Operation {
   ceiling: number;
   /** The newest compaction that any client had asked for at the end. */
   compactedCeiling: number;
-  /** True if it may have been refused because rights changed while it was under way. */
+  /** True if it may have been rejected because permissions changed while it was in flight. */
   readonly rightsChange: boolean;
 }
 
 /** Complete responses: fragments are joined. */
 export interface WatchDelivery {
   readonly events: readonly Event[];
-  /** Of the response's header. */
+  /** The revision in the response's header. */
   readonly revision: number;
   /** The newest compaction that any client had asked for. */
   readonly compactedCeiling: number;

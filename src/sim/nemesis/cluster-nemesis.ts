@@ -1,4 +1,6 @@
-/** Faults of the whole: links that are cut, clogged or flap, and machines that all lose their power at once. */
+/**
+ * Cluster-wide faults: links that are cut, clogged or flapping, and power failures of all machines at once.
+ */
 import type { SimNetwork } from '../network/sim-network.js';
 import type { SimHost } from '../sim-host.js';
 import type { NemesisParts } from './host-nemesis.js';
@@ -67,7 +69,7 @@ export class ClusterNemesis {
     const addresses = this.#hosts.map((host) => host.address);
     const cuts = drawPartition(prng, addresses, leader?.address);
     for (const [from, to] of cuts) this.#network.cut(from, to);
-    // The deposed leader learns of it late, and the others miss it early.
+    // Skew the clocks, so that the deposed leader notices late and the others time out early.
     const isSkewed = rates.clockMs > 0 && leader !== undefined && prng.chance(0.5);
     if (isSkewed) for (const host of this.#hosts) host.clock.setRate(host === leader ? 0.5 : 2);
     queue.after(prng.float() * PARTITION_MS_MAX, 'heal', () => {

@@ -35,7 +35,7 @@ export class HostNemesis {
   readonly #counts: FaultCounts;
   readonly #rates: FaultRates;
   readonly #usualWriteMsMax: number;
-  /** The rates are those of so many machines together. */
+  /** The rates apply to this many machines together. */
   readonly #hosts: number;
   #active = true;
 
@@ -142,7 +142,7 @@ export class HostNemesis {
   #fillDisk(): void {
     const host = this.#host;
     this.#counts.diskFullPeriods++;
-    // A member that serves lives through it; one that is being opened need not.
+    // A serving member must survive a full disk; one that is starting may fail.
     if (host.state !== 'up' && host.state !== 'joining') host.mayFail = true;
     let used = 0;
     for (const path of host.disk.paths()) used += host.disk.contentOf(path).length;
@@ -155,7 +155,7 @@ export class HostNemesis {
   #slowDisk(): void {
     this.#counts.slowDiskPeriods++;
     this.#host.writeMsMax = this.#prng.pick([50, 300, 3000]);
-    // Power that fails while many writes are under way leaves any part of them.
+    // A power failure with many writes in flight may keep any subset of them.
     if (this.#prng.chance(0.5)) {
       this.#during(this.#host.writeMsMax, () => this.#kill('power-failure'));
     }

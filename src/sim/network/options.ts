@@ -2,7 +2,7 @@
 import type { Prng } from '../../stdx/index.js';
 
 export interface NetworkOptions {
-  /** Of an exponential distribution. */
+  /** The mean of an exponential distribution. */
   readonly delayMsMean: number;
   /** Some messages take much longer. */
   readonly tailChance: number;

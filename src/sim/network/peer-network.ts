@@ -1,4 +1,4 @@
-/** The simulated network as one life of a member sees it. */
+/** The simulated network as one member process sees it. */
 
 import { readRaftMessage, writeRaftMessage } from '../../peer/index.js';
 import type { Message, SnapshotMessage } from '../../raft/index.js';
@@ -23,18 +23,20 @@ export interface Identity {
   readonly memberId: bigint;
   /** Peers that it may speak to before it knows the members. */
   readonly remotes: readonly Peer[];
-  /** Of its log when it was opened; `etcd`: it does not know Quoin's own words. */
+  /**
+   * The protocol of its log when it was opened. With `etcd` it does not understand Quoin's own entry format.
+   */
   readonly protocol?: ProtocolName;
   etcdVersion(): string;
   readonly logProtocol?: { readonly usesEtcdFormat: boolean };
 }
 
-/** Listens to all messages of members: the checks. */
+/** Lets the checks see every message between members. */
 export type Eavesdropper = (message: Message) => void;
 
 const REPORT_MS_MAX = 50;
 const CALL_TIMEOUT_MS = 2000;
-/** Of a question or an answer. */
+/** The size of a request or a response. */
 const CALL_BYTES = 100;
 
 function isUrgent(message: Message): boolean {
@@ -130,7 +132,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
       bytes: encodeMessage(message),
       usesEtcdFormat: this.#self.logProtocol?.usesEtcdFormat === true,
     };
-    // A proposal that came twice would be carried out twice; the transport resends nothing, so that does not happen.
+    // A duplicated proposal would be applied twice. The real transport never resends, so this cannot happen.
     const isRepeatable = message.kind !== 'propose';
     if (!this.#network.transmit(to, parcel, isUrgent(message), isRepeatable)) this.#maybeReport(message.to);
   }
@@ -177,7 +179,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     };
   }
 
-  /** A question and its answer, if both arrive. */
+  /** Sends a request and returns its response, if both arrive. */
   #call<T>(
     peer: bigint,
     done: (answer: T | undefined) => void,
@@ -227,10 +229,11 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   arrive({ clusterId, from, bytes, usesEtcdFormat }: Parcel): void {
     if (clusterId !== this.#clusterId) return;
     this.machine.whenAwake('message', () => {
-      // Memory of its own, as each frame of a real connection has.
+      // Copy the bytes, since each frame of a real connection has its own memory.
       const message = readRaftMessage(copyOf(bytes));
       if (this.#stopped || message.to !== this.#memberId) return;
-      // Between processes there is no way for it: members of etcd's have none either.
+      // Real processes cannot forward a proposal in the old format to such a member, and etcd members cannot
+      // either.
       if (message.kind === 'propose' && this.#self.protocol === 'etcd' && !usesEtcdFormat) return;
       if (this.#removed.has(message.from)) {
         this.#network.listenerAt(from)?.refuse(message.from);
@@ -249,7 +252,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     return isMine ? this.#receiver?.beginSnapshot(message) : undefined;
   }
 
-  /** Another member refuses this one, for it was removed. */
+  /** Called when another member rejects this one because it was removed. */
   refuse(memberId: bigint): void {
     if (memberId !== this.#memberId) return;
     this.machine.later(1, 'removed', () => {

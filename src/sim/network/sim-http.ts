@@ -1,4 +1,4 @@
-/** Questions of a joiner to other machines, before it has streams to them. */
+/** A joining member's requests to other machines, before it has streams to them. */
 import type { Member } from '../../membership/index.js';
 import type { HttpClient, HttpClientAnswer } from '../../platform/index.js';
 import type { Machine } from './machine.js';

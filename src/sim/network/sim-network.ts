@@ -1,7 +1,7 @@
 /**
- * The network between the machines of a run. It knows addresses, links and bytes, nothing of raft: messages are encoded
- * at one end and decoded at the other. What is under way survives the process that sent it, and reaches whatever life
- * listens at its address when it arrives.
+ * The network between the machines of a run. It knows addresses, links and bytes, nothing of raft: messages
+ * are encoded at one end and decoded at the other. A message in flight outlives the process that sent it, and
+ * reaches whichever process listens at its address when it arrives.
  */
 import type { PeerReceiver, SnapshotWriter } from '../../server/index.js';
 import type { Prng } from '../../stdx/index.js';
@@ -14,35 +14,35 @@ import type { NetworkOptions } from './options.js';
 const UNDER_WAY_MAX = 1000;
 
 interface Link {
-  /** The number of faults that keep it cut; 0: it is whole. */
+  /** The number of faults that keep the link cut; 0 if it is connected. */
   cuts: number;
   /** Nothing arrives before this time. */
   cloggedUntil: number;
   /** When the last message of a lane arrives: what comes later must not overtake it. */
   readonly lastArrival: [bulk: number, urgent: number];
   underWay: number;
-  /** Since when it is whole. */
+  /** When the link was last reconnected. */
   wholeSince: number;
 }
 
 export interface Parcel {
-  /** Of the sender's cluster: other clusters' messages are refused. */
+  /** The sender's cluster id. Messages from other clusters are rejected. */
   readonly clusterId: bigint;
   readonly from: number;
   readonly bytes: Uint8Array;
-  /** The sender's log has etcd's words. */
+  /** True if the sender's log uses etcd's entry format. */
   readonly usesEtcdFormat: boolean;
 }
 
-/** One life of a member, as the network sees it. */
+/** One member process, as the network sees it. */
 export interface Listener {
   readonly machine: Machine;
   readonly openedAt: number;
   /** A message has reached the machine. */
   arrive(parcel: Parcel): void;
-  /** Another member refuses this one's messages, for it was removed. */
+  /** Called when another member rejects this one's messages because it was removed. */
   refuse(memberId: bigint): void;
-  /** Answers calls to this life; undefined: they stay unanswered. */
+  /** Returns the handler for calls to this process, or undefined if they get no response. */
   responder(): PeerReceiver | undefined;
   /** Where a snapshot's chunks go; undefined: not now. `bytes` is the encoded message. */
   beginSnapshot(bytes: Uint8Array): SnapshotWriter | undefined;
@@ -67,7 +67,7 @@ export interface Flight {
   hasLanded: boolean;
 }
 
-/** Looks at the messages that pass the network; changes nothing. */
+/** Observes the messages in the network without changing anything. */
 export interface FlightObserver {
   sent(flight: Flight): void;
   /** It has arrived, unless it is lost. One that was lost when it was sent never lands. */
@@ -99,7 +99,7 @@ export class SimNetwork {
   readonly #transit: TransitRule | undefined;
   #flights = 0;
   readonly #links: Link[][] = [];
-  /** By address: the life that listens there. */
+  /** The process that listens at each address. */
   readonly #listening: (Listener | undefined)[] = [];
   readonly #addresses = new Map<string, number>();
   #isHealthy = false;
@@ -187,7 +187,7 @@ export class SimNetwork {
     return this.#links[from]![to]!.cuts > 0;
   }
 
-  /** Since when both directions are whole and both ends live; undefined if they are not. */
+  /** Since when both directions have been connected and both ends alive; undefined if they are not. */
   connectedSince(from: number, to: number): number | undefined {
     const there = this.#links[from]![to]!;
     const back = this.#links[to]![from]!;

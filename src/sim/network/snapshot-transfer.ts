@@ -51,7 +51,7 @@ export class SnapshotTransfer implements Stream {
     });
   }
 
-  /** Ends it before its end; both sides notice a little later, if they live. */
+  /** Aborts the transfer. Both sides notice a little later, if they are alive. */
   break(): void {
     if (this.#over) return;
     this.#end(false);
@@ -101,7 +101,10 @@ export class SnapshotTransfer implements Stream {
     });
   }
 
-  /** Its beginning may come again when it is long over, as from a sender that has heard nothing of the first try. */
+  /**
+   * The start of the transfer may be repeated much later, as by a sender that heard nothing of the first
+   * attempt.
+   */
   #maybeRepeat(): void {
     const { network, receiver, bytes } = this.#parts;
     const { prng, options, queue } = network;

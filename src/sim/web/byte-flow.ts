@@ -1,13 +1,13 @@
 /**
- * One direction of a connection. Bytes arrive in order and once, as TCP sees to: what a fault holds up is sent again
- * until it gets through, with all that came behind it.
+ * One direction of a connection. As in TCP, bytes arrive once and in order: data that a fault blocks is
+ * retransmitted until it gets through, followed by everything sent after it.
  */
 import type { SimNetwork } from '../network/sim-network.js';
 import type { ConnectionEnd } from './connection-end.js';
 
-/** Bytes that the sender's system takes without an answer. */
+/** The number of bytes that the sender's kernel accepts without an acknowledgement. */
 const SYSTEM_BYTES = 65_536;
-/** Beyond that a sender is told to wait when so many more are buffered. */
+/** The sender must wait once this many further bytes are buffered. */
 const BUFFERED_BYTES_MAX = 16_384;
 const RETRY_MS_MIN = 200;
 const RETRY_MS_MAX = 2000;
@@ -20,7 +20,7 @@ interface Parcel {
 
 export interface FlowOwner {
   readonly network: SimNetwork;
-  /** True if the way is open for what `to` shall get. */
+  /** True if data can currently reach `to`. */
   isPassable(from: ConnectionEnd, to: ConnectionEnd): boolean;
   /** Something has reached the machine of an end that is closed, or never was open. */
   onUnexpected(from: ConnectionEnd): void;
@@ -54,7 +54,7 @@ export class ByteFlow {
     return this.bufferedBytes < BUFFERED_BYTES_MAX;
   }
 
-  /** `arrive` is called at the other end, if they get there; `delayMs` later than the way takes. */
+  /** Calls `arrive` at the other end if the bytes get there, after the transit time plus `delayMs`. */
   send(bytes: number, arrive: () => void, delayMs = 0): void {
     this.#unreadBytes += bytes;
     if (this.#isBroken) return;

@@ -2,7 +2,7 @@
 import type { IncomingRequest, Respond } from '../../peer/index.js';
 import type { Machine } from '../network/machine.js';
 
-/** One life of a member, and its ends of connections. */
+/** One member process and its connection ends. */
 export interface WebProcess {
   readonly machine: Machine;
   readonly ends: Set<ConnectionEnd>;
@@ -13,9 +13,9 @@ export interface ConnectionEnd {
   readonly address: number;
   /** Undefined until a server has accepted the connection. */
   process: WebProcess | undefined;
-  /** By the process, or because it knows that the connection is lost. */
+  /** True if the process closed it, or knows that the connection is lost. */
   isClosed: boolean;
   onLost: ((problem: string) => void) | undefined;
-  /** The process is over. Its system closes the end, unless the power has failed. */
+  /** Called when the process dies. Its kernel closes this end, unless the power has failed. */
   abandon(hasPower: boolean): void;
 }

@@ -1,6 +1,6 @@
 /**
- * A connection between two machines. It may be cut by a fault, of which each end learns, or not; a process that ends
- * leaves it closed, and a power failure leaves the other end waiting.
+ * A connection between two machines. A fault may cut it, which each end may or may not notice. A process that
+ * exits closes it, whereas a power failure leaves the other end waiting.
  */
 import type { SimNetwork } from '../network/sim-network.js';
 import { ByteFlow, type FlowOwner } from './byte-flow.js';
@@ -8,12 +8,12 @@ import type { ConnectionEnd, WebProcess } from './connection-end.js';
 
 /** How long the ends take to notice that it was cut. */
 const NOTICE_MS_MAX = 100;
-/** As a server sets them: silence, and ten questions without an answer. */
+/** A server's TCP keepalive settings: the idle time plus ten unanswered probes. */
 const CLIENT_KEEP_ALIVE_MS = 15_000;
 const SERVER_KEEP_ALIVE_MS = 40_000;
 /** A close that overtakes what was sent before it. */
 const RESET_CHANCE = 0.3;
-/** Of lost packets: the others are sent again. */
+/** The fraction of lost packets that cut the connection. The others are retransmitted. */
 const CUT_CHANCE = 0.25;
 const REPEAT_MS_MAX = 400;
 
@@ -84,7 +84,7 @@ export class Connection implements FlowOwner {
     }
   }
 
-  /** The system finds out by its own signs of life, if the process has not by then. */
+  /** TCP keepalive detects the loss, if the process has not by then. */
   #loseLate(end: ConnectionEnd): void {
     if (end.isClosed) return;
     const ms = end === this.client ? CLIENT_KEEP_ALIVE_MS : SERVER_KEEP_ALIVE_MS;
@@ -95,7 +95,7 @@ export class Connection implements FlowOwner {
     return end === this.client ? this.server : this.client;
   }
 
-  /** The process closes its end. The other one learns of it behind what was sent before, or in its place. */
+  /** Closes one end. The other end sees the close after the earlier data, or instead of it. */
   close(end: ConnectionEnd): void {
     if (!this.#leave(end)) return;
     const other = this.#otherThan(end);
@@ -131,7 +131,7 @@ export class Connection implements FlowOwner {
     const { network } = this;
     if (network.isCut(from.address, to.address) || this.#machines.isDark(to.address)) return false;
     if (to.process !== undefined) return true;
-    // A connection is made by a word from both.
+    // Establishing a connection needs both directions.
     if (network.isCut(to.address, from.address)) return false;
     to.process = this.#machines.processAt(to.address);
     to.process?.ends.add(to);

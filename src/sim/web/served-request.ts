@@ -1,10 +1,10 @@
-/** The server's end of a request, and its answer. */
+/** The server's end of a request, and its response. */
 import type { Answer, IncomingRequest } from '../../peer/index.js';
 import type { BodyFlow, BodyReader, BytesWriter, OutgoingRequest } from '../../platform/index.js';
 import { concatBytes, encodeUtf8 } from '../../stdx/index.js';
 import type { Connection } from './connection.js';
 
-/** The client's end, as answers reach it. */
+/** The client's end, which receives the response. */
 export interface AnswerReader {
   head(status: number, headers: Readonly<Record<string, string>>): void;
   data(chunk: Uint8Array): void;
@@ -12,7 +12,7 @@ export interface AnswerReader {
 }
 
 const HEAD_BYTES = 300;
-/** Of pieces that leave together; the second part comes later. */
+/** The chance that pieces written together are split, with the second part arriving later. */
 const SPLIT_CHANCE = 0.02;
 
 export class ServedRequest implements IncomingRequest, BytesWriter {
@@ -21,7 +21,7 @@ export class ServedRequest implements IncomingRequest, BytesWriter {
   readonly #connection: Connection;
   readonly #client: AnswerReader;
   #reader: BodyReader | undefined;
-  /** The answer is complete. */
+  /** True once the response is complete. */
   #isAnswered = false;
 
   constructor(request: OutgoingRequest, connection: Connection, client: AnswerReader) {

@@ -1,4 +1,4 @@
-/** The network of a life whose members speak as etcd's do: a server's own, between simulated machines. */
+/** The server's real etcd peer network, running between simulated machines for one member process. */
 import {
   type ClusterView,
   EtcdPeerNetwork,
@@ -23,7 +23,7 @@ export interface SimEtcdNetworkParts
   readonly self: NetworkIdentity;
   /** This member's own URLs. */
   readonly peerUrls: readonly string[];
-  /** For answers about the cluster; undefined before the member takes part. */
+  /** Used to respond to requests about the cluster; undefined before the member participates. */
   readonly state: () => StateMachine | undefined;
   /** Sees all messages that the member sends. */
   readonly eavesdrop: (message: Message) => void;
@@ -107,7 +107,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
   override send(message: Message): void {
     this.#counts.messages++;
     this.#eavesdrop(message);
-    // Such an answer has no form among etcd's, and the asker asks again.
+    // etcd's protocol cannot encode this response, so the requester retries.
     const isUnspoken = message.kind === 'read-index-response' && message.reject;
     if (!isUnspoken) {
       this.#web.deliveries.sent(message, this.#web.network.queue.now);
@@ -126,7 +126,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
     });
   }
 
-  /** Its process is gone; without power its system is, too. */
+  /** Called when the process dies. Without power, its operating system dies too. */
   die(hasPower: boolean): void {
     this.#web.deliveries.forget(this.#memberId);
     this.#web.end(this.#process, hasPower);

@@ -10,7 +10,7 @@ const BREAK_PIECES_MAX = 8;
 export class SimHttpCall implements HttpCall, AnswerReader {
   readonly request: OutgoingRequest;
   readonly #handlers: HttpCallHandlers;
-  /** `isWhole`: the answer has come, and the connection may be used again. */
+  /** `isWhole` means that the response is complete and the connection may be reused. */
   readonly #onOver: (connection: Connection | undefined, isWhole: boolean) => void;
   #connection: Connection | undefined;
   #server: ServedRequest | undefined;
@@ -55,7 +55,7 @@ export class SimHttpCall implements HttpCall, AnswerReader {
     if (!this.#isOver) this.#handlers.onData(chunk);
   }
 
-  /** `problem` is undefined after a whole answer. */
+  /** `problem` is undefined after a complete response. */
   end(problem: string | undefined): void {
     if (this.#isOver) return;
     this.#isOver = true;

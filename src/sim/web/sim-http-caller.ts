@@ -1,4 +1,6 @@
-/** Outgoing requests of one life of a member. Short ones to a server share a few connections, and wait for their turn. */
+/**
+ * The outgoing requests of one member process. Short requests to a server queue for a few shared connections.
+ */
 import type { HttpCall, HttpCaller, HttpCallHandlers, OutgoingRequest } from '../../platform/index.js';
 import type { Connection } from './connection.js';
 import type { WebProcess } from './connection-end.js';

@@ -41,7 +41,7 @@ export class SimWeb implements Machines {
     return address === undefined ? undefined : new Connection(this, client, address);
   }
 
-  /** The process is over. Its system closes what it has left open, unless the power has failed. */
+  /** Called when a process dies. Its kernel closes its connections, unless the power has failed. */
   end(process: WebProcess, hasPower: boolean): void {
     const { address } = process.machine;
     if (this.#processes.get(address) === process) this.#processes.delete(address);

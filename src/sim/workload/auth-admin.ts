@@ -1,6 +1,6 @@
 /**
- * The administrator of users: switches auth on, and then gives one user the right to some keys and takes it away, again
- * and again, with a write behind each revocation that says by its revision when the right was gone.
+ * The administrator enables auth, and then repeatedly grants and revokes one user's permission for some keys.
+ * A write follows each revocation, and its revision marks when the permission was gone.
  */
 import { encodeUtf8 } from '../../stdx/index.js';
 import { Status } from '../../transport/index.js';
@@ -25,7 +25,7 @@ const ROLE = 'keeper';
 const AUTH = '/etcdserverpb.Auth/';
 const RETRY_MS = 100;
 const REQUEST_MS_MAX = 5000;
-/** For so long a request whose fate is unknown may still be carried out: longer than any member keeps trying. */
+/** How long a request with an unknown outcome may still be applied: longer than any member retries. */
 const IN_FLIGHT_MS_MAX = 20_000;
 const PERIOD_MS_MAX = 3000;
 
@@ -91,7 +91,7 @@ export class AuthAdmin {
 
   #grant(): void {
     const { session, prng, queue } = this.#parts;
-    // All revisions up to this one were made before the right could be given again.
+    // All revisions up to this one were created before the permission could be granted again.
     this.#record.release(session.seenRevision, queue.now);
     this.#insist(GRANT, () => {
       this.#record.allow(queue.now);
@@ -115,7 +115,7 @@ export class AuthAdmin {
     });
   }
 
-  /** Sends a request until it is carried out; nothing of it is under way any more when `done` is called. */
+  /** Retries a request until it is applied. No attempt is still in flight when `done` is called. */
   #insist(step: Step, done: () => void): void {
     const [method, request] = step;
     const host = pickServing(this.#parts);
@@ -133,7 +133,7 @@ export class AuthAdmin {
       },
       end: (code, message) => {
         const isLearner = message.endsWith('rpc not supported for learner');
-        // Refused as a change that has been made: an earlier try was carried out after all.
+        // This error means that the change already exists, so an earlier attempt was applied after all.
         const isMade = code === Status.FAILED_PRECONDITION && !isLearner;
         if (code === Status.OK || isMade) settle(0, done);
         else if (code === Status.INVALID_ARGUMENT || isLearner)

@@ -1,4 +1,7 @@
-/** One client: a request to any member that serves, its answer or none in time, a pause, the next request. */
+/**
+ * One client. It sends a request to any serving member, waits for the response or a time-out, pauses, and
+ * repeats.
+ */
 import type { Prng } from '../../stdx/index.js';
 import { Status } from '../../transport/index.js';
 import { isSerializable, type KvRequest } from '../check/model.js';
@@ -81,7 +84,7 @@ export function send(parts: ClientParts, attempt: Attempt, done: (operation: Ope
 }
 
 export interface ClientOptions {
-  /** Between an answer and the next request, at most; some follow at once. */
+  /** Maximum time between a response and the next request. Some requests follow immediately. */
   readonly thinkMsMax: number;
   readonly timeoutMs: number;
 }

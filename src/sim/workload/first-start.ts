@@ -7,7 +7,9 @@ export function foundingStart(machines: readonly (readonly [name: string, url: s
   return { initialCluster, initialClusterState: 'new' };
 }
 
-/** A machine that joins, by the answer of a running member, once that lists it; undefined until then. */
+/**
+ * The settings of a joining machine, taken from a running member once that lists it; undefined until then.
+ */
 export function joiningStart(host: SimHost, url: string, hosts: readonly SimHost[]): FirstStart | undefined {
   for (const other of hosts) {
     const members = other.process?.member.machine.cluster.list() ?? [];

@@ -1,6 +1,6 @@
 /**
- * A client with a lease: takes one, puts a key under it, keeps it alive for a while, and looks whether the key is there
- * for as long as it was promised. Then it lets go, and the cluster has to clean up.
+ * A client that takes a lease, puts a key under it, keeps it alive for a while, and checks that the key
+ * exists for the promised time. Then it stops renewing, and the cluster has to clean up.
  */
 import { encodeUtf8 } from '../../stdx/index.js';
 import { Status } from '../../transport/index.js';
@@ -26,14 +26,14 @@ const RENEWALS_MAX = 12;
 export interface LeaseCounts {
   granted: number;
   renewed: number;
-  /** Seen to be gone, after their time. */
+  /** Leases that were seen to expire after their TTL. */
   ended: number;
 }
 
 interface Held {
   readonly id: bigint;
   readonly ttlMs: number;
-  /** When the last request was sent that promised the whole time. */
+  /** When the last request that granted or renewed the full TTL was sent. */
   promisedAt: number;
   renewalsLeft: number;
 }
@@ -121,12 +121,12 @@ export class LeaseClient {
     });
   }
 
-  /** It gets no keep-alives: until it is gone. */
+  /** Polls a lease that gets no more keep-alives, until it expires. */
   #watch(held: Held): void {
     this.#later(held.ttlMs / 2, () => this.#look(held, () => this.#watch(held)));
   }
 
-  /** Looks for the key; goes on with `then` if it is there. */
+  /** Reads the key, and calls `then` if it exists. */
   #look(held: Held, then: () => void): void {
     const host = pickServing(this.#parts);
     if (host === undefined) return this.#later(RETRY_MS, () => this.#look(held, then));
@@ -140,7 +140,7 @@ export class LeaseClient {
     });
   }
 
-  /** A lease was found to be gone: not before its time by the fastest clock that there was. */
+  /** Checks that a lease did not expire early, even by the fastest clock of the run. */
   #end(held: Held, how: string): void {
     this.#counts.ended++;
     const { hosts, queue, fail } = this.#parts;

@@ -27,7 +27,7 @@ const PATHS = {
 } as const;
 
 const REQUEST_MS_MAX = 10_000;
-/** For so long a request whose fate is unknown may still be carried out. */
+/** How long a request with an unknown outcome may still be applied. */
 const IN_FLIGHT_MS_MAX = 20_000;
 /** A machine that was removed keeps running for so long at most. */
 const LINGER_MS_MAX = 5000;
@@ -52,7 +52,7 @@ export class Operator {
    */
   readonly #urls = new Map<SimHost, string>();
   readonly #retiring = new Set<SimHost>();
-  /** Machines whose addition was asked for, until it is certain that nothing more comes of it. */
+  /** Machines whose addition was requested, until that request can no longer take effect. */
   readonly #joinedAt = new Map<SimHost, number>();
   #names = 0;
   #active = true;
@@ -74,7 +74,7 @@ export class Operator {
     if (this.#parts.changeMs > 0) this.#later();
   }
 
-  /** No changes any more; what is under way is brought to an end. */
+  /** Stops making changes, and finishes the one in progress. */
   stop(): void {
     this.#active = false;
     this.#isSettled = this.#parts.changeMs === 0;
@@ -118,7 +118,7 @@ export class Operator {
     this.#call(PATHS.list, request, (answer) => done(answer && MemberListResponse.decode(answer).members));
   }
 
-  /** Sends a request to any member, or a certain one; the answer, or undefined. */
+  /** Sends a request to the given member, or to any. `done` receives the response, or undefined. */
   #call(
     path: string,
     request: Uint8Array,
@@ -182,7 +182,8 @@ export class Operator {
   #add(host: SimHost, isLearner: boolean): void {
     const url = this.#name(host);
     const request = MemberAddRequest.toBytes({ peerUrls: [url], isLearner });
-    // Whatever comes of it: without the machine, a cluster that counts on it may not be able to answer.
+    // Start the machine whatever the outcome, because a cluster that counts on it may be unable to respond
+    // without it.
     this.#join(host);
     this.#call(PATHS.add, request, (answer) => {
       if (answer !== undefined && MemberAddResponse.decode(answer).member !== undefined) {

@@ -12,7 +12,7 @@ export class Session {
   seenRevision = 1;
   compactedFloor = 0;
   compactedCeiling = 0;
-  /** True if rights change during the run, so that a request may be refused for its old credentials. */
+  /** True if permissions change during the run, so that a request may be rejected for stale credentials. */
   rightsChange = false;
 
   begin(request: KvRequest): Operation {
@@ -38,7 +38,7 @@ export class Session {
     this.seenRevision = Math.max(this.seenRevision, revision);
   }
 
-  /** A client has this answer. */
+  /** Records a response that a client received. */
   answered(request: KvRequest, answer: Uint8Array): void {
     this.see(comparable(request.kind, answer).revision);
     if (request.kind === 'compact') {

@@ -126,7 +126,7 @@ export class WatchClient {
     this.#parts.queue.after(this.#parts.prng.float() * RESUME_MS_MAX, 'watch-again', () => this.wake());
   }
 
-  /** Asks how far it is. */
+  /** Sends a progress request. */
   askProgress(): void {
     if (this.#call === undefined || this.#call.finished || this.#record.start === 0) return;
     this.#call.write(WatchRequest.toBytes(WatchRequest.create({ progressRequest: {} })));
