@@ -1,4 +1,5 @@
-// npm run lab:export: the Raft Lab as a folder that any web server can host, below any path. `-- DIR` names the folder.
+// npm run lab:export: the Raft Lab as a directory that any web server can host, below any path. `-- DIR`
+// names the directory.
 import { cpSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { buildLab, ensureInstalled, root } from './prepare.mjs';

@@ -43,7 +43,7 @@ export function ensureInstalled() {
     const installed = statSync(join(root, 'node_modules', '.package-lock.json')).mtimeMs;
     if (installed >= statSync(join(root, 'package-lock.json')).mtimeMs) return;
   }
-  // npm would follow the link and empty a folder that belongs to another tree.
+  // npm would follow the link and empty a directory that belongs to another tree.
   if (lstatSync(join(root, 'node_modules'), { throwIfNoEntry: false })?.isSymbolicLink()) {
     console.error('node_modules is a symbolic link and not up to date: install there, or remove the link.');
     process.exit(1);
@@ -57,7 +57,7 @@ export function ensureInstalled() {
   writeFileSync(mark, lock);
 }
 
-/** The newest modification time below a folder, for files that the build reads. */
+/** The newest modification time below a directory, for files that the build reads. */
 function newestSource(folder) {
   let newest = statSync(folder).mtimeMs;
   for (const entry of readdirSync(folder, { withFileTypes: true })) {

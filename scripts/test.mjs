@@ -50,7 +50,7 @@ function testsBelow(folder) {
 const sourceOf = (path) => relative(join(root, 'dist'), path).replace(/\\/g, '/').replace(/\.js$/, '.ts');
 const files = ['src', 'tests', 'bench', 'scripts', 'web']
   .flatMap((name) => testsBelow(join(root, 'dist', name)))
-  // A test whose source was deleted must not live on in the build folder.
+  // A test whose source was deleted must not run from the build directory.
   .filter((path) => existsSync(join(root, sourceOf(path))))
   .filter((path) => isSelected(sourceOf(path)));
 if (files.length === 0) {

@@ -49,7 +49,7 @@ export async function verifyByPages(connection: LoadConnection, stanzas: readonl
   return pages;
 }
 
-/** Each key by itself, several under way at a time. */
+/** Reads each key separately, with several requests in flight. */
 export async function verifyOneByOne(
   connection: LoadConnection,
   stanzas: readonly Stanza[],

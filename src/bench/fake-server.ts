@@ -33,7 +33,7 @@ export class FakeServer {
     return Promise.resolve(this.connection());
   };
 
-  /** A connection that is lost after `callsMax` calls, if given: those under way then fail. */
+  /** A connection that is lost after `callsMax` calls, if given. Calls in flight then fail. */
   connection(callsMax = Number.POSITIVE_INFINITY): LoadConnection {
     let open = true;
     let left = callsMax;

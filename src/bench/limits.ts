@@ -22,5 +22,5 @@ export const PROGRESS_INTERVAL_MS = 200;
 /** Bytes of a watch put's value, which is the put's number: up to 2^32 puts. */
 export const WATCH_VALUE_BYTES = 4;
 
-/** After the last put, events that do not come for so long are given up. */
+/** After the last put, the run stops waiting if no event arrives for this long. */
 export const EVENT_SILENCE_MAX_MS = 10_000;

@@ -2,6 +2,6 @@
 import { basename } from 'node:path';
 import { runUtl } from '../utl/run-utl.js';
 
-// A link by the name of etcd's tool makes it that program.
+// When invoked through a link named `etcdutl`, the tool behaves as that program.
 const isEtcdutl = /^etcdutl(\.\w+)?$/.test(basename(process.argv[1] ?? ''));
 process.exitCode = await runUtl(process.argv.slice(2), isEtcdutl ? 'etcdutl' : 'quoinutl');

@@ -3,13 +3,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isEtcdError } from './failures.js';
 
 export interface LoadOptions {
-  /** How many may be under way together. */
+  /** Maximum number of concurrent writes. */
   readonly concurrency: number;
   readonly total: number;
   /** Writes per second; `Infinity` for no limit. */
   readonly rate: number;
   readonly write: (index: number) => Promise<unknown>;
-  /** Ends the load early, once the writes under way are answered. */
+  /** Ends the load early, once the writes in flight complete. */
   readonly signal: AbortSignal;
   /** Called a few times a second with the fraction done, from 0 to 1. */
   readonly onProgress: (part: number) => void;

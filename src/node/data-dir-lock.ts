@@ -1,7 +1,8 @@
 /**
- * One process per data directory and per log directory. On Linux a file `lock` in `member` and one in the log directory are
- * locked (docs/decisions/0005-locks-of-folders.md), and for the data directory a socket in the abstract namespace is held besides:
- * that is how Quoin 0.1.0 locks it. macOS and the BSDs open the file with `O_EXLOCK`; Windows has a named pipe.
+ * One process per data directory and per log directory. On Linux a file `lock` in `member` and one in the log
+ * directory are locked (docs/decisions/0005-locks-of-folders.md), and for the data directory a socket in the
+ * abstract namespace is also held, because that is how Quoin 0.1 locks it. macOS and the BSDs open the file
+ * with `O_EXLOCK`; Windows has a named pipe.
  */
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';

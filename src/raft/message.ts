@@ -117,7 +117,7 @@ export interface TimeoutNowMessage extends Envelope {
   readonly term: number;
 }
 
-/** Proposals on their way from a follower to the leader. */
+/** Proposals that a follower forwards to the leader. */
 export interface ProposeMessage extends Envelope {
   readonly kind: 'propose';
   readonly entries: readonly ProposedEntry[];

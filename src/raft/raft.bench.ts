@@ -1,7 +1,7 @@
 /**
  * The cost of a batch of proposals in the core, from the proposal to the committed entries: `node
- * dist/src/raft/raft.bench.js`. A single voter counts its own write; in a cluster of three, one follower's answers are
- * counted as well.
+ * dist/src/raft/raft.bench.js`. A single voter counts its own write; in a cluster of three, one follower's
+ * responses are counted as well.
  */
 import { EMPTY_BYTES } from '../stdx/index.js';
 import { DEFAULT_RAFT_CONFIG } from './config.js';

@@ -14,7 +14,7 @@ export interface ProgressStatus {
   readonly state: ProgressState;
   readonly learner: boolean;
   readonly paused: boolean;
-  /** 0 unless a snapshot is on its way. */
+  /** 0 unless a snapshot is in flight. */
   readonly pendingSnapshot: number;
   /** Heard from within the present or last election time-out. */
   readonly recentActive: boolean;
@@ -33,7 +33,7 @@ export interface RaftStatus {
   readonly commit: number;
   readonly applied: number;
   readonly lastIndex: number;
-  /** NOBODY unless a transfer of leadership is under way. */
+  /** NOBODY unless a leadership transfer is in progress. */
   readonly transferee: NodeId;
   readonly confState: ConfState;
   /** By ascending id; empty unless this node leads. */

@@ -64,7 +64,7 @@ export interface Update {
   readonly hardState: HardState | null;
   /** Reads that may go ahead. */
   readonly readStates: readonly ReadState[];
-  /** Contexts of reads that were given up; they may be asked again under a new context. */
+  /** The contexts of dropped reads, which may be retried with a new context. */
   readonly readsDropped: readonly bigint[];
   /** To be written to stable storage. Read-only: the log shares these objects. */
   readonly entries: readonly Entry[];

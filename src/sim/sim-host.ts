@@ -54,7 +54,7 @@ export interface HostParts {
   readonly newsAt: (address: number) => ClusterNews | undefined;
   readonly traffic: RaftTraffic;
   readonly applied: AppliedLog;
-  /** Hosts on which something has happened since they were looked at last. */
+  /** Hosts on which something has happened since they were last checked. */
   readonly touched: Set<SimHost>;
   readonly prng: Prng;
   readonly options: Pick<SimulationOptions, 'member' | 'writeMsMax'>;
@@ -365,7 +365,10 @@ export class SimHost implements Machine {
     this.die('kill');
   }
 
-  /** A server exits at once; here it lives on a little, so that an acknowledgement after the failure is seen. */
+  /**
+   * A server exits at once. Here it keeps running briefly, so that an acknowledgement after the failure is
+   * detected.
+   */
   #onFatal(error: Error): void {
     const { counts, fail, queue, prng } = this.#parts;
     counts.memberStops++;
@@ -410,7 +413,7 @@ export class SimHost implements Machine {
     this.onDown?.();
   }
 
-  /** As on SIGTERM: finishes what is under way and closes. */
+  /** Shuts down gracefully, as on SIGTERM. */
   stop(): void {
     const opened = this.#process;
     if ((this.state !== 'up' && this.state !== 'joining') || opened === undefined) return;

@@ -3,7 +3,7 @@ import type { Recorder } from '../record/recorder.js';
 import type { LabEvent } from '../view/event-view.js';
 import { traceValues } from '../view/trace-values.js';
 
-/** An event of a run, with the reasons of the core in words. */
+/** An event of a run, with the core's trace formatted as text. */
 export function eventView({ history, directory }: Recorder, event: number): LabEvent {
   const { timeMs, event: number } = history.viewAt(event);
   const { traces, moments: _, ...record } = history.recordAt(event);

@@ -30,7 +30,7 @@ export interface LabEvent {
   readonly cause: LabEventCause;
   /** Where it happened; 0: nowhere in particular. */
   readonly member: number;
-  /** Of a delivery; 0: none. */
+  /** The id of the delivered message; 0 if there is none. */
   readonly message: number;
   /** The description of an action. */
   readonly action: string;

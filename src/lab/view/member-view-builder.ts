@@ -1,4 +1,4 @@
-/** Looks at one machine and the member on it, and makes a new view only of what has changed. */
+/** Observes one machine and its member, and rebuilds only the parts of the view that have changed. */
 import type { RaftCore } from '../../raft/index.js';
 import type { SimHost } from '../../sim/index.js';
 import type { NodeProbe } from '../world/node-probe.js';
@@ -19,7 +19,7 @@ export interface ViewBuilderParts {
   readonly directory: Directory;
   readonly entries: EntryViews;
   readonly heartbeatMs: number;
-  /** Of a healthy disk. */
+  /** The write time of a healthy disk. */
   readonly diskMs: number;
 }
 
@@ -66,7 +66,7 @@ export class MemberViewBuilder {
   readonly #log: LogViewBuilder;
   readonly #keys = new KeyViewBuilder();
   #view: MemberView;
-  /** The life that was looked at. */
+  /** The process that was last observed. */
   #probe: NodeProbe | undefined;
 
   constructor(parts: ViewBuilderParts) {
@@ -89,7 +89,7 @@ export class MemberViewBuilder {
     return this.#view;
   }
 
-  /** A look in the middle of an event. The next one is compared with the last one before it all the same. */
+  /** Returns a view in the middle of an event, without affecting what the next view is compared with. */
   peek(probe: NodeProbe): MemberView {
     return this.#lookAtLife(probe);
   }

@@ -1,4 +1,4 @@
-/** Looks at what is under way between members, and keeps the way of each message. */
+/** Observes the messages in flight between members, and records the track of each. */
 
 import { readRaftMessage } from '../../peer/index.js';
 import type { Message, MessageKind } from '../../raft/index.js';
@@ -18,7 +18,7 @@ interface UnderWay {
   view: ShownMessage;
 }
 
-/** Most messages are never looked at closely: what they say is put into words when it is asked for. */
+/** Most messages are never inspected, so their fields are formatted on demand. */
 class ShownMessage implements MessageView {
   readonly id: number;
   readonly from: number;
@@ -127,7 +127,7 @@ export class MessageViewBuilder implements FlightObserver {
     }
   }
 
-  /** Of a message under way. */
+  /** Returns the flight of a message that is in transit. */
   flightOf(id: number): Flight | undefined {
     return this.#underWay.get(id)?.flight;
   }

@@ -2,7 +2,9 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 
-/** By path within the folder, with forward slashes; undefined if there is no such folder, or nothing in it. */
+/**
+ * Returns the files by relative path, with forward slashes; undefined if the directory is missing or empty.
+ */
 export async function readAssetFolder(folder: string): Promise<ReadonlyMap<string, Uint8Array> | undefined> {
   const assets = new Map<string, Uint8Array>();
   const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(() => []);

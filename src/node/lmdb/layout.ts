@@ -1,7 +1,8 @@
 /**
- * The layout of lmdb's file (data version 2, little-endian, 64-bit). A page begins with its number u64, transaction u64, pad u16,
- * flags u16, and the bounds u16 u16 of its free space; a meta page goes on with magic u32, version u32, address u64, map size u64,
- * the roots of the free list and of the main tree, last page u64, transaction u64.
+ * The layout of lmdb's file (data version 2, little-endian, 64-bit). A page begins with its number u64,
+ * transaction u64, pad u16, flags u16, and the bounds u16 u16 of its free space; a meta page continues with
+ * magic u32, version u32, address u64, map size u64, the roots of the free list and of the main tree, last
+ * page u64, transaction u64.
  */
 
 export const PAGE_HEADER_BYTES = 24;

@@ -29,7 +29,7 @@ import {
 
 /** Two megabytes, enough for the branches of a database of a few hundred megabytes. */
 const BRANCHES_KEPT = 512;
-/** Leaves read at once stay in the processor's cache until they are used. */
+/** Leaves that are read together stay in the CPU cache until they are used. */
 const RUN_BYTES_MAX = 128 * 1024;
 /** Branches, and few long values, lie between leaves that were written in order. */
 const GAP_PAGES_MAX = 2;

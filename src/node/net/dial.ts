@@ -1,7 +1,7 @@
 /**
  * Connects to a host that may have several addresses, of both families ("Happy Eyeballs", RFC 8305): the next
- * one is tried as soon as one fails, or does not answer at once, and the first that answers is taken. No
- * attempt is given up for the next one: on a high-latency path they all take longer than that delay.
+ * one is tried as soon as one fails, or does not answer at once, and the first that answers is taken. Earlier
+ * attempts keep running, because on a high-latency path they all take longer than that delay.
  */
 import { connect, isIP, type Socket } from 'node:net';
 

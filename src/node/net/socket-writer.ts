@@ -6,7 +6,7 @@
 import { writeSync, writevSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
-/** The system's bound on the pieces of one call: libuv would go on after a short write. */
+/** The kernel's limit on the buffers of one call. With more, libuv would continue after a short write. */
 const PIECES_MAX = 1024;
 
 /**

@@ -89,7 +89,7 @@ export class DerReader {
     return readers;
   }
 
-  /** False if the next element is no boolean, as DER leaves out that default. */
+  /** Returns false if the next element is not a boolean, since DER omits that default. */
   takeOptionalBoolean(): boolean {
     const hex = this.takeIf(DerTag.BOOLEAN)?.toString('hex') ?? '00';
     if (hex !== '00' && hex !== 'ff') throw new Error('a boolean is malformed');

@@ -4,8 +4,8 @@
 export const HANDSHAKE_TIMEOUT_MS = 10_000;
 
 /**
- * Handshakes under way at one address. OpenSSL holds some 50 kB for each, so this is 50 MB at most; the oldest goes
- * first, so that silent connections cannot keep others out.
+ * Maximum number of concurrent handshakes at one address. OpenSSL holds about 50 kB for each, so 50 MB at
+ * most. The oldest is dropped first, so that silent connections cannot keep others out.
  */
 export const HANDSHAKES_MAX = 1000;
 

@@ -92,14 +92,14 @@ export function parseCertificate(source: X509Certificate): ParsedCertificate {
   }
   outer.takeBits();
   const issuer = signed.next().whole;
-  signed.take(DerTag.SEQUENCE); // validity, which Node.js tells
+  signed.take(DerTag.SEQUENCE); // validity, which Node.js provides
   const [validFromMs, validToMs] = [Date.parse(source.validFrom), Date.parse(source.validTo)];
   if (Number.isNaN(validFromMs + validToMs)) throw new Error('x509: malformed validity');
   const subject = signed.next().whole;
   const publicKeyInfo = signed.next().whole;
   for (const name of [issuer, subject]) checkName(name);
   checkPublicKeyInfo(publicKeyInfo);
-  signed.takeIf(0x81); // unique ids, of old
+  signed.takeIf(0x81); // obsolete unique ids
   signed.takeIf(0x82);
   const extensions = version === 3 ? signed.takeIf(explicitTag(3)) : undefined;
   return {

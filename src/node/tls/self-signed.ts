@@ -27,7 +27,7 @@ export interface SelfSignedOptions {
   readonly log: LogSink;
 }
 
-/** The pair in the folder, made if there is none. */
+/** Returns the pair in the directory, and generates it if there is none. */
 export async function selfSignedPair(options: SelfSignedOptions): Promise<SelfSignedPair> {
   const pair = { certFile: join(options.folder, 'cert.pem'), keyFile: join(options.folder, 'key.pem') };
   if (existsSync(pair.certFile) && existsSync(pair.keyFile)) return pair;

@@ -7,6 +7,6 @@ export class ProxyCounters {
   /** Serializable ranges that were answered with others, and those that a member was asked for. */
   rangesJoined = 0;
   rangesAsked = 0;
-  /** Ranges under way. */
+  /** The number of ranges in flight. */
   rangesOpen = 0;
 }

@@ -4,8 +4,8 @@ import { assert } from '../../stdx/index.js';
 const FREED_MIN = 64;
 
 /**
- * The appends under way to one follower, oldest first: a sliding window bounded in messages and in bytes (thesis 10.2.2).
- * Each is known by the index of its last entry.
+ * The appends in flight to one follower, oldest first: a sliding window bounded in messages and in bytes
+ * (thesis 10.2.2). Each is known by the index of its last entry.
  */
 export class Inflights {
   readonly #messagesMax: number;

@@ -22,11 +22,14 @@ export class Progress {
   /** The first entry of the next append. */
   next: number;
   state: ProgressState = 'probe';
-  /** In snapshot: the index of the snapshot under way. */
+  /** In the snapshot state: the index of the snapshot in flight. */
   pendingSnapshot = 0;
   /** Heard from since the last quorum check. */
   recentActive = false;
-  /** No append until an ack or heartbeat response: the probe is under way, or the window is full. */
+  /**
+   * No append is sent until an ack or heartbeat response arrives, because a probe is in flight or the window
+   * is full.
+   */
   flowPaused = false;
   /** The highest commit index that this node was sent; saves appends that only repeat it. */
   sentCommit = 0;

@@ -54,7 +54,10 @@ export class SimHttp implements HttpClient {
 
   readonly #usesEtcdFormat: boolean;
 
-  /** `newsAt`: what the member at an address knows; undefined if none runs there. `usesEtcdFormat`: they speak as etcd's do. */
+  /**
+   * `newsAt`: what the member at an address knows; undefined if none runs there. `usesEtcdFormat`: the
+   * members use etcd's protocol.
+   */
   constructor(
     network: SimNetwork,
     machine: Machine,

@@ -10,7 +10,9 @@ import type { FaultCounts } from '../fault-counts.js';
 import type { Machine } from './machine.js';
 import type { NetworkOptions } from './options.js';
 
-/** Messages under way on a link before more are dropped, as by the bounded queue of a real transport. */
+/**
+ * Maximum number of messages in flight on a link. More are dropped, as by a real transport's bounded queue.
+ */
 const UNDER_WAY_MAX = 1000;
 
 interface Link {
@@ -54,7 +56,7 @@ export interface Stream {
   break(): void;
 }
 
-/** A message under way. */
+/** A message in flight. */
 export interface Flight {
   /** Counts up from 1. */
   readonly id: number;

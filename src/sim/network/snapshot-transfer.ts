@@ -1,4 +1,7 @@
-/** A snapshot on its way: chunk by chunk, each pulled when the receiver has taken the one before. It may break. */
+/**
+ * A snapshot transfer. Each chunk is pulled when the receiver has accepted the previous one. The transfer may
+ * fail.
+ */
 import type { SnapshotReader, SnapshotWriter } from '../../server/index.js';
 import { AssertionError, copyOf } from '../../stdx/index.js';
 import type { Machine } from './machine.js';

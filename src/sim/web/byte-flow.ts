@@ -76,7 +76,7 @@ export class ByteFlow {
     this.#schedule();
   }
 
-  /** Nothing that is under way arrives any more. */
+  /** Discards everything in flight. */
   drop(): void {
     this.#parcels.length = 0;
   }

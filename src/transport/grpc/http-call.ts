@@ -19,7 +19,7 @@ export interface HttpCall {
   /** Called if the client disconnects before the response is complete. */
   onCancel: (() => void) | undefined;
   onDrain: (() => void) | undefined;
-  /** Stops and resumes the body (flow control holds the client back; what is on its way still comes). */
+  /** Pauses and resumes the body. Flow control holds the client back, but data in flight still arrives. */
   pause(): void;
   resume(): void;
   /** Sends the response headers. Names must be in lower case. */

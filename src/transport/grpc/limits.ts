@@ -6,13 +6,13 @@ export const RECV_MESSAGE_BYTES_DEFAULT = 2_097_152;
 /** First buffer of a message that spans frames: memory follows what has come, not what was announced. */
 export const ASSEMBLY_BYTES_INITIAL = 65_536;
 
-/** Time-outs above this are no time-outs: timers take 31 bits of milliseconds. */
+/** Longer time-outs count as unlimited, because timers hold 31 bits of milliseconds. */
 export const TIMEOUT_MS_MAX = 2_000_000_000;
 
 /** Time-outs below a microsecond have passed by the time the request is read. */
 export const TIMEOUT_MS_MIN = 0.001;
 
-/** Deadlines are looked at no more often than this, however many calls there are. */
+/** Deadlines are checked at most this often, however many calls there are. */
 export const DEADLINE_SCAN_MS = 5;
 
 /** How long a client may take to send its first SETTINGS, as in grpc-go. */

@@ -80,8 +80,9 @@ export class ServerConnection {
   }
 
   /**
-   * Graceful shutdown (RFC 9113, section 6.8): announces it with the highest id there can be, so that calls on their way
-   * are still taken; fixes the last id once the client must have heard; closes when the calls are finished.
+   * Shuts down gracefully (RFC 9113, section 6.8). The first GOAWAY has the highest possible id, so that
+   * calls in flight are still accepted. The last id is fixed once the client must have seen it, and the
+   * connection closes when the calls finish.
    */
   goAway(): void {
     if (this.#draining || this.#connection.closed) return;

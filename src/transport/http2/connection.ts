@@ -126,7 +126,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     this.sender.drop(stream);
   }
 
-  /** Sends RST_STREAM and forgets the stream; frames still on their way are ignored. */
+  /** Sends RST_STREAM and forgets the stream. Frames still in flight are ignored. */
   reset(stream: S, errorCode: number): void {
     if (stream.gone) return;
     this.remove(stream);

@@ -83,7 +83,7 @@ const STATIC_PAIRS: readonly (readonly [string, string])[] = [
   ['www-authenticate', ''],
 ];
 
-/** Index 0 is no entry: `STATIC_TABLE[i]` is the entry with HPACK index i. */
+/** Index 0 is unused, so that `STATIC_TABLE[i]` is the entry with HPACK index i. */
 export const STATIC_TABLE: readonly HeaderField[] = [
   { name: '', value: '', valid: false },
   ...STATIC_PAIRS.map(([name, value]) => ({ name, value, valid: true })),

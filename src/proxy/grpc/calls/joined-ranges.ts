@@ -16,7 +16,7 @@ export interface RangeWaiter {
 
 type AskedRange = Omit<ForwardedCall, 'onAnswer' | 'onFailure'>;
 
-/** One range under way, and the callers that share the next one. */
+/** One range in flight, and the callers that share the next one. */
 class JoinedRange {
   readonly #upstream: Upstream;
   readonly #range: AskedRange;

@@ -17,7 +17,7 @@ export interface RenewalSink {
 }
 
 interface Question {
-  /** Callers of the renewal under way, and those that share the next one. */
+  /** The callers of the renewal in flight, and those that share the next one. */
   asked: RenewalSink[];
   waiting: RenewalSink[];
 }

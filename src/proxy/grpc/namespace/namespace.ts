@@ -1,4 +1,4 @@
-/** A prefix that callers do not see: it goes before each key on its way to the members, and comes off again on the way back. */
+/** A prefix that callers do not see. It is added to each key in requests, and removed in responses. */
 import { concatBytes } from '../../../stdx/index.js';
 import type { KeyValue } from '../../../wire/index.js';
 

@@ -24,7 +24,7 @@ export interface WatchOwner {
   /** Ends the watch. One that failed because of compaction keeps its id until it is cancelled. */
   end(watch: ClientWatch, keepsId: boolean): void;
   send(message: Uint8Array): void;
-  /** The stream cannot go on. */
+  /** Called when the stream fails permanently. */
   onEnd(outcome: Outcome): void;
 }
 
