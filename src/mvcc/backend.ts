@@ -1,14 +1,15 @@
 /**
- * The store's durable home: a few ordered tables of byte strings. The port is owned here, its implementations are
- * `storage/backend/memory-backend.ts` (simulator, browser) and `node/lmdb/backend.ts`; one conformance suite holds both.
+ * The store's durable storage: a few ordered tables of byte strings. It is implemented by
+ * `storage/backend/memory-backend.ts` (simulator, browser) and `node/lmdb/backend.ts`, which share one conformance
+ * suite.
  *
- * Reads see committed transactions only: writers keep an overlay of what is not committed yet.
+ * Reads see only committed transactions. Writers keep their own overlay of uncommitted changes.
  */
 export const TABLES = ['key', 'meta', 'lease', 'auth', 'members', 'alarm'] as const;
 export type Table = (typeof TABLES)[number];
 
 export interface BackendReader {
-  /** The value, as a view that is valid until the next call on this backend; undefined if absent. */
+  /** Returns the value as a view that is valid until the next call on this backend, or undefined if it is absent. */
   get(table: Table, key: Uint8Array): Uint8Array | undefined;
   /**
    * Visits records with `from <= key < to` (no upper bound if undefined) in key order until `visit` returns false.
@@ -25,7 +26,9 @@ export interface BackendReader {
 export interface BackendTransaction {
   /** `key` and `value` must stay unchanged until the transaction has committed. */
   put(table: Table, key: Uint8Array, value: Uint8Array): void;
-  /** {@link put} of the record `buf[start, end)` of the table `key`, without a view for each, where that is worthwhile. */
+  /**
+   * An optional faster {@link put} of `buf[start, end)` into the `key` table, which avoids creating a view per record.
+   */
   putRevision?(
     main: number,
     sub: number,
@@ -45,57 +48,60 @@ export interface Backend extends BackendReader {
    */
   commit(fill: (tx: BackendTransaction) => void): Promise<void>;
   /**
-   * {@link commit} of more than should be written in one turn: `fill` is called in turns of its own until it returns false, and all
-   * of it is one atomic transaction all the same. But for the last time it only puts records of the table `key`, behind all that are
-   * there. Nothing else may be committed meanwhile. An implementation without it takes everything at once.
+   * Like {@link commit}, for more data than should be written in one event-loop iteration. `fill` is called once per
+   * iteration until it returns false, and the whole is still one atomic transaction. Every call but the last may only
+   * append records to the `key` table. Nothing else may be committed in the meantime. Without this method everything is
+   * written at once.
    */
   readonly commitInParts?: ((fill: (tx: BackendTransaction) => boolean) => Promise<void>) | undefined;
-  /** A consistent view of what is committed now. Hold it for seconds at the most: it keeps old pages alive. */
+  /** Returns a consistent view of the committed data. Hold it for seconds at most, because it keeps old pages alive. */
   snapshot(): BackendSnapshot;
-  /** Bytes of the file, and those of them that hold live data. */
+  /** Returns the size of the file and how much of it holds live data. */
   size(): { readonly allocatedBytes: number; readonly inUseBytes: number };
   close(): Promise<void>;
 }
 
-/** The first records of the table `key`, as far as their lengths are known without reading them. */
+/** The leading records of the `key` table whose lengths are known without reading them. */
 export interface KnownRecords {
-  /** Shows the next ones and returns the key of the last, valid until the next call. Undefined once no more are known. */
+  /** Visits the next records and returns the last key, valid until the next call, or undefined if no more are known. */
   showMore(visit: (key: Uint8Array, valueBytes: number) => void): Uint8Array | undefined;
 }
 
-/** Values up to this length are whole in an outline, too. */
+/** Values up to this length have their real content in an outline. */
 export const OUTLINED_BYTES_MAX = 2048;
 
 export interface BackendSnapshot extends BackendReader {
-  /** The same records for callers that need only their lengths: its scans do not read long values, which have any content. */
+  /**
+   * The same records for callers that need only their lengths. Its scans skip long values, whose content is arbitrary.
+   */
   readonly outline?: BackendReader | undefined;
-  /** Of a view that the store has made. For one pass. */
+  /** Set on views that the store creates. It can be traversed once. */
   readonly known?: KnownRecords | undefined;
   close(): void;
 }
 
-/**
- * Another state that is gathered beside a backend's own, to take its place as a whole. What is read from it is what was
- * committed to it.
- */
+/** A second state that is built beside a backend's own and can replace it as a whole. Reads see its committed data. */
 export interface StagedBackend extends BackendReader {
   /** As {@link Backend.commit}. Its transactions are as durable as the backend's own. */
   commit(fill: (tx: BackendTransaction) => void): Promise<void>;
   /**
-   * Makes this the backend's content, at once and for good: a crash in the next moment finds it done. Nothing may be
-   * outstanding here. What is outstanding at the backend itself is lost with its content, though its promises are
-   * settled as if it were not; snapshots of the old content stay readable until they are closed.
+   * Makes this the backend's content, atomically and durably. No commit may be outstanding here. Commits that are
+   * outstanding on the backend itself are lost with its content, although their promises settle normally. Snapshots of
+   * the old content stay readable until they are closed.
+   *
    * @throws DiskError with the old content in place.
    */
   promote(): void;
-  /** Removes it, if it was not promoted. */
+  /** Removes the staged state, unless it was promoted. */
   discard(): Promise<void>;
 }
 
-/** A backend whose content can be replaced in one step, as a snapshot from the leader demands. */
+/** A backend whose content can be replaced atomically, to install a snapshot from the leader. */
 export interface ReplaceableBackend extends Backend {
-  /** Begins to stage a state; one at a time, and one that a crash left behind is dropped. */
+  /** Starts staging a state. Only one can be staged at a time, and one left by a crash is dropped. */
   stage(): Promise<StagedBackend>;
-  /** The state that an earlier run has staged and not promoted, complete or not, if any. Once, at start. */
+  /**
+   * Returns any state that an earlier run staged but did not promote, complete or not. It is called once, at startup.
+   */
   leftover(): Promise<StagedBackend | undefined>;
 }

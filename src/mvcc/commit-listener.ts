@@ -1,6 +1,6 @@
 /**
- * One change as the history holds it: a put with its whole KeyValue, or a delete whose KeyValue has key and
- * mod_revision only. The object is reused: it and its bytes are valid during the call that hands it out.
+ * One change in the history: a put with its whole KeyValue, or a delete whose KeyValue has only key and mod_revision.
+ * The object is reused, so it and its bytes are valid only during the call that passes it.
  */
 export interface RevisionRecord {
   /** The revision the change belongs to, and its place among the changes of that revision. */
@@ -13,7 +13,7 @@ export interface RevisionRecord {
   readonly end: number;
   readonly keyStart: number;
   readonly keyEnd: number;
-  /** A put that began a life of its key: create_revision equals mod_revision. */
+  /** True for a put that created its key, so that create_revision equals mod_revision. */
   readonly isCreate: boolean;
 }
 
@@ -25,10 +25,10 @@ export interface CommittedRevision {
   at(index: number): RevisionRecord;
 }
 
-/** Hears of every revision once, in order, at the end of its transaction. */
+/** Is notified of every revision once, in order, at the end of its transaction. */
 export interface CommitListener {
-  /** Called synchronously, also while the log is replayed at start. May read the store, must not write to it. */
+  /** Called synchronously, also during log replay at startup. It may read the store but must not write to it. */
   onCommit(committed: CommittedRevision): void;
-  /** The store's content was replaced by a later one; of the revisions in between nothing was heard. */
+  /** The store's content was replaced by a later state. The revisions in between were not reported. */
   onReplaced?(): void;
 }

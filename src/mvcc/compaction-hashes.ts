@@ -1,7 +1,7 @@
 /**
- * Members compact the same revision at different moments, and a checksum at that revision differs before and after. So
- * each compaction is preceded by the checksum at its revision, and the last ones are kept to be answered with, as in
- * etcd. In memory only: a compaction that goes on after a restart has none.
+ * Members compact a revision at different times, and the hash at that revision differs before and after. As in etcd,
+ * the hash is therefore computed before each compaction, and the most recent ones are kept for later requests. They are
+ * kept only in memory, so a compaction that resumes after a restart has none.
  */
 import { HashPass } from './hash-pass.js';
 import { COMPACTION_HASHES_MAX, HASHED_BYTES_MAX } from './limits.js';
@@ -9,7 +9,7 @@ import type { StoreState } from './state.js';
 
 export interface CompactionHash {
   readonly revision: number;
-  /** The compaction before it, −1 if there was none. */
+  /** The revision of the previous compaction, or −1 if there was none. */
   readonly compactRevision: number;
   readonly hash: number;
 }
@@ -18,9 +18,9 @@ export class CompactionHashes {
   readonly #state: StoreState;
   #kept: CompactionHash[] = [];
   #pass: HashPass | undefined;
-  /** The newest compaction that has no checksum yet. */
+  /** The newest compaction that has no hash yet. */
   #waiting: Omit<CompactionHash, 'hash'> | undefined;
-  /** Up to here records may be removed. */
+  /** Records up to this revision may be removed. */
   passedRevision: number;
 
   /** Earlier compactions count as hashed. */
@@ -29,12 +29,15 @@ export class CompactionHashes {
     this.passedRevision = state.compactedRevision;
   }
 
-  /** The store was compacted at `revision`, and at `compactRevision` before. Of those that wait only the newest is hashed. */
+  /**
+   * Schedules a hash for a compaction at `revision` that follows one at `compactRevision`. It replaces any that is
+   * waiting.
+   */
   schedule(revision: number, compactRevision: number): void {
     this.#waiting = { revision, compactRevision };
   }
 
-  /** Works on at most `recordsMax` records; true when records up to {@link passedRevision} may be removed. */
+  /** Processes at most `recordsMax` records. Returns true when records up to {@link passedRevision} may be removed. */
   step(recordsMax: number): boolean {
     const pass = this.#pass ?? this.#begin();
     if (pass === undefined) return true;
@@ -51,7 +54,9 @@ export class CompactionHashes {
     return this.#kept.find((kept) => kept.revision === revision);
   }
 
-  /** The compaction that a checksum at `revision` takes into account: not one at `revision` itself that is to be hashed yet. */
+  /**
+   * Returns the compaction that a hash at `revision` accounts for, ignoring one at `revision` that is not hashed yet.
+   */
   compactionBefore(revision: number): number {
     const pending = [this.#pass, this.#waiting].find((each) => each?.revision === revision);
     return pending?.compactRevision ?? this.#state.compactedRevision;

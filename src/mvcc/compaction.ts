@@ -1,12 +1,12 @@
 /**
- * Compaction at revision r takes away what only revisions below r need: of each key, the newest entry up to r stays
+ * Compaction at revision r removes what only revisions below r need. For each key, the newest entry up to r stays
  * unless it is a tombstone below r (one exactly at r stays, so that a watch from r still shows that delete); all older
  * entries go.
  *
  * Revisions below r are unreadable at once. The work follows in slices of a pass with three phases:
- * 1. mark: from the newest entry up to r backwards; the first entry met of a key is its newest, all others are dropped.
+ * 1. mark: from the newest entry up to r backwards; the first entry seen of a key is its newest, all others are dropped.
  * 2. purge: from the oldest chunk forwards, dropped entries leave the log and their backend records are deleted with
- *    the next flush. Forwards, so that after a crash in between a key never shows an old life whose tombstone is gone.
+ *    the next flush. Forwards, so that after a crash in between a key never shows an old value whose tombstone is gone.
  * 3. forget: keys left without an entry leave the index.
  *
  * r is written to the backend as scheduled with or before the first delete, as finished with the last one: a restart
@@ -30,11 +30,11 @@ type Phase = 'idle' | 'mark' | 'purge' | 'forget';
 export class Compaction {
   readonly #state: StoreState;
   #phase: Phase = 'idle';
-  /** The revision the pass is for, and the number behind its last entry up to that revision. */
+  /** The revision of the current pass, and the sequence number after its last entry up to that revision. */
   #target = -1;
   #limit = 0;
   #cursor = 0;
-  /** A bit for each key id whose newest entry up to the target has been met. */
+  /** A bit for each key id whose newest entry up to the target has been seen. */
   #seen = new Uint32Array(0);
   /** Keys whose tombstone was dropped. */
   #forgettable: number[] = [];
@@ -45,7 +45,7 @@ export class Compaction {
   #deleteCount = 0;
   #isBlocked = false;
   #isScheduleDirty = false;
-  /** The last pass that is through in memory; persisted with the next flush. */
+  /** The last pass that is complete in memory. It is persisted with the next flush. */
   #passed = -1;
   #isPassedDirty = false;
   /** The last pass whose deletes are committed. */
@@ -60,7 +60,7 @@ export class Compaction {
     return this.#deleteCount + (this.#isScheduleDirty ? 1 : 0) + (this.#isPassedDirty ? 1 : 0);
   }
 
-  /** True if the pass cannot go on before a flush, or soon will not. */
+  /** True if the pass is blocked until the next flush, or soon will be. */
   get needsFlush(): boolean {
     return this.#isBlocked || this.#deleteCount > PENDING_DELETES_MAX / 2;
   }
@@ -75,21 +75,21 @@ export class Compaction {
     this.#isScheduleDirty = true;
   }
 
-  /** Takes up what the backend says after a restart. */
+  /** Resumes from the compaction marks in the backend after a restart. */
   resume(scheduled: number, finished: number): void {
-    assert(finished <= scheduled, 'what is finished was scheduled');
+    assert(finished <= scheduled, 'a finished compaction was scheduled');
     this.#state.compactedRevision = scheduled;
     this.#target = finished;
     this.#passed = finished;
     this.finished = finished;
   }
 
-  /** True if the next {@link step} begins a pass, if there is one to begin. */
+  /** True if no pass is in progress, so the next {@link step} may begin one. */
   get isBetweenPasses(): boolean {
     return this.#phase === 'idle';
   }
 
-  /** Works on about `recordsMax` records; true while there is more to do. A pass that begins goes up to `target`. */
+  /** Processes about `recordsMax` records and returns true while work remains. A new pass goes up to `target`. */
   step(recordsMax: number, target: number): boolean {
     if (this.isIdle) return false;
     let budget = recordsMax * SCANS_PER_DELETE;
@@ -116,7 +116,7 @@ export class Compaction {
     return !this.isIdle;
   }
 
-  /** Hands deletes and marks to a transaction. Returns what to call once it has committed. */
+  /** Adds the deletes and marks to a transaction. Returns a callback to run once it has committed. */
   flush(tx: BackendTransaction): () => void {
     for (let i = 0; i < this.#deleteCount; i++) {
       const at = i * TOMBSTONE_KEY_BYTES;
@@ -164,7 +164,7 @@ export class Compaction {
       const bit = 1 << (id & 31);
       const isNewest = (seen[id >>> 5]! & bit) === 0;
       seen[id >>> 5]! |= bit;
-      // A pass that took over from another one finds entries that are dropped already.
+      // A pass that superseded another finds entries that are already dropped.
       if (log.isDropped) continue;
       if (!isNewest) {
         log.drop(seq);
@@ -182,7 +182,7 @@ export class Compaction {
     return work + 1;
   }
 
-  /** Purges the next chunk that has something to purge; 0 if a flush must come first. */
+  /** Purges the next chunk that has dropped entries. Returns 0 if a flush must come first. */
   #purgeChunk(): number {
     const state = this.#state;
     const log = state.log;
@@ -208,7 +208,7 @@ export class Compaction {
     return 1 + dropped * SCANS_PER_DELETE;
   }
 
-  /** Accounts for the current entry's going; a record that never reached the backend needs no delete. */
+  /** Accounts for the removal of the current entry. A record that never reached the backend needs no delete. */
   #discard(seq: number): void {
     const state = this.#state;
     const log = state.log;
@@ -245,7 +245,7 @@ export class Compaction {
   }
 }
 
-/** A revision as etcd's meta table holds it: like a record key with sub revision 0. */
+/** Encodes a revision as etcd's meta table holds it: like a record key with sub revision 0. */
 export function revisionValue(main: number): Uint8Array {
   const out = new Uint8Array(17);
   putRevisionKey(out, 0, main, 0, false);

@@ -7,8 +7,8 @@ import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import type { StoreState } from './state.js';
 
 /**
- * Hands everything that the backend does not have yet to one transaction. Values go by reference into the ring, which
- * keeps the slabs until the transaction has committed.
+ * Writes everything that the backend lacks in one transaction. Values are references into the ring, which keeps their
+ * slabs until the transaction has committed.
  */
 export async function flushPending(
   state: StoreState,
@@ -29,9 +29,9 @@ export async function flushPending(
   state.pendingRecords = 0;
   state.pendingBytes = 0;
   await committing;
-  // A short one that began before may end meanwhile.
+  // Only the long flush clears the flag, because an earlier short one may finish during it.
   if (isLong) state.isFlushingInParts = false;
-  // Transactions commit in call order, but their promises need not be heard in it.
+  // Transactions commit in call order, but their promises may settle in any order.
   if (end > state.committedSeq) state.committedSeq = end;
   onCommitted();
   state.releaseSlabs();
@@ -56,7 +56,10 @@ function commitAtOnce(
   return { committing, onCommitted };
 }
 
-/** Records first; what belongs to them is noted now, since it changes with the next entry, and goes with the last of them. */
+/**
+ * Writes the records first. The metadata is captured now, because the next entry changes it, and is written with the
+ * last part.
+ */
 function commitInParts(
   state: StoreState,
   compaction: Compaction,
@@ -83,7 +86,7 @@ function commitInParts(
   return { committing, onCommitted };
 }
 
-/** Puts the log's entries from `from` to `end`, at most `recordsMax`; returns the number to go on from. */
+/** Puts at most `recordsMax` log entries from `from` to `end`. Returns the sequence number to continue from. */
 function putRecords(
   state: StoreState,
   tx: BackendTransaction,

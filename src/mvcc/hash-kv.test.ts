@@ -84,7 +84,7 @@ function lastingHash(store: Store, revision: number): number[] | string {
   return run.status === 'ok' ? [run.hash, run.compactRevision] : run.status;
 }
 
-/** Hashes of etcd 3.5.30 for twenty times the same put, before and after its compactions. */
+/** The hashes that etcd 3.5.30 reports for the same put repeated twenty times, before and after its compactions. */
 const BEFORE_COMPACTIONS = { 5: 3232867062, 8: 3419728543, 10: 3773604051, 11: 4016926615 };
 
 test('at the revision of a compaction the checksum lasts, as in etcd 3.5.30', () => {

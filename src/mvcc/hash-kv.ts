@@ -3,15 +3,15 @@ import { HashPass } from './hash-pass.js';
 import type { RangeStatus } from './range/range-query.js';
 import type { StoreState } from './state.js';
 
-/** The store's present parts. */
+/** The store's current parts. */
 export interface HashedParts {
   readonly state: StoreState;
   readonly hashes: CompactionHashes;
 }
 
 /**
- * A checksum as a caller asks for it: a compaction in between makes the {@link HashPass} begin again, or the run fail if
- * it overtook the revision; so does a new content of the store.
+ * Serves one hash request. A compaction or a replacement of the store's content restarts the {@link HashPass}, or fails
+ * the request if its revision is no longer readable.
  */
 export class HashKvRun {
   readonly #current: () => HashedParts;
@@ -22,12 +22,12 @@ export class HashKvRun {
   readonly hashRevision: number;
   /** Valid once {@link step} has returned true with status `ok`, as is {@link compactRevision}. */
   hash = 0;
-  /** The compaction that the hash takes into account, −1 if none. */
+  /** The compaction that the hash accounts for, or −1 if there is none. */
   compactRevision = -1;
 
   /**
-   * `revision` 0 is the newest. `isLasting`: at the revision of a late compaction the answer is what it was before it, as
-   * long as that is kept; otherwise it is always that of what is there now.
+   * `revision` 0 selects the newest. With `isLasting`, the hash at the revision of a recent compaction is the one saved
+   * before that compaction, while it is kept. Otherwise the hash always covers the current records.
    */
   constructor(current: () => HashedParts, revision: number, isLasting: boolean) {
     const { state } = current();
@@ -39,7 +39,7 @@ export class HashKvRun {
     else this.#follow();
   }
 
-  /** Works on at most `recordsMax` records; true when the hash stands or the status says why it never will. */
+  /** Processes at most `recordsMax` records. Returns true when the hash is complete or the status reports an error. */
   step(recordsMax: number): boolean {
     if (this.status === 'ok') this.#follow();
     const pass = this.#pass;
@@ -49,7 +49,7 @@ export class HashKvRun {
     return true;
   }
 
-  /** Begins, or begins again if the ground has moved. */
+  /** Starts the pass, or restarts it after a compaction or a replacement of the store's content. */
   #follow(): void {
     const { state, hashes } = this.#current();
     const kept = this.#isLasting ? hashes.find(this.hashRevision) : undefined;

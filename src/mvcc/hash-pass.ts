@@ -5,28 +5,28 @@ import { LogRecord } from './records/log-record.js';
 import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import type { StoreState } from './state.js';
 
-/** The table's name, with which every checksum begins. */
+/** The table's name, which is the first input to every hash. */
 const TABLE_NAME = new Uint8Array([0x6b, 0x65, 0x79]);
 
 /**
- * etcd's HashKV, in slices: CRC-32C over the name `key` and then, in revision order, key and value of each record up
- * to the hashed revision. Of the records up to a compaction only those count that show a live key at the hashed
- * revision, so that it does not matter how far the removal has come; but if no key lives there, etcd makes no such
- * choice, and all that the compaction leaves counts. A tombstone at exactly the compacted revision never counts: old
- * versions of etcd remove it, newer ones keep it, and their hashes have to agree.
+ * Computes etcd's HashKV in slices: CRC-32C over the name `key` and then, in revision order, the key and value of each
+ * record up to the hashed revision. Records up to the compacted revision count only if they hold a key that is live at
+ * the hashed revision, so the result does not depend on the progress of their removal. If no key is live there, etcd
+ * does not filter, and every record that the compaction keeps counts. A tombstone exactly at the compacted revision
+ * never counts, because old etcd versions remove it, newer ones keep it, and their hashes must agree.
  *
- * The revisions to be counted must stay in the log until the end.
+ * The hashed revisions must stay in the log until the pass ends.
  */
 export class HashPass {
   readonly revision: number;
-  /** The compaction that the hash takes into account, −1 if none. */
+  /** The compaction that the hash accounts for, or −1 if there is none. */
   readonly compactRevision: number;
   readonly #state: StoreState;
   readonly #record: LogRecord;
   readonly #key = new Uint8Array(TOMBSTONE_KEY_BYTES);
-  /** Where a key must live for its records up to the compaction to count. */
+  /** The revision at which a key must be live for its records up to the compaction to count. */
   #liveAt: number;
-  /** Keys up to this number do not live at the hashed revision; Infinity once it does not matter any more. */
+  /** Keys up to this id are not live at the hashed revision. Infinity once the search is over. */
   #searchedId = Number.POSITIVE_INFINITY;
   #seq = 0;
   /** Valid once {@link step} has returned true. */
@@ -43,7 +43,7 @@ export class HashPass {
     else if (state.keyCount === 0) this.#liveAt = compactRevision;
   }
 
-  /** Looks for a key that lives at the hashed revision; true once it is known whether there is one. */
+  /** Searches for a key that is live at the hashed revision. Returns true once the search is over. */
   #search(idsMax: number): boolean {
     const { idBound } = this.#state.index.table;
     const from = this.#searchedId;
@@ -56,7 +56,7 @@ export class HashPass {
     return isOver;
   }
 
-  /** Works on at most `recordsMax` records, and on fewer if they are large; true when the hash stands. */
+  /** Processes at most `recordsMax` records, or fewer if they are large. Returns true when the hash is complete. */
   step(recordsMax: number): boolean {
     const { log } = this.#state;
     if (!this.#search(recordsMax * SCANS_PER_DELETE)) return false;

@@ -21,7 +21,7 @@ export class Interval {
   }
 
   /**
-   * Opens `[key, rangeEnd)`; a range end of one zero byte is no bound. Without a range end use the hash instead.
+   * Opens `[key, rangeEnd)`, where a range end of one zero byte means no bound. For a single key use the hash instead.
    */
   open(
     keyBuf: Uint8Array,
@@ -54,7 +54,7 @@ export class Interval {
     else this.open(from.buf, 0, from.len, rangeEndBuf, rangeEndStart, rangeEndEnd);
   }
 
-  /** True if the walk takes in the whole leaf. */
+  /** True if the walk covers the whole leaf. */
   get isWholeLeaf(): boolean {
     return this.slot === 0 && this.slotEnd === this.#tree.entries(this.page);
   }

@@ -1,8 +1,12 @@
-/** Hears which keys belong to which lease. The store keeps the number with the KeyValue and knows nothing else of it. */
+/**
+ * Is notified of which keys belong to which lease. The store keeps the lease id in the KeyValue and knows nothing else
+ * about leases.
+ */
 export interface LeaseChangeListener {
   /**
-   * A live key has another lease than before; 0 is none, and what a key has before it lives and after. `keyId` is the
-   * key's number for as long as it lives. Called within a write transaction; must not call the store.
+   * A key's lease has changed. 0 means no lease, which is also the value before a key is created and after it is
+   * deleted. `keyId` is stable while the key is live. This is called within a write transaction and must not call the
+   * store.
    */
   onLeaseChange(keyId: number, from: bigint, to: bigint): void;
 }

@@ -1,6 +1,6 @@
 /**
- * Costs of the store alone, in microseconds of this thread: `node dist/src/mvcc/mvcc.bench.js [keys] [valueBytes]`.
- * The backend swallows everything at once, so what is measured is index, log, slabs and answers.
+ * Measures the store alone, in microseconds of this thread: `node dist/src/mvcc/mvcc.bench.js [keys] [valueBytes]`. The
+ * backend discards everything immediately, so the result covers the index, log, slabs and responses.
  */
 import { ByteWriter, Prng } from '../stdx/index.js';
 import type { Backend, BackendTransaction } from './backend.js';
@@ -42,7 +42,7 @@ const ZERO = new Uint8Array(1);
 
 const SLICES = 25;
 
-/** Runs `work(i)` for i in [0, count) in slices; what others take from the processor shows in the mean, not in the best. */
+/** Runs `work(i)` for i in [0, count) in slices. CPU contention affects the mean but not the best slice. */
 function report(what: string, count: number, work: (i: number) => void): void {
   const slice = Math.ceil(count / SLICES);
   const times: number[] = [];
@@ -97,7 +97,7 @@ const many = Math.max(KEYS, 250_000);
 const missing = Buffer.from('/registry/pods/ns-1/nothing-here-at-all');
 const end = new Uint8Array(64);
 
-/** The keys that share all but the last three digits of the counter: up to 100 of them are answered. */
+/** Reads up to 100 of the keys that share all but the last three digits of the counter. */
 function rangeOfThousand(key: Uint8Array): void {
   const cut = key.lastIndexOf(0x2d) - 3;
   out.reset();

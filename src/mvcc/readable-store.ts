@@ -1,4 +1,4 @@
-/** The half of the store that only reads: keys, ranges and history. `store.ts` describes the whole and adds the writes. */
+/** The read half of the store: keys, ranges and history. `store.ts` describes the whole store and adds the writes. */
 import { assert, type ByteWriter } from '../stdx/index.js';
 import type { RevisionRecord } from './commit-listener.js';
 import { Interval } from './interval.js';
@@ -53,8 +53,8 @@ export abstract class ReadableStore {
   }
 
   /**
-   * The KeyValue of a key at a readable revision, undefined if it does not live there; at 0, which is usual, the newest, with the
-   * writes of a transaction that is at work.
+   * Returns the KeyValue of a key at a readable revision, or undefined if the key is not live there. Revision 0 selects
+   * the newest, including the writes of a running transaction.
    */
   find(keyBuf: Uint8Array, keyStart: number, keyEnd: number, revision = 0): KeyValueCursor | undefined {
     const id = this.#state.index.find(keyBuf, keyStart, keyEnd);
@@ -75,8 +75,8 @@ export abstract class ReadableStore {
   }
 
   /**
-   * Begins a {@link range} that may be long: appends what `page` allows. If that was all, or if the query's status is not
-   * `ok`, it is over; else the run that is returned goes on with it, in steps that `page` bounds, too.
+   * Starts a {@link range} that may be long, and appends what `page` allows. Returns undefined if that was all or the
+   * query's status is not `ok`. Otherwise the returned run continues the range in steps that `page` limits.
    */
   beginRange(query: RangeQuery, page: RangePage, out: ByteWriter): RangeRun | undefined {
     if (query.rangeEndEnd === query.rangeEndStart) {
@@ -110,8 +110,8 @@ export abstract class ReadableStore {
   }
 
   /**
-   * {@link forEachInRange} at a revision as in {@link find}, and of about so many keys. Returns the key to go on from;
-   * undefined if there is no more, or `visit` has returned false.
+   * Like {@link forEachInRange}, but at a revision as in {@link find} and for a limited number of keys. Returns the key
+   * to continue from, or undefined if none are left or `visit` returned false.
    */
   visitRange(
     key: Uint8Array,
@@ -140,24 +140,24 @@ export abstract class ReadableStore {
     return undefined;
   }
 
-  /** The key's value just before revision `main`; undefined without one, or if `main - 1` is compacted. */
+  /** Returns the key's value just before revision `main`, or undefined if it had none or `main - 1` is compacted. */
   previous(keyBuf: Uint8Array, keyStart: number, keyEnd: number, main: number): KeyValueCursor | undefined {
     const state = this.#state;
     if (main - 1 < state.compactedRevision) return undefined;
     const id = state.index.find(keyBuf, keyStart, keyEnd);
     if (id < 0) return undefined;
     const shown = this.#scanned.seq;
-    // While a scan shows a change of this key, the way back begins there: a hot key's chain may be long.
+    // If a scan is visiting a change of this key, search backwards from there, because a hot key's chain may be long.
     const isShown = shown >= 0 && state.log.seek(shown) && state.log.id === id && state.log.main === main;
     const seq = isShown ? state.seqAtFrom(shown, main - 1) : state.seqAt(id, main - 1);
     return seq < 0 ? undefined : this.#cursor.setEntry(seq);
   }
 
   /**
-   * Visits all changes of the revisions `from` to `to`, both included, in order. Stops at a revision's boundary once
-   * `recordsMax` or `bytesMax` is reached; with `place`, also within a very large revision. Returns the revision to go on
-   * from (at the end, the one behind `to` or behind the newest). The caller keeps
-   * `from` at or above `compactedRevision`. `visit` may call `previous`, nothing else.
+   * Visits all changes of the revisions `from` to `to`, inclusive, in order. It stops at a revision boundary once
+   * `recordsMax` or `bytesMax` is reached, and with `place` also within a very large revision. Returns the revision to
+   * continue from, which at the end is the one after `to` or after the newest. `from` must be at least
+   * `compactedRevision`. `visit` may call only `previous`.
    */
   scanRevisions(
     from: number,
@@ -182,19 +182,19 @@ export abstract class ReadableStore {
     }
   }
 
-  /** A copy of the key that a {@link LeaseChangeListener} knows by its number. */
+  /** Returns a copy of the key with the id that a {@link LeaseChangeListener} was given. */
   copyKey(keyId: number): Uint8Array {
     const { index } = this.#state;
-    assert(index.table.version(keyId) > 0, 'the number is that of a live key');
+    assert(index.table.version(keyId) > 0, 'the id belongs to a live key');
     return index.keyOf(keyId);
   }
 
-  /** Shows the bytes of a key with a number. It may be deleted, but not in a revision that is compacted. */
+  /** Passes the bytes of the key with this id to `show`. The key may be deleted, but not in a compacted revision. */
   showKey(keyId: number, show: (buf: Uint8Array, start: number, end: number) => void): void {
     this.#state.index.showKey(keyId, show);
   }
 
-  /** The order of keys that a {@link LeaseChangeListener} knows by their numbers. */
+  /** Compares the keys with the ids that a {@link LeaseChangeListener} was given. */
   compareKeys(a: number, b: number): number {
     return this.#state.index.compareKeys(a, b);
   }

@@ -1,7 +1,8 @@
 /**
- * Keys and lengths of a view's first records of the table `key`, from the log in memory: a file's layout needs no more, and to
- * read them from the view takes a quarter of a snapshot's time, and the disk's for a large store. Log and view agree in all that was
- * committed when the view was made, as long as no compaction removes anything; behind that the caller reads the view.
+ * Provides the keys and lengths of a view's leading `key` records from the in-memory log. That is all a file layout
+ * needs, and reading them from the view would take a quarter of a snapshot's time, plus disk reads for a large store.
+ * The log and the view agree on everything that was committed when the view was created, until a compaction removes
+ * something. The caller reads the remaining records from the view.
  */
 import { must } from '../stdx/index.js';
 import type { BackendReader, BackendSnapshot, KnownRecords } from './backend.js';
@@ -51,7 +52,8 @@ class RecordLengths implements KnownRecords {
       putRevisionKey(this.#tombstoneKey, 0, log.main, log.sub, isDelete);
       key = isDelete ? this.#tombstoneKey : this.#putKey;
       if (isDelete) work += LENGTHS_PER_READ;
-      // The log has the length of a tombstone's event, and imported ones may be worded in any way.
+      // The log has the length of a tombstone's event rather than its record, and imported tombstones may have any
+      // encoding.
       visit(
         key,
         isDelete ? must(this.#view.get('key', key), 'a view has what was committed').length : log.kvLength,

@@ -2,8 +2,8 @@ import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.
 import type { StoreState } from './state.js';
 
 /**
- * Adds a record of the backend to log and counts, as its key's newest so far. `previous` is the number of the one before it, −1 for
- * none. The caller sets the key's life afterwards.
+ * Adds a backend record to the log and the counters, as its key's newest so far. `previous` is the sequence number of
+ * the key's previous record, or −1. The caller then sets the key's version, create revision and lease.
  */
 export function addRestored(
   state: StoreState,

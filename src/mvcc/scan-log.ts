@@ -1,10 +1,10 @@
-/** The changes of revisions in their order, as watchers that are behind read them. */
+/** Scans changes in revision order, for watchers that are catching up. */
 import type { RevisionRecord } from './commit-listener.js';
 import { SCANNED_IN_REVISION_MAX } from './limits.js';
 import type { LogRecord } from './records/log-record.js';
 import type { StoreState } from './state.js';
 
-/** Where a scan goes on within a revision: the number of the entry in the log, 0 at its beginning. */
+/** The sequence number at which a scan resumes within a revision, or 0 at its beginning. */
 export interface ScanPlace {
   seq: number;
 }

@@ -32,16 +32,16 @@ export class StoreState {
   sizeBytes = 0;
 
   isTxnOpen = false;
-  /** The open transaction rests between two slices: all that is read meanwhile is the state before it. */
+  /** True while the open transaction is paused between slices. Readers then see the state before it. */
   isTxnSuspended = false;
   readonly slice: SliceBudget;
-  /** Changes of the open transaction so far: the next one's sub revision. */
+  /** The number of changes in the open transaction, which is the next sub revision. */
   changes = 0;
 
-  /** Entries below are handed to the backend; entries below `committedSeq` are durable there. */
+  /** Entries below this were passed to the backend. Those below `committedSeq` are durable there. */
   flushedSeq = 0;
   committedSeq = 0;
-  /** Entries below `flushedSeq` are on their way to the backend in several turns; none may be purged. */
+  /** True while entries below `flushedSeq` are being flushed over several event-loop iterations. None may be purged. */
   isFlushingInParts = false;
   /** Entries from `flushedSeq` on. */
   pendingRecords = 0;
@@ -60,17 +60,17 @@ export class StoreState {
   }
 
   /**
-   * True if the newest entries of the keys are what a reader at `revision` is to see. 0: the newest, with the changes of a
-   * transaction only for itself.
+   * True if a reader at `revision` should see the newest entry of each key. Revision 0 selects the newest state, where
+   * only a transaction itself sees its changes.
    */
   isNewest(revision: number): boolean {
     if (this.changes === 0) return revision === 0 || revision === this.revision;
     return revision === 0 && !this.isTxnSuspended;
   }
 
-  /** Lets go of records that the backend has, as far as the ring holds more than is worth its memory. */
+  /** Releases committed records while the ring is larger than is worthwhile. */
   releaseSlabs(): void {
-    // As if live records were as long as others.
+    // This estimate assumes that live records have the average size.
     const liveBytes = (this.sizeBytes / Math.max(1, this.log.entries)) * this.keyCount;
     const worthwhile = Math.max(RING_BYTES_MIN, liveBytes * RING_BYTES_PER_LIVE_BYTE);
     this.ring.bytesMax = Math.min(this.#ringBytesMax, worthwhile);
@@ -84,7 +84,7 @@ export class StoreState {
     return REVISION_KEY_BYTES + log.kvLength;
   }
 
-  /** The number of the put that shows `id` at `revision`, −1 if the key does not live there. Moves the log. */
+  /** Returns the sequence number of the put that is visible for `id` at `revision`, or −1. Moves the log's cursor. */
   seqAt(id: number, revision: number): number {
     const table = this.index.table;
     const newest = table.seq(id);
@@ -101,7 +101,7 @@ export class StoreState {
     return this.#seqBefore(revision);
   }
 
-  /** True if one of the keys with the numbers from `from` to `to` (exclusive) lives at `revision`. */
+  /** True if any key with an id in `[from, to)` is live at `revision`. */
   hasLiveAmong(from: number, to: number, revision: number): boolean {
     const { table } = this.index;
     for (let id = from; id < to; id++) {
@@ -119,7 +119,7 @@ export class StoreState {
     }
   }
 
-  /** `isCompacting`: the keys whose last entry was purged need not be forgotten yet. */
+  /** With `isCompacting`, keys whose last entry was purged may still be in the index. */
   validate(isCompacting: boolean): void {
     const { index, log } = this;
     const { table } = index;

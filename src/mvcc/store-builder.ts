@@ -1,7 +1,7 @@
 /**
- * Builds a store's log and index from a backend's records, at a start or beside a store that serves meanwhile. The
- * records come in revision order, which is the log's; keys are put into the hash as they are met, and into the tree at
- * once at the end, sorted: far cheaper than one by one.
+ * Builds a store's log and index from a backend's records, at startup or beside a live store. The records arrive in
+ * revision order, which is the log's order. Keys are added to the hash as they appear, and are sorted and bulk-loaded
+ * into the tree at the end, which is far cheaper than inserting them one by one.
  */
 import { assert, ByteReader, copyOf, EMPTY_BYTES, MalformedError, must, toHex } from '../stdx/index.js';
 import type { Backend, BackendReader } from './backend.js';
@@ -24,9 +24,9 @@ import { addRestored } from './restored-entry.js';
 import { StoreState } from './state.js';
 import type { StoreOptions } from './store-options.js';
 
-/** No transaction has more changes. */
+/** No transaction has more changes than this. */
 const SUB_REVISION_MAX = 2 ** 31 - 1;
-/** Keys looked at between two pauses: some tenths of a millisecond. */
+/** The keys visited between two pauses. They take a fraction of a millisecond. */
 const LIVES_PER_SLICE = 4096;
 
 /** The backend holds something that no store wrote. The message names the record. */
@@ -56,8 +56,9 @@ export class StoreBuilder {
   }
 
   /**
-   * Takes the next chunk of an image of the backend's content, before any record.
-   * @throws MalformedError if it does not fit; then this builder is of no use any more.
+   * Adds the next chunk of an index image. All chunks must come before any record.
+   *
+   * @throws MalformedError if the image does not match the backend, which leaves this builder unusable.
    */
   addImage(chunk: Uint8Array): void {
     const { backend } = this.#state;
@@ -68,7 +69,7 @@ export class StoreBuilder {
     this.#image.add(chunk);
   }
 
-  /** Adds the records of the backend that it does not have yet. */
+  /** Adds the backend's records that the builder does not have yet. */
   addRest(): void {
     this.#image?.finish();
     const from = new Uint8Array(REVISION_KEY_BYTES);
@@ -94,7 +95,7 @@ export class StoreBuilder {
     }
   }
 
-  /** After the last record: does some tenths of a millisecond of the work that is left. True while there is more. */
+  /** After the last record, runs a fraction of a millisecond of the remaining work. Returns true while more remains. */
   load(): boolean {
     if (this.#isComplete) return false;
     this.#loading ??= this.#loadIndex();
@@ -103,15 +104,16 @@ export class StoreBuilder {
   }
 
   /**
-   * The parts of the store; the end of the building. `meta` has the marks of compaction.
-   * @throws CorruptStoreError if the marks do not fit the records.
+   * Finishes the build and returns the store's parts. `meta` holds the compaction marks.
+   *
+   * @throws CorruptStoreError if the marks do not match the records.
    */
   finish(meta: BackendReader): StoreParts {
     while (this.load());
     const state = this.#state;
     const scheduled = metaRevision(meta, SCHEDULED_COMPACT_KEY);
     const finished = metaRevision(meta, FINISHED_COMPACT_KEY);
-    // Of the newest revision up to a compaction something always stays.
+    // A compaction always keeps a record of its newest revision.
     if (scheduled > state.revision) {
       throw new CorruptStoreError(
         'the meta table marks a compaction beyond the newest record of the key table',
@@ -169,7 +171,9 @@ export class StoreBuilder {
     else table.setLife(id, fields.createRevision, fields.version, fields.leaseLow, fields.leaseHigh);
   }
 
-  /** Finds out what an image could not say: its keys were being changed, and the changes did not come to the backend. */
+  /**
+   * Reads the fields that an image lacks for keys that were being changed, if those changes never reached the backend.
+   */
   *#completeLives(): Generator<void, void> {
     const { index, backend } = this.#state;
     const { table } = index;

@@ -1,13 +1,13 @@
-/** Operations of a store since it was made; they survive the replacement of its content. */
+/** Counts a store's operations since its creation. The counts survive a replacement of its content. */
 export class StoreCounters {
   puts = 0;
-  /** Bytes of their keys and values. */
+  /** The bytes of the keys and values that were put. */
   putBytes = 0;
-  /** Of intervals, not of keys. */
+  /** Counts delete operations rather than deleted keys. */
   deletes = 0;
   ranges = 0;
-  /** Write transactions of more or less than one operation. */
+  /** Write transactions that do not have exactly one operation. */
   txns = 0;
-  /** Records that compactions have taken away. */
+  /** Records that compactions have removed. */
   compactedRecords = 0;
 }

@@ -5,8 +5,8 @@ export interface StoreOptions {
   readonly ringBytes?: number;
   /** A secret 32-bit number: clients that know it could choose keys whose hashes collide. */
   readonly hashSeed?: number;
-  /** Keys that a slice of a long transaction changes or looks at; default: {@link SLICE_KEYS}. */
+  /** The keys that one slice of a long transaction changes or visits. The default is {@link SLICE_KEYS}. */
   readonly sliceKeys?: number | undefined;
-  /** Where operations are counted; default: counters of its own. */
+  /** Where operations are counted. By default the store has its own counters. */
   readonly counters?: StoreCounters;
 }

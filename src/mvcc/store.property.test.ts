@@ -92,7 +92,7 @@ function queryOf(q: NaiveQuery): RangeQuery {
   return query;
 }
 
-/** One random life of a store beside its oracle. */
+/** One random run of a store beside its oracle. */
 class Life {
   readonly rng: Prng;
   naive = new NaiveStore();
@@ -178,7 +178,7 @@ class Life {
     assert.equal(this.recorder.seen.length <= before, true);
   }
 
-  /** A deletion in slices, between which everybody sees the state before it. */
+  /** Deletes in slices, between which readers see the state before the deletion. */
   slices(): void {
     const k = this.key();
     const e = this.rangeEnd();
@@ -248,7 +248,7 @@ class Life {
     assert.equal(query.more, expected.more, JSON.stringify(q));
   }
 
-  /** A range in steps, with changes between them that must not show; undefined once a compaction has overtaken it. */
+  /** Reads a range in steps. Changes between them must not be visible, and a compaction may invalidate the read. */
   steps(): void {
     const q = { ...this.query(), rangeEnd: this.rng.chance(0.5) ? '\0' : this.key() };
     if (q.rangeEnd === '') return;
@@ -476,7 +476,7 @@ test('a store answers every question as the plain list of changes does', async (
   for (let seed = first; seed < first + RUNS; seed++) {
     try {
       const life = new Life(seed);
-      // A few long lives, in which log and tree grow beyond a chunk and a page.
+      // A few runs are long, so that the log and the tree grow beyond one chunk and one page.
       const steps = seed % 8 === 0 ? STEPS * 10 : STEPS;
       for (let i = 0; i < steps; i++) await life.step();
       await life.quiesce();

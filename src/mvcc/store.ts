@@ -4,14 +4,14 @@
  * is not compacted.
  *
  * Three places hold a record: the revision log and the key index say which revisions there are and what is newest,
- * the slab ring has the bytes of late ones, the backend has all that is committed. A put encodes its KeyValue once,
+ * the slab ring has the bytes of recent ones, the backend has all that is committed. A put encodes its KeyValue once,
  * as it is stored, sent and shown to watchers:
  *
  *     put -> slab (bytes) -> log entry -> key record        end() -> revision + 1, commit listener
  *     flush -> backend transaction (bytes by reference) -> committed: the slab may leave the ring
- *     range -> tree or hash -> key record (an older revision: chain in the log) -> slab or backend -> answer
+ *     range -> tree or hash -> key record (an older revision: chain in the log) -> slab or backend -> response
  *
- * The store is deterministic and synchronous but for `flush`; it knows no clock and no request. This file has the writes and
+ * The store is deterministic and synchronous except for `flush`. It knows no clock and no request. This file has the writes and
  * the maintenance; the reads are in `readable-store.ts`.
  */
 import { assert } from '../stdx/index.js';
@@ -34,7 +34,7 @@ import { StoreCounters } from './store-counters.js';
 import type { StoreOptions } from './store-options.js';
 import { type KeyValueVisitor, WriteTxn } from './write-txn.js';
 
-/** `compacted` also for the revision of the last compaction itself, as in etcd. */
+/** As in etcd, compacting at the revision of the last compaction also yields `compacted`. */
 export type CompactStatus = RangeStatus;
 
 export class Store extends ReadableStore {
@@ -64,8 +64,9 @@ export class Store extends ReadableStore {
   }
 
   /**
-   * Reads the backend's records into the index and resumes an interrupted compaction. Once, before all else; not
-   * needed on an empty backend. `builder` may have an image already.
+   * Reads the backend's records into the index and resumes an interrupted compaction. It must be called once and first,
+   * unless the backend is empty. `builder` may already hold an image.
+   *
    * @throws CorruptStoreError if the backend holds something that no store wrote.
    */
   restore(builder = this.builder()): void {
@@ -74,21 +75,22 @@ export class Store extends ReadableStore {
     this.#adopt(builder, this.#backend);
   }
 
-  /** {@link restore}, when the content of the backend was replaced. */
+  /** Like {@link restore}, after the content of the backend was replaced. */
   reload(): void {
     const builder = this.builder();
     builder.addRest();
     this.replace(builder);
   }
 
-  /** Begins to build what may take the place of this store's content; the store goes on meanwhile. */
+  /** Returns a builder for content that can replace this store's. The store keeps serving in the meantime. */
   builder(): StoreBuilder {
     return new StoreBuilder(this.#backend, this.#options);
   }
 
   /**
-   * Takes over what was built, which must be a later state than the present one. The backend holds it already. Not
-   * within a write transaction; one that is suspended is forgotten. Checksums that are under way begin again, watchers go on from where they were.
+   * Installs the built state, which must be later than the current one and already in the backend. It must not be
+   * called within a running write transaction, and a suspended one is discarded. Hashes in progress restart, and
+   * watchers continue from their revisions.
    */
   replace(builder: StoreBuilder): void {
     assert(!this.#state.isTxnOpen || this.isSuspended, 'a store is replaced between transactions');
@@ -98,7 +100,7 @@ export class Store extends ReadableStore {
     this.#commitListener?.onReplaced?.();
   }
 
-  /** All parts hold on to the state, so all are made anew. What is under way elsewhere goes on with the old ones. */
+  /** Every part references the state, so all are recreated. Work in progress elsewhere continues with the old ones. */
   #adopt(builder: StoreBuilder, meta: BackendReader): void {
     const { state, compaction, images } = builder.finish(meta);
     this.#state = state;
@@ -111,36 +113,36 @@ export class Store extends ReadableStore {
     this.readFrom(state);
   }
 
-  /** Reports every revision from now on; to one listener at most. */
+  /** Registers the single listener for all later revisions. */
   listenToCommits(listener: CommitListener): void {
-    assert(this.#commitListener === undefined, 'one listener hears of commits');
+    assert(this.#commitListener === undefined, 'there is only one commit listener');
     this.#commitListener = listener;
     this.#txn.commitListener = listener;
   }
 
-  /** Reports keys that change their lease, to one listener at most; not those that `restore` and `replace` bring. */
+  /** Registers the single listener for lease changes. Keys loaded by `restore` and `replace` are not reported. */
   listenToLeases(listener: LeaseChangeListener): void {
-    assert(this.#leaseListener === undefined, 'one listener hears of leases');
+    assert(this.#leaseListener === undefined, 'there is only one lease listener');
     this.#leaseListener = listener;
     this.#txn.leaseListener = listener;
   }
 
-  /** The last compaction whose garbage is removed and committed, −1 if none: what `physical` waits for. */
+  /** The last compaction whose removal is committed, or −1 if there is none. A `physical` compaction waits for it. */
   get finishedCompactRevision(): number {
     return this.#compaction.finished;
   }
 
-  /** Those of the present content. */
+  /** The index images of the current content. */
   get images(): IndexImages {
     return this.#images;
   }
 
-  /** Live keys. */
+  /** The number of live keys. */
   get keyCount(): number {
     return this.#state.keyCount;
   }
 
-  /** Bytes of all records, keys and values, superseded ones that are not removed yet included. */
+  /** The key and value bytes of all records, including superseded ones that are not removed yet. */
   get sizeBytes(): number {
     return this.#state.sizeBytes;
   }
@@ -160,7 +162,7 @@ export class Store extends ReadableStore {
     return this.#state.slice;
   }
 
-  /** At the end of a slice: lets others read, who see the state before the open transaction if there is one. */
+  /** Ends a slice. Until the next one, readers see the state before any open transaction. */
   suspend(): void {
     if (this.#state.isTxnOpen) this.#txn.suspend();
   }
@@ -176,7 +178,9 @@ export class Store extends ReadableStore {
     return this.#state.isTxnSuspended;
   }
 
-  /** `revision + 1` if the open transaction changed something, else `revision`: what its answers' headers show. */
+  /**
+   * The revision for response headers: `revision + 1` if the open transaction changed something, and else `revision`.
+   */
   get writeRevision(): number {
     return this.#state.changes > 0 ? this.#state.revision + 1 : this.#state.revision;
   }
@@ -195,8 +199,8 @@ export class Store extends ReadableStore {
   }
 
   /**
-   * Deletes the live keys of the interval (range end as in {@link RangeQuery}), ascending; returns how many. `visit` is shown
-   * each of them before. At the end of a slice there may be more: see {@link isDeleting}.
+   * Deletes the live keys of the interval (range end as in {@link RangeQuery}) in order and returns their number.
+   * `visit` is called for each before it is deleted. Keys may remain when the slice ends: see {@link isDeleting}.
    */
   deleteRange(
     keyBuf: Uint8Array,
@@ -210,7 +214,7 @@ export class Store extends ReadableStore {
     return this.#txn.deleteRange(keyBuf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd, visit);
   }
 
-  /** True if the last {@link deleteRange} has stopped at the end of its slice: {@link deleteMore} goes on with it. */
+  /** True if the last {@link deleteRange} stopped at the end of its slice. {@link deleteMore} continues it. */
   get isDeleting(): boolean {
     return this.#txn.isDeleting;
   }
@@ -219,11 +223,11 @@ export class Store extends ReadableStore {
     return this.#txn.deleteMore(visit);
   }
 
-  /** Deletes the live key with that number. */
+  /** Deletes the live key with this id. */
   deleteKey(keyId: number): void {
     this.counters.deletes++;
     const deleted = this.#txn.deleteKey(keyId);
-    assert(deleted === 1, 'the number is that of a live key');
+    assert(deleted === 1, 'the id belongs to a live key');
   }
 
   /** Closes the transaction, notifies the commit listener, returns the store's revision. */
@@ -231,7 +235,7 @@ export class Store extends ReadableStore {
     return this.#txn.end();
   }
 
-  /** Records and marks that are not handed to the backend yet, deletes of compaction included. */
+  /** The number of records, marks and compaction deletes that are not passed to the backend yet. */
   get pendingCount(): number {
     return this.#state.pendingRecords + this.#compaction.pendingCount;
   }
@@ -247,14 +251,15 @@ export class Store extends ReadableStore {
   }
 
   /**
-   * Hands all that is pending to the backend as one transaction, with what `extra` adds (the applied index). Several
-   * may be outstanding, but for {@link isFlushingInParts}. Not within a write transaction. A rejection is fatal to the member.
+   * Writes all pending changes and whatever `extra` adds (the applied index) in one backend transaction. Several
+   * flushes may be outstanding, except while {@link isFlushingInParts}. It must not be called within a write
+   * transaction. A rejection is fatal to the member.
    */
   flush(extra: (tx: BackendTransaction) => void): Promise<void> {
     return flushPending(this.#state, this.#compaction, extra);
   }
 
-  /** True while a flush of very many records takes several turns. The next one, and compactions, wait for its end. */
+  /** True while a very large flush spans several event-loop iterations. Further flushes and compactions wait for it. */
   get isFlushingInParts(): boolean {
     return this.#state.isFlushingInParts;
   }
@@ -262,7 +267,7 @@ export class Store extends ReadableStore {
   /** Makes revisions below `revision` unreadable at once and schedules the removal of what only they needed. */
   compact(revision: number): CompactStatus {
     const state = this.#state;
-    assert(!state.isTxnOpen, 'a compaction stands between transactions');
+    assert(!state.isTxnOpen, 'a compaction runs between transactions');
     if (revision <= state.compactedRevision) return 'compacted';
     if (revision > state.revision) return 'future';
     this.#hashes.schedule(revision, state.compactedRevision);
@@ -271,20 +276,20 @@ export class Store extends ReadableStore {
   }
 
   /**
-   * Does a slice of the removal, about `recordsMax` records; its deletes go with the next flush, and some thousands of
-   * them must be flushed before it goes on. True while there is more to do.
+   * Removes about `recordsMax` compacted records and returns true while more remain. The deletes are written by the
+   * next flush, and the removal waits for a flush after a few thousand of them.
    */
   compactSome(recordsMax: number): boolean {
     if (this.isSuspended || this.isFlushingInParts) return true;
-    assert(!this.#state.isTxnOpen, 'a compaction stands between transactions');
-    // First the checksum of what is there, then the removal.
+    assert(!this.#state.isTxnOpen, 'a compaction runs between transactions');
+    // The records are hashed before they are removed.
     if (this.#compaction.isBetweenPasses && !this.#hashes.step(recordsMax * HASHED_PER_DELETE)) return true;
     return this.#compaction.step(recordsMax, this.#hashes.passedRevision);
   }
 
   /**
-   * Starts a checksum over the records up to `revision` (0: the newest). `isLasting`: at the revision of one of the last
-   * compactions it is the one that was there before it, so that it does not matter which members have compacted.
+   * Starts a hash of the records up to `revision` (0 for the newest). With `isLasting`, the hash at the revision of a
+   * recent compaction is the one from before it, so that it does not matter which members have compacted.
    */
   hashKv(revision: number, isLasting = false): HashKvRun {
     return new HashKvRun(() => ({ state: this.#state, hashes: this.#hashes }), revision, isLasting);
@@ -295,12 +300,14 @@ export class Store extends ReadableStore {
     return knownView(this.#state, this.#compaction);
   }
 
-  /** The checksum that a compaction has left behind. */
+  /** Returns the hash that was saved before a compaction. */
   compactionHash(revision: number): CompactionHash | undefined {
     return this.#hashes.find(revision);
   }
 
-  /** Throws unless index and log agree and hold their invariants. Takes time: for tests and tools. */
+  /**
+   * Throws unless the index and the log agree and satisfy their invariants. It is slow and meant for tests and tools.
+   */
   validate(): void {
     const { isSuspended } = this;
     // Writes of a suspended transaction count as well.

@@ -19,15 +19,15 @@ import type { StoreState } from './state.js';
 
 const MASK_32 = 0xffffffffn;
 
-/** Must not call the store. */
+/** A visitor must not call the store. */
 export type KeyValueVisitor = (kv: KeyValueCursor) => void;
 
 /**
- * The write transaction: each change goes at once into slab, log and index under the main revision `revision + 1`, and
- * `end` makes that revision the store's. There is no way back: writers have checked before.
+ * The write transaction. Each change goes straight into the slab, log and index under the main revision `revision + 1`,
+ * and `end` makes that the store's revision. There is no rollback, so writers must check first.
  *
- * One that changes very many keys is suspended now and then, so that others have their turn. They read the state before it,
- * as any older revision is read; compactions and flushes wait for its end.
+ * A transaction that changes very many keys is suspended between slices so that other requests can run. They read the
+ * state before it, like any older revision. Compactions and flushes wait for it to end.
  */
 export class WriteTxn {
   readonly #state: StoreState;
@@ -38,10 +38,10 @@ export class WriteTxn {
   leaseListener: LeaseChangeListener | undefined;
   /** Operations of all transactions before the open one. */
   #operationsBefore = 0;
-  /** Of the state that is not shown: while the transaction is suspended its own, else that before it. */
+  /** The counts of the hidden state: the transaction's own while it is suspended, and else those from before it. */
   #keyCount = 0;
   #sizeBytes = 0;
-  /** Shows what is deleted. */
+  /** The cursor that visitors of a deletion receive. */
   readonly #cursor: StoredKeyValue;
 
   constructor(state: StoreState) {
@@ -61,7 +61,7 @@ export class WriteTxn {
     this.#operationsBefore = this.#operations;
   }
 
-  /** Lets others read until {@link resume}. */
+  /** Lets other requests read until {@link resume}. */
   suspend(): void {
     const state = this.#state;
     assert(state.isTxnOpen && !state.isTxnSuspended, 'an open transaction is suspended');
@@ -85,7 +85,7 @@ export class WriteTxn {
     this.#sizeBytes = sizeBytes;
   }
 
-  /** With the reads, which a transaction makes through the store. */
+  /** Includes the reads that a transaction makes through the store. */
   get #operations(): number {
     const { puts, deletes, ranges } = this.#state.counters;
     return puts + deletes + ranges;
@@ -174,7 +174,7 @@ export class WriteTxn {
     this.#account(REVISION_KEY_BYTES + length);
   }
 
-  /** `visit` is shown each KeyValue before it goes. */
+  /** `visit` is called for each KeyValue before it is deleted. */
   deleteRange(
     keyBuf: Uint8Array,
     keyStart: number,
@@ -231,7 +231,7 @@ export class WriteTxn {
     return deleted;
   }
 
-  /** Deletes a key by its number, if it lives; returns how many. */
+  /** Deletes the key with this id if it is live. Returns the number of deleted keys. */
   deleteKey(id: number, visit?: KeyValueVisitor): number {
     const { index } = this.#state;
     if (index.table.version(id) === 0) return 0;

@@ -5,13 +5,13 @@ import { addRestored } from '../restored-entry.js';
 import type { StoreState } from '../state.js';
 import { EntryFlag, IMAGE_VERSION, ORDER, UNKNOWN_VERSION } from './image-format.js';
 
-/** The backend's compactions: the last one that was scheduled, and the last one that is finished; −1 for none. */
+/** The revisions of the backend's last scheduled and last finished compaction, or −1 for none. */
 export interface Compactions {
   readonly scheduled: number;
   readonly finished: number;
 }
 
-/** Fills a new log and index with an image. Its chunks are what was written, each whole: a checksum has said so. */
+/** Loads an image into a new log and index. The caller has verified each chunk by its checksum. */
 export class ImageReader {
   readonly #state: StoreState;
   readonly #compactions: Compactions;
@@ -28,7 +28,7 @@ export class ImageReader {
     this.#compactions = compactions;
   }
 
-  /** Entries that it has given so far. */
+  /** The number of entries loaded so far. */
   get entries(): number {
     return this.#entries;
   }
@@ -51,12 +51,12 @@ export class ImageReader {
     for (reader.byte(); !reader.done; ) this.#order[this.#ordered++] = reader.uvarint();
   }
 
-  /** The ids of its keys in the order of the keys. */
+  /** The ids of the image's keys, in key order. */
   get order(): Uint32Array | undefined {
     return this.#order;
   }
 
-  /** After the last chunk. */
+  /** Called after the last chunk. Throws if the image is incomplete. */
   finish(): void {
     if (this.#main !== this.#lastMain || this.#ordered !== this.#order?.length)
       throw new MalformedError('the image has no end');

@@ -5,14 +5,16 @@ import { LogRecord } from '../records/log-record.js';
 import type { StoreState } from '../state.js';
 import { EntryFlag, IMAGE_VERSION, ORDER } from './image-format.js';
 
-/** Writes an image of all that is committed now, in slices beside changes. A compaction makes it worthless. */
+/**
+ * Writes an image of the currently committed records, in slices while the store changes. A compaction invalidates it.
+ */
 export class ImageWriter {
   readonly #state: StoreState;
-  /** The number behind its last entry. */
+  /** The sequence number after the image's last entry. */
   readonly #end: number;
   readonly compactedRevision: number;
   readonly #out = new ByteWriter();
-  /** By id: the number of a key that was met, from 1. */
+  /** The number of each key written so far, counted from 1 and indexed by key id. */
   readonly #numbers: Uint32Array;
   #keys = 0;
   #entries = 0;
@@ -38,9 +40,9 @@ export class ImageWriter {
     return this.#state.compactedRevision !== this.compactedRevision;
   }
 
-  /** The next chunk, of about so many entries, which is valid until the next call; undefined at the end. */
+  /** Returns the next chunk of about `entriesMax` entries, valid until the next call, or undefined at the end. */
   next(entriesMax: number): Uint8Array | undefined {
-    assert(!this.isStale, 'an image is given up when something is compacted');
+    assert(!this.isStale, 'a compaction aborts the image');
     const out = this.#out;
     out.reset();
     if (!this.#isBegun) {
@@ -59,7 +61,7 @@ export class ImageWriter {
     return out.len === 0 ? undefined : out.view();
   }
 
-  /** Keys that came since have places between the others, and no number. */
+  /** Keys that were added since the image began are in the tree but have no number. */
   #writeOrder(keysMax: number): void {
     const { index } = this.#state;
     const { tree } = index;
@@ -97,7 +99,7 @@ export class ImageWriter {
     out.varint(main);
     out.varint(sub);
     out.varint(isDelete ? 1 : 0);
-    // Of a tombstone the backend has the key only.
+    // The backend stores only the key of a tombstone.
     out.varint(crc32c(buf, 0, start, isDelete ? start + keyFieldBytes(keyEnd - keyStart) : end));
   }
 

@@ -10,7 +10,7 @@ const NO_KEY = new Uint8Array(0);
 function write(store: Store, prng: Prng, keys: number): void {
   store.begin();
   for (let i = prng.pick([1, 1, 1, 4]); i > 0; i--) {
-    // No key twice in a revision.
+    // A key appears at most once in a revision.
     const key = encodeUtf8(`key ${prng.below(keys) * 4 + i}`);
     const value = prng.bytes(prng.between(0, 30));
     if (prng.chance(0.3)) store.deleteRange(key, 0, key.length, NO_KEY, 0, 0);
@@ -51,7 +51,7 @@ function restored(backend: MapBackend, chunks: readonly Uint8Array[] = []): Stor
   return store;
 }
 
-/** All that can be read at any revision, all leases, and what counts them. */
+/** Summarizes the keys at every readable revision, the leases and the counters. */
 function digest(store: Store): string[] {
   const lines = [`revision ${store.revision}, ${store.keyCount} keys, ${store.sizeBytes} bytes`];
   const from = Math.max(store.compactedRevision, 1);
@@ -80,7 +80,7 @@ test('a start with an image finds what one without it finds', async () => {
     await flush(store, backend);
     if (prng.chance(0.7)) await compact(store, backend, prng.between(2, store.revision));
     for (let i = prng.below(50); i > 0; i--) write(store, prng, keys);
-    // Changes that are on their way are not in it, and those that come meanwhile hide what is.
+    // Uncommitted changes are not in the image, and concurrent ones supersede entries that are.
     const chunks = image(store, () => write(store, prng, keys));
     if (prng.chance(0.5)) await flush(store, backend);
     for (let i = prng.below(50); i > 0; i--) write(store, prng, keys);

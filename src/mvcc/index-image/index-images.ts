@@ -8,11 +8,11 @@ import {
 import type { StoreState } from '../state.js';
 import { ImageWriter } from './image-writer.js';
 
-/** Says when an image is worthwhile, and begins it. */
+/** Decides when an image is worthwhile, and starts writing it. */
 export class IndexImages {
   readonly #state: StoreState;
   readonly #compaction: Compaction;
-  /** Entries in the last one, and the compaction before it. */
+  /** The number of entries in the last image, and the compacted revision at that time. */
   #entries: number;
   #compactedRevision: number;
 
@@ -24,7 +24,7 @@ export class IndexImages {
     this.#compactedRevision = state.compactedRevision;
   }
 
-  /** True if a start would have to read much without a new one. */
+  /** True if a start would have to read many records without a new image. */
   get isDue(): boolean {
     const { log, sizeBytes, compactedRevision } = this.#state;
     const all = log.entries;
@@ -32,7 +32,7 @@ export class IndexImages {
     return isWorthwhile(unimaged, all, sizeBytes);
   }
 
-  /** Undefined while a compaction removes records, and without any that are committed. */
+  /** Returns undefined while a compaction is removing records, or if no record is committed. */
   begin(): ImageWriter | undefined {
     const { compactedRevision, committedSeq, log } = this.#state;
     const isSettled = this.#compaction.isIdle && this.#compaction.finished === compactedRevision;
@@ -40,14 +40,14 @@ export class IndexImages {
     return new ImageWriter(this.#state);
   }
 
-  /** It is where a start will find it. */
+  /** Records that the image is saved where a start will find it. */
   noteSaved(writer: ImageWriter): void {
     this.#entries = writer.entries;
     this.#compactedRevision = writer.compactedRevision;
   }
 }
 
-/** `unimaged` of `all` records, which have `sizeBytes`, would have to be read. */
+/** True if an image pays off when a start must read `unimaged` of `all` records, which total `sizeBytes`. */
 export function isWorthwhile(unimaged: number, all: number, sizeBytes: number): boolean {
   const bytes = unimaged * (sizeBytes / all);
   if (unimaged <= all * UNIMAGED_SHARE_MAX && bytes <= all * UNIMAGED_BYTES_PER_ENTRY_MAX) return false;

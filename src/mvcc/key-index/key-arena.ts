@@ -12,7 +12,7 @@ const UNIT_BYTES_LOG2 = 2;
 const SEGMENT_UNITS_LOG2 = 16;
 const SEGMENT_UNITS = 1 << SEGMENT_UNITS_LOG2;
 const UNIT_MASK = SEGMENT_UNITS - 1;
-/** Blocks of up to so many units have a free list of their exact size. */
+/** Blocks of up to this many units have a free list of their exact size. */
 const EXACT_UNITS_MAX = 256;
 const ADDRESS_MAX = 2 ** 32;
 
@@ -31,7 +31,7 @@ export class KeyArena {
   /** `segments[address >>> 16]` holds the block at byte `(address & 0xffff) * 4`. */
   readonly segments: Uint8Array[] = [];
   readonly #free = new Uint32Array(EXACT_UNITS_MAX + 33);
-  /** The next address never used; the first unit stays unused so that no block has address 0. */
+  /** The first address that was never used. The first unit stays unused so that no block has address 0. */
   #next = 1;
   #limit = 0;
 
@@ -47,7 +47,7 @@ export class KeyArena {
     return address;
   }
 
-  /** Gives back the block of a key of `bytes` bytes. */
+  /** Frees the block of a key of `bytes` bytes. */
   remove(address: number, bytes: number): void {
     assert(address !== 0, 'only a stored key can be freed');
     const list = freeListOf(blockUnits(bytes));
@@ -84,7 +84,7 @@ export class KeyArena {
     if (bytes !== end - start) return false;
     const segment = this.segments[address >>> SEGMENT_UNITS_LOG2]!;
     const at = (address & UNIT_MASK) << UNIT_BYTES_LOG2;
-    // From the back: keys of one application share their beginnings.
+    // Compare from the end, because the keys of one application share their prefixes.
     for (let i = bytes - 1; i >= 0; i--) if (segment[at + i] !== buf[start + i]) return false;
     return true;
   }
@@ -97,7 +97,7 @@ export class KeyArena {
 
   #extend(units: number): number {
     if (this.#next + units > this.#limit) {
-      // The rest of the last segment is lost: at most one block, and blocks are far smaller than segments.
+      // The rest of the last segment is wasted. That is at most one block, and blocks are far smaller than segments.
       const segments = Math.max(1, Math.ceil(units / SEGMENT_UNITS));
       const first = this.segments.length;
       assert((first + segments) * SEGMENT_UNITS <= ADDRESS_MAX, 'the key arena is full');

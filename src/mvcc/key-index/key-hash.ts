@@ -1,9 +1,9 @@
 /**
- * From key bytes to id: 256 open-addressing tables (linear probing, backward-shift deletion) of (hash, id + 1) pairs.
+ * Maps key bytes to ids with 256 open-addressing tables (linear probing, backward-shift deletion) of (hash, id + 1)
+ * pairs.
  *
- * A single table of millions of keys would stop the store for as long as its doubling takes; a shard doubles alone,
- * and its pairs carry the hash, so that doubling touches no key. The top byte of the hash picks the shard, the low
- * bits the slot.
+ * Doubling a single table of millions of keys would stall the store. Each shard doubles separately, and its pairs carry
+ * the hash, so doubling reads no key. The top byte of the hash selects the shard and the low bits select the slot.
  */
 import { assert } from '../../stdx/index.js';
 import type { KeyArena } from './key-arena.js';
@@ -12,7 +12,7 @@ import type { KeyTable } from './key-table.js';
 const SHARDS = 256;
 const SHARD_SLOTS_MIN = 16;
 
-/** A mixing hash over four bytes at a time (murmur3's steps). `seed` keeps collisions from being prepared. */
+/** Hashes four bytes at a time with murmur3's steps. `seed` prevents clients from precomputing collisions. */
 export function hashKey(buf: Uint8Array, start: number, end: number, seed: number): number {
   let h = seed;
   let i = start;
@@ -48,7 +48,7 @@ export class KeyHash {
     return hashKey(buf, start, end, this.#seed);
   }
 
-  /** The id of the key, −1 if unknown. */
+  /** Returns the id of the key, or −1 if it is unknown. */
   find(hash: number, buf: Uint8Array, start: number, end: number): number {
     const slots = this.#shards[hash >>> 24]!;
     const mask = slots.length - 1;
@@ -68,7 +68,7 @@ export class KeyHash {
     const shard = hash >>> 24;
     const slots = this.#shards[shard]!;
     const count = ++this.#counts[shard]!;
-    // At most five eighths full: probes stay short, and cold probes are what a look-up costs.
+    // A shard is at most five eighths full. That keeps probes short, and their cache misses dominate a lookup.
     if (count * 16 > slots.length * 5) {
       const grown = new Uint32Array(slots.length * 2);
       for (let at = 0; at < slots.length; at += 2) {
@@ -91,7 +91,7 @@ export class KeyHash {
       assert(slots[hole + 1] !== 0, 'the key to remove is in the hash');
       hole = (hole + 2) & mask;
     }
-    // Moves up each follower whose home does not lie behind the hole, so that no probe ever meets a gap.
+    // Shift back each later pair whose home slot is not after the hole, so that no probe meets a gap.
     for (let at = (hole + 2) & mask; slots[at + 1] !== 0; at = (at + 2) & mask) {
       const home = (slots[at]! << 1) & mask;
       if (((at - home) & mask) >= ((at - hole) & mask)) {

@@ -1,6 +1,6 @@
 /**
- * The index over all keys that any readable revision knows: bytes in an arena, a record per key, a hash for single
- * keys and a tree for intervals, all in typed arrays, so that millions of keys cost the garbage collector nothing.
+ * Indexes every key of any readable revision. It keeps the key bytes in an arena, a record per key, a hash for single
+ * keys and a tree for intervals. All are typed arrays, so millions of keys cost the garbage collector nothing.
  */
 import { type ByteWriter, compareSlices, copyOf } from '../../stdx/index.js';
 import { KeyArena } from './key-arena.js';
@@ -23,7 +23,7 @@ export class KeyIndex {
     return this.#hash.hash(buf, start, end);
   }
 
-  /** The key's id, −1 if no revision knows it. */
+  /** Returns the key's id, or −1 if no revision has the key. */
   find(buf: Uint8Array, start: number, end: number): number {
     return this.#hash.find(this.#hash.hash(buf, start, end), buf, start, end);
   }
@@ -32,7 +32,7 @@ export class KeyIndex {
     return this.#hash.find(hash, buf, start, end);
   }
 
-  /** Adds an unknown key, but not yet to the tree, which wants to know whether it lives. */
+  /** Adds an unknown key. The caller adds it to the tree once it is known whether the key is live. */
   add(hash: number, buf: Uint8Array, start: number, end: number): number {
     const id = this.table.add(this.arena.add(buf, start, end), end - start);
     this.#hash.add(hash, id);
@@ -46,14 +46,14 @@ export class KeyIndex {
     return copyOf(this.arena.segmentOf(address), start, start + this.table.keyLength(id));
   }
 
-  /** Shows the key's bytes, which may move later. */
+  /** Passes the key's bytes to `show`. They may move afterwards. */
   showKey(id: number, show: (buf: Uint8Array, start: number, end: number) => void): void {
     const address = this.table.address(id);
     const start = this.arena.offsetOf(address);
     show(this.arena.segmentOf(address), start, start + this.table.keyLength(id));
   }
 
-  /** Makes `out` hold the key and nothing else. */
+  /** Replaces the content of `out` with the key. */
   copyKey(id: number, out: ByteWriter): void {
     const address = this.table.address(id);
     const start = this.arena.offsetOf(address);
@@ -61,7 +61,7 @@ export class KeyIndex {
     out.raw(this.arena.segmentOf(address), start, start + this.table.keyLength(id));
   }
 
-  /** The order of two keys. */
+  /** Compares two keys by their bytes. */
   compareKeys(a: number, b: number): number {
     const { arena, table } = this;
     const aAddress = table.address(a);

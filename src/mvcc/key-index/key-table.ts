@@ -22,7 +22,7 @@ const RECORD_WORDS_LOG2 = 4;
 export class KeyTable {
   readonly #words: Uint32Array[] = [];
   readonly #doubles: Float64Array[] = [];
-  /** Ids handed out so far, the free ones included. */
+  /** The number of ids allocated so far, including freed ones. */
   #size = 0;
   #freeHead = 0;
 
@@ -31,7 +31,7 @@ export class KeyTable {
     return this.#size;
   }
 
-  /** A new record, all zero but for the key's place. */
+  /** Adds a record that is zero except for the key's address and length. */
   add(address: number, length: number): number {
     assert(address !== 0, 'a key has an address');
     let id: number;
@@ -88,7 +88,7 @@ export class KeyTable {
     return this.#doubles[id >>> PAGE_RECORDS_LOG2]![((id & RECORD_MASK) << 3) + 3]!;
   }
 
-  /** 0 if the key does not live. */
+  /** Returns 0 if the key is not live. */
   version(id: number): number {
     return this.#doubles[id >>> PAGE_RECORDS_LOG2]![((id & RECORD_MASK) << 3) + 4]!;
   }
@@ -134,7 +134,7 @@ export class KeyTable {
     words[at + 13] = kvOffset;
   }
 
-  /** Where the newest KeyValue lies in the ring, `kvLength` bytes as before. */
+  /** Sets the location of the newest KeyValue in the ring. Its `kvLength` does not change. */
   setPlace(id: number, slab: number, kvOffset: number): void {
     const words = this.#words[id >>> PAGE_RECORDS_LOG2]!;
     const at = (id & RECORD_MASK) << 4;
@@ -142,7 +142,7 @@ export class KeyTable {
     words[at + 13] = kvOffset;
   }
 
-  /** The fields of the life that the newest revision belongs to; version 0 for a tombstone. */
+  /** Sets the create revision, version and lease of the newest revision. A tombstone has version 0. */
   setLife(id: number, createRevision: number, version: number, leaseLow: number, leaseHigh: number): void {
     const words = this.#words[id >>> PAGE_RECORDS_LOG2]!;
     const doubles = this.#doubles[id >>> PAGE_RECORDS_LOG2]!;

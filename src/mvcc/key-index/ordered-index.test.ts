@@ -177,7 +177,7 @@ test('a bulk-loaded tree is like one that grew, and goes on growing', () => {
   }
 });
 
-/** Runs what pauses now and then without a pause. */
+/** Runs a sliced computation to completion. */
 function toEnd<T>(work: Generator<void, T>): T {
   for (;;) {
     const { done, value } = work.next();

@@ -1,13 +1,12 @@
 /**
- * The keys in order: a B+tree of key ids in pages of 512 bytes, in typed arrays.
+ * Keeps the keys in order, as a B+tree of key ids in 512-byte pages within typed arrays.
  *
- * Leaves are chained and hold ids; each counts the live keys among them, so that counting an interval at the newest
- * revision touches a leaf once instead of every key. Inner pages hold child pages, and before each child but the first
- * a separator.
+ * Leaves are chained and hold ids. Each leaf counts its live keys, so counting an interval at the newest revision
+ * visits leaves rather than keys. Inner pages hold child pages, with a separator before each child but the first.
  *
- * Invariants: every leaf is at the same depth; no page but a root leaf is empty; the separator before a child is
- * exactly the first id of that child's leftmost leaf (so it is the id of a key that exists, and a removed key can
- * never stay behind as a separator). Pages are freed when they are empty and never merged: a store's keys come back.
+ * Invariants: every leaf is at the same depth. Only a root leaf may be empty. The separator before a child is exactly
+ * the first id of that child's leftmost leaf, so a removed key never remains as a separator. Pages are freed when they
+ * are empty and are never merged, because keys tend to come back.
  */
 import { assert } from '../../stdx/index.js';
 import type { KeyArena } from './key-arena.js';
@@ -28,10 +27,10 @@ import {
 
 /** Bulk-loaded leaves keep some room, or the first inserts would split every page. */
 const LEAF_BULK_ENTRIES = LEAF_MAX - 12;
-/** Leaves filled between two pauses of a bulk load: some tenths of a millisecond. */
+/** The leaves filled between two pauses of a bulk load. They take a fraction of a millisecond. */
 const LEAVES_PER_SLICE = 16;
 const CHILDREN_BULK = CHILDREN_MAX - 4;
-/** 50 children a page after splits: twelve levels are beyond any memory. */
+/** With 50 children per page after splits, twelve levels hold more keys than fit in any memory. */
 const LEVELS_MAX = 12;
 
 export class OrderedIndex {
@@ -45,7 +44,7 @@ export class OrderedIndex {
   readonly #pathPage = new Int32Array(LEVELS_MAX);
   readonly #pathIndex = new Int32Array(LEVELS_MAX);
 
-  /** Where {@link seek} ended: a leaf and a slot in it; `NO_PAGE` behind the last key. */
+  /** The leaf and slot where {@link seek} ended, or `NO_PAGE` after the last key. */
   page = NO_PAGE;
   slot = 0;
 
@@ -85,7 +84,7 @@ export class OrderedIndex {
     return this.#pages.word(page, NEXT) - 1;
   }
 
-  /** Keys of a leaf whose newest revision is no tombstone. */
+  /** Returns the number of keys in a leaf whose newest revision is not a tombstone. */
   liveEntries(page: number): number {
     return this.#pages.word(page, LIVE);
   }
@@ -158,7 +157,7 @@ export class OrderedIndex {
     words[at] = words[at]! + by;
   }
 
-  /** Fills an empty tree with ids in key order. It pauses now and then; the tree is not to be used before the end. */
+  /** Fills an empty tree with ids in key order, in slices. The tree must not be used until it is done. */
   *bulkLoad(ids: Uint32Array, count: number): Generator<void, void> {
     assert(this.#height === 0 && this.entries(this.#root) === 0, 'only an empty tree is loaded in bulk');
     if (count === 0) return;
@@ -212,7 +211,7 @@ export class OrderedIndex {
     this.#pageHeads.rebuild(this.#pages.words(page), this.#pages.heads(page), base, base + first, count);
   }
 
-  /** The leaf where the key is or belongs; leaves the way down in the path. */
+  /** Returns the leaf where the key is or belongs, and records the path to it. */
   #descend(buf: Uint8Array, start: number, end: number): number {
     let page = this.#root;
     for (let level = this.#height; level > 0; level--) {
@@ -279,8 +278,8 @@ export class OrderedIndex {
   }
 
   /**
-   * Makes a right neighbour for a full leaf. Behind the last key of all it stays empty, as keys that come in order
-   * would leave half-empty leaves otherwise; its separator is set once it has an entry.
+   * Creates a right neighbour for a full leaf. When the new key is the last of all, the neighbour stays empty, because
+   * ascending inserts would otherwise leave half-empty leaves. Its separator is set once it has an entry.
    */
   #splitLeaf(leaf: number, slot: number): number {
     const right = this.#pages.add();
@@ -324,7 +323,7 @@ export class OrderedIndex {
     this.#pathIndex[this.#height] = 0;
   }
 
-  /** Adds `child` behind the path's child of the lowest inner level, splitting inner pages as needed. */
+  /** Adds `child` after the path's child on the lowest inner level, splitting inner pages as needed. */
   #insertChild(newChild: number, newSeparator: number): void {
     let child = newChild;
     let separator = newSeparator;
@@ -335,7 +334,7 @@ export class OrderedIndex {
       let right = NO_PAGE;
       let rightSeparator = 0;
       if (this.entries(page) === CHILDREN_MAX) {
-        // At the end of a level the new page takes the new child alone, for keys that come in order.
+        // At the end of a level the new page takes only the new child, which suits ascending inserts.
         const kept = index === CHILDREN_MAX ? CHILDREN_MAX : CHILDREN_MAX >>> 1;
         right = this.#pages.add();
         rightSeparator = kept === CHILDREN_MAX ? separator : this.#pages.word(page, SEPARATORS + kept);
@@ -380,7 +379,7 @@ export class OrderedIndex {
     if (count > kept) this.#rebuildHeads(right, SEPARATORS + 1, count - kept - 1);
   }
 
-  /** The subtree under the path's page of `level` begins with another id: corrects the one separator, if any. */
+  /** Updates the separator, if any, after the first id of the subtree under the path's page of `level` has changed. */
   #setSeparator(lowest: number, first: number): void {
     for (let level = lowest; level <= this.#height; level++) {
       const index = this.#pathIndex[level]!;

@@ -1,11 +1,11 @@
 /**
- * Keeps a search within a page: the number of leading bytes that all keys of the page share, and of each key
- * the next four bytes as a number. A binary search then compares numbers that lie side by side; the keys themselves,
- * each two cache misses away, are looked at once for the shared bytes and where heads are equal.
+ * Speeds up the search within a page. It stores the length of the prefix that all keys of the page share, and the next
+ * four bytes of each key (its head) as a number. A binary search then compares adjacent numbers. The keys themselves
+ * cost two cache misses each and are read only once for the prefix and where heads are equal.
  *
- * The heads lie in pools parallel to those of the pages, each at the index of its id; word 0 of a page is the shared
- * length. Missing bytes count as zero, which keeps the order and leaves ties to the full comparison. A removed key
- * leaves the shared length as it is: it still holds, it is only no longer the longest.
+ * The heads are in pools parallel to those of the pages, each at the index of its id. Word 0 of a page is the prefix
+ * length. Missing bytes count as zero, which preserves the order and leaves ties to the full comparison. Removing a key
+ * does not change the prefix length, which stays valid although it may no longer be the longest.
  */
 import { readUint32BE } from '../../stdx/index.js';
 import type { KeyArena } from './key-arena.js';
@@ -62,7 +62,7 @@ export class PageHeads {
     return this.#rankEqual(words, heads, at, low, count, head, buf, start, end, inclusive);
   }
 
-  /** The head for `id` in a page of `count` other ids; shortens the shared length to what `id` shares too. */
+  /** Returns the head for `id` in a page of `count` other ids, and shortens the shared prefix if `id` requires it. */
   admit(words: Uint32Array, heads: Uint32Array, base: number, at: number, count: number, id: number): number {
     const address = this.#table.address(id);
     const buf = this.#arena.segmentOf(address);
@@ -77,7 +77,7 @@ export class PageHeads {
     return headOf(buf, start + heads[base]!, start + length);
   }
 
-  /** Works out the longest shared length and all heads of a page. */
+  /** Recomputes the longest shared prefix and all heads of a page. */
   rebuild(words: Uint32Array, heads: Uint32Array, base: number, at: number, count: number): void {
     if (count === 0) return;
     const first = words[at]!;
@@ -85,7 +85,7 @@ export class PageHeads {
     const buf = this.#arena.segmentOf(address);
     const start = this.#arena.offsetOf(address);
     const length = this.#table.keyLength(first);
-    // In key order the first and the last key share what all share.
+    // The keys are sorted, so the common prefix of the first and the last is common to all.
     const last = words[at + count - 1]!;
     const shared = this.#sharedWith(last, this.#table.keyLength(last), buf, start, length);
     heads[base] = shared;
@@ -98,7 +98,9 @@ export class PageHeads {
     return headOf(this.#arena.segmentOf(address), start + shared, start + this.#table.keyLength(id));
   }
 
-  /** Heads of a shorter shared length: the bytes given up, then what the old heads began with. */
+  /**
+   * Recomputes the heads for a shorter prefix. Each consists of the dropped prefix bytes and the start of the old head.
+   */
   #shorten(
     words: Uint32Array,
     heads: Uint32Array,
@@ -119,7 +121,7 @@ export class PageHeads {
     heads[base] = left;
   }
 
-  /** Length of the common beginning of a stored key and another one, up to `limit` bytes. */
+  /** Returns the length of the common prefix of a stored key and another key, up to `limit` bytes. */
   #sharedWith(id: number, limit: number, buf: Uint8Array, start: number, length: number): number {
     const address = this.#table.address(id);
     const segment = this.#arena.segmentOf(address);
@@ -130,7 +132,9 @@ export class PageHeads {
     return i;
   }
 
-  /** The sign of a stored key's first `shared` bytes against a key; positive if the key ends before them. */
+  /**
+   * Compares a stored key's first `shared` bytes with a key. The result is positive if that key is a shorter prefix.
+   */
   #compareShared(id: number, shared: number, buf: Uint8Array, start: number, end: number): number {
     const address = this.#table.address(id);
     const segment = this.#arena.segmentOf(address);

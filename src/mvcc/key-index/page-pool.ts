@@ -1,6 +1,6 @@
 /**
- * The pages of the ordered index: 128 words each, in pools of 256 that are never moved. Parallel to the words of a
- * page lie its heads (see page-heads.ts). A freed page is used again.
+ * The pages of the ordered index have 128 words each and live in pools of 256 that never move. A parallel array holds
+ * each page's heads (see page-heads.ts). Freed pages are reused.
  *
  * Page words: 0 entries, 1 next leaf + 1, 2 previous leaf + 1, 3 live keys (leaf); from 4 the ids of a leaf, or the
  * children of an inner page, whose separators begin at {@link SEPARATORS}.
@@ -26,7 +26,7 @@ export class PagePool {
   readonly #free: number[] = [];
   #size = 0;
 
-  /** An empty page. */
+  /** Allocates an empty page. */
   add(): number {
     const free = this.#free.pop();
     if (free !== undefined) {

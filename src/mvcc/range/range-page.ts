@@ -1,24 +1,23 @@
 import { ByteWriter } from '../../stdx/index.js';
 
 /**
- * The bounds of one step of a range that is read in steps, and what came of it. The next one begins at {@link nextKey}, at
- * the same revision.
+ * The limits and the result of one step of a range read. The next step begins at {@link nextKey}, at the same revision.
  */
 export class RangePage {
-  /** KeyValues that may be appended; keys beyond are counted only. */
+  /** The most KeyValues to append. Further keys are only counted. */
   keysMax = Number.POSITIVE_INFINITY;
-  /** No KeyValue is begun behind so many bytes. */
+  /** No KeyValue is started after this many bytes. */
   readonly bytesMax: number;
-  /** Keys looked at, dead ones included. */
+  /** The most keys to visit, including deleted ones. */
   readonly visitsMax: number;
 
-  /** Keys looked at; the caller sets it back. */
+  /** The keys visited so far. The caller resets it. */
   visits = 0;
   /** KeyValues appended. */
   appended = 0;
-  /** Keys of the piece that live at the revision. */
+  /** The keys of this step that are live at the revision. */
   count = 0;
-  /** True if the interval ends with this piece. */
+  /** True if the interval ends with this step. */
   isLast = false;
   readonly nextKey = new ByteWriter(64);
 

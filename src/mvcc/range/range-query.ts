@@ -1,13 +1,13 @@
 import { copyOf, EMPTY_BYTES } from '../../stdx/index.js';
 import type { KeyValueFields } from '../records/key-value.js';
 
-/** Numbers of `etcdserverpb.RangeRequest.SortOrder`. */
+/** The values of `etcdserverpb.RangeRequest.SortOrder`. */
 export const SORT_NONE = 0;
 export const SORT_ASCEND = 1;
 export const SORT_DESCEND = 2;
 export type SortOrder = typeof SORT_NONE | typeof SORT_ASCEND | typeof SORT_DESCEND;
 
-/** Numbers of `etcdserverpb.RangeRequest.SortTarget`. */
+/** The values of `etcdserverpb.RangeRequest.SortTarget`. */
 export const SORT_BY_KEY = 0;
 export const SORT_BY_VERSION = 1;
 export const SORT_BY_CREATE = 2;
@@ -20,15 +20,16 @@ export type SortTarget =
   | typeof SORT_BY_MOD
   | typeof SORT_BY_VALUE;
 
-/** Why a range was answered or not: `compacted` and `future` are etcd's two revision errors. */
+/** The outcome of a range. `compacted` and `future` are etcd's two revision errors. */
 export type RangeStatus = 'ok' | 'compacted' | 'future';
 
 /**
  * A range read and, after {@link Store.range}, its outcome. One object can serve any number of reads: set the fields
- * (or `reset` first), call `range`, read `status`, `count` and `more`.
+ * (or `reset` first), call `range`, and read `status`, `count` and `more`.
  *
- * `key` and `rangeEnd` follow etcd's convention: no range end is the key alone; a range end of one zero byte is every
- * key from `key` on; otherwise the interval `[key, rangeEnd)`, empty if the end does not sort behind the key.
+ * `key` and `rangeEnd` follow etcd's convention. Without a range end only the key is read. A range end of one zero byte
+ * selects every key from `key` on. Otherwise the interval is `[key, rangeEnd)`, which is empty unless the end sorts
+ * after the key.
  */
 export class RangeQuery {
   keyBuf: Uint8Array = EMPTY_BYTES;
@@ -37,37 +38,37 @@ export class RangeQuery {
   rangeEndBuf: Uint8Array = EMPTY_BYTES;
   rangeEndStart = 0;
   rangeEndEnd = 0;
-  /** Most KeyValues to answer; 0 or less is unlimited. */
+  /** The most KeyValues to return. 0 or less means no limit. */
   limit = 0;
   /** The revision to read at; 0 or less is the newest, with the open transaction's own writes. */
   revision = 0;
   sortOrder: SortOrder = SORT_NONE;
   sortTarget: SortTarget = SORT_BY_KEY;
   /**
-   * Leaves out the values; and the leases too, unless sorted by value: etcd 3.7 answers from the index, which has none.
+   * Omits the values. Leases are omitted too unless sorting by value, because etcd 3.7 reads its index, which has none.
    */
   keysOnly = false;
   countOnly = false;
-  /** Inclusive bounds; 0 is off. */
+  /** Inclusive bounds, where 0 means none. */
   minModRevision = 0;
   maxModRevision = 0;
   minCreateRevision = 0;
   maxCreateRevision = 0;
 
-  /** Outcome. If not `ok`, nothing was written and `count` and `more` mean nothing. */
+  /** The outcome. Unless it is `ok`, nothing was written and `count` and `more` are meaningless. */
   status: RangeStatus = 'ok';
-  /** Keys of the interval at that revision, whatever limit and filters say. */
+  /** The number of keys in the interval at that revision, regardless of limit and filters. */
   count = 0;
   /** True if the limit cut off results. */
   more = false;
 
-  /** KeyValues that the answer may have, as far as that is known before it is read. */
+  /** An upper bound on the KeyValues in the response, as far as it is known before reading. */
   get keysMax(): number {
     if (this.countOnly) return 0;
     return this.limit > 0 ? this.limit : Number.POSITIVE_INFINITY;
   }
 
-  /** The same question with bytes of its own. */
+  /** Returns a copy of the query that owns its bytes. */
   copy(): RangeQuery {
     const copy = Object.assign(new RangeQuery(), this);
     copy.keyBuf = copyOf(this.keyBuf, this.keyStart, this.keyEnd);
@@ -79,7 +80,7 @@ export class RangeQuery {
     return copy;
   }
 
-  /** Back to "the newest of all", the state of a new query. */
+  /** Restores the defaults of a new query. */
   reset(): void {
     this.keyBuf = EMPTY_BYTES;
     this.keyStart = 0;
@@ -103,7 +104,7 @@ export class RangeQuery {
   }
 }
 
-/** True if there are bounds of revisions. */
+/** True if the query filters by revision. */
 export function hasFilter(query: RangeQuery): boolean {
   return (
     query.minModRevision !== 0 ||
@@ -123,7 +124,7 @@ export function passesFilter(query: RangeQuery, fields: KeyValueFields): boolean
   );
 }
 
-/** True if the answer is not just the interval's KeyValues in key order. A count looks at neither filters nor order. */
+/** True if the response is not simply the interval's KeyValues in key order. A count ignores filters and order. */
 export function needsSelection(query: RangeQuery): boolean {
   if (query.countOnly) return false;
   return query.sortTarget !== SORT_BY_KEY || query.sortOrder === SORT_DESCEND || hasFilter(query);

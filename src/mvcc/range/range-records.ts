@@ -1,7 +1,7 @@
 /**
- * The KeyValues of one revision, each known by a reference: the key's id as long as its newest record is the one, which the
- * key table answers for; otherwise the record's number in the log, as {@link logReference}. References hold until the
- * store changes.
+ * Reads the KeyValues of one revision by reference. A reference is the key's id if the key's newest record is the
+ * visible one, so that the key table has its fields. Otherwise it is the record's sequence number, encoded by
+ * {@link logReference}. References are valid until the store changes.
  */
 import { assert, type ByteWriter, copyBytes, EMPTY_BYTES, type PieceWriter } from '../../stdx/index.js';
 import { LENT_BYTES_MIN, REPEATED_RING_SHARE } from '../limits.js';
@@ -18,9 +18,9 @@ import type { StoreState } from '../state.js';
 import { type RangeQuery, SORT_BY_VALUE } from './range-query.js';
 import { RepeatedReads } from './repeated-reads.js';
 
-/** Stands for "newest" where a read revision is asked for: every revision is below it. */
+/** The read revision that selects the newest state. Every revision is below it. */
 export const NEWEST = Number.POSITIVE_INFINITY;
-/** The key does not live. */
+/** The reference of a key that is not live. */
 export const NO_RECORD = -1;
 
 function logReference(seq: number): number {
@@ -31,11 +31,11 @@ export class RangeRecords {
   readonly #state: StoreState;
   readonly #span: Span = { start: 0, end: 0 };
   readonly #reads = new RepeatedReads();
-  /** Filled by {@link loadNumbers}, and where the value is by {@link loadValue}. */
+  /** Filled by {@link loadNumbers}. {@link loadValue} adds the location of the value. */
   readonly fields = new KeyValueFields();
   /** The revision read at. */
   revision = NEWEST;
-  /** Framed records that follow one another in the ring, and are not appended yet. */
+  /** A run of framed records that are adjacent in the ring and not appended yet. */
   #runBuf = EMPTY_BYTES;
   #runStart = 0;
   #runEnd = 0;
@@ -44,7 +44,7 @@ export class RangeRecords {
     this.#state = state;
   }
 
-  /** The reference of the record that a key shows at the revision, {@link NO_RECORD} if it does not live there. */
+  /** Returns the reference of a key's record at the revision, or {@link NO_RECORD} if the key is not live there. */
   visible(id: number): number {
     const { table } = this.#state.index;
     if (this.revision === NEWEST || table.modRevision(id) <= this.revision) {
@@ -54,12 +54,12 @@ export class RangeRecords {
     return seq < 0 ? NO_RECORD : logReference(seq);
   }
 
-  /** The number of a record in the log, which stays what it is when the store changes. */
+  /** Returns a record's sequence number, which stays valid when the store changes. */
   seqOf(ref: number): number {
     return ref < 0 ? logReference(ref) : this.#state.index.table.seq(ref);
   }
 
-  /** The reverse of {@link seqOf}, at any time before a compaction overtakes the revision. */
+  /** The inverse of {@link seqOf}. It works until the revision is compacted. */
   refOf(seq: number): number {
     const { log, index } = this.#state;
     const found = log.seek(seq);
@@ -82,7 +82,7 @@ export class RangeRecords {
     fields.leaseHigh = table.leaseHigh(ref);
   }
 
-  /** Fills {@link fields}; returns the bytes that the value lies in until the next record is looked at. */
+  /** Fills {@link fields} and returns the buffer with the value, which is valid until the next record is loaded. */
   loadValue(ref: number): Uint8Array {
     const source = this.#fetch(ref);
     source.reader.reset(source.buf, source.start, source.end);
@@ -90,15 +90,15 @@ export class RangeRecords {
     return source.buf;
   }
 
-  /** Appends the KeyValue to `out`, which is that of `pieces` if there are any: then long ones are not copied. */
+  /** Appends the KeyValue to `out`. With `pieces`, `out` must be its buffer, and long records are not copied. */
   append(ref: number, query: RangeQuery, out: ByteWriter, pieces?: PieceWriter): void {
     this.appendToRun(ref, query, out, pieces);
     this.endRun(out, pieces);
   }
 
   /**
-   * {@link append}, at the latest by {@link endRun}, which is due before the store changes: keys that were written, or kept, in their order
-   * are neighbours in the ring, and go together.
+   * Like {@link append}, but may defer the work until {@link endRun}, which must be called before the store changes.
+   * Keys that were written or cached in key order are adjacent in the ring and are appended together.
    */
   appendToRun(ref: number, query: RangeQuery, out: ByteWriter, pieces?: PieceWriter): void {
     if (query.keysOnly) {
@@ -145,11 +145,11 @@ export class RangeRecords {
   }
 
   /**
-   * Takes a KeyValue that lies in the backend into the ring, if it is the newest of its key: what is asked for singly is
-   * asked for again.
+   * Caches a key's newest KeyValue from the backend in the ring, because a key that is read singly tends to be read
+   * again.
    */
   keep(ref: number): void {
-    assert(this.runBytes === 0, 'the slab of a run is not given away');
+    assert(this.runBytes === 0, 'the slab of an open run is not released');
     const { ring, index, log, committedSeq } = this.#state;
     if (ref < 0 || ring.has(index.table.slab(ref))) return;
     ring.release(committedSeq);
@@ -164,7 +164,7 @@ export class RangeRecords {
     index.table.setPlace(ref, ring.slab, start);
   }
 
-  /** True if a range should {@link keep} it. */
+  /** True if a range should {@link keep} the record. */
   isReadAgain(ref: number): boolean {
     const { ring, index } = this.#state;
     if (ref < 0 || ring.has(index.table.slab(ref))) return false;

@@ -1,7 +1,7 @@
 /**
- * A range read in steps of bounded work, all of it at one revision, whatever is written between them. A compaction or a
- * new content of the store can overtake it; then it has to be begun again. Within a transaction, which nothing overtakes, it
- * reads what that has written.
+ * A range read in steps of bounded work, all at one revision regardless of writes between them. A compaction or a
+ * replacement of the store's content can invalidate it, and it must then be restarted. Within a transaction that cannot
+ * happen, and the range sees the transaction's writes.
  */
 import type { ByteWriter, PieceWriter } from '../../stdx/index.js';
 import type { RangeReader } from './range.js';
@@ -9,17 +9,17 @@ import type { RangePage } from './range-page.js';
 import { needsSelection, type RangeQuery } from './range-query.js';
 import type { SortedRange } from './sorted-range.js';
 
-/** The store's present parts. */
+/** The store's current parts. */
 export interface RangedParts {
   readonly reader: RangeReader;
   readonly revision: number;
   readonly compactedRevision: number;
-  /** Those who ask are at work on a transaction, and see its changes. */
+  /** True if the caller is inside a write transaction and sees its changes. */
   readonly isWriting: boolean;
 }
 
 export class RangeRun {
-  /** Has the outcome when the run is over. */
+  /** Holds the outcome when the run is over. */
   readonly query: RangeQuery;
   /** The revision was compacted, or the store replaced. */
   isOvertaken = false;
@@ -29,7 +29,7 @@ export class RangeRun {
   #count = 0;
   #remaining: number;
 
-  /** `query` is the run's own, at a revision that is readable now; 0 within a transaction. */
+  /** The run takes ownership of `query`, whose revision must be readable now, or 0 within a transaction. */
   constructor(parts: () => RangedParts, query: RangeQuery) {
     this.#parts = parts;
     this.#reader = parts().reader;
@@ -39,7 +39,7 @@ export class RangeRun {
   }
 
   /**
-   * Appends the next KeyValues to `out`, which is that of `pieces` if there are any, as far as `page` allows. True when the
+   * Appends as many KeyValues to `out` as `page` allows. With `pieces`, `out` must be its buffer. Returns true when the
    * run is over.
    */
   step(page: RangePage, out: ByteWriter, pieces?: PieceWriter): boolean {
@@ -55,7 +55,7 @@ export class RangeRun {
     return this.addPage(page);
   }
 
-  /** Takes a piece into account that was read at the run's revision; true if it was the last. */
+  /** Accounts for a page that was read at the run's revision. Returns true if it was the last. */
   addPage(page: RangePage): boolean {
     const { query } = this;
     this.#count += page.count;
@@ -76,7 +76,7 @@ function endPages(query: RangeQuery, count: number): void {
   query.more = !query.countOnly && query.limit > 0 && count > query.limit;
 }
 
-/** The first step of a range; undefined if it was the last, with the outcome in `query`. */
+/** Runs the first step of a range. Returns undefined if it was also the last, with the outcome in `query`. */
 export function beginRange(
   parts: () => RangedParts,
   query: RangeQuery,

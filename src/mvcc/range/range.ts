@@ -1,6 +1,6 @@
 /**
- * Range reads. A KeyValue is stored as it is sent, so an answer is concatenation: a plain range walks the index and
- * copies; only filters and sorts first gather what they select ({@link SortedRange}).
+ * Serves range reads. KeyValues are stored in wire format, so a plain range just walks the index and concatenates them.
+ * Only filters and sorts collect their records first ({@link SortedRange}).
  */
 import type { ByteWriter, PieceWriter } from '../../stdx/index.js';
 import { Interval } from '../interval.js';
@@ -15,7 +15,7 @@ export class RangeReader {
   readonly #state: StoreState;
   readonly #interval: Interval;
   readonly #records: RangeRecords;
-  /** Without bounds: the whole interval at once. */
+  /** A page without limits, which reads the whole interval at once. */
   readonly #whole = new RangePage(Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY);
 
   constructor(state: StoreState) {
@@ -40,7 +40,7 @@ export class RangeReader {
     }
   }
 
-  /** Appends a piece of the interval in key order; filters and sort do not count. */
+  /** Appends a page of the interval in key order, ignoring filters and sorting. */
   page(query: RangeQuery, page: RangePage, out: ByteWriter, pieces?: PieceWriter): void {
     page.appended = 0;
     page.count = 0;
@@ -50,14 +50,14 @@ export class RangeReader {
 
   /** A range with filters or another order, to be read in steps. */
   sorted(query: RangeQuery): SortedRange {
-    // Others read between the steps, at other revisions.
+    // The range needs its own records, because other reads at other revisions run between its steps.
     const records = new RangeRecords(this.#state);
-    // The newest revision may be another at the next step.
+    // Pin the revision, because the newest one may change before the next step.
     records.revision = query.revision > 0 ? query.revision : this.#revisionOf(query);
     return new SortedRange(this.#state.index, records, query);
   }
 
-  /** Sets the query's status, and at which revision to read. */
+  /** Sets the query's status and the revision to read at. */
   isReadable(query: RangeQuery): boolean {
     const state = this.#state;
     query.count = 0;
@@ -101,7 +101,7 @@ export class RangeReader {
     try {
       this.#walkInRuns(query, page, out, pieces);
     } finally {
-      // Also behind a damaged record: the next range must not begin with it.
+      // End the run even after a corrupt record, so that the next range does not begin with it.
       this.#records.endRun(out, pieces);
     }
   }

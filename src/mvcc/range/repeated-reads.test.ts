@@ -15,7 +15,7 @@ class Fixture {
   readonly store = new Store(this.backend, { ringBytes: RING_BYTES });
   readonly #prng = new Prng(1);
 
-  /** In an order of chance. */
+  /** Puts the keys in random order. */
   async put(prefix: string, count: number): Promise<void> {
     for (let i = 0; i < count; i++) {
       const key = encodeUtf8(`${prefix}/${this.#prng.below(1e9)}`);
@@ -32,7 +32,7 @@ class Fixture {
     return this.put('other', (RING_BYTES + 2 * SLAB_BYTES) / VALUE_BYTES);
   }
 
-  /** The answer, and how many records came from the backend. */
+  /** Returns the response and how many records came from the backend. */
   list(prefix: string): { pieces: readonly Piece[]; reads: number } {
     const [keyBuf, rangeEndBuf] = [encodeUtf8(`${prefix}/`), encodeUtf8(`${prefix}0`)];
     const bounds = { keyBuf, keyEnd: keyBuf.length, rangeEndBuf, rangeEndEnd: rangeEndBuf.length };
@@ -58,7 +58,7 @@ test('a list that is read again comes into memory, and leaves by reference from 
   );
   const referred = lists[2]!.pieces.filter(({ bytes }) => bytes.buffer.byteLength === SLAB_BYTES);
   assert.ok(referred.length >= 6 && referred.every(({ bytes }) => bytes.length >= LENT_BYTES_MIN));
-  // What was lent stays as it is when the ring has moved on.
+  // Lent bytes do not change when the ring moves on.
   await fixture.pushOutAll();
   await fixture.pushOutAll();
   for (const { pieces } of lists)

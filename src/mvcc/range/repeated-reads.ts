@@ -1,16 +1,20 @@
 /**
- * Finds the records that ranges fetch from the backend again and again, as the lists of a controller do. Those are worth a place in
- * the ring; a scan of the whole store, which would push out everything else, comes back to a record only after all others.
+ * Detects records that ranges fetch from the backend repeatedly, as a controller's lists do. Those are worth caching in
+ * the ring. A scan of the whole store, which would evict everything else, is not detected because it returns to a
+ * record only after all others.
  */
 import { REMEMBERED_READS } from '../limits.js';
 
 export class RepeatedReads {
-  /** By the low bits of a key's id: the id plus 1, and {@link #bytes} when it was read. Made at the first read. */
+  /**
+   * Holds id + 1 and {@link #bytes} at the time of the read, indexed by the low bits of a key's id. It is allocated
+   * lazily.
+   */
   #reads: Float64Array | undefined;
-  /** Of all reads so far. */
+  /** The total bytes of all reads so far. */
   #bytes = 0;
 
-  /** Notes a read; true if the key was read before, at most `distanceBytes` of reads ago. */
+  /** Records a read. Returns true if the key was also read within the last `distanceBytes` of reads. */
   note(id: number, bytes: number, distanceBytes: number): boolean {
     this.#reads ??= new Float64Array(2 * REMEMBERED_READS);
     const reads = this.#reads;

@@ -4,7 +4,7 @@ const CHUNK_BITS = 14;
 const CHUNK_MASK = 2 ** CHUNK_BITS - 1;
 const FIRST_LENGTH = 16;
 
-/** Numbers in chunks: an array of a million is copied as it grows, all at once. */
+/** Stores numbers in chunks, because growing an array of a million elements copies it in one long pause. */
 class Column {
   count = 0;
   readonly #chunks: Float64Array[] = [];
@@ -17,7 +17,7 @@ class Column {
     chunk[place] = value;
   }
 
-  /** Most ranges are short: only the first chunk grows, from little to its whole length. */
+  /** Most ranges are short, so the first chunk starts small and grows to the full length. */
   #grow(number: number, chunk: Float64Array | undefined): Float64Array {
     const length = number > 0 ? 2 ** CHUNK_BITS : Math.max(FIRST_LENGTH, 2 * (chunk?.length ?? 0));
     const larger = new Float64Array(length);
@@ -35,7 +35,7 @@ class Column {
 export class Selection {
   readonly #seqs = new Column();
   readonly #numbers = new Column();
-  /** Copies of the values, if sorted by value: in which buffer each lies, and where. */
+  /** Copies of the values for sorting by value, with the buffer and offset of each. */
   readonly #values = new PieceWriter();
   readonly #bufs: Uint8Array[] = [];
   readonly #valueBufs = new Column();
@@ -63,17 +63,14 @@ export class Selection {
     this.#valueEnds.push(out.len);
   }
 
-  /**
-   * Sorts by what was added with the records; by key there is nothing to compare, at most to turn round. Pauses now and
-   * then: the caller decides when to go on.
-   */
+  /** Sorts by the values added with the records. Sorting by key needs at most a reversal. It yields between slices. */
   *sort(isDescending: boolean, isByKey: boolean): Generator<void, void> {
     const { count } = this;
     const order = new Uint32Array(count);
     for (let i = 0; i < count; i++) order[i] = isByKey && isDescending ? count - 1 - i : i;
     this.#order = order;
     if (isByKey) return;
-    // Equal ones stay in key order in either direction.
+    // Equal records stay in key order in either direction.
     const sign = isDescending ? -1 : 1;
     const numbers = this.#numbers;
     const compare =
@@ -83,7 +80,7 @@ export class Selection {
     this.#order = yield* mergeSorted(order, compare);
   }
 
-  /** The record's number at `index` of the sorted order. */
+  /** Returns the sequence number of the record at `index` in sorted order. */
   seqAt(index: number): number {
     return this.#seqs.at(this.#order![index]!);
   }

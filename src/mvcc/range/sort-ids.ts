@@ -1,13 +1,13 @@
 import type { KeyIndex } from '../key-index/key-index.js';
 
-/** Bytes of a key behind the common prefix that fit a double exactly. */
+/** How many key bytes after the common prefix fit a double exactly. */
 const HEAD_BYTES = 6;
 /** Runs this short are sorted by insertion before they are merged. */
 const RUN_LENGTH = 16;
-/** Ids looked at between two pauses: some tenths of a millisecond. A multiple of the run length. */
+/** The ids processed between two pauses, in a fraction of a millisecond. It is a multiple of the run length. */
 const GRAIN = 512;
 
-/** All ids in use in key order, of which `sorted` are the first ones, from 0 on, in that order already. */
+/** Returns all used ids in key order. `sorted` holds the first ids, from 0 on, already in that order. */
 export function* sortIds(index: KeyIndex, sorted: Uint32Array | undefined): Generator<void, Uint32Array> {
   if (sorted === undefined) return yield* sortIdsByKey(index);
   const added = yield* sortIdsByKey(index, sorted.length);
@@ -24,9 +24,9 @@ export function* sortIds(index: KeyIndex, sorted: Uint32Array | undefined): Gene
 }
 
 /**
- * All ids in use from `from` on in key order. A merge sort that compares six bytes behind the prefix common to all keys as one
- * number, and looks at the keys themselves, which lie scattered, only where these are equal. It pauses now and then: the
- * caller decides when to go on. The index must not change meanwhile.
+ * Returns all used ids from `from` on in key order. This merge sort compares the six bytes after the common prefix as
+ * one number, and reads the scattered keys themselves only on a tie. It yields between slices, and the index must not
+ * change in the meantime.
  */
 export function* sortIdsByKey(index: KeyIndex, from = 0): Generator<void, Uint32Array> {
   const { table } = index;
@@ -62,7 +62,7 @@ export function* sortIdsByKey(index: KeyIndex, from = 0): Generator<void, Uint32
   return ids;
 }
 
-/** The number of ids in use, and of bytes with which all their keys begin. */
+/** Returns the number of used ids and the length of their keys' common prefix. */
 function* survey(index: KeyIndex, from: number): Generator<void, { count: number; prefix: number }> {
   const { arena, table } = index;
   let count = 0;
@@ -88,7 +88,7 @@ function* survey(index: KeyIndex, from: number): Generator<void, { count: number
   return { count, prefix };
 }
 
-/** Missing bytes count as zero; keys equal in their heads are compared in full, so that this does no harm. */
+/** Missing bytes count as zero. That is safe because keys with equal heads are compared in full. */
 function headOf(index: KeyIndex, id: number, prefix: number): number {
   const { arena, table } = index;
   const address = table.address(id);
@@ -119,7 +119,7 @@ function sortRuns(index: KeyIndex, ids: Uint32Array, heads: Float64Array, from: 
   }
 }
 
-/** Merges into `[to, until)` and returns how far the left run is used up; the right one follows from that. */
+/** Merges into `[to, until)` and returns the position in the left run, which implies the position in the right one. */
 function merge(
   index: KeyIndex,
   ids: Uint32Array,

@@ -1,10 +1,10 @@
 /**
- * A range with filters, or in another order than the keys': first all it selects, then the sort, then the KeyValues. In
- * steps of bounded work; between two the store may change, as long as the revision stays readable.
+ * A range with filters or a sort order. It selects the records, sorts them and then appends the KeyValues, in steps of
+ * bounded work. The store may change between steps as long as the revision stays readable.
  *
- * The number of keys that are looked at before filter and sort is part of etcd's behaviour: all of them if there is a
- * filter or an order other than NONE (ascending by key needs no sort); else the first limit + 1 in key order, so that a
- * sort target without an order sorts only those.
+ * How many keys are considered before filtering and sorting is part of etcd's behaviour. All are considered if there is
+ * a filter or an order other than NONE (ascending by key needs no sort). Otherwise only the first limit + 1 in key
+ * order are, so a sort target without an order sorts only those.
  */
 import { ByteWriter, type PieceWriter } from '../../stdx/index.js';
 import { Interval } from '../interval.js';
@@ -27,13 +27,13 @@ import {
 import { NO_RECORD, type RangeRecords } from './range-records.js';
 import { Selection } from './selection.js';
 
-/** A record that is read alone, where no neighbour was read before it, takes as long as so many keys to look at. */
+/** Fetching a record that is not adjacent to the previous one costs as much as visiting this many keys. */
 const FETCH_VISITS = 4;
 
 export class SortedRange {
   readonly #records: RangeRecords;
   readonly #query: RangeQuery;
-  /** Of the present step. */
+  /** The limits of the current step. */
   #bounds: RangePage | undefined;
   readonly #selection = new Selection();
   /** Undefined once the selection is complete and sorted. */
@@ -41,14 +41,14 @@ export class SortedRange {
   #appended = 0;
   #take = 0;
 
-  /** The query's bytes must not change meanwhile, and `records` are its own. */
+  /** The range takes ownership of `records`. The query's bytes must not change while it runs. */
   constructor(index: KeyIndex, records: RangeRecords, query: RangeQuery) {
     this.#records = records;
     this.#query = query;
     this.#preparation = this.#prepare(new Collector(index, records, query, this.#selection));
   }
 
-  /** True when the range is over; the query has its outcome then. What is appended before is final. */
+  /** Returns true when the range is over, with the outcome in the query. Bytes appended by earlier steps are final. */
   step(bounds: RangePage, out: ByteWriter, pieces?: PieceWriter): boolean {
     this.#bounds = bounds;
     if (this.#preparation !== undefined) {
@@ -104,7 +104,7 @@ class Collector {
     this.#nextKey.raw(query.keyBuf, query.keyStart, query.keyEnd);
   }
 
-  /** Looks at as many keys as `bounds` allow; true when those were the last. */
+  /** Visits as many keys as `bounds` allow. Returns true if they were the last. */
   collect(bounds: RangePage): boolean {
     const { tree } = this.#index;
     const records = this.#records;

@@ -1,6 +1,6 @@
 /**
- * A KeyValue where the store keeps it. The object is reused: it is valid until the next call on the store, its bytes
- * too (but a put may take its value from them).
+ * A cursor on a stored KeyValue. The object is reused, so it and its bytes are valid only until the next call on the
+ * store. That call may be a put that takes its value from these bytes.
  */
 export interface KeyValueCursor {
   readonly createRevision: number;
@@ -13,7 +13,7 @@ export interface KeyValueCursor {
   readonly end: number;
   readonly keyStart: number;
   readonly keyEnd: number;
-  /** Delimit the value in `buf`; equal if it is empty. */
+  /** The bounds of the value in `buf`. They are equal if it is empty. */
   readonly valueStart: number;
   readonly valueEnd: number;
 }

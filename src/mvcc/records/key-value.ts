@@ -1,11 +1,11 @@
 /**
- * `mvccpb.KeyValue` on the wire: 1 key, 2 create_revision, 3 mod_revision, 4 version, 5 value, 6 lease; fields of
- * value zero are left out. It is stored as it is sent.
+ * The wire format of `mvccpb.KeyValue`: 1 key, 2 create_revision, 3 mod_revision, 4 version, 5 value, 6 lease. Zero
+ * fields are omitted. It is stored as it is sent.
  *
- * In a slab each KeyValue is preceded by tag 0x12 and its length: as field 2 of RangeResponse, Event and PutResponse it
- * can then be copied in one go. The message itself is written first, behind room for the longest such frame, and the
- * frame backwards from its start; so lengths need not be known beforehand, and the frame's start follows from the
- * message's length alone.
+ * In a slab each KeyValue is preceded by tag 0x12 and its length, so it can be copied in one piece as field 2 of a
+ * RangeResponse, Event or PutResponse. The message is written first, after room for the longest such frame, and the
+ * frame is then written backwards from its start. Lengths therefore need not be known in advance, and the frame's start
+ * follows from the message's length.
  */
 import { type ByteReader, type ByteWriter, copyBytes, varintLength } from '../../stdx/index.js';
 
@@ -71,7 +71,7 @@ export interface Span {
   end: number;
 }
 
-/** Writes a framed KeyValue somewhere behind `at`, within {@link framedBytesMax}, and says where in `out`. */
+/** Writes a framed KeyValue within {@link framedBytesMax} after `at`, and stores its location in `out`. */
 export function writeKeyValue(
   buf: Uint8Array,
   at: number,
@@ -116,8 +116,8 @@ export function writeKeyValue(
 }
 
 /**
- * Writes what a delete event shows, key and mod_revision. The backend's record of a delete is the key field alone: the
- * first {@link keyFieldBytes} of it.
+ * Writes the KeyValue of a delete event: key and mod_revision. The backend stores only its key field, which is the
+ * first {@link keyFieldBytes} bytes.
  */
 export function writeTombstone(
   buf: Uint8Array,
@@ -182,7 +182,7 @@ export function appendKeyOnly(
   out.len = at + span.end - from;
 }
 
-/** Where the fields of an encoded KeyValue are; reused. */
+/** The field locations of an encoded KeyValue. The object is reused. */
 export class KeyValueFields {
   keyStart = 0;
   keyEnd = 0;

@@ -3,7 +3,9 @@ import type { CommittedRevision, RevisionRecord } from '../commit-listener.js';
 import type { StoreState } from '../state.js';
 import { framedBytesMax, type Span, writeTombstone } from './key-value.js';
 
-/** The record that scans and commits show. Bytes of the backend are copied, so that a visitor may read the store. */
+/**
+ * The record that scans and commits pass to visitors. Backend bytes are copied, so that a visitor may read the store.
+ */
 export class LogRecord implements RevisionRecord {
   readonly #state: StoreState;
   #scratch: Uint8Array = new Uint8Array(1024);
@@ -16,7 +18,7 @@ export class LogRecord implements RevisionRecord {
   end = 0;
   keyStart = 0;
   keyEnd = 0;
-  /** The entry shown, −1 if none. */
+  /** The sequence number of the loaded entry, or −1 if there is none. */
   seq = -1;
 
   constructor(state: StoreState) {
@@ -24,7 +26,7 @@ export class LogRecord implements RevisionRecord {
     this.buf = this.#scratch;
   }
 
-  /** Shows the log's current entry, whose number is `seq`. */
+  /** Loads the log's current entry, whose sequence number is `seq`. */
   load(seq: number): this {
     const state = this.#state;
     const log = state.log;

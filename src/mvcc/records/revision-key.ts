@@ -1,4 +1,6 @@
-/** Keys of the table `key`: main revision, `_`, sub revision, big-endian, and `t` behind a tombstone's. As etcd's. */
+/**
+ * The keys of the `key` table, as in etcd: main revision, `_` and sub revision, big-endian, plus `t` for a tombstone.
+ */
 import { putUint32BE, readUint32BE } from '../../stdx/index.js';
 
 export const REVISION_KEY_BYTES = 17;

@@ -1,16 +1,17 @@
 /**
- * Every record of the store in revision order: the in-memory twin of the backend's `key` table.
+ * Lists every record of the store in revision order, as the in-memory counterpart of the backend's `key` table.
  *
- * An entry has a sequence number, given in order and never reused; it says which key changed at which revision
- * `(main, sub)`, whether it was deleted, where the encoded record lies, and the number of the key's entry before it. So
- * a key's history is a chain from its newest entry backwards, and the history of all keys is the log from front to back.
+ * Each entry has a sequence number, which is assigned in order and never reused. It records which key changed at which
+ * revision `(main, sub)`, whether it was deleted, where the encoded record is, and the sequence number of the key's
+ * previous entry. A key's history is thus a chain backwards from its newest entry, and the history of all keys is the
+ * log from front to back.
  *
- * Chunks cover {@link CHUNK_ENTRIES} sequence numbers each. A new chunk is dense. Compaction first marks entries as
- * dropped, then purges chunk after chunk: what is left is packed, and the chunk keeps a sorted list of the slots it
- * still has. A chain that runs into a purged entry ends there.
+ * Each chunk covers {@link CHUNK_ENTRIES} sequence numbers, and a new chunk is dense. Compaction first marks entries as
+ * dropped and then purges one chunk at a time. The remaining entries are packed, and the chunk keeps a sorted list of
+ * their slots. A chain ends at a purged entry.
  *
- * Entry words: 0 key id and flag, 1 and low half of 3 main (48 bits), 2 and high half of 3 number of the key's entry
- * before + 1 (48 bits), 4 sub, 5 slab, 6 offset, 7 length of the KeyValue.
+ * Entry words: 0 key id and flag, 1 and low half of 3 main (48 bits), 2 and high half of 3 the key's previous entry + 1
+ * (48 bits), 4 sub, 5 slab, 6 offset, 7 length of the KeyValue.
  */
 import { assert } from '../../stdx/index.js';
 import { REVISION_MAX } from '../limits.js';
@@ -23,13 +24,13 @@ const DELETED = 0x80000000;
 const DROPPED = 0x80000000;
 /** The top bit of word 4 marks a dropped entry: 2^31 changes do not fit one transaction. */
 const SUB_MASK = 0x7fffffff;
-/** Empty chunks at the front are let go in runs of this many. */
+/** Empty chunks at the front are released in runs of this many. */
 const CHUNKS_TRIMMED = 256;
 
 interface Chunk {
   words: Uint32Array;
   count: number;
-  /** Undefined while every slot up to `count` is there; else the sorted slots of the entries. */
+  /** The sorted slots of the entries, or undefined while every slot up to `count` is present. */
   slots: Uint16Array | undefined;
   dropped: number;
 }
@@ -46,7 +47,7 @@ export class RevisionLog {
   /** Set by {@link seek}: the entry's chunk and its first word. */
   #words: Uint32Array = new Uint32Array(0);
   #at = 0;
-  /** Where the last step in a packed chunk found its slot: walking on starts there. */
+  /** The position of the last slot found in a packed chunk. The next search starts there. */
   #slotHint = 0;
 
   /** The sequence number of the next entry. */
@@ -180,7 +181,7 @@ export class RevisionLog {
     return -1;
   }
 
-  /** The number of the first entry whose main revision is at least `main`; it need not be there any more. */
+  /** Returns the sequence number of the first entry whose main revision is at least `main`. It may be purged. */
   firstFrom(main: number): number {
     // The last chunk that begins below `main` has it, or the next one begins with it.
     let low = 0;
@@ -212,7 +213,7 @@ export class RevisionLog {
     this.#chunks[this.#chunkOf(seq)]!.dropped++;
   }
 
-  /** The first number behind the chunk of `seq`. */
+  /** Returns the first sequence number after the chunk of `seq`. */
   chunkEnd(seq: number): number {
     return (Math.floor(seq / CHUNK_ENTRIES) + 1) * CHUNK_ENTRIES;
   }
@@ -270,7 +271,7 @@ export class RevisionLog {
     return lowerBound(slots, count, slot);
   }
 
-  /** Lets go of the empty chunks at the front, whose numbers no chain reaches any more. */
+  /** Releases the empty chunks at the front, which no chain reaches any more. */
   #trim(): void {
     let empty = 0;
     while (empty < this.#chunks.length && this.#chunks[empty] === undefined) empty++;

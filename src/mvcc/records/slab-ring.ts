@@ -1,20 +1,20 @@
 /**
- * The encoded records of late: each record is written once into a slab of 1 MiB, and the same bytes serve the backend
+ * Holds the recent encoded records. Each record is written once into a 1 MiB slab, and the same bytes serve the backend
  * (by reference, until its transaction has committed), the watchers and the readers.
  *
- * Slabs have ascending numbers from 1. The oldest go once the ring exceeds its size, but never before all their
- * records are committed; a reader that finds a slab's number below {@link firstSlab} reads the backend instead. A freed
- * slab is filled again, so views of the ring must not outlive the call that gave them, unless the slab was lent: then it
- * is left to the garbage collector. What is written to a slab once never changes in it.
+ * Slabs are numbered from 1. The oldest are released once the ring exceeds its size, but never before all their records
+ * are committed. A reader that finds a slab number below {@link firstSlab} reads the backend instead. A released slab
+ * is reused, so views of the ring must not outlive the call that returned them, unless the slab was lent. A lent slab
+ * is left to the garbage collector. Bytes never change while their slab is in the ring.
  */
 import { assert } from '../../stdx/index.js';
 import { SLAB_BYTES, SPARE_SLABS_MAX } from '../limits.js';
 
 export class SlabRing {
-  /** Bytes that it may hold beyond records that are not committed. */
+  /** The size limit of the ring. Only uncommitted records may exceed it. */
   bytesMax: number;
   #slabs: Uint8Array[] = [];
-  /** Per slab, the sequence number behind its last record. */
+  /** For each slab, the sequence number after its last record. */
   #ends: number[] = [];
   readonly #lent = new Set<Uint8Array>();
   readonly #spares: Uint8Array[] = [];
@@ -40,7 +40,7 @@ export class SlabRing {
     return this.#bytes;
   }
 
-  /** Lets records of the backend be taken in for the sake of reads alone. */
+  /** True if records from the backend may be added just to cache them. */
   get hasRoom(): boolean {
     return this.#bytes <= this.bytesMax && this.bytesMax >= SLAB_BYTES;
   }
@@ -67,12 +67,14 @@ export class SlabRing {
     return this.#slabs[slab - this.#first]!;
   }
 
-  /** Views of the slab will be kept for as long as their owner likes. */
+  /** Marks the slab as lent, so that views of it may be kept indefinitely. */
   lend(buf: Uint8Array): void {
     this.#lent.add(buf);
   }
 
-  /** Lets old slabs go as far as size asks and commits allow: records below `committedSeq` are in the backend. */
+  /**
+   * Releases old slabs while the ring is too large. Only records below `committedSeq` are in the backend and may go.
+   */
   release(committedSeq: number): void {
     let gone = 0;
     while (this.#bytes > this.bytesMax && gone < this.#slabs.length && this.#ends[gone]! <= committedSeq) {

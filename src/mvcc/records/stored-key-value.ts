@@ -3,7 +3,10 @@ import type { StoreState } from '../state.js';
 import { KeyValueFields, leaseOf } from './key-value.js';
 import type { KeyValueCursor } from './key-value-cursor.js';
 
-/** The one cursor of a store. Of a key's newest KeyValue the numbers come from the index, the bytes when asked for. */
+/**
+ * The store's single cursor. For a key's newest KeyValue, the numbers come from the index and the bytes are fetched
+ * lazily.
+ */
 export class StoredKeyValue implements KeyValueCursor {
   readonly #state: StoreState;
   readonly #fields = new KeyValueFields();

@@ -1,12 +1,12 @@
 /**
- * Brings lagging watchers to the front, in slices small enough that writers do not notice.
+ * Catches up lagging watchers, in slices small enough that writers are not delayed.
  *
- * Work goes in batches. The watcher that waits longest fixes where a batch begins; all lagging watchers at or beyond
- * that point form its cohort. The revisions from there on are read once for the whole cohort, from the event log if it
- * reaches back that far, else from the store's history; events that a watcher of the cohort wants are kept, each
- * encoded once, until the batch holds as many revisions or bytes as a response should have. Then each member of the
- * cohort that the batch covers gets its share as one response, and its cursor moves behind the batch. A batch holds
- * whole revisions only.
+ * It works in batches. The watcher that has waited longest determines where a batch begins, and all lagging watchers at
+ * or after that revision form its cohort. The revisions are read once for the whole cohort, from the event log if it
+ * reaches back far enough and otherwise from the store's history. Events that some watcher of the cohort wants are
+ * encoded once and kept, until the batch has as many revisions or bytes as a response should. Each watcher that the
+ * batch covers then gets its share as one response, and its cursor moves past the batch. A batch holds only whole
+ * revisions.
  */
 import { assert } from '../../stdx/index.js';
 import type { RevisionRecord } from '../commit-listener.js';
@@ -39,12 +39,12 @@ import type { Watcher, WatchReader } from './watcher.js';
 import { WatcherState } from './watcher.js';
 import { WatcherIndex } from './watcher-index.js';
 
-/** Where watchers go that leave the catch-up. They are in none of its lists any more. */
+/** Receives the watchers that leave the catch-up, after they are removed from all its lists. */
 export interface CatchUpExits {
-  /** True if the live distribution will hand out `revision`, so that a watcher waiting for it is synced. */
+  /** True if live distribution will deliver `revision`, so that a watcher waiting for it is synced. */
   isLive(revision: number): boolean;
   synced(watcher: Watcher): void;
-  /** Its reader is congested; `watcher.next` is where to go on. */
+  /** The watcher's reader is congested. It resumes at `watcher.next`. */
   stalled(watcher: Watcher): void;
 }
 
@@ -58,7 +58,7 @@ export class CatchUp {
   readonly #log: EventLog;
   readonly #previous: PreviousValues;
   readonly #exits: CatchUpExits;
-  /** In the order in which their turn comes. */
+  /** The lagging watchers, in the order in which they are served. */
   readonly #queue = new Set<Watcher>();
   readonly #index = new WatcherIndex();
   readonly #matched = new Matches();
@@ -68,15 +68,15 @@ export class CatchUp {
   /** Number of the batch, which identifies its cohort. */
   #batch = 0;
   /**
-   * The batch's events are in `#segment`: a segment of the log, or `#scratch` when they come from history, with the
-   * segments behind it up to `#scratchEnd` if a revision is very large.
+   * The batch's events. This is a segment of the log, or `#scratch` if they come from the history. A very large
+   * revision continues in the following segments up to `#scratchEnd`.
    */
   #segment: EventSegment;
   #scratch = new EventSegment();
   #scratchEnd = this.#scratch;
   /** READING: the next revision to read, and the last one wanted. SERVING: the last one the batch covers. */
   #cursor = 0;
-  /** Where the reading stands within that revision, if it is a very large one. */
+  /** The read position within that revision, if it is very large. */
   readonly #place = { seq: 0 };
   #to = 0;
   /** READING_LOG: where in `#segment` the batch begins, and the next event to look at. */
@@ -87,7 +87,7 @@ export class CatchUp {
   #lastKept = 0;
   #serving: Watcher[] = [];
   #servingAt = 0;
-  /** The share that is being put together, of the last watcher served. */
+  /** The long response that is being assembled for the last watcher served. */
   #long: LongDelivery | undefined;
   /** Events handed to readers so far. */
   deliveredEventCount = 0;
@@ -100,12 +100,14 @@ export class CatchUp {
     this.#segment = this.#scratch;
   }
 
-  /** Lagging watchers. */
+  /** The number of lagging watchers. */
   get size(): number {
     return this.#queue.size;
   }
 
-  /** True if few lag, and the next of them by little: a burst has overtaken them, and rests would keep them behind. */
+  /**
+   * True if few watchers lag and the next only slightly. A burst has overtaken them, and pauses would keep them behind.
+   */
   get isNearFront(): boolean {
     const head = first(this.#queue);
     return head !== undefined && this.size <= NEAR_WATCHERS_MAX && head.next >= this.#log.firstRevision;
@@ -124,7 +126,7 @@ export class CatchUp {
     watcher.clearPending();
   }
 
-  /** Forgets the batch at hand; its cohort starts over from where it was. */
+  /** Discards the current batch. Its cohort starts over from its previous position. */
   abandon(): void {
     for (const watcher of this.#queue) watcher.clearPending();
     this.#phase = IDLE;
@@ -132,7 +134,7 @@ export class CatchUp {
     this.#matched.clear();
     this.#long = undefined;
     const { count, buf } = this.#scratch;
-    // So many events may be on their way to readers by reference.
+    // Readers may still hold references to a batch with this many events.
     const isLent = count > EVENTS_AT_ONCE_MAX || this.#scratchEnd !== this.#scratch;
     if (isLent || buf.length > 2 * RESPONSE_BYTES_TARGET) {
       this.#scratch = new EventSegment();
@@ -187,8 +189,8 @@ export class CatchUp {
   }
 
   /**
-   * Lets those go whose revisions are compacted, and the next ones in turn that cannot take anything. False if there are
-   * so many of them that the rest should wait for the next slice.
+   * Removes the watchers whose revisions are compacted, and the next ones in the queue whose readers are congested.
+   * Returns false if there are so many that the rest should wait for the next slice.
    */
   #dismiss(): boolean {
     const compactRevision = this.#history.compactedRevision;
@@ -213,7 +215,7 @@ export class CatchUp {
     return true;
   }
 
-  /** Fills the batch from the log's segment at hand, a slice at a time. */
+  /** Fills the batch from the current log segment, a slice at a time. */
   #readLog(): void {
     const segment = this.#segment;
     const { kinds, keyStarts, keyEnds } = segment;
@@ -285,7 +287,7 @@ export class CatchUp {
     this.#keptRevisions++;
   }
 
-  /** Notes event `index` with the members of the cohort that want it. True if there is one. */
+  /** Assigns event `index` to the watchers of the cohort that want it. Returns true if there are any. */
   #assign(
     buf: Uint8Array,
     keyStart: number,
@@ -315,7 +317,7 @@ export class CatchUp {
     for (const watcher of this.#queue) {
       if (watcher.cohort === this.#batch && watcher.next <= this.#to) this.#serving.push(watcher);
     }
-    // To find those of a large cohort was a slice of its own.
+    // For a large cohort, finding the watchers to serve has used up this slice.
     if (this.#serving.length <= READERS_PER_STEP_MAX) this.#serve();
   }
 
@@ -348,7 +350,7 @@ export class CatchUp {
     return bytes;
   }
 
-  /** Does a slice of {@link #serveOne}. False if there is more. */
+  /** Runs a slice of {@link #serveOne}. Returns false if more remains. */
   #serveLong(long: LongDelivery): boolean {
     if (!long.step()) return false;
     this.#long = undefined;
@@ -375,8 +377,8 @@ export class CatchUp {
   }
 
   /**
-   * Sends the pending events, as several responses if previous values make them large or the reader has little room. What
-   * is left pending did not go out: the reader is congested, and `watcher.next` is where it begins.
+   * Sends the pending events, in several responses if previous values make them large or the reader has little room.
+   * Events that remain pending were not sent because the reader is congested, and they begin at `watcher.next`.
    */
   #deliver(watcher: Watcher): number {
     let segment = this.#segment;
@@ -420,7 +422,7 @@ export class CatchUp {
   }
 }
 
-/** Bytes of events to send to the reader: what leaves at once, or little. */
+/** Returns how many bytes of events to send: what the reader can transmit immediately, but at least a small minimum. */
 function roomOf(reader: WatchReader): number {
   const room = (reader.roomBytes ?? Number.POSITIVE_INFINITY) - RESPONSE_ENVELOPE_BYTES;
   return Math.max(RESPONSE_BYTES_MIN, room);

@@ -1,7 +1,7 @@
 /**
- * The newest revisions' events, in order, for all watchers together: a linked list of segments. A revision lies whole
- * in one segment. The oldest segments are dropped when the log exceeds `bytesMax`, but never beyond what `keepFrom` says
- * is still to be handed out. A reader of a dropped segment may finish: it is garbage-collected afterwards.
+ * Holds the events of the newest revisions for all watchers, in a linked list of segments. A revision never spans
+ * segments. The oldest segments are dropped when the log exceeds `bytesMax`, except those that `keepFrom` marks as
+ * undelivered. A reader may finish a dropped segment, which is garbage-collected afterwards.
  */
 import { assert } from '../../stdx/index.js';
 import type { CommittedRevision } from '../commit-listener.js';
@@ -34,8 +34,7 @@ export class EventLog {
   }
 
   /**
-   * Appends a revision. Above `bytesMax` the oldest segments go that have nothing at or after `keepFrom`. Returns the bytes
-   * appended.
+   * Appends a revision and returns its size. Above `bytesMax`, drops the oldest segments that end before `keepFrom`.
    */
   append(committed: CommittedRevision, keepFrom: number, bytesMax: number): number {
     assert(

@@ -4,10 +4,12 @@
  */
 import type { ByteWriter, PieceWriter } from '../../stdx/index.js';
 
-/** Neighbours in memory that are together as long go by reference: they keep alive what lies around them. */
+/**
+ * Adjacent events are passed by reference only from this total size, because a reference keeps its whole buffer alive.
+ */
 const REFERRED_BYTES_MIN = 32 * 1024;
 
-/** Beyond this many pieces the arrays are let go after use: one huge revision must not stay paid for. */
+/** Arrays with more pieces than this are released after use, so that one huge revision does not hold memory forever. */
 const KEPT_PIECES_MAX = 4096;
 
 export class EventPieces {
@@ -58,7 +60,7 @@ export class EventPieces {
     }
   }
 
-  /** {@link writeTo} in pieces. What is `lasting` does not change any more, and need not be copied. */
+  /** Like {@link writeTo}, but in pieces. With `lasting` the bytes never change and need not be copied. */
   writePieces(out: PieceWriter, from: number, to: number, lasting: boolean): void {
     for (let i = from; i < to; ) {
       const next = this.#neighboursEnd(i, to);
@@ -75,7 +77,7 @@ export class EventPieces {
     }
   }
 
-  /** The end (exclusive) of the events that lie one behind the other from `index` on. */
+  /** Returns the end (exclusive) of the run of events that are adjacent in memory from `index` on. */
   #neighboursEnd(index: number, to: number): number {
     const buf = this.#bufs[index]!;
     let i = index + 1;

@@ -36,14 +36,14 @@ export class EventSegment {
   revisions: Float64Array;
   /** {@link EVENT_PUT} or {@link EVENT_DELETE}. */
   kinds: Uint8Array;
-  /** 1 for a put that began a life of its key: it has no previous value. */
+  /** 1 for a put that created its key and so has no previous value. */
   creates: Uint8Array;
   /** The segment after this one in the log, or in the batch that a very large revision makes. */
   next: EventSegment | undefined;
-  /** Events of the batch before this segment's. */
+  /** The number of the batch's events that precede this segment. */
   base = 0;
 
-  /** Grows as needed; with a good guess it need not. */
+  /** The sizes are initial capacities. The segment grows as needed. */
   constructor(bytes: number = INITIAL_BYTES, events: number = INITIAL_EVENTS) {
     this.buf = new Uint8Array(bytes);
     this.starts = new Int32Array(events + 1);

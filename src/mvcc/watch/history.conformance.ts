@@ -1,6 +1,6 @@
 /**
- * The naive twin of the store as watching sees it (an array of all changes ever made), and what every `WatchHistory`
- * must do.
+ * A naive model of the store's history (an array of all changes ever made), and the conformance tests for every
+ * `WatchHistory`.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

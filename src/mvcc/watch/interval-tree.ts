@@ -1,7 +1,7 @@
 /**
- * Which ranges contain a key? A treap (Seidel and Aragon) of half-open key intervals ordered by start and end, each
- * node augmented with the greatest end below it (Cormen et al., interval trees): a query visits the nodes of the
- * answer and O(log n) others. Equal intervals share a node.
+ * Finds the ranges that contain a key. It is a treap (Seidel and Aragon) of half-open key intervals ordered by start
+ * and end, where each node also stores the greatest end in its subtree (Cormen et al., interval trees). A query visits
+ * the matching nodes and O(log n) others. Equal intervals share a node.
  */
 import { assert, compareBytes, compareSlices, Prng } from '../../stdx/index.js';
 import type { Matches } from './matches.js';
@@ -23,7 +23,7 @@ interface IntervalNode {
 
 export class IntervalTree {
   #root: IntervalNode | undefined;
-  /** Balance only; equal streams of calls give equal trees. */
+  /** Priorities affect only the balance. The fixed seed makes equal call sequences yield equal trees. */
   readonly #priorities = new Prng(1);
   #size = 0;
 

@@ -20,7 +20,7 @@ import type { LongEvents, Watcher, WatchSink, WatchSpec } from './watcher.js';
 
 const ALL = new Uint8Array(1);
 const NO_END = new Uint8Array(0);
-/** More than are put together at once. */
+/** More keys than fit in a response that is assembled in one step. */
 const KEYS = 5000;
 
 interface Change {
@@ -68,7 +68,7 @@ class Scene {
     this.store.end();
   }
 
-  /** Also takes away what only older revisions needed. */
+  /** Compacts and also removes the compacted records. */
   compact(revision: number): void {
     this.store.compact(revision);
     for (let i = 0; i < 100 && this.store.compactSome(1000); i++) {
@@ -92,7 +92,7 @@ class Sink implements WatchSink {
   readonly partBytes: number | undefined;
   readonly spec: WatchSpec;
   readonly watcher: Watcher;
-  /** The parts of each, as they were given: nothing may write over them later. */
+  /** The parts of each response, kept by reference to check that nothing overwrites them later. */
   readonly #responses: (readonly (readonly Piece[])[])[] = [];
   readonly #scene: Scene;
   readonly #from: number;
@@ -204,7 +204,7 @@ function randomRun(seed: number): number {
     } else if (dice < 0.57) {
       scene.write(KEYS_OF_ALL.slice(prng.below(KEYS)), `many ${round}`);
     } else if (dice < 0.6) {
-      // What no watcher needs any more.
+      // Compact the revisions that no watcher needs any more.
       const needed = Math.min(...sinks.map(({ watcher }) => watcher.next), store.revision);
       if (needed > store.compactedRevision) scene.compact(needed);
     }

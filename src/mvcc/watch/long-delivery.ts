@@ -1,7 +1,7 @@
 /**
- * A share of very many events for one watcher that catches up, such as those of a delete of a million keys: all of a
- * revision belong in one response, but that is put together in slices, in pieces that need not be copied again. What
- * several watchers get lies in memory once.
+ * Delivers a very large number of events to one lagging watcher, such as those from deleting a million keys. All events
+ * of a revision belong in one response, which is assembled in slices from pieces that need no further copying. Events
+ * that several watchers receive are held in memory once.
  */
 import { lengthOfPieces, type Piece, PieceWriter } from '../../stdx/index.js';
 import { EventPieces } from './event-pieces.js';
@@ -23,12 +23,12 @@ export class LongDelivery {
   readonly #history: WatchHistory;
   readonly #previous: PreviousValues;
   readonly #pieces = new EventPieces();
-  /** Of the next event. */
+  /** The segment and index of the next event. */
   #segment: EventSegment;
   #at = 0;
-  /** Of the last event. */
+  /** The revision of the last event. */
   #revision = 0;
-  /** The response at hand: its finished parts, the one that is being written, and the first of its events. */
+  /** The current response: its finished parts, the part being written, and its first event. */
   #parts: (readonly Piece[])[] = [];
   #partsBytes = 0;
   #writer = new PieceWriter();
@@ -43,8 +43,8 @@ export class LongDelivery {
   }
 
   /**
-   * Does a slice. True when it is over: the watcher is gone, everything is delivered, or the reader is congested. Then
-   * events are left pending, and `watcher.next` is where they begin.
+   * Runs a slice. Returns true when the watcher is gone, everything is delivered, or the reader is congested. In the
+   * last case events remain pending, and they begin at `watcher.next`.
    */
   step(): boolean {
     const { watcher } = this;
@@ -81,7 +81,7 @@ export class LongDelivery {
     return true;
   }
 
-  /** Of the response at hand. */
+  /** The size of the current response. */
   get #bytes(): number {
     return this.#partsBytes + this.#writer.bytes;
   }
@@ -98,7 +98,7 @@ export class LongDelivery {
         continue;
       }
       if (to === from) to++;
-      // Previous values are encoded where the next ones will be.
+      // Events with previous values are copied, because their buffer is reused for the next ones.
       pieces.writePieces(this.#writer, from, to, !spec.prevKv);
       from = to;
     }
@@ -111,7 +111,7 @@ export class LongDelivery {
     this.#writer = new PieceWriter();
   }
 
-  /** False if the watcher takes no more. */
+  /** Returns false if the watcher accepts no more. */
   #deliver(): boolean {
     const { watcher } = this;
     this.#endPart();

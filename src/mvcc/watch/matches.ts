@@ -1,6 +1,8 @@
 import type { Watcher } from './watcher.js';
 
-/** Watchers found for one key. The array is used again and again: emptying one would free its memory each time. */
+/**
+ * The watchers found for one key. The array is reused with a separate count, because emptying it would free its memory.
+ */
 export class Matches {
   readonly watchers: Watcher[] = [];
   count = 0;
@@ -9,7 +11,7 @@ export class Matches {
     this.watchers[this.count++] = watcher;
   }
 
-  /** Lets go of everything. */
+  /** Drops all references to watchers. */
   clear(): void {
     this.watchers.length = 0;
     this.count = 0;

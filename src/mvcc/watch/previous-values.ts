@@ -7,7 +7,7 @@ import type { EventPieces } from './event-pieces.js';
 import type { EventSegment } from './event-segment.js';
 import type { WatchHistory } from './history.js';
 
-/** A scratch buffer that grew beyond this for one response is let go. */
+/** A scratch buffer that grew beyond this for one response is released. */
 const SCRATCH_BYTES_KEPT_MAX = 4 * 1024 * 1024;
 
 interface Encoded {
@@ -27,7 +27,7 @@ export class PreviousValues {
     this.#history = history;
   }
 
-  /** The events pushed next are of one revision; what was encoded for it before is used again. */
+  /** Starts the events of one revision. Encodings made for the same revision are reused. */
   beginRevision(segment: EventSegment, revision: number): void {
     if (segment === this.#segment && revision === this.#revision) return;
     this.beginResponse();
@@ -35,7 +35,7 @@ export class PreviousValues {
     this.#revision = revision;
   }
 
-  /** The events pushed next are of one response; nothing is kept for another. */
+  /** Starts the events of one response. No encoding is kept for another. */
   beginResponse(): void {
     this.#segment = undefined;
     this.#encoded.clear();

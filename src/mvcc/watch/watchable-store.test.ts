@@ -161,7 +161,7 @@ test('a thousand congested watchers cost a commit nothing', () => {
     slow.push(f.watch({ key: encodeUtf8('k') }, reader));
   }
   const fast = f.watch({ key: encodeUtf8('k') });
-  // The first event congests them, the second finds them so.
+  // The first event congests the readers, and the second finds them congested.
   f.history.put('k', '0');
   f.turns();
   f.history.put('k', '1');

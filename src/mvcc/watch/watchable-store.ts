@@ -1,14 +1,15 @@
 /**
- * Watching: change events of the store, delivered to watchers.
+ * Delivers the store's change events to watchers.
  *
- * There is one revision-ordered log of encoded events (`EventLog`), and each watcher is a cursor over the revisions.
- * A commit appends its events and returns; handing them out happens afterwards, in slices. Watchers at the front
- * (synced) are found by key when an event passes; those behind (lagging) are brought up by `CatchUp`, from the log or
- * from the store's history. A watcher whose reader is congested is parked at its cursor and costs nothing until the
- * reader drains. So memory is bounded by the log, one batch, and what each reader's transport holds, however many
- * watchers there are and however slow they read.
+ * There is one log of encoded events in revision order (`EventLog`), and each watcher is a cursor over the revisions. A
+ * commit appends its events and returns, and they are delivered afterwards in slices. Synced watchers are looked up by
+ * key for each event. Lagging watchers are served by `CatchUp`, from the log or from the store's history. A watcher
+ * whose reader is congested is parked at its cursor and costs nothing until the reader drains. Memory is therefore
+ * bounded by the log, one batch and each reader's transport buffer, however many watchers there are and however slowly
+ * they read.
  *
- * Each watcher sees every matching event from its start on, in order, once, and all of a revision in one response.
+ * Each watcher sees every matching event from its start revision on, in order and once, with all events of a revision
+ * in one response.
  */
 import { assert } from '../../stdx/index.js';
 import type { CommitListener, CommittedRevision } from '../commit-listener.js';
@@ -33,9 +34,9 @@ import { Watcher, WatcherState } from './watcher.js';
 import { WatcherIndex } from './watcher-index.js';
 
 export interface WatchableStoreOptions {
-  /** Runs a function soon, after the events at hand (`Clock.defer`). */
+  /** Runs a function after the pending events (`Clock.defer`). */
   readonly defer: (fn: () => void) => void;
-  /** Runs a slice of the work for watchers that are behind, when others need not wait for it; default: `defer`. */
+  /** Runs a slice of catch-up work at low priority. The default is `defer`. */
   readonly background?: (slice: () => void, isUrgent: boolean) => void;
   /** Bytes that the event log may hold for readers that fall behind a little. */
   readonly logBytes?: number;
@@ -57,11 +58,11 @@ export class WatchableStore implements CommitListener {
   #scheduled = false;
   #catchUpScheduled = false;
 
-  /** The next revision to hand out to synced watchers. */
+  /** The next revision to deliver to synced watchers. */
   #nextLive: number;
-  /** Bytes in the log that are not handed out yet. */
+  /** The bytes in the log that are not delivered yet. */
   #backlogBytes = 0;
-  /** Revision `#nextLive - 1` is being handed out to these, from `#touchedAt` on. */
+  /** The watchers that receive revision `#nextLive - 1`. Those from `#touchedAt` on do not have it yet. */
   readonly #touched = new Matches();
   #touchedAt = 0;
   #liveSegment: EventSegment | undefined;
@@ -100,12 +101,12 @@ export class WatchableStore implements CommitListener {
     return this.#catchUp.size + this.#parkedCount;
   }
 
-  /** Events handed to readers so far, each as often as it was. */
+  /** The events delivered so far, counting each delivery. */
   get deliveredEventCount(): number {
     return this.#liveEventCount + this.#catchUp.deliveredEventCount;
   }
 
-  /** Revisions in the log that are not handed out yet to the watchers at the front. */
+  /** The revisions in the log that are not delivered to the synced watchers yet. */
   get pendingRevisionCount(): number {
     return Math.max(0, this.#log.lastRevision + 1 - this.#nextLive);
   }
@@ -116,8 +117,8 @@ export class WatchableStore implements CommitListener {
   }
 
   /**
-   * Registers a watcher. Nothing is delivered before this call returns. The start revision may lie in the future, or
-   * below the compacted revision, of which the sink is informed.
+   * Registers a watcher. Nothing is delivered before this call returns. The start revision may be in the future. If it
+   * is compacted, the sink is notified.
    */
   watch(spec: WatchSpec, sink: WatchSink): Watcher {
     assert(spec.key.length > 0 && spec.startRevision >= 0, 'a watch names a key and a start');
@@ -134,7 +135,7 @@ export class WatchableStore implements CommitListener {
     return watcher;
   }
 
-  /** Ends a watcher: its sink hears nothing more. */
+  /** Cancels a watcher. Its sink is not called again. */
   cancel(watcher: Watcher): void {
     if (!this.#watchers.delete(watcher)) return;
     switch (watcher.state) {
@@ -154,7 +155,7 @@ export class WatchableStore implements CommitListener {
     this.#forgetEvents();
   }
 
-  /** The reader has room again: its parked watchers go on. */
+  /** Resumes the parked watchers of a reader that has room again. */
   resume(reader: WatchReader): void {
     const parked = this.#parked.get(reader);
     if (parked === undefined) return;
@@ -165,14 +166,14 @@ export class WatchableStore implements CommitListener {
   }
 
   /**
-   * True if the watcher has been given all there is: it is at the front and its start is reached. After `flush`, that
-   * means all events up to the store's revision.
+   * True if the watcher is synced and its start revision is reached. After `flush`, that means it has received all
+   * events up to the store's revision.
    */
   isCaughtUp(watcher: Watcher): boolean {
     return watcher.state === WatcherState.SYNCED && this.#history.revision >= watcher.spec.startRevision;
   }
 
-  /** Hands out at once what synced watchers have coming. */
+  /** Delivers all pending events to the synced watchers now. */
   flush(): void {
     this.#distribute(Infinity, Infinity, Infinity, Infinity);
   }
@@ -183,21 +184,18 @@ export class WatchableStore implements CommitListener {
     const bytesMax =
       this.slowWatcherCount > 0 ? this.#logBytes : Math.min(this.#logBytes, LOG_BYTES_AT_THE_FRONT);
     this.#backlogBytes += this.#log.append(committed, this.#nextLive, bytesMax);
-    // A burst of large writes in one turn must not outgrow the log.
+    // A burst of large writes in one event-loop iteration must not outgrow the log.
     if (this.#backlogBytes > this.#logBytes / 2) this.flush();
     this.#schedule();
   }
 
-  /**
-   * The store's content was replaced by a newer one (a snapshot from the leader): there are no events for what
-   * happened in between but those its history holds.
-   */
+  /** A snapshot has replaced the store's content. The events in between are available only from its history. */
   onReplaced(): void {
     this.#catchUp.abandon();
     this.#leaveLog();
   }
 
-  /** From now on there are events in the history alone: so it is with a revision that is too large for the event log, too. */
+  /** Makes the watchers read from the history, after a snapshot or a revision that is too large for the event log. */
   #leaveLog(): void {
     const { watchers, count } = this.#touched;
     const undelivered = new Set(watchers.slice(this.#touchedAt, count));
@@ -217,7 +215,7 @@ export class WatchableStore implements CommitListener {
     this.#schedule();
   }
 
-  /** Hands out a slice of what is new to those at the front. True if there is more. */
+  /** Delivers a slice of new events to the synced watchers. Returns true if more remain. */
   #stepLive(): boolean {
     const more = this.#distribute(
       READERS_PER_STEP_MAX,
@@ -286,7 +284,7 @@ export class WatchableStore implements CommitListener {
     this.#nextLive = this.#history.revision + 1;
   }
 
-  /** Hands out new revisions to synced watchers. True if it stopped at a limit. */
+  /** Delivers new revisions to the synced watchers. Returns true if it stopped at a limit. */
   #distribute(readersMax: number, deliveriesMax: number, bytesMax: number, eventsMax: number): boolean {
     const readers = new Set<WatchReader>();
     let deliveries = 0;
@@ -313,8 +311,8 @@ export class WatchableStore implements CommitListener {
   }
 
   /**
-   * With newer revisions waiting, watchers without the one at hand are given all of them together: a delivery costs
-   * much the same however many events are in it, so that a thousand watchers of a busy range do not hold up writers.
+   * If newer revisions are waiting, watchers that lack the current one get them all together. A delivery costs about
+   * the same however many events it has, so a thousand watchers of a busy range do not delay writers.
    */
   #leaveBehind(): void {
     if (this.#nextLive > this.#log.lastRevision) return;
@@ -340,7 +338,7 @@ export class WatchableStore implements CommitListener {
       this.#liveSegment = segment;
       this.#liveEnd = 0;
     }
-    // Usually right behind the last one handed out.
+    // The revision usually follows the last one delivered.
     const isNext = this.#liveEnd < segment.count && segment.revisions[this.#liveEnd] === revision;
     const begin = isNext ? this.#liveEnd : segment.lowerBound(revision);
     const end = segment.revisionEnd(begin);

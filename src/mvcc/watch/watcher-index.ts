@@ -1,7 +1,4 @@
-/**
- * From a changed key to the watchers that want to know: a hash table for those that watch a single key, an interval
- * tree for those that watch a range.
- */
+/** Finds the watchers of a changed key, with a hash table for single keys and an interval tree for ranges. */
 import { assert, compareSlices } from '../../stdx/index.js';
 import { IntervalTree } from './interval-tree.js';
 import type { Matches } from './matches.js';

@@ -5,56 +5,56 @@ import type { EventPieces } from './event-pieces.js';
  * A watcher is a cursor over the revisions: it has seen all matching events below `next`, and none at or above it.
  *
  * Its state names the part of the store that moves the cursor:
- * - SYNCED: it sits at the front. The live distribution hands it each new event; `next` is only a lower bound then
+ * - SYNCED: it is up to date. The live distribution delivers each new event; `next` is only a lower bound then
  *   (a start in the future, or what a catch-up already gave it).
  * - LAGGING: the catch-up reads for it.
- * - PARKED: its reader is congested; the cursor rests until the reader drains, then it is LAGGING.
- * - COMPACTED: what it needed is gone. It stays known to its stream until the client cancels it.
- * - CANCELLED: over.
+ * - PARKED: its reader is congested; the cursor stays until the reader drains, then it is LAGGING.
+ * - COMPACTED: its next revision is gone. It stays known to its stream until the client cancels it.
+ * - CANCELLED: it has ended.
  */
 export const WatcherState = { SYNCED: 0, LAGGING: 1, PARKED: 2, COMPACTED: 3, CANCELLED: 4 } as const;
 export type WatcherState = (typeof WatcherState)[keyof typeof WatcherState];
 
 /** One stream to a client, shared by its watchers. */
 export interface WatchReader {
-  /** False while the client reads too slowly; nothing is delivered until the store's `resume(reader)`. */
+  /** False while the client is too slow. Nothing is delivered until the store's `resume(reader)` is called. */
   readonly ready: boolean;
-  /** Bytes that would leave at once; more would have to be kept for it. Undefined if that is not known. */
+  /** How many bytes can be sent without buffering, or undefined if that is unknown. */
   readonly roomBytes?: number;
 }
 
 /** Events of one response, encoded in pieces that do not change any more. */
 export interface LongEvents {
   readonly count: number;
-  /** More than one if the response was to be split. They belong together: nothing else may come between them. */
+  /** The fragments of the response, if it was split. Nothing else may be sent between them. */
   readonly parts: readonly (readonly Piece[])[];
 }
 
 /** Where one watcher's responses go. Called only while the reader is ready. */
 export interface WatchSink {
   readonly reader: WatchReader;
-  /** Bytes of events from which on a response may be split within a revision; undefined: it may not. */
+  /** The size of events from which a response may be split within a revision. Undefined forbids splitting. */
   readonly partBytes?: number | undefined;
   /**
-   * One response: all its matching events between the last one and `revision` as the watcher catches up, or those of
-   * the single revision `revision` when it is live. `events` is read during the call.
+   * Sends one response. For a lagging watcher it has all matching events since the last response up to `revision`, and
+   * for a synced one only those of `revision`. `events` is valid only during the call.
    */
   deliver(revision: number, events: EventPieces): void;
   /**
-   * {@link deliver} of very many events, made in the course of several turns: the reader may have become congested
-   * meanwhile. Without this method they are delivered as any others.
+   * Like {@link deliver}, for a very large response that was assembled over several event-loop iterations. The reader
+   * may have become congested in the meantime. If this method is absent, {@link deliver} is used.
    */
   deliverLong?(revision: number, events: LongEvents): void;
-  /** The watcher needs revisions below `compactRevision`, which are gone. Nothing follows. */
+  /** The watcher needs revisions below `compactRevision`, which are compacted. This is the last call. */
   compacted(compactRevision: number): void;
 }
 
 export interface WatchSpec {
-  /** Not empty. Key and range end are kept: they must not change. */
+  /** The key must not be empty. It and the range end are retained, so they must not change. */
   readonly key: Uint8Array;
-  /** Empty: the key alone. A single zero byte: all keys from `key` on. Else greater than `key`, and excluded. */
+  /** Empty for a single key, one zero byte for all keys from `key` on, or else an exclusive end greater than `key`. */
   readonly rangeEnd: Uint8Array;
-  /** The first revision wanted; 0 for whatever comes next. */
+  /** The first revision wanted, or 0 for the next one. */
   readonly startRevision: number;
   /** `EVENT_PUT | EVENT_DELETE`, less what is filtered out. */
   readonly eventMask: number;
@@ -67,15 +67,15 @@ export class Watcher {
   state: WatcherState = WatcherState.CANCELLED;
   next: number;
   /**
-   * Events of the segment at hand that are to be delivered. As long as they follow one another, which is usual, the first
-   * of them says it all; of a thousand watchers each has a list otherwise.
+   * The number of events in the current segment that await delivery. While they are consecutive, which is usual, only
+   * the first is stored. That saves a list for each of a thousand watchers.
    */
   pendingCount = 0;
   #firstPending = 0;
   #pending: number[] | undefined;
-  /** The catch-up batch it takes part in. */
+  /** The catch-up batch that the watcher belongs to. */
   cohort = 0;
-  /** Its place in the list of the watchers of its key or range. */
+  /** The watcher's index in the list of its key or range. */
   slot = -1;
 
   constructor(spec: WatchSpec, sink: WatchSink, next: number) {
