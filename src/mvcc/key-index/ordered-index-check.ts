@@ -68,10 +68,7 @@ export function checkTree(
   const total = checkPage(root, height);
   for (let i = 0; i < leaves.length; i++) {
     assert(pages.word(leaves[i]!, NEXT) - 1 === (leaves[i + 1] ?? NO_PAGE), 'leaves are chained forwards');
-    assert(
-      pages.word(leaves[i]!, PREVIOUS) - 1 === (leaves[i - 1] ?? NO_PAGE),
-      'leaves are chained backwards',
-    );
+    assert(pages.word(leaves[i]!, PREVIOUS) - 1 === (leaves[i - 1] ?? NO_PAGE), 'and backwards');
     const here = pages.word(leaves[i]!, ENTRIES);
     const before = i === 0 ? 0 : pages.entries(leaves[i - 1]!);
     assert(i === 0 || compare(pages.word(leaves[i - 1]!, ENTRIES + before - 1), here) < 0, 'leaves ascend');
