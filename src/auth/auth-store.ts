@@ -1,8 +1,8 @@
 /**
- * Users, roles and what they may do. Changed only by committed entries, so that every member decides alike; every change
- * raises the auth revision, by which a decision that was prepared on an older state is recognised (etcd's auth store).
+ * Users, roles and their permissions (etcd's auth store). Only committed entries change them, so every member decides
+ * identically. Each change raises the auth revision, which identifies requests prepared against an older state.
  *
- * Names are compared as strings of code points that came from UTF-8, listed in the order of their bytes.
+ * Names are compared as strings of code points decoded from UTF-8, and are listed in byte order.
  */
 import { assert, compareBytes, encodeLossless, equalBytes } from '../stdx/index.js';
 import { addAsEtcd } from './permission-order.js';
@@ -17,7 +17,7 @@ export type Access = 'read' | 'write' | 'readwrite' | 'none';
 export interface Permission {
   readonly access: Access;
   readonly key: Uint8Array;
-  /** Empty: the key alone; one zero byte: no end. */
+  /** Empty for a single key, or one zero byte for an open end. */
   readonly rangeEnd: Uint8Array;
 }
 
@@ -42,7 +42,7 @@ export interface Credentials {
   readonly revision: number;
 }
 
-/** Why a change or an access is refused; the texts are the API's matter. */
+/** Why a change or an access is rejected. The API provides the error texts. */
 export type AuthRefusal =
   | 'root-user-missing'
   | 'root-role-missing'
@@ -72,7 +72,7 @@ function compareNames(a: string, b: string): number {
 export class AuthStore {
   readonly #users = new Map<string, User>();
   readonly #roles = new Map<string, Role>();
-  /** Merged permissions by user, made when first asked for. */
+  /** The merged permissions of each user, computed on first use. */
   readonly #granted = new Map<string, Granted>();
   #enabled = false;
   #revision = 1;
@@ -91,7 +91,7 @@ export class AuthStore {
     return this.#revision;
   }
 
-  /** Takes over what was persisted; replaces everything. */
+  /** Replaces all content with the persisted state. */
   restore(enabled: boolean, revision: number, users: Iterable<User>, roles: Iterable<Role>): void {
     assert(revision >= 1, 'the auth revision begins with 1');
     this.#enabled = enabled;
@@ -197,7 +197,7 @@ export class AuthStore {
     return undefined;
   }
 
-  /** Takes the role from all its holders, too. */
+  /** Also revokes the role from all its users. */
   deleteRole(name: string): AuthRefusal | undefined {
     if (this.#enabled && name === ROOT) return 'invalid-management';
     if (!this.#roles.delete(name)) return 'role-not-found';
@@ -247,7 +247,7 @@ export class AuthStore {
     return undefined;
   }
 
-  /** The refusal for a caller that lacks root's rights; undefined if it has them. */
+  /** Returns an error unless the caller has root's rights. */
   checkAdmin(caller: Credentials | undefined): AuthRefusal | undefined {
     if (!this.#enabled) return undefined;
     // A certificate without a name belongs to no user.
@@ -257,7 +257,7 @@ export class AuthStore {
     return user.roles.includes(ROOT) ? undefined : 'permission-denied';
   }
 
-  /** The refusal for a caller that may not read, or write, all keys of the interval; undefined if it may. */
+  /** Returns an error unless the caller may read, or write, all keys of the interval. */
   check(
     caller: Credentials | undefined,
     access: 'read' | 'write',
@@ -273,7 +273,7 @@ export class AuthStore {
     return granted.isRoot || granted[access].covers(key, rangeEnd) ? undefined : 'permission-denied';
   }
 
-  /** {@link check} for the single key `buf[start, end)`: what nearly every request asks for. */
+  /** Like {@link check}, for the single key `buf[start, end)`, which is what nearly every request needs. */
   checkKey(
     caller: Credentials | undefined,
     access: 'read' | 'write',

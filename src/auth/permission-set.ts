@@ -1,8 +1,8 @@
 /**
- * The keys that a user may read, or write: the union of the intervals that the roles grant, so that a request is allowed if
- * the union covers it, even where several grants have to meet for that (`[a, c)` and `[c, e)` cover `[a, e)`).
+ * The keys that a user may read, or write, as the union of the intervals that the roles grant. A request is allowed if
+ * the union covers it, even if that takes several grants (`[a, c)` and `[c, e)` cover `[a, e)`).
  *
- * Half-open intervals over bytes, disjoint, apart and ascending; a single key `k` is `[k, k + 0x00)`.
+ * The intervals are half-open, sorted, and neither overlap nor touch. A single key `k` is `[k, k + 0x00)`.
  */
 import { compareBytes, compareSlices, successorOf } from '../stdx/index.js';
 
@@ -51,7 +51,7 @@ function contains(interval: ByteInterval, buf: Uint8Array, start: number, end: n
 
 export class PermissionSet {
   readonly #intervals: readonly ByteInterval[];
-  /** The one that was found last: requests for a key are mostly followed by requests for its neighbours. */
+  /** The interval found last. A request for a key is usually followed by requests for its neighbours. */
   #last: ByteInterval | undefined;
 
   constructor(grants: readonly { readonly key: Uint8Array; readonly rangeEnd: Uint8Array }[]) {
@@ -78,7 +78,7 @@ export class PermissionSet {
     return granted !== undefined && reaches(granted.end, wanted.end);
   }
 
-  /** {@link covers} for the single key `buf[start, end)`, without making anything. */
+  /** Like {@link covers}, for the single key `buf[start, end)` and without allocating. */
   coversKey(buf: Uint8Array, start: number, end: number): boolean {
     return this.#atSlice(buf, start, end) !== undefined;
   }

@@ -1,6 +1,6 @@
 /**
- * etcd's simple tokens: sixteen random letters, a dot, and the log index at which the token came about. Every member
- * has them, because they are made through the log; none survives a restart. Each use begins the time to live anew.
+ * etcd's simple tokens consist of sixteen random letters, a dot, and the log index of the login. They are created
+ * through the log, so every member has them, but none survives a restart. Each use restarts the TTL.
  */
 const LETTERS = 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ';
 const RANDOM_LETTERS = 16;
@@ -22,7 +22,7 @@ export function randomTokenPart(random: (length: number) => Uint8Array): string 
   return out;
 }
 
-/** The log index in a token; undefined if it has not the shape of one. */
+/** Returns the log index in a token, or undefined if the token is malformed. */
 export function tokenIndex(token: string): number | undefined {
   const match = /^[^.]*\.(\d{1,15})$/.exec(token);
   return match === null ? undefined : Number(match[1]);
@@ -44,7 +44,7 @@ export class SimpleTokens {
     this.#holders.set(token, { user, expiresAt: now + this.#ttlMs });
   }
 
-  /** The token's user; begins its time to live anew. */
+  /** Returns the token's user and restarts the token's TTL. */
   use(token: string, now: number): string | undefined {
     const holder = this.#holders.get(token);
     if (holder === undefined) return undefined;
@@ -56,7 +56,7 @@ export class SimpleTokens {
     return holder.user;
   }
 
-  /** The user is gone, or has another password. */
+  /** Invalidates the tokens of a user that was deleted or changed its password. */
   invalidateUser(user: string): void {
     for (const [token, holder] of this.#holders) if (holder.user === user) this.#holders.delete(token);
   }

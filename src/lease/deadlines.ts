@@ -1,9 +1,9 @@
 /**
- * When leases end: the half of the lessor that only the leader knows. It is not replicated, so a renewal costs no entry
+ * When leases expire: the half of the lessor that only the leader knows. It is not replicated, so a renewal costs no entry
  * of the log. The other members need checkpoints to take over, and get them rarely:
  *
  * - A lease without renewals runs down from the entry that granted it, and every member can count that.
- * - The first renewal is one (a checkpoint of 0): from then on only the leader knows the end. Further renewals are none.
+ * - The first renewal is logged as a checkpoint of 0. Later ones are not, so only the leader knows the deadline.
  * - When half of what the others believe to be left is gone, the leader replicates the rest. A client that renews after a
  *   third, as they do, never lets it come to that.
  *
@@ -17,8 +17,9 @@ import { CHECKPOINT_TTL_MIN, REVOKE_RETRY_MS, SPREAD_ENDS_PER_SECOND, SPREAD_LEA
 import { WakeQueue } from './wake-queue.js';
 
 /**
- * `renewed`: it lives `ttl` seconds from now on. `needs-checkpoint`: so it does here, but a checkpoint must be applied
- * before the client is answered. `ended`: it has run out and waits for its revocation. `unknown`: there is none.
+ * `renewed` means that the lease lives `ttl` seconds from now. `needs-checkpoint` means the same, but a checkpoint must
+ * be applied before the response. `ended` means that it has expired and awaits revocation, and `unknown` that it does
+ * not exist.
  */
 export type RenewStatus = 'renewed' | 'needs-checkpoint' | 'ended' | 'unknown';
 
@@ -36,7 +37,7 @@ export class LeaseDeadlines implements LeaseListener {
   #isPrimary = false;
   #changes = 0;
   #makesCheckpoints = true;
-  /** Up to then a leader may have renewed any lease without a checkpoint. */
+  /** Until this time, a leader may have renewed any lease without a checkpoint. */
   #unreportedUntilMs = Number.NEGATIVE_INFINITY;
 
   /** `now` gives the lease time. */
@@ -48,12 +49,12 @@ export class LeaseDeadlines implements LeaseListener {
     lessor.listen(this);
   }
 
-  /** True if this member decides when leases end. */
+  /** True if this member decides when leases expire. */
   get isPrimary(): boolean {
     return this.#isPrimary;
   }
 
-  /** Renewals by this member as the primary, and those that found the lease ended. */
+  /** The renewals served as the primary, and those that found the lease expired. */
   renewedCount = 0;
   endedCount = 0;
 
@@ -63,8 +64,8 @@ export class LeaseDeadlines implements LeaseListener {
   }
 
   /**
-   * False while a later leader may be etcd's, which would renew a lease by no more than its last checkpoint, for ever. Those
-   * that were made before are taken back by one of 0.
+   * False while an etcd member may become the leader, because etcd would forever renew a lease only by its last
+   * checkpoint. Earlier checkpoints are cancelled with a checkpoint of 0.
    */
   get makesCheckpoints(): boolean {
     return this.#makesCheckpoints;
@@ -77,7 +78,7 @@ export class LeaseDeadlines implements LeaseListener {
       for (const lease of this.#lessor.all()) this.#queue.set(lease, this.#nextWake(lease));
   }
 
-  /** The leader may be etcd's now, which tells the log of no renewal. */
+  /** Records that the leader may now be an etcd member, which does not log renewals. */
   noteUnreportedRenewals(): void {
     this.#unreportedUntilMs = this.#now();
   }
@@ -98,7 +99,7 @@ export class LeaseDeadlines implements LeaseListener {
     for (const lease of leases) this.#queue.set(lease, this.#nextWake(lease));
   }
 
-  /** Another member decides, or none. */
+  /** This member is no longer the primary. */
   demote(): void {
     if (!this.#isPrimary) return;
     this.#isPrimary = false;
@@ -117,8 +118,7 @@ export class LeaseDeadlines implements LeaseListener {
   checkpointed(lease: Lease): void {
     this.#changes++;
     lease.countedFromMs = this.#now();
-    // Entries are applied in the order in which the leader made them: a checkpoint that was under way before the
-    // renewal has been applied, or is lost.
+    // Entries are applied in the leader's order, so a checkpoint proposed before the renewal is either applied or lost.
     lease.checkpointPending = false;
     if (lease.keptAlive && lease.renewalsPending > 0) lease.renewalsPending--;
     if (this.#isPrimary) this.#queue.set(lease, this.#nextWake(lease));
@@ -135,7 +135,7 @@ export class LeaseDeadlines implements LeaseListener {
     for (const lease of this.#lessor.all()) lease.countedFromMs = now;
   }
 
-  /** Lets a lease begin anew. Only for the primary. */
+  /** Restarts a lease's TTL. Only the primary may call this. */
   renew(id: bigint): RenewStatus {
     assert(this.#isPrimary, 'only the leader renews');
     const lease = this.#lessor.get(id);
@@ -154,19 +154,19 @@ export class LeaseDeadlines implements LeaseListener {
     if (lease !== undefined) lease.renewalsPending++;
   }
 
-  /** Milliseconds left, negative once it has ended; Infinity on a member that does not lead. */
+  /** Returns the milliseconds left, which are negative after expiry and Infinity on a follower. */
   remainingMs(lease: Lease): number {
     return lease.deadlineMs - this.#now();
   }
 
-  /** Leases by what is left of them, soonest first. */
+  /** Returns the leases ordered by deadline. */
   byDeadline(): Lease[] {
     return [...this.#lessor.all()].sort((a, b) => compareNumbers(a.deadlineMs, b.deadlineMs));
   }
 
   /**
-   * Takes what is due now, up to so many leases, or to those with so many items in sum (one at least): what is left
-   * over is due still. A lease to revoke is given out again after a while if it is still there.
+   * Takes due leases, up to `leasesMax` or a total of `itemsMax` keys, but at least one. The rest stay due. An expired
+   * lease is returned again after a while if it has not been revoked.
    */
   takeDue(leasesMax: number, itemsMax: number): DueLeases {
     const now = this.#now();
@@ -195,8 +195,8 @@ export class LeaseDeadlines implements LeaseListener {
   }
 
   /**
-   * When half of what the others believe to be left will be gone. Not while a renewal is on its way to them: a
-   * checkpoint behind that would speak of an older state.
+   * Returns when half of the TTL known to the followers will have passed. No checkpoint is due while a renewal is in
+   * flight, because it would follow the renewal in the log but describe an older state.
    */
   #checkpointAt(lease: Lease): number {
     if (lease.checkpointPending || lease.renewalsPending > 0) return Number.POSITIVE_INFINITY;
@@ -214,7 +214,7 @@ function compareNumbers(a: number, b: number): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** Moves ends that lie too close together to later times, in order. */
+/** Postpones deadlines that are too close together, preserving their order. */
 function spread(leases: Lease[], nowMs: number): void {
   leases.sort((a, b) => compareNumbers(a.deadlineMs, b.deadlineMs));
   const stepMs = 1000 / SPREAD_ENDS_PER_SECOND;

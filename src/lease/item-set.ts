@@ -1,6 +1,6 @@
 /**
- * The numbers of the keys that are attached to a lease. Up to some thousands are in a Set. More are bits in pages: a Set
- * of a million takes long to grow, which it does all at once, and to copy.
+ * The ids of the keys attached to a lease. A small set uses a Set. A large one uses pages of bits, because growing or
+ * copying a Set of a million elements causes one long pause.
  */
 const FEW_MAX = 65_536;
 
@@ -8,11 +8,11 @@ const PAGE_BITS = 15;
 const PAGE_WORDS = 2 ** (PAGE_BITS - 5);
 const PAGE_MASK = 2 ** PAGE_BITS - 1;
 
-/** Numbers that are read from pages before others have their turn: some tenths of a millisecond. */
+/** The ids read from pages between two yields. They take a fraction of a millisecond. */
 const READ_AT_ONCE = 32_768;
 
 export class ItemSet implements Iterable<number> {
-  /** Undefined if there are none, or many. */
+  /** Undefined if the set is empty or uses pages. */
   #few: Set<number> | undefined;
   #pages: Map<number, Uint32Array> | undefined;
   #size = 0;
@@ -27,7 +27,7 @@ export class ItemSet implements Iterable<number> {
     return page !== undefined && (page[wordOf(item)]! & (1 << (item & 31))) !== 0;
   }
 
-  /** The number must not be there. */
+  /** The id must not be in the set. */
   add(item: number): void {
     this.#size++;
     if (this.#pages !== undefined) return addTo(this.#pages, item);

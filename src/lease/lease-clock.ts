@@ -1,7 +1,6 @@
 /**
- * The time by which leases run, in milliseconds. It stands still while no lease could have been renewed: without a
- * known leader, and while the process itself stood still (a gap between two readings). Leases may end late, never
- * early.
+ * The clock by which leases expire, in milliseconds. It stops while no lease could have been renewed: without a known
+ * leader, and while the process was paused (a gap between two readings). Leases may expire late, but never early.
  */
 export class LeaseClock {
   readonly #gapMs: number;
@@ -9,7 +8,7 @@ export class LeaseClock {
   #time = 0;
   #isHeld = true;
 
-  /** `gapMs`: readings are never that far apart while the process runs. Begins at 0, held. */
+  /** Readings are never `gapMs` apart while the process runs. The clock starts at 0 and stopped. */
   constructor(nowMs: number, gapMs: number) {
     this.#lastMs = nowMs;
     this.#gapMs = gapMs;
@@ -23,7 +22,7 @@ export class LeaseClock {
     return this.#time;
   }
 
-  /** Stops it or lets it go on. */
+  /** Stops or restarts the clock. */
   hold(isHeld: boolean, nowMs: number): void {
     this.read(nowMs);
     this.#isHeld = isHeld;

@@ -1,7 +1,6 @@
 /**
- * Ids for leases whose client leaves the choice to the server, as etcd makes them: the low 16 bits of the member's id,
- * then 40 bits of the milliseconds at which the process started, then 8 bits of a counter that carries into them. The
- * sign bit is clear.
+ * Generates lease ids as etcd does: the low 16 bits of the member id, 40 bits of the process start time in
+ * milliseconds, and an 8-bit counter that carries into the time. The sign bit is clear.
  */
 const SUFFIX_BITS = 48n;
 const SUFFIX_MASK = (1n << SUFFIX_BITS) - 1n;

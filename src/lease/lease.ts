@@ -6,11 +6,11 @@ export interface LeaseState {
   readonly id: bigint;
   /** Seconds granted. */
   readonly ttl: number;
-  /** Seconds left at the last checkpoint; 0: all of them. */
+  /** The seconds left at the last checkpoint, where 0 means the full TTL. */
   readonly remainingTtl: number;
   /**
-   * The leader renews the lease without checkpoints, so only the leader knows its end. False: the lease has run down ever
-   * since the entry that set `remainingTtl`, and every member can count.
+   * True if the leader renews the lease without checkpoints, so that only it knows the deadline. Otherwise the lease
+   * has been running down since the entry that set `remainingTtl`, and every member can compute its deadline.
    */
   readonly keptAlive: boolean;
 }
@@ -20,22 +20,22 @@ export class Lease implements LeaseState {
   readonly ttl: number;
   remainingTtl = 0;
   keptAlive = false;
-  /** Keys attached, as numbers that their owner has for them. */
+  /** The ids of the attached keys. */
   readonly items = new ItemSet();
 
-  // Of this member alone, in lease time (see LeaseClock).
+  // The remaining fields are local to this member, in lease time (see LeaseClock).
 
   /** When the entry that set `remainingTtl` was applied here. */
   countedFromMs = 0;
-  /** While this member is the leader's: when the lease ends. */
+  /** When the lease expires. It is set only while this member leads. */
   deadlineMs = Number.POSITIVE_INFINITY;
-  /** A lower bound of the next time at which something is to be done. */
+  /** A lower bound on the next time the lease needs attention. */
   wakeMs = 0;
   /** Place in the queue of wakes, −1 if not in it. */
   wakeIndex = -1;
-  /** A checkpoint is on its way through the log: a renewal must come behind it. */
+  /** True while a checkpoint is in flight. A renewal must be logged after it. */
   checkpointPending = false;
-  /** Renewals on their way through the log; one that is lost counts until the leader changes. */
+  /** The renewals in flight. A lost one counts until the leader changes. */
   renewalsPending = 0;
 
   constructor(id: bigint, ttl: number) {
@@ -43,7 +43,7 @@ export class Lease implements LeaseState {
     this.ttl = ttl;
   }
 
-  /** Seconds that a member which does not lead takes as left when `remainingTtl` was set. */
+  /** The seconds that a follower assumes were left when `remainingTtl` was set. */
   get believedTtl(): number {
     return this.remainingTtl === 0 ? this.ttl : this.remainingTtl;
   }

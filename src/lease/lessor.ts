@@ -1,10 +1,10 @@
 /**
- * Leases (Gray and Cheriton, 1989): a promise with an end. Keys that are attached to a lease vanish with it, unless it
- * is kept alive.
+ * Leases (Gray and Cheriton, 1989). Keys that are attached to a lease are deleted when it expires, unless it is kept
+ * alive.
  *
- * This is the replicated half: which leases there are and what is attached to them, a function of the log alone. It
- * knows no time. When a lease ends is decided by the leader, with {@link LeaseDeadlines}, and comes back through the
- * log like every other change.
+ * This is the replicated half: which leases exist and which keys they have, as a function of the log alone. It does not
+ * use time. The leader decides with {@link LeaseDeadlines} when a lease expires, and replicates that like any other
+ * change.
  */
 import { assert, BucketHistogram, exponentialBounds } from '../stdx/index.js';
 import { Lease, type LeaseState } from './lease.js';
@@ -12,7 +12,7 @@ import { LEASE_TTL_MAX } from './limits.js';
 
 export type GrantStatus = 'ok' | 'ttl-too-large' | 'exists';
 
-/** Hears of changes as they are applied. */
+/** Is notified of changes as they are applied. */
 export interface LeaseListener {
   granted(lease: Lease): void;
   /** `remainingTtl` and `keptAlive` were set. */
@@ -27,13 +27,13 @@ export class Lessor {
   /** Ids that have changed since the last {@link takeChanges}. */
   #changed = new Set<bigint>();
   #listener: LeaseListener | undefined;
-  /** Seconds of the leases that were granted, and how many were revoked, since the start. */
+  /** The TTLs of the leases granted, and the number revoked, since the start. */
   readonly grantedTtls = new BucketHistogram(exponentialBounds(1, 2, 24));
   revokedCount = 0;
 
-  /** Reports changes from now on; to one listener at most. */
+  /** Registers the single listener for later changes. */
   listen(listener: LeaseListener): void {
-    assert(this.#listener === undefined, 'one listener hears of leases');
+    assert(this.#listener === undefined, 'there is only one lease listener');
     this.#listener = listener;
   }
 
@@ -79,8 +79,8 @@ export class Lessor {
   }
 
   /**
-   * Applies the seconds that are left by the leader's word; 0: it renews the lease from now on by itself. A checkpoint
-   * of a lease that is gone, or that was revoked and granted anew for less meanwhile, is void.
+   * Applies the leader's remaining seconds, where 0 means that it renews the lease without checkpoints from now on. A
+   * checkpoint is ignored if the lease is gone, or was revoked and granted again with a shorter TTL.
    */
   checkpoint(id: bigint, remainingTtl: number): void {
     const lease = this.#leases.get(id);
@@ -92,7 +92,7 @@ export class Lessor {
     this.#listener?.checkpointed(lease);
   }
 
-  /** A key has come from one lease to another; 0 is none. The lease it comes to was checked. */
+  /** Moves a key from one lease to another, where 0 means none. The caller has checked that the new lease exists. */
   move(item: number, from: bigint, to: bigint): void {
     if (from !== 0n) this.#leases.get(from)?.items.delete(item);
     if (to === 0n) return;

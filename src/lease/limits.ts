@@ -1,19 +1,19 @@
-/** Every bound of leases, with its reason. */
+/** The limits of leases, each with its reason. */
 
 /** Longest time to live in seconds; etcd's bound, from its duration type. */
 export const LEASE_TTL_MAX = 9_000_000_000;
 
-/** From so many leases on, a new leader spreads their ends: clients of that many need time to come back. */
+/** With this many leases, a new leader spreads their deadlines, because that many clients need time to reconnect. */
 export const SPREAD_LEASES_MIN = 1000;
 
-/** Leases that may end within one second after a change of leader: far below what can be revoked in one. */
+/** How many leases may expire per second after a leader change. It is far less than can be revoked in a second. */
 export const SPREAD_ENDS_PER_SECOND = 5000;
 
 /**
- * Below this a remaining time is not halved again by a checkpoint: so little is not worth an entry of the log, since a
- * new leader adds an election time-out anyway.
+ * No checkpoint is made below this remaining TTL. It would not be worth a log entry, because a new leader adds an
+ * election timeout anyway.
  */
 export const CHECKPOINT_TTL_MIN = 8;
 
-/** Until a lease that was to be revoked is tried again: the request may have been lost. etcd's interval. */
+/** The delay before a revocation is retried, in case the request was lost. It is etcd's interval. */
 export const REVOKE_RETRY_MS = 3000;

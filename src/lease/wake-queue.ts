@@ -1,6 +1,6 @@
 /**
- * Leases by the time at which something is to be done with them: a binary heap in which each lease knows its place, so
- * that it can be taken out. A renewal leaves the heap alone: a wake that comes too early is put back.
+ * A binary heap of leases ordered by when they next need attention. Each lease knows its index, so that it can be
+ * removed. A renewal does not touch the heap. A lease that wakes too early is simply reinserted.
  */
 import { assert, must } from '../stdx/index.js';
 import type { Lease } from './lease.js';
@@ -27,7 +27,7 @@ export class WakeQueue {
     this.#down(lease);
   }
 
-  /** Takes a lease out; nothing if it is not in. */
+  /** Removes a lease, if it is in the queue. */
   remove(lease: Lease): void {
     const index = lease.wakeIndex;
     if (index < 0) return;
@@ -78,7 +78,7 @@ export class WakeQueue {
     lease.wakeIndex = at;
   }
 
-  /** Throws unless the heap is one. For tests. */
+  /** Throws unless the heap property holds. It is meant for tests. */
   validate(): void {
     this.#heap.forEach((lease, at) => {
       assert(lease.wakeIndex === at, 'a lease knows its place');

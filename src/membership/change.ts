@@ -1,6 +1,6 @@
 /**
- * Changes of the membership, and what makes one impossible. A change is checked when its entry is applied, on every
- * member at the same index against the same list: so all reach the same verdict, whatever the proposer believed.
+ * Membership changes and their validation. A change is checked when its entry is applied, at the same index and against
+ * the same list on every member, so all reach the same result regardless of what the proposer assumed.
  */
 import { unreachable } from '../stdx/index.js';
 import type { Cluster } from './cluster.js';
@@ -9,7 +9,7 @@ import type { Member } from './member.js';
 export type MembershipChange =
   /** `learnersMax` is what the proposer was configured with, and holds for this change on all members. */
   | { readonly kind: 'add'; readonly member: Member; readonly learnersMax: number }
-  /** Makes a voter of a learner. */
+  /** Promotes a learner to a voter. */
   | { readonly kind: 'promote'; readonly id: bigint }
   | { readonly kind: 'remove'; readonly id: bigint }
   /** `isLearner` changes what the member list shows, never who votes. */
@@ -27,10 +27,10 @@ export type MembershipProblem =
   | 'peer-url-exists'
   | 'not-a-learner'
   | 'too-many-learners'
-  /** Without it the members could never agree on anything again. */
+  /** Without the last voter the cluster could never commit again. */
   | 'last-voter';
 
-/** Why the change cannot be made; undefined if it can. `voters` are Raft's. The order of the checks is etcd's. */
+/** Returns why the change is invalid, or undefined. `voters` are Raft's. The checks are in etcd's order. */
 export function checkChange(
   cluster: Cluster,
   change: MembershipChange,
@@ -66,7 +66,7 @@ function isUrlOfAnother(cluster: Cluster, id: bigint, urls: readonly string[]): 
   return cluster.list().some((other) => other.id !== id && other.peerUrls.some((url) => urls.includes(url)));
 }
 
-/** Makes a change that {@link checkChange} has nothing against. */
+/** Applies a change that has passed {@link checkChange}. */
 export function makeChange(cluster: Cluster, change: MembershipChange): void {
   switch (change.kind) {
     case 'add':

@@ -23,7 +23,7 @@ export class Cluster {
     return copy;
   }
 
-  /** Forgets all members, to be filled from another state. */
+  /** Removes all members before another state is loaded. */
   clear(): void {
     this.#members.clear();
     this.#removed.clear();

@@ -1,6 +1,6 @@
 /**
- * How ids come about, the same in every member: the first eight bytes, big-endian, of a SHA-1. Equal bootstrap
- * settings therefore give equal ids everywhere, and members of different clusters recognise one another as strangers.
+ * Computes ids as the first eight bytes, big-endian, of a SHA-1. Equal bootstrap settings therefore yield equal ids on
+ * every member, and members of different clusters can tell that they do not belong together.
  */
 import { encodeUtf8 } from '../stdx/index.js';
 
@@ -13,8 +13,8 @@ function firstEightBytes(digest: Uint8Array): bigint {
 }
 
 /**
- * The id of a member that is there from the start: its sorted peer URLs and the cluster's token. A member added later
- * is hashed without a token and with the time instead, in Unix seconds.
+ * An initial member's id is the hash of its sorted peer URLs and the cluster token. For a member added later, the time
+ * in Unix seconds replaces the token.
  */
 export function computeMemberId(
   sha1: Sha1,

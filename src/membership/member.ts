@@ -1,7 +1,7 @@
 /** A member of the cluster as all members know it (etcd's `Member`). */
 export interface Member {
   readonly id: bigint;
-  /** Empty until the member has started once and published itself; members of the first start have theirs from then on. */
+  /** Empty until the member has started and published itself. Initial members have their name from the start. */
   readonly name: string;
   /** Sorted. */
   readonly peerUrls: readonly string[];

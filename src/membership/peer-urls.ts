@@ -17,7 +17,7 @@ function isPeerUrl(url: string): boolean {
   }
 }
 
-/** Trimmed and sorted; undefined unless there is one at least and all are of a form that peers can be reached by. */
+/** Returns the URLs trimmed and sorted, or undefined if there are none or one is not a valid peer URL. */
 export function parsePeerUrls(urls: readonly string[]): readonly string[] | undefined {
   const trimmed = urls.map((url) => url.trim());
   return trimmed.length > 0 && trimmed.every(isPeerUrl) ? trimmed.sort() : undefined;

@@ -1,14 +1,14 @@
 /**
- * The rules of `--strict-reconfig-check`: it refuses changes after which the cluster could not commit any more, because
- * the members that run would be no quorum (thesis 4.4). Unlike `change.ts` this is the judgement of one member, of what
- * it sees now, before it proposes anything; the rules are those of etcd 3.7.
+ * The rules of `--strict-reconfig-check`, which rejects changes that would leave the running members without a quorum
+ * (thesis 4.4). Unlike the checks in `change.ts`, they use one member's current view, before it proposes anything. The
+ * rules are those of etcd 3.7.
  */
 import type { Cluster } from './cluster.js';
 import { isStarted, type Member } from './member.js';
 
 export type StrictProblem = 'not-enough-started' | 'unhealthy';
 
-/** A connection younger than this does not count: a member that comes and goes is not one to rely on (etcd's HealthInterval). */
+/** A younger connection does not count, because a flapping member is unreliable (etcd's HealthInterval). */
 export const HEALTHY_AFTER_MS = 5000;
 
 /** For how many ms a member has been connected; undefined if it is not. Infinite for the member that asks. */
@@ -22,7 +22,7 @@ function healthyOf(members: readonly Member[], connectedFor: ConnectedForMs): nu
   return members.filter(({ id }) => (connectedFor(id) ?? -1) >= HEALTHY_AFTER_MS).length;
 }
 
-/** May a member be added? A lone one may always get a second: that is how a cluster is rebuilt. */
+/** Checks an addition. A single member may always add a second, because that is how a cluster is rebuilt. */
 export function mayAdd(
   cluster: Cluster,
   isLearner: boolean,
@@ -37,7 +37,7 @@ export function mayAdd(
   return undefined;
 }
 
-/** May this one be removed? Learners, and those that are down, take nothing away from the quorum that works. */
+/** Checks a removal. Removing a learner or a member that is down does not reduce the active quorum. */
 export function mayRemove(
   cluster: Cluster,
   id: bigint,
@@ -52,7 +52,7 @@ export function mayRemove(
   return leftHealthy < quorumOf(voters.length - 1) ? 'unhealthy' : undefined;
 }
 
-/** May a learner become a voter? It counts as started: it has caught up. */
+/** Checks a promotion. The learner counts as started, because it has caught up. */
 export function mayPromote(cluster: Cluster): StrictProblem | undefined {
   const voters = cluster.voters();
   return startedOf(voters) + 1 < quorumOf(voters.length + 1) ? 'not-enough-started' : undefined;

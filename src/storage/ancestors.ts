@@ -4,9 +4,9 @@ import { DiskError } from '../platform/index.js';
 const NOT_OURS: readonly DiskErrorCode[] = ['EACCES', 'ENOENT', 'ENOTSUP', 'EROFS'];
 
 /**
- * Makes the names on the way to `path` durable, so that a power failure cannot lose a new directory with all that was
- * acknowledged in it. Directories that may not be read, or whose file system has no sync (squashfs, erofs, procfs), were not
- * made by us, and are passed over.
+ * Makes the directory entries on the path to `path` durable, so that a power failure cannot lose a new directory with
+ * acknowledged data. Directories that are unreadable, or whose file system has no sync (squashfs, erofs, procfs), were
+ * not created by Quoin and are skipped.
  */
 export async function syncAncestors(disk: Disk, path: string): Promise<void> {
   for (let at = parentOf(path); at !== ''; at = parentOf(at)) {

@@ -1,8 +1,9 @@
 /**
- * The data directory: `<data-dir>/member/wal/` holds the write-ahead log, `<data-dir>/member/db` the backend (with
- * lmdb's `db-lock` beside it; `db.staged` is a state from another member that is to take its place), and
- * `member/index`, in large stores, what a start needs not read of it. Everything is readable by the owner only. The names `member` and `wal` are etcd's; the files in them are not, so a directory that
- * etcd has written is refused rather than misread.
+ * The data directory. `<data-dir>/member/wal/` holds the write-ahead log, and `<data-dir>/member/db` the backend, with
+ * LMDB's `db-lock` beside it. `db.staged` is a received snapshot that will replace the backend, and `member/index` is
+ * the index image that speeds up the start of a large store. Everything is readable only by the owner. The names
+ * `member` and `wal` are etcd's but the files are not, so a directory that etcd has written is rejected rather than
+ * misread.
  */
 import type { Disk, LogSink } from '../platform/index.js';
 import { DiskError } from '../platform/index.js';
@@ -19,7 +20,7 @@ export interface DataDir {
   readonly memberDir: string;
   readonly walDir: string;
   readonly backendPath: string;
-  /** There is a log: the member starts from what it knows, whatever its flags say about a new cluster. */
+  /** True if a log exists. The member then starts from it and ignores its initial cluster flags. */
   readonly hasWal: boolean;
 }
 
@@ -37,10 +38,7 @@ export interface DataDirOptions {
   readonly log?: LogSink;
 }
 
-/**
- * Makes the directories that are missing and looks over those that are there. Rejects with {@link DataDirError} or
- * DiskError.
- */
+/** Creates missing directories and checks existing ones. Rejects with {@link DataDirError} or DiskError. */
 export async function openDataDir(disk: Disk, path: string, options: DataDirOptions = {}): Promise<DataDir> {
   const names = await listOrEmpty(disk, path);
   for (const name of names) {
@@ -85,7 +83,7 @@ async function listSnapDir(disk: Disk, memberDir: string): Promise<string[]> {
 
 async function refuseEtcdFiles(disk: Disk, dir: DataDir, snapNames: readonly string[]): Promise<void> {
   const foreign = (await listOrEmpty(disk, dir.walDir)).find((name) => ETCD_WAL_NAME.test(name));
-  // Beside a log of ours, etcd's database is what a failed start of etcd has left.
+  // Next to a Quoin log, an etcd database is only the remains of a failed start of etcd.
   if (foreign === undefined && (dir.hasWal || !snapNames.includes('db'))) return;
   const found = foreign === undefined ? `${dir.memberDir}/snap` : `${dir.walDir}/${foreign}`;
   throw new DataDirError(

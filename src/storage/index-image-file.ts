@@ -1,8 +1,9 @@
 /**
- * The file `index` beside the backend: an image of the store's index (`mvcc/index-image`), by which a start need not read the
- * backend as a whole. Nothing is lost with it. It is written beside its name and takes it once it is whole and durable.
+ * The `index` file beside the backend holds an image of the store's index (`mvcc/index-image`), so that a start need
+ * not read the whole backend. Losing it loses no data. It is written under a temporary name and renamed once it is
+ * durable.
  *
- * Frames: length and checksum as little-endian 32-bit numbers, then so many bytes of a chunk; the last one is empty.
+ * Each frame has a length and a checksum as little-endian 32-bit numbers, followed by a chunk. The last frame is empty.
  */
 import { type Disk, DiskError, type DiskFile } from '../platform/index.js';
 import { ByteWriter, EMPTY_BYTES, MalformedError, putUint32LE, readUint32LE } from '../stdx/index.js';
@@ -10,7 +11,7 @@ import type { Checksum } from './wal/checksum.js';
 import { writeAll } from './write-all.js';
 
 const HEADER_BYTES = 8;
-/** Each write is durable when it is done: one large sync at the end would hold up the log's on the same disk. */
+/** Each write is synced, because one large sync at the end would delay the log's syncs on the same disk. */
 const WRITE_BYTES = 256 * 1024;
 const READ_BYTES = 4 * 1024 * 1024;
 const UNFINISHED_SUFFIX = '.new';
@@ -28,7 +29,10 @@ export class IndexImageFile {
     this.#checksum = checksum;
   }
 
-  /** Writes what `next` gives, until that is undefined. A chunk may change with the next call. Rejects if `next` does, with the old file in place. */
+  /**
+   * Writes the chunks from `next` until it yields undefined. A chunk is valid until the next call. If `next` rejects,
+   * so does this, and the old file stays in place.
+   */
   async write(next: () => Promise<Uint8Array | undefined>): Promise<void> {
     const path = this.#path + UNFINISHED_SUFFIX;
     await this.#remove(path);

@@ -13,7 +13,7 @@ import type { Prng } from '../stdx/index.js';
 import { assert } from '../stdx/index.js';
 import { Inode } from './memory-inode.js';
 
-/** An error to be returned instead of doing the work. */
+/** An error that replaces a disk operation. */
 export interface DiskFault {
   readonly operation: DiskOperation;
   readonly code: DiskErrorCode;
@@ -120,7 +120,7 @@ export class MemoryDisk implements Disk {
     return content;
   }
 
-  /** Replaces a file's content, on the medium too: damage by an outside hand. */
+  /** Replaces a file's content, also on the medium, to simulate external corruption. */
   setContent(path: string, bytes: Uint8Array): void {
     const inode = new Inode();
     inode.write(bytes, 0);
@@ -206,7 +206,7 @@ export class MemoryDisk implements Disk {
     });
   }
 
-  /** Like {@link run}, but the work is done on completion: a sync has no effect that can be relied on before. */
+  /** Like {@link run}, but does the work on completion, because a sync has no reliable effect before then. */
   runLate(operation: DiskOperation, path: string, work: () => void): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#halted) return;

@@ -1,6 +1,6 @@
 /**
- * The rest of etcd's database besides keys, leases, users and alarms, which are copied: its index and term, and the
- * members.
+ * Reads the metadata of etcd's database: its index, term and members. Keys, leases, users and alarms are copied
+ * elsewhere.
  */
 import type { BoltCursor, BoltFile } from '../../bolt/index.js';
 import { Cluster } from '../../membership/index.js';
@@ -20,7 +20,7 @@ export interface EtcdDatabase {
   readonly cluster: Cluster;
   /** Raft's voters as last saved. While etcd replays its log at a start, this is an older configuration. */
   readonly voters: readonly bigint[];
-  /** Minor of the version that all members spoke, or of the files if that is higher: 7 is 3.7. */
+  /** The minor cluster version, or that of the files if it is higher. 7 means 3.7. */
   readonly minor: number;
   /** Empty in a new cluster. */
   readonly clusterVersion: string;
@@ -28,7 +28,7 @@ export interface EtcdDatabase {
 }
 
 export const MINOR_MIN = 5;
-/** The versions that this has been tried with. */
+/** The newest minor version that the takeover has been tested with. */
 const MINOR_MAX = 7;
 
 /** Throws {@link EtcdDataError}, CorruptBoltError or MalformedError. */
@@ -116,7 +116,7 @@ export function refuseCorruptAlarm(file: BoltFile, path: string): void {
   }
 }
 
-/** A new cluster has no version until its leader has looked around. */
+/** A new cluster has no version until its leader has polled the members. */
 export function minorOf(version: string, path: string): number {
   if (version === '' || version === '3.0.0') return 0;
   const [, major, minor] = /^(\d+)\.(\d+)\./.exec(version) ?? [];
@@ -131,7 +131,7 @@ function cursorOf(file: BoltFile, bucket: string): BoltCursor | undefined {
   return file.bucket(encodeUtf8(bucket));
 }
 
-/** Of a small bucket, by the text of their keys. */
+/** Returns the records of a small bucket, indexed by the text of their keys. */
 function recordsOf(file: BoltFile, bucket: string): Map<string, Uint8Array> {
   const records = new Map<string, Uint8Array>();
   const cursor = cursorOf(file, bucket);
@@ -146,7 +146,7 @@ function textOf(bytes: Uint8Array | undefined): string {
   return bytes === undefined ? '' : decodeUtf8(bytes, 0, bytes.length);
 }
 
-/** Big-endian, of eight bytes. */
+/** Decodes an 8-byte big-endian number. */
 function numberOf(bytes: Uint8Array | undefined): number | undefined {
   if (bytes === undefined) return undefined;
   if (bytes.length !== 8) throw new MalformedError('a number in the meta bucket is not eight bytes long');

@@ -1,8 +1,7 @@
 /**
- * The state that a member of Quoin's needs to go on from where a member of etcd's stopped: its database, and the log
- * behind it. Ids, terms, indexes and the vote are kept, so that members that are taken over one by one,
- * each from its own directory, are the cluster that they were: which entries at the end of a log count is for their
- * next election to say, as after any restart.
+ * Converts a stopped etcd member's database, and the log entries after it, into the state of a Quoin member. Ids,
+ * terms, indexes and the vote are kept, so members that are taken over one by one, each from its own directory, still
+ * form the same cluster. As after any restart, the next election decides which uncommitted entries survive.
  */
 
 import { BoltFile, type BoltSource, CorruptBoltError } from '../../bolt/index.js';
@@ -25,7 +24,7 @@ import {
 import { type EtcdMembership, membershipOf } from './membership.js';
 import type { EtcdLog } from './wal-reader.js';
 
-/** Entries that the database has already are kept for members that are behind: as many as etcd keeps, if they are small. */
+/** Applied entries are kept for lagging followers: as many as etcd keeps, up to a size limit. */
 const ENTRIES_KEPT = 5000;
 const BYTES_KEPT = 16 * 1024 * 1024;
 
@@ -35,11 +34,11 @@ export interface TakenLog {
   readonly membership: EtcdMembership;
   readonly marker: SnapshotMarker;
   readonly hardState: HardState;
-  /** Behind the marker, as they are. */
+  /** The entries after the marker, unchanged. */
   readonly entries: readonly Entry[];
 }
 
-/** Looks over the whole file and reads what it says of itself. Throws {@link EtcdDataError}. */
+/** Verifies the whole file and reads its metadata. Throws {@link EtcdDataError}. */
 export function openEtcdDatabase(
   source: BoltSource,
   path: string,
@@ -77,7 +76,7 @@ export function matchParts(database: EtcdDatabase, log: EtcdLog, path: string): 
   });
 }
 
-/** Fills an empty backend with the state of the database; its revision. Throws {@link EtcdDataError}. */
+/** Fills an empty backend from the database and returns its revision. Throws {@link EtcdDataError}. */
 export async function takeState(
   file: BoltFile,
   backend: Backend,

@@ -4,7 +4,7 @@ import { type ConfState, EMPTY_CONF_STATE, type Entry, type HardState } from '..
 import { ByteReader, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
 import { EtcdDataError } from './errors.js';
 
-/** A snapshot that the log knows of. */
+/** A snapshot that is recorded in the log. */
 export interface LoggedSnapshot {
   readonly index: number;
   readonly term: number;

@@ -16,7 +16,7 @@ import {
 import {
   decodeWalRecord,
   frameAt,
-  hasRecordsBehind,
+  hasRecordsAfter,
   isTorn,
   type WalRecord,
   WalRecordType,
@@ -28,9 +28,9 @@ export interface EtcdLog {
   readonly clusterId: bigint;
   readonly memberId: bigint;
   readonly hardState: HardState;
-  /** Consecutive, with etcd's own bytes; those up to `after` are left out. */
+  /** The consecutive entries after `after`, with etcd's original bytes. */
   readonly entries: readonly Entry[];
-  /** The newest that is committed. */
+  /** The newest committed snapshot. */
   readonly snapshot: LoggedSnapshot;
   readonly lastIndex: number;
   /** The snapshot file that etcd would start from. */
@@ -80,7 +80,7 @@ class LogReader {
     for (let at = 0; ; ) {
       const frame = frameAt(bytes, at);
       if (frame === undefined) {
-        if (!isLast || !hasRecordsBehind(bytes, at)) return;
+        if (!isLast || !hasRecordsAfter(bytes, at)) return;
         throw new EtcdDataError(path, `offset ${at}: there is no record, but others follow`);
       }
       let problem: string | undefined;
@@ -92,8 +92,8 @@ class LogReader {
         problem = error.message;
       }
       if (problem !== undefined) {
-        // An unfinished write was never acknowledged: etcd cuts it off, too.
-        if (isLast && isTorn(bytes, frame) && !hasRecordsBehind(bytes, at)) return;
+        // An unfinished write was never acknowledged, and etcd truncates it too.
+        if (isLast && isTorn(bytes, frame) && !hasRecordsAfter(bytes, at)) return;
         throw new EtcdDataError(path, `offset ${at}: ${problem}`);
       }
       at = frame.next;
@@ -164,7 +164,7 @@ class LogReader {
     return undefined;
   }
 
-  /** The entry of a later leader in the same place counts, and ends the log that was behind it. */
+  /** An entry from a later leader replaces the one at its index and all that follow it. */
   #takeEntry(entry: Entry): string | undefined {
     const { index } = entry;
     const entries = this.#entries;
@@ -180,7 +180,7 @@ class LogReader {
       return undefined;
     }
     if (index > first + entries.length) {
-      // A snapshot from the leader stands between them.
+      // A gap is valid only if a snapshot from the leader covers it.
       const isCovered = this.#snapshots.some((snapshot) => snapshot.index >= index - 1);
       if (!isCovered) return `entry ${index} follows entry ${first + entries.length - 1}`;
       this.#entries = [entry];

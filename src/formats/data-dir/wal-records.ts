@@ -1,7 +1,7 @@
 /**
- * Records of etcd's write-ahead log: a length of eight bytes, little-endian, whose top byte gives the padding; a
- * message {1 type, 2 crc, 3 data}; zeros up to a multiple of eight. Each crc goes on from the one before, over all
- * files: a file begins with a record that has the last one's.
+ * A record of etcd's write-ahead log consists of an 8-byte little-endian length whose top byte gives the padding, a
+ * message {1 type, 2 crc, 3 data}, and zeros up to a multiple of eight. Each crc continues from the previous one,
+ * across files. A file begins with a record that holds the previous file's last crc.
  */
 import { ByteReader, ByteWriter, crc32c, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
 
@@ -15,7 +15,7 @@ export interface WalRecord {
 
 const LENGTH_BYTES = 8;
 const PADDING_MARK = 0x80;
-/** The unit that a disk writes whole: of a write that was cut off, a sector is still zeros. */
+/** The unit that a disk writes atomically. A torn write leaves a sector of zeros. */
 const SECTOR_BYTES = 512;
 
 export interface Frame {
@@ -36,7 +36,7 @@ export function frameAt(bytes: Uint8Array, at: number): Frame | undefined {
   return { start, end: start + length, next: start + Math.ceil(length / 8) * 8 };
 }
 
-/** True if a write was cut off within the frame, rather than its bytes changed. */
+/** True if the frame is the result of a torn write rather than corruption. */
 export function isTorn(bytes: Uint8Array, { start, end }: Frame): boolean {
   if (end > bytes.length) return true;
   for (let at = start; at < end; ) {
@@ -64,10 +64,10 @@ export function decodeWalRecord(bytes: Uint8Array, { start, end }: Frame): WalRe
 }
 
 /**
- * True if records that belong together follow somewhere behind `at`: then the error there is damage, and not the end of
- * the log. etcd would cut them off.
+ * True if valid consecutive records follow somewhere after `at`. The error there is then corruption rather than the end
+ * of the log. etcd would truncate those records.
  */
-export function hasRecordsBehind(bytes: Uint8Array, at: number): boolean {
+export function hasRecordsAfter(bytes: Uint8Array, at: number): boolean {
   let end = bytes.length;
   while (end > at && bytes[end - 1] === 0) end--;
   for (let from = at + LENGTH_BYTES; from < end; from += 8) {

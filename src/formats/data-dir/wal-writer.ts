@@ -1,4 +1,4 @@
-/** The log with which a member of etcd's starts from a state: it begins behind the state's last entry. */
+/** Writes the log with which an etcd member starts from a given state. It begins after that state's last entry. */
 
 import type { Cluster } from '../../membership/index.js';
 import { type ConfState, type Entry, type HardState, NOBODY } from '../../raft/index.js';
@@ -11,13 +11,13 @@ import { WalFileWriter, WalRecordType } from './wal-records.js';
 /** The name of a log's first file. */
 export const FIRST_LOG_FILE = '0000000000000000-0000000000000000.wal';
 
-/** A member's promises to others that go on: its vote, and the entries behind its state. */
+/** What a member must preserve for the peers that keep running: its vote, and the entries after its state. */
 export interface Promises {
   readonly hardState: HardState;
   readonly entries: readonly Entry[];
 }
 
-/** The log's first file. Without promises it is of a cluster that begins anew at this state. */
+/** Returns the log's first file. Without `promises` it belongs to a new cluster that begins at this state. */
 export function newEtcdLog(
   { memberId, clusterId }: Identity,
   point: StatePoint,
@@ -28,7 +28,7 @@ export function newEtcdLog(
   metadata.int64Field(1, memberId);
   metadata.int64Field(2, clusterId);
   file.add(WalRecordType.METADATA, metadata.finish());
-  // Every log begins with the snapshot of nothing.
+  // Every log begins with an empty snapshot record.
   file.add(WalRecordType.SNAPSHOT, EMPTY_BYTES);
   file.add(
     WalRecordType.HARD_STATE,

@@ -1,5 +1,5 @@
 /**
- * The effects of entries of etcd's log that Quoin words in another way. Index and term stay: raft compares nothing else.
+ * Translates the entries of etcd's log that Quoin represents differently. Index and term, which Raft compares, stay.
  */
 import { type ConfChange, decodeConfChange, type Entry, EntryKind, isLeaveJoint } from '../../raft/index.js';
 import { ByteReader, decodeLossless, decodeUtf8, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
@@ -15,10 +15,10 @@ import {
 import { Field, WITHOUT_EFFECT } from './fields.js';
 import { parseMemberJson } from './member-json.js';
 
-/** The effect of an entry, in Quoin's words. */
+/** The effect of an entry, as an internal request. */
 export type Effect = readonly [kind: RequestKind, body: Uint8Array];
 
-/** The effect of the request in a field that says it in other words. */
+/** Translates the request in a field whose encoding differs from Quoin's internal one. */
 export function effectOfField(
   field: number,
   body: Uint8Array,

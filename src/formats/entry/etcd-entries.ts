@@ -1,6 +1,6 @@
 /**
- * The log of a cluster with members of etcd's: what this member proposes in etcd's words, and what is committed there in
- * Quoin's. The entries stay as they are, for they are sent on to members of etcd's.
+ * etcd's entry format. It encodes this member's proposals and decodes committed entries into internal requests. The
+ * entries themselves are never changed, because they are sent on to etcd members.
  */
 import {
   type ConfChange,
@@ -47,9 +47,9 @@ import { writeRequest } from './write-request.js';
 
 export interface EtcdEntriesOptions {
   readonly memberId: bigint;
-  /** Shorter times to live are raised to it, by each member that applies a grant. */
+  /** The minimum TTL. Each member raises a shorter one when it applies the grant. */
   readonly leaseTtlMin: number;
-  /** The number of learners that there may be now; `proposed` is the limit of a proposer that has said its own. */
+  /** Returns how many learners are allowed now. `proposed` is the proposer's limit, if the entry carries one. */
   learnersMax(proposed?: number): number;
   /** Called for a request of the v2 API, which has no effect here. */
   readonly onV2Keys?: (() => void) | undefined;
@@ -59,7 +59,7 @@ export interface EtcdEntriesOptions {
 
 const SLAB_SIZES: SlabSizes = { first: 64 * 1024, others: 1024 * 1024, pieceMax: 64 * 1024 };
 
-/** Of the first fields: what is asked all the time is found without a search. */
+/** A lookup table for the first fields, so that the most frequent requests need no search. */
 const SAME_KINDS = Array.from({ length: 16 }, (_, field) =>
   field === Field.TXN ? RequestKind.TXN : KIND_OF_FIELD.get(field),
 );
@@ -141,7 +141,7 @@ export class EtcdEntries {
     return changeOf(entry, this.#options.learnersMax, this.#requestIdOf(entry.data));
   }
 
-  /** Quoin's own words never begin with the header, nor do they name a member in JSON. */
+  /** Legacy entries never begin with the header and never describe a member in JSON. */
   recognizes({ kind, data }: ProposedEntry): boolean {
     if (kind === EntryKind.NORMAL) return data[0] === HEADER_TAG[0] && data[1] === HEADER_TAG[1];
     const { context } = decodeConfChange(kind, data);
@@ -158,14 +158,14 @@ export class EtcdEntries {
     return 0;
   }
 
-  /** The proposer's own decisions need no permission here: they are done in the name of root. */
+  /** Requests that the proposer makes itself need no permission, because they run as root. */
   #credentialsOf(kind: RequestKind, data: Uint8Array): Credentials | undefined {
     const { userStart, userEnd, authRevision } = this.#view;
     if (kind === RequestKind.COMPACTION || kind === RequestKind.LEASE_GRANT)
       return { username: ROOT_NAME, authRevision };
     if (userStart === userEnd) return undefined;
     const username = copyOf(data, userStart, userEnd);
-    // Root may end any lease, also if users and roles have changed since.
+    // Root may revoke any lease, even if the auth revision has changed since.
     const isAlways = kind === RequestKind.LEASE_REVOKE && equalBytes(username, ROOT_NAME);
     return { username, authRevision: isAlways ? Number.MAX_SAFE_INTEGER : authRevision };
   }

@@ -2,7 +2,7 @@
 import { RequestKind } from '../../wire/index.js';
 
 export const Field = {
-  /** Of the requests of etcd's version 2; a message only where the request is of version 3. */
+  /** The field of an etcd v2 request. It holds a message only if the enclosing request is v3. */
   V2: 2,
   RANGE: 3,
   TXN: 6,
@@ -19,10 +19,10 @@ export const Field = {
   DOWNGRADE: 1302,
 } as const;
 
-/** The header's tag, as it stands in the bytes: requests of Quoin's begin with it. */
+/** The encoded tag of the header, with which Quoin's requests begin. */
 export const HEADER_TAG = [0xa2, 0x06] as const;
 
-/** Requests whose bytes are the same in Quoin's log. */
+/** The requests whose internal encoding is the same as etcd's. */
 const SAME_BYTES: readonly (readonly [field: number, kind: RequestKind])[] = [
   [4, RequestKind.PUT],
   [5, RequestKind.DELETE_RANGE],
@@ -46,7 +46,7 @@ export const FIELD_OF_KIND: ReadonlyMap<RequestKind, number> = new Map(
   SAME_BYTES.map(([field, kind]) => [kind, field]),
 );
 
-/** Reads and tests: nothing follows from them. */
+/** Reads and tests, which have no effect. */
 export const WITHOUT_EFFECT: ReadonlySet<number> = new Set([
   Field.RANGE,
   1013,
@@ -58,5 +58,5 @@ export const WITHOUT_EFFECT: ReadonlySet<number> = new Set([
   9900,
 ]);
 
-/** The user in whose name members act by themselves. */
+/** The user under which members make their own requests. */
 export const ROOT = 'root';

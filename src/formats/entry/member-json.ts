@@ -1,4 +1,4 @@
-/** Members as etcd writes them in JSON: ids there are numbers that JavaScript would round. */
+/** Members in etcd's JSON, where ids are numbers that JavaScript would round. */
 import type { Member } from '../../membership/index.js';
 import { decodeUtf8, MalformedError } from '../../stdx/index.js';
 
@@ -9,7 +9,7 @@ export interface MemberJson {
   readonly clientUrls: readonly string[];
   readonly isLearner: boolean;
   readonly isPromotion: boolean;
-  /** The proposer's limit, so that members of Quoin's agree whatever their flags say; etcd passes over it. */
+  /** The proposer's limit, so that Quoin members agree regardless of their flags. etcd ignores it. */
   readonly learnersMax?: number;
 }
 
@@ -38,7 +38,7 @@ export function parseMemberJson(bytes: Uint8Array): MemberJson {
   };
 }
 
-/** As in etcd's buckets, answers and changes of the members: ids are numbers that `JSON.stringify` cannot write. */
+/** Encodes a member for etcd's buckets, responses and conf changes. `JSON.stringify` cannot write its 64-bit id. */
 export function encodeMemberJson(
   member: Member & Partial<Pick<MemberJson, 'isPromotion' | 'learnersMax'>>,
 ): string {

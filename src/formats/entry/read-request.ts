@@ -1,14 +1,14 @@
-/** An entry of etcd's by the places of its parts, in one pass. */
+/** Locates the parts of an entry in etcd's format, in one pass and without copying. */
 import { ByteReader, EMPTY_BYTES } from '../../stdx/index.js';
 import { Field, HEADER_TAG } from './fields.js';
 import { readRequestId } from './request-id.js';
 
 export class EtcdRequestView {
-  /** 0: the entry holds a request of etcd's version 2. */
+  /** 0 if the entry holds an etcd v2 request. */
   field = 0;
   start = 0;
   end = 0;
-  /** The id's count if the request is of this member, else 0. */
+  /** The counter part of the id if this member made the request, and otherwise 0. */
   count = 0;
   userStart = 0;
   userEnd = 0;
@@ -54,8 +54,8 @@ export class EtcdRequestView {
   }
 
   /**
-   * The form in which members of Quoin's word a request without a user: a header of nothing but an id, and a body in one of
-   * the first fields. False if it is another.
+   * The fast path for a Quoin request without a user: a header with only an id, and a body in one of the first fields.
+   * Returns false for any other form.
    */
   #decodeUsual(data: Uint8Array): boolean {
     const headerEnd = 3 + data[2]!;

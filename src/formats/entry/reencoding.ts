@@ -1,14 +1,14 @@
 /**
- * Says in one pass whether a request may go into the log as the client has worded it, as nearly all may. Members of etcd's would
- * read these otherwise, or end at them: a `range_end` that is there but empty; an operation with two requests, which are merged
- * here while etcd takes the last; and fields that only lenient decoders pass over.
+ * Decides in one pass whether a request can go into the log as the client encoded it, which nearly all can. The
+ * exceptions would be misread by etcd members or crash them: a `range_end` that is present but empty, an operation with
+ * two requests (Quoin merges them, etcd takes the last), and fields that only lenient decoders skip.
  */
 import { ByteReader, MalformedError } from '../../stdx/index.js';
 import { MESSAGE_DEPTH_MAX, RequestKind, TxnKey } from '../../wire/index.js';
 
 const reader = new ByteReader();
 
-/** Of the request in `buf[start, end)`. */
+/** True if the request in `buf[start, end)` must be re-encoded. */
 export function needsReencoding(kind: RequestKind, buf: Uint8Array, start: number, end: number): boolean {
   reader.reset(buf, start, end);
   try {
@@ -20,7 +20,7 @@ export function needsReencoding(kind: RequestKind, buf: Uint8Array, start: numbe
   }
 }
 
-/** etcd 3.7 refuses bits beyond the 64th, which are cut off here. */
+/** etcd 3.7 rejects bits beyond the 64th, which Quoin's decoder drops. */
 function checkVarint(start: number): void {
   if (reader.pos - start === 10 && reader.buf[start + 9]! > 1) throw new MalformedError('overflow');
 }
@@ -32,7 +32,7 @@ function nextKey(): number {
   return key;
 }
 
-/** The end of the message at hand. */
+/** Reads the length of a nested message and returns its end. */
 function enter(): number {
   const start = reader.pos;
   const length = reader.length();
@@ -67,7 +67,7 @@ function inFields(end: number, rangeEnd: number): boolean {
 }
 
 function inTxn(end: number, depth: number): boolean {
-  // A request that nests deeper is refused when it is read as a whole.
+  // A more deeply nested request is rejected when it is fully decoded.
   if (depth > MESSAGE_DEPTH_MAX) return true;
   while (reader.pos < end) {
     const key = nextKey();

@@ -1,18 +1,18 @@
 /**
- * Ids by which members find the caller of an entry: 16 bits of the member's own id, and 48 that count. A member that
- * met its own id in another's entry would give its client a wrong answer.
+ * Request ids let a member find the caller of an entry. An id consists of 16 bits of the member id and a 48-bit
+ * counter. A member that found its own id in another member's entry would send its client a wrong response.
  *
- * The varint is written and read in parts of 28 bits, four of its bytes each: whole numbers, without BigInt.
+ * The varint is written and read in parts of 28 bits (four bytes), which avoids BigInt.
  */
 import { type ByteReader, type ByteWriter, MalformedError } from '../../stdx/index.js';
 
-/** Ids of this member's requests are below it. */
+/** The counters of this member's requests are less than this. */
 export const REQUEST_IDS = 2 ** 48;
 
 const PART = 2 ** 28;
-/** The last two bytes are not followed by others. */
+/** The last part has two bytes and no continuation. */
 const LAST_PART = 2 ** 14;
-/** Of the owner in the second part, above 20 bits of the count. */
+/** The position of the owner in the second part, above 20 bits of the counter. */
 const OWNER_SHIFT = 20;
 const COUNT_MASK = 2 ** OWNER_SHIFT - 1;
 
@@ -37,7 +37,7 @@ export function writeRequestId(out: ByteWriter, owner: number, count: number): v
   }
 }
 
-/** Four bytes, with others to follow. */
+/** Writes four varint bytes, all with the continuation bit. */
 function writePart(out: ByteWriter, part: number): void {
   const { buf, len } = out;
   buf[len] = part | 128;
@@ -47,7 +47,7 @@ function writePart(out: ByteWriter, part: number): void {
   out.len = len + 4;
 }
 
-/** The count of an id of `owner`; 0 for one of another member. */
+/** Returns the counter of an id that belongs to `owner`, or 0 for another member's id. */
 export function readRequestId(reader: ByteReader, owner: number): number {
   const first = readPart(reader, 4);
   const second = first < PART ? 0 : readPart(reader, 4);
@@ -57,7 +57,7 @@ export function readRequestId(reader: ByteReader, owner: number): number {
   return found === owner ? (first & (PART - 1)) + (second & COUNT_MASK) * PART : 0;
 }
 
-/** At most so many bytes of a varint. If others follow, the bit above them is set. */
+/** Reads at most `bytes` bytes of a varint. If more follow, the next higher bit of the result is set. */
 function readPart(reader: ByteReader, bytes: number): number {
   const { buf, end } = reader;
   let part = 0;

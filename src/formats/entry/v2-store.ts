@@ -1,6 +1,6 @@
 /**
- * The members as the store of etcd's version 2, which its snapshots of the log still carry: 3.5 takes the members from there, 3.6
- * must be able to read it. Ids and times are of no account, but the queue of events must have its full length.
+ * Writes the members as an etcd v2 store, which Raft snapshots still carry. etcd 3.5 reads the members from it, and 3.6
+ * must be able to parse it. Ids and times do not matter, but the event queue must have its full length.
  */
 import type { Cluster, Member } from '../../membership/index.js';
 

@@ -1,6 +1,6 @@
 /**
- * Requests in the words of etcd's log: an InternalRaftRequest of header and one body, the header first, by which a request of
- * Quoin's is known. An empty `range_end` is left out: etcd takes one for "all keys that follow".
+ * Encodes requests in etcd's entry format: an InternalRaftRequest with a header and one body. The header comes first,
+ * which identifies a Quoin request. An empty `range_end` is omitted, because etcd reads it as "all following keys".
  */
 import { assert, ByteWriter, encodeUtf8, type Slab } from '../../stdx/index.js';
 import {
@@ -25,7 +25,7 @@ import { FIELD_OF_KIND, Field } from './fields.js';
 import { needsReencoding } from './reencoding.js';
 import { writeRequestId } from './request-id.js';
 
-/** More than tags, lengths, id and the revision of users and roles take. */
+/** An upper bound on the size of the tags, lengths, id and auth revision. */
 const OVERHEAD_BYTES = 48;
 
 interface Codec {
@@ -34,7 +34,7 @@ interface Codec {
 }
 
 /** Requests that are proposed as a client's bytes. */
-const CLIENT_WORDED = new Map<RequestKind, Codec>([
+const CLIENT_ENCODED = new Map<RequestKind, Codec>([
   [RequestKind.PUT, PutRequest],
   [RequestKind.DELETE_RANGE, DeleteRangeRequest],
   [RequestKind.TXN, TxnRequest],
@@ -48,7 +48,7 @@ export interface RequestHead {
   readonly credentials: Credentials | undefined;
 }
 
-/** The entry that carries `buf[start, end)`, a request of `kind` in Quoin's words. */
+/** Returns the entry that carries `buf[start, end)`, an internal request of `kind`. */
 export function writeRequest(
   slab: Slab,
   kind: RequestKind,
@@ -58,7 +58,7 @@ export function writeRequest(
   end: number,
 ): Uint8Array {
   const field = kind === RequestKind.TXN ? Field.TXN : FIELD_OF_KIND.get(kind);
-  const type = CLIENT_WORDED.get(kind);
+  const type = CLIENT_ENCODED.get(kind);
   if (type !== undefined && needsReencoding(kind, buf, start, end)) {
     buf = type.toBytes(type.decode(buf, start, end));
     start = 0;
@@ -83,7 +83,7 @@ function writeFields(
   return slab.finish();
 }
 
-/** The header's length is one byte but for long names. */
+/** The header's length fits in one byte unless the user name is long. */
 function writeHeader(out: ByteWriter, { owner, count, credentials }: RequestHead): void {
   out.tag(Field.HEADER, 2);
   const at = beginLength(out);
@@ -96,7 +96,7 @@ function writeHeader(out: ByteWriter, { owner, count, credentials }: RequestHead
   endLength(out, at);
 }
 
-/** Of requests that Quoin words in another way. */
+/** Encodes the body of a request whose internal encoding differs from etcd's. */
 function bodyOf(
   kind: RequestKind,
   buf: Uint8Array,

@@ -1,21 +1,21 @@
 /**
- * etcd's buckets, and where their records are in Quoin's tables. Keys, leases, alarms, users and roles are stored in
- * etcd's own bytes, so they are copied as they are; what is written in another shape is listed in `etcd-records.ts`.
+ * Maps etcd's buckets to Quoin's tables. Keys, leases, alarms, users and roles are stored in etcd's encoding, so they
+ * are copied unchanged. `etcd-records.ts` has the records that are converted.
  */
 import type { Table } from '../../mvcc/index.js';
 import { LONG_ROLES_KEY, LONG_USERS_KEY } from '../../state-machine/index.js';
 
-/** A bucket whose records are those of a table, of all whose keys begin with `prefix` if there is one. */
+/** A bucket that corresponds to a table, or to the keys of a table that begin with `prefix`. */
 export interface CopiedBucket {
   readonly name: string;
   readonly table: Table;
   /** The table's keys have this letter before the bucket's. */
   readonly prefix: string;
-  /** In the table: all records whose names are too long for a key of it. */
+  /** The table key that holds all records whose names are too long for a key. */
   readonly longKey?: Uint8Array;
 }
 
-/** etcd keeps users, roles and the switch in buckets of their own, Quoin in one table. */
+/** etcd has separate buckets for users, roles and the auth settings. Quoin keeps them in one table. */
 export const COPIED_BUCKETS: readonly CopiedBucket[] = [
   { name: 'alarm', table: 'alarm', prefix: '' },
   { name: 'auth', table: 'auth', prefix: 'e' },
@@ -29,7 +29,7 @@ export const COPIED_BUCKETS: readonly CopiedBucket[] = [
 export const SCHEDULED_COMPACTION = 'scheduledCompactRev';
 export const FINISHED_COMPACTION = 'finishedCompactRev';
 
-/** Buckets of etcd's that say nothing of keys or users, or that every member writes for itself. */
+/** The etcd buckets that hold no keys or users, or that every member writes for itself. */
 export const OTHER_BUCKETS: readonly string[] = ['cluster', 'members', 'members_removed', 'meta'];
 
 /** In the bucket `auth` until users or roles change. Quoin's table has no record for it. */

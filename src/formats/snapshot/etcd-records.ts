@@ -1,6 +1,6 @@
 /**
- * The records of etcd's that Quoin keeps in another shape: members and the voting configuration are JSON there, the
- * applied index big-endian.
+ * The etcd records that Quoin stores differently. In etcd, the members and the voting configuration are JSON and the
+ * applied index is big-endian.
  */
 
 import type { Cluster } from '../../membership/index.js';
@@ -39,7 +39,7 @@ function encodeConfState(conf: ConfState): string {
   return `{${fields.join(',')}}`;
 }
 
-/** Of the bucket `meta`, all but the compaction marks; keys ascend. */
+/** Returns the records of the `meta` bucket in key order, except for the compaction marks. */
 export function metaRecords(index: number, term: number, conf: ConfState): EtcdRecord[] {
   return [
     record('confState', encodeConfState(conf)),

@@ -1,11 +1,12 @@
 /**
- * Looks over the records of the bucket `key` on their way into a store, and says what must be put beside them.
+ * Validates the records of the `key` bucket during an import, and provides the records that must be added.
  *
- * A store takes its revision from its newest record. etcd before 3.5.16 can leave none there: it removes a tombstone at the very
- * revision of a compaction. A tombstone of a key that never existed then takes its place. At a compacted revision it counts in no
- * hash and shows in no read.
+ * A store takes its revision from its newest record. etcd before 3.5.16 can leave no record there, because it removes a
+ * tombstone at the exact revision of a compaction. A tombstone of a key that never existed is then substituted. At a
+ * compacted revision it counts in no hash and is visible to no read.
  *
- * The empty record that `--bump-revision` writes is kept, because it counts in etcd's hash for as long as the cluster lives.
+ * The empty record that `--bump-revision` writes is kept, because it counts in etcd's hash for as long as the cluster
+ * lives.
  */
 import {
   isRevisionKey,
@@ -21,11 +22,11 @@ import { SnapshotError } from './snapshot-error.js';
 /** Tag of a KeyValue's first field, the key. */
 const KEY_FIELD_TAG = 0x0a;
 
-/** Where revisions end that a store can hold, and changes within one. */
+/** The largest main revision and sub revision that a store can hold. */
 const REVISION_MAX = 2 ** 48 - 1;
 const SUB_REVISION_MAX = 2 ** 31 - 1;
 
-/** The main revision that a key of the bucket, or a compaction mark, stands for; undefined if it is none. */
+/** Returns the main revision of a bucket key or a compaction mark, or undefined if it is not a revision. */
 export function mainRevisionOf(key: Uint8Array): number | undefined {
   if (!isRevisionKey(key)) return undefined;
   const main = mainOfRevisionKey(key);
@@ -43,7 +44,7 @@ type KeyRecord = readonly [key: Uint8Array, value: Uint8Array];
 
 export class KeyRecords {
   readonly #reader = new ByteReader();
-  /** Lengths of the keys that are all zeros: another one is not in use. */
+  /** The lengths of the all-zero keys seen. An all-zero key of any other length is unused. */
   readonly #zeroKeyBytes = new Set<number>();
   /** Main revision of the newest record; 1, an empty store's, if there is none. */
   revision = 1;

@@ -1,9 +1,9 @@
-/** Grain sizes, each with its reason. */
+/** The slice sizes for importing and hashing a snapshot. */
 
-/** Records in one transaction of the backend: enough that a commit's sync does not show. */
+/** The records in one backend transaction, enough to make the cost of its sync negligible. */
 export const IMPORT_RECORDS = 5000;
 
-/** Bytes in one transaction: what is handed over stays in memory until it is committed. */
+/** The bytes in one transaction, which stay in memory until it is committed. */
 export const IMPORT_BYTES = 8 * 1024 * 1024;
 
 /** Records hashed before the caller may do something else. */

@@ -1,4 +1,4 @@
-/** The snapshot cannot be taken. `message` is for the operator. */
+/** The snapshot cannot be used. `message` is for the operator. */
 export class SnapshotError extends Error {
   override readonly name = 'SnapshotError';
 }

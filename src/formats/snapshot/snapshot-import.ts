@@ -1,7 +1,7 @@
 /**
- * Fills an empty backend from a snapshot file, etcd's or Quoin's: keys, leases, users, roles and alarms as they are; the
- * membership is the new cluster's. What says that the state is whole is written last, so an import that was cut off
- * is no state.
+ * Fills an empty backend from an etcd or Quoin snapshot file. Keys, leases, users, roles and alarms are copied, and the
+ * membership is the new cluster's. The record that marks the state as complete is written last, so an interrupted
+ * import leaves no valid state.
  */
 import { type BoltCursor, type BoltFile, isBucket } from '../../bolt/index.js';
 import { Cluster, type Member } from '../../membership/index.js';
@@ -25,13 +25,16 @@ export interface ImportOptions {
   readonly identity: Identity;
   /** The members of the new cluster, all voters. */
   readonly members: readonly Member[];
-  /** Added to the newest revision, and everything up to the sum compacted, so that no client meets a revision again; 0: not. */
+  /**
+   * Unless it is 0, this is added to the newest revision and the history up to the sum is compacted, so that no client
+   * sees a revision twice.
+   */
   readonly bumpRevision: number;
 }
 
 export interface Imported {
   readonly revision: number;
-  /** −1: never compacted. */
+  /** −1 if the store was never compacted. */
   readonly compactRevision: number;
   /** The file's newest revision. */
   readonly revisionBefore: number;
@@ -52,16 +55,16 @@ export async function importSnapshot(
   return imported;
 }
 
-/** Where the records of a file go, one after the other; they must not change any more. */
+/** Receives the records of a file in order. They must not be modified afterwards. */
 export interface RecordTarget {
   add(table: Table, key: Uint8Array, value: Uint8Array): void;
   /** True if the next record has to wait for {@link flush}. */
   readonly isFull: boolean;
-  /** Takes care of what it was given; called at the end, too. */
+  /** Writes the records added so far. It is also called at the end. */
   flush(): Promise<void>;
 }
 
-/** All but the membership, without which it is no state yet. */
+/** Imports everything but the membership, without which the state is incomplete. */
 export function importRecords(file: BoltFile, backend: Backend, bumpRevision: number): Promise<Imported> {
   return copyRecords(file, new Batch(backend), bumpRevision);
 }
@@ -125,7 +128,7 @@ async function copyBucket(
   if (longKey !== undefined && long.length > 0) batch.add(table, longKey, packRecords(long));
 }
 
-/** Left out, so that a member that was sent its state has the same Hash as one that applied the log. */
+/** This record is omitted so that a member that received a snapshot has the same Hash as one that applied the log. */
 function isFirstAuthRevision(key: Uint8Array, value: Uint8Array): boolean {
   return equalBytes(key, encodeUtf8(FIRST_AUTH_REVISION.key)) && equalBytes(value, FIRST_AUTH_REVISION.value);
 }
@@ -147,7 +150,7 @@ function readMarks(cursor: BoltCursor, marks: Map<string, number>): void {
   }
 }
 
-/** As if the entries that make the new members, one each, had been applied: all start from the same index. */
+/** Writes the state as if one entry per new member had been applied, so that all members start from the same index. */
 async function writeMembership(backend: Backend, { identity, members }: ImportOptions): Promise<void> {
   const cluster = new Cluster();
   for (const member of members) cluster.add(member);

@@ -1,6 +1,6 @@
 /**
- * Writes a view of the backend as a snapshot file of etcd's, front to back, in slices: one pass to learn the sizes, as far
- * as it can be without reading the records, and one to write. The SHA-256 that etcd puts behind the file is the caller's.
+ * Writes a view of the backend as an etcd snapshot file, sequentially and in slices. The first pass measures the
+ * records, without reading them where possible, and the second writes them. The caller appends etcd's SHA-256 trailer.
  */
 import { BoltLayout, BoltWriter, type PageSink } from '../../bolt/index.js';
 import type { BackendSnapshot } from '../../mvcc/index.js';
@@ -31,7 +31,10 @@ export class SnapshotFileWriter {
     this.#walk = new ViewWalk(view, view.outline ?? view);
   }
 
-  /** The first pass: looks at `recordsMax` records, of about `bytesMax` bytes, which may come from the disk; true when it is through. */
+  /**
+   * Runs the first pass over `recordsMax` records or about `bytesMax` bytes, which may need disk reads. Returns true
+   * when it is done.
+   */
   measure(recordsMax: number, bytesMax = Infinity): boolean {
     if (!this.#walk.step(recordsMax, bytesMax, this.#measuring)) return false;
     this.#layout.finish();

@@ -1,4 +1,4 @@
-/** Walks a view of a backend as etcd's buckets, in slices, as often as it is begun. */
+/** Walks a view of a backend as etcd's buckets, in slices. The walk can be restarted. */
 import { Cluster } from '../../membership/index.js';
 import type { BackendReader } from '../../mvcc/index.js';
 import { Downgrade, nameOfRecord, Persisted, unpackRecords } from '../../state-machine/index.js';
@@ -23,7 +23,10 @@ import {
 export interface BucketVisitor {
   beginBucket(name: Uint8Array): void;
   add(key: Uint8Array, value: Uint8Array): void;
-  /** Asked before the bucket `key` is read on: it may take a slice of records from elsewhere, and returns the key of the last. */
+  /**
+   * Called before more of the `key` bucket is read. It may take a slice of records from elsewhere and return the last
+   * key.
+   */
   addKnown?(): Uint8Array | undefined;
   endBucket(): void;
 }
@@ -34,7 +37,7 @@ export class ViewWalk {
   #scanned: BackendReader;
   readonly #buckets: readonly WalkedBucket[];
   #index = 0;
-  /** In a copied bucket that has been begun: where to go on in its table. */
+  /** The table key at which the current copied bucket continues. */
   #from: Uint8Array | undefined;
 
   /** The records of copied buckets come from `scanned`, which has those of the view. */
@@ -97,7 +100,7 @@ function endOf({ prefix }: CopiedBucket): Uint8Array | undefined {
   return prefix === '' ? undefined : Uint8Array.of(prefix.charCodeAt(0) + 1);
 }
 
-/** Where there are long names, all records of the bucket are put in order at once: they are not many. */
+/** If there are long names, all records of the bucket are sorted at once. There are few of them. */
 function withLongNames(view: BackendReader, bucket: CopiedBucket): WalkedBucket {
   const { table, longKey } = bucket;
   const packed = longKey && view.get(table, longKey);
@@ -107,8 +110,8 @@ function withLongNames(view: BackendReader, bucket: CopiedBucket): WalkedBucket 
 }
 
 /**
- * The first revision of users and roles is not stored. A running etcd that is sent a file without one counts from 0, and the
- * others refuse as too old the writes that it acknowledges.
+ * Quoin does not store the initial auth revision. A running etcd that receives a file without one counts from 0, and
+ * the other members then reject the writes that it acknowledges as too old.
  */
 function withAuthRevision(view: BackendReader, bucket: CopiedBucket): WalkedBucket {
   const { key, value } = FIRST_AUTH_REVISION;

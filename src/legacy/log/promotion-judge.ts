@@ -1,7 +1,6 @@
 /**
- * Only the leader knows how far a learner is. A follower proposes a promotion like any other change, and the leader
- * writes its verdict into the entry when it takes it: so the answer comes back through the log, whichever member was
- * asked.
+ * Only the leader knows a learner's progress. A follower proposes a promotion like any other change, and the leader
+ * writes its verdict into the entry. The result then arrives through the log, whichever member was asked.
  */
 
 import {
@@ -30,7 +29,7 @@ export class PromotionJudge {
     this.#isStrict = isStrict;
   }
 
-  /** The entries as this member takes them: if it leads, with its verdict on each promotion among them. */
+  /** On the leader, adds its verdict to each promotion among the entries. */
   judge(entries: readonly ProposedEntry[]): readonly ProposedEntry[] {
     if (this.#node.role !== 'leader') return entries;
     let judged: ProposedEntry[] | undefined;

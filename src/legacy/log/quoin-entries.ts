@@ -1,4 +1,6 @@
-/** The entries of clusters that release 0.1 began: a client's bytes are copied once on the way in and not at all on the way out. */
+/**
+ * The entry format of clusters created by release 0.1. A client's bytes are copied once to encode and never to decode.
+ */
 import { type ConfChange, decodeConfChange, type Entry, encodeConfChange } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
 import { Slab } from '../../stdx/index.js';
@@ -46,7 +48,7 @@ export class QuoinEntries implements EntryFormat {
     return decodeConfChange(kind, data);
   }
 
-  /** The caller has asked the others. */
+  /** The caller has already tried the other formats. */
   recognizes(): boolean {
     return true;
   }

@@ -1,4 +1,7 @@
-/** The entries of a log that goes over from Quoin's own words to etcd's, or may: each is read by its place. */
+/**
+ * The entry format of a log that may switch from the legacy format to etcd's. Each entry is decoded according to its
+ * index.
+ */
 import type { EntryFormat } from '../../server/index.js';
 
 /** See `state-machine/log-protocol.ts`. */
@@ -17,7 +20,7 @@ export class ChangingEntries implements EntryFormat {
     this.#protocol = protocol;
     this.#quoin = quoin;
     this.#etcd = etcd;
-    // A request under way during the change keeps its id.
+    // A request in flight during the switch keeps its id.
     this.requestIds = Math.min(quoin.requestIds, etcd.requestIds);
   }
 

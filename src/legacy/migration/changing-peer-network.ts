@@ -1,7 +1,7 @@
 /**
- * The way between members of a cluster that goes over from Quoin's own protocol to etcd's, or may. Members come to the change in
- * the log at different times, and some after they were away: so each hears both, and speaks the one that fits its log
- * and reaches the other.
+ * The peer network of a cluster that may switch from the legacy protocol to etcd's. Members reach the switch in the log
+ * at different times, some after being down. Each therefore accepts both protocols, and sends with the one that fits
+ * its log and reaches the peer.
  */
 
 import type {
@@ -28,7 +28,7 @@ export interface ChangingPeerNetworkOptions {
   readonly quoin: GrpcPeerNetwork;
   /** Called once, when it is needed. */
   readonly openEtcd: () => EtcdPeerNetwork;
-  /** Of this member's log: see `state-machine/log-protocol.ts`. */
+  /** The entry format of this member's log. See `state-machine/log-protocol.ts`. */
   readonly protocol: { readonly usesEtcdFormat: boolean; readonly changedAt: number };
   /** True if the operator wants the change. */
   readonly isWanted: boolean;
@@ -52,7 +52,7 @@ export class ChangingPeerNetwork implements PeerNetwork {
     this.messageBytesMax = options.quoin.messageBytesMax;
   }
 
-  /** etcd's half, if this member's log needs it. */
+  /** The network for etcd's protocol, if this member's log needs it. */
   get #needed(): EtcdPeerNetwork | undefined {
     return this.#options.protocol.usesEtcdFormat ? this.#wake() : undefined;
   }
@@ -97,14 +97,14 @@ export class ChangingPeerNetwork implements PeerNetwork {
     else this.#quoin.send(message);
   }
 
-  /** By etcd's protocol only etcd's words are sent: the peer may know no others. */
+  /** Only entries in etcd's format may be sent over etcd's protocol, because the peer may understand no others. */
   #isForAll(message: Message): boolean {
     const { usesEtcdFormat, changedAt } = this.#options.protocol;
     if (message.kind === 'propose') return usesEtcdFormat;
     return message.kind !== 'append' || message.entries.length === 0 || message.entries[0]!.index > changedAt;
   }
 
-  /** A state goes by the protocol whose form it has. */
+  /** A snapshot is sent over the protocol that matches its format. */
   sendSnapshot(message: SnapshotMessage, body: SnapshotReader, done: (ok: boolean) => void): void {
     const network = message.snapshot.data.length > 0 ? this.#wake() : this.#quoin;
     network.sendSnapshot(message, body, done);
@@ -120,13 +120,13 @@ export class ChangingPeerNetwork implements PeerNetwork {
     return known.length === 0 ? undefined : Math.min(...known);
   }
 
-  /** Answers a request at the peer port; false if it is none of the network's. */
+  /** Serves a request on the peer port. Returns false if the path does not belong to the network. */
   serve(request: IncomingRequest, respond: Respond, view: ClusterView): boolean {
     if (request.path === WANTED_PROTOCOL_PATH) {
       respond({ status: 200, headers: {}, body: this.#options.isWanted ? 'etcd' : 'quoin' });
       return true;
     }
-    // Until this member has come to the change, newcomers are to take the cluster for one of Quoin's.
+    // Until this member has reached the switch, joiners must see a cluster that uses the legacy protocol.
     const isForAll = this.#options.protocol.usesEtcdFormat;
     const isFromMember = /^\/raft(\/stream\/.*|\/snapshot)?$/.test(request.path);
     return (isForAll || isFromMember) && this.#wake().serve(request, respond, view);

@@ -1,4 +1,7 @@
-/** States of a cluster whose log goes over to etcd's words: one from before the change is in Quoin's own form. */
+/**
+ * The snapshot format of a cluster that may switch to etcd's protocol. Snapshots from before the switch use the legacy
+ * format.
+ */
 
 import type { SnapshotFormat } from '../../server/index.js';
 import { readProtocolChange } from '../../state-machine/index.js';
@@ -11,7 +14,7 @@ export function changingSnapshots(etcd: SnapshotFormat): SnapshotFormat {
   return {
     announcement: (view) => formOf(view).announcement(view),
     source: (view, header, clock, pace) => formOf(view).source(view, header, clock, pace),
-    // Only etcd's are announced with something beside the state.
+    // Only a snapshot in etcd's format has data in its Raft message.
     sink: (parts) => (parts.snapshot.data.length > 0 ? etcd : QUOIN_SNAPSHOTS).sink(parts),
   };
 }

@@ -1,7 +1,7 @@
 /**
- * Proposals on their way into a log that goes over to etcd's words. Some were worded before their proposer knew of the change:
- * the leader, who alone knows where in the log they will stand, words them anew. What a member proposes by itself, and
- * changes of the members, come again if they are dropped here.
+ * Re-encodes proposals for a log that switches to etcd's format. Some were encoded before their proposer knew of the
+ * switch, and only the leader knows where in the log they will go. Membership changes and a member's own requests may
+ * be dropped here, because they are retried.
  */
 import { type Entry, EntryKind, type ProposedEntry, type RaftNode } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
@@ -14,7 +14,7 @@ export interface LegacyTranscoderParts {
   readonly protocol: Changeable;
   readonly auth: { readonly enabled: boolean };
   readonly quoin: EntryFormat;
-  /** etcd's words as the member says them: it must know the answer for its own. */
+  /** Returns etcd's format as the given member encodes it, so that it recognizes its own requests. */
   readonly etcdOf: (member: bigint) => EntryFormat;
 }
 
@@ -28,10 +28,13 @@ const COMES_AGAIN: ReadonlySet<RequestKind> = new Set([
   RequestKind.PROTOCOL_CHANGE,
 ]);
 
-/** Quoin's log asks for the right to do it when it is applied, etcd's before it is proposed. */
+/**
+ * The legacy protocol checks the permission for these requests when they are applied, and etcd's before they are
+ * proposed.
+ */
 const CHECKED_BEFORE: ReadonlySet<RequestKind> = new Set([RequestKind.COMPACTION, RequestKind.LEASE_GRANT]);
 
-/** Of an entry in Quoin's words; in etcd's, none begins so. */
+/** True for the legacy entry that switches the protocol. No entry in etcd's format begins this way. */
 export function isProtocolChange({ kind, data }: Pick<Entry, 'kind' | 'data'>): boolean {
   return kind === EntryKind.NORMAL && data[0] === RequestKind.PROTOCOL_CHANGE;
 }
@@ -51,7 +54,7 @@ export class LegacyTranscoder {
   /** Returns the entries as the log must store them; undefined if they stay in the legacy format. */
   fit(entries: readonly ProposedEntry[], proposer: bigint): readonly ProposedEntry[] | undefined {
     const { node, protocol } = this.#parts;
-    // A follower, too: it forwards by etcd's protocol now, and what comes by that goes into the log as it is.
+    // A follower re-encodes too, because it now forwards over etcd's protocol, whose proposals enter the log unchanged.
     if (protocol.usesEtcdFormat) return entries.map((entry) => this.#toEtcdFormat(entry, proposer));
     if (node.role !== 'leader') return undefined;
     if (this.#term !== node.term) {
@@ -61,9 +64,9 @@ export class LegacyTranscoder {
     if (this.#isInLog) return entries.map((entry) => this.#toEtcdFormat(entry, proposer));
     const at = entries.findIndex(isProtocolChange);
     if (at < 0) return undefined;
-    // Raft may not take them now: the next time the log says whether it did.
+    // Raft may reject these entries, so the log is checked again next time.
     this.#term = 0;
-    // Changes of the members before it would want the leader's verdict.
+    // Membership changes before the switch are dropped, because they would need the leader's verdict.
     const before = entries.slice(0, at).map((entry) => (entry.kind === EntryKind.NORMAL ? entry : NOTHING));
     const behind = entries.slice(at + 1).map((entry) => this.#toEtcdFormat(entry, proposer));
     return [...before, entries[at]!, ...behind];
@@ -73,7 +76,7 @@ export class LegacyTranscoder {
     entry: ProposedEntry & { readonly usesEtcdFormat?: boolean },
     proposer: bigint,
   ): ProposedEntry {
-    // Adopted, perhaps from a member of etcd's: those do not begin with the header.
+    // An adopted entry may come from an etcd member, whose entries do not begin with the header.
     if (entry.usesEtcdFormat === true) return entry;
     const etcd = this.#parts.etcdOf(proposer);
     if (entry.data.length === 0 || etcd.recognizes(entry)) return entry;

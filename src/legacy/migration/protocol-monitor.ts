@@ -1,6 +1,6 @@
 /**
- * Has a cluster go over to etcd's protocol once the operator has told every member so. While one is not told, or does not answer, or
- * is of a release that does not know the change, nothing happens, and the way back to that release stays open.
+ * Switches a cluster to etcd's protocol once the operator has configured every member for it. While any member is not
+ * configured, does not respond or runs a release without the switch, nothing happens and a rollback remains possible.
  */
 import type { Clock, HttpClient, LogSink, Timer } from '../../platform/index.js';
 import type { Member } from '../../server/index.js';
@@ -30,7 +30,7 @@ export class ProtocolMonitor {
     this.#parts = parts;
   }
 
-  /** Goes on until the log has changed. */
+  /** Polls until the log has switched. */
   start(): void {
     if (this.#isStopped || this.#member.machine.protocol.usesEtcdFormat) return;
     this.#timer = this.#parts.clock.setTimer(INTERVAL_MS, () => {
@@ -54,7 +54,7 @@ export class ProtocolMonitor {
       members: others.length + 1,
     });
     const body = ProtocolChange.toBytes({ protocol: 'etcd' });
-    // A lost one comes again with the next look.
+    // A lost proposal is retried at the next poll.
     this.#member.propose(RequestKind.PROTOCOL_CHANGE, body, 0, body.length, {
       reply: () => {},
       finish: () => {},
@@ -67,7 +67,7 @@ export class ProtocolMonitor {
         const { status, body } = await this.#parts.http.get(`${url}${WANTED_PROTOCOL_PATH}`, ANSWER_MS);
         return status === 200 && body === 'etcd';
       } catch {
-        // Perhaps by the next URL.
+        // The next URL may work.
       }
     }
     return false;

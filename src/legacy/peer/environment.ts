@@ -1,4 +1,4 @@
-/** The common parts of the network. */
+/** The dependencies that all parts of the network share. */
 
 import type { PeerCounterTable, PeerLog } from '../../peer/index.js';
 import type { ByteStream, Clock, Random } from '../../platform/index.js';
@@ -33,8 +33,8 @@ export interface PeerEnvironment {
 }
 
 /**
- * A connector that takes what is thrown for "no way to connect". Links are made while a change of the members is applied,
- * and again at each replay of it: an error that left from there would stop every member for good, because of one URL.
+ * Wraps a connector so that an exception means "cannot connect". Links are created whenever a membership change is
+ * applied or replayed, so an exception caused by one URL would stop every member permanently.
  */
 export function careful(connect: PeerConnector, log: PeerLog): PeerConnector {
   return (url) => {

@@ -1,13 +1,13 @@
 /**
- * Release 0.1's way to the other members, over our own gRPC engine: raft's messages, and snapshots.
+ * The peer network of release 0.1, which carries Raft messages and snapshots over Quoin's gRPC engine.
  *
- * Each member opens streams to each other one and speaks only on those it has opened (`/quoin.Peer/Stream`): two lanes,
- * see `peer-link.ts`. One gRPC message is one raft message, encoded straight into the connection's output, which leaves
- * in one write at the end of the turn. Snapshots go on a third connection (`/quoin.Peer/Snapshot`).
+ * Each member opens streams to every other member and sends only on those (`/quoin.Peer/Stream`). There are two lanes,
+ * see `peer-link.ts`. Each gRPC message is one Raft message, encoded directly into the connection's output, which is
+ * written once per event-loop iteration. Snapshots use a third connection (`/quoin.Peer/Snapshot`).
  *
- * Promises: nothing is delivered from another cluster, for another member, or from a member that was removed; a lane
- * keeps the order of its messages while its connection lives; each loss of a connection, and each message dropped, is
- * reported as unreachable, at most once a turn for a peer.
+ * Guarantees: nothing is delivered from another cluster, for another member or from a removed member. A lane preserves
+ * message order while its connection lasts. Each lost connection and dropped message is reported as unreachable, at
+ * most once per peer and event-loop iteration.
  */
 
 import { AddressBook, PeerCounterTable, PeerLog } from '../../peer/index.js';
@@ -29,7 +29,7 @@ import { SnapshotTransfers } from './snapshot-transfers.js';
 
 export interface PeerNetworkOptions {
   readonly self: Self;
-  /** Known before any configuration is: of a member that joins, the others. */
+  /** The peers that a joining member knows before it has a configuration. */
   readonly remotes: readonly Peer[];
   readonly connect: PeerConnector;
   readonly clock: Clock;

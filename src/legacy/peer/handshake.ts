@@ -1,7 +1,7 @@
 /**
- * The beginning of a stream between members: its metadata name sender and receiver. The receiver compares them with
- * itself and answers with one message (its version), or ends the stream with a status that says what does not fit.
- * etcd's streams carry the same in HTTP headers (X-Etcd-Cluster-ID, X-Server-From, X-Raft-To, X-PeerURLs).
+ * The handshake of a peer stream. Its metadata names the sender and the receiver. The receiver checks them and responds
+ * with one message (its version), or ends the stream with a status that describes the mismatch. etcd's streams carry
+ * the same information in HTTP headers (X-Etcd-Cluster-ID, X-Server-From, X-Raft-To, X-PeerURLs).
  */
 
 import { ANNOUNCED_URLS_MAX } from '../../peer/index.js';
@@ -16,8 +16,8 @@ export const SNAPSHOT_PATH = '/quoin.Peer/Snapshot';
 const PROTOCOL = '1';
 
 /**
- * `control` carries what must never wait, `bulk` carries entries, `snapshot` one state, `call` questions. Each has a
- * connection of its own.
+ * `control` carries urgent messages, `bulk` entries, `snapshot` one snapshot and `call` requests. Each has its own
+ * connection.
  */
 export type Lane = 'control' | 'bulk' | 'snapshot' | 'call';
 
@@ -33,8 +33,8 @@ export interface Self {
 }
 
 /**
- * The number of this stream among its sender's. Of one life of the sender a later stream has a higher number; of two
- * lives only the order of arrival decides.
+ * Orders a sender's streams. Within one run of the sender a later stream has a higher number. Across runs, the order of
+ * arrival decides.
  */
 export interface StreamNumber {
   readonly life: string;
@@ -116,14 +116,14 @@ export function isRefusal(greeting: Greeting | Refusal): greeting is Refusal {
 }
 
 /**
- * True if a status says that this member was removed. The code alone does not: proxies deny with it, and an HTTP status
- * 403 becomes it. The text comes in the trailers of a gRPC answer, or not at all.
+ * True if a status says that this member was removed. The code alone is not enough, because proxies use it and HTTP
+ * status 403 maps to it. The text can only come from the trailers of a gRPC response.
  */
 export function isRemoved(code: number, text: string): boolean {
   return code === REMOVED.code && text === REMOVED.text;
 }
 
-/** True if a status is a refusal for good, and not a connection that broke. */
+/** True if a status is a deliberate rejection rather than a broken connection. */
 export function isRefusedFor(code: number): boolean {
   return (
     code === Status.FAILED_PRECONDITION ||

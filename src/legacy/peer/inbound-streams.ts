@@ -1,7 +1,7 @@
 /**
- * The receiving half of the lanes: streams that other members have opened to this one. A message is decoded where it
- * lies and handed over in the same call. What does not fit ends its stream with a status, so that the sender learns of
- * it, and touches no other stream.
+ * The receiving half of the lanes: the streams that other members have opened to this one. Each message is decoded in
+ * place and delivered synchronously. An invalid message ends only its own stream, with a status that informs the
+ * sender.
  */
 
 import { readRaftMessage } from '../../peer/index.js';
@@ -31,7 +31,7 @@ export interface InboundOwner {
 
 const NOT_STARTED: Refusal = { code: Status.UNAVAILABLE, text: 'the member is not started' };
 
-/** Ends a stream with why it is not taken. */
+/** Ends a stream with the reason for rejecting it. */
 export function refuse(call: ServerCall, refusal: Refusal, env: PeerEnvironment): void {
   const from = call.metadata('quoin-from');
   env.log.warn(`refused ${from}: ${refusal.text}`, 'refused a stream of another member', {
@@ -119,7 +119,7 @@ export class InboundStreams {
     if (greeting === undefined) return;
     const { from, lane } = greeting;
     const key = `${lane} ${from}`;
-    if (!this.#isNews(key, greeting.stream)) {
+    if (!this.#isCurrent(key, greeting.stream)) {
       call.finish(OUTDATED.code, OUTDATED.text);
       return;
     }
@@ -142,8 +142,8 @@ export class InboundStreams {
     this.#owner.onHeardOf(from, greeting.peerUrls);
   }
 
-  /** True unless its sender has given the stream up for a later one: after a cut, old bytes may come late. */
-  #isNews(key: string, stream: StreamNumber): boolean {
+  /** True unless the sender has replaced the stream with a later one. After a partition, old bytes may arrive late. */
+  #isCurrent(key: string, stream: StreamNumber): boolean {
     const last = this.#last.get(key);
     if (last !== undefined && last.life === stream.life && last.ordinal >= stream.ordinal) return false;
     this.#last.delete(key);

@@ -1,6 +1,6 @@
 /**
- * One snapshot on its way in. Reading stops while the member writes a chunk, so a slow disk holds back the sender by
- * flow control; what has arrived meanwhile is bounded by the stream's window.
+ * Receives one snapshot. Reading pauses while the member writes a chunk, so flow control slows the sender to the speed
+ * of the disk. The stream's window limits what arrives in the meantime.
  */
 import type { SnapshotMessage } from '../../raft/index.js';
 import type { SnapshotWriter } from '../../server/index.js';
@@ -18,7 +18,7 @@ export interface IncomingSnapshotOwner {
 
 export class IncomingSnapshot {
   readonly from: bigint;
-  /** On the clock of the environment. */
+  /** When the transfer began, on the environment's clock. */
   readonly began: number;
   readonly #call: StreamCall;
   readonly #env: PeerEnvironment;
@@ -35,12 +35,12 @@ export class IncomingSnapshot {
     this.#owner = owner;
     this.#content = new SnapshotContent(env.checksum);
     call.onMessage = (bytes, start, end) => this.#onMessage(bytes, start, end);
-    // While the end is being worked on the stream is paused, so this comes only without one.
+    // The stream is paused while the end frame is processed, so this fires only if there was none.
     call.onHalfClose = () => this.end(Status.DATA_LOSS, 'malformed snapshot: no end');
     call.onCancel = () => this.end(Status.CANCELLED, 'the sender is gone');
   }
 
-  /** Ends it without success; the sender learns it if it still listens. */
+  /** Fails the transfer, and informs the sender if it is still connected. */
   end(code: number, reason: string): void {
     if (this.#isOver) return;
     this.#isOver = true;

@@ -1,6 +1,6 @@
 /**
- * Members' requests to the leader about leases (etcd does it over HTTP, `/leases`). The renewals that many clients of a
- * member want in one turn go as one call.
+ * Forwards lease requests to the leader (etcd uses HTTP, `/leases`). All renewals of one event-loop iteration share one
+ * call.
  */
 
 import type { LeaseResponder, LeaseTimeToLive } from '../../server/index.js';
@@ -29,11 +29,11 @@ interface Renewal {
   readonly done: (ttls: readonly number[] | undefined) => void;
 }
 
-/** The asking half. */
+/** The client side. */
 export class LeaseCalls {
   readonly #env: PeerEnvironment;
   readonly #calls: PeerCalls;
-  /** Of this turn. */
+  /** The renewals of the current event-loop iteration. */
   #renewals: Renewal[] = [];
 
   constructor(env: PeerEnvironment, calls: PeerCalls) {
@@ -107,7 +107,7 @@ function decoded<T>(
   }
 }
 
-/** The answering half. `responder` is undefined before the member takes part. */
+/** The server side. `responder` is undefined until the member has started. */
 export function leaseHandlers(
   env: PeerEnvironment,
   owner: InboundOwner,
@@ -147,7 +147,7 @@ export function leaseHandlers(
   ];
 }
 
-/** Without an answer the other member asks the leader of that time. */
+/** Without a result, the peer retries with the current leader. */
 function reply<T>(call: ServerCall, type: MessageType<T>, answer: T | undefined): void {
   if (answer === undefined) return call.finish(Status.ABORTED, 'this member does not lead');
   const bytes = type.toBytes(answer);

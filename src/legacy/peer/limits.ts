@@ -1,9 +1,12 @@
 /** Limits of the legacy peer protocol. Those that etcd's protocol shares are in `peer/limits.ts`. */
 
-/** Bytes of entries queued for one peer: raft has at most as many under way to it (`inflightBytesMax`). */
+/** The most bytes of entries queued for one peer. Raft never has more in flight (`inflightBytesMax`). */
 export const BULK_QUEUE_BYTES_MAX = 67_108_864;
 
-/** Bytes of heartbeats, votes and answers queued for one peer: each has less than 100, so a peer that lags by more is gone. */
+/**
+ * The most bytes of heartbeats, votes and responses queued for one peer. Each is under 100 bytes, so a peer that lags
+ * more is down.
+ */
 export const CONTROL_QUEUE_BYTES_MAX = 1_048_576;
 
 /** Forwarded proposals in one message; a larger batch is cut, so that it passes the receiver's bound on messages. */
@@ -25,34 +28,34 @@ export const MESSAGE_BYTES_FLOOR = 33_554_432;
 export const ENCODE_BYTES_KEPT = 1_048_576;
 
 /**
- * Of an election time-out: a connection asked for in vain for so long is asked for anew when the peer is heard of. Where a
- * round trip takes longer this costs a few attempts, no more: each is begun anew only for a stream that the peer opens.
+ * A connection attempt older than an election timeout divided by this is restarted when the peer is heard from. With
+ * longer round trips that costs only a few attempts, because each restart needs a stream that the peer opens.
  */
 export const LOST_ATTEMPT_FRACTION = 8;
 
 /**
- * Election time-outs until a peer that can be connected to must have greeted: TLS and the greeting are up to three round
- * trips, of which each may lose packets, and a member that starts lets others wait.
+ * The election timeouts allowed for the greeting after connecting. TLS and the greeting take up to three round trips,
+ * each of which may lose packets, and a starting member responds slowly.
  */
 export const GREETING_FACTOR = 4;
 
 /**
- * A control lane may be silent for an election time-out, and so many round trips more: TCP repeats a packet that was lost
- * after two of them, then four. But never for more than so many election time-outs more.
+ * A control lane may be silent for an election timeout plus this many round trips, because TCP retransmits after two
+ * round trips and then after four. The extension is limited to the number of election timeouts below.
  */
 export const SILENT_ROUND_TRIPS = 8;
 export const SILENCE_FACTOR_MAX = 4;
 
-/** The weight of those before is that of so many round trips. */
+/** The moving average weighs earlier samples like this many round trips. */
 export const ROUND_TRIPS_AVERAGED = 8;
 
-/** A lane with entries is given this many election time-outs to show a sign of life: its pings wait behind what it sends. */
+/** The election timeouts for which the bulk lane may be silent. Its pings queue behind its entries. */
 export const BULK_SILENCE_FACTOR = 10;
 
-/** A guest's connection that was unused for so long is closed, or not made anew. */
+/** A guest's connection is closed, or not reopened, after it was unused for this long. */
 export const GUEST_IDLE_MS = 30_000;
 
-/** Tells one life of a process from the next. */
+/** The size of the random id that distinguishes runs of a process. */
 export const LIFE_BYTES = 8;
 
 /** Senders' lanes whose last stream is remembered: those of all guests. */

@@ -1,9 +1,9 @@
 /**
- * One connection to a peer with one stream on it, in one direction: what we say. Made anew whenever it is lost, trying
- * the peer's URLs in turn.
+ * One outgoing connection to a peer, with a single stream. Whenever it is lost it is reopened, trying the peer's URLs
+ * in turn.
  *
- * Messages written while the connection is being made wait in it. Once it is lost there is no telling which messages
- * arrived, so every loss is reported. Nothing is kept for the next connection: raft repeats what still matters.
+ * Messages written while connecting are buffered. After a lost connection it is unknown which messages arrived, so
+ * every loss is reported. Nothing is kept for the next connection, because Raft resends what still matters.
  */
 
 import type { PeerCounters } from '../../peer/index.js';
@@ -22,7 +22,7 @@ import {
   SILENT_ROUND_TRIPS,
 } from './limits.js';
 
-/** Answers are one short greeting. */
+/** The only response is a short greeting. */
 const ANSWER_BYTES_MAX = 1024;
 
 export interface LaneOwner {
@@ -48,21 +48,24 @@ export class OutgoingLane {
   readonly #owner: LaneOwner;
   readonly #queueBytesMax: number;
   readonly #backOff: BackOff;
-  /** The peer has greeted back: since when. */
+  /** When the peer returned the greeting. */
   #openSince: number | undefined;
   #wire: ByteStream | undefined;
   #connection: ClientConnection | undefined;
-  /** The present attempt or connection; callbacks of an earlier one are recognized by it. */
+  /** The current attempt or connection. Callbacks compare against it to ignore earlier ones. */
   #stream: ClientStream | undefined;
   #timer: Timer | undefined;
-  /** Of the messages on the stream of now. */
+  /** The size of the largest message on the current stream. */
   #largestBytes = 0;
   #urlIndex = 0;
   #begunAt = 0;
   /** The average time to an answer to a ping. */
   #roundTripMs = 0;
   #stopped = false;
-  /** Waiting after trouble with the connection, not after a refusal: news of the peer end the wait. */
+  /**
+   * True while backing off after a connection failure rather than a rejection. Hearing from the peer then ends the
+   * wait.
+   */
   #mayWake = false;
 
   constructor(
@@ -90,7 +93,7 @@ export class OutgoingLane {
     this.#connect();
   }
 
-  /** Takes a message, or says false: there is no connection, or it is too slow. */
+  /** Queues a message. Returns false if there is no connection or it is too slow. */
   send(bytes: Uint8Array, length: number): boolean {
     const stream = this.#stream;
     if (stream === undefined) return false;
@@ -103,9 +106,9 @@ export class OutgoingLane {
   }
 
   /**
-   * The peer has been heard of: it is there. An attempt that has stayed unanswered for long is begun anew: its first
-   * packet was lost on a way that is open again, and the system would repeat it only after a second. Once it is
-   * answered, the handshake takes the round trips that it takes.
+   * The peer is known to be up. An attempt that has gone unanswered for long is restarted, because its first packet was
+   * lost on a path that works again and the kernel would retransmit it only after a second. An answered attempt is left
+   * to finish.
    */
   wake(): void {
     const attempt = this.#stream;
@@ -226,7 +229,7 @@ export class OutgoingLane {
     if (isRemoved(code, text)) this.#owner.onRemoved(url);
   }
 
-  /** Raft sends it again and again, in vain: the operator must learn which bounds do not fit. */
+  /** Raft will keep resending the message in vain, so the operator must learn which limits do not match. */
   #noteTooLarge(text: string): void {
     this.#env.log.warn(`too large for ${this.#peer}`, 'a peer does not take messages that are so large', {
       'local-member-id': this.#env.self.memberId,

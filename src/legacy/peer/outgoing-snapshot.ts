@@ -1,7 +1,7 @@
 /**
- * One snapshot on its way to a peer, on a connection of its own. The body is read only once the peer has said that it
- * takes it, and no faster than the peer takes it; the peer ends the stream with OK when it has the whole. Whatever goes
- * wrong, or goes on no more, ends the transfer: it begins anew, from the beginning, when raft asks again.
+ * Sends one snapshot to a peer, on a separate connection. The body is read only after the peer has accepted it, and no
+ * faster than the peer consumes it. The peer ends the stream with OK when it has everything. Any error or stall ends
+ * the transfer, which restarts from the beginning when Raft asks again.
  */
 
 import { SNAPSHOT_FINISH_MS, SNAPSHOT_STALL_FACTOR } from '../../peer/index.js';
@@ -27,10 +27,10 @@ export class OutgoingSnapshot {
   readonly #stream: ClientStream;
   readonly #clock: Clock;
   readonly #electionMs: number;
-  /** Until the peer has answered, of that; afterwards, of the next look at how far it is. */
+  /** The timeout for the peer's response, and afterwards the timer of the next progress check. */
   #timer: Timer;
   #sentBytes = 0;
-  /** Bytes of them that have left, and when the last ones did. */
+  /** The bytes that have been sent, and when the last ones were. */
   #leftBytes = 0;
   #leftAt = 0;
   #isTaken = false;
@@ -75,7 +75,6 @@ export class OutgoingSnapshot {
     this.#flush();
   }
 
-  /** Gives it up. */
   cancel(reason: string): void {
     this.#finish(false, reason);
   }
@@ -107,12 +106,12 @@ export class OutgoingSnapshot {
     this.#stream.halfClose();
   }
 
-  /** Looks, now and then, whether the peer still takes what it is sent. */
+  /** Periodically checks that the peer still consumes data. */
   #look(): void {
     const heldBytes = this.#stream.bufferedBytes + this.#wire.bufferedBytes;
     const leftBytes = this.#sentBytes - heldBytes;
     const now = this.#clock.now();
-    // While nothing is held, it is us it waits for.
+    // With an empty buffer the peer is waiting for this member.
     if (leftBytes > this.#leftBytes || (heldBytes === 0 && !this.#isSent)) {
       this.#leftBytes = leftBytes;
       this.#leftAt = now;
@@ -150,7 +149,7 @@ export class OutgoingSnapshot {
     this.#timer.cancel();
     this.#body.close();
     this.#wire.destroy();
-    // The loop above sees that it is over.
+    // Wake the send loop so that it sees the transfer has ended.
     this.#resumeSending();
     this.#onEnd(ok, reason);
   }

@@ -1,7 +1,7 @@
 /**
- * Questions to one peer that want an answer, as unary calls. They have a connection of their own, made when the first
- * one is asked: an answer may be long, and the lanes have other work. A call that fails, or is answered by another
- * server, ends the connection: the next one tries another of the peer's URLs.
+ * Unary calls to peers. They use a separate connection, opened for the first call, because a long response would block
+ * the lanes. A call that fails or reaches another server closes the connection, and the next call tries another of the
+ * peer's URLs.
  */
 
 import { CALL_ANSWER_BYTES_MAX, CALL_TIMEOUT_FACTOR } from '../../peer/index.js';
@@ -11,7 +11,7 @@ import type { PeerEnvironment } from './environment.js';
 import { greetingMetadata } from './handshake.js';
 import { authorityOf } from './outgoing-lane.js';
 
-/** `bytes[start, end)` is the answer; undefined if there is none, whatever the reason. */
+/** `bytes[start, end)` is the response. `bytes` is undefined if there is none, for whatever reason. */
 export type CallDone = (bytes: Uint8Array | undefined, start: number, end: number) => void;
 
 interface Connected {
@@ -23,7 +23,7 @@ export class PeerCalls {
   readonly #env: PeerEnvironment;
   readonly #urlsOf: (peer: bigint) => readonly string[];
   readonly #connections = new Map<bigint, Connected>();
-  /** By peer: how many connections were given up since it last answered, so which URL is next. */
+  /** The failed connections to each peer since its last response, which selects the next URL. */
   readonly #attempts = new Map<bigint, number>();
   #stopped = false;
 
@@ -46,7 +46,7 @@ export class PeerCalls {
       message,
       metadata,
       (status, _text, answer, start, end) => {
-        // That it does not lead is an answer. Other failures may be the fault of the server at this URL.
+        // "Not the leader" is a valid response. Other failures may be the fault of the server at this URL.
         if (status === Status.OK || status === Status.ABORTED) this.#attempts.delete(peer);
         else this.#drop(peer, connected);
         if (status === Status.OK) done(answer, start, end);

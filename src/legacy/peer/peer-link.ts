@@ -1,14 +1,14 @@
 /**
- * Our way to one peer: two lanes, each a TCP connection of its own.
+ * The link to one peer: two lanes, each with its own TCP connection.
  *
- * One connection with two streams would not do. What HTTP/2 could still reorder is only what has not reached the
- * socket, but up to a mebibyte in the process and several in the kernel are beyond that, and on a link of 10 Mbit/s
- * four mebibytes are three seconds: three election time-outs in which no heartbeat arrives. Two connections share the
- * link fairly, packet by packet, so a heartbeat waits for a round trip and not for a queue. The price is a second write
- * in turns that have both appends and heartbeats; heartbeats are few.
+ * One connection with two streams would not work. HTTP/2 can reorder only data that has not reached the socket, but up
+ * to 1 MiB in the process and several in the kernel already have. At 10 Mbit/s, 4 MiB take three seconds, which is
+ * three election timeouts without a heartbeat. Two connections share the link packet by packet, so a heartbeat waits
+ * for a round trip rather than a queue. The cost is a second write in the few iterations that send both appends and
+ * heartbeats.
  *
- * The control lane also is the judge of life: it is idle often enough that the answers to its pings are prompt, so an
- * election time-out of silence ends both lanes. The bulk lane's own pings wait behind its entries; it gets longer.
+ * The control lane also detects failures. It is idle often enough for its pings to be answered promptly, so an election
+ * timeout of silence closes both lanes. The bulk lane's pings queue behind its entries and get a longer timeout.
  */
 import type { Timer } from '../../platform/index.js';
 import type { Message } from '../../raft/index.js';
@@ -40,7 +40,7 @@ export class PeerLink implements LaneOwner {
   readonly #control: OutgoingLane;
   readonly #bulk: OutgoingLane;
   #usedAt: number;
-  /** Of the next look whether a guest is still in use. */
+  /** The timer of the next check of whether a guest is still in use. */
   #idleTimer: Timer | undefined;
   #url: string | undefined;
 
@@ -56,7 +56,7 @@ export class PeerLink implements LaneOwner {
     this.#watchIdle();
   }
 
-  /** Since when both lanes stand. */
+  /** Since when both lanes have been connected. */
   get connectedSince(): number | undefined {
     const control = this.#control.openSince;
     const bulk = this.#bulk.openSince;
@@ -87,7 +87,7 @@ export class PeerLink implements LaneOwner {
     this.#bulk.stop();
   }
 
-  /** A guest may stay connected for ever, but not its link. One that has become a peer is none of our business any more. */
+  /** Closes the link to an idle guest, even if the guest stays connected. It does nothing once the guest is a peer. */
   #watchIdle(): void {
     if (this.#owner.isPeer(this.peer)) return;
     const idleMs = this.#env.clock.now() - this.#usedAt;
@@ -127,7 +127,7 @@ export class PeerLink implements LaneOwner {
     return false;
   }
 
-  /** A member that was removed ends for good, so not every peer is believed. */
+  /** A removed member stops permanently, so only a URL that the cluster lists is trusted with this report. */
   onRemoved(url: string): void {
     if (this.#owner.isVouchedFor(this.peer, url)) this.#owner.onRemoved();
   }

@@ -71,14 +71,14 @@ export class PeerLinks implements LinkOwner {
     this.onUnreachable(peer);
   }
 
-  /** Proposals are independent of one another, so a batch that is large is two. */
+  /** Proposals are independent of one another, so a large batch is split in two. */
   #sendHalves(message: ProposeMessage): void {
     const middle = message.entries.length >> 1;
     this.send({ ...message, entries: message.entries.slice(0, middle) });
     this.send({ ...message, entries: message.entries.slice(middle) });
   }
 
-  /** The link to a peer, or to a guest that is to be answered; made if need be. */
+  /** Returns the link to a peer or guest, creating it if necessary. */
   linkTo(id: bigint): PeerLink | undefined {
     const known = this.#links.get(id);
     if (known !== undefined) return known;

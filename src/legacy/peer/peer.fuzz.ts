@@ -2,7 +2,7 @@
  * Seeded fuzzing of the receiving half: streams opened by hand with greetings, messages and snapshot frames that are
  * right, mutated, or noise, in random order and cut anywhere.
  *
- *   node dist/src/peer/peer.fuzz.js --count 100000 --seed 1
+ *   node dist/src/legacy/peer/peer.fuzz.js --count 100000 --seed 1
  *
  * Invariants: nothing is thrown; delivered messages are for this member and of a kind that streams carry; every
  * snapshot begun ends, and is finished only if its content is what was sent; a member beside is heard all the time; and

@@ -1,4 +1,4 @@
-/** The snapshots under way, in and out. */
+/** Tracks incoming and outgoing snapshots. */
 
 import { noteEnd } from '../../peer/index.js';
 import type { SnapshotMessage } from '../../raft/index.js';

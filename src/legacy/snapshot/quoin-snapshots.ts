@@ -1,4 +1,4 @@
-/** States between members of a cluster that release 0.1 began: the stream of `snapshot-format.ts`, and nothing beside it. */
+/** The snapshot format of release 0.1: the stream of `snapshot-format.ts`, with no data in the Raft message. */
 
 import type { SnapshotFormat } from '../../server/index.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';

@@ -1,4 +1,4 @@
-/** Reads a backend's view as the stream of `snapshot-format.ts`, a little at each call, so that other work goes on. */
+/** Reads a backend's view as the stream of `snapshot-format.ts`, one slice per call so that other work can run. */
 import { type BackendSnapshot, TABLES } from '../../mvcc/index.js';
 import type { Clock } from '../../platform/index.js';
 import type { SnapshotHeader, SnapshotPace, SnapshotReader } from '../../server/index.js';
@@ -14,17 +14,17 @@ import {
   writeRecord,
 } from './snapshot-format.js';
 
-/** More than a record's table and lengths take. */
+/** An upper bound on the size of a record's table and lengths. */
 const RECORD_OVERHEAD_BYTES = 16;
 
 export class SnapshotBody implements SnapshotReader {
   readonly #view: BackendSnapshot;
   readonly #header: SnapshotHeader;
   readonly #chunks: PacedChunks;
-  /** The frame at hand, which the next one overwrites. */
+  /** The current frame. The next one overwrites it. */
   readonly #out = new ByteWriter(SNAPSHOT_CHUNK_BYTES);
   #checksum = 0;
-  /** The next record to read is the first one at or behind `#from` in table `#table`. */
+  /** The next record to read is the first at or after `#from` in table `#table`. */
   #table = -1;
   #from: Uint8Array = EMPTY_BYTES;
   #records = 0;
@@ -32,7 +32,7 @@ export class SnapshotBody implements SnapshotReader {
   #isEnded = false;
   #closed = false;
 
-  /** Takes `view` over. */
+  /** Takes ownership of `view`. */
   constructor(
     view: BackendSnapshot,
     header: SnapshotHeader,

@@ -1,5 +1,5 @@
 /**
- * A state as bytes between members: a format of our own, for clusters that Quoin began.
+ * The snapshot stream of release 0.1.
  *
  *     stream = frame*      frame = length u32 · checksum u32 · payload (both little-endian)
  *     payload = 1 · version · cluster id · index · term                                    the first frame
@@ -74,7 +74,7 @@ export class SnapshotDecoder {
   /** Received bytes that are no whole frame yet. */
   #pieces: Uint8Array[] = [];
   #bytes = 0;
-  /** So many bytes are needed before it is worth looking. */
+  /** The number of bytes needed before decoding can continue. */
   #needed = SNAPSHOT_FRAME_HEADER_BYTES;
   #checksum = 0;
   #records = 0;
@@ -87,7 +87,7 @@ export class SnapshotDecoder {
     this.#visitor = visitor;
   }
 
-  /** The whole of it has come, and nothing behind it. */
+  /** True if the whole stream has arrived, with nothing after it. */
   get isComplete(): boolean {
     return this.#isEnded && this.#bytes === 0;
   }

@@ -1,4 +1,4 @@
-/** Takes in another member's state as the stream of `snapshot-format.ts`. */
+/** Receives a snapshot in the format of `snapshot-format.ts`. */
 import type { Table } from '../../mvcc/index.js';
 import type { SnapshotHeader, SnapshotWriter } from '../../server/index.js';
 import { type SnapshotIntakeParts, StateStaging } from '../../server/index.js';
@@ -10,7 +10,7 @@ export class SnapshotIntake implements SnapshotWriter {
   readonly #parts: SnapshotIntakeParts;
   readonly #decoder: SnapshotDecoder;
   readonly #staging: StateStaging;
-  /** The record that says how far the state is, kept back until the end. */
+  /** The record with the applied index, which is held back until the end. */
   #applied: readonly [table: Table, key: Uint8Array, value: Uint8Array] | undefined;
   #bytes = 0;
 

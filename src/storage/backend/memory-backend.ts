@@ -1,9 +1,9 @@
 /**
- * The backend port in memory: the naive twin of the lmdb one, for tests, the simulator and the browser. Sorted arrays;
- * a snapshot shares them until the next commit copies what it changes.
+ * An in-memory backend for tests, the simulator and the browser. It uses sorted arrays, which a snapshot shares until a
+ * commit copies those it changes.
  *
- * It is as hostile as the contract allows: a transaction's bytes are read when it commits, not when it is filled, so a
- * caller that reuses a buffer too early is found out; and a crash clone keeps a prefix of the transactions under way.
+ * It is as strict as the contract allows. A transaction's bytes are read when it commits rather than when it is filled,
+ * which exposes callers that reuse a buffer too early. A crash clone keeps a prefix of the transactions in progress.
  */
 import type {
   BackendReader,
@@ -26,7 +26,7 @@ export class MemoryBackend implements ReplaceableBackend {
   readonly #schedule: (complete: () => void) => void;
   readonly #options: MemoryBackendOptions;
   #content = new MemoryContent();
-  /** The staged content; after a crash clone, the remains of it. */
+  /** The staged content, or what a crash left of it. */
   #staged: MemoryContent | undefined;
   #failure: Error | undefined;
   #snapshots = 0;
@@ -43,12 +43,12 @@ export class MemoryBackend implements ReplaceableBackend {
     return this.#snapshots;
   }
 
-  /** Makes the next commit, and all after it, fail: the disk is broken. Undefined: it works again. */
+  /** Makes all further commits fail with `error`, like a broken disk. Undefined repairs it. */
   failCommits(error: Error | undefined): void {
     this.#failure = error;
   }
 
-  /** The backend after a power failure at this moment: whole transactions, those acknowledged among them. */
+  /** Returns the backend as a power failure would leave it: whole transactions, including all acknowledged ones. */
   crashClone(prng: Prng): MemoryBackend {
     const clone = new MemoryBackend(this.#options);
     clone.#content = this.#content.crashClone(prng);
@@ -70,7 +70,7 @@ export class MemoryBackend implements ReplaceableBackend {
     return this.#commitTo(this.#content, fill);
   }
 
-  /** See the port. A crash before its end leaves nothing of it. */
+  /** A crash before the last part leaves nothing of the transaction. */
   commitInParts(fill: (tx: BackendTransaction) => boolean): Promise<void> {
     const content = this.#content;
     assert(!this.#closed && this.#inParts !== content, 'a commit in parts is alone');

@@ -1,9 +1,9 @@
-/** A backend's content in memory: sorted arrays, and the transactions that are on their way into them. */
+/** A backend's content in memory: sorted arrays, and the transactions that are not applied to them yet. */
 import { type BackendReader, type BackendTransaction, TABLES, type Table } from '../../mvcc/index.js';
 import type { Prng } from '../../stdx/index.js';
 import { assert, compareBytes, copyOf } from '../../stdx/index.js';
 
-/** lmdb's room for a record beyond its bytes, roughly: node header, page pointer, padding, free space. */
+/** LMDB's approximate overhead per record: node header, page pointer, padding and free space. */
 const RECORD_OVERHEAD_BYTES = 24;
 
 interface Operation {
@@ -32,7 +32,7 @@ export class MemoryContent {
     return this.#outstanding.length > 0;
   }
 
-  /** The content after a power failure at this moment: whole transactions, those acknowledged among them. */
+  /** Returns the content as a power failure would leave it: whole transactions, including all acknowledged ones. */
   crashClone(prng: Prng): MemoryContent {
     const clone = new MemoryContent();
     for (const table of TABLES) {
@@ -46,7 +46,10 @@ export class MemoryContent {
     return clone;
   }
 
-  /** Takes a transaction; it is applied by what is returned, with all before it. False if that was prevented. */
+  /**
+   * Queues a transaction. The returned function applies it and all earlier ones, and returns false if it was not
+   * applied.
+   */
   begin(fill: (tx: BackendTransaction) => void): (failed: boolean) => boolean {
     const operations: Operation[] = [];
     fill({

@@ -1,6 +1,6 @@
 /**
- * A backend whose changes stay in memory, over records that are only read: for looking at the state that a log leads to
- * without writing where the data lies.
+ * A backend that keeps its changes in memory on top of read-only records. It shows the state that a log leads to
+ * without writing to the data directory.
  */
 import type { Backend, BackendReader, BackendSnapshot, BackendTransaction, Table } from '../../mvcc/index.js';
 import { compareBytes, decodeLatin1 } from '../../stdx/index.js';
@@ -79,7 +79,7 @@ export class OverlayBackend implements Backend {
     return Promise.resolve();
   }
 
-  /** Later commits show in it, too: there is one reader. */
+  /** This view also shows later commits, which is safe because there is only one reader. */
   snapshot(): BackendSnapshot {
     return { get: (...args) => this.get(...args), scan: (...args) => this.scan(...args), close: () => {} };
   }

@@ -1,6 +1,6 @@
 /**
- * A new log: its first segment is written under another name, synced and renamed, so that a crash on the way leaves
- * either no log or a whole one.
+ * Creates a log. Its first segment is written under a temporary name, synced and renamed, so that a crash leaves either
+ * no log or a complete one.
  */
 import type { Disk, Random } from '../../platform/index.js';
 import type { HardState } from '../../raft/index.js';

@@ -1,6 +1,6 @@
 /**
- * Bytes that were durable have changed or are gone. The member must not start: it could have voted for, or
- * acknowledged, what it no longer knows.
+ * Durable bytes have changed or are missing. The member must not start, because it may have lost a vote or an
+ * acknowledged entry.
  */
 export class CorruptWalError extends Error {
   override readonly name = 'CorruptWalError';
@@ -17,7 +17,7 @@ export class CorruptWalError extends Error {
   }
 }
 
-/** A write or sync failed before: what is on the medium is unknown, so nothing is written or acknowledged any more. */
+/** An earlier write or sync failed. The content of the disk is unknown, so nothing more is written or acknowledged. */
 export class WalBrokenError extends Error {
   override readonly name = 'WalBrokenError';
 

@@ -11,7 +11,7 @@
  *
  * A frame can be judged alone (crc) and in its place (segment, sequence, chain). Since the next frame is written only
  * when the last one is durable, an invalid frame followed anywhere by a valid one was durable once: that is damage. An
- * invalid frame followed by none is an unfinished write, and is cut. Frames of a recycled file's former life carry
+ * invalid frame followed by none is an unfinished write, and is cut. Frames of a recycled file's earlier use carry
  * another segment number. The salt is random: a client cannot store a value that looks like a frame.
  */
 import { assert, putUint32LE, readUint32LE } from '../../stdx/index.js';
@@ -86,8 +86,8 @@ export function isIntactFrame(
 }
 
 /**
- * Where in `bytes[from, end)` the next header of a frame of `segment` may begin, or undefined. A candidate: what follows
- * it may not be there.
+ * Returns the next offset in `bytes[from, end)` where a frame header of `segment` may begin, or undefined. The frame
+ * itself may be incomplete.
  */
 export function findHeader(
   bytes: Uint8Array,

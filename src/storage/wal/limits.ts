@@ -13,30 +13,31 @@ export const SEGMENT_GROWTH = 2;
 export const PREPARE_SLICE_BYTES = 256 * 1024;
 
 /**
- * Zeros are synced this often on the way: a sync of the whole at the end would hold up the log's own writes, one of
- * every slice would commit the file system's journal all the time.
+ * The zeros are synced in steps of this size. One sync at the end would delay the log's own writes, and a sync per
+ * slice would constantly commit the file system's journal.
  */
 export const PREPARE_SYNC_BYTES = 4 * 1024 * 1024;
 
 /**
- * Preparation begins when the present segment is this full: a short-lived or idle log prepares nothing, and a busy one
- * gets an old segment back before that, which spares the zeros: they would be most of what a log of large values writes.
+ * Preparation begins when the current segment is this full. A short-lived or idle log then prepares nothing, and a busy
+ * one can recycle an old segment first. That avoids the zeros, which would be most of what a log of large values
+ * writes.
  */
 export const PREPARE_FROM_FRACTION = 0.5;
 
-/** The next segment is ready when the present one is this full, so that a burst cannot overtake it easily. */
+/** The next segment is ready when the current one is this full, so that a burst cannot easily overtake it. */
 export const PREPARE_UNTIL_FRACTION = 0.9;
 
-/** A released segment is used again if it has at least this share of the present one's size. */
+/** A released segment is reused if it has at least this share of the current one's size. */
 export const RECYCLE_FRACTION_MIN = 0.5;
 
 /** Segments kept ready. More than one because releases come in bursts after a snapshot. */
 export const SPARES_MAX = 2;
 
-/** One frame, asserted: its length field is 32 bits, and typed arrays and single writes end near 2 GiB. */
+/** The largest frame. Its length field has 32 bits, and typed arrays and single writes are limited to about 2 GiB. */
 export const FRAME_BYTES_MAX = 1024 * 1024 * 1024;
 
-/** The encoding buffer is given back after a larger batch. */
+/** The encoding buffer is freed after a batch larger than this. */
 export const BUFFER_BYTES_KEPT = 8 * 1024 * 1024;
 
 /** Bytes that are read at once at start. Longer frames are read whole. */

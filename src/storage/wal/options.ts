@@ -3,7 +3,7 @@ import type { Checksum } from './checksum.js';
 
 export interface WalOptions {
   readonly checksum: Checksum;
-  /** Takes the failures of background work. */
+  /** Receives the failures of background work. */
   readonly log?: LogSink;
   /** Size of the first segment of a new log. */
   readonly segmentBytesFirst?: number;

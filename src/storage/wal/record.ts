@@ -14,7 +14,7 @@ export interface WalMetadata {
   readonly protocol?: ProtocolName;
 }
 
-/** `etcd`: members of etcd's understand every entry of the log; `quoin`: those of ours only. */
+/** With `etcd`, etcd members understand every entry of the log. With `quoin`, only Quoin members do. */
 export type ProtocolName = 'quoin' | 'etcd';
 
 /** The state machine's state up to `index` is safe elsewhere: a restart needs only the entries after it. */
@@ -43,7 +43,7 @@ export interface Records {
 
 const RecordType = { PADDING: 0, HEADER: 1, HARD_STATE: 2, MARKER: 3, ENTRIES: 4 } as const;
 const ZERO_PAD = new Uint8Array(8);
-/** By protocol: a reader that knows one only refuses the other. */
+/** Each protocol has its own format version, so a reader that knows only one rejects the other. */
 const FORMAT_VERSIONS: Readonly<Record<ProtocolName, number>> = { quoin: 1, etcd: 2 };
 
 export function encodeHeader(out: ByteWriter, header: SegmentHeader): void {
@@ -108,7 +108,7 @@ export function encodeRecords(
   if (rest !== 0) out.raw(ZERO_PAD, 0, 8 - rest);
 }
 
-/** Decodes a whole payload. Throws MalformedError: after a matching checksum that is damage too. */
+/** Decodes a whole payload. Throws MalformedError, which after a matching checksum also means corruption. */
 export function decodeRecords(payload: Uint8Array): Records {
   const records: Records = { header: undefined, hardState: undefined, marker: undefined, entries: [] };
   const reader = new ByteReader(payload);

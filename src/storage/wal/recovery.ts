@@ -1,7 +1,8 @@
 /**
- * Reads a log back. Segments are read in order of their numbers; within one, frames until the first that does not
- * belong there. What follows then decides (see frame.ts): nothing valid, and it is the log's last used segment: the
- * end, perhaps with an unfinished write, which is cut. Anything valid: damage, and the log is refused.
+ * Recovers a log. Segments are read in order, and within each the frames up to the first that does not belong there.
+ * What follows that frame decides the outcome (see frame.ts). If nothing valid follows and this is the last used
+ * segment, it is the end of the log, and any unfinished write is truncated. If anything valid follows, the log is
+ * corrupt and is rejected.
  */
 import type { Disk, DiskFile } from '../../platform/index.js';
 import { assert, copyOf, MalformedError } from '../../stdx/index.js';
@@ -109,7 +110,7 @@ class LogReader {
     } else {
       await this.#takeSpare(reader, segment, first);
     }
-    // A spare too: its size counts on once it is used.
+    // Spares are synced too, because their size is relied on once they are used.
     await file.sync();
   }
 
@@ -141,7 +142,7 @@ class LogReader {
     return isIntactFrame(reader.bytes, at - reader.base, reader.filled, header, this.#checksum);
   }
 
-  /** True if the segment begins with a frame of its own, not of a former life and not an unfinished one. */
+  /** True if the segment begins with a complete frame of its own, rather than one from before the file was recycled. */
   async #isFirstFrame(reader: SegmentReader, segment: Segment, header: FrameHeader): Promise<boolean> {
     if (header.tag !== FIRST_FRAME_TAG || header.segment !== segment.number) return false;
     if (header.checksumId !== this.#checksum.id) {
@@ -169,7 +170,7 @@ class LogReader {
     this.#spares.push(segment);
   }
 
-  /** A segment has its size before it has its name: one that is shorter may have lost acknowledged frames. */
+  /** A segment gets its full size before its name, so a shorter one may have lost acknowledged frames. */
   #refuseShortSpare(segment: Segment): void {
     const { segmentBytesMin } = this.#replay;
     if (segment.bytes >= segmentBytesMin) return;
@@ -219,7 +220,7 @@ class LogReader {
     return (await this.#isIntact(reader, at, header)) ? header : undefined;
   }
 
-  /** True if a header is that of the next frame, by all it says of its place. */
+  /** True if the header's position fields are those of the next frame. */
   #follows(segment: Segment, header: FrameHeader): boolean {
     if (header.tag !== this.#replay.salt || header.segment !== segment.number) return false;
     return header.sequence === this.#nextSequence && header.chain === this.#chain;

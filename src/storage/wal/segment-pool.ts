@@ -1,8 +1,8 @@
 /**
- * Segments to come. Overwriting allocated blocks costs a third less than growing a file, so a segment is filled with
- * zeros, or is an old one renamed, before it is written. Preparation advances in slices, each set off by a finished
- * batch, in proportion to how full the active segment is: an idle log prepares nothing, a busy one is ready in time,
- * and no timer is needed. A ready segment already has its final name, so that a roll is nothing but a write.
+ * Prepares future segments. Overwriting allocated blocks costs a third less than growing a file, so a segment is either
+ * filled with zeros or recycled before it is written. Each finished batch triggers a slice of preparation, in
+ * proportion to how full the active segment is. An idle log therefore prepares nothing, a busy one is ready in time,
+ * and no timer is needed. A ready segment already has its final name, so rolling over takes only a write.
  */
 import type { Disk, DiskFile, LogSink } from '../../platform/index.js';
 import { DiskError } from '../../platform/index.js';
@@ -34,7 +34,7 @@ export class SegmentPool {
   #preparing: Promise<void> | undefined;
   /** Renames and removals run one after the other: their order is what keeps the numbers free of gaps. */
   #changes: Promise<void> = Promise.resolve();
-  /** A segment is being taken: whatever is prepared now is prepared for that. */
+  /** True while {@link take} waits for a segment. Any preparation now is for that call. */
   #taking = false;
   #closing = false;
   /** Background preparation failed: do not try again at every batch, only when a segment is really needed. */
@@ -94,7 +94,7 @@ export class SegmentPool {
     }
   }
 
-  /** Gives back the oldest segment, which is not needed any more: it becomes a spare, or goes. */
+  /** Releases the oldest segment, which becomes a spare or is removed. */
   recycle(segment: Segment, bytesActive: number): void {
     this.#change(async () => {
       if (this.#closing) return;

@@ -1,13 +1,14 @@
 /**
- * The write-ahead log: the raft log's durable home. What is acknowledged by `append` is on the medium and will be
- * there after any crash; what was not acknowledged may be there, wholly or not at all.
+ * The write-ahead log, which stores the Raft log durably. Whatever `append` acknowledges survives any crash. An
+ * unacknowledged append survives either completely or not at all.
  *
- * One append is one frame and one write on an `O_DSYNC` descriptor; the caller gathers what arrives while one is under
- * way into the next (group commit). Segments are allocated beforehand and recycled (segment-pool.ts); each begins with
- * all a reader needs (metadata, hard state, snapshot marker), so that older ones can go at any time. A failed write
- * breaks the log for good: the kernel may have dropped the dirty page and report success next time (the "fsyncgate" of
- * PostgreSQL), so nothing may be acknowledged after it. Only running out of space before anything was written, when the
- * next segment cannot be made, leaves the log whole: the append may be tried again.
+ * One append is one frame and one write on an `O_DSYNC` descriptor. The caller collects what arrives during a write for
+ * the next one (group commit). Segments are preallocated and recycled (segment-pool.ts). Each begins with everything a
+ * reader needs (metadata, hard state, snapshot marker), so older ones can be released at any time.
+ *
+ * A failed write breaks the log permanently. The kernel may have dropped the dirty page and report success next time
+ * (PostgreSQL's "fsyncgate"), so nothing may be acknowledged afterwards. The only exception is running out of space for
+ * the next segment before anything was written. The log is then intact and the append may be retried.
  */
 import type { Disk, DiskFile } from '../../platform/index.js';
 import { DiskError } from '../../platform/index.js';
@@ -46,7 +47,7 @@ type Done = (error?: Error) => void;
 interface Batch {
   readonly hardState: HardState | undefined;
   readonly entries: readonly Entry[];
-  /** Of a snapshot that replaces the log. */
+  /** The marker of a snapshot that replaces the log. */
   readonly marker: SnapshotMarker | undefined;
   readonly done: Done;
 }
@@ -66,7 +67,7 @@ export class Wal {
   readonly #checksum: Checksum;
   readonly #segmentBytesMax: number;
   #metadata: WalMetadata;
-  /** As the active segment's header says. */
+  /** The metadata in the active segment's header. */
   #headerMetadata: WalMetadata;
   readonly #salt: number;
   readonly #segmentBytesMin: number;
@@ -80,7 +81,7 @@ export class Wal {
   #hardState: HardState;
   /** The marker of the newest frame. */
   #marker: SnapshotMarker;
-  /** Saved, and not yet part of a frame. */
+  /** A marker that was saved but is not part of a frame yet. */
   #markerWaiting: SnapshotMarker | undefined;
   #markerIndexSaved: number;
   #markerDone: Done[] = [];
@@ -173,14 +174,14 @@ export class Wal {
   }
 
   /**
-   * Makes a hard state and entries durable in one write, then calls `done`. One append at a time. Entries may overwrite
-   * earlier ones; their indexes are consecutive, and their bytes must not change until `done`.
+   * Makes a hard state and entries durable in one write, then calls `done`. Only one append may be in progress. Entries
+   * may overwrite earlier ones. Their indexes are consecutive, and their bytes must not change until `done`.
    *
-   * `done` gets a DiskError with code ENOSPC when there is no room for the next segment: nothing was written, and the
-   * same append may be tried again. Any other error is final (see {@link failure}).
+   * `done` gets a DiskError with code ENOSPC if there is no room for the next segment. Nothing was written then, and
+   * the append may be retried. Any other error is final (see {@link failure}).
    *
-   * `replacedBy` is the marker of a snapshot that replaces all entries before this append. It is written together with
-   * the hard state, which speaks of the snapshot's last entry as committed and of a term that is not below its own.
+   * `replacedBy` is the marker of a snapshot that replaces all earlier entries. It is written together with the hard
+   * state, which must record the snapshot's last entry as committed and have a term that is not below the snapshot's.
    */
   append(
     hardState: HardState | undefined,
@@ -203,8 +204,8 @@ export class Wal {
   }
 
   /**
-   * Records that everything up to `marker.index` is safe elsewhere. It rides on the next write, or goes alone when
-   * none is under way; a later append is never written before it. May be called while an append is under way.
+   * Records that everything up to `marker.index` is safe elsewhere. The marker goes with the next write, or alone if
+   * none is in progress, and never after a later append. It may be called during an append.
    */
   saveSnapshotMarker(marker: SnapshotMarker, done: Done = NOTHING): void {
     assert(!this.#closed, 'marker on a closed log');
@@ -221,8 +222,8 @@ export class Wal {
   }
 
   /**
-   * Writes an empty frame, unless the last one is empty. A damaged last frame looks like an unfinished write and is cut;
-   * one that another follows is protected from that. Call it when the log has been idle for a moment.
+   * Writes an empty frame, unless the last one is empty. A corrupt last frame looks like an unfinished write and is
+   * truncated, which a following frame prevents. Call this when the log has been idle for a moment.
    */
   seal(): void {
     if (!this.#writing && !this.#closed) this.#seal();
@@ -233,8 +234,8 @@ export class Wal {
   }
 
   /**
-   * All entries from here on are of that protocol. A segment of its own says so, and is begun at once: a reader that does not
-   * know the protocol stops there.
+   * Switches the protocol of all later entries. A new segment that records it is started at once, so a reader that does
+   * not know the protocol stops there.
    */
   changeProtocol(protocol: ProtocolName): void {
     if (this.#closed || this.#metadata.protocol === protocol) return;
@@ -243,10 +244,7 @@ export class Wal {
     this.seal();
   }
 
-  /**
-   * Gives back segments whose entries all have indexes up to `index`, as far as the snapshot marker allows. In the
-   * background.
-   */
+  /** Releases, in the background, the segments that have no entry above `index` or above the snapshot marker. */
   releaseTo(index: number): void {
     const limit = Math.min(index, this.#marker.index);
     const bytesMin = Math.min(this.#segmentBytesMax, this.#segments[this.#segments.length - 1]!.bytes);
@@ -255,7 +253,7 @@ export class Wal {
     }
   }
 
-  /** Finishes what is under way and closes the files. The caller has no append under way. */
+  /** Finishes pending work and closes the files. No append may be in progress. */
   async close(): Promise<void> {
     assert(!this.#appending, 'close during an append');
     if (this.#closed) return;
@@ -297,7 +295,7 @@ export class Wal {
     this.#write(work, active, this.#file, this.#offset, this.#salt);
   }
 
-  /** Goes on in the next segment; its first frame is this one, with the segment's header before the records. */
+  /** Rolls over to the next segment. This frame becomes its first, with the segment header before the records. */
   async #roll(work: FrameWork): Promise<void> {
     const { batch } = work;
     const marker = work.marker ?? this.#marker;
@@ -371,7 +369,7 @@ export class Wal {
     old.close().catch(NOTHING);
   }
 
-  /** A write has ended: calls back, then goes on with what has gathered. */
+  /** Runs the callbacks of a finished write and then starts the next. */
   #finish({ batch, markerDone }: FrameWork, error: Error | undefined): void {
     this.#writing = false;
     if (this.#writer.buf.length > BUFFER_BYTES_KEPT) this.#writer = new ByteWriter(64 * 1024);

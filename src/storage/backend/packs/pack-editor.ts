@@ -1,4 +1,4 @@
-/** Deletes records out of packs: what is left of each is written anew, once in a transaction that comes in order. */
+/** Deletes records from packs. The rest of each pack is rewritten, once per transaction if the deletes are in order. */
 import {
   type BackendTransaction,
   mainOfRevisionKey,
@@ -11,7 +11,7 @@ import { PACK_KEY_BYTES, PackCursor, putPackKey } from './pack.js';
 import { PackFinder, someBlock } from './pack-finder.js';
 import type { NotePack } from './record-packer.js';
 
-/** A record of the pack at hand: its numbers and itself are `bytes[start, end)`. */
+/** A record of the current pack. Its header and value are `bytes[start, end)`. */
 interface Entry {
   readonly main: number;
   readonly sub: number;
@@ -53,7 +53,7 @@ export class PackEditor {
     return this.#remove(main, sub);
   }
 
-  /** For a record that comes late: those of packs that may span its place stand alone from now on, so that all are in order. */
+  /** Unpacks the packs that may span the position of an out-of-order record, so that all records stay in order. */
   unpackAround(late: Uint8Array): void {
     this.end();
     someBlock(mainOfRevisionKey(late), subOfRevisionKey(late), (main, sub) => {
@@ -94,13 +94,13 @@ export class PackEditor {
     }
   }
 
-  /** Leaves the pack at hand as it was. */
+  /** Leaves the current pack unchanged. */
   forget(): void {
     this.#pack = undefined;
     this.#entries = [];
   }
 
-  /** Writes what is left of the pack at hand. */
+  /** Writes the remaining records of the current pack. */
   end(): void {
     const pack = this.#pack;
     if (pack === undefined) return;

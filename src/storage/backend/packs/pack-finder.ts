@@ -8,7 +8,7 @@ import {
   REVISIONS_SPAN,
 } from './pack.js';
 
-/** Calls `isWanted` with the beginning of each block that the revision may be in, until it returns true; then that. */
+/** Calls `isWanted` with the start of each block that may hold the revision. Returns true as soon as a call does. */
 export function someBlock(
   main: number,
   sub: number,
@@ -40,10 +40,10 @@ export class PackFinder {
   /** Where that one's pack begins. */
   main = 0;
   sub = 0;
-  /** Revisions, and changes of one, in the blocks found last: other blocks are like them. */
+  /** The spans of the blocks found last, in revisions and in changes. Other blocks probably have the same. */
   #likelyRevisions = 1;
   #likelyChanges = CHANGES_SPAN;
-  /** A copy of that pack: who reads in order finds the next record in it. */
+  /** A copy of that pack, in which a sequential reader finds its next record. */
   readonly #kept = new Uint8Array(PACK_BYTES_MAX);
   #isKept = false;
 
@@ -64,7 +64,7 @@ export class PackFinder {
     return this.#isAt(likelyMain, likelySub, main, sub) || this.#search(main, sub, likelyMain, likelySub);
   }
 
-  /** Looks in all places but the one that was tried. */
+  /** Searches all candidate positions except the one already tried. */
   #search(main: number, sub: number, triedMain: number, triedSub: number): boolean {
     const isFound = someBlock(main, sub, (startMain, startSub) => {
       return (startMain !== triedMain || startSub !== triedSub) && this.#isAt(startMain, startSub, main, sub);
@@ -96,7 +96,7 @@ export class PackFinder {
     if (pack === undefined) return false;
     this.cursor.reset(pack, startMain);
     if (!this.#goTo(main, sub)) return false;
-    // A reader that jumps about will not come back to it.
+    // The pack is copied only for sequential reads, because a random reader will not return to it.
     if (startMain >= this.main && startMain - this.main <= 2 * REVISIONS_SPAN) this.#keep(pack);
     this.main = startMain;
     this.sub = startSub;

@@ -1,13 +1,14 @@
 /**
- * A pack: several neighbouring records of the table `key` as one record of the database. What a record costs there hardly depends
- * on its size, and a member writes one for each change.
+ * A pack stores several adjacent records of the `key` table as one database record. The cost of a database record
+ * hardly depends on its size, and without packs a member writes one for each change.
  *
- * Its key is that of the first revision it may hold, with `p` behind it. It holds all records of a block, and a block is 2^n whole
- * revisions, or 2^n changes of one, that begins at a multiple of that. So whoever looks for a record knows the few places where it
- * can be, and there is no list of packs. What fits no pack, or was written when its block was not complete, stands alone as before.
+ * A pack's key is that of the first revision it may hold, followed by `p`. It holds all records of a block, which is
+ * 2^n whole revisions, or 2^n changes of one revision, aligned to that size. A record can therefore be in only a few
+ * places, and no list of packs is needed. A record that fits no pack, or whose block was incomplete when it was
+ * written, is stored alone.
  *
- * The value has for each record: the distance of its revision to the first, doubled, and 1 more for a tombstone; the number of the
- * change in its revision; its length; itself. All numbers are varints.
+ * For each record the value holds the distance of its revision from the first, doubled and plus 1 for a tombstone, then
+ * its sub revision, its length and its bytes. All numbers are varints.
  */
 import { OUTLINED_BYTES_MAX, putRevisionKey, TOMBSTONE_KEY_BYTES } from '../../../mvcc/index.js';
 import { assert, ByteReader, MalformedError } from '../../../stdx/index.js';
@@ -20,7 +21,7 @@ const PACK_MARK = 0x70;
 export const PACK_BYTES_MAX = 2000;
 assert(PACK_BYTES_MAX <= OUTLINED_BYTES_MAX, 'an outline reads a pack whole');
 
-/** Beyond its bytes, of a record in a pack. */
+/** The largest header of a record in a pack. */
 export const ENTRY_HEADER_BYTES_MAX = 1 + 5 + 2;
 
 /** The largest blocks: whole revisions, and changes of one. Powers of two. */
@@ -54,7 +55,7 @@ export class PackCursor {
     return this.#reader.buf;
   }
 
-  /** All of it. */
+  /** The whole pack. */
   get pack(): Uint8Array {
     return this.#reader.buf.subarray(0, this.#reader.end);
   }
@@ -69,14 +70,15 @@ export class PackCursor {
     this.#reader.pos = 0;
   }
 
-  /** Goes on in a copy of the pack, at whose end there may be something else. */
+  /** Continues in a copy of the pack, which may be followed by other bytes. */
   moveTo(copy: Uint8Array): void {
     this.#reader.buf = copy;
   }
 
   /**
-   * Goes to the next record; false behind the last one.
-   * @throws MalformedError if the pack is damaged.
+   * Moves to the next record. Returns false after the last one.
+   *
+   * @throws MalformedError if the pack is corrupt.
    */
   next(): boolean {
     const reader = this.#reader;

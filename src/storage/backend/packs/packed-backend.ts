@@ -1,4 +1,4 @@
-/** A backend whose records of the table `key` lie in packs. Who uses it sees nothing of that. */
+/** A backend that transparently stores the records of the `key` table in packs. */
 import type {
   BackendReader,
   BackendSnapshot,
@@ -36,7 +36,9 @@ export class PackedBackend implements ReplaceableBackend {
     return commitTo(this.#content, (whole) => this.#inner.commit(whole), fill);
   }
 
-  /** Only where packs may be: after a crash release 0.1 would take half of such a commit for the state. */
+  /**
+   * Available only where packs are allowed, because after a crash release 0.1 would treat a partial commit as valid.
+   */
   get commitInParts(): ReplaceableBackend['commitInParts'] {
     if (this.#inner.commitInParts === undefined || !this.mayPack()) return undefined;
     return (fill) => this.#commitInParts(fill);

@@ -13,9 +13,9 @@ import { PackEditor } from './pack-editor.js';
 import { PackedReader } from './packed-reader.js';
 import { RecordPacker } from './record-packer.js';
 
-/** What a commit has made. */
+/** The packs that one commit writes. */
 interface Packs {
-  /** As it leaves them, by where they begin; an empty one is deleted. */
+  /** The resulting packs by start position. An empty one is deleted. */
   readonly byPlace: Map<number | string, Uint8Array>;
   readonly blocks: Uint8Array[];
 }
@@ -30,9 +30,9 @@ export class PackedContent {
   readonly #mayPack: () => boolean;
   readonly #packer = new RecordPacker();
   readonly #editor: PackEditor;
-  /** Of commits that are under way, in their order. */
+  /** The packs of the commits in progress, in commit order. */
   #underWay: readonly Packs[] = [];
-  /** The record that was deleted last stood alone: so does the next one. */
+  /** True if the last deleted record was not in a pack. The next one probably is not either. */
   #wasAlone = false;
 
   constructor(inner: BackendReader, mayPack: () => boolean) {
@@ -48,7 +48,8 @@ export class PackedContent {
     this.#underWay = [...this.#underWay, packs];
     const forget = (): void => {
       this.reader.forget();
-      // Earlier ones are in the content, too, though the file before a defragmentation may not have said so yet.
+      // Earlier commits are in the content too, even if the file from before a defragmentation has not confirmed them
+      // yet.
       this.#underWay = this.#underWay.slice(this.#underWay.indexOf(packs) + 1);
     };
     try {
@@ -91,7 +92,7 @@ export class PackedContent {
         ...(mayPack && { putRevision: (...record) => packer.put(...record) }),
         delete(table, key, valueBytesMin = 0) {
           packer.end(false);
-          // The search for a pack may have to wait for the disk, in the main thread.
+          // Avoid searching for a pack where possible, because it may block the main thread on the disk.
           const mayBePacked = table === 'key' && isRevisionKey(key) && valueBytesMin <= PACK_BYTES_MAX;
           if (!mayBePacked || !deleteFromPack(key)) tx.delete(table, key);
         },
@@ -106,7 +107,10 @@ export class PackedContent {
     }
   }
 
-  /** False if no pack has the record. To find one that stands alone takes one look, to find no pack of it up to ten. */
+  /**
+   * Returns false if no pack has the record. Finding an unpacked record takes one lookup, and ruling out a pack up to
+   * ten.
+   */
   #deleteFromPack(key: Uint8Array): boolean {
     const isAlone = this.#wasAlone && this.#inner.get('key', key) !== undefined;
     this.#wasAlone = isAlone || !this.#editor.delete(key);

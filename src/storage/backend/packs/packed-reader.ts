@@ -19,9 +19,11 @@ type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 export class PackedReader implements BackendReader {
   readonly #inner: BackendReader;
   readonly #finder: PackFinder;
-  /** The last record that was asked for was in a pack: so is the next one. */
+  /** True if the last record read was in a pack. The next one probably is too. */
   #arePacked = false;
-  /** The place of a record that stands alone, at which a scan has stopped: the next one goes on there, and no pack spans it. */
+  /**
+   * The key of the unpacked record at which the last scan stopped. No pack spans it, so the next scan can start there.
+   */
   #stoppedAt = EMPTY_BYTES;
 
   constructor(inner: BackendReader) {
@@ -74,7 +76,7 @@ export class PackedReader implements BackendReader {
     });
   }
 
-  /** Visits what packs that begin before the range have of it. False if no more is wanted. */
+  /** Visits the records of the range that are in packs beginning before it. Returns false if the visitor stopped. */
   #visitBefore(range: PackRange): boolean {
     const { from } = range;
     const place = new Uint8Array(REVISION_KEY_BYTES);
@@ -106,7 +108,7 @@ class PackRange {
     this.#visit = visit;
   }
 
-  /** False if no more is wanted. */
+  /** Returns false if the visitor stopped. */
   visitPack(packKey: Uint8Array, pack: Uint8Array): boolean {
     const cursor = this.#cursor;
     cursor.reset(pack, mainOfRevisionKey(packKey));

@@ -16,19 +16,22 @@ const GATHERED_MAX = 1024;
 const VARINT_BYTES_MAX = 10;
 const ROOM_BYTES = PACK_KEY_BYTES + PACK_BYTES_MAX + VARINT_BYTES_MAX;
 
-/** A place between revisions: all that is before it has been put, or nothing that is behind it. */
+/** A position in revision order. Either everything before it has been put, or nothing after it. */
 interface Place {
   main: number;
   sub: number;
 }
 
-/** Told of each pack; the bytes stay unchanged until the transaction has committed. */
+/** Called for each pack. The bytes stay unchanged until the transaction has committed. */
 export type NotePack = (main: number, sub: number, pack: Uint8Array) => void;
 
 export class RecordPacker {
-  /** The last record that was handed on. What its block has before it is not known. */
+  /** The last record written. The earlier records of its block are unknown. */
   readonly #before: Place = { main: Number.POSITIVE_INFINITY, sub: 0 };
-  /** Records that wait for their block to be complete, in order. The arrays are never cut: they would grow anew. */
+  /**
+   * The records that wait for their block to be complete, in order. The arrays are never truncated, to avoid regrowing
+   * them.
+   */
   #count = 0;
   readonly #mains: number[] = [];
   readonly #subs: number[] = [];
@@ -43,7 +46,7 @@ export class RecordPacker {
   #tx!: BackendTransaction;
   #notePack!: NotePack;
 
-  /** `blocks` gets those that keys and packs are made in: they are free once the transaction has committed. */
+  /** The buffers for keys and packs are added to `blocks`. They are free once the transaction has committed. */
   begin(tx: BackendTransaction, notePack: NotePack, blocks: Uint8Array[]): void {
     this.#out.buf = EMPTY_BYTES;
     this.#blocks = blocks;
@@ -77,7 +80,7 @@ export class RecordPacker {
     this.#ends[at] = end;
   }
 
-  /** Hands on what waits; with `isWhole` no more changes of the last revision will come. */
+  /** Writes the waiting records. `isWhole` means that the last revision has no more changes. */
   end(isWhole: boolean): void {
     const last = this.#count - 1;
     if (last < 0) return;
@@ -86,7 +89,7 @@ export class RecordPacker {
     else this.#close(main, this.#subs[last]! + 1);
   }
 
-  /** Hands on all that waits: the next record will be at or behind that place. */
+  /** Writes all waiting records. The next record will be at or after the given position. */
   #close(untilMain: number, untilSub: number): void {
     const mains = this.#mains;
     const last = this.#count - 1;
@@ -104,7 +107,7 @@ export class RecordPacker {
     this.#count = 0;
   }
 
-  /** Records `from` to `to` are those of so many revisions from `start` on. */
+  /** Writes the records `from` to `to`, which belong to the `span` revisions from `start` on. */
   #writeRevisions(from: number, to: number, start: number, span: number): void {
     if (to - from < 2) return this.#writeAlone(from, to);
     const isWhole = start > this.#before.main && start + span <= this.#until.main;
@@ -117,7 +120,7 @@ export class RecordPacker {
     this.#writeRevisions(middle, to, half, span / 2);
   }
 
-  /** All are of one revision. */
+  /** Writes records that all belong to one revision. */
   #writeChanges(from: number, to: number): void {
     const span = CHANGES_SPAN;
     for (let at = from; at < to; ) {
