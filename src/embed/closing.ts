@@ -1,10 +1,12 @@
-/** Closes in reverse what has been opened so far, once, at whatever point of the start the end comes. */
+/**
+ * Closes everything that has been opened so far, once and in reverse order, at whatever point the start is interrupted.
+ */
 export class Closing {
   readonly #steps: (() => void | Promise<void>)[] = [];
   #running: Promise<void> | undefined;
   #isDone = false;
 
-  /** True once the end has begun: nothing may be opened any more. */
+  /** True once closing has begun. Nothing may be opened afterwards. */
   get hasBegun(): boolean {
     return this.#running !== undefined;
   }

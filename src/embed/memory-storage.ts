@@ -6,7 +6,7 @@ import type { OpenStorage, ServedBackend } from './storage.js';
 class ServedMemoryBackend extends MemoryBackend implements ServedBackend {
   readonly path = 'memory';
 
-  /** There are never any gaps. */
+  /** An in-memory backend never has free space to reclaim. */
   defragment(): Promise<boolean> {
     return Promise.resolve(false);
   }

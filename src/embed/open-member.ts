@@ -1,4 +1,4 @@
-/** The member with what is durable of it, and its way to the others: everything up to the point where it can take part. */
+/** Opens a member with its storage and its peer network, up to the point where it can be started. */
 import { createHash } from 'node:crypto';
 import { LEGACY_PROTOCOL } from '../legacy/index.js';
 import { Store, WatchableStore } from '../mvcc/index.js';
@@ -54,11 +54,11 @@ export interface OpenMember {
   readonly network: ServedPeerNetwork;
   readonly wal: Wal;
   readonly logins: Logins;
-  /** The release of etcd's for which it passes. */
+  /** The etcd version that the member reports. */
   readonly etcdVersion: () => string;
 }
 
-/** The members are looked for at the first start only: after that the log knows. */
+/** Discovery runs only at the first start. After that the log has the members. */
 async function initialClusterOf(
   config: ServerConfig,
   folders: DataDir,
@@ -80,7 +80,7 @@ async function initialClusterOf(
   return { initialCluster: found, initialClusterToken: token };
 }
 
-/** Before anything reads the backend; what goes wrong there leaves it as it was. */
+/** Defragments the backend before anything reads it. A failure leaves it unchanged. */
 async function tidyUp(
   backend: ServedBackend,
   path: string,
@@ -100,7 +100,7 @@ async function tidyUp(
   try {
     await backend.defragment();
   } catch (error) {
-    // There may be no room for the copy: that is no reason not to serve.
+    // There may be no room for the copy, which is no reason not to serve.
     if (!(error instanceof DiskError)) throw error;
     log.log('warn', 'failed to defragment directory', { path, error: error.message });
     return;
@@ -125,7 +125,7 @@ async function openBackend(
   return backend;
 }
 
-/** From the backend, or as far as an image fits it from there. Whatever is wrong with an image, it keeps no member from its start. */
+/** Restores the store from the backend, using the index image if it is valid. A bad image never prevents a start. */
 async function restoreStore(store: Store, image: IndexImageFile | undefined, log: LogSink): Promise<void> {
   const began = systemClock.now();
   const builder = store.builder();
@@ -165,7 +165,7 @@ function openWatchable(member: Member, store: Store): WatchableStore {
   });
 }
 
-/** Opens the data of the folders, or makes a beginning there; resources are added to `closing`. */
+/** Opens or creates the member's data. Resources are added to `closing`. */
 export async function openMember(
   config: ServerConfig,
   storage: MemberStorage,
@@ -219,10 +219,10 @@ export async function openMember(
       },
     },
   );
-  // A return to release 0.1 comes before the log has etcd's words: it cannot read those either.
+  // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
   backend.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const watchable = openWatchable(member, store);
-  // Before anything is applied: the log has logins, too.
+  // This must exist before any entry is applied, because the log contains logins.
   const logins = new Logins(member, {
     hasher: passwordHasher(config.bcryptCost),
     signer,

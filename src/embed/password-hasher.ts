@@ -1,6 +1,6 @@
 import type { PasswordHasher } from '../platform/index.js';
 
-/** Loads bcrypt, which is native code, with the first password: many a store has no users. */
+/** Loads bcrypt, which is native code, only for the first password, because many stores have no users. */
 export function passwordHasher(cost: number): PasswordHasher {
   let loading: Promise<PasswordHasher> | undefined;
   const hasher = (): Promise<PasswordHasher> => {

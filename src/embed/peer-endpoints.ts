@@ -22,9 +22,9 @@ export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
   members(): readonly Member[];
   /** `major.minor.patch` that the members have agreed upon; empty if they have not. */
   clusterVersion(): string;
-  /** True if the cluster is on its way to an older version; undefined if there is no way to know for sure. */
+  /** Yields true if a downgrade is in progress, or undefined if that cannot be determined. */
   isDowngrading(done: (answer: boolean | undefined) => void): void;
-  /** Comes first: it has paths of its own. */
+  /** The network gets each request first, because it has its own paths. */
   readonly network: Pick<ServedPeerNetwork, 'serve'>;
 }
 

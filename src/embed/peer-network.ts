@@ -29,7 +29,7 @@ export interface PeerNetworkParts {
   readonly config: PeerNetworkSettings;
   readonly clusterId: bigint;
   readonly memberId: bigint;
-  /** Known before any configuration is: of a member that joins, the others. */
+  /** The peers that a joining member knows before it has a configuration. */
   readonly remotes: readonly Peer[];
   readonly log: LogSink;
   /** For `https:` and `unixs:`; without it they cannot be reached. */
@@ -42,11 +42,11 @@ export interface ServedPeerNetwork extends PeerNetwork {
   readonly services: ServiceTable;
   /** The largest message that connections by HTTP/2 must let in. */
   readonly messageBytesMax: number;
-  /** Answers a request by HTTP/1.1; false if it is none of the network's. */
+  /** Serves an HTTP/1.1 request. Returns false if the path does not belong to the network. */
   serve?(request: HttpRequest, respond: (answer: HttpAnswer) => void, view: ClusterView): boolean;
 }
 
-/** Begins a connection to a peer URL; undefined for one of a kind that there is no way to. What Node.js refuses is thrown. */
+/** Starts a connection to a peer URL. Returns undefined for an unsupported URL, and throws if Node.js rejects it. */
 function connectTo(text: string, tls: ReloadingFiles | undefined): ByteStream | undefined {
   try {
     const url = parseMemberUrl(text);
@@ -88,7 +88,7 @@ async function dialTo(
   );
 }
 
-/** Fits the member's port by shape; the compiler compares here. */
+/** The return type makes the compiler check that the network satisfies the member's port. */
 export function openPeerNetwork(parts: PeerNetworkParts): GrpcPeerNetwork & PeerNetwork {
   const { config, clusterId, memberId } = parts;
   return new GrpcPeerNetwork({
@@ -105,7 +105,7 @@ export function openPeerNetwork(parts: PeerNetworkParts): GrpcPeerNetwork & Peer
 }
 
 export interface EtcdPeerNetworkParts extends PeerNetworkParts {
-  /** `major.minor.patch` of the etcd release that this member passes for. */
+  /** The etcd version that this member reports, as `major.minor.patch`. */
   readonly version: () => string;
 }
 
@@ -129,7 +129,7 @@ export interface ChangingNetworkParts extends EtcdPeerNetworkParts {
   readonly logProtocol: NetworkIdentity['logProtocol'];
 }
 
-/** The network for what the log was begun in. */
+/** Opens the network for the protocol with which the log began. */
 export function openNetworkOf(protocol: ProtocolName, parts: ChangingNetworkParts): ServedPeerNetwork {
   if (protocol === 'etcd') return openEtcdPeerNetwork(parts);
   return new ChangingPeerNetwork({

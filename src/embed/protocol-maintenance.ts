@@ -8,14 +8,14 @@ import { type MemberQuestions, VersionMonitor } from '../server/index.js';
 import type { ServerConfig } from './config/server-config.js';
 import type { OpenMember } from './open-member.js';
 
-/** Returns what ends it. */
+/** Returns a function that stops the monitors. */
 export function startProtocolMaintenance(
   { peerProtocol }: ServerConfig,
   { member, network, etcdVersion }: OpenMember,
   tls: ReloadingFiles,
   log: LogSink,
 ): () => void {
-  // There are none to ask before the cluster speaks as etcd's do.
+  // Peers cannot be asked for their versions until the cluster uses etcd's protocol.
   const questions: Pick<MemberQuestions, 'versions'> = {
     versions: (peer, done) =>
       network.questions === undefined ? done(undefined) : network.questions.versions(peer, done),

@@ -48,10 +48,10 @@ import { closingFields, noteServing, noteStart } from './start-note.js';
 import { startPatiently } from './start-patiently.js';
 import { type OpenStorage, openOnDisk } from './storage.js';
 
-/** grpc-go's limit: what a request may be, and half a mebibyte for its envelope. */
+/** grpc-go's receive limit is the largest request plus this much for its envelope. */
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
 
-/** Answers are built in it; it grows for larger ones. */
+/** The initial size of the response buffer, which grows as needed. */
 const SCRATCH_BYTES = 256 * 1024;
 
 function servicesOf(
@@ -85,14 +85,14 @@ function elapsed(ms: number): Promise<void> {
   return new Promise((resolve) => void systemClock.setTimer(ms, resolve));
 }
 
-/** Lets the other members in: without them no leader may be found, so this comes before the member is ready. */
+/** Starts serving peers. No leader can be elected without them, so this comes before the member is ready. */
 function servePeers(open: OpenMember, listeners: PeerListeners, fatal: (error: Error) => void): void {
   const { member, network, logins } = open;
   const endpoints = peerEndpoints({
     version: API_VERSION,
     clusterId: member.options.clusterId,
     members: () => member.machine.cluster.list(),
-    // The first version waits for all members, also for one that waits to join; etcd's clusters are of 3.0 until then.
+    // The first version is decided only once all members are up. Until then an etcd cluster reports 3.0.
     clusterVersion: () =>
       member.machine.version.text ||
       (member.isReady && member.machine.protocol.usesEtcdFormat ? '3.0.0' : ''),
@@ -152,7 +152,7 @@ function serveClients(
     services,
     maxRecvMessageBytes: config.maxRequestBytes + RECEIVE_OVERHEAD_BYTES,
     intake: { heldBytes: 0, bytesMax: requestBytesMax(), refusal: Reason.TOO_MANY_REQUESTS },
-    // An error of a handler is a bug in this process: go on from a known state or not at all.
+    // An exception in a handler is a bug, and the member must not continue from an unknown state.
     onHandlerError: (error: unknown) => fatal(error as Error),
   };
   const isAuthEnabled = (): boolean => context.machine.auth.enabled;
@@ -187,7 +187,7 @@ export interface ServerParts {
   readonly log: LogSink;
   /** Default: on disk, where the configuration says. */
   readonly openStorage?: OpenStorage;
-  /** Called in the turn in which a serving member finds that it cannot go on, before any further answer. */
+  /** Called synchronously when a serving member hits a fatal error, before any further response is sent. */
   readonly onFailure?: (error: Error) => void;
 }
 
@@ -196,7 +196,7 @@ export class Server {
   readonly #parts: ServerParts;
   readonly #closing = new Closing();
   readonly #end: (end: ServerEnd) => void;
-  /** Resolves when it has ended, whatever the cause. */
+  /** Resolves when the server has stopped, whatever the cause. */
   readonly ended: Promise<ServerEnd>;
   #clientUrls: readonly string[] = [];
   #isServing = false;
@@ -210,7 +210,7 @@ export class Server {
     this.#end = end!;
   }
 
-  /** Where clients reach it, with the ports it was given if it asked for any (port 0). */
+  /** The URLs at which clients reach the server, with port 0 replaced by the assigned port. */
   get clientUrls(): readonly string[] {
     return this.#clientUrls;
   }
@@ -231,13 +231,16 @@ export class Server {
     }
   }
 
-  /** Hands over what it leads, answers what is under way, and closes; at any time, also while it starts. */
+  /**
+   * Transfers leadership, finishes the requests in progress, and closes. It may be called at any time, even during the
+   * start.
+   */
   async close(): Promise<void> {
     await this.#closing.run();
     this.#end({ kind: 'closed' });
   }
 
-  /** The advertised URLs, with the ports that were given to listeners that asked for any. */
+  /** Returns the advertised URLs, with port 0 replaced by the assigned port. */
   #advertised(): readonly string[] {
     const { listenClientUrls, advertiseClientUrls } = this.#parts.config;
     return advertiseClientUrls.map((text) => {
@@ -258,7 +261,7 @@ export class Server {
     const metricsListeners = new MetricsListeners(config, tls.clients, log, connections);
     const listeners = [clientListeners, peerListeners, metricsListeners];
     closing.add(async () => void (await Promise.all(listeners.map((each) => each.close(0)))));
-    // Taken before anything is touched: a port in use must not cost a recovery.
+    // Bind the ports first, so that a port in use is reported before a long recovery.
     await clientListeners.bind();
     await peerListeners.bind();
     await metricsListeners.bind();
@@ -287,7 +290,7 @@ export class Server {
     closing.add(() => member.stop());
     servePeers(open, peerListeners, fatal);
     const api = openApi(config, log, open);
-    // Monitoring should know that it waits for the others.
+    // Metrics are served early, so that monitoring sees that the member is waiting for its peers.
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));
     await startPatiently(member, log, closing, config.featureGates.get('InitialCorruptCheck')!.isOn);
@@ -298,7 +301,7 @@ export class Server {
     closing.add(startProtocolMaintenance(config, open, tls.peers, log));
     serveClients(config, log, api, clientListeners, await readLab(config), fatal);
     closing.add(() => clientListeners.close(member.requestTimeoutMs, () => api.openEnded.end()));
-    // First of all, so that the others need not find out that a leader is gone: after an election time-out they would.
+    // Leadership is transferred first, so that the peers need not wait for an election timeout.
     closing.add(() => Promise.race([member.handOver(), elapsed(config.electionMs)]));
     closing.add(() => log.log('info', 'closing etcd server', closingFields(config, folders)));
     this.#isServing = true;

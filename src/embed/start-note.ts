@@ -1,4 +1,4 @@
-/** Log lines of a start: etcd's, with the whole configuration as it counts. */
+/** Logs etcd's startup lines, with the effective configuration. */
 import { availableParallelism, cpus } from 'node:os';
 import type { LogSink } from '../platform/index.js';
 import type { DataDir } from '../storage/index.js';
@@ -22,7 +22,9 @@ function initialClusterText({ initialCluster }: ServerConfig): string {
   return [...initialCluster].flatMap(([name, urls]) => urls.map((url) => `${name}=${url}`)).join(',');
 }
 
-/** `isInitialized`: the folders hold a member already, so the settings of a first start do not count. */
+/**
+ * `isInitialized` is true if the directories already hold a member, so that the initial cluster settings are ignored.
+ */
 export function noteStart(
   config: ServerConfig,
   folders: DataDir,
@@ -51,7 +53,7 @@ export function noteServing(config: ServerConfig, memberId: bigint, log: LogSink
   log.log('info', 'now serving peer/client/metrics', { 'local-member-id': memberId, ...urlFields(config) });
 }
 
-/** The fields of the lines about the end. */
+/** Returns the fields of the shutdown log lines. */
 export function closingFields(config: ServerConfig, folders: DataDir): Readonly<Record<string, unknown>> {
   return {
     name: config.name,

@@ -1,4 +1,4 @@
-/** Says, again and again, that a member is not ready: a start waits for a majority of the cluster, however long that takes. */
+/** Periodically logs that the member is not ready. A start waits for a quorum, however long that takes. */
 import { systemClock } from '../node/clock.js';
 import { durationText, type LogSink, type Timer } from '../platform/index.js';
 import type { Member } from '../server/index.js';

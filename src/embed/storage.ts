@@ -16,9 +16,9 @@ import { layoutOf, mayNeedTakeover } from './takeover/layout.js';
 export interface ServedBackend extends ReplaceableBackend {
   /** Where it is kept, for the log. */
   readonly path: string;
-  /** Views of the present content that are open. */
+  /** The number of open views of the current content. */
   readonly snapshotCount: number;
-  /** Gives what is free back to the system, beside traffic. Resolves with whether that was worthwhile. */
+  /** Returns free space to the system while the member keeps serving. Resolves with whether that was worthwhile. */
   defragment(): Promise<boolean>;
   /** True if new records may be written in a way that release 0.1 cannot read. */
   mayPack?: () => boolean;
@@ -52,9 +52,9 @@ export interface MemberStorage {
   /** Sizes of the log's files; default: those of a server. */
   readonly segments?: { readonly segmentBytesFirst: number; readonly segmentBytesMax: number };
   openBackend(): Promise<ServedBackend>;
-  /** Spares a start the reading of the backend; undefined if there is nothing to read at a start. */
+  /** The index image, which saves a start from reading the backend. Undefined if a start has nothing to read. */
   readonly image?: IndexImageFile;
-  /** Makes room for another member's database. */
+  /** Opens the buffer for an incoming snapshot. */
   readonly openSpool: OpenSpool;
   /** Keeps the member from starting on this data again. */
   markDiverged?(reason: string): void;
@@ -69,7 +69,7 @@ const LOCK_PATIENCE_MS = 3000;
 /** Beside the backend, where there must be room for a database. */
 const SPOOL_NAME = 'received';
 
-/** The folders of the configuration, for this process alone. What only this needs is loaded only now. */
+/** Opens and locks the configured directories. The modules that only disk storage needs are loaded here. */
 export const openOnDisk: OpenStorage = async (config, log, closing) => {
   const [{ DataDirLock }, { dirPermissionProblem }, { NodeDisk }, { LmdbBackend }, { NODE_CRC32 }] =
     await Promise.all([

@@ -1,4 +1,4 @@
-/** The caller's HTTP headers as the metadata that services ask for: grpc-gateway's mapping of headers to metadata. */
+/** Maps the caller's HTTP headers to gRPC metadata, as grpc-gateway does. */
 import type { HttpRequest } from '../../platform/index.js';
 import { decodeBase64, decodeLatin1 } from '../../stdx/index.js';
 import { TIMEOUT_UNIT_MS } from '../../transport/index.js';
@@ -6,7 +6,7 @@ import { TIMEOUT_UNIT_MS } from '../../transport/index.js';
 const METADATA_PREFIX = 'grpc-metadata-';
 const HTTP_PREFIX = 'grpcgateway-';
 
-/** HTTP's own headers: services see them under a prefix, lest they are taken for metadata. */
+/** Standard HTTP headers. Services see them under a prefix so that they are not mistaken for metadata. */
 const HTTP_HEADERS = new Set([
   'accept',
   'accept-charset',
@@ -39,12 +39,12 @@ const TEXT_VALUE = /^[\x20-\x7e]*$/;
 
 export interface Caller {
   readonly remoteAddress: string;
-  /** Infinity without a deadline; zero or less: it has passed. */
+  /** Infinity without a deadline, and zero or less if it has passed. */
   readonly timeoutMs: number;
   metadata(name: string): string | undefined;
 }
 
-/** The caller, or what is wrong with the headers (of code INVALID_ARGUMENT). */
+/** Returns the caller, or the text of an INVALID_ARGUMENT error if the headers are invalid. */
 export function callerOf(request: HttpRequest): Caller | string {
   const timeout = request.header('grpc-timeout');
   const timeoutMs = timeout === undefined ? Number.POSITIVE_INFINITY : timeoutOf(timeout);
@@ -91,7 +91,7 @@ function isBinary(name: string): boolean {
   return name.startsWith(METADATA_PREFIX) && name.endsWith('-bin');
 }
 
-/** One character a byte. */
+/** Decodes base64 into a string with one character per byte. */
 function binaryOf(value: string): string | undefined {
   const padded = value.length % 4 === 0 ? value : value.padEnd(Math.ceil(value.length / 4) * 4, '=');
   const bytes = decodeBase64(padded);

@@ -1,16 +1,14 @@
-/**
- * One RPC without a connection: services see it as any other call. Requests come from JSON, answers become JSON.
- */
+/** An RPC without a gRPC connection, which services see like any other call. Its requests and responses are JSON. */
 import type { Clock, Timer } from '../../platform/index.js';
 import { joinPieces, MalformedError, type Piece } from '../../stdx/index.js';
 import { type MethodCounters, type MethodHandler, Status, type StreamCall } from '../../transport/index.js';
 import type { Caller } from './caller.js';
 
-/** Where a call's answer goes. */
+/** Receives a call's response. */
 export interface CallAnswer {
   /** Bytes that the client has not taken yet. */
   readonly bufferedBytes: number;
-  /** One message, which is only there during the call. Returns whether there is room for more. */
+  /** Sends one message, whose bytes are valid only during the call. Returns whether there is room for more. */
   message(bytes: Uint8Array, start: number, end: number): boolean;
   /** The call has ended with a status (0 is OK). */
   end(code: number, message: string): void;
@@ -24,7 +22,7 @@ export interface CallParts {
   readonly counters: MethodCounters;
   readonly clock: Clock;
   readonly answer: CallAnswer;
-  /** A handler threw what is no `MalformedError`: a bug. */
+  /** Called when a handler throws anything but a `MalformedError`, which is a bug. */
   readonly onHandlerError: (error: unknown, path: string) => void;
 }
 
@@ -38,9 +36,9 @@ export class GatewayCall implements StreamCall {
   onMessage: ((message: Uint8Array, start: number, end: number) => void) | undefined;
   onHalfClose: (() => void) | undefined;
   onDrain: (() => void) | undefined;
-  /** No message is taken any more, whatever the reason. */
+  /** Called when the call accepts no more messages, for whatever reason. */
   onOver: (() => void) | undefined;
-  /** The service takes messages again. */
+  /** Called when the service accepts messages again. */
   onResume: (() => void) | undefined;
   paused = false;
   readonly #parts: CallParts;
@@ -174,7 +172,7 @@ export class GatewayCall implements StreamCall {
     counters.handlingSeconds?.observe(seconds);
   }
 
-  /** False if the answer is longer than a string can be; then the call has ended. */
+  /** Returns false and ends the call if the response is longer than a string can be. */
   #isWritten(bytes: number, write: () => void): boolean {
     try {
       write();

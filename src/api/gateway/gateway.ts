@@ -1,6 +1,6 @@
 /**
- * The v3 API as JSON over HTTP: `POST /v3/...`, for clients without gRPC. Paths are etcd's; the services are those that
- * gRPC calls, and all that is done here is to translate.
+ * Serves the v3 API as JSON over HTTP (`POST /v3/...`) for clients without gRPC. The paths are etcd's. The gateway only
+ * translates, and calls the same services as gRPC does.
  */
 import type { Clock, HttpRequest, Respond } from '../../platform/index.js';
 import {
@@ -25,7 +25,7 @@ export interface GatewayOptions {
   readonly counters: CallCounters;
   /** Largest request message, as over gRPC. */
   readonly maxRecvMessageBytes: number;
-  /** Requests on their way in, those by gRPC included; default: each is bounded by itself. */
+  /** Accounts for all incoming requests, including gRPC's. By default each request is limited separately. */
   readonly intake?: Intake;
   readonly isAuthEnabled: () => boolean;
   readonly onHandlerError: (error: unknown, path: string) => void;
@@ -37,7 +37,7 @@ interface Route {
   readonly counters: MethodCounters;
 }
 
-/** etcd's words: a caller that relies on its certificate would be unknown here. */
+/** etcd's error text. A caller that relies on its certificate would be anonymous here. */
 const NAME_IGNORED =
   'CommonName of client sending a request against gateway will be ignored and not used as expected\n';
 
@@ -55,7 +55,7 @@ function routesOf({ services, counters }: GatewayOptions): ReadonlyMap<string, R
   return routes;
 }
 
-/** The path that is meant: escapes undone, and the name of the beta replaced. */
+/** Normalizes a path by decoding escapes and replacing the beta prefix. */
 function meantPath(path: string): string {
   let plain = path;
   try {

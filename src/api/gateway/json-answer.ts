@@ -1,6 +1,6 @@
 /**
- * Answers of calls as HTTP. A unary one is a JSON object. A stream's is a line for each message, and nothing at all is
- * said before the first: an error until then still chooses the HTTP status.
+ * Sends call responses over HTTP. A unary response is one JSON object, and a stream has one line per message. Nothing
+ * is sent before the first message, so an error until then still determines the HTTP status.
  */
 import type { BodyWriter, Respond } from '../../platform/index.js';
 import { Status } from '../../transport/index.js';
@@ -11,10 +11,10 @@ import { httpStatusOf, statusJson } from './status-mapping.js';
 
 const JSON_HEADERS = { 'Content-Type': 'application/json' };
 
-/** Of what a service has said: its own headers are shown, too. */
+/** The headers of a service's response, which include its own gRPC content type. */
 const ANSWER_HEADERS = { ...JSON_HEADERS, 'Grpc-Metadata-Content-Type': 'application/grpc' };
 
-/** Refuses a request before there is a call, or one that is unary. */
+/** Sends an error for a unary call, or for a request that has not become a call. */
 export function respondStatus(respond: Respond, code: number, message: string): void {
   respond({ status: httpStatusOf(code), headers: JSON_HEADERS, body: statusJson(code, message) });
 }
@@ -64,7 +64,7 @@ export class StreamAnswer implements CallAnswer {
 
   end(code: number, message: string): void {
     if (this.#writer === undefined) {
-      // A stream that says nothing has not said what it is, either.
+      // A stream without messages has no content type either.
       this.#begin(httpStatusOf(code), code === Status.OK ? {} : JSON_HEADERS);
     }
     if (code !== Status.OK) this.#writer?.write(`{"error":${statusJson(code, message)}}\n`);

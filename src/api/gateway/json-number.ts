@@ -1,14 +1,14 @@
-/** Integers as JSON writes them: with a fraction or an exponent, too, as long as the value is whole. */
+/** Parses JSON integers, which may have a fraction or an exponent as long as the value is whole. */
 import { INTEGER_DIGITS_MAX } from './limits.js';
 
 const NUMBER = /^(-?)(0|[1-9][0-9]*)(?:\.([0-9]+))?(?:[eE]([+-]?[0-9]+))?$/;
 
-/** A number that is followed by something else; which then does not count, as in etcd. */
+/** Matches a leading number. As in etcd, whatever follows it is ignored. */
 const NUMBER_FIRST = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?(?![-+._0-9A-Za-z])/;
 
 const DIGIT_ZERO = 0x30;
 
-/** The integer that a number's text stands for; undefined if it stands for none, or for one beyond 64 bits. */
+/** Returns the integer that a number denotes, or undefined if it is not whole or exceeds 64 bits. */
 export function integerOf(text: string): bigint | undefined {
   const parts = NUMBER.exec(text);
   if (parts === null) return undefined;
@@ -20,7 +20,9 @@ export function integerOf(text: string): bigint | undefined {
   return minus === '-' ? -BigInt(digits) : BigInt(digits);
 }
 
-/** By hand: a regular expression looks from every zero for the end, which takes hours for the millions that fit a request. */
+/**
+ * A regular expression would scan to the end from every zero, which takes hours for the millions that fit a request.
+ */
 function withoutZerosAtEnd(digits: string): string {
   let end = digits.length;
   while (end > 0 && digits.charCodeAt(end - 1) === DIGIT_ZERO) end--;

@@ -17,7 +17,7 @@ interface NamedField extends MessageField {
 /** Fields by each of their names; made once for each type. */
 const fieldsOf = new WeakMap<MessageCodec, ReadonlyMap<string, NamedField>>();
 
-/** Stands for a value that does not count: an enum's unknown name. */
+/** Marks a value that is ignored, namely an unknown enum name. */
 const IGNORED = Symbol('ignored');
 
 const INT64_MIN = -(2n ** 63n);
@@ -94,12 +94,12 @@ function readMessage(tokens: JsonTokens, codec: MessageCodec, record: Rec, depth
   }
 }
 
-/** The name is the present token still. */
+/** The current token must still be the field name. */
 function oneofError(tokens: JsonTokens, codec: MessageCodec, oneof: string): JsonError {
   return tokens.error(`error parsing ${tokens.raw()}, oneof ${codec.protoName}.${oneof} is already set`);
 }
 
-/** Of an object whose beginning has been read. */
+/** Skips the rest of an object whose beginning has been read. */
 function skipRest(tokens: JsonTokens): void {
   while (tokens.next() !== Token.OBJECT_END) tokens.skip();
 }
@@ -190,7 +190,9 @@ function enumOf(tokens: JsonTokens, token: Token, field: NamedField): unknown {
   return Object.hasOwn(values, name) ? values[name] : IGNORED;
 }
 
-/** Either alphabet, padding or none; a text whose length is no multiple of four must not have any. */
+/**
+ * Accepts either base64 alphabet, with or without padding. Padded text must have a length that is a multiple of four.
+ */
 function bytesOf(text: string): Uint8Array | undefined {
   if (text === '') return EMPTY_BYTES;
   let standard = text;

@@ -1,7 +1,7 @@
 /**
- * A call's requests out of a body: one JSON value for a method that takes one message, a sequence of them for a
- * bidirectional stream. They are handed on as they come, so that a conversation is possible, and not while the service
- * asks for a pause: then the client is held back.
+ * Reads a call's requests from an HTTP body: one JSON value for a method that takes one message, or a sequence of them
+ * for a bidirectional stream. They are delivered as they arrive, so that client and server can take turns. While the
+ * service is paused, the client is held back.
  */
 import type { BodyFlow, BodyReader, HttpRequest } from '../../platform/index.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';
@@ -22,7 +22,7 @@ export class JsonRequests implements BodyReader {
   readonly #intake: Intake | undefined;
   #heldBytes = 0;
   #flow: BodyFlow | undefined;
-  /** All requests there can be have been handed on. */
+  /** True once all requests have been delivered. */
   #isDone = false;
   #isPumping = false;
 
@@ -62,7 +62,7 @@ export class JsonRequests implements BodyReader {
     this.#pump();
   }
 
-  /** Counts what is held here among what all connections have on its way in, and refuses what is too much. */
+  /** Counts the buffered bytes against the limit that all connections share, and rejects any excess. */
   #hold(bytes: number): void {
     const intake = this.#intake;
     if (intake === undefined) return;
@@ -130,14 +130,16 @@ export class JsonRequests implements BodyReader {
     if (this.#method.kind === 'serverStream') this.#call.halfClose();
   }
 
-  /** A method that takes one message takes an empty body for an empty one. */
+  /** A method that takes one message treats an empty body as an empty message. */
   #ended(): void {
     this.#isDone = true;
     if (this.#method.kind === 'bidiStream') this.#call.halfClose();
     else this.#deliver(EMPTY_BYTES);
   }
 
-  /** A conversation only ends for the one side, as in etcd: what was asked before is still answered. */
+  /**
+   * As in etcd, malformed input only closes the client's side of a stream. Earlier requests still get their responses.
+   */
   #malformed(text: string): void {
     this.#isDone = true;
     if (this.#method.kind === 'bidiStream') this.#call.halfClose();

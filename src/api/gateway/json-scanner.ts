@@ -1,6 +1,6 @@
 /**
- * Finds where a JSON value ends in bytes that arrive in pieces, and what is wrong with it if it is none, in the words of
- * Go's encoding/json: that is what clients of etcd see. A value is looked at once, whatever its pieces.
+ * Finds the end of a JSON value in bytes that arrive in pieces. Syntax errors use the texts of Go's encoding/json,
+ * which is what etcd's clients see. Each byte is scanned once, however the value is split.
  */
 import { JSON_DEPTH_MAX } from './limits.js';
 
@@ -27,7 +27,7 @@ const State = {
 } as const;
 type State = (typeof State)[keyof typeof State];
 
-/** The place of the present value in its object or array. */
+/** The position of the current value in its object or array. */
 const Open = { NAME: 0, MEMBER: 1, ELEMENT: 2 } as const;
 
 /** Outcomes of {@link JsonScanner.scan}. */
@@ -72,9 +72,9 @@ function quoted(c: number): string {
 }
 
 export class JsonScanner {
-  /** After `ERROR`: why. */
+  /** The error text, after `ERROR`. */
   error = '';
-  /** After `VALUE`: where it ends, in the bytes given last. */
+  /** After `VALUE`, the offset at which the value ends in the last bytes given. */
   end = 0;
   #state: State = State.BEGIN_VALUE;
   readonly #open: number[] = [];
@@ -99,7 +99,7 @@ export class JsonScanner {
         continue;
       }
       if (!isSpace(c)) this.#hasBegun = true;
-      // A number at the top has no end of its own: what follows is not its.
+      // A top-level number has no terminator, so the byte that follows is not part of it.
       if (!this.#step(c)) {
         this.end = at;
         return Scan.VALUE;
@@ -114,7 +114,9 @@ export class JsonScanner {
     return Scan.MORE;
   }
 
-  /** No more bytes come. Returns whether what has come is a whole value; if not, and it has begun, it was cut. */
+  /**
+   * Ends the input and returns whether the value is complete. If it has begun but is not complete, it was truncated.
+   */
   finish(): boolean {
     if (!this.#hasBegun) return false;
     return this.#state === State.DONE || (this.#open.length === 0 && this.#isWholeNumber());
@@ -135,7 +137,7 @@ export class JsonScanner {
     return true;
   }
 
-  /** Takes one byte; false if it is not the value's any more. */
+  /** Consumes one byte. Returns false if it is not part of the value. */
   #step(c: number): boolean {
     switch (this.#state) {
       case State.BEGIN_VALUE:
@@ -177,7 +179,7 @@ export class JsonScanner {
     return this.#ended();
   }
 
-  /** A value has ended, and its last byte was its own. */
+  /** Ends a value whose last byte was just consumed. */
   #ended(): true {
     return this.#to(this.#open.length === 0 ? State.DONE : State.END_VALUE);
   }

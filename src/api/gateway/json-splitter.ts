@@ -9,22 +9,22 @@ export type Split = (typeof Split)[keyof typeof Split];
 export class JsonSplitter {
   /** After `VALUE`: the value, with white space around it at most. */
   value: Uint8Array = EMPTY_BYTES;
-  /** After `ERROR`: why, in Go's words. After it, the body is beyond use. */
+  /** After `ERROR`, Go's error text. The rest of the body is unusable. */
   error = '';
   readonly #bytesMax: number;
   #scanner = new JsonScanner();
   /** Received and not scanned yet. */
   #chunks: Uint8Array[] = [];
-  /** The beginning of a value that came in pieces: copied, as small pieces would cost more than what is in them. */
+  /** The start of a value that arrived in pieces. It is copied, because small pieces cost more than their content. */
   #begun: ByteWriter | undefined;
   #isEnded = false;
 
-  /** `bytesMax`: of one value. */
+  /** `bytesMax` limits the size of one value. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
   }
 
-  /** Bytes of what is not whole yet, or was not asked for. */
+  /** The buffered bytes of values that are incomplete or not read yet. */
   get heldBytes(): number {
     return this.#chunks.reduce((bytes, chunk) => bytes + chunk.length, this.#begun?.len ?? 0);
   }
@@ -33,7 +33,7 @@ export class JsonSplitter {
     if (chunk.length > 0) this.#chunks.push(chunk);
   }
 
-  /** No more comes. */
+  /** Ends the input. */
   end(): void {
     this.#isEnded = true;
   }
@@ -52,7 +52,7 @@ export class JsonSplitter {
         if (end < chunk.length) this.#chunks.unshift(chunk.subarray(end));
         return this.#found(chunk.subarray(0, end));
       }
-      // White space before a value is nothing that must be kept.
+      // White space before a value need not be kept.
       if (!this.#scanner.hasBegun) continue;
       this.#begun ??= new ByteWriter(2 * chunk.length);
       this.#begun.raw(chunk);

@@ -1,6 +1,6 @@
 /**
- * The tokens of one JSON value whose syntax a scanner has found to be right. What is left to be wrong is in strings:
- * their characters. Errors are worded as by Go's protojson, with line and column.
+ * Tokenizes one JSON value whose syntax the scanner has verified. Only the characters in strings can still be invalid.
+ * Errors use the texts of Go's protojson, with line and column.
  */
 import { decodeUtf8, isUtf8 } from '../../stdx/index.js';
 
@@ -27,7 +27,7 @@ const BACKSLASH = 0x5c;
 
 const ESCAPED: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' };
 
-/** White space, and what stands between tokens. */
+/** True for white space and the separators between tokens. */
 function isBetween(c: number): boolean {
   return c === 0x20 || c === 0x0a || c === 0x0d || c === 0x09 || c === 0x2c || c === 0x3a;
 }
@@ -43,7 +43,7 @@ function isInWord(c: number): boolean {
 }
 
 export class JsonTokens {
-  /** Where the present token begins and ends. */
+  /** Where the current token begins and ends. */
   start = 0;
   end: number;
   readonly #bytes: Uint8Array;
@@ -81,7 +81,7 @@ export class JsonTokens {
     }
   }
 
-  /** The kind of the next token, which stays the next one. */
+  /** Returns the kind of the next token without consuming it. */
   peek(): Token {
     const { start, end } = this;
     const token = this.next();
@@ -90,12 +90,12 @@ export class JsonTokens {
     return token;
   }
 
-  /** The present token as it is written. */
+  /** Returns the current token as written. */
   raw(): string {
     return decodeUtf8(this.#bytes, this.start, this.end);
   }
 
-  /** The present token, a string, as it is meant. */
+  /** Returns the decoded value of the current token, which is a string. */
   text(): string {
     const { start, end } = this;
     if (!isUtf8(this.#bytes, start, end)) throw this.syntaxError('invalid UTF-8 in string');
@@ -103,7 +103,7 @@ export class JsonTokens {
     return written.includes('\\') ? this.#unescaped(written) : written;
   }
 
-  /** Leaves out the value whose first token is the next one. Its strings must be right, too. */
+  /** Skips the value that starts at the next token. Its strings are still validated. */
   skip(): void {
     let depth = 0;
     do {

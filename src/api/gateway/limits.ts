@@ -1,25 +1,25 @@
-/** Every bound of the gateway, with its reason. */
+/** The limits of the gateway, each with its reason. */
 
-/** Objects and arrays inside each other: what etcd's JSON reader takes. */
+/** The deepest nesting of objects and arrays that etcd's JSON reader accepts. */
 export const JSON_DEPTH_MAX = 10_000;
 
 /**
- * Messages inside messages that are read from JSON. One more than the binary codec takes, which then says so: the
- * answer is the same whichever way a request came.
+ * The deepest message nesting read from JSON. It is one more than the binary codec accepts, so that the codec reports
+ * the error and it is the same for JSON and gRPC.
  */
 export const JSON_MESSAGE_DEPTH_MAX = 502;
 
 /**
- * Times that a JSON value may be as long as the greatest message: base64 makes three bytes four, an escape makes one
- * character six.
+ * A JSON value may be this many times the largest message. Base64 turns three bytes into four, and an escape one
+ * character into six.
  */
 export const JSON_BYTES_PER_MESSAGE_BYTE = 6;
 
 /** Digits of an integer: 64 bits have twenty. */
 export const INTEGER_DIGITS_MAX = 20;
 
-/** Bytes of a WebSocket's answers that may wait in memory before their writer is held back. */
+/** The response bytes that a WebSocket may buffer before their writer is paused. */
 export const SOCKET_BYTES_HIGH = 131_072;
 
-/** Time-outs below a microsecond have passed by the time the request is read, as over gRPC. */
+/** A timeout below a microsecond has expired by the time the request is read, as over gRPC. */
 export const TIMEOUT_MS_MIN = 0.001;

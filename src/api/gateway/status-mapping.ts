@@ -1,4 +1,4 @@
-/** gRPC's codes as HTTP says them (grpc-gateway's table). */
+/** Maps gRPC codes to HTTP statuses with grpc-gateway's table. */
 import { Status } from '../../transport/index.js';
 
 const HTTP_STATUS: Readonly<Record<number, number>> = {

@@ -1,6 +1,6 @@
 /**
- * The gateway over WebSockets, as etcd's proxy does it: a connection is one request. Each message that comes is a line of
- * its body, each line of the answer is a message, and the answer's end is the connection's.
+ * Serves the gateway over WebSockets, as etcd's proxy does. A connection is one request. Each incoming message is a
+ * line of its body, each line of the response is a message, and the connection closes when the response ends.
  */
 import type { BodyReader, BodyWriter, HttpRequest, HttpResponse, Respond } from '../../platform/index.js';
 import { encodeUtf8 } from '../../stdx/index.js';
@@ -10,7 +10,7 @@ import { SOCKET_BYTES_HIGH } from './limits.js';
 /** An open WebSocket. */
 export interface WebSocketPort {
   send(text: string): void;
-  /** Says that it is over once what was sent has gone. */
+  /** Closes the socket after the buffered data is sent. */
   close(): void;
   pause(): void;
   resume(): void;
@@ -19,18 +19,18 @@ export interface WebSocketPort {
   onMessage: ((bytes: Uint8Array) => void) | undefined;
   /** The connection is gone. */
   onClose: (() => void) | undefined;
-  /** Little is left of what was sent. */
+  /** Called when the send buffer is nearly empty. */
   onDrain: (() => void) | undefined;
 }
 
-/** Where the bridge hands its requests in. */
+/** Receives the bridge's requests. */
 export interface BridgedRouter {
   /** True if this server answers for the host that is named. */
   answersFor(request: HttpRequest): boolean;
   handle(request: HttpRequest, respond: Respond): void;
 }
 
-/** Of the headers of the upgrade, those that the request has, too. */
+/** The headers of the upgrade that are copied to the request. */
 const FORWARDED = ['host', 'origin', 'referer'];
 
 const NEWLINE = encodeUtf8('\n');

@@ -1,4 +1,7 @@
-/** From which pages a browser may talk to this server, and under which names: etcd's CORS headers and host check. */
+/**
+ * etcd's CORS headers and host check, which decide from which pages and under which names a browser may reach the
+ * server.
+ */
 import type { HttpResponse } from '../../platform/index.js';
 import { TEXT_HEADERS } from './endpoint.js';
 
@@ -21,8 +24,8 @@ export function corsHeaders(options: HttpOptions, origin: string | undefined): R
 }
 
 /**
- * Decides on a page that opens a WebSocket, for which browsers ask no permission beforehand: it must be one of this
- * server, or of an allowed origin. Programs that are no browsers send no origin.
+ * Browsers send no preflight for a WebSocket, so its page must belong to this server or an allowed origin. Other
+ * programs send no origin.
  */
 export function isAllowedSocket(
   { cors }: HttpOptions,

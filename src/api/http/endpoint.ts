@@ -1,10 +1,10 @@
-/** The router's rows, and answers that many endpoints share. */
+/** The endpoint type of the router, and responses that many endpoints share. */
 import type { HttpRequest, HttpResponse, Respond } from '../../platform/index.js';
 
 /** One row of the router: a path, or everything below one that ends with a slash. */
 export type Endpoint = readonly [path: string, answer: (request: HttpRequest, respond: Respond) => void];
 
-/** Of every answer in plain text. */
+/** The headers of every plain text response. */
 export const TEXT_HEADERS = {
   'Content-Type': 'text/plain; charset=utf-8',
   'X-Content-Type-Options': 'nosniff',

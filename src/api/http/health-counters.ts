@@ -1,4 +1,4 @@
-/** Answers of the health endpoints. */
+/** Counts the responses of the health endpoints. */
 export interface CheckCounter {
   readonly type: string;
   readonly name: string;
@@ -9,7 +9,7 @@ export interface CheckCounter {
 }
 
 export class HealthCounters {
-  /** Answers of `/health`. */
+  /** The responses of `/health`. */
   good = 0;
   bad = 0;
   readonly #checks = new Map<string, CheckCounter>();

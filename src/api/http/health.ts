@@ -6,7 +6,7 @@ import type { ApiContext } from '../v3/context.js';
 import { type Endpoint, METHOD_NOT_ALLOWED, NOT_FOUND, TEXT_HEADERS } from './endpoint.js';
 import { HealthCounters } from './health-counters.js';
 
-/** etcd sets none, and what Go guesses from the body is this. */
+/** etcd sets no content type, and Go infers this one from the body. */
 const HEALTH_HEADERS = { 'Content-Type': 'text/plain; charset=utf-8' };
 
 function healthAnswer(reason: string): HttpResponse {

@@ -3,7 +3,7 @@ import type { HttpRequest, HttpResponse, Respond } from '../../platform/index.js
 import { corsHeaders, type HttpOptions, isAllowedHost, misdirected } from './cross-origin.js';
 import { type Endpoint, NOT_FOUND } from './endpoint.js';
 
-/** Without empty steps and steps up, as Go's router wants it: other paths are redirected. */
+/** Removes empty and dot segments, as Go's router does. A path that changes is redirected. */
 function cleanPath(path: string): string {
   if (!/\/\/|\/\.\.?(?:\/|$)/.test(path)) return path;
   const steps: string[] = [];
@@ -18,7 +18,7 @@ function cleanPath(path: string): string {
 export class HttpRouter {
   readonly #options: HttpOptions | undefined;
   readonly #exact = new Map<string, Endpoint[1]>();
-  /** Of paths that end with a slash; the longest first. */
+  /** The endpoints whose paths end with a slash, longest first. */
   readonly #below: readonly Endpoint[];
 
   /** Without options the port is not for browsers: there are neither CORS headers nor a check of the host. */
@@ -33,7 +33,7 @@ export class HttpRouter {
     else this.#answerBrowsers(this.#options, request, respond);
   }
 
-  /** True if the host that is named may be this server, which certificates prove otherwise. */
+  /** True if the request's host may be this server. With TLS, the certificate proves that instead. */
   answersFor(request: HttpRequest): boolean {
     if (this.#options === undefined || request.isSecure) return true;
     return isAllowedHost(this.#options, request.header('host'));

@@ -1,7 +1,7 @@
 /** `/version`. */
 import { type Endpoint, METHOD_NOT_ALLOWED } from './endpoint.js';
 
-/** `clusterVersion`: of the cluster, and of what it stores. */
+/** `clusterVersion` is reported as both the cluster version and the storage version. */
 export function versionEndpoint(version: string, clusterVersion: () => string): Endpoint {
   const body = (): string => {
     const cluster = clusterVersion();

@@ -1,4 +1,4 @@
-/** Metrics of etcd that stay at 0, and why they are shown all the same. */
+/** The etcd metrics that are always 0 in Quoin. */
 import { BucketHistogram, exponentialBounds } from '../../stdx/index.js';
 import type { Exposition } from './exposition.js';
 
@@ -7,8 +7,8 @@ const nothing = (first: number, factor: number, count: number): BucketHistogram 
   new BucketHistogram(exponentialBounds(first, factor, count));
 
 /**
- * Metrics that etcd shows from its start on and Quoin has no counterpart of, or not as a thing of its own: always 0, so that
- * dashboards and rules find it.
+ * Writes the metrics that etcd always exports but Quoin has no separate equivalent of. They are 0, so that dashboards
+ * and rules find them.
  */
 export function writeAbsentMetrics(out: Exposition): void {
   const why = 'Always 0: Quoin has no equivalent.';

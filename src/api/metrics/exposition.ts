@@ -1,9 +1,9 @@
 /**
- * Prometheus' text format, version 0.0.4: what a scrape is answered with.
+ * Writes Prometheus' text format, version 0.0.4.
  *
- * Written by hand rather than by a registry. The counters live as plain numbers where they are counted, so that counting
- * costs an increment; a registry would want each of some two thousand series as an object with a hashed set of labels,
- * filled anew at each scrape, only to print it.
+ * No registry is used. Counters are plain numbers where they are counted, so counting costs one increment. A registry
+ * would need an object with a hashed label set for each of about two thousand series, refilled at each scrape only to
+ * be printed.
  */
 import type { BucketHistogram } from '../../stdx/index.js';
 

@@ -1,4 +1,4 @@
-/** All that a member shows of itself on `/metrics`, under etcd's names. */
+/** All metrics that a member exports on `/metrics`, under etcd's names. */
 import type { Member } from '../../server/index.js';
 import type { HealthCounters } from '../http/health-counters.js';
 import type { WatchTimes } from '../v3/watch/watch-times.js';

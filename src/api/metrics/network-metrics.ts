@@ -1,8 +1,8 @@
-/** The way to and from the other members. */
+/** The metrics of the peer network. */
 import type { PeerCounters, SnapshotCounters } from '../../peer/index.js';
 import type { Exposition, Labels } from './exposition.js';
 
-/** The network, as far as it is shown; a member without others has none. */
+/** What the metrics need from the network. A member without peers has none. */
 export interface MeasuredNetwork {
   readonly counters: { all(): Iterable<readonly [bigint, PeerCounters]> };
   connectedSince(peer: bigint): number | undefined;

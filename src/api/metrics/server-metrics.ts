@@ -37,7 +37,7 @@ const OPERATION_NAMES: Readonly<Record<RequestKind, string>> = {
 
 const flag = (is: boolean): number => (is ? 1 : 0);
 
-/** By name: the stage, and whether it was asked for. */
+/** The stage of each feature gate and whether it is on, by name. */
 export type FeatureGates = ReadonlyMap<string, { readonly stage: string; readonly isOn: boolean }>;
 
 export function writeFeatureMetrics(out: Exposition, gates: FeatureGates): void {

@@ -29,7 +29,7 @@ function writeDiskMetrics(out: Exposition, counters: MemberCounters, storage: Me
     'Time until a write of the log was durable, in seconds.',
     counters.logWriteSeconds,
   );
-  // One write on a descriptor that syncs is both.
+  // A write on a synchronous descriptor counts as both a write and an fsync.
   out.histogram(
     'etcd_disk_wal_write_duration_seconds',
     'The same as for fsync: Quoin writes and syncs in one step.',
@@ -90,7 +90,10 @@ function writeDiskMetrics(out: Exposition, counters: MemberCounters, storage: Me
   );
 }
 
-/** etcd writes files of both: here a note in the log stands for the first, the database itself for the second. */
+/**
+ * etcd writes a file for each of these. In Quoin the first is a marker in the log and the second is the database
+ * itself.
+ */
 function writeSnapshotMetrics(out: Exposition, counters: MemberCounters): void {
   const saved = 'Time to write a snapshot marker to the log, in seconds.';
   out.histogram('etcd_snap_fsync_duration_seconds', saved, counters.markerSeconds);

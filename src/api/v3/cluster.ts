@@ -1,6 +1,6 @@
 /**
- * etcdserverpb.Cluster: the list of members, and changes of it. An answer to a change has the members as they are after
- * it. Answers about the cluster carry no revision.
+ * etcdserverpb.Cluster: lists and changes the members. The response to a change lists the members after it. These
+ * responses carry no revision.
  */
 import type { Member as ClusterMember } from '../../membership/index.js';
 import type { MethodHandler, ServerCall } from '../../transport/index.js';
@@ -37,7 +37,7 @@ function membersAnswer(context: ApiContext): MembersAnswer {
   return { header, members: machine.cluster.list() };
 }
 
-/** Answers a call with the members as they are now, or with the reason why not. */
+/** Responds with the current members, or with an error. */
 function answerMembers(
   context: ApiContext,
   call: ServerCall,

@@ -18,14 +18,14 @@ export interface ApiContext {
   readonly logins: Logins;
   readonly options: ApiOptions;
   readonly log: LogSink;
-  /** Answers are built here and copied out at once; nothing keeps it across turns. */
+  /** Responses are built here and copied out immediately. Nothing keeps it across event-loop iterations. */
   readonly scratch: ByteWriter;
 }
 
-/** Memory that the scratch may keep after a large answer. */
+/** How much memory the scratch buffer may keep after a large response. */
 const SCRATCH_BYTES_KEPT = 4 * 1024 * 1024;
 
-/** The scratch, empty. */
+/** Returns the scratch buffer, emptied. */
 export function emptyScratch(context: ApiContext): ByteWriter {
   context.scratch.resetWithin(SCRATCH_BYTES_KEPT);
   return context.scratch;
@@ -40,7 +40,7 @@ export const ANSWER_TOO_LONG: Refusal = {
   message: 'grpc: trying to send message larger than max',
 };
 
-/** V8's words for an answer that no buffer can hold: the client asked for too much, the member is fine. */
+/** V8's errors for a response that no buffer can hold. The client asked for too much, and the member is healthy. */
 const ANSWER_TOO_LARGE = /Array buffer allocation failed|Invalid typed array length/;
 
 /** Answers a request that cannot be decoded, as grpc-go does; rethrows what is not the client's fault. */
@@ -52,16 +52,16 @@ export function refuseMalformed(call: ServerCall, error: unknown): void {
   call.finish(Status.INTERNAL, `grpc: error unmarshalling request: ${error.message}`);
 }
 
-/** {@link refuseMalformed} for a message of a stream, where grpc-go words it differently. */
+/** Like {@link refuseMalformed}, for a stream message, for which grpc-go has a different text. */
 export function refuseMalformedMessage(call: ServerCall, error: unknown): void {
   if (!(error instanceof MalformedError)) throw error;
   call.finish(Status.INTERNAL, `grpc: failed to unmarshal the received message: ${error.message}`);
 }
 
 /**
- * The checks before any request is looked at. Returns false if the call was refused: a learner serves only what may be
- * stale and does no harm (`servesLearner`), and `hasleader` asks for a refusal while no leader is known (only the value
- * `true` counts).
+ * Runs the checks that precede any request, and returns false if the call was rejected. A learner serves only harmless
+ * requests that may be stale (`servesLearner`). The metadata `hasleader: true` asks for an error while no leader is
+ * known.
  */
 export function admit(context: ApiContext, call: ServerCall, servesLearner = false): boolean {
   const { member } = context;

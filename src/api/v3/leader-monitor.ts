@@ -1,7 +1,7 @@
 /**
- * Ends streams that asked for a leader (`hasleader: true`) when none is known for a while: etcd looks once per
- * election time-out and gives up at the third look in a row without one, because reconnecting streams is dear. The
- * timer runs only while such streams are open.
+ * Ends streams that require a leader (`hasleader: true`) when none is known for a while. etcd checks once per election
+ * timeout and gives up after three checks in a row, because reconnecting streams is expensive. The timer runs only
+ * while such streams are open.
  */
 import type { Clock, Timer } from '../../platform/index.js';
 

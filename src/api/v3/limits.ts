@@ -1,16 +1,16 @@
-/** Every bound of the services, with its reason. */
+/** The limits of the services, each with its reason. */
 
-/** Keep-alives of one stream that wait for those before them: beyond, the client is held back. */
+/** The most keep-alives that may be queued on one stream before the client is held back. */
 export const KEEP_ALIVES_WAITING_MAX = 4096;
 
 /** Bytes in a message of a snapshot: etcd's own size. */
 export const SNAPSHOT_BLOB_BYTES = 32 * 1024;
 
-/** Bytes and records of a snapshot prepared before other requests have their turn: about half a millisecond. */
+/** The bytes and records of a snapshot written between two yields. They take about half a millisecond. */
 export const SNAPSHOT_SLICE_BYTES = 192 * 1024;
 export const SNAPSHOT_SLICE_RECORDS = 400;
 
-/** Records of a snapshot measured before other requests have their turn: about half a millisecond. */
+/** The records of a snapshot measured between two yields. They take about half a millisecond. */
 export const SNAPSHOT_MEASURE_RECORDS = 600;
 
 /** How long a caller may read nothing of a snapshot, whose view keeps old pages of the backend alive meanwhile. */
@@ -22,44 +22,46 @@ export const SNAPSHOT_UNHASHED_BYTES_MAX = 768 * 1024;
 /** Snapshots sent at the same time: each holds a view. */
 export const SNAPSHOT_STREAMS_MAX = 8;
 
-/** Between two looks at how far the backend has committed, which takes two syncs. */
+/** The interval for polling the backend's committed index. A commit takes two syncs. */
 export const SNAPSHOT_VIEW_POLL_MS = 2;
 
-/** How long the lease lives that a lock or a candidate is given if its caller brings none: etcd's. */
+/** The TTL of the lease that a lock or a candidate gets if its caller gives none, as in etcd. */
 export const SESSION_TTL_SECONDS = 60;
 
-/** Bytes in a piece of a range stream, and keys looked at for one, before other requests have their turn. */
+/** The bytes in one piece of a range stream, and the keys visited for it, between two yields. */
 export const RANGE_STREAM_PIECE_BYTES = 64 * 1024;
 export const RANGE_STREAM_PIECE_VISITS = 4096;
 
 /**
- * Unsent bytes of a watch stream from which on its watchers are left to fall behind. Little, since what they miss stays in
- * the event log, once for all of them, and comes in larger responses; enough for a client that is slow for a moment.
+ * A watch stream with this many unsent bytes lets its watchers fall behind. It is small, because missed events stay in
+ * the shared event log and arrive in larger responses, but it tolerates a briefly slow client.
  */
 export const WATCH_QUEUE_BYTES_HIGH = 4 * 1024;
 
 /**
- * The cost of reads in one turn of the event loop before further ones wait for the next, in bytes of answers: about a
- * millisecond. A key that is looked at costs as much as copying so many bytes; what costs less than a few kilobytes is not
- * counted.
+ * The read budget of one event-loop iteration, in response bytes, which is about a millisecond. Visiting a key costs as
+ * much as copying the number of bytes below. Reads that cost less than a few kilobytes are not counted.
  */
 export const TURN_COST_MAX = 1024 * 1024;
 export const KEY_VISIT_COST = 128;
 export const READ_COST_COUNTED = 4096;
 
-/** The first piece of every range: most are over then. With a record of a few kilobytes it fits a block. */
+/** The first piece of every range, which completes most of them. With a record of a few kilobytes it fits a block. */
 export const RANGE_START_BYTES = 60 * 1024;
 export const RANGE_START_VISITS = 1000;
 
-/** A slice of those that are longer, one slice a turn: about half a millisecond, since a put takes several turns. */
+/**
+ * A slice of a longer range, one per event-loop iteration. It takes about half a millisecond, because a put needs
+ * several iterations.
+ */
 export const RANGE_SLICE_BYTES = 192 * 1024;
 export const RANGE_SLICE_VISITS = 512;
 
 /** After so many slices a long read lets others pass: about eight megabytes. */
 export const SLICES_IN_A_ROW = 48;
 
-/** Attempts to read a range that compactions overtake, before it is read in one turn. */
+/** How often compactions may restart a sliced range before it is read in one step. */
 export const RANGE_SLICED_ATTEMPTS = 3;
 
-/** gRPC announces the length of a message in 32 bits, and its libraries take half of that. */
+/** gRPC encodes the length of a message in 32 bits, and its libraries accept half of that range. */
 export const ANSWER_BYTES_MAX = 2 ** 31 - 1;

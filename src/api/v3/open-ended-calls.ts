@@ -1,7 +1,7 @@
 /**
- * Calls that last as long as their clients like: watches, keep-alives, waiting for a lock or an election. A shutdown
- * cannot wait for their end, so it brings it about; etcd lets them run for its grace time of 7 s and hangs up then.
- * Clients go on at another member either way: they get UNAVAILABLE.
+ * Tracks calls that last as long as their clients want: watches, keep-alives, and waits for a lock or an election. A
+ * shutdown cannot wait for them, so it ends them. etcd lets them run for its grace period of 7 s and then disconnects.
+ * Either way clients get UNAVAILABLE and continue with another member.
  */
 
 import { must } from '../../stdx/index.js';
@@ -18,7 +18,7 @@ export const OPEN_ENDED_METHODS: readonly string[] = [
   '/grpc.health.v1.Health/Watch',
 ];
 
-/** Ended calls are forgotten when so many are remembered, or twice as many as lasted the last time. */
+/** Finished calls are pruned when this many are tracked, or twice as many as survived the last pruning. */
 const FORGET_AT_MIN = 64;
 
 export class OpenEndedCalls {
@@ -26,7 +26,7 @@ export class OpenEndedCalls {
   #forgetAt = FORGET_AT_MIN;
   #isOver = false;
 
-  /** Those that last, and of those that have ended not too many. */
+  /** The number of open calls, plus a limited number of finished ones. */
   get rememberedCount(): number {
     return this.#calls.size;
   }
@@ -40,14 +40,14 @@ export class OpenEndedCalls {
     return followed;
   }
 
-  /** Ends all that are open, and from now on each that is begun. */
+  /** Ends all open calls, and every call that begins afterwards. */
   end(): void {
     this.#isOver = true;
     const calls = [...this.#calls];
     this.#calls.clear();
     for (const call of calls) {
       if (call.finished) continue;
-      // A service is not notified of a call that it ends; this one it did not end itself.
+      // A service is not normally notified when its call is finished, but it did not finish this one itself.
       const { onCancel } = call;
       call.onCancel = undefined;
       refuse(call, Reason.STOPPED);

@@ -7,7 +7,7 @@ import { identify } from './auth/credentials.js';
 import { type ApiContext, refuse } from './context.js';
 import { whenReadable } from './when-readable.js';
 
-/** etcd's log checks no permission for compactions and grants of leases: their proposer must. */
+/** etcd's log checks no permission for compactions and lease grants, so their proposer must. */
 export function refusalBefore(
   { machine }: ApiContext,
   kind: RequestKind,
@@ -35,7 +35,7 @@ export function propose(
   else refuse(call, refusal);
 }
 
-/** A function of its own: V8 allocates what a closure captures on entry, whichever branch is taken. */
+/** This is a separate function because V8 allocates a closure's variables on entry, whichever branch is taken. */
 function proposeAsCaller(
   context: ApiContext,
   call: ServerCall,

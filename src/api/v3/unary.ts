@@ -4,7 +4,7 @@ import type { MessageType } from '../../wire/index.js';
 import { identify, type Needed, refusalOf } from './auth/credentials.js';
 import { type ApiContext, admit, emptyScratch, refuse, refuseMalformed } from './context.js';
 
-/** Sends the answer of a call. */
+/** Sends the response of a call. */
 export function replyWith<T>(context: ApiContext, call: ServerCall, type: MessageType<T>, answer: T): void {
   const scratch = emptyScratch(context);
   type.encode(scratch, answer);
@@ -12,13 +12,13 @@ export function replyWith<T>(context: ApiContext, call: ServerCall, type: Messag
 }
 
 export interface MethodAccess {
-  /** A learner answers it, too. */
+  /** True if a learner serves the method too. */
   readonly servesLearner?: boolean;
-  /** Once auth is on. */
+  /** The caller that the method requires while auth is enabled. */
   readonly needs?: Needed;
 }
 
-/** A method that takes a decoded request and answers when it likes. */
+/** Wraps a handler that takes a decoded request and may respond later. */
 export function unaryMethod<T>(
   context: ApiContext,
   type: MessageType<T>,

@@ -4,7 +4,7 @@ import type { ServerCall } from '../../transport/index.js';
 import { identify } from './auth/credentials.js';
 import { type ApiContext, refuse } from './context.js';
 
-/** Goes on when the local state may be read, and the caller is known. */
+/** Continues when the local state may be read and the caller is identified. */
 export function whenReadable(
   context: ApiContext,
   call: ServerCall,

@@ -1,6 +1,6 @@
 /**
- * A configuration that cannot be started with. `exitCode` is etcd's: 2 for syntax, 1 for meaning. `isPlain` is one that
- * etcd prints as it is, rather than in a line of the log.
+ * An invalid configuration. `exitCode` is etcd's: 2 for a syntax error and 1 for a semantic one. With `isPlain`, etcd
+ * prints the message directly rather than as a log line.
  */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';

@@ -38,7 +38,7 @@ function security(which: 'client' | 'peer'): FileSection {
 const SOCKET_OPTIONS: FileSection = {
   field: 'Config.socket-options',
   goType: 'transport.SocketOpts',
-  // Releases of etcd differ in how they spell them, and none looks at the case.
+  // etcd releases spell these keys differently, and all ignore case.
   keys: new Map([
     ['reuse-port', 'socket-reuse-port'],
     ['reuseport', 'socket-reuse-port'],

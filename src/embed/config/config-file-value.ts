@@ -26,7 +26,7 @@ const WIDE_TYPES: ReadonlyMap<string, string> = new Map([
   ['max-concurrent-streams', 'uint32'],
 ]);
 
-/** A value as JSON has it, which is what etcd makes of the file first. */
+/** A value in JSON's types, because etcd first converts the file to JSON. */
 export type JsonValue =
   | { readonly kind: 'string'; readonly value: string }
   | { readonly kind: 'number'; readonly value: number }
@@ -37,7 +37,7 @@ export type JsonValue =
 
 const TEXT_TAG = 'tag:yaml.org,2002:str';
 
-/** Of a node whose scalars are text still. */
+/** Converts a node whose scalars are still text. */
 export function jsonOf(node: ParsedNode | null | undefined): JsonValue {
   if (isMap(node)) return { kind: 'object' };
   if (isSeq(node)) return { kind: 'array', items: node.items as ParsedNode[] };

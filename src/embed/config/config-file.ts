@@ -35,7 +35,7 @@ export interface ConfigFile {
   readonly unknown: readonly UnknownKey[];
 }
 
-/** Keys that have nothing to say in a file. */
+/** The keys that have no meaning in a file. */
 const NOT_IN_FILE: ReadonlySet<string> = new Set(['config-file', 'version']);
 
 /** Of these etcd's structure has a text beside the parsed form, as its messages show. */
@@ -60,7 +60,7 @@ interface Entry {
   readonly pair: FilePair;
 }
 
-/** The first document, as in etcd: what follows is not even looked at. Values stay text, of which {@link jsonOf} knows more. */
+/** As in etcd, only the first document is parsed. Values stay text until {@link jsonOf} interprets them. */
 function firstDocument(text: string, lines: LineCounter): Document.Parsed | undefined {
   const composer = new Composer({ schema: 'failsafe', uniqueKeys: false });
   const tokens = new Parser(lines.addNewLine).parse(text);
@@ -148,8 +148,8 @@ class ConfigFileReader {
   }
 
   /**
-   * Keys in lower case, and their values. etcd makes JSON of the file first, which sorts the keys, and takes them in any
-   * case: of two that differ in nothing else the last in that order counts.
+   * Returns the keys in lower case with their values. etcd first converts the file to JSON, which sorts the keys, and
+   * ignores case. Of two keys that differ only in case, the last in that order wins.
    */
   #entries(map: YAMLMap.Parsed): Entry[] {
     const entries = new Map<string, Entry>();
@@ -159,7 +159,7 @@ class ConfigFileReader {
       .map(([key, entry]) => ({ ...entry, key: key.toLowerCase() }));
   }
 
-  /** In the order of the file, in which a merge key (`<<`) overrides what stands before it, too. */
+  /** Collects entries in file order, in which a merge key (`<<`) also overrides earlier keys. */
   #collect(map: YAMLMap.Parsed, entries: Map<string, Entry>, within: readonly YAMLMap.Parsed[]): void {
     if (within.includes(map)) this.#failAt(map, 'anchor value contains itself');
     for (const pair of map.items) {
@@ -207,7 +207,7 @@ class ConfigFileReader {
     throw this.#notYaml(node.range[0], problem);
   }
 
-  /** Throws if the file has what leads to errors elsewhere, or to none. */
+  /** Throws if the text has a known mistake that would cause a misleading error, or none at all. */
   #failByCause(isBroken: boolean): void {
     const mistake = mistakeIn(this.#text, isBroken);
     if (mistake !== undefined) throw this.#notYaml(mistake.offset, mistake.cause);

@@ -7,7 +7,7 @@ export interface DnsDiscovery {
   readonly kind: 'dns';
   /** Asked for `_etcd-server._tcp.<domain>`. */
   readonly domain: string;
-  /** Behind the service's name, for several clusters in one domain; '' for none. */
+  /** A suffix of the service name, for several clusters in one domain, or '' for none. */
   readonly serviceName: string;
 }
 
@@ -50,7 +50,7 @@ export function readDiscovery(flags: ResolvedFlags): Discovery | undefined {
   if (endpoints.includes('')) {
     throw new ConfigError('--discovery-endpoints must not contain empty endpoints', 1);
   }
-  // etcd's own sample of a file has it.
+  // A file may have this value, because etcd's sample file does.
   if (flags.value('discovery-fallback') === 'proxy' && !flags.isFromFile) {
     throw new ConfigError(
       'v2 proxy is deprecated, and --discovery-fallback can\'t be configured as "proxy"',

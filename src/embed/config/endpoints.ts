@@ -24,11 +24,11 @@ export interface Endpoints {
   readonly initialCluster: ReadonlyMap<string, readonly string[]>;
   readonly initialClusterState: 'new' | 'existing';
   readonly initialClusterToken: string;
-  /** The host that is advertised because nothing else was said; null if it was looked for in vain. */
+  /** The host that is advertised by default, or null if none could be detected. */
   readonly detectedHost?: string | null;
 }
 
-/** `name=url,name=url`: a name may come several times, and a comma behind the last one, as templates write it. */
+/** Parses `name=url,name=url`. A name may repeat, and a trailing comma is allowed because templates produce one. */
 export function parseInitialCluster(text: string): Map<string, string[]> {
   const members = new Map<string, string[]>();
   for (const part of text.split(',')) {

@@ -114,7 +114,7 @@ export interface FeatureGates {
   readonly notes: readonly ConfigNote[];
 }
 
-/** Throws {@link ConfigError} for a gate that there is not, or no boolean. */
+/** Throws {@link ConfigError} for an unknown gate or a value that is not a boolean. */
 export function readFeatureGates(flags: ResolvedFlags): FeatureGates {
   const text = flags.value('feature-gates') as string;
   let asked: Map<string, boolean>;

@@ -8,18 +8,18 @@ export interface Logging {
   readonly logLevel: LogLevel;
   readonly logFormat: 'json' | 'console';
   readonly logOutputs: readonly string[];
-  /** Undefined: files grow. */
+  /** Undefined if log files are not rotated. */
   readonly logRotation: LogRotation | undefined;
 }
 
 const BYTES_PER_MEGABYTE = 1024 * 1024;
-/** lumberjack's, where nothing is said. */
+/** lumberjack's default. */
 const MEGABYTES_MAX_DEFAULT = 100;
 
 const NO_FILES: ReadonlySet<string> = new Set(['default', 'stdout', 'stderr', 'systemd/journal']);
 
 function levelOf(given: string): LogLevel {
-  // Nothing is `info`, and case does not matter, as in etcd.
+  // As in etcd, an empty level means `info` and case is ignored.
   const text = given === '' ? 'info' : given.toLowerCase();
   if (text === 'dpanic' || text === 'panic' || text === 'fatal') return 'fatal';
   if (text === 'debug' || text === 'info' || text === 'warn' || text === 'error') return text;
@@ -60,7 +60,7 @@ function parseRotation(text: string): RotationJson {
   }
 }
 
-/** Reads lumberjack's settings as etcd's default for them writes them; of what is missing, nothing is limited. */
+/** Reads lumberjack's settings in the form of etcd's default. A missing setting means no limit. */
 export function readRotation(text: string): LogRotation {
   const json = parseRotation(text);
   for (const [key, wanted] of Object.entries(ROTATION_KEYS)) {

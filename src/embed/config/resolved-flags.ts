@@ -56,7 +56,7 @@ export function configFileOf(parsed: ParsedFlags, environment: Environment): str
   return paths.find((path) => path !== undefined && path !== '');
 }
 
-/** The settings in the file at `path`; command line and environment count no more. Throws {@link ConfigError}. */
+/** Resolves the settings from the file at `path`, ignoring flags and environment. Throws {@link ConfigError}. */
 export function resolveFile(path: string, text: string): ResolvedFlags {
   const file = parseConfigFile(text, path);
   const notes: ConfigNote[] = [
@@ -77,7 +77,7 @@ export function resolveFile(path: string, text: string): ResolvedFlags {
   return resolved(file.values, true, notes);
 }
 
-/** Puts command line and environment together. Throws {@link ConfigError} if both say something of one flag. */
+/** Merges the command line and the environment. Throws {@link ConfigError} if both set the same flag. */
 export function resolveFlags(parsed: ParsedFlags, environment: Environment): ResolvedFlags {
   const values = new Map<string, FlagValue>(parsed.given);
   const notes: ConfigNote[] = [];

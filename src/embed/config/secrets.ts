@@ -9,7 +9,7 @@ export function shownValue(flag: string, text: string): string {
   return SECRET_FLAGS.has(flag) ? HIDDEN : text;
 }
 
-/** A command line as it may be shown: a value stands behind `=`, or is the next word. */
+/** Hides the secrets in a command line, where a value follows `=` or is the next argument. */
 export function shownCommandLine(words: readonly string[]): string[] {
   return words.map((word, i) => {
     const [, dashed, flag] = /^(--?([^=]+)=)/.exec(word) ?? [];

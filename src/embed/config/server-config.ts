@@ -65,20 +65,23 @@ export interface ServerConfig extends Endpoints, TlsConfig, Logging {
   readonly compactionBatchLimit: number;
   readonly compactionSleepMs: number;
   readonly watchProgressNotifyMs: number;
-  /** Interval in which members compare their states; undefined: as Quoin sees fit. */
+  /** The interval at which members compare their hashes. Undefined selects Quoin's default. */
   readonly stateComparisonMs: number | undefined;
-  /** Free space of the backend that makes a start tidy it up; 0: never. */
+  /** A start defragments the backend if it has this much free space. 0 disables that. */
   readonly defragmentAboveBytes: number;
   /** Lets listeners share their ports with other processes. */
   readonly reusePort: boolean;
-  /** Undefined: only when asked. */
+  /** Undefined if automatic compaction is off. */
   readonly autoCompaction: AutoCompaction | undefined;
   /** Undefined: simple tokens. */
   readonly jwt: JwtOptions | undefined;
   readonly simpleTokenTtlMs: number;
   readonly bcryptCost: number;
   readonly enableGrpcGateway: boolean;
-  /** Of a new cluster, and of a running one once all its members are told so. Undefined: etcd's for new ones. */
+  /**
+   * The protocol of a new cluster, etcd's by default. A running cluster switches once all its members have this
+   * setting.
+   */
   readonly peerProtocol?: ProtocolName;
   readonly peerVersion?: string;
   /** Serves the Raft Lab. */
@@ -105,7 +108,7 @@ const BYTES_PER_MEGABYTE = 1024 * 1024;
 
 const UINT32_MAX = 4_294_967_295;
 
-/** In a million. */
+/** The sampling rate is per million. */
 const TRACING_RATE_MAX = 1_000_000;
 
 /** Requests are held in memory and written in one frame of the log, which has a bound of its own. */
@@ -133,7 +136,7 @@ function checkTimes(heartbeatMs: number, electionMs: number): void {
   }
 }
 
-/** Not done by Quoin, but what is wrong is wrong. */
+/** Quoin does no tracing, but it rejects invalid settings as etcd does. */
 function checkTracing(flags: ResolvedFlags): void {
   if (flags.value('enable-distributed-tracing') !== true) return;
   const rate = flags.value('distributed-tracing-sampling-rate') as number;
@@ -240,7 +243,7 @@ function toConfig(flags: ResolvedFlags): ServerConfig {
   };
 }
 
-/** Go's words for why a file cannot be read. */
+/** Go's error texts for a file that cannot be read. */
 const FILE_PROBLEMS: Readonly<Record<string, (path: string) => string>> = {
   ENOENT: (path) => `open ${path}: no such file or directory`,
   EACCES: (path) => `open ${path}: permission denied`,

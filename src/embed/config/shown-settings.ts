@@ -1,4 +1,4 @@
-/** Every setting as it counts, for the log: under the names of the flags, as in etcd. Secrets are not shown. */
+/** The effective settings for the log, under their flag names as in etcd. Secrets are hidden. */
 import type { FlagSpec, FlagValue } from '../../flags/go-flags.js';
 import { durationText } from '../../platform/index.js';
 import { SERVER_FLAGS } from '../flags/server-flags.js';

@@ -52,7 +52,7 @@ function readVersions(flags: ResolvedFlags): TlsVersions {
   }
 }
 
-/** etcd's rules for what belongs together, in its words. */
+/** Checks etcd's rules for which settings go together, with its error texts. */
 function checkTogether(settings: TlsSettings): void {
   const { certFile, keyFile, clientCertFile, clientKeyFile, allowedNames, allowedHostnames } = settings;
   if (hasCertificate(settings) && (certFile === '' || keyFile === '')) {
@@ -121,7 +121,7 @@ export function readTls(flags: ResolvedFlags): TlsConfig {
   return { clientTls, peerTls, autoTls };
 }
 
-/** Better no member than one that promises TLS and has nothing to serve it with. Throws {@link ConfigError}. */
+/** Refuses to start a member that has a TLS URL but no certificate for it. Throws {@link ConfigError}. */
 export function checkSecureUrls(endpoints: Endpoints, tls: TlsConfig): void {
   const client = [...endpoints.listenClientUrls, ...endpoints.listenClientHttpUrls].find(isSecure);
   if (client !== undefined && !tls.autoTls.clients && !hasCertificate(tls.clientTls)) {

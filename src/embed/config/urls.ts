@@ -45,7 +45,7 @@ export function addressOf(url: MemberUrl): string {
   return url.path === '' ? `${url.host}:${url.port}` : url.path;
 }
 
-/** Spoken by TLS. */
+/** True if the URL uses TLS. */
 export function isSecure(url: MemberUrl): boolean {
   return url.scheme === 'https' || url.scheme === 'unixs';
 }

@@ -1,6 +1,6 @@
 /**
- * Damage that editors, chats and web pages do to configuration files, by its cause: a parser would only name what it
- * led to.
+ * Detects the damage that editors, chats and web pages do to configuration files. A parser would report only its
+ * symptoms.
  */
 
 export interface TextMistake {
@@ -8,10 +8,10 @@ export interface TextMistake {
   readonly cause: string;
 }
 
-/** Quoted text and comments, where anything may stand. */
+/** Quoted text and comments, which may contain anything. */
 const FREE_TEXT = /"(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|(?<=^|\s)#.*$/g;
 
-/** Spaces that are none to YAML, and invisible characters. */
+/** Spaces that YAML does not treat as such, and invisible characters. */
 const FALSE_SPACE = /[\u00a0\u1680\u2000-\u200b\u202f\u205f\u2060\u3000\ufeff]/;
 
 const CONTROL = /(?![\t\u0085])\p{Cc}/u;

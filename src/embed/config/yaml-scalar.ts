@@ -1,4 +1,4 @@
-/** Plain scalars of YAML 1.1, as the library reads it that etcd has. */
+/** Parses plain YAML 1.1 scalars as etcd's YAML library does. */
 import { parseInteger } from '../../flags/go-flags.js';
 
 const FLOAT = /^[-+]?(\.\d+|\d+(\.\d*)?)([eE][-+]?\d+)?$/;

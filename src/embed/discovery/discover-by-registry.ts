@@ -1,7 +1,7 @@
 /**
- * The members of a new cluster by etcd's v3 discovery: keys in another etcd, below a token. Someone has written there how
- * many members there shall be; each writes itself down and waits until the first so many are there. The order is that of
- * creation, so all come to the same list.
+ * Finds the members of a new cluster with etcd's v3 discovery, which uses keys under a token in another etcd. The
+ * operator writes the cluster size there. Each member registers itself and waits until that many have. They are ordered
+ * by creation, so all members get the same list.
  */
 import { computeMemberId, type Sha1 } from '../../membership/index.js';
 import type { LogSink } from '../../platform/index.js';
@@ -13,13 +13,13 @@ export interface RegistryKey {
   readonly createRevision: number;
 }
 
-/** The other etcd, as far as it is asked. */
+/** What discovery needs from the other etcd. */
 export interface Registry {
   /** The key alone, or all that begin with it. */
   read(key: string, isPrefix: boolean): Promise<readonly RegistryKey[]>;
   /** False if the key is there already. */
   create(key: string, value: string): Promise<boolean>;
-  /** Resolves when it is worth to look again. */
+  /** Resolves when it is time to poll again. */
   pause(): Promise<void>;
 }
 
@@ -49,7 +49,7 @@ function addMember(cluster: Map<string, string[]>, text: string): void {
   }
 }
 
-/** Rejects with {@link DiscoveryError}, or with what the registry fails of. */
+/** Rejects with {@link DiscoveryError} or the registry's error. */
 export async function discoverByRegistry(
   options: RegistryOptions,
   registry: Registry,

@@ -10,7 +10,7 @@ export interface ServiceRecord {
   readonly port: number;
 }
 
-/** DNS, as far as it is asked. Both reject if there is nothing. */
+/** What discovery needs from DNS. Both methods reject if there is no record. */
 export interface ServiceResolver {
   /** The SRV records of a name. */
   services(name: string): Promise<readonly ServiceRecord[]>;

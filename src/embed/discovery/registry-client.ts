@@ -1,4 +1,4 @@
-/** The registry of v3 discovery: whichever of its endpoints answers, asked again and again until one does. */
+/** The client for v3 discovery. It retries the registry's endpoints until one responds. */
 import { Client, type ErrorReason, EtcdError, type Keyspace } from '../../client/index.js';
 import { nodePorts } from '../../node/client/node-ports.js';
 import { systemClock } from '../../node/clock.js';
@@ -11,13 +11,13 @@ import { isSecure, parseMemberUrl } from '../config/urls.js';
 import type { Registry, RegistryKey } from './discover-by-registry.js';
 import { DiscoveryError } from './discover-cluster.js';
 
-/** Between two looks at the registrations. */
+/** The interval for polling the registrations. */
 const POLL_MS = 500;
 /** etcd's: the pause doubles with each failure, eight times. */
 const BACK_OFF_MS = 1000;
 const BACK_OFF_DOUBLINGS_MAX = 8;
 
-/** Another endpoint, or a later moment, may answer. */
+/** The errors that are worth a retry, later or at another endpoint. */
 const PASSING: ReadonlySet<ErrorReason> = new Set<ErrorReason>([
   'CONNECTION_LOST',
   'DEADLINE_EXCEEDED',
@@ -54,7 +54,7 @@ export class RegistryClient implements Registry {
     return entries.map(({ key: name, value, createRevision }) => ({ key: name, value, createRevision }));
   }
 
-  /** A key that an attempt of unknown fate has created counts as there already: it has the value that was meant. */
+  /** If an attempt with an unknown outcome created the key, it counts as existing. It has the intended value. */
   async create(key: string, value: string): Promise<boolean> {
     const { succeeded } = await this.#ask(() =>
       this.#client.txn({ if: [this.#client.key(key).isAbsent()], do: [this.#client.ops.put(key, value)] }),

@@ -1,6 +1,7 @@
 /**
- * Former names of flags, of etcd 3.3 to 3.6: most lost their `experimental-`, some became feature gates, others have no
- * successor (see `retired-flags.ts`). A command line, an environment or a file of those goes on to start a member.
+ * The former flag names of etcd 3.3 to 3.6. Most lost their `experimental-` prefix, some became feature gates, and
+ * others have no successor (see `retired-flags.ts`). A command line, environment or file that uses them still starts a
+ * member.
  */
 import type { FlagSpec, FlagValue } from '../../flags/go-flags.js';
 import { RETIRED_FLAGS } from '../../flags/retired-flags.js';
@@ -64,7 +65,7 @@ export interface Renamed {
   readonly retired: ReadonlyMap<string, FlagValue>;
 }
 
-/** Puts what old names were given under the names of today; those win if both were used. */
+/** Moves the values of old flag names to the current names, which win if both were used. */
 export function renameOldFlags(given: ReadonlyMap<string, FlagValue>): Renamed {
   const values = new Map<string, FlagValue>();
   const old = new Map<string, string>();

@@ -35,13 +35,16 @@ export interface ListenerOptions extends Pick<ServerOptions, 'keepalive' | 'maxC
   readonly log: LogSink;
   /** Logged for each address. */
   readonly note: string;
-  /** Plain requests by HTTP/2 under TLS, too; default: gRPC alone, so that clients that offer HTTP/1.1 get that. */
+  /**
+   * Also serves plain requests over HTTP/2 with TLS. By default HTTP/2 is only for gRPC, so clients that offer HTTP/1.1
+   * get it.
+   */
   readonly answersAllByHttp2?: boolean;
   /** For `https:` and `unixs:`. */
   readonly tls: ReloadingFiles | undefined;
   /** The kind of client, for the log's lines about refused ones. */
   readonly side: 'client' | 'peer';
-  /** Those of all ports; default: as many as come. */
+  /** The connection count that all ports share. By default there is no limit. */
   readonly connections?: OpenConnections | undefined;
   /** Answers HTTP/1.1 until {@link HeldListeners.serve}; without it, clients wait. */
   readonly early?: Server;
@@ -61,14 +64,14 @@ export interface Serving {
     | 'maxConcurrentStreams'
   >;
   readonly http: Server;
-  /** Answers, by HTTP/2 under TLS, what is no gRPC; in plain text HTTP/2 is gRPC, as in etcd. */
+  /** Serves non-gRPC requests over HTTP/2 with TLS. As in etcd, plaintext HTTP/2 is always gRPC. */
   readonly onHttpCall?: HttpCallHandler;
 }
 
 /**
- * Connections that wait until the member serves, as many as handshakes that may be under way. They are not read, so
- * their end goes unnoticed: above that the oldest goes, whose client has most likely given up, and an honest one comes
- * again.
+ * The most connections that may wait until the member serves, which equals the limit on concurrent handshakes. They are
+ * not read, so a disconnect goes unnoticed. Beyond the limit the oldest is closed. Its client has probably given up,
+ * and will otherwise reconnect.
  */
 export const HELD_MAX = 1000;
 
@@ -78,7 +81,7 @@ interface HeldConnection {
 }
 
 /**
- * The reason for which another member's certificate is not taken. By HTTP/1.1 it is no answer, so that nobody takes it for one:
+ * Encodes the reason for rejecting a peer's certificate. For HTTP/1.1 it is deliberately not a valid response, so that
  * clients show it in their error.
  */
 function farewell(error: string, isHttp2: boolean): Uint8Array {
@@ -90,7 +93,7 @@ export class HeldListeners {
   readonly #listeners: Listener[] = [];
   readonly #bound = new Map<MemberUrl, Listener>();
   readonly #connections = new Set<ServerConnection>();
-  /** Of HTTP/1.1: a server that does not listen itself keeps no list of them. */
+  /** The HTTP/1.1 connections. A Node.js server that does not listen itself keeps no list of them. */
   readonly #sockets = new Set<Socket>();
   readonly #answers = new OpenAnswers();
   readonly #flushQueue = new FlushQueue(systemClock);
@@ -103,7 +106,10 @@ export class HeldListeners {
     this.#options = options;
   }
 
-  /** Listens on every URL; those of one address share it, as `http:` and `https:` may. Rejects if one cannot be had. */
+  /**
+   * Listens on every URL. URLs with one address share it, as `http:` and `https:` may. Rejects if an address is
+   * unavailable.
+   */
   async bind(): Promise<void> {
     const { urls, log, note, reusePort, connections, side } = this.#options;
     const admit = (socket: Socket): boolean => connections?.admit(socket, side) ?? true;
@@ -136,7 +142,7 @@ export class HeldListeners {
     return this.#bound.get(url)?.address ?? addressOf(url);
   }
 
-  /** The URLs, each with the port that it was given if it asked for any. */
+  /** Returns the URLs, with port 0 replaced by the assigned port. */
   boundUrls(): readonly string[] {
     return [...this.#bound].map(([{ text, port }, listener]) =>
       port === 0 ? text.replace(/:0$/, `:${listener.port}`) : text,
@@ -165,7 +171,7 @@ export class HeldListeners {
       files: must(tls, 'a secure URL was checked to have a certificate'),
       protocols: traffic === 'http' ? ['http/1.1'] : both,
       onRejected: (rejection) => this.#noteRejected(rejection),
-      // Members put it into their logs. Clients of gRPC would take it for a connection, and come again at once.
+      // Peers log this reason. gRPC clients would take it for a successful connection and reconnect immediately.
       ...(side === 'peer' ? { farewell } : {}),
     };
   }
@@ -185,7 +191,7 @@ export class HeldListeners {
     this.#noteRejected({ remoteAddress, serverName: '', names: undefined, error });
   }
 
-  /** Begins to answer, the oldest connections first. */
+  /** Starts serving, with the oldest connections first. */
   serve(serving: Serving): void {
     this.#serving = serving;
     this.#answers.follow(serving.http);
@@ -195,8 +201,8 @@ export class HeldListeners {
   }
 
   /**
-   * Accepts no more, lets calls finish for at most `graceMs`, then closes the rest. `onGoodbye` is called once all
-   * clients have been asked to go elsewhere: calls that are ended then are not begun here again.
+   * Stops accepting, lets calls finish for at most `graceMs`, and then closes the rest. `onGoodbye` is called once all
+   * clients have been asked to reconnect elsewhere, so calls that end then are not retried here.
    */
   async close(graceMs: number, onGoodbye?: () => void): Promise<void> {
     const closing = this.#listeners.map((listener) => listener.close());
@@ -209,7 +215,7 @@ export class HeldListeners {
     await Promise.all(closing);
   }
 
-  /** Resolves when no call is open and no answer owed any more, or when the time is up. */
+  /** Resolves when no call is open and no response is pending, or when the time is up. */
   #answered(graceMs: number): Promise<void> {
     return new Promise((resolve) => {
       const late = systemClock.setTimer(graceMs, resolve);

@@ -1,4 +1,4 @@
-/** HTTP requests that came by HTTP/2, as the endpoints see them, which do not know by what they are asked. */
+/** Adapts HTTP/2 requests for the endpoints, which do not know which HTTP version is used. */
 import type {
   BodyFlow,
   BodyReader,

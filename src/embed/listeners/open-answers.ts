@@ -1,21 +1,21 @@
 /**
- * Requests by HTTP/1.1 that are being answered. A shutdown waits for answers that are owed; connections with an endless
- * answer (a watch) are closed, as are those that rest.
+ * Tracks HTTP/1.1 requests in progress. A shutdown waits for pending responses, but closes idle connections and those
+ * with an endless response (a watch).
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
-/** Nothing has been said yet, or everything but not all of it has gone. */
+/** True if the response has not started, or is complete but not fully sent. */
 function isOwed(response: ServerResponse): boolean {
   return !response.headersSent || response.writableEnded;
 }
 
 export class OpenAnswers {
-  /** Socket of each, which a response that waits behind another one does not have yet. */
+  /** The socket of each response. A pipelined response does not reference its socket yet. */
   readonly #sockets = new Map<ServerResponse, Socket>();
   #onSettled: (() => void) | undefined;
 
-  /** Of a server whose own handler comes first. */
+  /** Tracks the requests of a server whose own handler runs first. */
   follow(server: Server): void {
     server.on('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
       if (response.destroyed || response.writableFinished) return;
@@ -27,7 +27,7 @@ export class OpenAnswers {
     });
   }
 
-  /** Closes connections without an owed answer, now or as soon as it has left; resolves when none is owed. */
+  /** Closes each connection once it has no pending response. Resolves when none is pending. */
   settled(sockets: Iterable<Socket>): Promise<void> {
     return new Promise((resolve) => {
       this.#onSettled = resolve;

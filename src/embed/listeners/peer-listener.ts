@@ -1,4 +1,4 @@
-/** The peer port: streams of the other members, and their questions by HTTP. */
+/** The peer port, which serves the other members' streams and HTTP requests. */
 import type { Server } from 'node:http';
 import { createHttpServer } from '../../node/http/http-server.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
@@ -11,14 +11,16 @@ import { HeldListeners } from './held-listeners.js';
 /** Two lanes and a snapshot are one stream each, on connections of their own; questions are short calls on a fourth. */
 const STREAMS_MAX = 100;
 
-/** Members of a new cluster ask one another for what none of them knows yet: they need not wait for it. */
+/**
+ * The members of a new cluster ask one another for information that none has yet, so they get this instead of waiting.
+ */
 const NOT_STARTED: HttpResponse = {
   status: 503,
   headers: { 'Content-Type': 'text/plain; charset=utf-8', Connection: 'close' },
   body: 'the member has not started yet\n',
 };
 
-/** Silence of another member's connection after which it is asked whether it is there, in election time-outs. */
+/** A peer's connection is pinged after this many election timeouts of silence. */
 const PING_FACTOR = 5;
 
 export interface PeerListenersConfig {
@@ -64,12 +66,12 @@ export class PeerListeners {
     });
   }
 
-  /** Listens on every peer URL. Rejects if one cannot be had. */
+  /** Listens on every peer URL. Rejects if an address is unavailable. */
   bind(): Promise<void> {
     return this.#listeners.bind();
   }
 
-  /** Begins to answer, the oldest connections first. */
+  /** Starts serving, with the oldest connections first. */
   serve(serving: PeerServing): void {
     this.#listeners.serve({
       options: {
@@ -84,7 +86,7 @@ export class PeerListeners {
     });
   }
 
-  /** Closes everything at once; the network has said what there was to say. */
+  /** Closes everything immediately. The network has already sent its last messages. */
   close(): Promise<void> {
     return this.#listeners.close(0);
   }

@@ -42,7 +42,7 @@ async function settingsOf(
   return withoutAuthority(settings, log);
 }
 
-/** Certificates that members make themselves have no authority to be checked by: as in etcd, checks are left out. */
+/** Self-signed certificates have no authority to verify them against, so the checks are skipped, as in etcd. */
 function withoutAuthority(settings: TlsSettings, log: LogSink): TlsSettings {
   const { allowedNames, allowedHostnames, crlFile } = settings;
   if (asksForCertificate(settings) || crlFile !== '' || allowedNames.length + allowedHostnames.length > 0) {

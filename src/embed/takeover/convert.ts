@@ -8,7 +8,7 @@ import type { Entry, HardState } from '../../raft/index.js';
 import { Wal } from '../../storage/index.js';
 import type { EtcdFiles } from './etcd-files.js';
 
-/** The new log is written so many bytes of entries at a time. */
+/** The new log is written in batches of this size. */
 const APPEND_BYTES = 8 * 1024 * 1024;
 
 /** Resolves with the revision of the new database. */

@@ -1,6 +1,6 @@
 /**
- * etcdserverpb.Auth: users, roles, permissions, logins. Changes go through the log with the caller's name and are decided
- * there; reads come after a barrier.
+ * etcdserverpb.Auth: users, roles, permissions and logins. Changes are replicated with the caller's name and authorized
+ * when they are applied. Reads are linearizable.
  */
 import { type Credentials, ROOT } from '../../../auth/index.js';
 import { authReason, wirePermission } from '../../../state-machine/index.js';
@@ -61,7 +61,7 @@ function headerOf(context: ApiContext): ResponseHeader {
   return { clusterId, memberId, revision: machine.store.revision, raftTerm: machine.appliedTerm };
 }
 
-/** Proposes a request on behalf of the caller; the answer is a header alone. */
+/** Proposes a request on behalf of the caller. The response has only a header. */
 function proposeAs<T>(
   context: ApiContext,
   call: ServerCall,
@@ -73,7 +73,7 @@ function proposeAs<T>(
   propose(context, call, kind, body, 0, body.length);
 }
 
-/** {@link proposeAs} for a new user or role: what would end the members of etcd's must not come into the log. */
+/** Like {@link proposeAs}, for a new user or role. A name that would crash etcd members must not enter the log. */
 function proposeNamed<T extends { readonly name: string }>(
   context: ApiContext,
   call: ServerCall,
@@ -114,7 +114,7 @@ function changes(context: ApiContext): Methods {
   ];
 }
 
-/** Goes on behind a barrier, when the caller is known. */
+/** Continues after a read barrier, once the caller is identified. */
 function afterBarrier(
   context: ApiContext,
   call: ServerCall,
@@ -209,9 +209,9 @@ function reads(context: ApiContext): Methods {
   ];
 }
 
-/** Methods that work with passwords, which takes time: in the thread pool. */
+/** The methods that hash passwords, which is slow and runs in the thread pool. */
 function passwords(context: ApiContext): Methods {
-  /** Gives back the request with the password as a hash, or undefined if that was refused. */
+  /** Returns the request with its password hashed, or undefined if the password was rejected. */
   const hashed = async <T extends { readonly password: string; readonly hashedPassword: string }>(
     call: ServerCall,
     request: T,

@@ -1,7 +1,7 @@
 /**
- * The user of a call: that of its token, in metadata `token` or else `authorization` (with or without `Bearer `); without a
- * token, the user whom the certificate of the connection names. With neither there is none, and permissions refuse the call
- * once auth is on.
+ * Identifies the user of a call by its token, in the metadata `token` or else `authorization` (with or without `Bearer
+ * `). Without a token, the user is the one named by the connection's certificate. With neither there is no user, and
+ * the call is rejected while auth is enabled.
  */
 import type { AuthRefusal, Credentials } from '../../../auth/index.js';
 import { authReason } from '../../../state-machine/index.js';
@@ -16,7 +16,10 @@ export function tokenOf(call: ServerCall): string | undefined {
   return token?.startsWith(BEARER) === true ? token.slice(BEARER.length) : token;
 }
 
-/** By etcd's protocol a promotion is passed on with a token: the leader does not see the caller's certificate. */
+/**
+ * Under etcd's protocol a promotion is forwarded with a token, because the leader does not see the caller's
+ * certificate.
+ */
 export function withTokenForLeader(
   context: ApiContext,
   call: ServerCall,
@@ -33,7 +36,7 @@ export function withTokenForLeader(
     .then((outcome) => (typeof outcome === 'string' ? next(outcome) : refuse(call, outcome)));
 }
 
-/** Decides about a change of the members that another member has passed on, with its caller's token. */
+/** Authorizes a membership change that another member has forwarded with its caller's token. */
 export function judgeAdmin(
   context: Pick<ApiContext, 'machine' | 'logins'>,
   token: string | undefined,
@@ -48,8 +51,8 @@ export function judgeAdmin(
 }
 
 /**
- * The user whom the call's certificate names, with present permissions. Not for calls by a gateway: there the
- * certificate is the gateway's (etcd's rule, and its mark).
+ * Returns the user that the call's certificate names, with current permissions. As in etcd, this excludes calls marked
+ * as coming from a gateway, whose certificate is the gateway's.
  */
 export function certifiedCaller(context: ApiContext, call: ServerCall): Credentials | undefined {
   const user = call.certifiedName;
@@ -57,7 +60,9 @@ export function certifiedCaller(context: ApiContext, call: ServerCall): Credenti
   return { user, revision: context.machine.auth.revision };
 }
 
-/** Goes on once the caller is known; an invalid token ends the call. Without auth tokens do not count. */
+/**
+ * Continues once the caller is identified. An invalid token ends the call. Tokens are ignored while auth is disabled.
+ */
 export function identify(
   context: ApiContext,
   call: ServerCall,
@@ -73,7 +78,7 @@ export function identify(
   });
 }
 
-/** The caller, if that is known without waiting. Undefined says nothing: {@link identify} will. */
+/** Returns the caller if it is known without waiting. Undefined means that {@link identify} must decide. */
 export function knownCaller(context: ApiContext, call: ServerCall): Credentials | undefined {
   const token = tokenOf(call);
   return token === undefined ? certifiedCaller(context, call) : context.logins.known(token);
@@ -98,7 +103,7 @@ const CODE_NAMES: Readonly<Record<number, string>> = {
   [Status.UNAUTHENTICATED]: 'Unauthenticated',
 };
 
-/** Decides about a message of a stream whose token is known by now, see {@link whenTokenKnown}. */
+/** Authorizes a message of a stream whose token is already resolved. See {@link whenTokenKnown}. */
 export function refusalNow(
   context: ApiContext,
   call: ServerCall,
@@ -111,7 +116,7 @@ export function refusalNow(
   return authReason(ask(caller));
 }
 
-/** Why the caller may not watch, in the words of a Go error, which clients know; undefined if it may. */
+/** Returns the Go error text that clients expect if the caller may not watch, or else undefined. */
 export function watchRefusal(
   context: ApiContext,
   call: ServerCall,
@@ -125,8 +130,9 @@ export function watchRefusal(
 }
 
 /**
- * Holds a stream's messages back until its token is known, which may take a moment on the member that sees it first; then
- * `open` takes the stream over, and gets them. With an unknown token each request is refused by itself.
+ * Holds back a stream's messages until its token is resolved, which may take a moment on a member that has not seen it
+ * yet. `open` then takes over the stream and receives them. If the token is unknown, each request is rejected
+ * separately.
  */
 export function whenTokenKnown(context: ApiContext, call: StreamCall, open: () => void): void {
   const token = context.machine.auth.enabled ? tokenOf(call) : undefined;

@@ -1,10 +1,10 @@
 /**
- * Locks and elections are one thing: keys under a common prefix, each bound to its maker's lease, and in order of their
- * create revisions. The owner of the oldest key holds the lock, or leads. Every other one waits for the deletion of the
- * youngest key before its own, so that one deletion wakes one waiter and no herd, and the order is that of arrival.
+ * Locks and elections share one mechanism: keys under a common prefix, each attached to its creator's lease and ordered
+ * by create revision. The owner of the oldest key holds the lock, or leads. Every other owner waits for the deletion of
+ * the key just before its own, so one deletion wakes one waiter and waiters are served in order of arrival.
  *
- * The key is the prefix and the lease's id in hex, as etcd has it, so that Go clients with sessions of their own and the
- * callers of these services stand in one queue.
+ * As in etcd, the key is the prefix plus the lease id in hex, so Go clients with their own sessions share one queue
+ * with the callers of these services.
  */
 import type { WatchableStore } from '../../../mvcc/index.js';
 import { concatBytes, encodeUtf8 } from '../../../stdx/index.js';
@@ -14,7 +14,7 @@ import { SESSION_TTL_SECONDS } from '../limits.js';
 import { PredecessorWait } from './predecessor-wait.js';
 import type { KeyInterval } from './queue-keys.js';
 
-/** Goes on with the caller's lease, or with a new one if it has brought none. */
+/** Continues with the caller's lease, or with a new one if it gave none. */
 export function withLease(kv: CallerKv, lease: bigint, next: (lease: bigint) => void): void {
   if (lease !== 0n) next(lease);
   else kv.grant(SESSION_TTL_SECONDS, next);
@@ -25,7 +25,7 @@ function ignore(): void {}
 export class Candidacy {
   readonly key: Uint8Array;
   readonly lease: bigint;
-  /** Once entered. */
+  /** Set once the candidate has entered the queue. */
   createRevision = 0;
   readonly #kv: CallerKv;
   readonly #store: WatchableStore;
@@ -41,9 +41,8 @@ export class Candidacy {
   }
 
   /**
-   * Takes a place in the queue, or finds the one that the lease has there already. The first operation of the answer
-   * that did not succeed is a range of the key as it was found; those of `also` follow. A caller that gives up the call
-   * from now on gives up the place.
+   * Enters the queue, or finds the place that the lease already has. If the key existed, the first operation of the
+   * response is a range of it. The results of `also` follow. From now on, cancelling the call gives up the place.
    */
   enter(value: Uint8Array, also: readonly RequestOp[], done: (answer: TxnResponse) => void): void {
     const { call } = this.#kv;
@@ -59,13 +58,13 @@ export class Candidacy {
         call.onCancel = () => this.leave();
         done(answer);
       } else if (answer.succeeded) {
-        // The client will never know of this place. One that was found belongs to another call, too.
+        // The client will never learn of this new place. A place that already existed also belongs to another call.
         this.leave();
       }
     });
   }
 
-  /** Calls back once there is no older key, with whether the own one is there still. */
+  /** Calls back once there is no older key, with whether the candidate's own key still exists. */
   awaitTurn(done: (isThere: boolean, answer: TxnResponse) => void): void {
     this.#wait = new PredecessorWait(this.#kv, this.#store, this.#keys, this, (answer) => {
       if (this.#kv.call.finished) return;
@@ -73,7 +72,7 @@ export class Candidacy {
     });
   }
 
-  /** Deletes the own key, unless it is another one by now. */
+  /** Deletes the candidate's key, unless it has been recreated since. */
   leave(): void {
     this.#wait?.cancel();
     const request = {
@@ -81,7 +80,7 @@ export class Candidacy {
       success: [deleteOp(this.key)],
       failure: [],
     };
-    // If this is refused, the lease will end some time.
+    // If this fails, the key goes when its lease expires.
     this.#kv.txn(request, ignore, ignore);
   }
 }

@@ -79,7 +79,7 @@ function proclaim(context: ApiContext, call: ServerCall, { leader, value }: Proc
   });
 }
 
-/** A caller that does not lead has nothing to give up: that succeeds. */
+/** Resigning succeeds for a caller that does not lead. */
 function resign(context: ApiContext, call: ServerCall, { leader }: ResignRequest): void {
   const kv = new CallerKv(context, call);
   if (leader === undefined) return kv.fail(NO_LEADER_KEY);

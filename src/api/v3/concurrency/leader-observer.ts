@@ -1,6 +1,6 @@
 /**
- * Sends a stream the leader of an election and its value, from now on. A caller that reads slowly misses leaders and
- * values in between at most when the leader changes; the latest always comes.
+ * Streams the leader of an election and its value. A slow caller may miss intermediate leaders and values, but only
+ * when the leader changes. It always gets the latest.
  */
 import {
   EVENT_DELETE,
@@ -44,9 +44,9 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
   readonly #parts: LeaderObserverParts;
   readonly #keys: KeyInterval;
   #watcher: Watcher | undefined;
-  /** Of one leader's key, rather than for the first key of the election. */
+  /** True while watching one leader's key, rather than waiting for the election's first key. */
   #isFollowing = false;
-  /** Events of the present watcher do not count any more. */
+  /** True while the events of the current watcher are ignored. */
   #isMovingOn = false;
   #isOver = false;
   #ready = true;
@@ -92,7 +92,7 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
     }
   }
 
-  /** Proclamations in between are lost, but not the present one. */
+  /** Intermediate proclamations are lost, but the current one is read. */
   compacted(): void {
     this.#moveOn(() => this.#read());
   }
@@ -122,7 +122,7 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
     this.#watcher = this.#parts.store.watch({ ...spec, prevKv: false }, this);
   }
 
-  /** In a turn of its own: the store is handing out events now. */
+  /** Defers `next`, because the store is delivering events now. */
   #moveOn(next: () => void): void {
     if (this.#isMovingOn) return;
     this.#isMovingOn = true;
@@ -142,7 +142,7 @@ export class LeaderObserver implements WatchSink, WatchReader, LeaderDependent {
     if (!this.#call.send(message, 0, message.length)) this.#ready = false;
   }
 
-  /** etcd ends the stream without a word; but a client that could go on elsewhere, or later, should know. */
+  /** etcd ends the stream silently, but a client that could retry elsewhere or later should get the error. */
   #refused({ code, message }: Refusal): void {
     this.#end();
     if (code === Status.UNAVAILABLE) this.#call.finish(code, message);

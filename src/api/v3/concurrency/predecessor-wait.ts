@@ -1,4 +1,4 @@
-/** Waits until a key is the first in a queue of keys, and looks whether it is there still: both in one read. */
+/** Waits until a key is first in a queue of keys. The same read checks that the key still exists. */
 import { EVENT_DELETE, type WatchableStore, type Watcher, type WatchSink } from '../../../mvcc/index.js';
 import { copyOf, EMPTY_BYTES } from '../../../stdx/index.js';
 import { type CallerKv, firstFound, rangeOp, type TxnContinuation } from '../kv/caller-kv.js';
@@ -25,8 +25,8 @@ export class PredecessorWait implements WatchSink {
   #isAskingSoon = false;
 
   /**
-   * Calls back when no key of the interval was created before the own one. The second operation of the answer is a range
-   * of the own key.
+   * Calls back when no key of the interval is older than the caller's. The second operation of the response is a range
+   * of the caller's key.
    */
   constructor(kv: CallerKv, store: WatchableStore, keys: KeyInterval, own: OwnKey, done: TxnContinuation) {
     this.#kv = kv;
@@ -47,12 +47,12 @@ export class PredecessorWait implements WatchSink {
     this.#askSoon();
   }
 
-  /** The key's history is gone; its state is known. */
+  /** The key's history is compacted, so its current state is read instead. */
   compacted(): void {
     this.#askSoon();
   }
 
-  /** Not from within the turn in which entries are applied or events are handed out. */
+  /** Defers the read, which must not run while entries are applied or events are delivered. */
   #askSoon(): void {
     if (this.#isAskingSoon) return;
     this.#isAskingSoon = true;

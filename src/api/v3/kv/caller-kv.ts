@@ -1,9 +1,9 @@
 /**
- * Changes of keys on behalf of a caller whose call is about something else: a lock, an election. All of it goes with
- * the caller's rights, so that no key is reached through a lock that its caller could not reach directly.
+ * Reads and changes keys on behalf of a lock or election call. Everything runs with the caller's permissions, so a lock
+ * gives no access to keys that its caller could not reach directly.
  *
- * A refusal ends the call in etcd's words, but with code 2: there these services are clients of the server they run in,
- * and errors that clients hold have lost their code (all but those of deadlines).
+ * An error ends the call with etcd's text but with code 2. In etcd these services are clients of their own server, and
+ * client errors have lost their code (except for deadlines).
  */
 import type { Credentials } from '../../../auth/index.js';
 import {
@@ -41,7 +41,7 @@ export type RefusalContinuation = (refusal: Refusal) => void;
 export class CallerKv {
   readonly context: ApiContext;
   readonly call: ServerCall;
-  /** Kept, since what a call leaves behind is cleared away after its end. */
+  /** The token is kept because the cleanup runs after the call has ended. */
   readonly #token: string | undefined;
   /** Ends the call when a request that it needs is refused. */
   onRefused: RefusalContinuation;
@@ -92,7 +92,7 @@ export class CallerKv {
         if (authRefusal !== undefined) return refused(authReason(authRefusal));
         const scratch = emptyScratch(this.context);
         const refusal = atOnce(machine.readTxn(request, new Answer(scratch)));
-        // A copy: the answer that is made of this one is encoded into the same scratch.
+        // The bytes are copied because the response that is built from them is encoded into the same scratch buffer.
         if (refusal === undefined) done(TxnResponse.decode(scratch.buf.slice(0, scratch.len)));
         else refused(refusal);
       }, refused);
@@ -118,7 +118,7 @@ export class CallerKv {
     }, refused);
   }
 
-  /** Anew each time: rights may change, and tokens end, while a call waits. */
+  /** Identifies the caller for each request, because permissions may change and tokens expire while a call waits. */
   #identify(next: (caller: Credentials | undefined) => void, refused: RefusalContinuation): void {
     const { machine, logins } = this.context;
     if (!machine.auth.enabled) return next(undefined);

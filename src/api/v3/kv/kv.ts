@@ -1,6 +1,6 @@
 /**
- * etcdserverpb.KV: reads are answered from the local state, changes go through the log as the bytes the client sent. Static
- * checks come first, before anything else is asked (etcd's order).
+ * etcdserverpb.KV. Reads are served from the local state, and changes go through the log as the bytes that the client
+ * sent. As in etcd, static checks come first.
  */
 import type { Waiter } from '../../../server/index.js';
 import {
@@ -72,7 +72,7 @@ function txn(
   end: number,
 ): void {
   if (context.options.maxTxnOps > 0 && guardedPutView.decode(buf, start, end)) {
-    // Its form passes all static checks.
+    // A transaction of this shape passes all static checks.
     if (!admit(context, call) || !withinQuota(context, call, costOfView(guardedPutView.put))) return;
     return propose(context, call, RequestKind.TXN, buf, start, end);
   }
@@ -96,7 +96,7 @@ function readTxn(context: ApiContext, queue: ReadQueue, call: ServerCall, reques
   });
 }
 
-/** The other members would change the keys even if this one finds that a range cannot be answered. */
+/** Checks the ranges before proposing, because the other members would change the keys even if a range fails here. */
 function proposeWithRanges(
   context: ApiContext,
   call: ServerCall,
@@ -105,7 +105,7 @@ function proposeWithRanges(
 ): void {
   whenReadable(context, call, false, (caller) => {
     const { machine } = context;
-    // Rights first: the other refusal tells which way the compares went.
+    // Permissions are checked first, because the other error reveals the outcome of the compares.
     const refusal = authReason(machine.permissions.txn(caller, request)) ?? machine.checkTxn(request);
     if (refusal !== undefined) refuse(call, refusal);
     else propose(context, call, RequestKind.TXN, body, 0, body.length);

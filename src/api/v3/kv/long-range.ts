@@ -1,4 +1,4 @@
-/** The answer of Range when it is long: read slice by slice at one revision, and sent in the pieces it was read in. */
+/** A long Range response, which is read in slices at one revision and sent in the pieces it was read in. */
 import { RangePage, type RangeRun } from '../../../mvcc/index.js';
 import { endRange } from '../../../state-machine/index.js';
 import { PieceWriter } from '../../../stdx/index.js';
@@ -8,10 +8,10 @@ import { ANSWER_TOO_LONG, type ApiContext, refuse } from '../context.js';
 import { ANSWER_BYTES_MAX, RANGE_SLICE_BYTES, RANGE_SLICE_VISITS } from '../limits.js';
 import type { LongRead, ReadQueue } from './read-queue.js';
 
-/** Used by one slice after the other. */
+/** Shared by all slices. */
 const slice = new RangePage(RANGE_SLICE_BYTES, RANGE_SLICE_VISITS);
 
-/** No revision of users and roles: what was begun without auth ends once it is on. */
+/** Used instead of an auth revision. A read that began without auth fails once auth is enabled. */
 const WITHOUT_AUTH = -1;
 
 /** The fields `more` and `count`. */
@@ -23,7 +23,7 @@ export interface LongRangeParts {
   readonly call: ServerCall;
   /** Continues the range. */
   readonly run: RangeRun;
-  /** Begins it anew, when a compaction or a new state of the member has overtaken it. */
+  /** Restarts the range after a compaction or a snapshot has invalidated it. */
   readonly again: () => void;
 }
 
@@ -33,7 +33,7 @@ export class LongRange implements LongRead {
   readonly #authRevision: number;
   #hasBegun = false;
 
-  /** `buf[0, length)` is the beginning of the answer. */
+  /** `buf[0, length)` is the beginning of the response. */
   constructor(parts: LongRangeParts, buf: Uint8Array, length: number) {
     this.#parts = parts;
     this.#pieces.makeRoom(length);

@@ -1,7 +1,7 @@
 /**
- * KV.RangeStream of etcd 3.7: a range as a stream of pieces that merge into the answer of Range. All pieces are read at
- * one revision, whatever is written meanwhile. A piece is read when there is room for it, so an answer of any size takes
- * the memory of one, and other requests have their turn between two.
+ * KV.RangeStream of etcd 3.7 streams a range in pieces that merge into a Range response. All pieces are read at one
+ * revision, regardless of concurrent writes. A piece is read only when there is room for it, so a response of any size
+ * needs the memory of one piece, and other requests run between pieces.
  */
 import { RangePage, RangeQuery, type RangeRun } from '../../../mvcc/index.js';
 import { authReason, checkRange, endRange, fillQuery } from '../../../state-machine/index.js';
@@ -29,13 +29,13 @@ const REVISION_FILTER: Refusal = {
   message: 'RangeStream does not support revision filters',
 };
 
-/** No revision of users and roles: what was begun without auth ends once it is on. */
+/** Used instead of an auth revision. A read that began without auth fails once auth is enabled. */
 const WITHOUT_AUTH = -1;
 
 /** RangeStreamResponse.range_response. */
 const TAG_RANGE_RESPONSE = 0x0a;
 
-/** Used by each piece in turn; nothing keeps them across turns. */
+/** Shared by all pieces. Nothing keeps them across event-loop iterations. */
 const query = new RangeQuery();
 const page = new RangePage(RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS);
 
@@ -60,9 +60,9 @@ class RangeStream {
   readonly #context: ApiContext;
   readonly #call: StreamCall;
   readonly #request: RangeRequest;
-  /** The store's at the first piece, for the header. */
+  /** The store's revision at the first piece, for the header. */
   readonly #storeRevision: number;
-  /** The permission was given at it. */
+  /** The auth revision at which the permission was checked. */
   readonly #authRevision: number;
   /** Continues the range after the first piece. */
   #run: RangeRun | undefined;
@@ -146,7 +146,7 @@ export function rangeStreamService(context: ApiContext): [string, MethodHandler]
     call.onMessage = (buf, start, end) => {
       call.onMessage = undefined;
       try {
-        // The stream outlives the turn, and with it the bytes of the request.
+        // The request is copied because the stream outlives its bytes.
         begin(context, call, RangeRequest.decode(copyOf(buf, start, end)));
       } catch (error) {
         refuseMalformedMessage(call, error);

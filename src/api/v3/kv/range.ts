@@ -1,6 +1,6 @@
 /**
- * KV.Range, answered in place when this member may (serializable ones always). Static checks come first, before anything
- * else is asked (etcd's order).
+ * KV.Range. It is served immediately when this member may do so, which is always for a serializable range. As in etcd,
+ * static checks come first.
  */
 import type { Credentials } from '../../../auth/index.js';
 import {
@@ -46,7 +46,7 @@ function fillQuery(): void {
   query.maxCreateRevision = view.maxCreateRevision;
 }
 
-/** The refusal if the caller may not read the range in `view`. */
+/** Returns an error if the caller may not read the range in `view`. */
 function authRefusalOf(context: ApiContext, caller: Credentials | undefined): Refusal | undefined {
   const { permissions } = context.machine;
   const { buf, keyStart, keyEnd, rangeEndStart, rangeEndEnd } = view;
@@ -80,7 +80,7 @@ export class RangeMethod {
     this.#answerWhenReadable(call, buf, from, end);
   }
 
-  // Closures stand in methods of their own: V8 allocates their variables on entry, also where none is made.
+  // Closures have their own methods, because V8 allocates captured variables on entry even if no closure is created.
 
   #answerWhenReadable(call: ServerCall, buf: Uint8Array, from: number, end: number): void {
     whenReadable(this.#context, call, view.serializable, (caller) => {
@@ -90,7 +90,10 @@ export class RangeMethod {
     });
   }
 
-  /** Answers the range in `view`, which `buf` holds: at once, unless there have been many; one key may always be read. */
+  /**
+   * Serves the range in `view`, which `buf` holds. It is postponed if this iteration's budget is spent, unless it reads
+   * one key.
+   */
   #answerInTurn(
     call: ServerCall,
     buf: Uint8Array,
@@ -119,7 +122,7 @@ export class RangeMethod {
     };
   }
 
-  /** `attempts`: how often it was begun before. */
+  /** `attempts` counts the earlier starts of this range. */
   #answer(
     call: ServerCall,
     buf: Uint8Array,
@@ -147,12 +150,12 @@ export class RangeMethod {
     this.#queue.add(new LongRange(parts, scratch.buf, scratch.len));
   }
 
-  /** Appends what the query in `query` finds, or the beginning of it; then there is a run to go on with. */
+  /** Appends the result of `query`, or its beginning. In that case it returns a run that continues the range. */
   #begin(out: ByteWriter, attempts: number): RangeRun | undefined {
     const { store } = this.#context.machine;
     start.visits = 0;
     let run: RangeRun | undefined;
-    // Compactions without a pause must not keep a range from its end.
+    // Continuous compactions must not keep a range from finishing.
     if (attempts === RANGE_SLICED_ATTEMPTS) store.range(query, out);
     else run = store.beginRange(query, start, out);
     this.#queue.spend(out.len + start.visits * KEY_VISIT_COST);

@@ -1,44 +1,44 @@
 /**
- * Shares out the turns of the event loop among reads, so that a put, a heartbeat or a watch never waits for more than a few
- * milliseconds of them. Reads are answered as they come until a turn has done its share; further ones wait for the next.
- * One that turns out to be long goes on in slices, a slice a turn.
+ * Budgets the reads in each event-loop iteration, so that a put, a heartbeat or a watch never waits more than a few
+ * milliseconds for them. Reads are served as they arrive until the budget is spent, and further ones wait for the next
+ * iteration. A long read continues with one slice per iteration.
  */
 import type { Clock } from '../../../platform/index.js';
 import { READ_COST_COUNTED, SLICES_IN_A_ROW, TURN_COST_MAX } from '../limits.js';
 
 /** The rest of a long read. */
 export interface LongRead {
-  /** Does a slice; false when it is over, or will come back by itself. */
+  /** Runs a slice. Returns false when the read is finished or will reschedule itself. */
   step(): boolean;
 }
 
 export class ReadQueue {
   readonly #clock: Clock;
-  /** In bytes of answers, or what takes as long. */
+  /** The cost spent in this iteration, in response bytes or the equivalent work. */
   #cost = 0;
   #isScheduled = false;
   #postponed: (() => void)[] = [];
   #long: LongRead[] = [];
-  /** Slices that the first of them has had in a row. */
+  /** The consecutive slices that the first long read has had. */
   #slices = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** True if a read has to wait for another turn. */
+  /** True if a read must wait for another event-loop iteration. */
   get isTurnOver(): boolean {
     return this.#cost >= TURN_COST_MAX || this.#postponed.length > 0;
   }
 
-  /** Counts an answer that was given in this turn. */
+  /** Charges a response to this iteration's budget. */
   spend(cost: number): void {
     if (cost < READ_COST_COUNTED) return;
     this.#cost += cost;
     this.#schedule();
   }
 
-  /** Calls `read` in one of the next turns, in the order of coming. */
+  /** Calls `read` in a later event-loop iteration, in order of arrival. */
   postpone(read: () => void): void {
     this.#postponed.push(read);
     this.#schedule();
@@ -66,7 +66,7 @@ export class ReadQueue {
     if (this.#postponed.length > 0 || this.#long.length > 0) this.#schedule();
   };
 
-  /** One after the other, so that few are half done and hold memory; but a very long one lets others pass now and then. */
+  /** Long reads run one at a time, so that few hold memory. A very long one occasionally lets others pass. */
   #slice(): void {
     const read = this.#long[0];
     if (read === undefined) return;

@@ -1,6 +1,5 @@
 /**
- * A transaction that only reads: answered in place, or if it reads very many keys slice by slice, all of them at the revision at
- * which it was begun.
+ * Serves a read-only transaction. One that reads very many keys runs in slices, all at the revision at which it began.
  */
 import { Answer, atOnce, OVERTAKEN, type Slices } from '../../../state-machine/index.js';
 import { ByteWriter } from '../../../stdx/index.js';
@@ -12,7 +11,7 @@ import type { LongRead, ReadQueue } from './read-queue.js';
 
 const OWN_BYTES = 4096;
 
-/** No revision of users and roles: what was begun without auth ends once it is on. */
+/** Used instead of an auth revision. A read that began without auth fails once auth is enabled. */
 const WITHOUT_AUTH = -1;
 
 /** True if it may look at more keys than it names. */
@@ -24,7 +23,7 @@ function hasIntervals({ compare, success, failure }: TxnRequest): boolean {
   );
 }
 
-/** Answers it now, or at least begins to. Its caller may read what it asks for. */
+/** Serves the transaction or starts its first slice. The caller's permissions must have been checked. */
 export function answerReadTxn(
   context: ApiContext,
   queue: ReadQueue,
@@ -91,7 +90,7 @@ class LongTxn implements LongRead {
     this.#answer = new Answer(new ByteWriter(OWN_BYTES));
     this.#compactedRevision = machine.store.compactedRevision;
     this.#work = machine.readTxn(this.#request, this.#answer);
-    // Compactions without a pause must not keep it from its end.
+    // Continuous compactions must not keep the transaction from finishing.
     if (++this.#attempts < RANGE_SLICED_ATTEMPTS) return true;
     this.#end(atOnce(this.#work));
     return false;

@@ -1,12 +1,12 @@
-/** The test of the storage quota, before anything else is asked of a request that adds to the store. */
+/** The storage quota check, which comes first for a request that adds to the store. */
 
 import type { ServerCall } from '../../../transport/index.js';
 import { Reason } from '../../../wire/index.js';
 import { type ApiContext, refuse } from '../context.js';
 
 /**
- * Checks the request's room. If it does not fit, the call is refused once the alarm is raised, so that a caller that
- * asks for alarms then sees it.
+ * Returns whether the request fits. If not, the call fails after the alarm is raised, so that the caller then sees the
+ * alarm.
  */
 export function withinQuota(context: ApiContext, call: ServerCall, costBytes: number): boolean {
   if (context.member.guard.quota.hasRoomFor(costBytes)) return true;

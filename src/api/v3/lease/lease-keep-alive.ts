@@ -1,6 +1,6 @@
 /**
- * One LeaseKeepAlive stream. Its requests are answered in order; those that arrive in one turn, or while others are under
- * way, are renewed together. A client with ten thousand leases sends them all on one stream.
+ * One LeaseKeepAlive stream. Responses are in request order. Requests that arrive in one event-loop iteration, or while
+ * others are in progress, are renewed together, because a client sends all its leases on one stream.
  */
 
 import { Status, type StreamCall } from '../../../transport/index.js';
@@ -14,10 +14,12 @@ export class KeepAliveStream implements LeaderDependent {
   readonly #context: ApiContext;
   readonly #call: StreamCall;
   readonly #monitor: LeaderMonitor;
-  /** Requests that wait, and the revisions at which they came: answers show those, never newer ones. */
+  /**
+   * The waiting requests and the revisions at which they arrived. Responses carry those revisions, never newer ones.
+   */
   #ids: bigint[] = [];
   #revisions: number[] = [];
-  /** A batch is under way, or will be at the end of the turn. */
+  /** True while a batch is in progress or scheduled. */
   #isBusy = false;
   #isPaused = false;
   /** The client reads too slowly. */

@@ -21,10 +21,10 @@ import { propose } from '../propose.js';
 import { replyWith, unaryMethod } from '../unary.js';
 import { KeepAliveStream } from './lease-keep-alive.js';
 
-/** Keys of so many bytes in sum are copied into the answer. */
+/** Keys up to this total size are copied into the response. */
 const COPIED_BYTES_MAX = 4096;
 
-/** Sends an answer whose keys are encoded. */
+/** Sends a response whose keys are already encoded. */
 function replyWithKeys(
   context: ApiContext,
   call: ServerCall,

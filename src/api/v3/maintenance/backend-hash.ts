@@ -19,7 +19,7 @@ export class BackendHash {
     this.hash = crc32c(encodeUtf8(TABLES[0]));
   }
 
-  /** Works on at most `recordsMax` records; true when the hash stands. */
+  /** Processes at most `recordsMax` records. Returns true when the hash is complete. */
   step(recordsMax: number): boolean {
     const table = TABLES[this.#tableIndex]!;
     let left = recordsMax;

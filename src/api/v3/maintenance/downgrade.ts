@@ -1,4 +1,4 @@
-/** Maintenance.Downgrade: whether the cluster may go back by one minor version, that it will, and that it will not. */
+/** Maintenance.Downgrade validates, enables or cancels a downgrade by one minor version. */
 
 import type { MethodHandler, ServerCall } from '../../../transport/index.js';
 import {

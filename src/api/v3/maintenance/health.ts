@@ -27,7 +27,7 @@ export function healthService(context: ApiContext): [string, MethodHandler][] {
   ];
 }
 
-/** The present status at once; the stream then stays open for changes. An unknown service gets that as its status. */
+/** Sends the current status and keeps the stream open for changes. An unknown service is reported as such. */
 function watch(context: ApiContext, call: StreamCall): void {
   if (!admit(context, call)) return;
   call.onMessage = (buf, start, end) => {

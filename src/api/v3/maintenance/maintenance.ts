@@ -27,14 +27,14 @@ import { replyWith, unaryMethod } from '../unary.js';
 import { BackendHash } from './backend-hash.js';
 import { downgradeMethod } from './downgrade.js';
 
-/** Records hashed before other requests have their turn: a millisecond or two. */
+/** The records hashed between two yields. They take a millisecond or two. */
 const HASH_RECORDS_PER_TURN = 2000;
 
 /** The backend of this member. */
 export interface MaintainedBackend extends Pick<Backend, 'size' | 'snapshot'> {
   /** The file. */
   readonly path: string;
-  /** Gives what is free back to the system, beside traffic. */
+  /** Returns free space to the system while the member keeps serving. */
   defragment(): Promise<unknown>;
 }
 
@@ -43,7 +43,7 @@ function headerOf({ member, machine }: ApiContext): ResponseHeader {
   return { clusterId, memberId, revision: machine.store.revision, raftTerm: machine.appliedTerm };
 }
 
-/** As etcd's 3.5 and 3.6 word them: without a member that is 0, and with a blank at the end. */
+/** Formats alarms as etcd 3.5 and 3.6 do, without a member id of 0 and with a trailing space. */
 function errorsOf({ member, machine }: ApiContext): string[] {
   const alarms = machine.alarms
     .list()
@@ -77,7 +77,7 @@ function statusMethod(context: ApiContext, backend: MaintainedBackend): MethodHa
   return unaryMethod(context, StatusRequest, answer, { servesLearner: true, needs: 'user' });
 }
 
-/** The answer has no header, as in etcd. */
+/** The response has no header, as in etcd. */
 function moveLeaderMethod(context: ApiContext): MethodHandler {
   const move = (call: ServerCall, request: MoveLeaderRequest): void =>
     context.member.transferLeadership(request.targetId, (refusal) => {
@@ -88,7 +88,7 @@ function moveLeaderMethod(context: ApiContext): MethodHandler {
   return unaryMethod(context, MoveLeaderRequest, move, { needs: 'root' });
 }
 
-/** Asking takes a linearizable read, anything else goes through the log. */
+/** Listing alarms is a linearizable read. Every other action goes through the log. */
 function alarmMethod(context: ApiContext): MethodHandler {
   const { member, machine } = context;
   const ask = (call: ServerCall, { alarm }: AlarmRequest): void =>
@@ -109,7 +109,7 @@ function alarmMethod(context: ApiContext): MethodHandler {
   return unaryMethod(context, AlarmRequest, answer);
 }
 
-/** Goes on if the caller has the rights, which are the request's own affair. */
+/** Continues if the caller has the permissions that the request needs. */
 function withRights(context: ApiContext, call: ServerCall, needs: Needed, next: () => void): void {
   identify(context, call, (caller) => {
     const refusal = context.machine.auth.enabled ? refusalOf(context, caller, needs) : undefined;
@@ -138,7 +138,7 @@ function hashKvMethod(context: ApiContext): MethodHandler {
   return unaryMethod(context, HashKVRequest, hashAll, { needs: 'root' });
 }
 
-/** The answer has no header, as in etcd. */
+/** The response has no header, as in etcd. */
 function defragmentMethod(context: ApiContext, backend: MaintainedBackend): MethodHandler {
   const { clock, counters } = context.member;
   const { log } = context;
@@ -172,7 +172,7 @@ function defragmentMethod(context: ApiContext, backend: MaintainedBackend): Meth
   return unaryMethod(context, DefragmentRequest, defragment, { needs: 'root' });
 }
 
-/** Hashes the backend as it was committed when the call came; requests have their turns meanwhile. */
+/** Hashes the backend as committed when the call arrived, in slices between other requests. */
 function hashMethod(context: ApiContext, backend: MaintainedBackend): MethodHandler {
   const hashAll = (call: ServerCall): void => {
     const view = backend.snapshot();

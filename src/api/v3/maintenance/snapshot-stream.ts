@@ -1,7 +1,7 @@
 /**
- * One answer to Maintenance.Snapshot: a file of etcd's, page after page, and the SHA-256 of it in a message of its own at
- * the end. It is made from a view of the backend while it is sent, so it costs neither disk nor memory to speak of; the
- * work is done in slices between other requests, and stops while the caller reads too slowly.
+ * One response to Maintenance.Snapshot: an etcd database file, page by page, followed by its SHA-256 in a separate
+ * message. It is generated from a view of the backend while it is sent, so it needs no disk space and little memory.
+ * The work runs in slices between other requests, and pauses while the caller is slow.
  */
 
 import { SnapshotFileWriter } from '../../../formats/index.js';
@@ -21,7 +21,7 @@ import {
 /** A running SHA-256. */
 export interface Digest {
   update(bytes: Uint8Array): void;
-  /** What another thread has still to hash, if one does. The digest is taken when this is 0. */
+  /** The bytes that a worker thread has yet to hash, if there is one. The digest is read when this is 0. */
   readonly backlogBytes?: number;
   /** Calls back once, when that thread has hashed more. */
   whenAdvanced?(next: () => void): void;
@@ -29,13 +29,15 @@ export interface Digest {
 }
 
 export interface SnapshotStreamListener {
-  /** So long will the file be. */
+  /** Reports the size that the file will have. */
   onMeasured(fileBytes: number): void;
-  /** Called once, when the view has been let go of. */
+  /** Called once, after the view is released. */
   onEnd(sentBytes: number, isWhole: boolean): void;
 }
 
-/** Of a SnapshotResponse. It has no version: files are of etcd 3.5's schema, which says nothing of one. */
+/**
+ * The fields of a SnapshotResponse. The version is omitted, because the files have etcd 3.5's schema, which has none.
+ */
 const FIELD_REMAINING_BYTES = 2;
 const BLOB_TAG = 0x1a;
 
@@ -44,7 +46,7 @@ export class SnapshotStream {
   readonly #view: BackendSnapshot;
   readonly #clock: Clock;
   readonly #newDigest: (fileBytes: number) => Digest;
-  /** There once the file is measured. */
+  /** Set once the file is measured. */
   #digest: Digest | undefined;
   readonly #listener: SnapshotStreamListener;
   readonly #writer: SnapshotFileWriter;
@@ -59,7 +61,7 @@ export class SnapshotStream {
   #stallTimer: Timer | undefined;
   #ended = false;
 
-  /** Takes the view over. */
+  /** Takes ownership of the view. */
   constructor(
     call: StreamCall,
     view: BackendSnapshot,
@@ -83,7 +85,7 @@ export class SnapshotStream {
     this.#schedule();
   }
 
-  /** Lets go of the view. */
+  /** Releases the view. */
   end(isWhole = false): void {
     if (this.#ended) return;
     this.#ended = true;
@@ -148,7 +150,7 @@ export class SnapshotStream {
     }
   };
 
-  /** Cuts the block into blobs, with the last of which it goes back to its pool. */
+  /** Splits the block into blobs. It returns to its pool with the last of them. */
   #closeBlock(): void {
     const pages = this.#block.subarray(0, this.#blockFill);
     this.#digest!.update(pages);

@@ -15,14 +15,14 @@ const FIELD_CANCEL_REASON = 6;
 const FIELD_FRAGMENT = 7;
 /** Tag and value of `fragment`. */
 const FRAGMENT_FIELD_BYTES = 2;
-/** More than a response has beside its events. */
+/** An upper bound on the size of a response without its events. */
 const ENVELOPE_BYTES_MAX = 64;
 
-/** A scratch buffer that grew beyond this for one response is let go. */
+/** A scratch buffer that grew beyond this for one response is released. */
 const SCRATCH_BYTES_KEPT_MAX = 4 * 1024 * 1024;
 const SCRATCH_BYTES_INITIAL = 64 * 1024;
 
-/** The id in responses that concern no single watcher: refusals and the stream's progress. */
+/** The id in responses that concern no single watcher: errors and the stream's progress. */
 export const NO_WATCH_ID = -1n;
 
 /** The encoded `watch_id` field; empty for id 0. */
@@ -34,7 +34,7 @@ export function encodeWatchIdField(watchId: bigint): Uint8Array {
 
 const NO_WATCH_ID_FIELD = encodeWatchIdField(NO_WATCH_ID);
 
-/** Sends responses; each method returns what `call.send` returned: false once the caller should be left alone. */
+/** Sends responses. Each method returns the result of `call.send`, which is false once the client is congested. */
 export class WatchResponses {
   readonly #writeHeader: (out: ByteWriter, revision: number) => void;
   readonly #fragmentBytes: number;
@@ -78,7 +78,7 @@ export class WatchResponses {
     return this.#send(call);
   }
 
-  /** Needs what is compacted. The header carries no revision, as etcd's does not. */
+  /** Reports that the watcher needs compacted revisions. As in etcd, the header carries no revision. */
   compacted(call: ServerCall, watchIdField: Uint8Array, compactRevision: number): boolean {
     const out = this.#begin(watchIdField, 0);
     out.boolField(FIELD_CANCELED, true);
@@ -120,7 +120,7 @@ export class WatchResponses {
     return this.#fragmentBytes - ENVELOPE_BYTES_MAX;
   }
 
-  /** {@link events}, as they were put together in pieces. */
+  /** Like {@link events}, for events that were assembled in pieces. */
   longEvents(
     call: StreamCall,
     watchIdField: Uint8Array,

@@ -180,7 +180,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     const id = requestedId === 0n ? this.#takeId() : requestedId;
     const watcher = new StreamWatcher(this, id, request);
     this.#watchers.set(id, watcher);
-    // Its first event comes in a later turn, behind the response with the watch's id.
+    // Its first event is delivered in a later event-loop iteration, after the response with the watch id.
     watcher.watcher = store.watch(
       {
         key,
@@ -210,7 +210,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     return id !== 0n && this.#watchers.has(id) ? REASON_DUPLICATE_ID : undefined;
   }
 
-  /** Ids count up and are not used twice, but for those that clients choose. */
+  /** Ids ascend and are never reused, except for those that clients choose. */
   #takeId(): bigint {
     while (this.#watchers.has(this.#nextId)) this.#nextId++;
     return this.#nextId++;
@@ -224,7 +224,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     this.#sent(this.#parts.responses.canceled(this.#call, watcher.idField, this.#parts.store.revision));
   }
 
-  /** Answered only if every watcher of the stream has been given everything; the client must ask again otherwise. */
+  /** Responds only if every watcher of the stream is caught up. Otherwise the client must ask again. */
   #progress(): void {
     const { store, responses } = this.#parts;
     if (this.#watchers.size === 0) return;
@@ -263,7 +263,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
   #sent(hasRoom: boolean): void {
     if (hasRoom || !this.#ready || this.#ended) return;
     this.#ready = false;
-    // Requests that are answered must not pile up answers.
+    // Stop reading requests, or their responses would pile up.
     this.#call.pause();
   }
 

@@ -1,6 +1,6 @@
 /**
- * How long responses of watchers take to be made and handed to their connection. They go out in bursts, of which each is
- * timed as a whole: a look at the clock for each response would be felt.
+ * Measures how long watch responses take to build and pass to their connection. Each burst is timed as a whole, because
+ * reading the clock for each response would be noticeable.
  */
 import type { Clock } from '../../../platform/index.js';
 import { BucketHistogram, exponentialBounds } from '../../../stdx/index.js';
@@ -15,7 +15,7 @@ export class WatchTimes {
   readonly progressSeconds = new BucketHistogram(SECONDS);
   readonly #clock: Pick<Clock, 'now'>;
   #burstBegan: number | undefined;
-  /** Of the burst at hand. */
+  /** The counts of the current burst. */
   #responses = 0;
   #events = 0;
   #controls = 0;
@@ -29,7 +29,7 @@ export class WatchTimes {
   begin(): void {
     if (this.#burstBegan !== undefined) return;
     this.#burstBegan = this.#clock.now();
-    // After the work at hand, and before anything else has its turn.
+    // A microtask runs after the current work and before any other event.
     void Promise.resolve().then(() => this.#endBurst());
   }
 

@@ -9,7 +9,7 @@ import { WatchResponses } from './watch-response.js';
 import { WatchStream, type WatchStreamParts } from './watch-stream.js';
 import type { WatchTimes } from './watch-times.js';
 
-/** etcd splits responses at the greatest request it takes and this. */
+/** etcd splits responses at its largest request size plus this. */
 const FRAGMENT_OVERHEAD_BYTES = 512 * 1024;
 
 export interface WatchServiceOptions {
