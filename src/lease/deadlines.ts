@@ -7,7 +7,7 @@
  * - When half of what the others believe to be left is gone, the leader replicates the rest. A client that renews after a
  *   third, as they do, never lets it come to that.
  *
- * A new leader gives each lease what the log says is left of it and one election time-out (`extensionMs`) on top, in
+ * A new leader gives each lease what the log says is left of it and one election timeout (`extensionMs`) on top, in
  * which the old leader may still have answered. All times are lease time ({@link LeaseClock}).
  */
 import { assert } from '../stdx/index.js';

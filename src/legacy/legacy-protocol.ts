@@ -51,11 +51,13 @@ function openMigrating({
     formats.set(member, format);
     return format;
   };
-  const words = new LegacyTranscoder({ node, protocol, auth, quoin, etcdOf });
+  const transcoder = new LegacyTranscoder({ node, protocol, auth, quoin, etcdOf });
   const judge = new PromotionJudge(node, machine, strictReconfigCheck);
   return {
     entries: new ChangingEntries(protocol, quoin, own.entries),
     snapshots: changingSnapshots(own.snapshots),
-    transcoder: { transcode: (entries, proposer) => words.fit(entries, proposer) ?? judge.judge(entries) },
+    transcoder: {
+      transcode: (entries, proposer) => transcoder.fit(entries, proposer) ?? judge.judge(entries),
+    },
   };
 }

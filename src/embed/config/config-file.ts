@@ -38,7 +38,7 @@ export interface ConfigFile {
 /** The keys that have no meaning in a file. */
 const NOT_IN_FILE: ReadonlySet<string> = new Set(['config-file', 'version']);
 
-/** Of these etcd's structure has a text beside the parsed form, as its messages show. */
+/** etcd's structure holds these fields both as text and parsed, which shows in its error messages. */
 const JSON_FIELDS: ReadonlySet<string> = new Set([
   'listen-peer-urls',
   'listen-client-urls',

@@ -110,7 +110,7 @@ function bodyOf(
       return [Field.LEASE_REVOKE, buf.subarray(start, end)];
     case RequestKind.LEASE_EXPIRE: {
       const { ids } = LeaseExpiry.decode(buf, start, end);
-      assert(ids.length === 1, "an entry of etcd's ends one lease");
+      assert(ids.length === 1, 'an etcd entry revokes one lease');
       return [Field.LEASE_REVOKE, LeaseRevokeRequest.toBytes({ id: ids[0]! })];
     }
     case RequestKind.LEASE_CHECKPOINT: {
@@ -129,7 +129,7 @@ function bodyOf(
     case RequestKind.DOWNGRADE_TARGET:
       return [Field.DOWNGRADE, DowngradeTarget.toBytes(DowngradeTarget.decode(buf, start, end))];
     default:
-      assert(false, "a request that members of etcd's do not know");
+      assert(false, 'etcd members know this kind of request');
   }
 }
 

@@ -196,7 +196,7 @@ export class OutgoingLane {
     this.#roundTripMs += (ms - this.#roundTripMs) / (this.#roundTripMs === 0 ? 1 : ROUND_TRIPS_AVERAGED);
   }
 
-  /** A live peer answers a connection within an election time-out; the handshakes above it may take several. */
+  /** A live peer accepts a connection within an election timeout. The handshakes may take several more. */
   #limitAttempt(stream: ClientStream, ms: number): void {
     this.#timer = this.#env.clock.setTimer(ms, () => {
       const leftMs = GREETING_FACTOR * this.#env.electionMs - this.#attemptMs;

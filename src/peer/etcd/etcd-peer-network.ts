@@ -27,7 +27,7 @@ import type { IncomingRequest, Respond } from './incoming-request.js';
 import { Questions } from './questions.js';
 import { serveMessage, serveProbe, serveStream } from './raft-endpoints.js';
 import { Requests } from './requests.js';
-import { States } from './states.js';
+import { SnapshotTransfers } from './snapshot-transfers.js';
 
 export interface EtcdPeerNetworkOptions {
   readonly self: EtcdSelf;
@@ -55,7 +55,7 @@ export class EtcdPeerNetwork {
   readonly #env: EtcdPeerEnvironment;
   readonly #book = new AddressBook();
   readonly #links: EtcdLinks;
-  readonly #states: States;
+  readonly #snapshots: SnapshotTransfers;
   readonly #answers: Answers;
   #receiver: PeerReceiver | undefined;
   #isStopped = false;
@@ -72,7 +72,7 @@ export class EtcdPeerNetwork {
     };
     this.#book.setRemotes(remotes);
     this.#links = new EtcdLinks(this.#env, this.#book);
-    this.#states = new States(this.#env, this.#links);
+    this.#snapshots = new SnapshotTransfers(this.#env, this.#links);
     this.#answers = new Answers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
     const questions = new Questions(this.#env, (peer) => this.#links.linkTo(peer)?.url);
     this.leases = questions;
@@ -82,7 +82,7 @@ export class EtcdPeerNetwork {
   start(receiver: PeerReceiver): void {
     assert(this.#receiver === undefined, 'a network is started once');
     this.#receiver = receiver;
-    this.#states.start(receiver);
+    this.#snapshots.start(receiver);
     this.#links.start(receiver);
   }
 
@@ -96,7 +96,7 @@ export class EtcdPeerNetwork {
   setRemoved(ids: ReadonlySet<bigint>): void {
     this.#book.setRemoved(ids);
     for (const id of ids) this.#links.disconnect(id);
-    this.#states.endRemoved();
+    this.#snapshots.endRemoved();
   }
 
   send(message: Message): void {
@@ -104,7 +104,7 @@ export class EtcdPeerNetwork {
   }
 
   sendSnapshot(message: SnapshotMessage, body: SnapshotReader, done: (ok: boolean) => void): void {
-    this.#states.send(message, body, this.#links.linkTo(message.to)?.url, done);
+    this.#snapshots.send(message, body, this.#links.linkTo(message.to)?.url, done);
   }
 
   programOf(peer: bigint): 'quoin' | 'etcd' | undefined {
@@ -122,7 +122,7 @@ export class EtcdPeerNetwork {
     if (this.#isStopped) respond(refusal(this.#env, 503, 'the member has stopped'));
     else if (path === '/raft/probing') serveProbe(this.#env, respond);
     else if (path === '/raft') serveMessage(this.#env, this.#links, request, respond);
-    else if (path === '/raft/snapshot') this.#states.serve(request, respond);
+    else if (path === '/raft/snapshot') this.#snapshots.serve(request, respond);
     else if (path.startsWith('/raft/stream/')) serveStream(this.#env, this.#links, request, respond);
     else return this.#answers.serve(request, respond, view);
     return true;
@@ -131,7 +131,7 @@ export class EtcdPeerNetwork {
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
-    this.#states.stop();
+    this.#snapshots.stop();
     this.#links.stop();
     this.#env.requests.stop();
     this.#env.http.close();

@@ -337,7 +337,7 @@ function claimBackend(machine: StateMachine, recovered: RecoveredWal, walDir: st
 
 const LOST_DATABASE =
   '; the database is empty, and the log no longer goes back to the beginning: put the data directory back, ' +
-  'or remove the log, too, and add the member anew or restore a snapshot';
+  'or remove the log, too, and add the member again or restore a snapshot';
 
 /** Rebuilds Raft's log from disk: the entries after the snapshot marker, with the state machine's configuration. */
 function rebuildLog(recovered: RecoveredWal, machine: StateMachine, walDir: string): MemoryStorage {

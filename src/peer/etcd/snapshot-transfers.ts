@@ -5,14 +5,14 @@ import { noteEnd } from '../peer-counters.js';
 import { idOf, type Members, messageRefusal, refusal, wrongMethod } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import type { IncomingRequest, Respond } from './incoming-request.js';
-import { IncomingState, type IncomingStateOwner } from './incoming-state.js';
-import { OutgoingState } from './outgoing-state.js';
+import { IncomingSnapshot, type IncomingSnapshotOwner } from './incoming-snapshot.js';
+import { OutgoingSnapshot } from './outgoing-snapshot.js';
 
-export class States implements IncomingStateOwner {
+export class SnapshotTransfers implements IncomingSnapshotOwner {
   readonly #env: EtcdPeerEnvironment;
   readonly #members: Members;
-  readonly #outgoing = new Set<OutgoingState>();
-  readonly #incoming = new Set<IncomingState>();
+  readonly #outgoing = new Set<OutgoingSnapshot>();
+  readonly #incoming = new Set<IncomingSnapshot>();
   #receiver: PeerReceiver | undefined;
 
   constructor(env: EtcdPeerEnvironment, members: Members) {
@@ -41,7 +41,7 @@ export class States implements IncomingStateOwner {
     }
     const began = clock.now();
     counters.underWay++;
-    const state = new OutgoingState(message, body, url, this.#env, (ok, reason) => {
+    const state = new OutgoingSnapshot(message, body, url, this.#env, (ok, reason) => {
       this.#outgoing.delete(state);
       noteEnd(counters, ok, clock.now() - began);
       if (!ok) {
@@ -65,14 +65,14 @@ export class States implements IncomingStateOwner {
       return respond(denial ?? refusal(this.#env, 400, 'invalid from'));
     }
     this.#env.counters.of(from).receivedSnapshots.underWay++;
-    this.#incoming.add(new IncomingState(from, request, respond, this.#env, this));
+    this.#incoming.add(new IncomingSnapshot(from, request, respond, this.#env, this));
   }
 
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined {
     return this.#receiver?.beginSnapshot(message);
   }
 
-  onEnd(state: IncomingState, ok: boolean): void {
+  onEnd(state: IncomingSnapshot, ok: boolean): void {
     this.#incoming.delete(state);
     noteEnd(this.#env.counters.of(state.from).receivedSnapshots, ok, this.#env.clock.now() - state.began);
   }

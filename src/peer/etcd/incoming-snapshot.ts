@@ -14,17 +14,17 @@ import { SNAPSHOT_HEAD_BYTES_MAX, SNAPSHOT_WAITING_BYTES } from './limits.js';
 import { readMessage } from './read-message.js';
 import { LENGTH_BYTES } from './write-message.js';
 
-export interface IncomingStateOwner {
+export interface IncomingSnapshotOwner {
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined;
-  onEnd(state: IncomingState, ok: boolean): void;
+  onEnd(state: IncomingSnapshot, ok: boolean): void;
 }
 
-export class IncomingState {
+export class IncomingSnapshot {
   readonly from: bigint;
   /** When the transfer began, on the environment's clock. */
   readonly began: number;
   readonly #env: EtcdPeerEnvironment;
-  readonly #owner: IncomingStateOwner;
+  readonly #owner: IncomingSnapshotOwner;
   readonly #respond: Respond;
   readonly #flow: BodyFlow;
   readonly #bytes = new ArrivedBytes();
@@ -40,7 +40,7 @@ export class IncomingState {
     request: IncomingRequest,
     respond: Respond,
     env: EtcdPeerEnvironment,
-    owner: IncomingStateOwner,
+    owner: IncomingSnapshotOwner,
   ) {
     this.from = from;
     this.began = env.clock.now();

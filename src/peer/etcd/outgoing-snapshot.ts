@@ -14,7 +14,7 @@ import { writeMessage } from './write-message.js';
 
 const NO_CONTENT = 204;
 
-export class OutgoingState {
+export class OutgoingSnapshot {
   readonly peer: bigint;
   readonly #env: EtcdPeerEnvironment;
   readonly #body: SnapshotReader;
