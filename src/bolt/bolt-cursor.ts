@@ -83,7 +83,7 @@ export class BoltCursor {
     const branch = this.#branch;
     let step = from;
     for (;;) {
-      if (this.#path.length >= TREE_DEPTH_MAX) step.page.fail('the tree is deeper than any real one');
+      if (this.#path.length >= TREE_DEPTH_MAX) step.page.fail('the tree is too deep');
       step.page.readElement(step.next++, branch);
       this.#checkAscends(step.page, branch);
       this.#path.push(step);
@@ -127,6 +127,6 @@ export class BoltCursor {
       first.keyStart,
       first.keyEnd,
     );
-    if (order > 0) child.fail('its first key is below the one that leads to it');
+    if (order > 0) child.fail('its first key is less than the key in its parent page');
   }
 }

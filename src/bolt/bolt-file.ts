@@ -45,7 +45,7 @@ export class BoltFile {
     const root = readUint64LE(buf, at);
     if (root !== 0) return new BoltCursor(this.#pages, this.#pages.readPage(root, page));
     const inline = new Page(page.place, buf, at + BUCKET_HEADER_BYTES, valueEnd, 0);
-    if (!inline.isLeaf || inline.overflow !== 0) inline.fail('an inline bucket is no single leaf');
+    if (!inline.isLeaf || inline.overflow !== 0) inline.fail('an inline bucket is not a single leaf page');
     return new BoltCursor(this.#pages, inline);
   }
 

@@ -41,7 +41,7 @@ export class PageReader {
   readPage(id: number, from?: Page): Page {
     const { pageBytes, pageCount } = this.meta;
     if (from !== undefined && !(id >= 2 && id < pageCount))
-      from.fail('it leads to a page that is out of bounds');
+      from.fail('it refers to a page that is out of bounds');
     const buf = this.#readRun(id);
     return new Page({ page: id, pageBytes }, buf, 0, buf.length, id);
   }
@@ -56,7 +56,7 @@ export class PageReader {
       throw new CorruptBoltError(freelist, pageBytes, detail);
     };
     if (readUint64LE(buf, 0) !== freelist || readUint16LE(buf, 8) !== PageFlag.FREELIST)
-      fail('it is no freelist');
+      fail('it is not a freelist page');
     let at = PAGE_HEADER_BYTES;
     let count = readUint16LE(buf, 10);
     if (count === FREELIST_COUNT_ELSEWHERE) {

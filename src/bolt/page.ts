@@ -29,7 +29,7 @@ export class Page {
     this.start = start;
     this.end = end;
     if (end - start < PAGE_HEADER_BYTES) this.fail('it is too short for a page');
-    if (readUint64LE(buf, start) !== id) this.fail('its header says that it is another page');
+    if (readUint64LE(buf, start) !== id) this.fail('its header has the wrong page ID');
     const flags = readUint16LE(buf, start + 8);
     if (flags !== PageFlag.LEAF && flags !== PageFlag.BRANCH) this.fail('it is neither branch nor leaf');
     this.isLeaf = flags === PageFlag.LEAF;

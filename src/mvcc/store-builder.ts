@@ -139,7 +139,7 @@ export class StoreBuilder {
   }
 
   #add(key: Uint8Array, value: Uint8Array): void {
-    if (!isRevisionKey(key)) throw new MalformedError('the key is no revision');
+    if (!isRevisionKey(key)) throw new MalformedError('the key is not a revision');
     const state = this.#state;
     const fields = this.#fields;
     const { index } = state;
@@ -159,7 +159,7 @@ export class StoreBuilder {
       throw new MalformedError('the KeyValue has no key');
     }
     if (!isDelete && (fields.modRevision !== main || fields.version === 0)) {
-      throw new MalformedError('the KeyValue is of another revision');
+      throw new MalformedError('the KeyValue has a different revision');
     }
     const hash = index.hash(value, fields.keyStart, fields.keyEnd);
     let id = index.findHashed(hash, value, fields.keyStart, fields.keyEnd);
@@ -194,6 +194,7 @@ function metaRevision(meta: BackendReader, name: Uint8Array): number {
   const value = meta.get('meta', name);
   if (value === undefined) return -1;
   const copy = copyOf(value);
-  if (!isRevisionKey(copy)) throw new CorruptStoreError('a compaction mark in the meta table is no revision');
+  if (!isRevisionKey(copy))
+    throw new CorruptStoreError('a compaction mark in the meta table is not a revision');
   return mainOfRevisionKey(copy);
 }

@@ -435,10 +435,10 @@ test('records that no store wrote are refused by name', () => {
   w.intField(3, 6);
   w.intField(4, 1);
   const cases: [Uint8Array, Uint8Array, RegExp][] = [
-    [bytesOf('no revision'), NONE, /6e6f2072.*no revision/],
+    [bytesOf('no revision'), NONE, /6e6f2072.*not a revision/],
     [key, bytesOf('\x0a\x7f'), /0000000000000005.*unexpected EOF/],
     [key, bytesOf('\x20\x01'), /no key/],
-    [key, w.finish(), /another revision/],
+    [key, w.finish(), /a different revision/],
   ];
   for (const [name, value, message] of cases) {
     const backend = new MapBackend();
@@ -465,7 +465,7 @@ test('compaction marks that do not fit the records are refused', () => {
   const backend = new MapBackend();
   void backend.commit((tx) => tx.put('meta', bytesOf('scheduledCompactRev'), bytesOf('17 bytes, no mark')));
   backend.settle(1);
-  assert.throws(() => new Store(backend).restore(), /is no revision/);
+  assert.throws(() => new Store(backend).restore(), /is not a revision/);
 });
 
 test('misuse is a bug, not an answer', () => {

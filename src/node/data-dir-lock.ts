@@ -202,7 +202,9 @@ function openLocked(folder: Folder, path: string, log: LogSink | undefined): num
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code !== 'ENOLCK' && code !== 'EOPNOTSUPP') throw error;
-      throw new Error(`cannot lock ${folder.kind} ${folder.path}: its file system has no locks (${code})`);
+      throw new Error(
+        `cannot lock ${folder.kind} ${folder.path}: its file system does not support locks (${code})`,
+      );
     } finally {
       if (!isHeld) fs.closeSync(fd);
     }

@@ -5,7 +5,7 @@
 import type { ConfChange, ConfChangeType } from './conf-change.js';
 import type { NodeId } from './entry.js';
 import { NOBODY } from './entry.js';
-import { describeProgress, MESSAGE_NAMES } from './etcd-words.js';
+import { describeProgress, MESSAGE_NAMES } from './etcd-text.js';
 import type { MessageKind } from './message.js';
 import type { LogPosition, TraceEvent } from './trace.js';
 import { formatConfState } from './trace.js';

@@ -136,7 +136,7 @@ export class Leadership {
       this.#node.role !== 'leader'
         ? '; local server is not leader'
         : this.#node.status().confState.voters.length > 1
-          ? '; no other voter is within reach'
+          ? '; no other voter is reachable'
           : ' for single voting member cluster';
     this.#sink.log('info', `skipped leadership transfer${why}`, {
       'local-member-id': this.#node.id,

@@ -15,5 +15,5 @@ test('pieces keep their bytes while others are written, whatever their size', ()
   }
   assert.equal(pieces[1]!.buffer, pieces[5]!.buffer, 'small ones share memory');
   slab.begin(1).raw(Uint8Array.of(1, 2));
-  assert.throws(() => slab.finish(), /no longer than was said/);
+  assert.throws(() => slab.finish(), /fits its reserved length/);
 });

@@ -41,7 +41,7 @@ export class Slab {
   /** The piece that was written. */
   finish(): Uint8Array {
     const { buf, len } = this.#writer;
-    assert(len <= this.#end, 'a piece is no longer than was said');
+    assert(len <= this.#end, 'a piece fits its reserved length');
     return buf.subarray(this.#start, len);
   }
 }

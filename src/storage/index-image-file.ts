@@ -119,7 +119,7 @@ export class IndexImageFile {
       buf.set(rest);
       length -= at;
     }
-    throw new MalformedError('the file is cut off');
+    throw new MalformedError('the file is truncated');
   }
 
   async #remove(path: string): Promise<void> {

@@ -29,7 +29,7 @@ export function decodeTimeToLive(
     const tag = reader.tag();
     reader.skip(tag);
     if (tag >>> 3 === LEASE_KEY_FIELD) keysStart = Math.min(keysStart, at);
-    else if (keysStart < end) throw new MalformedError('a field behind the keys of a lease');
+    else if (keysStart < end) throw new MalformedError('unexpected field after the keys of a lease');
   }
   const { ttl, grantedTtl } = LeaseTimeToLiveResponse.decode(buf, start, keysStart);
   return { ttl, grantedTtl, keys: copyOf(buf, keysStart, end) };

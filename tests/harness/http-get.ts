@@ -27,7 +27,7 @@ export function httpGet(url: string, timeoutMs = 10_000, tls: TlsAccess = {}): P
     const request = url.startsWith('https:')
       ? getSecurely(url, { ...options, ...tlsOptions(tls) }, onAnswer)
       : get(url, options, onAnswer);
-    request.on('timeout', () => request.destroy(new Error(`GET ${url}: no answer in ${timeoutMs} ms`)));
+    request.on('timeout', () => request.destroy(new Error(`GET ${url}: no response in ${timeoutMs} ms`)));
     request.on('error', reject);
   });
 }

@@ -135,7 +135,7 @@ export class CallMetrics {
     );
     out.histograms(
       'grpc_server_handling_seconds',
-      'How long calls took in the server, in seconds.',
+      'Time that the server took to handle a call, in seconds.',
       methods.flatMap(({ labels, counters: { handlingSeconds } }) =>
         handlingSeconds === undefined ? [] : [[labels, handlingSeconds]],
       ),
@@ -189,13 +189,9 @@ export class CallMetrics {
     }
     out.counter(
       'etcd_network_client_grpc_received_bytes_total',
-      'Bytes of the messages that came from clients.',
+      'Bytes of the messages received from clients.',
       received,
     );
-    out.counter(
-      'etcd_network_client_grpc_sent_bytes_total',
-      'Bytes of the messages that went to clients.',
-      sent,
-    );
+    out.counter('etcd_network_client_grpc_sent_bytes_total', 'Bytes of the messages sent to clients.', sent);
   }
 }

@@ -41,7 +41,7 @@ export function writeNetworkMetrics(
   writeTraffic(out, all);
   out.histograms(
     'etcd_network_peer_round_trip_time_seconds',
-    'Time of a ping to another member and back, in seconds.',
+    'Round-trip time to another member, in seconds.',
     all
       .filter(([, { roundTripSeconds }]) => roundTripSeconds.count > 0)
       .map(([peer, { roundTripSeconds }]) => [{ To: idText(peer) }, roundTripSeconds]),

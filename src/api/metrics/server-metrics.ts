@@ -52,8 +52,8 @@ export function writeFeatureMetrics(out: Exposition, gates: FeatureGates): void 
 export function writeServerMetrics(out: Exposition, member: Member, version: string): void {
   const { counters, machine } = member;
   out.gauge('etcd_server_has_leader', '1 if the member knows a leader, else 0.', flag(member.hasLeader));
-  out.gauge('etcd_server_is_leader', '1 if the member leads, else 0.', flag(member.isLeader));
-  out.gauge('etcd_server_is_learner', '1 if the member has no vote, else 0.', flag(member.isLearner));
+  out.gauge('etcd_server_is_leader', '1 if the member is the leader, else 0.', flag(member.isLeader));
+  out.gauge('etcd_server_is_learner', '1 if the member is a learner, else 0.', flag(member.isLearner));
   out.counter('etcd_server_leader_changes_seen_total', 'New leaders seen.', counters.leaderChanges);
   out.counter(
     'etcd_server_heartbeat_send_failures_total',
@@ -120,7 +120,7 @@ function writeProposals(out: Exposition, member: Member): void {
   );
   out.histograms(
     'etcd_server_apply_duration_seconds',
-    'Time to apply an entry, in seconds: its share of the batch that it came in.',
+    'Time to apply an entry, in seconds: the time of its batch divided by the entries in the batch.',
     [...counters.applies.all()].map((count) => [applyLabels(count), count.seconds]),
   );
 }

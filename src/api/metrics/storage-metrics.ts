@@ -142,7 +142,7 @@ function writeCompactionMetrics(out: Exposition, member: Member): void {
   );
   out.histogram(
     'etcd_debugging_mvcc_db_compaction_pause_duration_milliseconds',
-    'Time of one slice of a compaction, in which requests wait.',
+    'Time of one slice of a compaction, during which requests wait.',
     counters.compactionPauseMs,
   );
   out.histogram(

@@ -94,7 +94,7 @@ export class Link {
     this.#attempt = attempt;
     const timeoutMs = (this.#options.dialTimeoutMs ?? DIAL_TIMEOUT_MS) || Number.POSITIVE_INFINITY;
     const late = setPatientTimer(this.#clock, timeoutMs, () =>
-      attempt.abort(new Error(`no answer in ${timeoutMs} ms`)),
+      attempt.abort(new Error(`no response in ${timeoutMs} ms`)),
     );
     let outcome: ClientConnection | Error;
     try {

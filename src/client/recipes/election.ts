@@ -105,7 +105,7 @@ export class Election {
     const candidates = await new Keyspace(context, prefix, text).follow({ signal: options.signal });
     const steps = candidates.steps();
     const unsubscribe = onAbort(stop, () => candidates.close());
-    let shown: string | undefined = 'nobody was shown yet';
+    let shown: string | undefined = 'no leader was reported yet';
     try {
       for (;;) {
         const first = oldestOf(candidates);

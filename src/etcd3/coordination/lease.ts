@@ -227,7 +227,7 @@ export class Lease extends EventEmitter<LeaseEvents> {
         end();
         renewals.goElsewhere();
         renewals.forget(BigInt(id));
-        reject(new GRPCUnavailableError('14 UNAVAILABLE: the renewal of the lease was not answered'));
+        reject(new GRPCUnavailableError('14 UNAVAILABLE: the lease keep-alive got no response'));
       });
       const onRenewed: Renewed = (ttl, askedAt, answer) => {
         end();

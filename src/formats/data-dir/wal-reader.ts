@@ -81,12 +81,12 @@ class LogReader {
       const frame = frameAt(bytes, at);
       if (frame === undefined) {
         if (!isLast || !hasRecordsAfter(bytes, at)) return;
-        throw new EtcdDataError(path, `offset ${at}: there is no record, but others follow`);
+        throw new EtcdDataError(path, `offset ${at}: a record is missing, but later records exist`);
       }
       let problem: string | undefined;
       try {
         problem =
-          frame.end > bytes.length ? 'the record is cut off' : this.#take(decodeWalRecord(bytes, frame));
+          frame.end > bytes.length ? 'the record is truncated' : this.#take(decodeWalRecord(bytes, frame));
       } catch (error) {
         if (!(error instanceof MalformedError)) throw error;
         problem = error.message;

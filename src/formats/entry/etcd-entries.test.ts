@@ -87,7 +87,7 @@ test('what Quoin words in another way comes back as the same act', () => {
     TokenIssue.toBytes({ name: 'ann', token: 't', authRevision: 8 }),
   );
   assert.deepEqual(TokenIssue.decode(login.body), { name: 'ann', token: 't', authRevision: -1 });
-  assert.throws(() => passed(RequestKind.STATE_HASH, new Uint8Array(0)), /do not know/);
+  assert.throws(() => passed(RequestKind.STATE_HASH, new Uint8Array(0)), /know this kind of request/);
 });
 
 test('changes of the members carry their context as JSON', () => {

@@ -114,7 +114,7 @@ async function copyBucket(
     const { buf, keyStart, keyEnd, valueEnd } = cursor;
     const key = copyOf(buf, keyStart, keyEnd);
     const value = buf.subarray(keyEnd, valueEnd);
-    if (isBucket(cursor)) cursor.page.fail('it holds a bucket where etcd has none');
+    if (isBucket(cursor)) cursor.page.fail('it contains an unexpected nested bucket');
     if (key.length > KEY_NAME_BYTES_MAX) {
       if (longKey === undefined) throw new SnapshotError(`a key of bucket ${table} is too long`);
       long.push(value);

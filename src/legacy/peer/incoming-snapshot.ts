@@ -37,7 +37,7 @@ export class IncomingSnapshot {
     call.onMessage = (bytes, start, end) => this.#onMessage(bytes, start, end);
     // The stream is paused while the end frame is processed, so this fires only if there was none.
     call.onHalfClose = () => this.end(Status.DATA_LOSS, 'malformed snapshot: no end');
-    call.onCancel = () => this.end(Status.CANCELLED, 'the sender is gone');
+    call.onCancel = () => this.end(Status.CANCELLED, 'the sender disconnected');
   }
 
   /** Fails the transfer, and informs the sender if it is still connected. */

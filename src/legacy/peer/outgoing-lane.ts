@@ -203,7 +203,7 @@ export class OutgoingLane {
       if (this.#wire?.connecting !== true && leftMs > 0) return this.#limitAttempt(stream, leftMs);
       // It has been waited for long enough: another attempt would not be faster.
       this.#backOff.reset();
-      this.#lost(stream, false, 'no answer in time');
+      this.#lost(stream, false, 'no response in time');
     });
   }
 

@@ -70,7 +70,7 @@ export class OutgoingSnapshot {
     stream.onMessage = () => this.#taken();
     stream.onDrain = () => this.#resumeSending();
     stream.onStatus = (code, text) => this.#finish(code === Status.OK && this.#isSent, text);
-    this.#timer = env.clock.setTimer(2 * electionMs, () => this.#finish(false, 'no answer in time'));
+    this.#timer = env.clock.setTimer(2 * electionMs, () => this.#finish(false, 'no response in time'));
     writeHead(this.#out, message, env.checksum);
     this.#flush();
   }
@@ -118,7 +118,7 @@ export class OutgoingSnapshot {
     }
     const stallMs = SNAPSHOT_STALL_FACTOR * this.#electionMs;
     if (now - this.#leftAt >= (heldBytes > 0 ? stallMs : SNAPSHOT_FINISH_MS)) {
-      this.#finish(false, 'the peer takes nothing any more');
+      this.#finish(false, 'the peer has stopped reading');
       return;
     }
     this.#timer = this.#clock.setTimer(this.#electionMs, () => this.#look());

@@ -149,7 +149,7 @@ test('a peer that can be connected to and never greets is given up, and asked ag
   const b = new TestMember(w, 2n);
   a.start(b);
   w.run(GREETING_FACTOR * ELECTION_MS + 50);
-  assert.equal(a.log.count('cannot connect to a peer', 'no answer in time'), 1);
+  assert.equal(a.log.count('cannot connect to a peer', 'no response in time'), 1);
   w.onConnect = undefined;
   w.run(GREETING_FACTOR * ELECTION_MS + 50);
   assert.equal(a.network.connectedSince(2n), undefined, 'it has not started');

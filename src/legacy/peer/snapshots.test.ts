@@ -133,7 +133,7 @@ test('a receiver that falls silent is given up', async () => {
   link.isFrozen = true;
   await w.runAsync(12 * ELECTION_MS);
   assert.deepEqual([ends, body.closed], [[false], 1]);
-  // The receiver finds out by itself that the sender is gone.
+  // The receiver finds out by itself that the sender disconnected.
   assert.equal(b.writer.outcome, 'aborted');
 });
 
@@ -224,7 +224,7 @@ test('a receiver that takes nothing any more, though it answers pings, is given 
   assert.deepEqual([...ends], []);
   await w.runAsync(2 * ELECTION_MS);
   assert.deepEqual([ends, body.closed, b.writer.outcome], [[false], 1, 'aborted']);
-  assert.equal(a.log.count('failed to send a snapshot', 'the peer takes nothing any more'), 1);
+  assert.equal(a.log.count('failed to send a snapshot', 'the peer has stopped reading'), 1);
 });
 
 test('a receiver that never says that it has the whole is given up in the end', async () => {

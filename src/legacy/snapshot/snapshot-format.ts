@@ -109,7 +109,7 @@ export class SnapshotDecoder {
    */
   step(): boolean {
     if (this.#bytes === 0) return false;
-    if (this.#isEnded) throw new MalformedError('a snapshot goes on behind its end');
+    if (this.#isEnded) throw new MalformedError('a snapshot has data after its end');
     if (this.#bytes < this.#needed) return false;
     const buf = this.#pieces.length === 1 ? this.#pieces[0]! : concatBytes(this.#pieces);
     const length = readUint32LE(buf, 0);

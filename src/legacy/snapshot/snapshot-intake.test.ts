@@ -28,7 +28,7 @@ test('a transfer that is given up, or that damage ends, leaves nothing behind', 
   const cases: [string, () => Promise<unknown>][] = [
     ['damaged', () => follower.deliver(message, bent)],
     ['too early', () => follower.deliver(message, chunks.slice(0, -1))],
-    ['behind its end', () => follower.deliver(message, [...chunks, chunks[1]!])],
+    ['after its end', () => follower.deliver(message, [...chunks, chunks[1]!])],
     ['announced', () => follower.deliver({ ...message, snapshot: { ...snapshot, index: NEW + 1 } }, chunks)],
     ['announced', () => follower.deliver({ ...message, snapshot: { ...snapshot, term: 1 } }, chunks)],
     [

@@ -59,7 +59,7 @@ export class ImageReader {
   /** Called after the last chunk. Throws if the image is incomplete. */
   finish(): void {
     if (this.#main !== this.#lastMain || this.#ordered !== this.#order?.length)
-      throw new MalformedError('the image has no end');
+      throw new MalformedError('the image is truncated');
   }
 
   #readHead(): void {
@@ -68,14 +68,14 @@ export class ImageReader {
     if (reader.uvarint() !== IMAGE_VERSION) throw new MalformedError('it has another format');
     const compacted = reader.uvarint() - 1;
     if (scheduled !== compacted || finished !== compacted)
-      throw new MalformedError('something was compacted since');
+      throw new MalformedError('the store was compacted after it was written');
     this.#lastMain = reader.uvarint();
     const sub = reader.uvarint();
     const key = new Uint8Array(TOMBSTONE_KEY_BYTES);
     const length = putRevisionKey(key, 0, this.#lastMain, sub, reader.uvarint() === 1);
     const record = this.#state.backend.get('key', key.subarray(0, length));
     if (record === undefined || crc32c(record, 0, 0, record.length) !== reader.uvarint())
-      throw new MalformedError('it is of another database');
+      throw new MalformedError('it belongs to another database');
   }
 
   #readEntry(): void {

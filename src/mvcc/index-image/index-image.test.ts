@@ -144,7 +144,7 @@ test('an image that does not fit is refused', async () => {
     }
     return undefined;
   };
-  assert.match(String(refusal(backend.crashed(), chunks.slice(0, -1))), /no end/);
+  assert.match(String(refusal(backend.crashed(), chunks.slice(0, -1))), /is truncated/);
   assert.match(String(refusal(backend.crashed(), [Uint8Array.of(99)])), /another format/);
   const other = new MapBackend();
   const otherStore = new Store(other, {});
@@ -156,10 +156,10 @@ test('an image that does not fit is refused', async () => {
   assert.ok(writer.isStale);
   assert.equal(store.images.begin(), undefined, 'none while records are removed');
   await flush(store, backend);
-  assert.match(String(refusal(backend.crashed(), chunks)), /compacted since/);
+  assert.match(String(refusal(backend.crashed(), chunks)), /compacted after/);
   while (store.compactSome(1000)) await flush(store, backend);
   await flush(store, backend);
-  assert.match(String(refusal(backend.crashed(), chunks)), /compacted since/);
+  assert.match(String(refusal(backend.crashed(), chunks)), /compacted after/);
   assert.notEqual(store.images.begin(), undefined);
 });
 

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import { connect } from 'node:tls';
 import { MisconfiguredError } from '../../client/index.js';
 import { secure } from '../tls/connector.js';
-import { handshakeErrorText } from '../tls/go-words.js';
+import { handshakeErrorText } from '../tls/go-errors.js';
 import type { TlsSource } from '../tls/reloading-files.js';
 import { defaultAuthorities } from './default-authorities.js';
 

@@ -218,7 +218,7 @@ export class LmdbTrees {
       readUint64LE(buf, at) === number &&
       (buf[at + PAGE_FLAGS_AT]! & flag) !== 0 &&
       PAGE_HEADER_BYTES + offsetsBytes <= this.#pageBytes;
-    if (!isSound) this.#fail(number, 'not the page that its tree has here');
+    if (!isSound) this.#fail(number, 'not the page that its tree refers to');
     return offsetsBytes >>> 1;
   }
 

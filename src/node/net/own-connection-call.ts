@@ -120,7 +120,7 @@ export class OwnConnectionCall implements HttpCall {
       this.#answer.push(chunk);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
-      this.#end(`malformed answer: ${error.message}`);
+      this.#end(`malformed response: ${error.message}`);
       return;
     }
     if (this.#answer.isOver) this.#end(undefined);

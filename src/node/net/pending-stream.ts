@@ -1,6 +1,6 @@
 /** A byte stream for a connection in progress. Writes are buffered, and sent first once it is established. */
 import type { ByteStream, ByteStreamHandlers } from '../../platform/index.js';
-import { connectionErrorText } from '../tls/go-words.js';
+import { connectionErrorText } from '../tls/go-errors.js';
 import { LINGER_MS } from './socket-stream.js';
 
 const UNSET: ByteStreamHandlers = { onData: () => {}, onDrain: () => {}, onClose: () => {} };

@@ -12,7 +12,7 @@ import { type AlternativeNames, alternativeNames, commonNameOf } from './certifi
 import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
 import { closeWith } from './farewell.js';
 import { canonicalAddress } from './general-names.js';
-import { handshakeErrorText } from './go-words.js';
+import { handshakeErrorText } from './go-errors.js';
 import { HANDSHAKE_TIMEOUT_MS, HANDSHAKES_MAX } from './limits.js';
 import type { ReloadingFiles, TlsMaterial } from './reloading-files.js';
 import { asksForCertificate } from './settings.js';

@@ -73,7 +73,7 @@ export class DerReader {
 
   /** The content of the next element. */
   take(tag: number): Buffer {
-    if (this.tag !== tag) throw new Error(`there is no element of kind ${tag} at byte ${this.#at}`);
+    if (this.tag !== tag) throw new Error(`expected an element with tag ${tag} at byte ${this.#at}`);
     return this.next().content;
   }
 

@@ -9,7 +9,7 @@ import { createSecureContext, type SecureContext, type SecureContextOptions } fr
 import type { LogSink } from '../../platform/index.js';
 import { pemBytes } from '../text.js';
 import { type AuthorityPool, poolOf } from './authority-pool.js';
-import { fileErrorText } from './go-words.js';
+import { fileErrorText } from './go-errors.js';
 import { type PairFile, pairProblem } from './pair-problem.js';
 import { certificateBlocks } from './pem.js';
 import { RevocationList } from './revocation-list.js';

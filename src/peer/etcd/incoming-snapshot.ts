@@ -47,7 +47,7 @@ export class IncomingSnapshot {
     this.#env = env;
     this.#owner = owner;
     this.#respond = respond;
-    request.onGone = () => this.end(500, 'the sender is gone');
+    request.onGone = () => this.end(500, 'the sender disconnected');
     this.#flow = request.readBody({
       onChunk: (chunk) => {
         if (this.#isOver) return;
@@ -105,7 +105,7 @@ export class IncomingSnapshot {
     if (bytes.length < this.#headBytes) return this.#missing();
     const message = readMessage(bytes.read(this.#headBytes));
     if (message?.kind !== 'snapshot' || message.to !== this.#env.self.memberId) {
-      throw new MalformedError('no snapshot for this member');
+      throw new MalformedError('the message is not a snapshot for this member');
     }
     this.#writer = this.#owner.beginSnapshot(message);
     if (this.#writer === undefined) this.end(503, 'the member cannot take a snapshot now');

@@ -108,7 +108,7 @@ export class OutgoingSnapshot {
       this.#leftAt = now;
     }
     const patienceMs = heldBytes > 0 ? SNAPSHOT_STALL_FACTOR * electionMs : SNAPSHOT_FINISH_MS;
-    if (now - this.#leftAt >= patienceMs) this.#finish(false, 'the peer takes nothing any more');
+    if (now - this.#leftAt >= patienceMs) this.#finish(false, 'the peer has stopped reading');
     else this.#timer = clock.setTimer(electionMs, () => this.#look());
   }
 

@@ -47,7 +47,7 @@ export class PostLane {
     const message = this.#waiting.shift();
     if (message === undefined) return;
     const { url } = this.#owner;
-    if (url === undefined) this.#owner.onFailed('nobody knows where the peer is');
+    if (url === undefined) this.#owner.onFailed('the peer has no known URL');
     else this.#post(url, message);
   }
 

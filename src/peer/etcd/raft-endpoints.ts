@@ -42,9 +42,9 @@ export function serveStream(
     headers: { ...answerHeaders(env), ...links.programHeaders() },
     body: (writer) => {
       const sender = new StreamSender(kind === 'msgapp' ? 'msgapp' : 'message', link.peer, writer, env, () =>
-        link.detach(sender, 'the peer takes nothing any more'),
+        link.detach(sender, 'the peer has stopped reading'),
       );
-      request.onGone = () => link.detach(sender, 'the peer reads the stream no more');
+      request.onGone = () => link.detach(sender, 'the peer closed the stream');
       link.attach(sender);
     },
   });

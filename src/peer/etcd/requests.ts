@@ -44,7 +44,7 @@ export class Requests {
     };
     const wait = (ms: number): void => {
       timer?.cancel();
-      timer = clock.setTimer(ms, () => end('no answer in time'));
+      timer = clock.setTimer(ms, () => end('no response in time'));
     };
     const call: HttpCall = this.#ports.http.call(request, {
       onConnect: (isNew) => {
@@ -56,7 +56,7 @@ export class Requests {
       onData: (chunk) => {
         chunks.push(chunk);
         bytes += chunk.length;
-        if (bytes > CALL_ANSWER_BYTES_MAX) end('the answer is too large');
+        if (bytes > CALL_ANSWER_BYTES_MAX) end('the response is too large');
       },
       onEnd: (problem) => end(problem ?? { status, body: concatBytes(chunks) }),
     });

@@ -15,7 +15,7 @@ function writeIds(out: ByteWriter, field: number, ids: readonly bigint[]): void 
 export function writeSnapshot(out: ByteWriter, { data, confState, index, term }: Snapshot): void {
   assert(
     confState.votersOutgoing.length === 0 && confState.learnersNext.length === 0,
-    'members of etcd have no joint configurations',
+    'etcd members do not support joint configurations',
   );
   out.bytesField(1, data);
   out.tag(2, 2);

@@ -28,7 +28,7 @@ export interface ListenerOwner {
   onRemoved(url: string): void;
 }
 
-const SILENT = 'nothing was heard for too long';
+const SILENT = 'the peer sent nothing for too long';
 const NOT_YET: readonly number[] = [404, 503];
 const GONE = 410;
 
@@ -108,7 +108,7 @@ export class StreamListener {
           stream.status = status;
           if (status !== 200) return;
           if (idOf(header('x-etcd-cluster-id')) === self.clusterId) this.#open(call, url, header);
-          else this.#lose(call, 'the answer is of another cluster');
+          else this.#lose(call, 'the response is from another cluster');
         },
         onData: (chunk) => this.#read(call, stream, chunk),
         onEnd: (problem) => this.#ended(call, url, stream, problem),
@@ -121,7 +121,7 @@ export class StreamListener {
   #expectResponse(call: HttpCall, ms: number): void {
     if (this.#call !== call) return;
     this.#timer?.cancel();
-    this.#timer = this.#env.clock.setTimer(ms, () => this.#lose(call, 'no answer in time'));
+    this.#timer = this.#env.clock.setTimer(ms, () => this.#lose(call, 'no response in time'));
   }
 
   #open(call: HttpCall, url: string, header: (name: string) => string | undefined): void {

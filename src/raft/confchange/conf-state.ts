@@ -28,13 +28,13 @@ export function sameConfState(a: ConfState, b: ConfState): boolean {
  */
 export function assertConfState(conf: ConfState): void {
   for (const id of conf.learners) {
-    assert(!conf.voters.includes(id), 'a learner is no voter');
-    assert(!conf.votersOutgoing.includes(id), 'a learner is no outgoing voter');
+    assert(!conf.voters.includes(id), 'a learner is not a voter');
+    assert(!conf.votersOutgoing.includes(id), 'a learner is not an outgoing voter');
   }
   for (const id of conf.learnersNext) {
     assert(conf.votersOutgoing.includes(id), 'a learner to be is an outgoing voter');
-    assert(!conf.voters.includes(id), 'a learner to be is no incoming voter');
-    assert(!conf.learners.includes(id), 'a learner to be is no learner yet');
+    assert(!conf.voters.includes(id), 'a future learner is not an incoming voter');
+    assert(!conf.learners.includes(id), 'a future learner is not yet a learner');
   }
   if (conf.votersOutgoing.length === 0) {
     assert(conf.learnersNext.length === 0, 'only a joint configuration has learners to be');

@@ -26,8 +26,8 @@ export async function fetchVersions(
   const server = Math.min(...known.map((answer) => answer.server));
   // An undecided cluster will take the lowest version among its members.
   const minor = agreed === UNDECIDED_MINOR ? server : agreed;
-  if (minor < MINOR_MIN) throw new Error(`its version 3.${minor} is too low; 3.${MINOR_MIN} is the first`);
-  if (minor > MINOR_MAX) throw new Error(`its version 3.${minor} is too high; 3.${MINOR_MAX} is the last`);
+  if (minor < MINOR_MIN) throw new Error(`its version 3.${minor} is too low; the minimum is 3.${MINOR_MIN}`);
+  if (minor > MINOR_MAX) throw new Error(`its version 3.${minor} is too high; the maximum is 3.${MINOR_MAX}`);
   if (minor === MINOR_MIN && server === MINOR_MIN && (await isBeingDowngraded(others, http))) {
     throw new Error(`it is being downgraded to a version below 3.${MINOR_MIN}`);
   }

@@ -122,7 +122,7 @@ export class DatabaseSink implements SnapshotSink {
 function checkPosition({ index, term }: EtcdDatabase, announced: Snapshot): void {
   if (index === announced.index && term === announced.term) return;
   throw new MalformedError(
-    `the database goes up to entry ${index} of term ${term}, the snapshot to entry ${announced.index} of term ${announced.term}`,
+    `the database is at entry ${index} of term ${term}, but the snapshot is at entry ${announced.index} of term ${announced.term}`,
   );
 }
 

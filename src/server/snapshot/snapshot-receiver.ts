@@ -92,7 +92,7 @@ export class SnapshotReceiver {
         void this.#handOver(message, state).finally(ended);
       },
       onDropped: (error) => {
-        const reason = error?.message ?? 'the sender gave it up';
+        const reason = error?.message ?? 'the sender aborted it';
         sink.log('warn', 'a snapshot was dropped', { ...fields, records: intake.recordCount, reason });
         this.#intake = undefined;
         if (error !== undefined) this.#restUntil = clock.now() + SNAPSHOT_REST_MS;

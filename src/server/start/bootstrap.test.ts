@@ -172,7 +172,7 @@ test('a joiner begins with the ids it was told and an empty log, and asks again 
   );
   fixture.crash();
   // Its log belongs to that cluster, so it does not found another one.
-  assert.match(await refusal(fixture, {}), /was begun with other initial settings and holds nothing/);
+  assert.match(await refusal(fixture, {}), /is empty and was created with different initial settings/);
   fixture.crash();
   await fixture.open(joining);
   // The joiner persists the term of a leader.
@@ -214,7 +214,7 @@ test('a log that was created and never written to begins again, with the same se
       assert.equal(fixture.member.options.memberId, memberId);
       await fixture.close();
     } else {
-      assert.match(await refusal(fixture, { initialCluster: OTHER_URL }), /other initial settings/);
+      assert.match(await refusal(fixture, { initialCluster: OTHER_URL }), /different initial settings/);
     }
   }
 });
@@ -264,7 +264,7 @@ test('log and backend of two members are refused', async () => {
   fixture.backend = other.backend.crashClone(new Prng(1));
   assert.match(
     await refusal(fixture, {}),
-    /the log in data\/wal is of member .*, but the database file is of/,
+    /the log in data\/wal belongs to member .*, but the database file belongs to/,
   );
 });
 

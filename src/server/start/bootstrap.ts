@@ -269,7 +269,7 @@ async function openLog(options: BootstrapOptions, ports: BootstrapPorts): Promis
     metadata.memberId !== recovered.metadata.memberId
   ) {
     throw new BootstrapError(
-      `the log in ${options.walDir} was begun with other initial settings and holds nothing: use those, or remove it`,
+      `the log in ${options.walDir} is empty and was created with different initial settings: use those settings, or remove the log`,
     );
   }
   const begun = await writeFirstEntries(wal, recovered, founders, options, ports);
@@ -330,7 +330,7 @@ function claimBackend(machine: StateMachine, recovered: RecoveredWal, walDir: st
     machine.claim({ clusterId, memberId });
   } else if (found.clusterId !== clusterId || found.memberId !== memberId) {
     throw new BootstrapError(
-      `the log in ${walDir} is of member ${memberId.toString(16)} of cluster ${clusterId.toString(16)}, but the database file is of member ${found.memberId.toString(16)} of cluster ${found.clusterId.toString(16)}`,
+      `the log in ${walDir} belongs to member ${memberId.toString(16)} of cluster ${clusterId.toString(16)}, but the database file belongs to member ${found.memberId.toString(16)} of cluster ${found.clusterId.toString(16)}`,
     );
   }
 }

@@ -250,10 +250,10 @@ test('a cluster whose version this member cannot speak is not joined', async () 
         ['3.4.9', '3.4.0'],
         ['3.5.30', '3.4.0'],
       ]),
-      'its version 3.4 is too low; 3.5 is the first',
+      'its version 3.4 is too low; the minimum is 3.5',
     ],
-    [etcds([['3.4.9', '3.0.0']]), 'its version 3.4 is too low; 3.5 is the first'],
-    [etcds([['3.8.0', '3.8.0']]), 'its version 3.8 is too high; 3.7 is the last'],
+    [etcds([['3.4.9', '3.0.0']]), 'its version 3.4 is too low; the minimum is 3.5'],
+    [etcds([['3.8.0', '3.8.0']]), 'its version 3.8 is too high; the maximum is 3.7'],
     [
       etcds([['3.5.30', '3.5.0']], { 'http://c:1/downgrade/enabled': 'true' }),
       'it is being downgraded to a version below 3.5',

@@ -261,7 +261,7 @@ test('keepalive: a server that falls silent is given up', () => {
   assert.equal(p.client.closed, false);
   p.clock.advance(3000);
   assert.equal(p.client.closed, true);
-  assert.deepEqual(p.results, ['14 keepalive ping not answered']);
+  assert.deepEqual(p.results, ['14 keepalive ping was not acknowledged']);
 });
 
 /** Answers of servers that are not ours. */

@@ -46,7 +46,7 @@ export class ClientConnection {
           pingedAt = options.clock.now();
           this.#connection.sendPing(KEEPALIVE_PING);
         },
-        onSilence: () => this.#connection.destroy('keepalive ping not answered'),
+        onSilence: () => this.#connection.destroy('keepalive ping was not acknowledged'),
       });
       keepalive = alive;
       this.#connection.onHeard = () => {

@@ -109,7 +109,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     if (refusal !== undefined || this.#waiting.length >= WAITING_CALLS_MAX) {
       call.finished = true;
       call.untouched = true;
-      const text = refusal ?? 'too many calls wait for the server';
+      const text = refusal ?? 'too many calls are waiting for the server';
       this.#options.clock.defer(() => this.#report(call, Status.UNAVAILABLE, text));
       return false;
     }
@@ -136,7 +136,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     call.id = this.#nextId;
     connection.lastOpened = call.id;
     this.#nextId += 2;
-    if (this.#nextId > WINDOW_BYTES_LIMIT) this.#refusal = 'stream ids of the connection are used up';
+    if (this.#nextId > WINDOW_BYTES_LIMIT) this.#refusal = 'the connection has no stream IDs left';
     call.sendWindow = connection.peer.initialWindowBytes;
     connection.addStream(call);
     const announcedMs = this.#options.keepsDeadlines === true ? Number.POSITIVE_INFINITY : timeoutMs;
@@ -328,9 +328,9 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     if (call.localClosed) connection.remove(call);
     else connection.reset(call, ErrorCode.NO_ERROR);
     if (status === Status.OK && call.assembler?.midMessage === true) {
-      this.#finish(call, Status.INTERNAL, 'unexpected end of the answer');
+      this.#finish(call, Status.INTERNAL, 'unexpected end of the response');
     } else if (status === Status.OK && call.onDone !== undefined && !call.answered) {
-      this.#finish(call, Status.INTERNAL, 'no answer before the trailers');
+      this.#finish(call, Status.INTERNAL, 'no response message before the trailers');
     } else {
       this.#finish(call, status, message);
     }
@@ -378,7 +378,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
    * connection.
    */
   onGoAway(lastStreamId: number, errorCode: number, text: string): void {
-    this.#refusal = `server closes the connection: error code ${errorCode}${text === '' ? '' : `, ${text}`}`;
+    this.#refusal = `the server is closing the connection: error code ${errorCode}${text === '' ? '' : `, ${text}`}`;
     const refusal = this.#refusal;
     for (const { call } of this.#waiting.splice(0)) this.#finish(call, Status.UNAVAILABLE, refusal);
     this.#waitingHead = 0;

@@ -62,7 +62,7 @@ export class ServerConnection {
       { intervalMs, timeoutMs },
       {
         sendPing: () => this.#connection.sendPing(KEEPALIVE_PING),
-        onSilence: () => this.#connection.destroy('keepalive ping not answered'),
+        onSilence: () => this.#connection.destroy('keepalive ping was not acknowledged'),
       },
     );
     keepalive = alive;

@@ -33,8 +33,7 @@ function quoted(line: string): string {
 
 function linesOf(head: Uint8Array): readonly string[] {
   const lines = decodeLatin1(head).split('\r\n');
-  if (lines.some((line) => /[\r\n\0]/.test(line)))
-    throw new MalformedError('a line that does not end by CR and LF');
+  if (lines.some((line) => /[\r\n\0]/.test(line))) throw new MalformedError('a line does not end with CRLF');
   return lines;
 }
 
@@ -44,7 +43,7 @@ function headersOf(lines: readonly string[]): ReadonlyMap<string, string> {
     const colon = line.indexOf(':');
     const key = line.slice(0, Math.max(0, colon)).toLowerCase();
     const value = line.slice(colon + 1).trim();
-    if (!HEADER_NAME.test(key)) throw new MalformedError('a line that is no header');
+    if (!HEADER_NAME.test(key)) throw new MalformedError('a header line is malformed');
     const before = headers.get(key);
     headers.set(key, before === undefined ? value : `${before},${value}`);
   }
@@ -103,7 +102,7 @@ export class AnswerReader {
       const head = concatBytes([this.#head, bytes.subarray(start, start + HEAD_BYTES_MAX)]);
       const end = endOfHead(head, Math.max(0, before - 3));
       if (end < 0) {
-        if (head.length >= HEAD_BYTES_MAX) throw new MalformedError('a head that is too long');
+        if (head.length >= HEAD_BYTES_MAX) throw new MalformedError('the headers are too long');
         this.#head = head;
         return undefined;
       }
@@ -116,9 +115,10 @@ export class AnswerReader {
 
   #begin([first = '', ...lines]: readonly string[]): boolean {
     const status = Number(STATUS_LINE.exec(first)?.[1] ?? 0);
-    if (status === 0) throw new MalformedError(`no answer by HTTP/1.1, but ${quoted(first)}`);
+    if (status === 0)
+      throw new MalformedError(`expected an HTTP/1.1 response, but received ${quoted(first)}`);
     const headers = headersOf(lines);
-    if (status === 101) throw new MalformedError('another protocol, which nobody asked for');
+    if (status === 101) throw new MalformedError('unexpected switch of protocols');
     if (status < 200) return false;
     this.#isBody = true;
     this.#measure(status, headers.get('transfer-encoding'), headers.get('content-length'));
@@ -131,10 +131,10 @@ export class AnswerReader {
       this.#left = 0;
     } else if (coding !== undefined) {
       if (coding.toLowerCase() !== 'chunked' || length !== undefined)
-        throw new MalformedError('a body that is coded in another way than by chunks');
+        throw new MalformedError('the transfer encoding is not supported');
       this.#chunks = new ChunkedBody();
     } else if (length !== undefined) {
-      if (!/^\d{1,15}$/.test(length)) throw new MalformedError('a length that is no number');
+      if (!/^\d{1,15}$/.test(length)) throw new MalformedError('the content length is not a number');
       this.#left = Number(length);
     }
   }

@@ -102,23 +102,23 @@ export class ChunkedBody {
   #takeLength(byte: number): void {
     const digit = digitOf(byte);
     if (digit >= 0) {
-      if (++this.#digits > LENGTH_DIGITS_MAX) throw new MalformedError('a chunk that is too long');
+      if (++this.#digits > LENGTH_DIGITS_MAX) throw new MalformedError('a chunk is too long');
       this.#left = this.#left * 16 + digit;
       return;
     }
-    if (this.#digits === 0) throw new MalformedError('a chunk without a length');
+    if (this.#digits === 0) throw new MalformedError('a chunk has no length');
     if (byte === CR) this.#next = Next.LENGTH_LF;
     else if (byte === SEMICOLON || byte === SPACE || byte === TAB) this.#next = Next.EXTENSION;
-    else throw new MalformedError("a chunk's length that is no number");
+    else throw new MalformedError('a chunk length is not a number');
   }
 
   #skip(byte: number): void {
-    if (byte === LF) throw new MalformedError('a line that ends without CR');
+    if (byte === LF) throw new MalformedError('a line ends without CR');
     if (++this.#skipped > SKIPPED_BYTES_MAX) throw new MalformedError('too many extensions or trailers');
   }
 
   #expect(byte: number, expected: number, next: Next): void {
-    if (byte !== expected) throw new MalformedError('chunks that are not told apart by CR and LF');
+    if (byte !== expected) throw new MalformedError('chunks are not separated by CRLF');
     this.#next = next;
   }
 }

@@ -13,8 +13,8 @@ import { Output } from '../../tool/output.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { FOLDER_FLAGS, lockFolders, memberFolders } from '../data-dir/folders.js';
 import { ReadOnlyDisk } from '../data-dir/read-only-disk.js';
+import { describeEntry, ENTRY_KINDS, type EntryDescription } from '../log/entry-description.js';
 import { LogFormat } from '../log/entry-format.js';
-import { ENTRY_KINDS, type EntryWords, entryWords } from '../log/entry-words.js';
 import { checkFormat } from '../output.js';
 
 export const walDump: Command = {
@@ -38,7 +38,7 @@ export const walDump: Command = {
       throw badArguments(`unknown kind ${JSON.stringify(unknown)}: the kinds are ${ENTRY_KINDS.join(', ')}`);
     }
     const { entries, format, problem } = await readEntries(call);
-    const all = entries.map((entry) => entryWords(entry, format));
+    const all = entries.map((entry) => describeEntry(entry, format));
     const words = all.filter(({ kind }) => kinds.length === 0 || kinds.includes(kind));
     print(words, call.format);
     if (problem !== undefined) throw new CommandError(problem);
@@ -78,7 +78,7 @@ async function readEntries(call: Call): Promise<FoundEntries> {
   }
 }
 
-function print(words: readonly EntryWords[], format: string): void {
+function print(words: readonly EntryDescription[], format: string): void {
   const out = new Output(process.stdout);
   if (format === 'json') {
     out.line(arrayJson(words.map(entryJson)));
@@ -90,7 +90,7 @@ function print(words: readonly EntryWords[], format: string): void {
   out.flush();
 }
 
-function entryJson({ index, term, kind, user, json }: EntryWords): string {
+function entryJson({ index, term, kind, user, json }: EntryDescription): string {
   return objectJson({
     index: String(index),
     term: String(term),

@@ -38,7 +38,7 @@ import {
   TxnRequest,
 } from '../../wire/index.js';
 
-export interface EntryWords {
+export interface EntryDescription {
   readonly index: number;
   readonly term: number;
   /** `put`, `txn`, `auth-enable`, `conf-change`, `empty`. */
@@ -86,7 +86,7 @@ const VALUE_BYTES_SHOWN = 48;
 const request = new ReplicatedRequestView();
 
 /** Throws MalformedError if no member of a cluster with that format wrote the entry. */
-export function entryWords(entry: Entry, format: EntryFormat): EntryWords {
+export function describeEntry(entry: Entry, format: EntryFormat): EntryDescription {
   const { index, term, kind, data } = entry;
   if (kind !== EntryKind.NORMAL) {
     return { index, term, kind: 'conf-change', user: '', ...changeWords(format.decodeChange(entry)) };
@@ -120,7 +120,7 @@ function kindName(kind: RequestKind): string {
   return name.toLowerCase().replaceAll('_', '-');
 }
 
-function changeWords({ changes, context }: ConfChange): Pick<EntryWords, 'text' | 'json'> {
+function changeWords({ changes, context }: ConfChange): Pick<EntryDescription, 'text' | 'json'> {
   const stepText = ({ type, nodeId }: ConfChangeStep): string => `${type} ${nodeId.toString(16)}`;
   const { peerUrls, isPromotion } = MemberChange.decode(context);
   const steps = changes.map(stepText).join(', ');

@@ -8,8 +8,8 @@ import { MalformedError } from '../../stdx/index.js';
 import { CorruptWalError } from '../../storage/index.js';
 import { type Recovery, recoverWal } from '../../storage/wal/recovery.js';
 import { ReadOnlyDisk } from '../data-dir/read-only-disk.js';
+import { describeEntry } from '../log/entry-description.js';
 import { LogFormat } from '../log/entry-format.js';
-import { entryWords } from '../log/entry-words.js';
 import { DAMAGES_MAX, type Damage } from './damage.js';
 
 export interface LogReport {
@@ -57,7 +57,7 @@ export async function checkLog(walDir: string): Promise<LogReport> {
 
 function problemOf(entry: Entry, format: EntryFormat): string | undefined {
   try {
-    entryWords(entry, format);
+    describeEntry(entry, format);
     return undefined;
   } catch (error) {
     if (error instanceof MalformedError) return error.message;

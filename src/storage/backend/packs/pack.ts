@@ -91,7 +91,7 @@ export class PackCursor {
     const length = reader.uvarint();
     this.start = reader.pos;
     this.end = reader.pos + length;
-    if (this.end > reader.end) throw new MalformedError('a record of a pack is cut off');
+    if (this.end > reader.end) throw new MalformedError('a record of a pack is truncated');
     reader.pos = this.end;
     return true;
   }

@@ -3,7 +3,7 @@
 import type { ChangeResult } from '../../../../src/raft/confchange/changer.js';
 import { enterJoint, leaveJoint, simpleChange } from '../../../../src/raft/confchange/changer.js';
 import { EMPTY_CONF_STATE } from '../../../../src/raft/entry.js';
-import { describeProgress } from '../../../../src/raft/etcd-words.js';
+import { describeProgress } from '../../../../src/raft/etcd-text.js';
 import { Tracker } from '../../../../src/raft/progress/tracker.js';
 import { formatConfState } from '../../../../src/raft/trace.js';
 import { must } from '../../../../src/stdx/index.js';

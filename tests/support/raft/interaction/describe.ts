@@ -3,7 +3,7 @@
 import { decodeConfChange } from '../../../../src/raft/confchange/codec.js';
 import type { ConfState, Entry, HardState, NodeId } from '../../../../src/raft/entry.js';
 import { EntryKind, NOBODY } from '../../../../src/raft/entry.js';
-import { MESSAGE_NAMES } from '../../../../src/raft/etcd-words.js';
+import { MESSAGE_NAMES } from '../../../../src/raft/etcd-text.js';
 import type { Message, ProposedEntry, Snapshot } from '../../../../src/raft/message.js';
 import type { Role, Update } from '../../../../src/raft/update.js';
 import { decodeUtf8 } from '../../../../src/stdx/index.js';

@@ -4,7 +4,7 @@ import { decodeConfChange } from '../../../../src/raft/confchange/codec.js';
 import type { RaftConfig } from '../../../../src/raft/config.js';
 import type { ConfState, Entry, HardState, NodeId } from '../../../../src/raft/entry.js';
 import { EMPTY_CONF_STATE, EntryKind, NOBODY } from '../../../../src/raft/entry.js';
-import { MESSAGE_NAMES } from '../../../../src/raft/etcd-words.js';
+import { MESSAGE_NAMES } from '../../../../src/raft/etcd-text.js';
 import type { RaftEvent } from '../../../../src/raft/event.js';
 import { MemoryStorage } from '../../../../src/raft/log/memory-storage.js';
 import type { Message, Snapshot } from '../../../../src/raft/message.js';

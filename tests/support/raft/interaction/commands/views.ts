@@ -1,7 +1,7 @@
 /** Commands that show something. */
 
 import type { NodeId } from '../../../../../src/raft/entry.js';
-import { describeProgress } from '../../../../../src/raft/etcd-words.js';
+import { describeProgress } from '../../../../../src/raft/etcd-text.js';
 import { must } from '../../../../../src/stdx/index.js';
 import type { Case } from '../datadriven.js';
 import { describeEntry, ROLE_NAMES } from '../describe.js';
