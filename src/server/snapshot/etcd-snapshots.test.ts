@@ -82,10 +82,10 @@ test('what does not fit its announcement, or is damaged, is refused and leaves n
   const confState = { ...snapshot.confState, voters: [...snapshot.confState.voters, 77n] };
   const cases: [RegExp, () => Promise<unknown>][] = [
     [
-      /up to entry 400 of term 2, the snapshot to entry 401/,
+      /at entry 400 of term 2, but the snapshot is at entry 401/,
       () => follower.deliver(announced({ index: NEW + 1 }), chunks),
     ],
-    [/the snapshot to entry 300/, () => follower.deliver(announced({ index: NEW - 100 }), chunks)],
+    [/the snapshot is at entry 300/, () => follower.deliver(announced({ index: NEW - 100 }), chunks)],
     [/entry 400 of term 1/, () => follower.deliver(announced({ term: 1 }), chunks)],
     [/does not match its Raft configuration/, () => follower.deliver(announced({ confState }), chunks)],
     [/page \d+/, () => follower.deliver(message, [bent])],

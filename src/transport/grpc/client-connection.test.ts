@@ -241,7 +241,7 @@ test('GOAWAY: calls begun are finished, new ones refused, then the connection en
   assert.equal(p.client.usable, false);
   p.call('Unary', HELLO);
   p.settle();
-  assert.match(p.results[0]!, /^14 server closes the connection/);
+  assert.match(p.results[0]!, /^14 the server is closing the connection/);
   p.log.later[0]!.reply(HELLO, 0, 5);
   p.settle();
   assert.equal(p.results[1], 'ok 68656c6c6f');
@@ -299,7 +299,7 @@ test('answers of other servers, good and bad', () => {
     answer(HEAD, () => message(0), TRAILERS),
     '0  0',
   );
-  assert.match(answer(HEAD, TRAILERS), /^13 no answer/);
+  assert.match(answer(HEAD, TRAILERS), /^13 no response/);
   assert.match(
     answer(HEAD, () => frame(0, 0, 1, Uint8Array.of(0, 0)), TRAILERS),
     /^13 unexpected end/,
