@@ -26,7 +26,7 @@ test('another answer is a difference, and so is one that is missing', () => {
 
 test('what is accepted names its row, in this case only, and with this text only', () => {
   const refusal = '3 etcdserver: invalid sort option';
-  assert.match(differences(CASE, ['OK {}'], [refusal])[0]!.accepted!.row, /unknown number for sort/);
+  assert.match(differences(CASE, ['OK {}'], [refusal])[0]!.accepted!.row, /unknown sort order/);
   assert.match(differences(CASE, ['OK {} [HTTP 200]'], [`${refusal} [HTTP 400]`])[0]!.accepted!.row, /sort/);
   assert.equal(
     differences({ ...CASE, name: 'range: one key' }, ['OK {}'], [refusal])[0]!.accepted,
