@@ -41,8 +41,8 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
     }
     const began = clock.now();
     counters.underWay++;
-    const state = new OutgoingSnapshot(message, body, url, this.#env, (ok, reason) => {
-      this.#outgoing.delete(state);
+    const snapshot = new OutgoingSnapshot(message, body, url, this.#env, (ok, reason) => {
+      this.#outgoing.delete(snapshot);
       noteEnd(counters, ok, clock.now() - began);
       if (!ok) {
         log.warn(`snapshot to ${message.to}: ${reason}`, 'failed to send a snapshot', {
@@ -53,7 +53,7 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
       }
       done(ok);
     });
-    this.#outgoing.add(state);
+    this.#outgoing.add(snapshot);
   }
 
   /** POST `/raft/snapshot` */
@@ -72,23 +72,27 @@ export class SnapshotTransfers implements IncomingSnapshotOwner {
     return this.#receiver?.beginSnapshot(message);
   }
 
-  onEnd(state: IncomingSnapshot, ok: boolean): void {
-    this.#incoming.delete(state);
-    noteEnd(this.#env.counters.of(state.from).receivedSnapshots, ok, this.#env.clock.now() - state.began);
+  onEnd(snapshot: IncomingSnapshot, ok: boolean): void {
+    this.#incoming.delete(snapshot);
+    noteEnd(
+      this.#env.counters.of(snapshot.from).receivedSnapshots,
+      ok,
+      this.#env.clock.now() - snapshot.began,
+    );
   }
 
   endRemoved(): void {
-    for (const state of [...this.#outgoing]) {
-      if (this.#members.isRemoved(state.peer)) state.cancel('the peer was removed');
+    for (const snapshot of [...this.#outgoing]) {
+      if (this.#members.isRemoved(snapshot.peer)) snapshot.cancel('the peer was removed');
     }
-    for (const state of [...this.#incoming]) {
-      if (this.#members.isRemoved(state.from)) state.end(403, 'the peer was removed');
+    for (const snapshot of [...this.#incoming]) {
+      if (this.#members.isRemoved(snapshot.from)) snapshot.end(403, 'the peer was removed');
     }
   }
 
   stop(): void {
     this.#receiver = undefined;
-    for (const state of [...this.#outgoing]) state.cancel('the member is stopped');
-    for (const state of [...this.#incoming]) state.end(503, 'the member is stopped');
+    for (const snapshot of [...this.#outgoing]) snapshot.cancel('the member is stopped');
+    for (const snapshot of [...this.#incoming]) snapshot.end(503, 'the member is stopped');
   }
 }
