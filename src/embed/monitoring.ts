@@ -12,6 +12,7 @@ import {
   writeMemberMetrics,
 } from '../api/index.js';
 import { fileDescriptorLimit, RuntimeMetrics } from '../node/runtime-metrics.js';
+import type { AutomaticActions } from '../server/index.js';
 import { CallCounters, type ServiceTable } from '../transport/index.js';
 import { API_VERSION } from '../wire/index.js';
 import { shownCommandLine } from './config/secrets.js';
@@ -30,6 +31,7 @@ export interface Monitoring {
 export function openMonitoring(
   context: ApiContext,
   open: OpenMember,
+  actions: AutomaticActions,
   services: ServiceTable,
   watchTimes: WatchTimes,
   { hasExtensiveMetrics, featureGates }: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates'>,
@@ -39,6 +41,7 @@ export function openMonitoring(
   const health = new HealthCounters();
   const measured = {
     member,
+    actions,
     storage: { backend, wal, watchable },
     network,
     calls: new CallMetrics(calls, services.keys()),

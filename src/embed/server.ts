@@ -28,7 +28,7 @@ import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
 import { fileDescriptorLimit } from '../node/runtime-metrics.js';
 import type { LogSink } from '../platform/index.js';
-import { AutoCompactor, DivergedError, type Member } from '../server/index.js';
+import { AutoCompactor, AutomaticActions, DivergedError, type Member } from '../server/index.js';
 import { ByteWriter } from '../stdx/index.js';
 import { Wal } from '../storage/index.js';
 import { type ServiceTable, SlowCalls } from '../transport/index.js';
@@ -119,7 +119,7 @@ interface Api {
   readonly monitoring: Monitoring;
 }
 
-function openApi(config: ServerConfig, log: LogSink, open: OpenMember): Api {
+function openApi(config: ServerConfig, log: LogSink, open: OpenMember, actions: AutomaticActions): Api {
   const context: ApiContext = {
     member: open.member,
     machine: open.member.machine,
@@ -131,7 +131,7 @@ function openApi(config: ServerConfig, log: LogSink, open: OpenMember): Api {
   const openEnded = new OpenEndedCalls();
   const watchTimes = new WatchTimes(systemClock);
   const services = openEnded.follow(servicesOf(config, context, open, watchTimes));
-  const monitoring = openMonitoring(context, open, services, watchTimes, config);
+  const monitoring = openMonitoring(context, open, actions, services, watchTimes, config);
   return { context, services, openEnded, monitoring };
 }
 
@@ -198,11 +198,14 @@ export class Server {
   readonly #end: (end: ServerEnd) => void;
   /** Resolves when the server has stopped, whatever the cause. */
   readonly ended: Promise<ServerEnd>;
+  /** What the server has done by itself. The record outlives each opening of the member. */
+  readonly actions: AutomaticActions;
   #clientUrls: readonly string[] = [];
   #isServing = false;
 
   constructor(parts: ServerParts) {
     this.#parts = parts;
+    this.actions = new AutomaticActions(systemClock, parts.log);
     let end: (end: ServerEnd) => void;
     this.ended = new Promise((resolve) => {
       end = resolve;
@@ -289,7 +292,7 @@ export class Server {
     closing.add(() => peerListeners.close());
     closing.add(() => member.stop());
     servePeers(open, peerListeners, fatal);
-    const api = openApi(config, log, open);
+    const api = openApi(config, log, open, this.actions);
     // Metrics are served early, so that monitoring sees that the member is waiting for its peers.
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));

@@ -1,4 +1,5 @@
 export { type ApplyCount, ApplyCounters } from './apply-counters.js';
+export { type AutomaticAction, AutomaticActions } from './automatic-actions.js';
 export type { TransferContinuation } from './leadership.js';
 export type { LeaseForwarder, LeaseResponder, LeaseTimeToLive } from './lease/lease-forwarder.js';
 export { LeaseKeeper } from './lease/lease-keeper.js';

@@ -207,3 +207,6 @@ export const INDEX_IMAGE_SLICE_ENTRIES = 1000;
 
 /** How long a takeover or a join waits for a peer to name its release. A peer that is down must not delay the start much. */
 export const ASK_ABOUT_RELEASE_MS = 2000;
+
+/** The automatic actions that a member remembers. Replacing a member takes three, and older ones are in the log. */
+export const RECENT_ACTIONS_MAX = 50;

@@ -1,8 +1,9 @@
 /** All metrics that a member exports on `/metrics`, under etcd's names. */
-import type { Member } from '../../server/index.js';
+import type { AutomaticActions, Member } from '../../server/index.js';
 import type { HealthCounters } from '../http/health-counters.js';
 import type { WatchTimes } from '../v3/watch/watch-times.js';
 import { writeAbsentMetrics } from './absent-metrics.js';
+import { writeActionMetrics } from './action-metrics.js';
 import type { CallMetrics } from './call-metrics.js';
 import type { Exposition } from './exposition.js';
 import { type MeasuredNetwork, writeNetworkMetrics } from './network-metrics.js';
@@ -21,6 +22,7 @@ import {
 
 export interface MeasuredMember {
   readonly member: Member;
+  readonly actions: AutomaticActions;
   readonly storage: MeasuredStorage;
   readonly network: MeasuredNetwork;
   readonly calls: CallMetrics;
@@ -48,5 +50,6 @@ export function writeMemberMetrics(out: Exposition, measured: MeasuredMember): v
     peers.filter((id) => id !== self),
   );
   calls.write(out);
+  writeActionMetrics(out, measured.actions);
   writeAbsentMetrics(out);
 }
