@@ -8,6 +8,7 @@ import { CommandError } from '../tool/command-error.js';
 import { Output } from '../tool/output.js';
 import type { Connection } from './connection.js';
 import { orFail } from './failures.js';
+import { variablesSetFor } from './global-flags.js';
 import { type Format, printView, type View } from './print/view.js';
 import type { Terminal } from './terminal.js';
 
@@ -58,10 +59,13 @@ export class Call extends Arguments {
   /** Another command of this program as it is to be typed, for the same cluster. */
   lineOf(command: string): string {
     const { name, words } = this.#program;
-    const own = command.includes('--endpoints=')
-      ? words.filter((word) => !word.startsWith('--endpoints='))
-      : words;
-    return [name, ...own, command].join(' ');
+    const flags = [...command.replace(/\$?'[^']*'/g, '').matchAll(/ --([\w-]+)=/g)].map(([, flag]) => flag!);
+    // DNS discovery would override the command's own endpoints.
+    if (flags.includes('endpoints')) flags.push('discovery-srv');
+    const own = words.filter((word) => !flags.some((flag) => word.startsWith(`--${flag}=`)));
+    // A flag and its variable must not both be set.
+    const cleared = flags.flatMap((flag) => variablesSetFor(flag, this.terminal.environment));
+    return [...cleared.map((variable) => `${variable}=`), name, ...own, command].join(' ');
   }
 
   /** For the pages that members serve beside gRPC. */

@@ -106,6 +106,11 @@ export function connectionWords({ values, given }: ParsedCommand): string[] {
   });
 }
 
+/** The variables of the environment that stand for a flag and have a value. */
+export function variablesSetFor(name: string, environment: Environment): string[] {
+  return PREFIXES.map((prefix) => variableOf(prefix, name)).filter((variable) => environment[variable]);
+}
+
 export function variableOf(prefix: string, name: string): string {
   return prefix + name.toUpperCase().replaceAll('-', '_');
 }

@@ -1,6 +1,7 @@
 /** A member's counters for metrics. They are plain numbers, because counting must be nearly free. */
 import { BucketHistogram, exponentialBounds } from '../stdx/index.js';
 import { ApplyCounters } from './apply-counters.js';
+import { DiskTimes } from './disk-times.js';
 
 /** etcd's histogram buckets for disk latencies. */
 const DISK_SECONDS = exponentialBounds(0.001, 2, 14);
@@ -21,8 +22,8 @@ export class MemberCounters {
   /** Batches of entries that took longer to apply than the warning threshold. */
   slowApplies = 0;
   readonly applies = new ApplyCounters();
-  readonly logWriteSeconds = new BucketHistogram(DISK_SECONDS);
-  readonly commitSeconds = new BucketHistogram(DISK_SECONDS);
+  readonly logWriteSeconds = new DiskTimes(DISK_SECONDS);
+  readonly commitSeconds = new DiskTimes(DISK_SECONDS);
   /** The time to make a snapshot marker durable in the log. */
   readonly markerSeconds = new BucketHistogram(DISK_SECONDS);
   /** The time to receive a snapshot and make it durable. Two metrics report it, with different buckets. */

@@ -207,6 +207,11 @@ export class Member {
     return this.#publication.isDone;
   }
 
+  /** How long the current write to the log has taken so far, or 0 if there is none. */
+  get logStalledMs(): number {
+    return this.#writer.stalledMs(this.clock.now());
+  }
+
   raftStatus(): RaftStatus {
     return this.#node.status();
   }

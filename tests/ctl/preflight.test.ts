@@ -1,8 +1,8 @@
 /** Each blocker of the preflight, on a healthy cluster in which one thing is changed. `tests/aged` runs it against real etcd. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Facts, MemberFacts } from '../../src/ctl/doctor/facts.js';
 import { assess } from '../../src/ctl/preflight/assess.js';
+import type { Facts, MemberFacts } from '../../src/doctor/facts.js';
 import type { StatusResponse } from '../../src/wire/index.js';
 import { factsOf, memberWith, metricsWith, silentMember, statusWith } from './doctor/healthy.js';
 

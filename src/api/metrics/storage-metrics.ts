@@ -18,9 +18,28 @@ export interface MeasuredStorage {
 
 export function writeStorageMetrics(out: Exposition, member: Member, storage: MeasuredStorage): void {
   writeDiskMetrics(out, member.counters, storage);
+  writeRecentDiskMetrics(out, member);
   writeStoreMetrics(out, member, member.machine.store.counters);
   writeCompactionMetrics(out, member);
   writeLeaseMetrics(out, member);
+}
+
+function writeRecentDiskMetrics(out: Exposition, { counters, logStalledMs }: Member): void {
+  out.gauge(
+    'quoin_disk_wal_fsync_recent_seconds',
+    'Median duration of the last five writes to the log.',
+    counters.logWriteSeconds.recentSeconds,
+  );
+  out.gauge(
+    'quoin_disk_wal_fsync_pending_seconds',
+    'How long the current write to the log has taken so far; 0 if there is none.',
+    logStalledMs / 1000,
+  );
+  out.gauge(
+    'quoin_disk_backend_commit_recent_seconds',
+    'Median duration of the last five transactions of the backend.',
+    counters.commitSeconds.recentSeconds,
+  );
 }
 
 function writeDiskMetrics(out: Exposition, counters: MemberCounters, storage: MeasuredStorage): void {

@@ -1,6 +1,6 @@
+import { diagnose } from '../../doctor/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { type Command, option } from '../command.js';
-import { diagnose } from '../doctor/diagnose.js';
 import { gather } from '../doctor/gather.js';
 import { openProbe } from '../doctor/open-probe.js';
 import { gapsOf, reportView } from '../doctor/report.js';
@@ -17,7 +17,8 @@ export const doctor: Command = {
   ],
   async run(call) {
     const hashes = call.is('hashes');
-    const facts = await gather(await openProbe(call), { endpoints: await call.endpoints(false), hashes });
+    const endpoints = await call.endpoints(false);
+    const facts = await gather(await openProbe(call), { endpoints, hashes, disks: true });
     const findings = diagnose(facts);
     const gaps = gapsOf(facts, hashes);
     const view = reportView({ facts, findings, gaps, lineOf: (command) => call.lineOf(command) });

@@ -1,21 +1,32 @@
 /** Asks the endpoints and every member for what the checks need. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  addressKey,
+  type EndpointFacts,
+  type Facts,
+  type HashFacts,
+  type MemberFacts,
+} from '../../doctor/index.js';
 import type { MemberListResponse, StatusResponse } from '../../wire/index.js';
-import type { EndpointFacts, Facts, HashFacts, MemberFacts } from './facts.js';
-import { addressKey } from './hosts.js';
 import type { Probe } from './probe.js';
+
+/** The time between two readings of the counters of a member that does not report its recent disk latency. */
+const SECOND_READING_MS = 2000;
 
 export interface GatherOptions {
   readonly endpoints: readonly string[];
   /** Whether to compare the members' data, which makes each of them read all of it. */
   readonly hashes: boolean;
+  /** Whether to measure the current disk latency of etcd members, which takes two seconds. */
+  readonly disks?: boolean;
 }
 
 /** The member list, the state of each, and last the facts that must be of one moment for all. */
-export async function gather(probe: Probe, { endpoints, hashes }: GatherOptions): Promise<Facts> {
+export async function gather(probe: Probe, { endpoints, hashes, disks }: GatherOptions): Promise<Facts> {
   const given = await Promise.all(endpoints.map((endpoint) => probe.look(endpoint)));
   const answering = given.filter(({ status }) => status !== undefined);
   const clusterId = answering[0]?.status?.header?.clusterId;
-  const own = answering.filter(({ status }) => status?.header?.clusterId === clusterId);
+  const own = answering.filter(({ status }) => status?.header?.clusterId === clusterId && !status?.isLearner);
   const listed = own.length === 0 ? [] : (await firstList(probe, own)).members;
   const inOrder = [...listed].sort((a, b) => (a.name < b.name ? -1 : 1));
   const found = await Promise.all(inOrder.map((member) => lookFor(probe, member, given)));
@@ -27,7 +38,7 @@ export async function gather(probe: Probe, { endpoints, hashes }: GatherOptions)
       if (member.status === undefined || at === undefined) return { ...member, ...UNKNOWN };
       const [later, page, hash] = await Promise.all([
         probe.status(at),
-        probe.pages(at),
+        disks === true ? pagesTwice(probe, at) : probe.pages(at),
         hashes ? probe.hash(at, revision) : undefined,
       ]);
       return { ...member, ...page, lag: lagOf(leaderIndex, later), hash };
@@ -52,6 +63,14 @@ const UNKNOWN = {
   flags: undefined,
   hash: undefined as HashFacts | undefined,
 };
+
+async function pagesTwice(probe: Probe, endpoint: string) {
+  const pages = await probe.pages(endpoint);
+  const { metrics } = pages;
+  if (metrics === undefined || metrics.sum('quoin_disk_wal_fsync_recent_seconds') !== undefined) return pages;
+  await sleep(SECOND_READING_MS);
+  return { ...pages, earlierMetrics: metrics, metrics: (await probe.metrics(endpoint)) ?? metrics };
+}
 
 /** A member may know less than another, or refuse the request. */
 async function firstList(probe: Probe, answering: readonly EndpointFacts[]): Promise<MemberListResponse> {

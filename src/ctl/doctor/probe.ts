@@ -4,13 +4,18 @@
 import { X509Certificate } from 'node:crypto';
 import type { EtcdError } from '../../client/index.js';
 import { parseEndpoint } from '../../client/index.js';
+import {
+  type CertificateFacts,
+  type EndpointFacts,
+  type HashFacts,
+  type MemberFacts,
+  Metrics,
+} from '../../doctor/index.js';
 import type { RpcClient } from '../../node/client/rpc-client.js';
 import { readTlsFile } from '../../node/tls/reloading-files.js';
 import type { HttpClient } from '../../platform/index.js';
 import type { MemberListResponse, StatusResponse } from '../../wire/index.js';
 import { isEtcdError } from '../failures.js';
-import { Metrics } from '../metrics/metrics.js';
-import type { CertificateFacts, EndpointFacts, HashFacts, MemberFacts } from './facts.js';
 import { factsOf, reach } from './reach.js';
 
 export interface ProbeOptions {
@@ -41,7 +46,14 @@ export class Probe {
       return { endpoint, ...reached, status: await this.#status(endpoint) };
     } catch (error) {
       if (!isEtcdError(error)) throw error;
-      return { endpoint, ...reached, state: stateOf(error), problem: error.message, status: undefined };
+      const state = stateOf(error);
+      const failed = { endpoint, ...reached, state, problem: error.message, status: undefined };
+      if (state !== 'silent') return failed;
+      // A status needs no leader, so a member that has none and still serves its metrics failed at the login.
+      const metrics = await this.metrics(endpoint);
+      return metrics?.sum('etcd_server_has_leader') === 0
+        ? { ...failed, state: 'leaderless', metrics }
+        : failed;
     }
   }
 

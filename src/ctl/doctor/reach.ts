@@ -6,8 +6,8 @@ import type { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 import { connect as connectByTls } from 'node:tls';
 import type { Endpoint } from '../../client/index.js';
+import type { CertificateFacts, EndpointFacts } from '../../doctor/index.js';
 import { dial } from '../../node/net/dial.js';
-import type { CertificateFacts, EndpointFacts } from './facts.js';
 
 export type Reached = Pick<EndpointFacts, 'state' | 'problem' | 'certificate'>;
 

@@ -1,11 +1,19 @@
 /** The doctor's output. */
+
+import {
+  type Facts,
+  type Finding,
+  leaderOf,
+  type MemberFacts,
+  nameOf,
+  quotaOf,
+  recentActions,
+} from '../../doctor/index.js';
 import type { Output } from '../../tool/output.js';
 import { humanBytes } from '../../tool/size.js';
 import { renderTable } from '../../tool/table.js';
+import { printable } from '../print/printable.js';
 import type { View } from '../print/view.js';
-import { quotaOf } from './checks/space.js';
-import { type Facts, leaderOf, type MemberFacts, nameOf } from './facts.js';
-import type { Finding } from './finding.js';
 
 const HEADERS = ['MEMBER', 'ID', 'ROLE', 'VERSION', 'BEHIND', 'CLOCK', 'DB SIZE', 'IN USE', 'QUOTA'];
 const UNKNOWN = '-';
@@ -28,20 +36,28 @@ function writeReport(out: Output, { facts, findings, gaps, lineOf }: Report): vo
     out.line(
       renderTable(
         HEADERS,
-        facts.members.map((member) => rowOf(facts, member)),
+        facts.members.map((member) => rowOf(facts, member).map(printable)),
       ),
     );
   }
   for (const { severity, subjects, problem, reason, remedy, commands } of findings) {
-    out.line(
-      `\n${severity.toUpperCase()}  ${subjects.length === 0 ? '' : `${subjects.join(', ')}: `}${problem}`,
-    );
+    const subject = subjects.length === 0 ? '' : `${subjects.join(', ')}: `;
+    out.line(`\n${severity.toUpperCase()}  ${printable(subject + problem)}`);
     out.line(`  ${reason}`);
-    out.line(`  ${remedy}`);
+    out.line(`  ${printable(remedy)}`);
     for (const command of commands) out.line(`    ${lineOf(command)}`);
   }
-  if (gaps.length > 0) out.line(`\nNot checked:\n${gaps.map((gap) => `  ${gap}`).join('\n')}`);
+  const actions = recentActions(facts).map(
+    ({ atMs, member, action, message }) =>
+      `${new Date(atMs).toISOString().slice(0, 19)}Z  ${member}: ${action}${message === '' ? '' : ` (${message})`}`,
+  );
+  writeSection(out, 'Recent automatic actions', actions);
+  writeSection(out, 'Not checked', gaps);
   out.line(`\n${summaryOf(findings)}`);
+}
+
+function writeSection(out: Output, title: string, lines: readonly string[]): void {
+  if (lines.length > 0) out.line(`\n${title}:\n${lines.map((line) => `  ${printable(line)}`).join('\n')}`);
 }
 
 function summaryOf(findings: readonly Finding[]): string {
@@ -94,7 +110,11 @@ function reportJson({ facts, findings, gaps, lineOf }: Report): string {
     peerURLs: member.peerUrls,
   }));
   const shown = findings.map((finding) => ({ ...finding, commands: finding.commands.map(lineOf) }));
-  return JSON.stringify({ members, findings: shown, gaps });
+  const actions = recentActions(facts).map(({ atMs, ...rest }) => ({
+    time: new Date(atMs).toISOString(),
+    ...rest,
+  }));
+  return JSON.stringify({ members, findings: shown, gaps, actions });
 }
 
 /** The facts that the checks lacked. */

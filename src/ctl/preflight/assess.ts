@@ -1,11 +1,18 @@
 /** Decides from the facts about a running cluster whether Quoin can replace a member or join it. */
+
+import {
+  checkHashes,
+  type Facts,
+  leaderOf,
+  type MemberFacts,
+  nameOf,
+  quotaOf,
+  votersOf,
+} from '../../doctor/index.js';
 import { refusalOf } from '../../flags/retired-flags.js';
 import { hasQuirk, QUIRKS, releaseProblem } from '../../membership/index.js';
 import { type PreflightReport, type Remark, takeoverSeconds } from '../../tool/preflight-report.js';
 import { humanBytes } from '../../tool/size.js';
-import { checkHashes } from '../doctor/checks/hashes.js';
-import { quotaOf } from '../doctor/checks/space.js';
-import { type Facts, leaderOf, type MemberFacts, nameOf, votersOf } from '../doctor/facts.js';
 
 /** Quoin's database can be this much larger than the part of etcd's that is in use. */
 const DATABASE_GROWTH = 1.5;

@@ -1,6 +1,5 @@
 /** Rates between two samples. */
-import type { Histogram } from '../metrics/histogram.js';
-import type { Labels, Metrics } from '../metrics/metrics.js';
+import type { Histogram, Labels, Metrics } from '../../doctor/index.js';
 import type { MemberSample, Sample } from './sample.js';
 
 export interface Rates {

@@ -1,20 +1,21 @@
 /** The state and counters of all members at one moment. */
 
+import type { Metrics } from '../../doctor/index.js';
 import type { StatusResponse } from '../../wire/index.js';
 import type { Probe } from '../doctor/probe.js';
 import { isEtcdError } from '../failures.js';
-import type { Metrics } from '../metrics/metrics.js';
 
 export interface Sample {
   readonly atMs: number;
   readonly members: readonly MemberSample[];
-  /** Why there are no members; '' if there are. */
+  /** Why the members cannot be listed; '' if they can. */
   readonly problem: string;
 }
 
 export interface MemberSample {
   readonly id: bigint;
   readonly name: string;
+  readonly isLearner?: boolean;
   readonly status: StatusResponse | undefined;
   readonly metrics: Metrics | undefined;
   /** The round-trip time of the status request. */
@@ -37,16 +38,27 @@ export class Sampler {
       if (this.#known.size === 0) await this.#findGiven();
       const { members } = await this.#list();
       const inOrder = [...members].sort((a, b) => (a.name < b.name ? -1 : 1));
-      const samples = inOrder.map(async ({ id, name, clientUrls }) => {
+      const samples = inOrder.map(async ({ id, name, clientUrls, isLearner }) => {
         const endpoint = this.#known.get(id) ?? clientUrls[0];
         const shown = name === '' ? id.toString(16) : name;
-        return { id, name: shown, ...(await this.#ask(endpoint)) };
+        return { id, name: shown, isLearner, ...(await this.#ask(endpoint)) };
       });
       return { atMs: performance.now(), members: await Promise.all(samples), problem: '' };
     } catch (error) {
       if (!isEtcdError(error)) throw error;
-      return { atMs: performance.now(), members: [], problem: error.message };
+      return { atMs: performance.now(), members: await this.#byMetricsAlone(), problem: error.message };
     }
+  }
+
+  /** With authentication, a cluster without a leader grants no login. Its metrics need none. */
+  async #byMetricsAlone(): Promise<MemberSample[]> {
+    const samples = this.#endpoints.map(async (name) => {
+      const metrics = await this.#probe.metrics(name);
+      const id = metrics?.samples('etcd_server_id')[0]?.labels['server_id'] ?? '';
+      if (metrics?.sum('etcd_server_has_leader') !== 0 || !/^[0-9a-f]+$/.test(id)) return [];
+      return [{ id: BigInt(`0x${id}`), name, status: undefined, metrics, answerMs: 0 }];
+    });
+    return (await Promise.all(samples)).flat();
   }
 
   /** An endpoint that was given is one that can be reached from here, whatever the member advertises. */

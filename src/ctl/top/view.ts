@@ -57,7 +57,7 @@ export function frameLines({ sample, rates, busy, time }: Frame, width: number):
   const clock = time.toTimeString().slice(0, 8);
   if (sample.members.length === 0) return [`${clock}  no member responds: ${sample.problem}`];
   const sections = [
-    [headLine(sample, clock), ...alarmLines(sample)],
+    [headLine(sample, clock), ...quorumLines(sample), ...alarmLines(sample)],
     tableLines(MEMBER_COLUMNS, rates.members, width),
     rates.requests.length === 0 ? [] : tableLines(REQUEST_COLUMNS, rates.requests, width),
     busyLines(busy, width),
@@ -69,13 +69,26 @@ export function frameLines({ sample, rates, busy, time }: Frame, width: number):
     .slice(1);
 }
 
-function headLine({ members }: Sample, clock: string): string {
+function headLine({ members, problem }: Sample, clock: string): string {
+  if (problem !== '') return `${clock}  only the metrics can be read: ${problem}`;
   const answering = members.flatMap(({ status }) => status ?? []);
   const leader = members.find(({ id }) => answering.some((status) => status.leader === id));
   const revision = Math.max(0, ...answering.map(({ header }) => header?.revision ?? 0));
   const term = Math.max(0, ...answering.map(({ raftTerm }) => raftTerm));
   const count = `${answering.length} of ${members.length} members respond`;
   return `${clock}  ${count}  leader ${leader?.name ?? 'unknown'}  term ${term}  revision ${revision}`;
+}
+
+function quorumLines({ members, problem }: Sample): string[] {
+  const advice = 'Run "doctor" for the remedy.';
+  if (problem !== '') return [`!! no leader, so no login is possible. ${advice}`];
+  const voters = members.filter(({ isLearner }) => isLearner !== true);
+  const missing = voters.filter(({ status }) => status === undefined).map(({ name }) => name);
+  const quorum = Math.floor(voters.length / 2) + 1;
+  if (voters.length - missing.length >= quorum || members.some(({ status }) => status?.leader)) return [];
+  return [
+    `!! no majority: ${quorum} of ${voters.length} are needed; missing: ${missing.join(', ')}. ${advice}`,
+  ];
 }
 
 function alarmLines({ members }: Sample): string[] {
@@ -92,8 +105,8 @@ function busyLines(busy: Busy | undefined, width: number): string[] {
   return rows.length === 0 ? [] : tableLines(PREFIX_COLUMNS, rows, width);
 }
 
-function roleOf({ sample: { id, status } }: MemberRates): string {
-  if (status === undefined) return 'no answer';
+function roleOf({ sample: { id, status, metrics } }: MemberRates): string {
+  if (status === undefined) return metrics === undefined ? 'no answer' : 'no leader';
   if (status.isLearner) return 'learner';
   return status.leader === id ? 'leader' : 'follower';
 }
@@ -124,10 +137,10 @@ function msText(ms: number): string {
 
 /** For programs: one object a frame. */
 export function frameJson({ sample, rates, busy, time }: Frame): string {
-  const members = rates.members.map(({ sample: { id, name, status, answerMs }, ...rest }) => ({
+  const members = rates.members.map(({ sample: { id, name, status, metrics, answerMs }, ...rest }) => ({
     id: id.toString(16),
     name,
-    role: roleOf({ sample: { id, status } } as MemberRates),
+    role: roleOf({ sample: { id, status, metrics } } as MemberRates),
     answerMs,
     dbSize: status?.dbSize,
     dbSizeInUse: status?.dbSizeInUse,

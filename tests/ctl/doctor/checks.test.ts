@@ -1,8 +1,8 @@
 /** Every trouble as the facts show it: exactly its findings come, and none in a cluster that is well. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { diagnose } from '../../../src/ctl/doctor/diagnose.js';
-import type { Facts, MemberFacts } from '../../../src/ctl/doctor/facts.js';
+import { diagnose } from '../../../src/doctor/diagnose.js';
+import type { Facts, MemberFacts } from '../../../src/doctor/facts.js';
 import {
   endpointWith,
   factsOf,
@@ -41,6 +41,11 @@ const lostByOthers = (id: number, times: number): Facts => {
 };
 const flags = (...pairs: [string, string][]): ReadonlyMap<string, string> =>
   new Map([['name', 'x'], ...pairs]);
+const syncs = (count: number, seconds: number) =>
+  metricsWith({
+    etcd_disk_wal_fsync_duration_seconds_count: count,
+    etcd_disk_wal_fsync_duration_seconds_sum: seconds,
+  });
 const learner = memberWith(4, { isLearner: true });
 
 const WELL: readonly (readonly [string, Facts])[] = [
@@ -227,6 +232,25 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
     withCounters({ 'etcd_network_peer_round_trip_time_seconds_bucket{To="1",le="0.0004"}': 0 }),
     'heartbeat-too-short',
   ],
+  [
+    'a disk that has become slow',
+    withCounters({ quoin_disk_wal_fsync_recent_seconds: 0.6 }),
+    'disk-sync-slow',
+  ],
+  ['a disk that hangs', withCounters({ quoin_disk_wal_fsync_pending_seconds: 9 }), 'disk-stalled'],
+  [
+    'an etcd member whose disk has become slow',
+    withC({ earlierMetrics: syncs(10_000, 20), metrics: syncs(10_003, 21.8) }),
+    'disk-sync-slow',
+  ],
+  ['an alarm for no member in particular', withStatus({ errors: ['alarm:NOSPACE '] }), 'alarm-nospace'],
+  [
+    'four voters, of which one is down',
+    factsOf([a, b, c, silentMember(4)]),
+    'quorum-at-risk',
+    'member-closed',
+  ],
+  ['two voters and a learner', factsOf([a, b, learner]), 'learner-not-promoted'],
   ['few descriptors left', withCounters({ process_open_fds: 1000 }), 'descriptors-nearly-used'],
 ];
 
@@ -241,13 +265,6 @@ for (const [name, facts, ...codes] of TROUBLES) {
     }
   });
 }
-
-test('where the data differ, the fewer are wrong, and without a majority those who do not lead', () => {
-  const other = { hash: 99, revision: 5000, compactRevision: 4000 };
-  const wrong = (facts: Facts): readonly string[] => diagnose(facts)[0]!.subjects;
-  assert.deepEqual(wrong(factsOf([memberWith(1, { hash: other }), b, c])), ['a']);
-  assert.deepEqual(wrong(factsOf([a, memberWith(2, { hash: other })])), ['b']);
-});
 
 test('a member that others are connected with is not taken for dead', () => {
   const metrics = metricsWith({ 'etcd_network_active_peers{Local="1",Remote="3"}': 1 });

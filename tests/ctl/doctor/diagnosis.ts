@@ -1,9 +1,12 @@
 /** The doctor as it is typed, and its findings. */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { runCtl } from '../../../src/ctl/run-ctl.js';
 import { Terminal } from '../../../src/ctl/terminal.js';
+import { startServer } from '../../../src/exports/server.js';
+import { type MemberProcess, REPOSITORY_ROOT, runCommand, tempDir } from '../../harness/index.js';
 import { until } from '../until.js';
 
 export interface Diagnosis {
@@ -57,4 +60,21 @@ export async function untilFound(
     return subjects !== undefined;
   }, code);
   return subjects!;
+}
+
+/** Gives a member the data of a backup of its own, in which one key has this value. */
+export async function restoreWithValue(member: MemberProcess, value: string): Promise<void> {
+  await using server = await startServer({ memory: true });
+  const file = join(tempDir('backup'), 'backup.db');
+  await run('put', 'key', value, `--endpoints=${server.endpoints}`);
+  await run('snapshot', 'save', file, `--endpoints=${server.endpoints}`);
+  const flags = member
+    .flags()
+    .filter((flag) => /^--(name|data-dir|initial-cluster|initial-advertise-peer-urls)=/.test(flag));
+  const { code, stderr } = await runCommand(
+    join(REPOSITORY_ROOT, 'bin/quoinutl'),
+    ['snapshot', 'restore', file, ...flags],
+    { timeoutMs: 60_000 },
+  );
+  assert.equal(code, 0, stderr);
 }

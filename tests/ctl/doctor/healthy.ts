@@ -1,6 +1,6 @@
 /** The facts of a cluster that has nothing wrong, to be changed by one thing at a time. */
-import type { EndpointFacts, Facts, MemberFacts } from '../../../src/ctl/doctor/facts.js';
-import { Metrics } from '../../../src/ctl/metrics/metrics.js';
+import type { EndpointFacts, Facts, MemberFacts } from '../../../src/doctor/facts.js';
+import { Metrics } from '../../../src/doctor/metrics/metrics.js';
 import { ResponseHeader, StatusResponse } from '../../../src/wire/index.js';
 
 export const NOW_MS = Date.parse('2030-06-01T12:00:00Z');

@@ -1,38 +1,11 @@
 /** Troubles that take members as processes: their command lines, signals, limits and files. */
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
-import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { startServer } from '../../../src/exports/server.js';
-import {
-  ClusterProcess,
-  freePort,
-  MemberProcess,
-  REPOSITORY_ROOT,
-  runCommand,
-  skipWithoutServer,
-  tempDir,
-} from '../../harness/index.js';
-import { run, untilFound } from './diagnosis.js';
+import { ClusterProcess, freePort, MemberProcess, skipWithoutServer } from '../../harness/index.js';
+import { restoreWithValue, run, untilFound } from './diagnosis.js';
 
 const skip = skipWithoutServer('quoin');
-
-/** Gives a member the data of a backup of its own, in which one key has this value. */
-async function restore(member: MemberProcess, value: string): Promise<void> {
-  await using server = await startServer({ memory: true });
-  const file = join(tempDir('backup'), 'backup.db');
-  await run('put', 'key', value, `--endpoints=${server.endpoints}`);
-  await run('snapshot', 'save', file, `--endpoints=${server.endpoints}`);
-  const flags = member
-    .flags()
-    .filter((flag) => /^--(name|data-dir|initial-cluster|initial-advertise-peer-urls)=/.test(flag));
-  const { code, stderr } = await runCommand(
-    join(REPOSITORY_ROOT, 'bin/quoinutl'),
-    ['snapshot', 'restore', file, ...flags],
-    { timeoutMs: 60_000 },
-  );
-  assert.equal(code, 0, stderr);
-}
 
 describe('a cluster with one odd member', { skip }, () => {
   let cluster: ClusterProcess;
@@ -43,7 +16,7 @@ describe('a cluster with one odd member', { skip }, () => {
     cluster = await ClusterProcess.prepare('quoin');
     odd = cluster.members[2]!;
     odd.addFlags('--max-txn-ops=64');
-    for (const member of cluster.members) await restore(member, member === odd ? 'other' : 'same');
+    for (const member of cluster.members) await restoreWithValue(member, member === odd ? 'other' : 'same');
     await cluster.start();
   });
   after(() => cluster.stop());

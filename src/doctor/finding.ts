@@ -6,6 +6,8 @@ export interface Finding {
   readonly severity: 'error' | 'warning';
   /** A stable identifier for scripts. */
   readonly code: string;
+  /** Distinguishes cases of one code that need different remedies. */
+  readonly variant?: string;
   /** The members or endpoints in question; empty for the cluster as a whole. */
   readonly subjects: readonly string[];
   readonly problem: string;

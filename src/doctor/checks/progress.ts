@@ -1,15 +1,18 @@
 /** Members that are behind the leader's log, and learners that could vote by now. */
+import { throughSoundMembers } from '../commands.js';
 import { type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
+import { damagedMembers } from './hashes.js';
 
 /** How many entries a member may lag behind the leader's recent commit index. The limit allows for bursts. */
 export const LAG_ENTRIES_MAX = 1000;
 
-export function checkProgress({ members }: Facts): Finding[] {
-  return members.flatMap((member) => {
-    if (member.status === undefined || member.lag === undefined) return [];
+export function checkProgress(facts: Facts): Finding[] {
+  const damaged = damagedMembers(facts);
+  return facts.members.flatMap((member) => {
+    if (member.status === undefined || member.lag === undefined || damaged.includes(member)) return [];
     if (member.lag > LAG_ENTRIES_MAX) return [member.isLearner ? laggingLearner(member) : lagging(member)];
-    return member.isLearner ? [readyLearner(member)] : [];
+    return member.isLearner && member.status.leader !== 0n ? [readyLearner(facts, member)] : [];
   });
 }
 
@@ -37,14 +40,14 @@ function laggingLearner(member: MemberFacts): Finding {
   };
 }
 
-function readyLearner(member: MemberFacts): Finding {
+function readyLearner(facts: Facts, member: MemberFacts): Finding {
   return {
     severity: 'warning',
     code: 'learner-not-promoted',
     subjects: [nameOf(member)],
     problem: 'has caught up, but is still a learner',
     reason: 'A learner has no vote, so it does not improve fault tolerance.',
-    remedy: 'Promote it:',
-    commands: [`member promote ${member.id.toString(16)}`],
+    remedy: 'Promote it, unless it is meant to remain a learner:',
+    commands: [`member promote ${member.id.toString(16)}${throughSoundMembers(facts)}`],
   };
 }

@@ -1,14 +1,19 @@
 /** Reports members that were never started, do not respond, or advertise wrong URLs. */
-import { replacement } from '../commands.js';
+import { addition, replacement, shellWord, throughSoundMembers } from '../commands.js';
 import type { EndpointFacts, Facts, MemberFacts } from '../facts.js';
-import { isAlive, nameOf } from '../facts.js';
+import { hasQuorum, isAlive, isQuoin, leaderOf, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { addressKey, hostOf, isLoopback } from '../hosts.js';
+import { damagedMembers } from './hashes.js';
 
 export function checkMembers(facts: Facts): Finding[] {
   return facts.members.flatMap((member) => {
-    if (member.name === '' && member.clientUrls.length === 0) return [unstarted(member)];
-    if (!isAlive(facts, member)) return [down(member)];
+    if (member.name === '' && member.clientUrls.length === 0) return [unstarted(facts, member)];
+    // The finding about the quorum or the leader covers a member that cannot grant a login.
+    if (member.endpoints.some(({ state }) => state === 'leaderless')) return [];
+    const isRefused =
+      member.status === undefined && member.endpoints.some(({ state }) => state === 'refused');
+    if (isRefused || !isAlive(facts, member)) return [down(facts, member)];
     return [...wrongUrls(member), ...loopbackUrls(facts, member)];
   });
 }
@@ -17,7 +22,23 @@ export function checkMembers(facts: Facts): Finding[] {
 export function checkEndpoints(facts: Facts): Finding[] {
   const known = new Set(facts.members.flatMap(({ endpoints }) => endpoints));
   const lost = facts.endpoints.filter((each) => each.status === undefined && !known.has(each));
-  return lost.map((each) => (each.state === 'denied' ? denied(each) : unreachable(facts, each)));
+  const findings = lost
+    .filter(({ state }) => state !== 'leaderless')
+    .map((each) => (each.state === 'denied' ? denied(each) : unreachable(facts, each)));
+  const learner = facts.endpoints.find(({ status }) => status?.isLearner);
+  return facts.members.length === 0 && learner !== undefined ? [onlyLearner(learner), ...findings] : findings;
+}
+
+function onlyLearner({ endpoint }: EndpointFacts): Finding {
+  return {
+    severity: 'error',
+    code: 'endpoint-is-learner',
+    subjects: [endpoint],
+    problem: 'is a learner, which does not list the members',
+    reason: 'The cluster cannot be diagnosed without that list.',
+    remedy: 'Add a voting member to --endpoints.',
+    commands: [],
+  };
 }
 
 function denied({ endpoint, problem }: EndpointFacts): Finding {
@@ -47,7 +68,7 @@ function unreachable({ members }: Facts, { endpoint, state, problem }: EndpointF
   };
 }
 
-function unstarted(member: MemberFacts): Finding {
+function unstarted(facts: Facts, member: MemberFacts): Finding {
   return {
     severity: 'warning',
     code: 'member-unstarted',
@@ -57,7 +78,7 @@ function unstarted(member: MemberFacts): Finding {
       ? 'It holds no data until it runs.'
       : 'It counts towards the size of the quorum, but cannot vote.',
     remedy: 'Start it with the settings that "member add" printed, or remove it:',
-    commands: [`member remove ${member.id.toString(16)}`],
+    commands: [`member remove ${member.id.toString(16)}${throughSoundMembers(facts)}`],
   };
 }
 
@@ -69,23 +90,37 @@ const LOOKS = {
 
 const REMEDIES = {
   closed: 'Check the end of its log for the cause, such as a full disk, and start it again.',
-  silent: 'Check its log, and restart it.',
+  silent:
+    'A member serves no clients while it starts, waits for a majority, or repairs its data from its peers. Check its log, and restart it only if it makes no progress.',
   refused:
     'If it uses TLS, use an https:// endpoint and pass its CA with --cacert. If it requires a client certificate, add --cert and --key.',
 } as const;
 
-function down(member: MemberFacts): Finding {
+function down(facts: Facts, member: MemberFacts): Finding {
   const states = member.endpoints.map((each) => each.state);
   const state = states.includes('refused') ? 'refused' : states.includes('silent') ? 'silent' : 'closed';
-  return {
+  const finding = {
     severity: 'error',
     code: `member-${state}`,
     subjects: [nameOf(member)],
     problem: `${LOOKS[state]}: ${problemsOf(member.endpoints)}`,
-    reason: 'The cluster has one replica and one vote fewer.',
-    remedy: `${REMEDIES[state]}${state === 'refused' ? '' : ' If its disk is lost, replace it:'}`,
-    commands: state === 'refused' ? [] : replacement(member),
-  };
+    reason: isAlive(facts, member)
+      ? 'It is connected to the other members, but it cannot be checked from here.'
+      : 'The cluster has one replica and one vote fewer.',
+    remedy: REMEDIES[state],
+    commands: [],
+  } as const;
+  if (state === 'refused' || !hasQuorum(facts) || leaderOf(facts) === undefined) return finding;
+  if (damagedMembers(facts).includes(member))
+    return { ...finding, remedy: 'Follow the steps for the alarm CORRUPT.' };
+  const autopilot = facts.members.some(isQuoin) ? ' With --autopilot, starting it is enough.' : '';
+  const [remove, add] = replacement(facts, [member]) as [string, string];
+  const lost = `${REMEDIES[state]} If its disk is lost, it must be replaced.${autopilot}`;
+  if (facts.members.every((other) => other === member || isAlive(facts, other))) {
+    return { ...finding, remedy: `${lost} To replace it by hand:`, commands: [remove, add] };
+  }
+  const later = `The cluster accepts a replacement ("${addition(member)}") only when no member is down.`;
+  return { ...finding, remedy: `${lost} ${later} To remove it:`, commands: [remove] };
 }
 
 /** The member is alive, so if it does not respond at a URL, either the URL or the route to it is wrong. */
@@ -122,7 +157,7 @@ function loopbackUrls({ members }: Facts, member: MemberFacts): Finding[] {
       problem: `advertises ${clientUrls.join(', ')}, which is a loopback address`,
       reason:
         'The cluster has several hosts. Clients on the other hosts reach no member, or the wrong one, at this address.',
-      remedy: `Restart it with --advertise-client-urls=${advisedUrl(member)}`,
+      remedy: `Restart it with --advertise-client-urls=${shellWord(advisedUrl(member))}`,
       commands: [],
     },
   ];

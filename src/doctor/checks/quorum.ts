@@ -1,32 +1,74 @@
 /** Checks the quorum, the leader, and how many more failures the cluster can tolerate. */
-import { saveSnapshot } from '../commands.js';
-import { type Facts, isAlive, leaderOf, nameOf, quorumOf, votersOf } from '../facts.js';
+import { saveSnapshot, throughSoundMembers } from '../commands.js';
+import {
+  type EndpointFacts,
+  type Facts,
+  isAlive,
+  leaderOf,
+  nameOf,
+  quorumOf,
+  responding,
+  votersOf,
+} from '../facts.js';
 import type { Finding } from '../finding.js';
+import { damagedMembers } from './hashes.js';
 
 export function checkQuorum(facts: Facts): Finding[] {
   const voters = votersOf(facts);
-  if (voters.length === 0) return [];
+  if (voters.length === 0) return withoutLogin(facts.endpoints);
   const alive = voters.filter((member) => isAlive(facts, member));
   const missing = voters.filter((member) => !alive.includes(member)).map(nameOf);
   const quorum = quorumOf(facts);
   const count = `${alive.length} of ${voters.length} voting members`;
-  if (alive.length < quorum) return [quorumLost(count, quorum, missing)];
+  if (alive.length < quorum) return [quorumLost(count, quorum, missing, bestSurvivor(facts))];
   if (leaderOf(facts) === undefined) return [noLeader()];
   const findings = membersWithoutLeader(facts);
   if (alive.length === quorum && missing.length > 0) findings.push(quorumAtRisk(facts, count, missing));
-  if (voters.length % 2 === 0) findings.push(evenVoters(voters.length));
+  // A member that is missing, damaged or waiting for its promotion has a finding that changes the count anyway.
+  const isSettled = alive.length === facts.members.length && damagedMembers(facts).length === 0;
+  if (isSettled && voters.length % 2 === 0) findings.push(evenVoters(voters.length));
   return findings;
 }
 
-function quorumLost(count: string, quorum: number, missing: readonly string[]): Finding {
+/** With authentication and no leader, only the metrics can be read. */
+function withoutLogin(endpoints: readonly EndpointFacts[]): Finding[] {
+  const seen = endpoints
+    .filter(({ state }) => state === 'leaderless')
+    .map(({ metrics }) => ({
+      // etcd counts itself among the known peers, and Quoin does not.
+      size: 1 + (metrics?.samples('etcd_network_known_peers').filter(isOther).length ?? 0),
+      connected: 1 + (metrics?.sum('etcd_network_active_peers') ?? 0),
+    }))
+    .sort((a, b) => b.connected - a.connected);
+  if (seen.length === 0) return [];
+  const { size, connected } = seen[0]!;
+  const quorum = Math.floor(size / 2) + 1;
+  return [
+    connected < quorum
+      ? quorumLost(`${connected} of ${size} members`, quorum, [], 'one survivor')
+      : noLeader(),
+  ];
+}
+
+function isOther({ labels }: { readonly labels: Readonly<Record<string, string>> }): boolean {
+  return labels['Local'] !== labels['Remote'];
+}
+
+/** The surviving voter that has committed the most entries. */
+function bestSurvivor(facts: Facts): string {
+  const voters = responding(facts).filter(({ isLearner }) => !isLearner);
+  const [best] = voters.sort((a, b) => b.status!.raftIndex - a.status!.raftIndex);
+  return best === undefined ? 'one survivor' : nameOf(best);
+}
+
+function quorumLost(count: string, quorum: number, missing: readonly string[], survivor: string): Finding {
   return {
     severity: 'error',
     code: 'quorum-lost',
     subjects: missing,
     problem: `${count} respond; ${quorum} are needed`,
     reason: 'The cluster cannot serve writes or linearizable reads.',
-    remedy:
-      'Start the missing members. If their disks are permanently lost, start one survivor once with --force-new-cluster, or restore a snapshot.',
+    remedy: `Start the missing members. Only if their disks are permanently lost, start ${survivor} once with --force-new-cluster, or restore a snapshot. Both can lose the latest writes.`,
     commands: [],
   };
 }
@@ -52,13 +94,15 @@ function noLeader(): Finding {
     reason: 'The cluster cannot serve writes or linearizable reads.',
     remedy:
       'A majority is running, so the members probably cannot reach each other. Check their peer URLs and firewalls, and search their logs for "lost leader".',
-    commands: ['member list'],
+    commands: [],
   };
 }
 
 /** A partitioned member still responds, from its last known state. */
-function membersWithoutLeader({ members }: Facts): Finding[] {
-  const lost = members.filter(({ status }) => status !== undefined && status.leader === 0n);
+function membersWithoutLeader(facts: Facts): Finding[] {
+  const lost = facts.members.filter(
+    ({ status, endpoints }) => status?.leader === 0n || endpoints.some(({ state }) => state === 'leaderless'),
+  );
   if (lost.length === 0) return [];
   return [
     {
@@ -68,7 +112,7 @@ function membersWithoutLeader({ members }: Facts): Finding[] {
       problem: 'has no leader, although the other members have one',
       reason: 'It refuses writes, and its serializable reads become stale.',
       remedy: 'Check the network between this member and the others, on the peer ports.',
-      commands: ['member list'],
+      commands: [`member list${throughSoundMembers(facts)}`],
     },
   ];
 }

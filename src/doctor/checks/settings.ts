@@ -1,6 +1,6 @@
 /** Settings that differ where members should be alike, or do not fit the network. */
-import { parseDuration } from '../../../flags/go-flags.js';
-import { humanBytes } from '../../../tool/size.js';
+import { parseDuration } from '../../flags/index.js';
+import { bytesText } from '../../platform/index.js';
 import { type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { quotaOf } from './space.js';
@@ -25,7 +25,7 @@ export function checkSettings(facts: Facts): Finding[] {
 function quotas({ members }: Facts): Finding[] {
   const known = members.filter((member) => quotaOf(member) > 0);
   if (new Set(known.map(quotaOf)).size < 2) return [];
-  const shown = known.map((member) => `${nameOf(member)}: ${humanBytes(quotaOf(member))}`);
+  const shown = known.map((member) => `${nameOf(member)}: ${bytesText(quotaOf(member))}`);
   return [
     {
       severity: 'warning',

@@ -1,6 +1,6 @@
 /** The facts about a cluster. The checks are functions of them. */
-import type { StatusResponse } from '../../wire/index.js';
-import type { Metrics } from '../metrics/metrics.js';
+import type { StatusResponse } from '../wire/index.js';
+import type { Metrics } from './metrics/metrics.js';
 
 export interface Facts {
   readonly nowMs: number;
@@ -20,12 +20,15 @@ export interface EndpointFacts {
   /**
    * `closed`: nothing listens, or the address is unreachable. `refused`: something listens, but the
    * connection fails. `silent`: it accepts connections but does not respond. `denied`: it requires a login.
+   * `leaderless`: it requires a login, which it cannot grant without a leader.
    */
-  readonly state: 'answers' | 'closed' | 'refused' | 'silent' | 'denied';
+  readonly state: 'answers' | 'closed' | 'refused' | 'silent' | 'denied' | 'leaderless';
   /** Why there is no status. */
   readonly problem: string;
   readonly certificate: CertificateFacts | undefined;
   readonly status: StatusResponse | undefined;
+  /** Read only from a leaderless endpoint, because metrics need no login. */
+  readonly metrics?: Metrics | undefined;
 }
 
 export interface MemberFacts {
@@ -44,6 +47,10 @@ export interface MemberFacts {
   /** How far its clock is ahead of this machine's, to about a second. */
   readonly clockAheadMs: number | undefined;
   readonly metrics: Metrics | undefined;
+  /** A reading from a few seconds before, for a member that does not report its recent disk latency. */
+  readonly earlierMetrics?: Metrics | undefined;
+  /** Its automatic actions, if it reports them. */
+  readonly actions?: readonly { readonly action: string; readonly atMs: number; readonly message: string }[];
   /** The flags on its command line; undefined if it does not report them. */
   readonly flags: ReadonlyMap<string, string> | undefined;
   readonly hash: HashFacts | undefined;
@@ -76,12 +83,33 @@ export function quorumOf(facts: Facts): number {
   return Math.floor(votersOf(facts).length / 2) + 1;
 }
 
-/** True if the member responds, or is unreachable from here but connected to other members. */
+/** The members whose status is known. */
+export function responding({ members }: Facts): readonly MemberFacts[] {
+  return members.filter(({ status }) => status !== undefined);
+}
+
+export function isQuoin({ metrics }: MemberFacts): boolean {
+  return metrics?.sum('nodejs_version_info') !== undefined;
+}
+
+/** The form in which a status lists an alarm. An alarm for no member in particular has no ID. */
+const ALARM = /(?:memberID:(\d+)\s+)?alarm:(\w+)/;
+
+/** The IDs of the members for which this alarm is raised. They may be former members, or 0. */
+export function alarmed({ members }: Facts, kind: 'NOSPACE' | 'CORRUPT'): bigint[] {
+  const matches = members.flatMap(({ status }) => status?.errors ?? []).map((text) => ALARM.exec(text));
+  return [...new Set(matches.flatMap((match) => (match?.[2] === kind ? [BigInt(match[1] ?? 0)] : [])))];
+}
+
+/**
+ * True if the member responds, or is unreachable from here but connected to other members. A hung member keeps its
+ * connections for a while, so they prove nothing about a silent one.
+ */
 export function isAlive({ members }: Facts, { id, status, endpoints }: MemberFacts): boolean {
-  if (status !== undefined) return true;
+  if (status !== undefined || endpoints.some(({ state }) => state === 'leaderless')) return true;
   const remote = { Remote: id.toString(16) };
   const isSeen = members.some(({ metrics }) => (metrics?.sum('etcd_network_active_peers', remote) ?? 0) > 0);
-  return isSeen && endpoints.every(({ state }) => state === 'closed');
+  return isSeen && endpoints.every(({ state }) => state !== 'silent');
 }
 
 /** The member that most others take for the leader. */
@@ -96,4 +124,8 @@ export function leaderOf({ members }: Facts): MemberFacts | undefined {
 export function uptimeOf({ nowMs }: Facts, { metrics }: MemberFacts): number | undefined {
   const start = metrics?.sum('process_start_time_seconds');
   return start === undefined ? undefined : Math.max(1, nowMs / 1000 - start);
+}
+
+export function hasQuorum(facts: Facts): boolean {
+  return votersOf(facts).filter((member) => isAlive(facts, member)).length >= quorumOf(facts);
 }

@@ -1,11 +1,10 @@
 /** All checks, errors first. */
-import { checkAlarms } from './checks/alarms.js';
 import { checkCertificates } from './checks/certificates.js';
 import { checkClocks } from './checks/clocks.js';
 import { checkClusters } from './checks/clusters.js';
 import { checkDisks } from './checks/disks.js';
 import { checkExposure } from './checks/exposure.js';
-import { checkHashes } from './checks/hashes.js';
+import { checkCorruption, checkHashes } from './checks/hashes.js';
 import { checkLimits } from './checks/limits.js';
 import { checkEndpoints, checkMembers } from './checks/members.js';
 import { checkProgress } from './checks/progress.js';
@@ -14,20 +13,20 @@ import { checkSettings } from './checks/settings.js';
 import { checkSpace } from './checks/space.js';
 import { checkStability } from './checks/stability.js';
 import { checkVersions } from './checks/versions.js';
-import type { Facts } from './facts.js';
+import { type Facts, hasQuorum, leaderOf } from './facts.js';
 import type { Check, Finding } from './finding.js';
 
 const CHECKS: readonly Check[] = [
   checkClusters,
   checkQuorum,
-  checkAlarms,
+  checkCorruption,
+  checkSpace,
   checkEndpoints,
   checkMembers,
   checkHashes,
   checkCertificates,
   checkExposure,
   checkProgress,
-  checkSpace,
   checkDisks,
   checkStability,
   checkClocks,
@@ -36,8 +35,19 @@ const CHECKS: readonly Check[] = [
   checkLimits,
 ];
 
+/** The commands that change the cluster, and so need a leader. */
+const CHANGE = /^(member (add|remove|promote)|compaction|alarm|user|auth|downgrade) /;
+
 export function diagnose(facts: Facts): Finding[] {
-  const findings = CHECKS.flatMap((check) => check(facts));
+  const canChange = hasQuorum(facts) && leaderOf(facts) !== undefined;
+  const findings = CHECKS.flatMap((check) => check(facts)).map((finding) =>
+    canChange || !finding.commands.some((command) => CHANGE.test(command)) ? finding : postponed(finding),
+  );
   const rank = ({ severity }: Finding): number => (severity === 'error' ? 0 : 1);
   return findings.sort((a, b) => rank(a) - rank(b));
+}
+
+function postponed(finding: Finding): Finding {
+  const remedy = 'This cannot be changed without a leader. Run doctor again when the cluster has one.';
+  return { ...finding, variant: 'later', remedy, commands: [] };
 }

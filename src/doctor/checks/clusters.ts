@@ -1,4 +1,5 @@
 /** Endpoints of different clusters in one list. */
+import { shellWord } from '../commands.js';
 import type { Facts } from '../facts.js';
 import type { Finding } from '../finding.js';
 
@@ -19,7 +20,7 @@ export function checkClusters({ endpoints }: Facts): Finding[] {
       problem: `the endpoints belong to ${clusters.size} clusters: ${shown.join('; ')}`,
       reason: 'Each request goes to only one cluster, so a read may not see an earlier write.',
       remedy: 'Use the endpoints of only one cluster. These commands list them:',
-      commands: [...clusters.values()].map(([first]) => `member list --endpoints=${first}`),
+      commands: [...clusters.values()].map(([first]) => `member list --endpoints=${shellWord(first!)}`),
     },
   ];
 }

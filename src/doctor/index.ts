@@ -1,0 +1,24 @@
+export { type RecentAction, recentActions } from './actions.js';
+export { recentSyncSeconds } from './checks/disks.js';
+export { checkHashes } from './checks/hashes.js';
+export { countedBytes, quotaOf } from './checks/space.js';
+export { shellWord } from './commands.js';
+export { diagnose } from './diagnose.js';
+export {
+  alarmed,
+  type CertificateFacts,
+  type EndpointFacts,
+  type Facts,
+  type HashFacts,
+  isAlive,
+  isQuoin,
+  leaderOf,
+  type MemberFacts,
+  nameOf,
+  quorumOf,
+  votersOf,
+} from './facts.js';
+export type { Finding } from './finding.js';
+export { addressKey, isLoopback } from './hosts.js';
+export type { Histogram } from './metrics/histogram.js';
+export { type Labels, Metrics } from './metrics/metrics.js';
