@@ -35,8 +35,7 @@ function withoutLogin(endpoints: readonly EndpointFacts[]): Finding[] {
   const seen = endpoints
     .filter(({ state }) => state === 'leaderless')
     .map(({ metrics }) => ({
-      // etcd counts itself among the known peers, and Quoin does not.
-      size: 1 + (metrics?.samples('etcd_network_known_peers').filter(isOther).length ?? 0),
+      size: 1 + (metrics?.samples('etcd_network_active_peers').length ?? 0),
       connected: 1 + (metrics?.sum('etcd_network_active_peers') ?? 0),
     }))
     .sort((a, b) => b.connected - a.connected);
@@ -48,10 +47,6 @@ function withoutLogin(endpoints: readonly EndpointFacts[]): Finding[] {
       ? quorumLost(`${connected} of ${size} members`, quorum, [], 'one survivor')
       : noLeader(),
   ];
-}
-
-function isOther({ labels }: { readonly labels: Readonly<Record<string, string>> }): boolean {
-  return labels['Local'] !== labels['Remote'];
 }
 
 /** The surviving voter that has committed the most entries. */

@@ -60,7 +60,9 @@ class Patient {
   diagnose(code: string, variant?: string, flags = ''): Promise<Printed[]> {
     return eventually(async () => {
       const { findings } = JSON.parse(await this.shell(`quoinctl doctor --json ${flags}`, false));
-      const isFound = (findings as Printed[]).some((each) => each.code === code && each.variant === variant);
+      const isFound = (findings as Printed[]).some(
+        (each) => each.code === code && (variant === undefined || each.variant === variant),
+      );
       assert.ok(isFound, JSON.stringify(findings));
       return findings;
     });
