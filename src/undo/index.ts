@@ -1,0 +1,18 @@
+/**
+ * Undo and key history over the client API, for any etcd cluster. To undo:
+ *
+ *     const plan = await planUndo(rpc, range, storedPast(rpc, revision), { goneLeases: 'skip' });
+ *     // Show plan.changes, plan.skipped and plan.transactions.length, and ask.
+ *     const result = await applyUndo(rpc, plan);
+ */
+export { applyUndo, type UndoResult } from './apply.js';
+export { type HistoryClient, type KeyChange, type StoredHistory, storedHistory } from './history.js';
+export { type KeyRange, type Past, storedPast, type UndoClient } from './past.js';
+export {
+  type GoneLeases,
+  planUndo,
+  type UndoChange,
+  UndoError,
+  type UndoOptions,
+  type UndoPlan,
+} from './plan.js';
