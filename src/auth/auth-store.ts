@@ -4,7 +4,7 @@
  *
  * Names are compared as strings of code points decoded from UTF-8, and are listed in byte order.
  */
-import { assert, compareBytes, encodeLossless, equalBytes } from '../stdx/index.js';
+import { assert, clipSpans, compareBytes, encodeLossless, equalBytes, type KeySpan } from '../stdx/index.js';
 import { addAsEtcd } from './permission-order.js';
 import { isGrantable, PermissionSet } from './permission-set.js';
 
@@ -287,6 +287,16 @@ export class AuthStore {
     const granted = this.#grantedTo(caller.user);
     if (granted === undefined) return 'permission-denied';
     return granted.isRoot || granted[access].coversKey(buf, start, end) ? undefined : 'permission-denied';
+  }
+
+  /** Returns the parts of a span that the caller may read, in order, or an error if the caller is not valid. */
+  readable(caller: Credentials | undefined, span: KeySpan): KeySpan[] | AuthRefusal {
+    if (!this.#enabled) return clipSpans([span], span);
+    if (caller === undefined) return 'user-empty';
+    if (caller.revision < this.#revision) return 'old-revision';
+    const granted = this.#grantedTo(caller.user);
+    if (granted === undefined) return 'permission-denied';
+    return clipSpans(granted.isRoot ? [span] : granted.read.spans, span);
   }
 
   /** True if the user holds the role of root. */

@@ -4,22 +4,10 @@
  *
  * The intervals are half-open, sorted, and neither overlap nor touch. A single key `k` is `[k, k + 0x00)`.
  */
-import { compareBytes, compareSlices, successorOf } from '../stdx/index.js';
-
-interface ByteInterval {
-  readonly start: Uint8Array;
-  /** Undefined: no end. */
-  readonly end: Uint8Array | undefined;
-}
+import { compareBytes, compareSlices, type KeySpan, spanOfRange } from '../stdx/index.js';
 
 export function isOpenEnd(rangeEnd: Uint8Array): boolean {
   return rangeEnd.length === 1 && rangeEnd[0] === 0;
-}
-
-/** Reads `key, rangeEnd` as requests and permissions write intervals. */
-function intervalOf(key: Uint8Array, rangeEnd: Uint8Array): ByteInterval {
-  if (rangeEnd.length === 0) return { start: key, end: successorOf(key) };
-  return { start: key, end: isOpenEnd(rangeEnd) ? undefined : rangeEnd };
 }
 
 /** True if `a` reaches at least as far as `b`. */
@@ -42,7 +30,7 @@ function compareTo(a: Uint8Array, buf: Uint8Array, start: number, end: number): 
   return compareSlices(a, 0, a.length, buf, start, end);
 }
 
-function contains(interval: ByteInterval, buf: Uint8Array, start: number, end: number): boolean {
+function contains(interval: KeySpan, buf: Uint8Array, start: number, end: number): boolean {
   return (
     compareTo(interval.start, buf, start, end) <= 0 &&
     (interval.end === undefined || compareTo(interval.end, buf, start, end) > 0)
@@ -50,17 +38,17 @@ function contains(interval: ByteInterval, buf: Uint8Array, start: number, end: n
 }
 
 export class PermissionSet {
-  readonly #intervals: readonly ByteInterval[];
+  readonly #intervals: readonly KeySpan[];
   /** The interval found last. A request for a key is usually followed by requests for its neighbours. */
-  #last: ByteInterval | undefined;
+  #last: KeySpan | undefined;
 
   constructor(grants: readonly { readonly key: Uint8Array; readonly rangeEnd: Uint8Array }[]) {
     const sorted = grants
       // etcd stored empty ranges before 3.5.8. They grant nothing.
       .filter(({ key, rangeEnd }) => isGrantable(key, rangeEnd))
-      .map(({ key, rangeEnd }) => intervalOf(key, rangeEnd))
+      .map(({ key, rangeEnd }) => spanOfRange(key, rangeEnd))
       .sort((a, b) => compareBytes(a.start, b.start));
-    const merged: ByteInterval[] = [];
+    const merged: KeySpan[] = [];
     for (const interval of sorted) {
       const last = merged[merged.length - 1];
       if (last === undefined || !reaches(last.end, interval.start)) merged.push(interval);
@@ -69,11 +57,15 @@ export class PermissionSet {
     this.#intervals = merged;
   }
 
+  get spans(): readonly KeySpan[] {
+    return this.#intervals;
+  }
+
   /**
    * True if every key of the request's interval is granted. An interval that holds no key is allowed if its start is.
    */
   covers(key: Uint8Array, rangeEnd: Uint8Array): boolean {
-    const wanted = intervalOf(key, rangeEnd);
+    const wanted = spanOfRange(key, rangeEnd);
     const granted = this.#at(wanted.start);
     return granted !== undefined && reaches(granted.end, wanted.end);
   }
@@ -83,12 +75,12 @@ export class PermissionSet {
     return this.#atSlice(buf, start, end) !== undefined;
   }
 
-  #at(key: Uint8Array): ByteInterval | undefined {
+  #at(key: Uint8Array): KeySpan | undefined {
     return this.#atSlice(key, 0, key.length);
   }
 
   /** The interval that contains the key. */
-  #atSlice(buf: Uint8Array, start: number, end: number): ByteInterval | undefined {
+  #atSlice(buf: Uint8Array, start: number, end: number): KeySpan | undefined {
     const last = this.#last;
     if (last !== undefined && contains(last, buf, start, end)) return last;
     let low = 0;

@@ -11,6 +11,13 @@ export const CATALOG: readonly Listed[] = [
   listed('get', 'Reads a key or a range of keys', async () => (await import('./commands/get.js')).get),
   listed('put', 'Writes a key', async () => (await import('./commands/put.js')).put),
   listed('del', 'Deletes a key or a range of keys', async () => (await import('./commands/del.js')).del),
+  listed(
+    'ls',
+    'Lists the keys and prefixes one level below a prefix',
+    async () => (await import('./commands/ls.js')).ls,
+  ),
+  listed('find', 'Searches keys and values', async () => (await import('./commands/find.js')).find),
+  listed('du', 'Shows the space that each prefix takes', async () => (await import('./commands/du.js')).du),
   listed('txn', 'Runs a transaction', async () => (await import('./commands/txn.js')).txn),
   listed(
     'watch',

@@ -1,5 +1,5 @@
 /** The facts about a cluster. The checks are functions of them. */
-import type { StatusResponse } from '../wire/index.js';
+import type { MemberReport, StatusResponse } from '../wire/index.js';
 import type { Metrics } from './metrics/metrics.js';
 
 export interface Facts {
@@ -51,6 +51,8 @@ export interface MemberFacts {
   readonly earlierMetrics?: Metrics | undefined;
   /** Its automatic actions, if it reports them. */
   readonly actions?: readonly { readonly action: string; readonly atMs: number; readonly message: string }[];
+  /** True if it responds to its peers but does not serve clients yet. */
+  readonly isStarting?: boolean;
   /** The flags on its command line; undefined if it does not report them. */
   readonly flags: ReadonlyMap<string, string> | undefined;
   readonly hash: HashFacts | undefined;
@@ -68,6 +70,17 @@ export interface CertificateFacts {
   readonly source: string;
   readonly fromMs: number;
   readonly untilMs: number;
+}
+
+/** The facts that only a member's report to the inspection service has. */
+export function reportedFacts(report: MemberReport | undefined): Pick<MemberFacts, 'actions' | 'isStarting'> {
+  if (report === undefined) return {};
+  const actions = report.actions.map(({ action, reason, wallTimeMs }) => ({
+    action,
+    atMs: wallTimeMs,
+    message: reason,
+  }));
+  return { actions, isStarting: !report.serving };
 }
 
 /** The name, or for a member without one its id. */
@@ -105,8 +118,9 @@ export function alarmed({ members }: Facts, kind: 'NOSPACE' | 'CORRUPT'): bigint
  * True if the member responds, or is unreachable from here but connected to other members. A hung member keeps its
  * connections for a while, so they prove nothing about a silent one.
  */
-export function isAlive({ members }: Facts, { id, status, endpoints }: MemberFacts): boolean {
-  if (status !== undefined || endpoints.some(({ state }) => state === 'leaderless')) return true;
+export function isAlive({ members }: Facts, { id, status, endpoints, isStarting }: MemberFacts): boolean {
+  if (status !== undefined || isStarting === true || endpoints.some(({ state }) => state === 'leaderless'))
+    return true;
   const remote = { Remote: id.toString(16) };
   const isSeen = members.some(({ metrics }) => (metrics?.sum('etcd_network_active_peers', remote) ?? 0) > 0);
   return isSeen && endpoints.every(({ state }) => state !== 'silent');

@@ -16,6 +16,7 @@ export {
   type MemberFacts,
   nameOf,
   quorumOf,
+  reportedFacts,
   votersOf,
 } from './facts.js';
 export type { Finding } from './finding.js';

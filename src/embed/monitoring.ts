@@ -4,6 +4,7 @@ import {
   CallMetrics,
   type DebugVariables,
   debugVarsEndpoint,
+  type Exposition,
   HealthCounters,
   healthEndpoints,
   metricsEndpoint,
@@ -22,6 +23,8 @@ import type { OpenMember } from './open-member.js';
 export interface Monitoring {
   /** For the connections of the client port. */
   readonly calls: CallCounters;
+  /** Writes the member's own metrics, without those of the process. */
+  readonly writeMetrics: (out: Exposition) => void;
   /** Health and metrics. */
   readonly endpoints: readonly Endpoint[];
   /** Further endpoints of the client port. */
@@ -51,12 +54,11 @@ export function openMonitoring(
     featureGates,
   };
   const runtime = new RuntimeMetrics();
-  const metrics = metricsEndpoint(
-    (out) => writeMemberMetrics(out, measured),
-    () => runtime.text(),
-  );
+  const writeMetrics = (out: Exposition): void => writeMemberMetrics(out, measured);
+  const metrics = metricsEndpoint(writeMetrics, () => runtime.text());
   return {
     calls,
+    writeMetrics,
     endpoints: [...healthEndpoints(context, health), metrics],
     debugEndpoints: [debugVarsEndpoint(() => debugVariables(open))],
   };

@@ -24,6 +24,8 @@ export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
   clusterVersion(): string;
   /** Yields true if a downgrade is in progress, or undefined if that cannot be determined. */
   isDowngrading(done: (answer: boolean | undefined) => void): void;
+  /** The member's report for the inspection service of its peers. */
+  readonly report?: Endpoint;
   /** The network gets each request first, because it has its own paths. */
   readonly network: Pick<ServedPeerNetwork, 'serve'>;
 }
@@ -56,6 +58,7 @@ export function peerEndpoints(source: PeerEndpointsSource): HttpHandler {
     versionEndpoint(version, () => source.clusterVersion() || version.replace(/\.\d+$/, '.0')),
     membersEndpoint,
     downgradeEndpoint,
+    ...(source.report === undefined ? [] : [source.report]),
   ]);
   const view: ClusterView = {
     members,

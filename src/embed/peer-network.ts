@@ -66,7 +66,7 @@ function targetOf({ host, port, path }: MemberUrl): ConnectTarget {
 }
 
 /** {@link connectTo} for HTTP/1.1. */
-async function dialTo(
+export async function dialTo(
   text: string,
   tls: ReloadingFiles | undefined,
   signal: AbortSignal,

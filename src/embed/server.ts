@@ -35,6 +35,7 @@ import { type ServiceTable, SlowCalls } from '../transport/index.js';
 import { API_VERSION, Reason } from '../wire/index.js';
 import { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
+import { type InspectionSetup, type OpenInspection, openInspection } from './inspection.js';
 import { clientHttp, type LabFiles, readLab } from './listeners/client-http.js';
 import { ClientListeners } from './listeners/client-listeners.js';
 import { MetricsListeners } from './listeners/metrics-listeners.js';
@@ -86,7 +87,12 @@ function elapsed(ms: number): Promise<void> {
 }
 
 /** Starts serving peers. No leader can be elected without them, so this comes before the member is ready. */
-function servePeers(open: OpenMember, listeners: PeerListeners, fatal: (error: Error) => void): void {
+function servePeers(
+  open: OpenMember,
+  api: Api,
+  listeners: PeerListeners,
+  fatal: (error: Error) => void,
+): void {
   const { member, network, logins } = open;
   const endpoints = peerEndpoints({
     version: API_VERSION,
@@ -101,6 +107,7 @@ function servePeers(open: OpenMember, listeners: PeerListeners, fatal: (error: E
         done(refusal === undefined ? member.machine.downgrade.target.enabled : undefined),
       ),
     judgeAdmin: (token, done) => judgeAdmin({ machine: member.machine, logins }, token, done),
+    report: api.inspection.reportEndpoint,
     network,
   });
   listeners.serve({
@@ -117,9 +124,10 @@ interface Api {
   readonly services: ServiceTable;
   readonly openEnded: OpenEndedCalls;
   readonly monitoring: Monitoring;
+  readonly inspection: OpenInspection;
 }
 
-function openApi(config: ServerConfig, log: LogSink, open: OpenMember, actions: AutomaticActions): Api {
+function openApi(config: ServerConfig, log: LogSink, open: OpenMember, setup: InspectionSetup): Api {
   const context: ApiContext = {
     member: open.member,
     machine: open.member.machine,
@@ -131,8 +139,15 @@ function openApi(config: ServerConfig, log: LogSink, open: OpenMember, actions: 
   const openEnded = new OpenEndedCalls();
   const watchTimes = new WatchTimes(systemClock);
   const services = openEnded.follow(servicesOf(config, context, open, watchTimes));
-  const monitoring = openMonitoring(context, open, actions, services, watchTimes, config);
-  return { context, services, openEnded, monitoring };
+  const monitoring = openMonitoring(context, open, setup.actions, services, watchTimes, config);
+  const inspection = openInspection(context, open, monitoring.writeMetrics, setup);
+  return {
+    context,
+    services: new Map([...services, ...inspection.methods]),
+    openEnded,
+    monitoring,
+    inspection,
+  };
 }
 
 function serveMetrics(listeners: MetricsListeners, { monitoring }: Api): void {
@@ -291,14 +306,15 @@ export class Server {
     const { member } = open;
     closing.add(() => peerListeners.close());
     closing.add(() => member.stop());
-    servePeers(open, peerListeners, fatal);
-    const api = openApi(config, log, open, this.actions);
+    const api = openApi(config, log, open, { actions: this.actions, peerTls: tls.peers, closing, fatal });
+    servePeers(open, api, peerListeners, fatal);
     // Metrics are served early, so that monitoring sees that the member is waiting for its peers.
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));
     await startPatiently(member, log, closing, config.featureGates.get('InitialCorruptCheck')!.isOn);
     if (failure !== undefined) throw failure;
     if (closing.hasBegun) return closing.run();
+    api.inspection.start();
     const compactor = startAutoCompaction(config, member, log);
     closing.add(() => compactor?.stop());
     closing.add(startProtocolMaintenance(config, open, tls.peers, log));

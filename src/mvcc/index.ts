@@ -43,6 +43,7 @@ export { Store } from './store.js';
 export { CorruptStoreError, StoreBuilder } from './store-builder.js';
 export { StoreCounters } from './store-counters.js';
 export type { StoreOptions } from './store-options.js';
+export type { Survey } from './survey.js';
 export type {
   EventPieces,
   LongEvents,

@@ -13,6 +13,7 @@ import { LogRecord } from './records/log-record.js';
 import { StoredKeyValue } from './records/stored-key-value.js';
 import { type ScanPlace, scanLog } from './scan-log.js';
 import type { StoreState } from './state.js';
+import { Survey } from './survey.js';
 
 export abstract class ReadableStore {
   #state: StoreState;
@@ -20,6 +21,7 @@ export abstract class ReadableStore {
   #cursor: StoredKeyValue;
   #interval: Interval;
   #scanned: LogRecord;
+  #survey: Survey | undefined;
   readonly #rangedParts = (): RangedParts => {
     const { revision, compactedRevision, isTxnOpen, isTxnSuspended } = this.#state;
     return { reader: this.#reader, revision, compactedRevision, isWriting: isTxnOpen && !isTxnSuspended };
@@ -40,6 +42,12 @@ export abstract class ReadableStore {
     this.#cursor = new StoredKeyValue(state);
     this.#interval = new Interval(state.index.tree);
     this.#scanned = new LogRecord(state);
+    this.#survey = undefined;
+  }
+
+  /** The cursor for inspection. It is a different object once a snapshot has replaced the store's content. */
+  get survey(): Survey {
+    return (this.#survey ??= new Survey(this.#state));
   }
 
   /** The newest revision that is complete; 1 in an empty store. */

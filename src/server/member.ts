@@ -207,6 +207,10 @@ export class Member {
     return this.#publication.isDone;
   }
 
+  get isStopped(): boolean {
+    return this.#stopped;
+  }
+
   /** How long the current write to the log has taken so far, or 0 if there is none. */
   get logStalledMs(): number {
     return this.#writer.stalledMs(this.clock.now());

@@ -1,5 +1,6 @@
-/** Compares permission decisions with the naive model: `npm run fuzz:permissions -- --seed N --count N`. */
+/** Compares permission decisions, and what the inspection service shows a user, with naive models: `npm run fuzz:permissions -- --seed N --count N`. */
 import { parseArgs } from 'node:util';
+import { compareInspection } from '../../tests/support/api/inspection-model.js';
 import { comparePermissions } from '../../tests/support/state-machine/permissions-model.js';
 
 const { values } = parseArgs({
@@ -11,3 +12,7 @@ const ms = Math.round(performance.now() - started);
 console.log(
   `${allowed + denied} decisions from seed ${values.seed} equal: ${allowed} allowed, ${denied} denied, ${ms} ms`,
 );
+const DECISIONS_PER_INSPECTION = 200;
+const rounds = Math.ceil(Number(values.count) / DECISIONS_PER_INSPECTION);
+compareInspection(Number(values.seed), rounds);
+console.log(`${rounds} rounds of the inspection service showed exactly the readable keys`);

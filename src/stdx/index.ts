@@ -26,6 +26,14 @@ export {
   readUint64LE,
 } from './fixed-width.js';
 export { Status } from './grpc-status.js';
+export {
+  afterSeparator,
+  clipSpans,
+  type KeySpan,
+  rangeOfSpan,
+  spanOfPrefix,
+  spanOfRange,
+} from './key-span.js';
 export { decodeLossless, encodeLossless } from './lossless-text.js';
 export { mergeSorted } from './merge-sort.js';
 export { joinPieces, lengthOfPieces, type Piece, PieceWriter } from './piece-writer.js';
@@ -33,3 +41,4 @@ export { Prng } from './prng.js';
 export { RecentMap } from './recent-map.js';
 export { Slab, type SlabSizes } from './slab.js';
 export { decodeUtf8, encodeUtf8, isUtf8 } from './utf8.js';
+export { Wildcard } from './wildcard.js';

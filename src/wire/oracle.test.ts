@@ -7,6 +7,7 @@ import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { loadSync, type MessageTypeDefinition, type MethodDefinition } from '@grpc/proto-loader';
 import { damage, randomRecord } from '../../tests/harness/clients/random-record.js';
+import { INSPECTION_METHODS } from '../client/index.js';
 import { MalformedError, Prng } from '../stdx/index.js';
 import * as auth from './auth.js';
 import { Kind, type MessageCodec } from './field.js';
@@ -17,6 +18,7 @@ import * as rpcAuth from './rpc-auth.js';
 import * as rpcCluster from './rpc-cluster.js';
 import * as rpcElection from './rpc-election.js';
 import * as rpcHealth from './rpc-health.js';
+import * as rpcInspection from './rpc-inspection.js';
 import * as rpcKv from './rpc-kv.js';
 import * as rpcLease from './rpc-lease.js';
 import * as rpcLock from './rpc-lock.js';
@@ -39,6 +41,7 @@ const MODULES = [
   rpcCluster,
   rpcElection,
   rpcHealth,
+  rpcInspection,
   rpcKv,
   rpcLease,
   rpcLock,
@@ -62,12 +65,15 @@ function protoFolder(): string {
   }
 }
 
-const definitions = loadSync(['rpc.proto', 'v3election.proto', 'v3lock.proto', 'health.proto'], {
-  includeDirs: [protoFolder()],
-  keepCase: true,
-  longs: String,
-  defaults: true,
-});
+const definitions = loadSync(
+  ['rpc.proto', 'v3election.proto', 'v3lock.proto', 'health.proto', 'inspection.proto'],
+  {
+    includeDirs: [protoFolder()],
+    keepCase: true,
+    longs: String,
+    defaults: true,
+  },
+);
 
 function definitionOf(type: AnyType): MessageTypeDefinition<Rec, Rec> {
   const definition = definitions[type.protoName];
@@ -147,7 +153,13 @@ test('every message of proto/ has a table, and every enum the same numbers', () 
 });
 
 test('the methods are those of the services in proto/', () => {
-  const described = RPC_METHODS.map((method) => ({
+  const inspection = Object.values(INSPECTION_METHODS).map(({ path, request, answer }) => ({
+    path,
+    kind: 'unary',
+    request,
+    response: answer,
+  }));
+  const described = [...RPC_METHODS, ...inspection].map((method) => ({
     path: method.path,
     kind: method.kind,
     request: method.request.protoName.split('.').at(-1),

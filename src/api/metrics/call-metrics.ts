@@ -101,6 +101,12 @@ export class CallMetrics {
   }
 
   write(out: Exposition): void {
+    // The counts have hundreds of series, which are costly to list even if they are left out.
+    if (out.wants('grpc_server_handled_total')) this.#writeCounts(out);
+    this.#writeTimes(out);
+  }
+
+  #writeCounts(out: Exposition): void {
     const methods = [...this.#always, ...this.#onceUsed.filter(({ counters }) => counters.started > 0)];
     const each = (value: (counters: MethodCounters) => number): [Labels, number][] =>
       methods.map(({ labels, counters }) => [labels, value(counters)]);
@@ -141,7 +147,6 @@ export class CallMetrics {
       ),
     );
     this.#writeBytes(out);
-    this.#writeTimes(out);
     out.series(
       'etcd_server_client_requests_total',
       'counter',

@@ -17,6 +17,12 @@ export type Labels = Readonly<Record<string, string>>;
 export class Exposition {
   /** The text of each metric by its name. */
   readonly #families = new Map<string, string>();
+  /** False for the metrics that are left out. */
+  readonly wants: (name: string) => boolean;
+
+  constructor(wants: (name: string) => boolean = () => true) {
+    this.wants = wants;
+  }
 
   counter(name: string, help: string, value: number): void {
     this.series(name, 'counter', help, [[{}, value]]);
@@ -33,6 +39,7 @@ export class Exposition {
     help: string,
     samples: Iterable<readonly [Labels, number]>,
   ): void {
+    if (!this.wants(name)) return;
     let text = '';
     for (const [labels, value] of samples) text += `${name}${labelText(labels)} ${numberText(value)}\n`;
     this.#add(name, type, help, text);
@@ -44,6 +51,7 @@ export class Exposition {
 
   /** One histogram for each set of labels. */
   histograms(name: string, help: string, samples: Iterable<readonly [Labels, BucketHistogram]>): void {
+    if (!this.wants(name)) return;
     let text = '';
     for (const [labels, histogram] of samples) text += histogramText(name, labels, histogram);
     this.#add(name, 'histogram', help, text);

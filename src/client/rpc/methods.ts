@@ -38,6 +38,10 @@ import {
   AuthUserRevokeRoleResponse,
   CampaignRequest,
   CampaignResponse,
+  ChildrenRequest,
+  ChildrenResponse,
+  ClusterRequest,
+  ClusterResponse,
   CompactionRequest,
   CompactionResponse,
   DefragmentRequest,
@@ -52,6 +56,8 @@ import {
   HashResponse,
   HealthCheckRequest,
   HealthCheckResponse,
+  HistoryRequest,
+  HistoryResponse,
   LeaderRequest,
   LeaderResponse,
   LeaseGrantRequest,
@@ -62,6 +68,8 @@ import {
   LeaseLeasesResponse,
   LeaseRevokeRequest,
   LeaseRevokeResponse,
+  LeasesRequest,
+  LeasesResponse,
   LeaseTimeToLiveRequest,
   LeaseTimeToLiveResponse,
   LockRequest,
@@ -88,6 +96,8 @@ import {
   RangeStreamResponse,
   ResignRequest,
   ResignResponse,
+  SearchRequest,
+  SearchResponse,
   SnapshotRequest,
   SnapshotResponse,
   StatusRequest,
@@ -96,6 +106,10 @@ import {
   TxnResponse,
   UnlockRequest,
   UnlockResponse,
+  UsageRequest,
+  UsageResponse,
+  WatchesRequest,
+  WatchesResponse,
   WatchRequest,
   WatchResponse,
 } from '../../wire/index.js';
@@ -217,6 +231,16 @@ export const LOCK_METHODS = {
 
 export const HEALTH_METHODS = {
   check: local('/grpc.health.v1.Health/Check', HealthCheckRequest, HealthCheckResponse),
+} as const;
+
+export const INSPECTION_METHODS = {
+  cluster: local('/quoinpb.Inspection/Cluster', ClusterRequest, ClusterResponse),
+  children: repeatable('/quoinpb.Inspection/Children', ChildrenRequest, ChildrenResponse),
+  search: repeatable('/quoinpb.Inspection/Search', SearchRequest, SearchResponse),
+  usage: repeatable('/quoinpb.Inspection/Usage', UsageRequest, UsageResponse),
+  history: repeatable('/quoinpb.Inspection/History', HistoryRequest, HistoryResponse),
+  watches: local('/quoinpb.Inspection/Watches', WatchesRequest, WatchesResponse),
+  leases: local('/quoinpb.Inspection/Leases', LeasesRequest, LeasesResponse),
 } as const;
 
 export const RANGE_STREAM = waiting('/etcdserverpb.KV/RangeStream', RangeRequest, RangeStreamResponse);

@@ -15,6 +15,7 @@ import {
   ELECTION_METHODS,
   HEALTH_METHODS,
   HEALTH_WATCH,
+  INSPECTION_METHODS,
   KEEP_ALIVE,
   KV_METHODS,
   LEASE_METHODS,
@@ -79,6 +80,8 @@ export class Rpcs {
   readonly election: Service<typeof ELECTION_METHODS>;
   readonly lock: Service<typeof LOCK_METHODS>;
   readonly health: Service<typeof HEALTH_METHODS>;
+  /** Quoin's own service for listing, searching and measuring keys. etcd fails with `UNIMPLEMENTED`. */
+  readonly inspection: Service<typeof INSPECTION_METHODS>;
 
   /** @internal */
   constructor(engine: Engine, check?: CheckCall) {
@@ -92,6 +95,7 @@ export class Rpcs {
     this.election = service(engine, ELECTION_METHODS, check);
     this.lock = service(engine, LOCK_METHODS, check);
     this.health = service(engine, HEALTH_METHODS, check);
+    this.inspection = service(engine, INSPECTION_METHODS, check);
   }
 
   /** Reads a range in pieces, all at one revision. Servers older than 3.7 fail with `UNIMPLEMENTED`. */

@@ -4,7 +4,8 @@ import type { RpcClient } from '../../node/client/rpc-client.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { openProbe } from '../doctor/open-probe.js';
-import { averaged, type Busy, lookForBusy } from '../top/busy-prefixes.js';
+import { openInspector } from '../inspection.js';
+import { averaged, type Busy, BusyPrefixes } from '../top/busy-prefixes.js';
 import { fit } from '../top/layout.js';
 import { ratesBetween } from '../top/rates.js';
 import { type Sample, Sampler } from '../top/sample.js';
@@ -23,7 +24,7 @@ export const top: Command = {
   flags: [
     option('interval', 'duration', 2000, 'Time between samples'),
     option('once', 'bool', false, 'Print one sample and exit'),
-    option('prefixes', 'bool', true, 'Use a watch to find the most written prefixes'),
+    option('prefixes', 'bool', true, 'Find the most written prefixes'),
     option('depth', 'uint', 2, 'Number of slash-separated key segments in a prefix'),
   ],
   async run(call) {
@@ -79,11 +80,12 @@ async function* framesOf(
   stop: AbortSignal,
 ): AsyncGenerator<Frame, void> {
   const intervalMs = call.number('interval');
+  const busy = new BusyPrefixes(client, await openInspector(call), Math.max(1, call.number('depth')));
   const looks: Busy[] = [];
   let before = first;
   while (!stop.aborted) {
     const looking: Promise<Busy | undefined> = call.is('prefixes')
-      ? lookForBusy(client, Math.max(1, call.number('depth')), intervalMs, stop)
+      ? busy.look(intervalMs, stop)
       : Promise.resolve(undefined);
     await sleep(intervalMs, undefined, { signal: stop }).catch(() => {});
     const look = await looking;

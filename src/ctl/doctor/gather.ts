@@ -6,6 +6,7 @@ import {
   type Facts,
   type HashFacts,
   type MemberFacts,
+  reportedFacts,
 } from '../../doctor/index.js';
 import type { MemberListResponse, StatusResponse } from '../../wire/index.js';
 import type { Probe } from './probe.js';
@@ -26,10 +27,20 @@ export async function gather(probe: Probe, { endpoints, hashes, disks }: GatherO
   const given = await Promise.all(endpoints.map((endpoint) => probe.look(endpoint)));
   const answering = given.filter(({ status }) => status !== undefined);
   const clusterId = answering[0]?.status?.header?.clusterId;
-  const own = answering.filter(({ status }) => status?.header?.clusterId === clusterId && !status?.isLearner);
-  const listed = own.length === 0 ? [] : (await firstList(probe, own)).members;
+  const own = answering.filter(({ status }) => status?.header?.clusterId === clusterId);
+  const views = own.length === 0 ? undefined : await probe.views(own[0]!.endpoint);
+  // A learner does not serve etcd's member list.
+  const voters = own.filter(({ status }) => !status?.isLearner);
+  const listed =
+    views?.map(({ member }) => member!) ??
+    (voters.length === 0 ? [] : (await firstList(probe, voters)).members);
   const inOrder = [...listed].sort((a, b) => (a.name < b.name ? -1 : 1));
-  const found = await Promise.all(inOrder.map((member) => lookFor(probe, member, given)));
+  const found = await Promise.all(
+    inOrder.map(async (member) => ({
+      ...(await lookFor(probe, member, given)),
+      ...reportedFacts(views?.find((view) => view.member?.id === member.id)?.report),
+    })),
+  );
   const leaderIndex = Math.max(0, ...found.map(({ status }) => status?.raftIndex ?? 0));
   const revision = Math.min(...found.flatMap(({ status }) => status?.header?.revision ?? []));
   const members = await Promise.all(

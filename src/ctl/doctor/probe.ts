@@ -14,7 +14,7 @@ import {
 import type { RpcClient } from '../../node/client/rpc-client.js';
 import { readTlsFile } from '../../node/tls/reloading-files.js';
 import type { HttpClient } from '../../platform/index.js';
-import type { MemberListResponse, StatusResponse } from '../../wire/index.js';
+import type { MemberListResponse, MemberView, StatusResponse } from '../../wire/index.js';
 import { isEtcdError } from '../failures.js';
 import { factsOf, reach } from './reach.js';
 
@@ -65,6 +65,12 @@ export class Probe {
   members(endpoint: string): Promise<MemberListResponse> {
     const options = { ...this.#only(endpoint), requireLeader: false };
     return this.#options.client.rpc.cluster.memberList({ linearizable: false }, options);
+  }
+
+  /** Every member as this one sees it. Undefined if it lacks the inspection service. */
+  async views(endpoint: string): Promise<readonly MemberView[] | undefined> {
+    return (await orUndefined(this.#options.client.rpc.inspection.cluster({}, this.#only(endpoint))))
+      ?.members;
   }
 
   /** Hashes all keys up to a revision that every member has reached. */

@@ -1,9 +1,11 @@
 /**
- * Finds the most written prefixes by sampling. A watch on all keys is open for part of each interval, and
+ * Finds the most written prefixes. The inspection service knows the latest changes. With etcd, a watch on all keys is open for part of each interval, and
  * closes early under heavy writes, so that monitoring does not slow a loaded cluster.
  */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { decodeKey } from '../../client/index.js';
+import { type Inspector, prefixOf, writersSince } from '../../inspect/index.js';
 import type { RpcClient } from '../../node/client/rpc-client.js';
 import { isEtcdError } from '../failures.js';
 
@@ -22,8 +24,45 @@ export interface Busy {
   readonly problem: string;
 }
 
+export class BusyPrefixes {
+  readonly #client: RpcClient;
+  readonly #inspector: Inspector;
+  readonly #depth: number;
+  #last: { readonly revision: number; readonly atMs: number } | undefined;
+
+  constructor(client: RpcClient, inspector: Inspector, depth: number) {
+    this.#client = client;
+    this.#inspector = inspector;
+    this.#depth = depth;
+  }
+
+  /** Observes one interval. */
+  async look(intervalMs: number, signal: AbortSignal): Promise<Busy> {
+    try {
+      const before = this.#last ?? (await this.#since(0, signal));
+      if (this.#inspector.usesRanges) return await lookForBusy(this.#client, this.#depth, intervalMs, signal);
+      await sleep(intervalMs, undefined, { signal }).catch(() => {});
+      const { changes, atMs } = await this.#since(before.revision, signal);
+      const seconds = (atMs - before.atMs) / 1000;
+      return {
+        prefixes: [...changes].map(([prefix, count]) => ({ prefix, perSecond: count / seconds })),
+        problem: '',
+      };
+    } catch (error) {
+      if (!isEtcdError(error)) throw error;
+      return { prefixes: [], problem: error.message };
+    }
+  }
+
+  async #since(revision: number, signal: AbortSignal) {
+    const writers = await writersSince(this.#inspector, revision, this.#depth, { signal });
+    this.#last = { revision: writers.revision, atMs: performance.now() };
+    return { ...writers, ...this.#last };
+  }
+}
+
 /** Watches for a part of `intervalMs`, and counts what was written by prefixes of `depth` parts. */
-export async function lookForBusy(
+async function lookForBusy(
   client: RpcClient,
   depth: number,
   intervalMs: number,
@@ -73,15 +112,4 @@ export function averaged(looks: readonly Busy[]): Busy {
     prefixes: prefixes.sort((a, b) => b.perSecond - a.perSecond),
     problem: looks.at(-1)?.problem ?? '',
   };
-}
-
-/** `/registry/pods/` of `/registry/pods/default/web`; a key without slashes ends before its first digit. */
-export function prefixOf(key: string, depth: number): string {
-  // A slash among random bytes, as `check perf` writes them, divides nothing.
-  const text = key.replace(/(?<=\/)[^/]*[\p{Cc}\p{Cs}\ufffd].*/su, '');
-  const parts = text.split('/');
-  const first = parts[0] === '' ? 1 : 0;
-  const end = Math.min(first + depth, parts.length - 1);
-  if (end > first) return `${parts.slice(0, end).join('/')}/`;
-  return key.replace(/^(\D+)\d.*$/s, '$1');
 }

@@ -51,7 +51,7 @@ const PREFIX_COLUMNS: readonly Column<BusyPrefix>[] = [
 ];
 
 const LEGEND =
-  "REQ/S, REQUEST: from the members' metrics. ANSWER: response time measured from here. SYNC, COMMIT, P99: 99th percentile. WRITES BELOW: sampled by a watch for a quarter of the time, up to 1000 changes.";
+  "REQ/S, REQUEST: from the members' metrics. ANSWER: response time measured from here. SYNC, COMMIT, P99: 99th percentile. WRITES BELOW: estimated from a sample of the changes.";
 
 export function frameLines({ sample, rates, busy, time }: Frame, width: number): string[] {
   const clock = time.toTimeString().slice(0, 8);

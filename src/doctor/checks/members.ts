@@ -9,6 +9,7 @@ import { damagedMembers } from './hashes.js';
 export function checkMembers(facts: Facts): Finding[] {
   return facts.members.flatMap((member) => {
     if (member.name === '' && member.clientUrls.length === 0) return [unstarted(facts, member)];
+    if (member.isStarting === true) return [starting(member)];
     // The finding about the quorum or the leader covers a member that cannot grant a login.
     if (member.endpoints.some(({ state }) => state === 'leaderless')) return [];
     const isRefused =
@@ -79,6 +80,18 @@ function unstarted(facts: Facts, member: MemberFacts): Finding {
       : 'It counts towards the size of the quorum, but cannot vote.',
     remedy: 'Start it with the settings that "member add" printed, or remove it:',
     commands: [`member remove ${member.id.toString(16)}${throughSoundMembers(facts)}`],
+  };
+}
+
+function starting(member: MemberFacts): Finding {
+  return {
+    severity: 'warning',
+    code: 'member-starting',
+    subjects: [nameOf(member)],
+    problem: 'is running, but does not serve clients yet',
+    reason: 'It is waiting for a majority, catching up with the leader, or repairing its data.',
+    remedy: 'Wait, and do not restart it. Its log shows its progress.',
+    commands: [],
   };
 }
 

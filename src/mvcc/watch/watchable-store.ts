@@ -96,6 +96,15 @@ export class WatchableStore implements CommitListener {
     return this.#watchers.size;
   }
 
+  watchers(): Iterable<Watcher> {
+    return this.#watchers;
+  }
+
+  /** The number of revisions that a watcher has yet to catch up on. */
+  lagOf({ state, next }: Watcher): number {
+    return state === WatcherState.SYNCED ? 0 : Math.max(0, this.revision + 1 - next);
+  }
+
   /** Watchers that are behind: catching up or waiting for their reader. */
   get slowWatcherCount(): number {
     return this.#catchUp.size + this.#parkedCount;

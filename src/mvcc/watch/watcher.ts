@@ -21,6 +21,7 @@ export interface WatchReader {
   readonly ready: boolean;
   /** How many bytes can be sent without buffering, or undefined if that is unknown. */
   readonly roomBytes?: number;
+  readonly remoteAddress?: string;
 }
 
 /** Events of one response, encoded in pieces that do not change any more. */

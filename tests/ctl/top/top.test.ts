@@ -7,7 +7,6 @@ import { test } from 'node:test';
 import type { WriteStream } from 'node:tty';
 import { runCtl } from '../../../src/ctl/run-ctl.js';
 import { Terminal } from '../../../src/ctl/terminal.js';
-import { prefixOf } from '../../../src/ctl/top/busy-prefixes.js';
 import { fit } from '../../../src/ctl/top/layout.js';
 import { ratesBetween } from '../../../src/ctl/top/rates.js';
 import type { Sample } from '../../../src/ctl/top/sample.js';
@@ -16,6 +15,7 @@ import { frameLines } from '../../../src/ctl/top/view.js';
 import { Metrics } from '../../../src/doctor/metrics/metrics.js';
 import { connect } from '../../../src/exports/client.js';
 import { startServer } from '../../../src/exports/server.js';
+import { prefixOf } from '../../../src/inspect/index.js';
 import { statusWith } from '../doctor/healthy.js';
 
 function sampleAt(seconds: number, puts: number, failed: number, startedAt = 1): Sample {

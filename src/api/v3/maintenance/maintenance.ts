@@ -38,7 +38,7 @@ export interface MaintainedBackend extends Pick<Backend, 'size' | 'snapshot'> {
   defragment(): Promise<unknown>;
 }
 
-function headerOf({ member, machine }: ApiContext): ResponseHeader {
+export function headerOf({ member, machine }: ApiContext): ResponseHeader {
   const { clusterId, memberId } = member.options;
   return { clusterId, memberId, revision: machine.store.revision, raftTerm: machine.appliedTerm };
 }
@@ -53,27 +53,30 @@ function errorsOf({ member, machine }: ApiContext): string[] {
   return member.hasLeader ? alarms : [Reason.NO_LEADER.message, ...alarms];
 }
 
-function statusMethod(context: ApiContext, backend: MaintainedBackend): MethodHandler {
+export function statusOf(context: ApiContext, backend: MaintainedBackend): StatusResponse {
   const { member, machine } = context;
-  const answer = (call: ServerCall): void => {
-    const { target } = machine.downgrade;
-    const { allocatedBytes, inUseBytes } = backend.size();
-    replyWith(context, call, StatusResponse, {
-      header: headerOf(context),
-      version: context.options.version,
-      dbSize: allocatedBytes,
-      leader: member.leader,
-      raftIndex: member.commitIndex,
-      raftTerm: member.term,
-      raftAppliedIndex: machine.appliedIndex,
-      errors: errorsOf(context),
-      dbSizeInUse: inUseBytes,
-      isLearner: member.isLearner,
-      storageVersion: context.machine.version.orOf(context.options.version),
-      dbSizeQuota: member.guard.quota.bytes,
-      downgradeInfo: { enabled: target.enabled, targetVersion: target.version },
-    });
+  const { target } = machine.downgrade;
+  const { allocatedBytes, inUseBytes } = backend.size();
+  return {
+    header: headerOf(context),
+    version: context.options.version,
+    dbSize: allocatedBytes,
+    leader: member.leader,
+    raftIndex: member.commitIndex,
+    raftTerm: member.term,
+    raftAppliedIndex: machine.appliedIndex,
+    errors: errorsOf(context),
+    dbSizeInUse: inUseBytes,
+    isLearner: member.isLearner,
+    storageVersion: context.machine.version.orOf(context.options.version),
+    dbSizeQuota: member.guard.quota.bytes,
+    downgradeInfo: { enabled: target.enabled, targetVersion: target.version },
   };
+}
+
+function statusMethod(context: ApiContext, backend: MaintainedBackend): MethodHandler {
+  const answer = (call: ServerCall): void =>
+    replyWith(context, call, StatusResponse, statusOf(context, backend));
   return unaryMethod(context, StatusRequest, answer, { servesLearner: true, needs: 'user' });
 }
 

@@ -116,6 +116,10 @@ export class WatchStream implements WatchReader, LeaderDependent {
     return this.#ready;
   }
 
+  get remoteAddress(): string {
+    return this.#call.remoteAddress;
+  }
+
   get roomBytes(): number {
     return this.#call.roomBytes ?? Number.POSITIVE_INFINITY;
   }

@@ -1,0 +1,178 @@
+/**
+ * Every member as this one sees it. Quoin peers are asked for their reports on the peer port, and etcd peers only for
+ * their version. Nothing here needs a leader.
+ */
+import type { HttpCaller } from '../../platform/index.js';
+import type { Member, PeerNetwork } from '../../server/index.js';
+import { concatBytes, MalformedError } from '../../stdx/index.js';
+import { MemberReport, type MemberView } from '../../wire/index.js';
+import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from '../http/endpoint.js';
+import {
+  REPORT_BYTES_MAX,
+  REPORT_FRESH_MS,
+  REPORT_PATIENCE_MS_MIN,
+  REPORT_RETRY_WAIT_MS,
+  REPORT_TIMEOUT_FACTOR,
+} from './limits.js';
+
+const REPORT_PATH = '/quoin/report';
+const CLUSTER_HEADER = 'x-etcd-cluster-id';
+
+export interface ClusterViewParts {
+  readonly member: Member;
+  readonly network: Pick<PeerNetwork, 'programOf'>;
+  readonly http: HttpCaller;
+  readonly ownReport: () => MemberReport;
+}
+
+interface Outcome {
+  /** Empty if the peer responded. */
+  readonly problem: string;
+  readonly report?: MemberReport;
+}
+
+interface Contact {
+  outcome: Outcome;
+  endedAt: number;
+  answeredAt: number | undefined;
+  /** The request in flight. */
+  pending: { readonly since: number; readonly waiting: Set<() => void> } | undefined;
+  /** Counts the failures, to try a member's peer URLs in turn. */
+  failures: number;
+}
+
+export class ClusterView {
+  readonly #parts: ClusterViewParts;
+  readonly #patienceMs: number;
+  readonly #contacts = new Map<bigint, Contact>();
+
+  constructor(parts: ClusterViewParts) {
+    this.#parts = parts;
+    this.#patienceMs = Math.max(REPORT_PATIENCE_MS_MIN, parts.member.options.electionMs);
+  }
+
+  /** Serves this member's report to its peers. It holds nothing about keys or users. */
+  get endpoint(): Endpoint {
+    const { member, ownReport } = this.#parts;
+    return [
+      REPORT_PATH,
+      (request, respond) => {
+        if (request.method !== 'GET') return respond(METHOD_NOT_ALLOWED);
+        if (request.header(CLUSTER_HEADER) !== member.options.clusterId.toString(16)) {
+          return respond({ status: 412, headers: TEXT_HEADERS, body: 'cluster ID mismatch\n' });
+        }
+        const headers = { 'Content-Type': 'application/protobuf' };
+        respond({ status: 200, headers, body: MemberReport.toBytes(ownReport()) });
+      },
+    ];
+  }
+
+  async members(): Promise<MemberView[]> {
+    const { member, ownReport } = this.#parts;
+    const { cluster } = member.machine;
+    for (const id of this.#contacts.keys()) if (cluster.get(id) === undefined) this.#contacts.delete(id);
+    const listed = cluster.list();
+    const contacts = await Promise.all(
+      listed.map(({ id, peerUrls }) =>
+        id === member.options.memberId ? undefined : this.#refresh(id, peerUrls),
+      ),
+    );
+    const now = member.clock.now();
+    return listed.map((each, at) => {
+      const contact = contacts[at];
+      if (contact === undefined)
+        return { member: each, reachable: true, problem: '', ageMs: 0, report: ownReport() };
+      const { problem, report } = contact.outcome;
+      const ageMs = contact.answeredAt === undefined ? -1 : Math.round(now - contact.answeredAt);
+      return { member: each, reachable: problem === '', problem, ageMs, report };
+    });
+  }
+
+  /** Resolves when the peer has responded or has had enough time. A late response serves the next view. */
+  async #refresh(id: bigint, urls: readonly string[]): Promise<Contact> {
+    const { clock } = this.#parts.member;
+    const contact = this.#contacts.get(id) ?? {
+      outcome: { problem: '' },
+      endedAt: Number.NEGATIVE_INFINITY,
+      answeredAt: undefined,
+      pending: undefined,
+      failures: 0,
+    };
+    this.#contacts.set(id, contact);
+    if (contact.pending === undefined && clock.now() - contact.endedAt >= REPORT_FRESH_MS) {
+      this.#ask(id, urls[contact.failures % urls.length] ?? '', contact);
+    }
+    const { pending } = contact;
+    if (pending === undefined) return contact;
+    const hasFailed = contact.outcome.problem !== '';
+    const waitMs = pending.since + (hasFailed ? REPORT_RETRY_WAIT_MS : this.#patienceMs) - clock.now();
+    await new Promise<void>((resolve) => {
+      const wake = (): void => {
+        timer.cancel();
+        pending.waiting.delete(wake);
+        resolve();
+      };
+      const timer = clock.setTimer(Math.max(0, waitMs), wake);
+      pending.waiting.add(wake);
+    });
+    if (contact.pending === pending && !hasFailed) contact.outcome = this.#silence();
+    return contact;
+  }
+
+  #silence(): Outcome {
+    return { problem: `no response in ${this.#patienceMs} ms` };
+  }
+
+  #ask(id: bigint, server: string, contact: Contact): void {
+    const { member, network, http } = this.#parts;
+    const { clock } = member;
+    const pending = { since: clock.now(), waiting: new Set<() => void>() };
+    contact.pending = pending;
+    const end = (outcome: Outcome): void => {
+      timeout.cancel();
+      Object.assign(contact, { outcome, endedAt: clock.now(), pending: undefined });
+      if (outcome.problem === '') contact.answeredAt = clock.now();
+      else contact.failures++;
+      for (const wake of pending.waiting) wake();
+    };
+    const abandon = (outcome: Outcome): void => {
+      call.destroy();
+      end(outcome);
+    };
+    const timeout = clock.setTimer(REPORT_TIMEOUT_FACTOR * this.#patienceMs, () => abandon(this.#silence()));
+    const isQuoin = network.programOf === undefined || network.programOf(id) === 'quoin';
+    const headers = { [CLUSTER_HEADER]: member.options.clusterId.toString(16) };
+    const path = isQuoin ? REPORT_PATH : '/version';
+    const chunks: Uint8Array[] = [];
+    let [status, bytes] = [0, 0];
+    const call = http.call(
+      { method: 'GET', server, path, headers, body: new Uint8Array(0), sharesConnection: true },
+      {
+        onHead: (code) => {
+          status = code;
+        },
+        onData: (chunk) => {
+          chunks.push(chunk);
+          bytes += chunk.length;
+          if (bytes > REPORT_BYTES_MAX) abandon({ problem: 'its report is too large' });
+        },
+        onEnd: (problem) => {
+          if (problem !== undefined) end({ problem });
+          else if (status === 412) end({ problem: 'a member of another cluster responds at its peer URL' });
+          else end(isQuoin && status === 200 ? outcomeOf(id, concatBytes(chunks)) : { problem: '' });
+        },
+      },
+    );
+  }
+}
+
+function outcomeOf(id: bigint, body: Uint8Array): Outcome {
+  try {
+    const report = MemberReport.decode(body);
+    if (report.status?.header?.memberId === id) return { problem: '', report };
+    return { problem: 'another member responds at its peer URL' };
+  } catch (error) {
+    if (!(error instanceof MalformedError)) throw error;
+    return { problem: `its report is malformed: ${error.message}` };
+  }
+}

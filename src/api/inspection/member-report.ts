@@ -1,0 +1,59 @@
+/** A member's account of its own state, for its peers and for the inspection service. */
+import type { AutomaticActions } from '../../server/index.js';
+import type { MemberReport } from '../../wire/index.js';
+import { Exposition } from '../metrics/exposition.js';
+import type { ApiContext } from '../v3/context.js';
+import { type MaintainedBackend, statusOf } from '../v3/maintenance/maintenance.js';
+
+/** What `doctor` and the console need. The number of keys is left out, because not every user may know it. */
+const REPORTED = [
+  /^quoin_/,
+  /^etcd_disk_(wal_fsync|backend_commit)_duration_seconds$/,
+  /^etcd_server_(leader_changes_seen_total|request_duration_seconds)$/,
+  /^etcd_network_(active_peers|disconnected_peers_total)$/,
+  /^etcd_debugging_mvcc_(compact_revision|watcher_total)$/,
+];
+
+export interface ReportParts {
+  readonly context: ApiContext;
+  readonly backend: MaintainedBackend;
+  readonly actions: AutomaticActions;
+  readonly writeMetrics: (out: Exposition) => void;
+  /** Further metrics, as text. */
+  readonly processMetrics: string;
+}
+
+export function memberReport({
+  context,
+  backend,
+  actions,
+  writeMetrics,
+  processMetrics,
+}: ReportParts): MemberReport {
+  const { member } = context;
+  const out = new Exposition((name) => REPORTED.some((pattern) => pattern.test(name)));
+  writeMetrics(out);
+  const { commit, progress } = member.raftStatus();
+  return {
+    status: statusOf(context, backend),
+    serving: member.isReady,
+    wallTimeMs: Math.round(member.clock.wallTime()),
+    electionMs: member.options.electionMs,
+    metrics: out.text(processMetrics).replace(/^#.*\n/gm, ''),
+    actions: actions.recent.map(({ action, reason, wallTime }) => ({
+      action,
+      reason,
+      wallTimeMs: Math.round(wallTime),
+    })),
+    followers: progress.map(({ id, match }) => ({ id, behind: Math.max(0, commit - match) })),
+  };
+}
+
+/** The reasons for actions and the state of backups may name files and addresses, which only root may see. */
+export function withoutPrivateParts(report: MemberReport): MemberReport {
+  return {
+    ...report,
+    metrics: report.metrics.replace(/^quoin_backup_.*\n/gm, ''),
+    actions: report.actions.map((action) => ({ ...action, reason: '' })),
+  };
+}

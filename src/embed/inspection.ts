@@ -1,0 +1,58 @@
+/** Wires the inspection service to a real member. */
+import {
+  type ApiContext,
+  ClusterView,
+  type Endpoint,
+  type Exposition,
+  inspectionService,
+  memberReport,
+  REVISION_TIME_MS,
+  RevisionTimes,
+} from '../api/index.js';
+import { NodeHttpCaller } from '../node/http/http-caller.js';
+import type { ReloadingFiles } from '../node/tls/reloading-files.js';
+import type { AutomaticActions } from '../server/index.js';
+import type { MethodHandler } from '../transport/index.js';
+import type { Closing } from './closing.js';
+import type { OpenMember } from './open-member.js';
+import { dialTo } from './peer-network.js';
+
+export interface InspectionSetup {
+  readonly actions: AutomaticActions;
+  readonly peerTls: ReloadingFiles;
+  readonly closing: Closing;
+  readonly fatal: (error: Error) => void;
+}
+
+export interface OpenInspection {
+  readonly methods: readonly [string, MethodHandler][];
+  /** For the peer port. */
+  readonly reportEndpoint: Endpoint;
+  /** Starts recording the times of revisions. Call it once the member has caught up. */
+  start(): void;
+}
+
+export function openInspection(
+  context: ApiContext,
+  { member, backend, network, watchable }: OpenMember,
+  writeMetrics: (out: Exposition) => void,
+  { actions, peerTls, closing, fatal }: InspectionSetup,
+): OpenInspection {
+  const http = new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, peerTls, signal, onAccepted));
+  closing.add(() => http.close());
+  const startSeconds = Math.round(Date.now() / 1000 - process.uptime());
+  const processMetrics = `process_start_time_seconds ${startSeconds}\nnodejs_version_info 1\n`;
+  const ownReport = () => memberReport({ context, backend, actions, writeMetrics, processMetrics });
+  const view = new ClusterView({ member, network, http, ownReport });
+  const times = new RevisionTimes();
+  return {
+    methods: inspectionService(context, { watchable, times, members: () => view.members(), onError: fatal }),
+    reportEndpoint: view.endpoint,
+    start() {
+      const note = (): void => times.note(member.machine.store.revision, Date.now());
+      note();
+      const timer = setInterval(note, REVISION_TIME_MS).unref();
+      closing.add(() => clearInterval(timer));
+    },
+  };
+}
