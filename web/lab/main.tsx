@@ -9,12 +9,12 @@ import {
   randomScript,
   SimRun,
 } from '../../src/lab/index.js';
+import { followTheme } from '../kit/theme.js';
 import { setLanguageOnce } from './i18n/index.js';
 import { storyOf } from './lessons/story.js';
 import { App } from './page/App.js';
 import { Session } from './session/session.js';
 import { openFragment } from './share/open.js';
-import { followTheme } from './theme/theme.js';
 
 declare global {
   interface Window {

@@ -1,8 +1,8 @@
 /** All scenarios, each with what happens in it and a link of its own. */
 import { For, type JSX, Show } from 'solid-js';
+import { Dialog } from '../../kit/Dialog.js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
-import { Dialog } from '../page/Dialog.js';
 import type { Session } from '../session/session.js';
 import type { Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios.js';

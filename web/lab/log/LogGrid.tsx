@@ -4,10 +4,10 @@
  */
 import { createMemo, createSignal, Index, type JSX, onCleanup, onMount, Show } from 'solid-js';
 import type { MemberView } from '../../../src/lab/index.js';
+import { classes } from '../../kit/classes.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { roleOf, stateOf } from '../stage/member-look.js';
-import { classes } from '../theme/classes.js';
 import { termClass } from '../theme/term-style.js';
 import { presentLeader } from './box.js';
 import { type Column, columnsOf, endShowing, fitting } from './columns.js';

@@ -3,6 +3,7 @@
  * laboratory has all panels. On a phone inspector and time are sheets.
  */
 import { createEffect, createSignal, type JSX, Match, onCleanup, onMount, Show, Switch } from 'solid-js';
+import { classes } from '../../kit/classes.js';
 import { CaptionBar } from '../caption/CaptionBar.js';
 import { MorePanel } from '../caption/MorePanel.js';
 import { ActBar } from '../controls/ActBar.js';
@@ -18,7 +19,6 @@ import type { Session } from '../session/session.js';
 import { ShareDialog } from '../share/ShareDialog.js';
 import { Legend } from '../stage/Legend.js';
 import { Stage } from '../stage/Stage.js';
-import { classes } from '../theme/classes.js';
 import { EventList } from '../timeline/EventList.js';
 import { type Drawer, Drawers, TimePlace } from './Drawers.js';
 import { Foot } from './Foot.js';

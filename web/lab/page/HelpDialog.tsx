@@ -1,7 +1,7 @@
 /** The meaning of keys and signs. */
 import { For, type JSX } from 'solid-js';
+import { Dialog } from '../../kit/Dialog.js';
 import { type TextKey, t } from '../i18n/index.js';
-import { Dialog } from './Dialog.js';
 import { Sign, type SignName } from './Sign.js';
 
 const KEYS: readonly (readonly [string, TextKey])[] = [

@@ -7,10 +7,10 @@ import {
   labScript,
   MUTANT_NAMES,
 } from '../../../src/lab/index.js';
+import { Dialog } from '../../kit/Dialog.js';
 import { type TextKey, t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';
-import { Dialog } from './Dialog.js';
 
 const SIZES: readonly number[] = [3, 4, 5, 6, 7];
 const SWITCHES = ['preVote', 'checkQuorum', 'leaseReads'] as const;

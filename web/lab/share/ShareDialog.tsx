@@ -1,9 +1,9 @@
 /** Things to take away: a link with a title that plays from a chosen moment, code for another page, and a video. */
 import { createMemo, createResource, createSignal, For, type JSX, Show } from 'solid-js';
 import { type LabMark, TITLE_CHARS_MAX } from '../../../src/lab/index.js';
+import { Dialog } from '../../kit/Dialog.js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
-import { Dialog } from '../page/Dialog.js';
 import { canRecord, startRecording } from '../record/recording.js';
 import type { Session } from '../session/session.js';
 import { embedCode, linkTo, mayBeFramed, runFragment, type Shared, toldFragment } from './address.js';

@@ -1,8 +1,8 @@
 /** The link of two members. A click cuts it or heals it; the inspector cuts one way only. */
 import { createMemo, type JSX, Show } from 'solid-js';
+import { classes } from '../../kit/classes.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
-import { classes } from '../theme/classes.js';
 import { between, lane, type Point } from './geometry.js';
 import { type LinkCut, linkCut, linkText } from './link-look.js';
 

@@ -5,12 +5,13 @@
  */
 import { For, type JSX, Show } from 'solid-js';
 import type { MemberView } from '../../../src/lab/index.js';
+import { classes } from '../../kit/classes.js';
+import { MemberBody } from '../../kit/MemberBody.js';
+import { CROWN } from '../../kit/member-shape.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
-import { classes } from '../theme/classes.js';
 import { termClass } from '../theme/term-style.js';
 import { noteOf } from './below-member.js';
-import { CROWN } from './crown.js';
 import { MEMBER_RADIUS, type Point, TIMER_RADIUS } from './geometry.js';
 import { isRunning, roleOf, stateOf } from './member-look.js';
 import { TimerRing } from './TimerRing.js';
@@ -70,7 +71,11 @@ export function Member(props: {
         <Show when={isRunning(props.member)}>
           <TimerRing session={props.session} member={props.member} />
         </Show>
-        <Body member={props.member} />
+        <MemberBody
+          isLearner={props.member.learner}
+          leads={role() === 'leader' && isRunning(props.member)}
+          isDown={props.member.state === 'down'}
+        />
         <Show when={role() === 'leader' && isRunning(props.member)}>
           <path class="crown" d={CROWN} transform={`translate(0 ${-TIMER_RADIUS - 5}) scale(1.3)`} />
         </Show>
@@ -98,32 +103,6 @@ function Texts(props: { readonly member: MemberView; readonly at: Point }): JSX.
 }
 
 const placeOf = (at: Point): string => `translate(${at.x.toFixed(1)} ${at.y.toFixed(1)})`;
-
-/** The shape itself: ground, texture of the term, rings. */
-function Body(props: { readonly member: MemberView }): JSX.Element {
-  const side = 2 * MEMBER_RADIUS - 8;
-  const leads = () => roleOf(props.member) === 'leader' && isRunning(props.member);
-  return (
-    <Show
-      when={!props.member.learner}
-      fallback={
-        <>
-          <rect class="member-body" x={-side / 2} y={-side / 2} width={side} height={side} rx="4" />
-          <rect class="member-texture" x={-side / 2} y={-side / 2} width={side} height={side} rx="4" />
-        </>
-      }
-    >
-      <circle class="member-body" r={MEMBER_RADIUS} />
-      <circle class="member-texture" r={MEMBER_RADIUS} />
-      <Show when={leads()}>
-        <circle class="member-inner" r={MEMBER_RADIUS - 4.5} />
-      </Show>
-      <Show when={props.member.state === 'down'}>
-        <path class="member-cross" d="M-24 -24L24 24M24 -24L-24 24" />
-      </Show>
-    </Show>
-  );
-}
 
 /** From one pip to the next. */
 const PIP = 13;

@@ -1,12 +1,12 @@
 /** A message on its way: what it is for by its shape, requests filled and answers hollow, its term by its colour. */
 import { createMemo, type JSX, Match, Show, Switch } from 'solid-js';
 import type { MessageView } from '../../../src/lab/index.js';
+import { classes } from '../../kit/classes.js';
+import { reducedMotion } from '../../kit/theme.js';
 import { t } from '../i18n/index.js';
 import { lettersOf } from '../log/columns.js';
 import type { Session } from '../session/session.js';
-import { classes } from '../theme/classes.js';
 import { termClass } from '../theme/term-style.js';
-import { reducedMotion } from '../theme/theme.js';
 import { between, lane, type Point, TIMER_RADIUS } from './geometry.js';
 import { fieldOf, flightOf, isAside, isResponse, labelOf, nameKeyOf, shapeOf } from './message-look.js';
 

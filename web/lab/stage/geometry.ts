@@ -3,6 +3,7 @@
  * place it has. Members stand on a ring, the first at the top and the others clockwise; clients stand outside of it,
  * beyond the member they speak to.
  */
+import { MEMBER_RADIUS } from '../../kit/member-shape.js';
 
 export interface Point {
   readonly x: number;
@@ -20,7 +21,7 @@ export interface Room {
 export const STAGE_HEIGHT = 480;
 export const STAGE_WIDTH_MIN = 440;
 export const STAGE_WIDTH_MAX = 1000;
-export const MEMBER_RADIUS = 34;
+export { MEMBER_RADIUS };
 /** The election timer runs around the member at this distance. */
 export const TIMER_RADIUS = 43;
 /** Above a member is its crown, below it are its votes, or a client. */

@@ -3,7 +3,7 @@
  * when it heals.
  */
 import { type Accessor, createEffect, createMemo, createSignal, on, onCleanup } from 'solid-js';
-import { reducedMotion } from '../theme/theme.js';
+import { reducedMotion } from '../../kit/theme.js';
 import { between } from './geometry.js';
 import { type Standing, standingOf } from './standing.js';
 

@@ -1,6 +1,6 @@
 /** A modal sheet: the browser's own dialog, which keeps the focus inside and closes on Escape. */
 import { type JSX, onMount } from 'solid-js';
-import { t } from '../i18n/index.js';
+import { kitText } from './texts.js';
 
 export function Dialog(props: {
   readonly title: string;
@@ -25,7 +25,7 @@ export function Dialog(props: {
       <div class="dialog-body">
         <header class="dialog-head">
           <h2>{props.title}</h2>
-          <button type="button" class="plain" aria-label={t('page.close')} onClick={() => element.close()}>
+          <button type="button" class="plain" aria-label={kitText('close')} onClick={() => element.close()}>
             ✕
           </button>
         </header>
