@@ -1,6 +1,6 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
- * N] [--guests N] [--slice-keys N] [--twice] [--legacy] [--protocol-change] [--regressions]`.
+ * N] [--guests N] [--slice-keys N] [--autopilot] [--twice] [--legacy] [--protocol-change] [--regressions]`.
  *
  * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
  * release 0.1, and with `--protocol-change` they migrate from it during the run. With `--slice-keys`, a
@@ -27,6 +27,7 @@ interface Job {
   readonly leaseClients?: number;
   readonly guests?: number;
   readonly sliceKeys?: number;
+  readonly autopilot?: boolean;
   readonly protocol?: SimProtocol;
 }
 
@@ -44,9 +45,13 @@ function printReplay(job: Job): void {
   const leases = leaseClients > 0 ? ` --lease-clients ${leaseClients}` : '';
   const users = guests > 0 ? ` --guests ${guests}` : '';
   const slices = sliceKeys > 0 ? ` --slice-keys ${sliceKeys}` : '';
-  const flag = { etcd: '', legacy: ' --legacy', migrating: ' --protocol-change' }[protocol];
+  const flag = {
+    etcd: job.autopilot ? ' --autopilot' : '',
+    legacy: ' --legacy',
+    migrating: ' --protocol-change',
+  }[protocol];
   console.log(`replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}`);
-  if (protocol === 'migrating' || sliceKeys > 0) return;
+  if (protocol === 'migrating' || sliceKeys > 0 || job.autopilot) return;
   const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests, protocol });
   console.log(`in the Raft Lab: npm run lab, then open its address with #${link}`);
 }
@@ -77,6 +82,7 @@ async function main(): Promise<number> {
         guests,
         sliceKeys,
         protocol,
+        autopilot: options.autopilot,
       }));
   const totals = noTotals();
   let current = jobs[0]!;

@@ -9,6 +9,7 @@ export interface SimOptions {
   readonly guests: number;
   /** Keys in a slice of a long request; 0: as many as on a server. */
   readonly sliceKeys: number;
+  readonly autopilot: boolean;
   readonly isTwice: boolean;
   readonly protocol: SimProtocol;
   /** Processes that share the seeds. */
@@ -27,6 +28,9 @@ function numberOf(argv: readonly string[], name: string, otherwise: number): num
 
 export function parseSimOptions(argv: readonly string[], now: number): SimOptions {
   const seeds = Math.floor(numberOf(argv, 'seeds', 1));
+  if (argv.includes('--autopilot') && (argv.includes('--legacy') || argv.includes('--protocol-change'))) {
+    throw new Error("--autopilot needs etcd's protocol");
+  }
   return {
     first: Math.floor(numberOf(argv, 'seed', now % 1_000_000_000)),
     seeds,
@@ -34,6 +38,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     leaseClients: numberOf(argv, 'lease-clients', 0),
     guests: numberOf(argv, 'guests', 0),
     sliceKeys: numberOf(argv, 'slice-keys', 0),
+    autopilot: argv.includes('--autopilot'),
     isTwice: argv.includes('--twice'),
     protocol: argv.includes('--protocol-change')
       ? 'migrating'
@@ -52,6 +57,7 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   if (leaseClients > 0) words.push('--lease-clients', `${leaseClients}`);
   if (guests > 0) words.push('--guests', `${guests}`);
   if (sliceKeys > 0) words.push('--slice-keys', `${sliceKeys}`);
+  if (options.autopilot) words.push('--autopilot');
   if (isTwice) words.push('--twice');
   if (protocol === 'legacy') words.push('--legacy');
   if (protocol === 'migrating') words.push('--protocol-change');

@@ -4,7 +4,6 @@ import { LEGACY_PROTOCOL } from '../legacy/index.js';
 import { Store, WatchableStore } from '../mvcc/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemClock } from '../node/clock.js';
-import { NodeHttpClient } from '../node/http/http-client.js';
 import { openJwtSigner } from '../node/jwt.js';
 import { requestBytesMax } from '../node/memory-limit.js';
 import { resolveHost } from '../node/net/host-resolver.js';
@@ -22,11 +21,11 @@ import {
 } from '../platform/index.js';
 import {
   BackgroundWork,
+  type BootstrapPorts,
   bootstrapMember,
   IndexImageKeeper,
   Logins,
   type Member,
-  type MemberEvents,
 } from '../server/index.js';
 import { MalformedError, must } from '../stdx/index.js';
 import { type DataDir, type IndexImageFile, Wal } from '../storage/index.js';
@@ -172,7 +171,7 @@ export async function openMember(
   log: LogSink,
   closing: Closing,
   peerTls: ReloadingFiles,
-  events: MemberEvents,
+  ports: Pick<BootstrapPorts, 'events' | 'http' | 'waiting' | 'enrol' | 'listedUrls'>,
 ): Promise<OpenMember> {
   // Unreadable keys are reported before anything is opened.
   const signer = config.jwt === undefined ? undefined : openJwtSigner(config.jwt);
@@ -205,8 +204,7 @@ export async function openMember(
       clock: systemClock,
       random: systemRandom,
       sink: log,
-      events,
-      http: new NodeHttpClient(peerTls),
+      ...ports,
       resolveHost,
       openSpool: storage.openSpool,
       legacyProtocol: LEGACY_PROTOCOL,
@@ -218,7 +216,7 @@ export async function openMember(
         return network;
       },
     },
-  );
+  ).catch((error: unknown) => backend.close().then(() => Promise.reject(error)));
   // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
   backend.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const watchable = openWatchable(member, store);

@@ -20,6 +20,8 @@ export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
   readonly version: string;
   readonly clusterId: bigint;
   members(): readonly Member[];
+  /** The headers with this member's report. */
+  reportHeaders?(): Readonly<Record<string, string>>;
   /** `major.minor.patch` that the members have agreed upon; empty if they have not. */
   clusterVersion(): string;
   /** Yields true if a downgrade is in progress, or undefined if that cannot be determined. */
@@ -40,7 +42,8 @@ export function peerEndpoints(source: PeerEndpointsSource): HttpHandler {
     '/members',
     (request, respond) => {
       if (request.method !== 'GET') return respond(METHOD_NOT_ALLOWED);
-      respond({ status: 200, headers: { ...JSON_HEADERS, ...ofCluster }, body: members() });
+      const headers = { ...JSON_HEADERS, ...ofCluster, ...source.reportHeaders?.() };
+      respond({ status: 200, headers, body: members() });
     },
   ];
   const downgradeEndpoint: Endpoint = [

@@ -88,6 +88,10 @@ export async function dialTo(
   );
 }
 
+export function peerCaller(tls: ReloadingFiles | undefined): NodeHttpCaller {
+  return new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, tls, signal, onAccepted));
+}
+
 /** The return type makes the compiler check that the network satisfies the member's port. */
 export function openPeerNetwork(parts: PeerNetworkParts): GrpcPeerNetwork & PeerNetwork {
   const { config, clusterId, memberId } = parts;
@@ -116,7 +120,7 @@ export function openEtcdPeerNetwork(parts: EtcdPeerNetworkParts): EtcdPeerNetwor
     self: { clusterId, memberId, peerUrls: config.advertisePeerUrls },
     version: parts.version,
     remotes: parts.remotes,
-    http: new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, tls, signal, onAccepted)),
+    http: peerCaller(tls),
     clock: systemClock,
     random: systemRandom,
     log: parts.log,

@@ -28,11 +28,20 @@ import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
 import { fileDescriptorLimit } from '../node/runtime-metrics.js';
 import type { LogSink } from '../platform/index.js';
-import { AutoCompactor, AutomaticActions, DivergedError, type Member } from '../server/index.js';
+import {
+  AbandonedError,
+  AutoCompactor,
+  AutomaticActions,
+  DivergedError,
+  LostLogError,
+  type Member,
+  type OwnReport,
+} from '../server/index.js';
 import { ByteWriter } from '../stdx/index.js';
 import { Wal } from '../storage/index.js';
 import { type ServiceTable, SlowCalls } from '../transport/index.js';
 import { API_VERSION, Reason } from '../wire/index.js';
+import { Steering } from './autopilot/steering.js';
 import { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
 import { type InspectionSetup, type OpenInspection, openInspection } from './inspection.js';
@@ -91,6 +100,7 @@ function servePeers(
   open: OpenMember,
   api: Api,
   listeners: PeerListeners,
+  report: OwnReport,
   fatal: (error: Error) => void,
 ): void {
   const { member, network, logins } = open;
@@ -98,6 +108,7 @@ function servePeers(
     version: API_VERSION,
     clusterId: member.options.clusterId,
     members: () => member.machine.cluster.list(),
+    reportHeaders: () => report.headers(),
     // The first version is decided only once all members are up. Until then an etcd cluster reports 3.0.
     clusterVersion: () =>
       member.machine.version.text ||
@@ -209,7 +220,11 @@ export interface ServerParts {
 /** One member with its ports, in this process. It touches neither the process's signals nor its exit code. */
 export class Server {
   readonly #parts: ServerParts;
-  readonly #closing = new Closing();
+  #closing = new Closing();
+  #steering: Steering | undefined;
+  #isClosed = false;
+  /** True if the member is to be opened again once this opening has been closed. */
+  #reopens = false;
   readonly #end: (end: ServerEnd) => void;
   /** Resolves when the server has stopped, whatever the cause. */
   readonly ended: Promise<ServerEnd>;
@@ -243,9 +258,39 @@ export class Server {
     try {
       await this.#open();
     } catch (error) {
+      if (error instanceof LostLogError)
+        this.#reopens = this.#steering?.startOver('the log is missing') === true;
       await this.#closing.run();
-      this.#end({ kind: 'failed', error: error as Error });
-      throw error;
+      if (!this.#reopens && !(error instanceof AbandonedError)) {
+        this.#end({ kind: 'failed', error: error as Error });
+        throw error;
+      }
+    }
+    if (this.#reopens) await this.#reopen();
+  }
+
+  async #reopen(): Promise<void> {
+    await this.#closing.run();
+    this.#reopens = false;
+    if (this.#isClosed) return;
+    this.#closing = new Closing();
+    this.#isServing = false;
+    await this.start();
+  }
+
+  #onRemoved(dataDir: string): void {
+    const { log, onFailure } = this.#parts;
+    if (this.#closing.hasBegun && this.#reopens) return;
+    log.log('warn', 'server error', { error: 'the member has been permanently removed from the cluster' });
+    this.#reopens = !this.#isClosed && this.#steering?.startOver('the cluster has removed its id') === true;
+    if (!this.#reopens) {
+      log.log('warn', 'data-dir used by this member must be removed', { 'data-dir': dataDir });
+      void this.#closing.run().then(() => this.#end({ kind: 'removed' }));
+    } else if (this.#isServing) {
+      this.#reopen().catch((error: unknown) => onFailure?.(error as Error));
+    } else {
+      // The start that is in progress opens the member again.
+      void this.#closing.run();
     }
   }
 
@@ -254,6 +299,8 @@ export class Server {
    * start.
    */
   async close(): Promise<void> {
+    this.#isClosed = true;
+    if (this.isServing && this.#parts.config.autopilot !== undefined) await this.#steering?.depart();
     await this.#closing.run();
     this.#end({ kind: 'closed' });
   }
@@ -274,8 +321,11 @@ export class Server {
     const { folders } = storage;
     const tls = await openTls(config, folders.path, log);
     const connections = new OpenConnections(fileDescriptorLimit(), log);
+    const steering = new Steering({ config, storage, tls: tls.peers, log, actions: this.actions, closing });
+    this.#steering = steering;
+    const { report } = steering;
     const clientListeners = new ClientListeners(config, tls.clients, log, connections);
-    const peerListeners = new PeerListeners(config, tls.peers, log, connections);
+    const peerListeners = new PeerListeners(config, tls.peers, log, connections, () => report.headers());
     const metricsListeners = new MetricsListeners(config, tls.clients, log, connections);
     const listeners = [clientListeners, peerListeners, metricsListeners];
     closing.add(async () => void (await Promise.all(listeners.map((each) => each.close(0)))));
@@ -293,21 +343,15 @@ export class Server {
       this.#parts.onFailure?.(error);
       this.#end({ kind: 'failed', error });
     };
-    const open = await openMember(served, storage, log, closing, tls.peers, {
-      onFatal: fatal,
-      onRemoved: () => {
-        log.log('warn', 'server error', {
-          error: 'the member has been permanently removed from the cluster',
-        });
-        log.log('warn', 'data-dir used by this member must be removed', { 'data-dir': folders.path });
-        void closing.run().then(() => this.#end({ kind: 'removed' }));
-      },
-    });
+    const events = { onFatal: fatal, onRemoved: () => this.#onRemoved(folders.path) };
+    const ports = { events, ...steering.startPorts(() => metricsListeners.answerWhileWaiting()) };
+    const open = await openMember(served, storage, log, closing, tls.peers, ports);
     const { member } = open;
     closing.add(() => peerListeners.close());
     closing.add(() => member.stop());
+    steering.attach(member, open.backend, events);
     const api = openApi(config, log, open, { actions: this.actions, peerTls: tls.peers, closing, fatal });
-    servePeers(open, api, peerListeners, fatal);
+    servePeers(open, api, peerListeners, report, fatal);
     // Metrics are served early, so that monitoring sees that the member is waiting for its peers.
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));

@@ -5,6 +5,7 @@ import { NodeHttpClient } from '../node/http/http-client.js';
 import type { Disk, LogSink } from '../platform/index.js';
 import { type OpenSpool, oldPeerAmong } from '../server/index.js';
 import { type DataDir, IndexImageFile, openDataDir, PackedBackend } from '../storage/index.js';
+import { finishRetirement, hasRetiredData, retireData } from './autopilot/retirement.js';
 import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
 import { clearDiverged, markDiverged, refuseDiverged } from './diverged-mark.js';
@@ -58,6 +59,9 @@ export interface MemberStorage {
   readonly openSpool: OpenSpool;
   /** Keeps the member from starting on this data again. */
   markDiverged?(reason: string): void;
+  /** Makes the next opening set this data aside. */
+  retire?(reason: string): void;
+  readonly hasRetiredData?: boolean;
 }
 
 /** Resources are added to `closing`. */
@@ -101,12 +105,15 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   });
   closing.add(() => log.log('info', 'closed etcd server', closingFields(config, folders)));
   closing.add(() => lock.release());
+  finishRetirement(folders);
   if (config.forceNewCluster) clearDiverged(folders.memberDir);
   refuseDiverged(folders.memberDir);
   return {
     disk,
     folders,
     markDiverged: (reason) => markDiverged(folders.memberDir, reason),
+    retire: (reason) => retireData(folders, reason),
+    hasRetiredData: hasRetiredData(folders),
     image: new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32),
     openBackend: async () => new ServedPackedBackend(await LmdbBackend.open(folders.backendPath)),
     openSpool: async () => {

@@ -1,5 +1,9 @@
 export { type ApplyCount, ApplyCounters } from './apply-counters.js';
 export { type AutomaticAction, AutomaticActions } from './automatic-actions.js';
+export { Autopilot, type AutopilotParts } from './autopilot/autopilot.js';
+export { Enrolment, type ProposalTarget, type SendProposal } from './autopilot/enrolment.js';
+export { type AutopilotSettings, urlsOf, wantedOf } from './autopilot/settings.js';
+export { SpaceKeeper } from './autopilot/space-keeper.js';
 export type { TransferContinuation } from './leadership.js';
 export type { LeaseForwarder, LeaseResponder, LeaseTimeToLive } from './lease/lease-forwarder.js';
 export { LeaseKeeper } from './lease/lease-keeper.js';
@@ -54,6 +58,9 @@ export {
   type NetworkIdentity,
   type RaftChoices,
 } from './start/bootstrap.js';
-export { BootstrapError } from './start/bootstrap-error.js';
-export { type FirstStart, firstStart } from './start/first-start.js';
+export { BootstrapError, LostLogError } from './start/bootstrap-error.js';
+export { type FirstStart, firstStart, type Waiting } from './start/first-start.js';
+export { OwnReport } from './start/member-report.js';
+export { AbandonedError, Patience } from './start/patience.js';
+export { PeerSurvey } from './start/peer-survey.js';
 export type { Waiter } from './waiter.js';

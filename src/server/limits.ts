@@ -210,3 +210,13 @@ export const ASK_ABOUT_RELEASE_MS = 2000;
 
 /** The automatic actions that a member remembers. Replacing a member takes three, and older ones are in the log. */
 export const RECENT_ACTIONS_MAX = 50;
+
+/** A member without data polls its peers quickly at first, so that a new cluster forms without delay, and then slower. */
+export const WAIT_PAUSE_MS_MIN = 25;
+export const WAIT_PAUSE_MS_MAX = 500;
+export const WAIT_PAUSE_SHARE = 0.05;
+/** How often it repeats in the log why it is waiting. */
+export const WAIT_LOG_MS = 10_000;
+
+/** How long a peer may take for a linearizable read, which may include an election. */
+export const ASK_FOR_CURRENT_MS = 4000;

@@ -216,6 +216,11 @@ export class Member {
     return this.#writer.stalledMs(this.clock.now());
   }
 
+  /** See {@link PeerIntake.heardFrom}. */
+  get heardFrom(): ReadonlySet<bigint> {
+    return this.#intake.heardFrom;
+  }
+
   raftStatus(): RaftStatus {
     return this.#node.status();
   }

@@ -34,6 +34,8 @@ export class PeerIntake implements PeerReceiver {
   readonly leases: LeaseResponder;
   readonly answers: MemberAnswers;
   readonly etcdPeers: EtcdPeers;
+  /** The members that have sent this process a vote, an entry or an acknowledgement, and so have a log. */
+  readonly heardFrom = new Set<bigint>();
   readonly #parts: PeerIntakeParts;
   /** How long a forwarded proposal is kept for relaying, which is about as long as a leader change takes. */
   readonly #adoptedMs: number;
@@ -50,6 +52,7 @@ export class PeerIntake implements PeerReceiver {
   receive(message: Message, usesEtcdFormat = false): void {
     const { isStopped, guard, reconfiguration, node, schedule, process } = this.#parts;
     if (isStopped()) return;
+    this.#noteSender(message);
     guard(() => {
       const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
       const result = node.step({ kind: 'receive', message: taken });
@@ -59,6 +62,12 @@ export class PeerIntake implements PeerReceiver {
       else if (node.role !== 'leader') process();
     });
     schedule();
+  }
+
+  #noteSender({ kind, from }: Message): void {
+    if (kind !== 'append' && kind !== 'append-response' && kind !== 'vote' && kind !== 'vote-response')
+      return;
+    if (!this.heardFrom.has(from) && this.#parts.machine.cluster.knows(from)) this.heardFrom.add(from);
   }
 
   /**

@@ -23,6 +23,10 @@ export interface FaultCounts {
   membersAdded: number;
   membersPromoted: number;
   membersRemoved: number;
+  disksLost: number;
+  resizes: number;
+  /** Runs in which lost disks cost the majority, so that the cluster did not have to heal. */
+  majoritiesLost: number;
   leaderMoves: number;
   partitions: number;
   clogs: number;
@@ -56,6 +60,9 @@ export function noFaults(): FaultCounts {
     membersAdded: 0,
     membersPromoted: 0,
     membersRemoved: 0,
+    disksLost: 0,
+    resizes: 0,
+    majoritiesLost: 0,
     leaderMoves: 0,
     partitions: 0,
     clogs: 0,

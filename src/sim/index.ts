@@ -20,7 +20,8 @@ export {
   type PortWrappers,
   SimHost,
 } from './sim-host.js';
-export { type ObservedWorld, type SimulationInput, type SimulationResult, simulate } from './simulation.js';
+export { simulate } from './simulation.js';
+export type { ObservedWorld, SimulationInput, SimulationResult } from './simulation-types.js';
 export { type SafetyRule, Violation } from './violation.js';
 export { foundingStart, joiningStart } from './workload/first-start.js';
 export { type NodeWrapper, WrappedNode } from './wrapped-node.js';

@@ -53,6 +53,7 @@ export interface ProcessPorts {
   readonly sha1: Sha1;
   readonly http: HttpClient;
   readonly openNetwork: BootstrapPorts['openNetwork'];
+  readonly pilot?: Pick<BootstrapPorts, 'enrol' | 'listedUrls'> | undefined;
   readonly protocol: SimProtocol;
   readonly events: BootstrapPorts['events'];
   readonly observer: MemberObserver;
@@ -120,6 +121,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     random,
     sink,
     http,
+    ...ports.pilot,
     openNetwork,
     openSpool: async () => new MemorySpool(),
     legacyProtocol: legacyProtocolOf(protocol),

@@ -18,6 +18,7 @@ import {
 import { AssertionError, assert, type Prng } from '../stdx/index.js';
 import { MemoryBackend, MemoryDisk } from '../storage/index.js';
 import type { ServiceTable } from '../transport/index.js';
+import type { PilotedParts, PilotedProcess } from './autopilot/piloted-process.js';
 import type { AppliedLog } from './check/applied-log.js';
 import { MemberCheck } from './check/member-check.js';
 import type { RaftTraffic } from './check/raft-traffic.js';
@@ -128,6 +129,10 @@ export class SimHost implements Machine {
   /** Called when the member starts serving. */
   onUp: (() => void) | undefined;
   onDown: (() => void) | undefined;
+  onRemoved: (() => void) | undefined;
+  /** Makes the autopilot of each process, if the member has one. */
+  pilot: ((parts: PilotedParts) => PilotedProcess) | undefined;
+  #piloted: PilotedProcess | undefined;
   readonly #parts: HostParts;
   readonly #calls = new Set<SimCall>();
   #process: MemberProcess | undefined;
@@ -264,20 +269,17 @@ export class SimHost implements Machine {
       preVote: this.#parts.preVote ?? true,
       raft: { ...this.#parts.raft, trace },
     };
+    const events = { onFatal: (error: Error) => this.#onFatal(error), onRemoved: () => this.#onRemoved() };
+    const shared = { clock: this.clock, random, sink: this.#sink(), sha1, events };
+    this.#piloted = this.pilot?.({ ...shared, web: this.#parts.web!, machine: this });
     const opened = await openProcess(settings, {
       disk: wrappers.disk?.(this.disk, later) ?? this.disk,
       backend: wrappers.backend?.(this.backend, later) ?? this.backend,
-      clock: this.clock,
-      random,
-      sink: this.#sink(),
-      sha1,
+      ...shared,
+      pilot: this.#piloted?.ports,
       http: new SimHttp(network, this, newsAt, protocol === 'etcd'),
       protocol,
       openNetwork: (self) => this.#openNetwork(self, random, firstStart.initialCluster.get(name) ?? []),
-      events: {
-        onFatal: (error) => this.#onFatal(error),
-        onRemoved: () => this.#onRemoved(),
-      },
       observer: { applied: (entry, revision) => this.#noteApplied(entry, revision) },
     });
     if (life !== this.#life) return;
@@ -288,6 +290,7 @@ export class SimHost implements Machine {
     this.#check.forget();
     this.#lastStart = firstStart;
     this.state = 'joining';
+    this.#piloted?.attach(member);
     await member.start();
     if (life !== this.#life || this.state !== 'joining') return;
     this.#watchVersions(member);
@@ -330,6 +333,7 @@ export class SimHost implements Machine {
       log: this.#sink(),
       electionMs: options.member.electionMs,
       eavesdrop,
+      others: this.#piloted,
     });
     return this.#end;
   }
@@ -383,6 +387,7 @@ export class SimHost implements Machine {
   /** A removed server exits, and does so again after every restart. */
   #onRemoved(): void {
     this.#parts.counts.removedStops++;
+    this.onRemoved?.();
     const life = this.#life;
     this.#parts.queue.after(0, 'exit', () => {
       if (life === this.#life) this.die('kill');
@@ -398,6 +403,7 @@ export class SimHost implements Machine {
     this.#process = undefined;
     this.#check.forget();
     this.#end?.die(death === 'kill');
+    this.#piloted?.die(death === 'kill');
     this.#end = undefined;
     this.#pausedUntil = 0;
     this.#asleep = [];
@@ -420,6 +426,7 @@ export class SimHost implements Machine {
     this.state = 'stopping';
     const life = this.#life;
     const close = async (): Promise<void> => {
+      if (this.#piloted !== undefined) await this.#piloted.depart();
       await opened.member.handOver();
       await opened.member.stop();
       await opened.wal.close();

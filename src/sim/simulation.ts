@@ -3,9 +3,9 @@
  * and network, under clients and faults. Then the clients' observations are checked. Everything derives from
  * the seed, so failures are reproducible.
  */
-import type { Sha1 } from '../membership/index.js';
 import { Prng } from '../stdx/index.js';
 import { ProtocolChange, RequestKind } from '../wire/index.js';
+import { Orchestrator, PILOTED_HOSTS } from './autopilot/orchestrator.js';
 import { AppliedLog } from './check/applied-log.js';
 import { checkHash } from './check/check-hash.js';
 import { checkLeases } from './check/check-leases.js';
@@ -17,7 +17,7 @@ import { RaftTraffic } from './check/raft-traffic.js';
 import { Truth } from './check/truth.js';
 import { EventHash } from './event-hash.js';
 import { EventQueue } from './event-queue.js';
-import { type FaultCounts, noFaults } from './fault-counts.js';
+import { noFaults } from './fault-counts.js';
 import { ClusterNemesis } from './nemesis/cluster-nemesis.js';
 import { HostNemesis } from './nemesis/host-nemesis.js';
 import type { ClusterNews } from './network/sim-http.js';
@@ -25,7 +25,8 @@ import { SimNetwork } from './network/sim-network.js';
 import { drawOptions, type SimulationOptions, withSlices } from './options.js';
 import type { SimProtocol } from './protocol.js';
 import { settle } from './settle.js';
-import { type HostObserver, type HostParts, type PortWrappers, SimHost } from './sim-host.js';
+import { type HostParts, SimHost } from './sim-host.js';
+import type { SimulationInput, SimulationResult } from './simulation-types.js';
 import { Violation } from './violation.js';
 import { SimWeb } from './web/sim-web.js';
 import { AuthAdmin } from './workload/auth-admin.js';
@@ -37,77 +38,12 @@ import { Operator } from './workload/operator.js';
 import { Session } from './workload/session.js';
 import { drawWatch, WatchClient } from './workload/watch-client.js';
 
-export interface SimulationInput {
-  readonly seed: number;
-  /** Simulated time under faults. */
-  readonly minutes: number;
-  readonly sha1: Sha1;
-  /** Default: etcd's. */
-  readonly protocol?: SimProtocol;
-  /** Awaited between two events, with the label of the one that just ran. Default: {@link settle}. */
-  readonly settle?: (label: string) => Promise<void>;
-  readonly wrappers?: PortWrappers;
-  /** Clients that hold leases, beside the others; default: none. */
-  readonly leaseClients?: number;
-  /** Users whose rights come and go, beside the others; default: none, and no auth. */
-  readonly guests?: number;
-  /**
-   * Requests on more keys than these are applied in slices, between which time passes: clients read, faults happen. Default: as
-   * on a server.
-   */
-  readonly sliceKeys?: number;
-  readonly observer?: SimulationObserver;
-}
-
-/** The observable parts of a run. */
-export interface ObservedWorld {
-  readonly queue: EventQueue;
-  readonly hash: EventHash;
-  readonly network: SimNetwork;
-  readonly applied: AppliedLog;
-  readonly traffic: RaftTraffic;
-  readonly hosts: readonly SimHost[];
-  /** Hosts on which something has happened since the last time between two events. */
-  readonly touched: Set<SimHost>;
-}
-
-/** Observes a run without changing it. */
-export interface SimulationObserver extends HostObserver {
-  /** Before anything happens. */
-  begins(world: ObservedWorld): void;
-  failed(error: Error): void;
-}
-
-export interface SimulationResult {
-  readonly seed: number;
-  readonly members: number;
-  readonly hash: string;
-  readonly violation: Error | undefined;
-  /** The members' last log lines. */
-  readonly log: readonly string[];
-  readonly events: number;
-  readonly lives: number;
-  readonly simulatedMs: number;
-  /** From the last fault until a put succeeded. */
-  readonly recoveryMs: number;
-  readonly faults: FaultCounts;
-  readonly elections: number;
-  readonly membershipChanges: number;
-  readonly answered: number;
-  readonly unknown: number;
-  readonly revisions: number;
-  readonly watchEvents: number;
-  readonly compactions: number;
-  readonly leases: LeaseCounts;
-  /** Revocations of the guests' permissions, and requests denied for lack of them. */
-  readonly revocations: number;
-  readonly denials: number;
-}
-
 /** After the last fault a read and then a put must succeed within so many election time-outs... */
 const RECOVERY_ELECTIONS_MAX = 10;
 /** ...and the time in which all machines have started again. */
 const RESTART_MS_MAX = 10_000;
+/** With the autopilot, members that were scaled away may have to come back first. */
+const HEALING_MS_MAX = 30_000;
 /** Then requests of operators run out, and machines that were removed are switched off. */
 const SETTLE_MS_MAX = 60_000;
 /** And members and watches must have everything this long after it. */
@@ -145,7 +81,7 @@ class Simulation {
   readonly #hosts: readonly SimHost[];
   readonly #nemeses: readonly HostNemesis[];
   readonly #clusterNemesis: ClusterNemesis;
-  readonly #operator: Operator;
+  readonly #operator: Operator | Orchestrator;
   readonly #clients: Client[] = [];
   readonly #watches: WatchClient[] = [];
   readonly #leaseClients: LeaseClient[] = [];
@@ -186,14 +122,17 @@ class Simulation {
     this.#generator = new RequestGenerator(prng, this.#options.workload);
     this.#parts = { queue, prng, hosts: this.#hosts, session: this.#session, hash: this.#hash, fail };
     const client = this.#parts;
-    this.#operator = new Operator({
-      client,
-      hosts: this.#hosts,
-      network,
-      counts,
-      changeMs,
-      membersWanted: members,
-    });
+    const { electionMs } = this.#options.member;
+    this.#operator = input.autopilot
+      ? new Orchestrator({ client, network, counts, electionMs })
+      : new Operator({
+          client,
+          hosts: this.#hosts,
+          network,
+          counts,
+          changeMs,
+          membersWanted: members,
+        });
     this.#observer = this.#addObserver();
     this.#addClients();
     this.#hosts.forEach((host, i) => {
@@ -216,8 +155,7 @@ class Simulation {
       this.#clusterNemesis.start();
       if (this.#protocol === 'migrating') this.#changeProtocol();
       await this.#runUntil(() => false, this.#input.minutes * 60_000);
-      await this.#recover();
-      if (this.#violation === undefined) this.#checkAll();
+      if ((await this.#recover()) && this.#violation === undefined) this.#checkAll();
     } catch (error) {
       this.fail(error as Error);
     }
@@ -244,7 +182,8 @@ class Simulation {
       fail: this.fail,
     };
     const { members, spares } = this.#options;
-    const names = Array.from({ length: members + spares }, (_, i) => `m${i + 1}`);
+    const length = this.#input.autopilot ? PILOTED_HOSTS : members + spares;
+    const names = Array.from({ length }, (_, i) => `m${i + 1}`);
     return names.map((name) => new SimHost(parts, { name, address: network.addAddress() }));
   }
 
@@ -380,8 +319,11 @@ class Simulation {
     return isDone();
   }
 
-  /** Liveness: without faults a change is soon possible again, and every member and watcher hears of all changes. */
-  async #recover(): Promise<void> {
+  /**
+   * Liveness: without faults a change is soon possible again, and every member and watcher hears of all changes. Returns
+   * false if lost disks have made that impossible.
+   */
+  async #recover(): Promise<boolean> {
     this.#clusterNemesis.stop();
     for (const nemesis of this.#nemeses) nemesis.stop();
     this.#operator.stop();
@@ -390,7 +332,10 @@ class Simulation {
     for (const guest of this.#guests) guest.stop();
     for (const watch of this.#watches) watch.hurry();
     const healedAt = this.#queue.now;
-    const msMax = RECOVERY_ELECTIONS_MAX * this.#options.member.electionMs + RESTART_MS_MAX;
+    const msMax =
+      RECOVERY_ELECTIONS_MAX * this.#options.member.electionMs +
+      RESTART_MS_MAX +
+      (this.#input.autopilot ? HEALING_MS_MAX : 0);
     let isDone = false;
     const request = { kind: 'put', put: this.#generator.put(ALL_KEYS, false) } as const;
     // A read comes first: it must be answered without any change.
@@ -400,6 +345,10 @@ class Simulation {
       });
     });
     const recovered = await this.#runUntil(() => isDone, msMax);
+    if (!recovered && this.#operator instanceof Orchestrator && this.#operator.isMajorityLost) {
+      this.#counts.majoritiesLost++;
+      return false;
+    }
     if (!recovered) throw new Violation(`no read and put succeeded within ${msMax} ms after the last fault`);
     this.#recoveryMs = this.#queue.now - healedAt;
     const isEqual = await this.#runUntil(() => this.#areEqual(), SETTLE_MS_MAX);
@@ -408,6 +357,7 @@ class Simulation {
     const timeoutMs = Number.POSITIVE_INFINITY;
     send(this.#parts, { host, request: this.#generator.everything(), timeoutMs }, () => {});
     await this.#runUntil(() => false, CATCH_UP_MS);
+    return true;
   }
 
   /** Sends a request until it is answered. */

@@ -94,7 +94,8 @@ test(
     const [alone] = cluster.members;
     try {
       alone!.spawn();
-      const isUp = (): boolean => /"(starting local member|raft\.node: .*)"|became follower/.test(alone!.log);
+      const isUp = (): boolean =>
+        /"(starting local member|raft\.node: .*)"|became follower|waiting for its peers/.test(alone!.log);
       assert.ok(await waitUntil(isUp, 15_000), alone!.log);
       assert.equal(await alone!.isHealthy(), false);
       const exit = await alone!.stop('SIGTERM');

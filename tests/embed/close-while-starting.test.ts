@@ -28,7 +28,8 @@ test('closed while it waits for the other members, its start ends with it', { ti
     openStorage: openInMemory,
   });
   const started = server.start();
-  while (!lines.includes('starting local member')) await new Promise((resolve) => setTimeout(resolve, 5));
+  while (!lines.includes('this member has no data and is waiting for its peers'))
+    await new Promise((resolve) => setTimeout(resolve, 5));
   await server.close();
   await started;
   assert.equal(server.isServing, false);

@@ -4,8 +4,12 @@ import type { Patch } from './patched-simulator.js';
 export interface ClusterMutant {
   readonly name: string;
   readonly patches: readonly Patch[];
-  /** Clients without which the mutant would go unnoticed. */
-  readonly clients?: { readonly leaseClients?: number; readonly guests?: number };
+  /** The clients and options without which the mutant would go unnoticed. */
+  readonly clients?: {
+    readonly leaseClients?: number;
+    readonly guests?: number;
+    readonly autopilot?: boolean;
+  };
 }
 
 function mutant(name: string, ...patches: Patch[]): ClusterMutant {

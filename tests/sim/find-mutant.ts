@@ -15,6 +15,7 @@ export interface Search {
   readonly seedsMax?: number;
   readonly leaseClients?: number;
   readonly guests?: number;
+  readonly autopilot?: boolean;
   readonly protocol?: SimProtocol;
 }
 
@@ -25,12 +26,20 @@ export interface Finding {
 
 async function search(
   simulator: PatchedSimulator,
-  { first, minutes, seedsMax = SEEDS_MAX, leaseClients = 0, guests = 0, protocol = 'etcd' }: Search,
+  {
+    first,
+    minutes,
+    seedsMax = SEEDS_MAX,
+    leaseClients = 0,
+    guests = 0,
+    autopilot = false,
+    protocol = 'etcd',
+  }: Search,
   mutant: Mutant | undefined,
 ): Promise<Finding | undefined> {
   for (let seed = first; seed < first + seedsMax; seed++) {
     const wrappers = mutant?.wrappers();
-    const clients = { leaseClients, guests };
+    const clients = { leaseClients, guests, autopilot };
     const result = await simulator.simulate({
       seed,
       minutes,

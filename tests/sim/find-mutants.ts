@@ -3,6 +3,7 @@
  * `--rounds N` it searches N times from different seeds and prints the median and the maximum. See README.md for the flags.
  */
 import { parseArgs } from 'node:util';
+import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
 import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.js';
@@ -32,7 +33,10 @@ async function main(): Promise<void> {
     mutant.name,
     (options) => findMutant(mutant, options),
   ]);
-  const mutants = [...CLUSTER_MUTANTS, ...(protocol === 'etcd' ? ETCD_MUTANTS : LEGACY_MUTANTS)];
+  const mutants = [
+    ...CLUSTER_MUTANTS,
+    ...(protocol === 'etcd' ? [...ETCD_MUTANTS, ...AUTOPILOT_MUTANTS] : LEGACY_MUTANTS),
+  ];
   const consensus = mutants.map((mutant): [string, Find] => [
     mutant.name,
     (options) => findClusterMutant(mutant, options),

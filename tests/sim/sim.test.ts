@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { type ObservedWorld, type SimulationResult, simulate } from '../../src/sim/index.js';
 import { test } from '../support/unhooked-test.js';
+import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
 import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
 import { environment } from './environment.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
@@ -81,7 +82,7 @@ test('work that keeps time from passing is noticed', async () => {
 });
 
 test('what the mutants replace is in the product', () => {
-  for (const { patches } of [...CLUSTER_MUTANTS, ...ETCD_MUTANTS, ...LEGACY_MUTANTS]) {
+  for (const { patches } of [...CLUSTER_MUTANTS, ...ETCD_MUTANTS, ...LEGACY_MUTANTS, ...AUTOPILOT_MUTANTS]) {
     for (const patch of patches) assertFits(patch);
   }
 });

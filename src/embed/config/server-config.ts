@@ -11,6 +11,7 @@ import type { ProtocolName } from '../../storage/index.js';
 import { KNOWN_FLAGS } from '../flags/flag-aliases.js';
 import { AuthTokenError, parseAuthToken } from './auth-token.js';
 import { AutoCompactionError, parseAutoCompaction } from './auto-compaction.js';
+import { type AutopilotConfig, readAutopilot } from './autopilot.js';
 import { ConfigError } from './config-error.js';
 import { notesOf } from './config-notes.js';
 import { type Discovery, readDiscovery } from './discovery.js';
@@ -92,6 +93,8 @@ export interface ServerConfig extends Endpoints, TlsConfig, Logging {
   readonly hasExtensiveMetrics: boolean;
   /** Undefined: the first members are listed. */
   readonly discovery: Discovery | undefined;
+  /** Undefined if the autopilot is off. */
+  readonly autopilot: AutopilotConfig | undefined;
   readonly featureGates: FeatureGates['gates'];
   /** Every flag as it may be shown. */
   readonly settings: ShownSettings;
@@ -237,6 +240,7 @@ function toConfig(flags: ResolvedFlags): ServerConfig {
     hasExtensiveMetrics: text('metrics') === 'extensive',
     ...logging,
     discovery,
+    autopilot: readAutopilot(flags, endpoints),
     featureGates: featureGates.gates,
     settings: shownSettings(flags),
     notes: [...featureGates.notes, ...notesOf(flags, endpoints)],

@@ -46,8 +46,6 @@ export interface ListenerOptions extends Pick<ServerOptions, 'keepalive' | 'maxC
   readonly side: 'client' | 'peer';
   /** The connection count that all ports share. By default there is no limit. */
   readonly connections?: OpenConnections | undefined;
-  /** Answers HTTP/1.1 until {@link HeldListeners.serve}; without it, clients wait. */
-  readonly early?: Server;
 }
 
 /** The parts that only the running member has. */
@@ -100,6 +98,7 @@ export class HeldListeners {
   /** Oldest first. */
   #held: HeldConnection[] = [];
   #serving: Serving | undefined;
+  #early: Server | undefined;
   #onEmpty: (() => void) | undefined;
 
   constructor(options: ListenerOptions) {
@@ -191,6 +190,12 @@ export class HeldListeners {
     this.#noteRejected({ remoteAddress, serverName: '', names: undefined, error });
   }
 
+  /** Answers HTTP/1.1 until {@link serve}. Without it, clients wait. */
+  answerEarly(http: Server): void {
+    this.#early = http;
+    for (const connection of this.#held.splice(0)) connection.begin();
+  }
+
   /** Starts serving, with the oldest connections first. */
   serve(serving: Serving): void {
     this.#serving = serving;
@@ -267,7 +272,7 @@ export class HeldListeners {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
     }
-    const server = this.#serving?.http ?? this.#options.early;
+    const server = this.#serving?.http ?? this.#early;
     if (server === undefined) {
       socket.pause();
       this.#hold({ begin: () => this.#onHttp1(socket), drop: () => socket.destroy() });

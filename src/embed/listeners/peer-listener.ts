@@ -45,6 +45,7 @@ export class PeerListeners {
     tls: ReloadingFiles | undefined,
     log: LogSink,
     connections?: OpenConnections,
+    reportHeaders?: () => Readonly<Record<string, string>>,
   ) {
     this.#listeners = new HeldListeners({
       urls: config.listenPeerUrls,
@@ -54,7 +55,6 @@ export class PeerListeners {
       side: 'peer',
       connections,
       note: 'listening for peers',
-      early: createHttpServer((_request, respond) => respond(NOT_STARTED)),
       maxConcurrentStreams: STREAMS_MAX,
       keepalive: {
         // Members ping one another as often as they like.
@@ -64,6 +64,11 @@ export class PeerListeners {
         timeoutMs: PING_FACTOR * config.electionMs,
       },
     });
+    this.#listeners.answerEarly(
+      createHttpServer((_request, respond) =>
+        respond({ ...NOT_STARTED, headers: { ...NOT_STARTED.headers, ...reportHeaders?.() } }),
+      ),
+    );
   }
 
   /** Listens on every peer URL. Rejects if an address is unavailable. */

@@ -9,7 +9,7 @@ import { ANNOUNCED_URLS_MAX } from '../limits.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import type { Answer, IncomingRequest } from './incoming-request.js';
 
-const MIN_CLUSTER_VERSION = '3.0.0';
+export const MIN_CLUSTER_VERSION = '3.0.0';
 const TEXT = 'text/plain; charset=utf-8';
 
 /** What the checks need from the network. */

@@ -7,6 +7,7 @@ import { RESPONSE_MS } from './limits.js';
 export interface WholeAnswer {
   readonly status: number;
   readonly body: Uint8Array;
+  header(name: string): string | undefined;
 }
 
 /** A string is the reason why there is no response. */
@@ -19,7 +20,8 @@ export interface RequestPorts {
 
 export class Requests {
   readonly #ports: RequestPorts;
-  readonly #calls = new Set<HttpCall>();
+  /** The calls in progress, each with a function that cancels its timeout. */
+  readonly #calls = new Map<HttpCall, () => void>();
 
   constructor(ports: RequestPorts) {
     this.#ports = ports;
@@ -35,6 +37,7 @@ export class Requests {
     const chunks: Uint8Array[] = [];
     let bytes = 0;
     let status = 0;
+    let header: WholeAnswer['header'] = () => undefined;
     let timer: Timer | undefined;
     const end = (answer: WholeAnswer | string): void => {
       timer?.cancel();
@@ -50,22 +53,26 @@ export class Requests {
       onConnect: (isNew) => {
         if (isNew || isPatient) wait(Math.max(timeoutMs, RESPONSE_MS));
       },
-      onHead: (code) => {
+      onHead: (code, read) => {
         status = code;
+        header = read;
       },
       onData: (chunk) => {
         chunks.push(chunk);
         bytes += chunk.length;
         if (bytes > CALL_ANSWER_BYTES_MAX) end('the response is too large');
       },
-      onEnd: (problem) => end(problem ?? { status, body: concatBytes(chunks) }),
+      onEnd: (problem) => end(problem ?? { status, header, body: concatBytes(chunks) }),
     });
-    this.#calls.add(call);
+    this.#calls.set(call, () => timer?.cancel());
     wait(timeoutMs);
   }
 
   stop(): void {
-    for (const call of this.#calls) call.destroy();
+    for (const [call, cancel] of this.#calls) {
+      cancel();
+      call.destroy();
+    }
     this.#calls.clear();
   }
 }

@@ -154,6 +154,11 @@ export class Reconfiguration {
     else this.#promote(id, done);
   }
 
+  /** Promotes this member, which has made sure that it has caught up. Unlike {@link promote}, it needs no user. */
+  promoteSelf(done: ReconfigurationContinuation): void {
+    this.#promote(this.#options.memberId, done);
+  }
+
   /** Runs {@link promote} for a peer. `done` receives undefined if this member does not lead. */
   promoteForPeer(id: bigint, done: (outcome: PromotionOutcome | undefined) => void): void {
     if (this.#parts.node.role !== 'leader') return done(undefined);

@@ -3,7 +3,7 @@
  * own id this way, and a member of a new cluster verifies that it has not been started before.
  */
 import type { Member as ClusterMember } from '../../membership/index.js';
-import type { HttpClient, LogSink } from '../../platform/index.js';
+import type { HttpClient, HttpClientAnswer, LogSink } from '../../platform/index.js';
 
 export interface RemoteCluster {
   /** The URL of the member that responded. */
@@ -26,14 +26,20 @@ export async function fetchRemoteCluster(
     try {
       const answer = await http.get(address, timeoutMs);
       if (answer.status !== 200) throw new Error(`status ${answer.status}`);
-      const members = parseMembers(answer.body);
-      if (members.length === 0) throw new Error('there are no members yet');
-      return { peerUrl: url, clusterId: parseId(answer.header('x-etcd-cluster-id')), members };
+      const cluster = parseRemoteCluster(url, answer);
+      if (cluster.members.length === 0) throw new Error('there are no members yet');
+      return cluster;
     } catch (error) {
       log?.log('warn', 'failed to get cluster response', { address, error: (error as Error).message });
     }
   }
   return undefined;
+}
+
+/** Throws if the response is malformed. */
+export function parseRemoteCluster(peerUrl: string, answer: HttpClientAnswer): RemoteCluster {
+  const members = parseMembers(answer.body);
+  return { peerUrl, clusterId: parseId(answer.header('x-etcd-cluster-id')), members };
 }
 
 function parseId(text: string | undefined): bigint {

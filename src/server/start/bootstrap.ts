@@ -35,9 +35,9 @@ import type { ClusterProtocol, EntryFormat, LegacyProtocol } from '../protocol.j
 import { EtcdSnapshots } from '../snapshot/etcd-snapshots.js';
 import { recoverStaged } from '../snapshot/snapshot-receiver.js';
 import type { OpenSpool } from '../snapshot/spool.js';
-import { BootstrapError } from './bootstrap-error.js';
+import { BootstrapError, LostLogError } from './bootstrap-error.js';
 import { etcdVersionOf } from './etcd-version.js';
-import { type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
+import { type FirstStart, type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
 import { forceNewCluster } from './force-new-cluster.js';
 
 export interface BootstrapOptions extends Omit<MemberOptions, 'clusterId' | 'memberId'>, FirstStartOptions {
@@ -90,6 +90,10 @@ export interface BootstrapPorts extends FirstStartPorts {
   readonly openSpool: OpenSpool;
   readonly events: MemberEvents;
   readonly observer?: MemberObserver | undefined;
+  /** Replaces {@link firstStart}. `emptyLog` has the ids of a log that was created but never written. */
+  readonly enrol?: ((emptyLog?: WalMetadata) => Promise<FirstStart>) | undefined;
+  /** Peer URLs by member name, to be tried when a member does not respond at the URLs that the cluster has stored. */
+  readonly listedUrls?: ReadonlyMap<string, readonly string[]> | undefined;
   /** Creates the Raft node that the member drives. The default is a plain node. */
   readonly makeNode?: (config: RaftConfig, log: LogStorage) => RaftNode;
   /** Opens the peer network and is called once. Undefined if the member has no peers. */
@@ -117,9 +121,7 @@ export async function bootstrapMember(
   ports: BootstrapPorts,
 ): Promise<Bootstrapped> {
   const isRestart = await Wal.exists(ports.disk, options.walDir);
-  if (!isRestart && holdsState(ports.backend)) {
-    throw new BootstrapError(`the backend holds data, but there is no write-ahead log in ${options.walDir}`);
-  }
+  if (!isRestart && holdsState(ports.backend)) throw new LostLogError(options.walDir);
   const { wal, remotes, versions, ...opened } = isRestart
     ? await openLog(options, ports)
     : await createLog(options, ports);
@@ -176,13 +178,21 @@ export async function bootstrapMember(
       memberId,
       protocol,
       logProtocol: machine.protocol,
-      remotes,
+      remotes: [...remotes, ...movedPeers(machine, memberId, ports)],
       etcdVersion,
     }),
     protocol: protocolOf(options, ports, protocol, machine, node),
     observer: ports.observer,
   };
   return { member: new Member({ ...options, clusterId, memberId }, parts), node, wal };
+}
+
+/** If all addresses have changed at once, the members can find each other only through their settings. */
+function movedPeers({ cluster }: StateMachine, memberId: bigint, { listedUrls }: BootstrapPorts): Peer[] {
+  return cluster.list().flatMap(({ id, name, peerUrls }) => {
+    const listed = listedUrls?.get(name) ?? peerUrls;
+    return id === memberId || listed.join() === peerUrls.join() ? [] : [{ id, peerUrls: listed }];
+  });
 }
 
 function legacyOf({ legacyProtocol }: BootstrapPorts): LegacyProtocol {
@@ -263,7 +273,8 @@ async function openLog(options: BootstrapOptions, ports: BootstrapPorts): Promis
   const isEmpty = entries.length === 0 && snapshotMarker.index === 0 && hardState.term === 0;
   if (!isEmpty) return { wal, recovered, remotes: [] };
   // The member was killed between creating the log and first writing to it, so the first start is repeated.
-  const { metadata, founders, remotes, versions } = await firstStart(options, ports, true);
+  const { metadata, founders, remotes, versions } = await (ports.enrol?.(recovered.metadata) ??
+    firstStart(options, ports, true));
   if (
     metadata.clusterId !== recovered.metadata.clusterId ||
     metadata.memberId !== recovered.metadata.memberId
@@ -277,7 +288,12 @@ async function openLog(options: BootstrapOptions, ports: BootstrapPorts): Promis
 }
 
 async function createLog(options: BootstrapOptions, ports: BootstrapPorts): Promise<Recovery> {
-  const { metadata: ids, founders, remotes, versions } = await firstStart(options, ports);
+  const {
+    metadata: ids,
+    founders,
+    remotes,
+    versions,
+  } = await (ports.enrol?.() ?? firstStart(options, ports));
   const usesEtcdFormat = founders.length > 0 && options.peerProtocol !== 'quoin';
   const metadata: WalMetadata = usesEtcdFormat ? { ...ids, protocol: 'etcd' } : ids;
   const walOptions = { checksum: ports.checksum, log: ports.sink, random: ports.random, ...options.segments };

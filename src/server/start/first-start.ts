@@ -19,6 +19,10 @@ import { fetchVersions } from '../membership/remote-protocol.js';
 import type { MemberVersions } from '../peer-network.js';
 import type { LegacyProtocol } from '../protocol.js';
 import { BootstrapError } from './bootstrap-error.js';
+import type { OwnReport } from './member-report.js';
+import { alreadyBootstrapped, confirmNeverRan } from './never-ran.js';
+import type { Patience } from './patience.js';
+import type { PeerSurvey } from './peer-survey.js';
 
 export interface FirstStartOptions {
   readonly name: string;
@@ -31,12 +35,24 @@ export interface FirstStartOptions {
   readonly advertisePeerUrls?: readonly string[];
 }
 
+/** What a member without data needs to wait for its peers. */
+export interface Waiting {
+  readonly survey: PeerSurvey;
+  readonly patience: Patience;
+  readonly report: OwnReport;
+}
+
 export interface FirstStartPorts {
   readonly sha1: Sha1;
   readonly clock: Clock;
   readonly sink: LogSink;
   /** Undefined if there is no member to ask. */
   readonly http?: HttpClient | undefined;
+  /**
+   * Without it the peers are asked once and their silence is accepted. That is safe only where no disk is lost, as in
+   * the simulated runs behind released Raft Lab links, which must replay event by event.
+   */
+  readonly waiting?: Waiting | undefined;
   /** Undefined if URLs are compared as text only. */
   readonly resolveHost?: HostResolver | undefined;
   /** Without it, every cluster is assumed to use etcd's protocol. */
@@ -64,11 +80,7 @@ export async function firstStart(
   hasLog = false,
 ): Promise<FirstStart> {
   const own = options.initialCluster.get(options.name);
-  if (own === undefined) {
-    throw new BootstrapError(
-      `couldn't find local name ${JSON.stringify(options.name)} in the initial cluster configuration`,
-    );
-  }
+  if (own === undefined) throw unlistedName(options.name);
   if (options.initialClusterState === 'existing') {
     refuseDuplicateUrls(options.initialCluster);
     return join(options, ports, hasLog);
@@ -76,6 +88,12 @@ export async function firstStart(
   await checkAdvertised(options, own, ports);
   refuseDuplicateUrls(options.initialCluster);
   return found(options, ports);
+}
+
+export function unlistedName(name: string): BootstrapError {
+  return new BootstrapError(
+    `couldn't find local name ${JSON.stringify(name)} in the initial cluster configuration`,
+  );
 }
 
 /** Formats the initial cluster in the syntax of its flag. */
@@ -126,25 +144,37 @@ function urlsOfOthers(options: FirstStartOptions): string[] {
 
 /** A member announces its client URLs when it runs for the first time. */
 function refuseIfStarted(self: ClusterMember | undefined): void {
-  if (self === undefined || self.clientUrls.length === 0) return;
-  throw new BootstrapError(
-    `member ${self.id.toString(16)} has already been bootstrapped: if its data is lost, remove it from the cluster and add it again`,
-  );
+  if (self !== undefined && self.clientUrls.length > 0) throw alreadyBootstrapped(self.id);
 }
 
-async function found(options: FirstStartOptions, ports: FirstStartPorts): Promise<FirstStart> {
+/** Computes the first start of a new cluster from the settings alone. */
+export function foundingOf(
+  options: Pick<FirstStartOptions, 'name' | 'initialCluster' | 'initialClusterToken'>,
+  sha1: Sha1,
+): FirstStart {
   const founders = [...options.initialCluster].map(([name, peerUrls]): ClusterMember => {
     const sorted = [...peerUrls].sort();
-    const id = computeMemberId(ports.sha1, sorted, options.initialClusterToken);
+    const id = computeMemberId(sha1, sorted, options.initialClusterToken);
     return { id, name, peerUrls: sorted, clientUrls: [], isLearner: false };
   });
   founders.sort((a, b) => (a.id < b.id ? -1 : 1));
   const memberId = founders.find(({ name }) => name === options.name)!.id;
-  // A member that lost its log must not vote again as if it were new, because it could contradict an earlier vote.
-  const remote = await fetchRemoteCluster(urlsOfOthers(options), ports.http, ASK_BEFORE_NEW_MS, undefined);
-  refuseIfStarted(remote?.members.find(({ id }) => id === memberId));
   const ids = founders.map(({ id }) => id);
-  return { metadata: { clusterId: computeClusterId(ports.sha1, ids), memberId }, founders, remotes: [] };
+  return { metadata: { clusterId: computeClusterId(sha1, ids), memberId }, founders, remotes: [] };
+}
+
+async function found(options: FirstStartOptions, ports: FirstStartPorts): Promise<FirstStart> {
+  const founding = foundingOf(options, ports.sha1);
+  const { metadata, founders } = founding;
+  if (ports.waiting === undefined) {
+    const remote = await fetchRemoteCluster(urlsOfOthers(options), ports.http, ASK_BEFORE_NEW_MS, undefined);
+    refuseIfStarted(remote?.members.find(({ id }) => id === metadata.memberId));
+    return founding;
+  }
+  const { survey, patience, report } = ports.waiting;
+  report.founds = metadata.clusterId;
+  await confirmNeverRan(metadata, founders, true, survey, patience);
+  return founding;
 }
 
 async function join(
@@ -159,12 +189,26 @@ async function join(
     );
   }
   const memberId = await identify(options, remote, ports);
-  const remotes = remote.members.filter(({ id }) => id !== memberId);
   // The peers rely on the member's earlier votes and acknowledgements. An empty log proves that there were none, even
   // if the member has already published its URLs.
   if (!hasLog) refuseIfStarted(remote.members.find(({ id }) => id === memberId));
+  if (!hasLog && ports.waiting !== undefined) {
+    const { survey, patience } = ports.waiting;
+    await confirmNeverRan({ clusterId: remote.clusterId, memberId }, remote.members, false, survey, patience);
+  }
+  return joiningOf(remote, memberId, ports);
+}
+
+/** Returns the first start of a member that the cluster lists. `asked` are the members to ask for their versions. */
+export async function joiningOf(
+  remote: RemoteCluster,
+  memberId: bigint,
+  ports: FirstStartPorts,
+  asked?: readonly ClusterMember[],
+): Promise<FirstStart> {
+  const remotes = remote.members.filter(({ id }) => id !== memberId);
   const metadata = { clusterId: remote.clusterId, memberId };
-  const versions = await etcdClusterVersions(remote, remotes, ports);
+  const versions = await etcdClusterVersions(remote, asked ?? remotes, ports);
   if (versions === undefined) return { metadata, founders: [], remotes };
   return { metadata: { ...metadata, protocol: 'etcd' }, founders: [], remotes, versions };
 }

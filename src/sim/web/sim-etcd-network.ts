@@ -25,6 +25,8 @@ export interface SimEtcdNetworkParts
   readonly peerUrls: readonly string[];
   /** Used to respond to requests about the cluster; undefined before the member participates. */
   readonly state: () => StateMachine | undefined;
+  /** Serves the requests that do not belong to the network. */
+  readonly others?: Pick<WebProcess, 'serve'> | undefined;
   /** Sees all messages that the member sends. */
   readonly eavesdrop: (message: Message) => void;
 }
@@ -47,7 +49,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
   #removed: ReadonlySet<bigint> = new Set();
   readonly #eavesdrop: (message: Message) => void;
 
-  constructor({ web, machine, self, peerUrls, state, eavesdrop, ...options }: SimEtcdNetworkParts) {
+  constructor({ web, machine, self, peerUrls, state, eavesdrop, others, ...options }: SimEtcdNetworkParts) {
     const process = new ServingProcess(machine);
     const { clusterId, memberId, remotes, etcdVersion: version } = self;
     const http = new SimHttpCaller(web, process);
@@ -59,12 +61,15 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
     this.#eavesdrop = eavesdrop;
     const view: ClusterView = {
       members: () => toJson(state()?.cluster.list() ?? []),
-      clusterVersion: () => state()?.version.text ?? '',
+      // As in a server, a cluster that has not decided on its version reports 3.0 to a joining autopilot.
+      clusterVersion: () => state()?.version.text || (others === undefined ? '' : '3.0.0'),
       // Every caller may promote in the simulator.
       judgeAdmin: (_token, done) => done(undefined),
     };
     process.serve = (request, respond) => {
-      if (!this.serve(request, respond, view)) respond({ status: 404, headers: {}, body: '' });
+      if (this.serve(request, respond, view)) return;
+      if (others === undefined) respond({ status: 404, headers: {}, body: '' });
+      else others.serve(request, respond);
     };
     web.listen(process);
     web.shown.learn(memberId, machine.address);

@@ -103,8 +103,12 @@ test('alarms are told by a linearizable read, and changed through the log', () =
 });
 
 test('Defragment answers without a header when it is done, or says why it was not', async () => {
-  const call = (fixture: ServiceFixture): FakeCall =>
-    fixture.call('/etcdserverpb.Maintenance/Defragment', DefragmentRequest, {});
+  const call = (fixture: ServiceFixture): FakeCall => {
+    const made = fixture.call('/etcdserverpb.Maintenance/Defragment', DefragmentRequest, {});
+    // It begins when the last compaction has removed its records.
+    fixture.member.compactions.pop()!.done(undefined);
+    return made;
+  };
   const done = call(maintenance());
   assert.equal(done.finished, false);
   await Promise.resolve();

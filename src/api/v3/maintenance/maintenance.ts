@@ -172,7 +172,13 @@ function defragmentMethod(context: ApiContext, backend: MaintainedBackend): Meth
       },
     );
   };
-  return unaryMethod(context, DefragmentRequest, defragment, { needs: 'root' });
+  // etcd's runbook defragments right after a compaction, whose records may not have been removed yet.
+  const afterCompaction = (call: ServerCall): void =>
+    context.member.maintenance.whenCompacted(context.machine.store.compactedRevision, (refusal) => {
+      if (refusal === undefined) defragment(call);
+      else if (!call.finished) refuse(call, refusal);
+    });
+  return unaryMethod(context, DefragmentRequest, afterCompaction, { needs: 'root' });
 }
 
 /** Hashes the backend as committed when the call arrived, in slices between other requests. */

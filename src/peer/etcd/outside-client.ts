@@ -1,0 +1,72 @@
+/** Requests to peer ports that need no peer network, so that a process can make them before it is a member. */
+import type { HttpClient, HttpClientAnswer, OutgoingRequest } from '../../platform/index.js';
+import type { SendProposal } from '../../server/index.js';
+import { concatBytes, decodeUtf8, EMPTY_BYTES, must, PieceWriter } from '../../stdx/index.js';
+import { MIN_CLUSTER_VERSION } from './admission.js';
+import { DIAL_MS } from './limits.js';
+import { type RequestPorts, Requests, type WholeAnswer } from './requests.js';
+import { writeMessage } from './write-message.js';
+
+const NO_CONTENT = 204;
+
+/** Every supported cluster accepts this version. It is not stored, and does not affect the cluster version. */
+const SENDER_VERSION = '3.5.0';
+
+/** The URL of a Unix socket has a path of its own, so a request's path is recognized by its name. */
+const SERVER_AND_PATH =
+  /^(.*)(\/members|\/version|\/downgrade\/enabled|\/raft\/probing|\/quoin\/peer-protocol)$/s;
+
+export class OutsideClient implements HttpClient {
+  readonly #requests: Requests;
+  #isStopped = false;
+
+  constructor(ports: RequestPorts) {
+    this.#requests = new Requests(ports);
+  }
+
+  async get(url: string, timeoutMs: number): Promise<HttpClientAnswer> {
+    const [, server = '', path = ''] = must(
+      SERVER_AND_PATH.exec(url) ?? undefined,
+      'the peer endpoint is known',
+    );
+    const answer = await this.#send(
+      { method: 'GET', server, path, headers: {}, body: EMPTY_BYTES },
+      timeoutMs,
+    );
+    if (typeof answer === 'string') throw new Error(answer);
+    return { ...answer, body: decodeUtf8(answer.body, 0, answer.body.length) };
+  }
+
+  /** Posts a proposal as a follower without a stream does. */
+  readonly sendProposal: SendProposal = async ({ url, clusterId, memberId }, from, entry) => {
+    const pieces = new PieceWriter();
+    writeMessage(pieces, { kind: 'propose', from, to: memberId, entries: [entry] }, false);
+    const headers = {
+      'X-Server-From': from.toString(16),
+      'X-Server-Version': SENDER_VERSION,
+      'X-Min-Cluster-Version': MIN_CLUSTER_VERSION,
+      'X-Etcd-Cluster-ID': clusterId.toString(16),
+      'Content-Type': 'application/protobuf',
+    };
+    const body = concatBytes(pieces.take());
+    const answer = await this.#send({ method: 'POST', server: url, path: '/raft', headers, body }, DIAL_MS);
+    if (typeof answer === 'string') return answer;
+    return answer.status === NO_CONTENT ? undefined : `status ${answer.status}`;
+  };
+
+  /** Closes the connections. The requests in progress never settle. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#requests.stop();
+  }
+
+  #send(
+    request: Omit<OutgoingRequest, 'sharesConnection'>,
+    timeoutMs: number,
+  ): Promise<WholeAnswer | string> {
+    return new Promise((resolve) => {
+      if (this.#isStopped) resolve('the server is closing');
+      else this.#requests.send({ ...request, sharesConnection: false }, timeoutMs, resolve);
+    });
+  }
+}

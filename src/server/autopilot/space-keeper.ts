@@ -1,0 +1,126 @@
+/** Shrinks the database file when it is mostly free, and lifts NOSPACE when there is room again. It never compacts. */
+import type { Backend } from '../../mvcc/index.js';
+import { bytesText, type HttpClient, type LogSink, type Random } from '../../platform/index.js';
+import { AlarmAction, AlarmRequest, AlarmType, RequestKind } from '../../wire/index.js';
+import type { AutomaticActions } from '../automatic-actions.js';
+import type { Member } from '../member.js';
+import type { OwnReport } from '../start/member-report.js';
+import { AbandonedError, Patience } from '../start/patience.js';
+import { PeerSurvey } from '../start/peer-survey.js';
+import { DEFRAGMENT_REST_MS, FREE_BYTES_MIN, FREE_SHARE_MIN, ROOM_SHARE, SPACE_CHECK_MS } from './limits.js';
+
+export interface SpaceKeeperParts {
+  readonly member: Member;
+  readonly backend: Pick<Backend, 'size'> & { defragment(): Promise<boolean> };
+  readonly http: HttpClient;
+  readonly report: OwnReport;
+  readonly actions: AutomaticActions;
+  readonly random: Random;
+  readonly sink: LogSink;
+  onFatal(error: Error): void;
+}
+
+export class SpaceKeeper {
+  readonly #parts: SpaceKeeperParts;
+  readonly #patience: Patience;
+  readonly #survey: PeerSurvey;
+  #restsUntil = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: SpaceKeeperParts) {
+    this.#parts = parts;
+    this.#patience = new Patience(parts.member.clock, parts.sink);
+    this.#survey = new PeerSurvey(parts.http, this.#patience);
+  }
+
+  start(): void {
+    this.#repeat(() => this.#liftAlarms());
+    this.#repeat(() => this.#shrink());
+  }
+
+  stop(): void {
+    this.#patience.stop();
+  }
+
+  #repeat(check: () => Promise<void>): void {
+    const { member, random, onFatal } = this.#parts;
+    const run = async (): Promise<void> => {
+      for (;;) {
+        // Random intervals keep the members from claiming their turn at the same moment again and again.
+        await this.#patience.within(SPACE_CHECK_MS * (0.5 + random.float()));
+        if (member.isReady && member.hasLeader) await check();
+      }
+    };
+    run().catch((error: unknown) => {
+      if (!(error instanceof AbandonedError)) onFatal(error as Error);
+    });
+  }
+
+  /** Only a member knows its own quota and size. An alarm of a removed member would otherwise stay for ever. */
+  async #liftAlarms(): Promise<void> {
+    const { member, backend, actions } = this.#parts;
+    const { alarms, cluster } = member.machine;
+    const alarm = alarms
+      .list(AlarmType.NOSPACE)
+      .find(
+        ({ memberId }) =>
+          memberId === member.options.memberId || (member.isLeader && cluster.isRemoved(memberId)),
+      );
+    if (alarm === undefined) return;
+    const quotaBytes = member.guard.quota.bytes;
+    const { inUseBytes } = backend.size();
+    if (quotaBytes >= 0 && inUseBytes >= quotaBytes * ROOM_SHARE) return;
+    const body = AlarmRequest.toBytes({ ...alarm, action: AlarmAction.DEACTIVATE });
+    const request = new Promise<boolean>((resolve) => {
+      const waiter = { reply: () => resolve(true), finish: () => resolve(false) };
+      member.propose(RequestKind.ALARM, body, 0, body.length, waiter);
+    });
+    if ((await this.#patience.within(member.requestTimeoutMs, request)) !== true) return;
+    const quota = quotaBytes < 0 ? 'there is no quota' : `the quota is ${bytesText(quotaBytes)}`;
+    actions.record(
+      'disarm-nospace',
+      `lifted the NOSPACE alarm of member ${alarm.memberId.toString(16)}, because ${bytesText(inUseBytes)} are in use and ${quota}`,
+    );
+  }
+
+  /** A member claims its turn before it asks the others, so of two that ask at once, at least one sees a claim. */
+  async #shrink(): Promise<void> {
+    const { member, backend, report } = this.#parts;
+    const { store, cluster } = member.machine;
+    if (member.clock.now() < this.#restsUntil || member.counters.defragmentsUnderWay > 0) return;
+    if (store.finishedCompactRevision < store.compactedRevision) return;
+    const { allocatedBytes, inUseBytes } = backend.size();
+    if (allocatedBytes - inUseBytes <= Math.max(FREE_BYTES_MIN, allocatedBytes * FREE_SHARE_MIN)) return;
+    report.claimsDefragmentation = true;
+    try {
+      const others = cluster.list().filter(({ id }) => id !== member.options.memberId);
+      const answers = await this.#survey.ask(others.flatMap(({ peerUrls }) => peerUrls));
+      if (![...answers.values()].some((answer) => answer.report?.isDefragmenting)) await this.#defragment();
+    } finally {
+      report.claimsDefragmentation = false;
+    }
+  }
+
+  async #defragment(): Promise<void> {
+    const { member, backend, actions, sink } = this.#parts;
+    const { clock, counters } = member;
+    const began = clock.now();
+    const before = bytesText(backend.size().allocatedBytes);
+    counters.defragmentsUnderWay++;
+    // A failure leaves the database as it was. There may be no room for the copy, or a snapshot has replaced it.
+    const failure = await backend.defragment().then(
+      () => undefined,
+      (error: Error) => error,
+    );
+    counters.defragmentsUnderWay--;
+    this.#restsUntil = clock.now() + DEFRAGMENT_REST_MS;
+    if (failure !== undefined) return sink.log('warn', 'failed to defragment', { error: failure.message });
+    counters.defragmentSeconds.observe((clock.now() - began) / 1000);
+    // The backend may have been closed in the meantime, in which case this does not return.
+    await this.#patience.within(0);
+    const after = bytesText(backend.size().allocatedBytes);
+    actions.record(
+      'defragment',
+      `shrank the database from ${before} to ${after}, because most of it was free`,
+    );
+  }
+}

@@ -1,0 +1,169 @@
+/**
+ * Decides whether a member without data may use an id. If the id has run before, the others rely on its votes and
+ * acknowledgements, and an empty member that votes under it can make the cluster lose acknowledged writes. Only the
+ * peers can tell, and their silence proves nothing.
+ */
+import type { Member as ClusterMember } from '../../membership/index.js';
+import { BootstrapError } from './bootstrap-error.js';
+import type { Patience } from './patience.js';
+import {
+  answerAt,
+  answerOf,
+  isRunning,
+  type PeerAnswer,
+  type PeerAnswers,
+  type PeerSurvey,
+  type RunningAnswer,
+} from './peer-survey.js';
+
+export interface Identity {
+  readonly clusterId: bigint;
+  readonly memberId: bigint;
+}
+
+/** Either the id has run, or it never has, or the member must wait for the given reason. */
+export type Verdict = 'ran' | 'never-ran' | { readonly waitsFor: string };
+
+export const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1;
+
+export const votersOf = ({ cluster }: RunningAnswer): ClusterMember[] =>
+  cluster.members.filter(({ isLearner }) => !isLearner);
+
+export const lists = ({ cluster }: RunningAnswer, id: bigint): boolean =>
+  cluster.members.some((member) => member.id === id);
+
+/** A member announces its client URLs when it runs for the first time. A joiner has no members at first. */
+export function hasHistory({ cluster: { members }, report }: RunningAnswer): boolean {
+  return (
+    report?.hasHistory === true ||
+    members.length === 0 ||
+    members.some(({ clientUrls }) => clientUrls.length > 0)
+  );
+}
+
+function knowsRunOf({ cluster, report }: RunningAnswer, id: bigint): boolean {
+  // A member votes and acknowledges entries a moment before its announcement is committed.
+  if (report?.heardFrom?.includes(id.toString(16)) === true) return true;
+  return cluster.members.some((member) => member.id === id && member.clientUrls.length > 0);
+}
+
+export function runningIn(answers: PeerAnswers, clusterId: bigint): RunningAnswer[] {
+  return [...answers.values()].filter(isRunning).filter(({ cluster }) => cluster.clusterId === clusterId);
+}
+
+/** True if the peer is about to create this cluster, or has created it and nothing has happened since. */
+export function isFresh(answer: PeerAnswer | undefined, clusterId: bigint): boolean {
+  if (isRunning(answer)) return answer.cluster.clusterId === clusterId && !hasHistory(answer);
+  return answer?.report?.founds === clusterId.toString(16);
+}
+
+/** Judges an id in a cluster that has been running. */
+export async function judgeId(survey: PeerSurvey, answers: PeerAnswers, self: Identity): Promise<Verdict> {
+  const { clusterId, memberId } = self;
+  const running = runningIn(answers, clusterId);
+  if (running.some((answer) => knowsRunOf(answer, memberId))) return 'ran';
+  let waitsFor = 'no running peer lists this member';
+  for (const view of running.filter((answer) => lists(answer, memberId))) {
+    const voters = votersOf(view);
+    const others = voters.filter(({ id }) => id !== memberId);
+    const witnesses = others
+      .flatMap((voter) => answerOf(answers, clusterId, voter) ?? [])
+      .filter((answer) => lists(answer, memberId));
+    // This many voters include one from every majority that may have committed the member's announcement.
+    const needed = voters.length - quorumOf(voters.length) + 1;
+    if (witnesses.length < needed) {
+      const silent = others.filter((voter) => answerOf(answers, clusterId, voter) === undefined);
+      waitsFor = `${needed} voters must confirm that this member has never run; not running: ${survey.describe(answers, silent)}`;
+      continue;
+    }
+    // Fewer than a majority cannot commit anything without this member, so their lists are as current as they get.
+    if (witnesses.length < quorumOf(voters.length)) return 'never-ran';
+    const current = await survey.current(witnesses);
+    if (current === undefined) return { waitsFor: 'the other members have no leader' };
+    return knowsRunOf(current, memberId) ? 'ran' : 'never-ran';
+  }
+  return { waitsFor };
+}
+
+/** Judges the id of a founder. While the cluster has no history, a majority of the founders may begin. */
+async function judgeFounder(
+  survey: PeerSurvey,
+  answers: PeerAnswers,
+  self: Identity,
+  founders: readonly ClusterMember[],
+): Promise<Verdict> {
+  const { clusterId, memberId } = self;
+  const running = runningIn(answers, clusterId);
+  if (running.some((answer) => hasHistory(answer) || knowsRunOf(answer, memberId))) {
+    const current = running.some((answer) => lists(answer, memberId))
+      ? undefined
+      : await survey.current(running);
+    if (current === undefined || lists(current, memberId)) return judgeId(survey, answers, self);
+    throw new BootstrapError(
+      `member ${memberId.toString(16)} has been permanently removed from the cluster: add it again, and start it with --initial-cluster-state=existing`,
+    );
+  }
+  const own = founders.find(({ id }) => id === memberId)!.peerUrls;
+  const strangers = [...answers.values()].filter(isRunning).filter((answer) => !running.includes(answer));
+  // A member that was added later computes other ids from its settings than the cluster has.
+  const former = strangers.find(({ cluster }) =>
+    cluster.members.some(({ peerUrls, clientUrls }) => clientUrls.length > 0 && own.includes(peerUrls[0]!)),
+  );
+  if (former !== undefined) {
+    return {
+      waitsFor: `cluster ID mismatch: ${former.cluster.peerUrl} belongs to a cluster in which a member with this peer URL has already been bootstrapped`,
+    };
+  }
+  const missing = founders.filter(
+    ({ id, peerUrls }) => id !== memberId && !isFresh(answerAt(answers, peerUrls), clusterId),
+  );
+  const quorum = quorumOf(founders.length);
+  if (founders.length - missing.length >= quorum) return 'never-ran';
+  return { waitsFor: waitingForFounders(survey, answers, self, quorum, missing) };
+}
+
+export function waitingForFounders(
+  survey: PeerSurvey,
+  answers: PeerAnswers,
+  { clusterId }: Identity,
+  needed: number,
+  missing: readonly ClusterMember[],
+): string {
+  const differing = missing.filter(({ peerUrls }) => {
+    const answer = answerAt(answers, peerUrls);
+    const id = answer?.cluster?.clusterId.toString(16) ?? answer?.report?.founds;
+    return id !== undefined && id !== clusterId.toString(16);
+  });
+  const mismatch =
+    differing.length === 0
+      ? ''
+      : `; cluster ID mismatch, because of another member list or token: ${survey.describe(answers, differing)}`;
+  return `a new cluster needs ${needed} members that confirm that it is new; missing: ${survey.describe(answers, missing)}${mismatch}`;
+}
+
+export function alreadyBootstrapped(id: bigint): BootstrapError {
+  return new BootstrapError(
+    `member ${id.toString(16)} has already been bootstrapped: if its data is lost, remove it from the cluster and add it again`,
+  );
+}
+
+/** Resolves once the peers have confirmed that the id has never run. `members` includes this member. */
+export async function confirmNeverRan(
+  self: Identity,
+  members: readonly ClusterMember[],
+  isFounder: boolean,
+  survey: PeerSurvey,
+  patience: Patience,
+): Promise<void> {
+  const own = members.find(({ id }) => id === self.memberId)!.peerUrls;
+  const others = members.flatMap(({ peerUrls }) => peerUrls).filter((url) => !own.includes(url));
+  for (;;) {
+    const answers = await survey.explore(others, own);
+    const verdict = await (isFounder
+      ? judgeFounder(survey, answers, self, members)
+      : judgeId(survey, answers, self));
+    if (verdict === 'never-ran') return;
+    if (verdict === 'ran') throw alreadyBootstrapped(self.memberId);
+    await patience.waitBecause(verdict.waitsFor);
+  }
+}

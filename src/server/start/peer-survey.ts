@@ -1,0 +1,121 @@
+/** Asks many peers at once for their member lists and reports, again and again. */
+import type { Member as ClusterMember } from '../../membership/index.js';
+import type { HttpClient } from '../../platform/index.js';
+import { ASK_BEFORE_NEW_MS, ASK_FOR_CURRENT_MS, ASK_TO_JOIN_MS } from '../limits.js';
+import { parseRemoteCluster, type RemoteCluster } from '../membership/remote-members.js';
+import { type MemberReport, parseReport, REPORT_HEADER } from './member-report.js';
+import type { Patience } from './patience.js';
+
+export interface PeerAnswer {
+  /** Undefined if the peer has not started yet. */
+  readonly cluster: RemoteCluster | undefined;
+  readonly report: MemberReport | undefined;
+}
+
+export interface RunningAnswer extends PeerAnswer {
+  readonly cluster: RemoteCluster;
+}
+
+/** The answers by peer URL. A silent URL has no entry. */
+export type PeerAnswers = ReadonlyMap<string, PeerAnswer>;
+
+export const isRunning = (answer: PeerAnswer | undefined): answer is RunningAnswer =>
+  answer?.cluster !== undefined;
+
+export function answerAt(answers: PeerAnswers, urls: readonly string[]): PeerAnswer | undefined {
+  return urls.map((url) => answers.get(url)).find((answer) => answer !== undefined);
+}
+
+/** Returns the answer of a member that is running. Another process may have taken over its address. */
+export function answerOf(
+  answers: PeerAnswers,
+  clusterId: bigint,
+  { id, peerUrls }: ClusterMember,
+): RunningAnswer | undefined {
+  const answer = answerAt(answers, peerUrls);
+  if (!isRunning(answer) || answer.cluster.clusterId !== clusterId) return undefined;
+  return answer.report === undefined || answer.report.memberId === id.toString(16) ? answer : undefined;
+}
+
+const NOT_FOUND = 404;
+
+export class PeerSurvey {
+  readonly #http: HttpClient;
+  readonly #patience: Patience;
+  readonly #pending = new Set<string>();
+  /** Responses that came after their round. They count until the next one, so that a slow peer is not a silent one. */
+  readonly #late = new Map<string, PeerAnswer>();
+  readonly #problems = new Map<string, string>();
+
+  constructor(http: HttpClient, patience: Patience) {
+    this.#http = http;
+    this.#patience = patience;
+  }
+
+  /** A URL that does not respond delays only the round in which its request began. */
+  async ask(urls: readonly string[]): Promise<PeerAnswers> {
+    const prompt = new Map<string, PeerAnswer>();
+    let isOver = false;
+    const requests = [...new Set(urls)]
+      .filter((url) => !this.#pending.has(url))
+      .map(async (url) => {
+        this.#pending.add(url);
+        const answer = await this.#get(url);
+        this.#pending.delete(url);
+        this.#late.delete(url);
+        if (answer !== undefined) (isOver ? this.#late : prompt).set(url, answer);
+      });
+    await this.#patience.within(ASK_BEFORE_NEW_MS, Promise.all(requests));
+    isOver = true;
+    return new Map([...[...this.#late].filter(([url]) => urls.includes(url)), ...prompt]);
+  }
+
+  /** Asks `urls`, and then the further members that they list, except at the URLs `skipped`. */
+  async explore(urls: readonly string[], skipped: readonly string[] = []): Promise<PeerAnswers> {
+    const first = await this.ask(urls);
+    const further = [...first.values()]
+      .flatMap(({ cluster }) => cluster?.members.flatMap(({ peerUrls }) => peerUrls) ?? [])
+      .filter((url) => !urls.includes(url) && !skipped.includes(url));
+    return further.length === 0 ? first : new Map([...first, ...(await this.ask(further))]);
+  }
+
+  /**
+   * Returns an answer that includes all committed changes, or undefined if none of these peers has a quorum. The
+   * downgrade query is the one request on etcd's peer port that waits for a linearizable read. Releases without it
+   * can only be taken at their word.
+   */
+  current(peers: readonly RunningAnswer[]): Promise<RunningAnswer | undefined> {
+    const requests = peers.map(async ({ cluster: { peerUrl, clusterId } }) => {
+      const { status } = await this.#http.get(`${peerUrl}/downgrade/enabled`, ASK_FOR_CURRENT_MS);
+      const answer = status === 200 || status === NOT_FOUND ? await this.#get(peerUrl) : undefined;
+      if (isRunning(answer) && answer.cluster.clusterId === clusterId) return answer;
+      throw new Error('the peer has no quorum');
+    });
+    return this.#patience.within(
+      2 * ASK_FOR_CURRENT_MS,
+      Promise.any(requests).catch(() => undefined),
+    );
+  }
+
+  /** Lists members for the log, each with the reason why it did not respond. */
+  describe(answers: PeerAnswers, members: readonly ClusterMember[]): string {
+    const texts = members.map(({ name, peerUrls }) => {
+      const url = peerUrls[0] ?? '';
+      const problem =
+        answerAt(answers, peerUrls) === undefined ? (this.#problems.get(url) ?? 'no response') : '';
+      return `${name || url}${problem && ` (${problem})`}`;
+    });
+    return texts.join(', ');
+  }
+
+  async #get(url: string): Promise<PeerAnswer | undefined> {
+    try {
+      const response = await this.#http.get(`${url}/members`, ASK_TO_JOIN_MS);
+      const cluster = response.status === 200 ? parseRemoteCluster(url, response) : undefined;
+      return { cluster, report: parseReport(response.header(REPORT_HEADER)) };
+    } catch (error) {
+      this.#problems.set(url, (error as Error).message);
+      return undefined;
+    }
+  }
+}

@@ -1,0 +1,236 @@
+/**
+ * Runs members with the autopilot as a StatefulSet would. It starts and stops machines and tells them the size, each
+ * after a delay of its own. It also replaces their disks, sometimes two at once. It never calls the membership API.
+ */
+import type { Member } from '../../server/index.js';
+import type { FaultCounts } from '../fault-counts.js';
+import type { SimNetwork } from '../network/sim-network.js';
+import type { SimHost } from '../sim-host.js';
+import { Violation } from '../violation.js';
+import type { ClientParts } from '../workload/client.js';
+import { PilotedProcess } from './piloted-process.js';
+
+export const PILOTED_HOSTS = 5;
+const SIZES = [1, 3, 3, 5, 5];
+const SIZE_DELAY_MS_MAX = 8000;
+const LOOK_MS = 100;
+/** After the faults, machines that were switched off are brought back if the others have no leader for this long. */
+const RESCUE_MS = 15_000;
+
+export interface OrchestratorParts {
+  readonly client: ClientParts;
+  readonly network: SimNetwork;
+  readonly counts: FaultCounts;
+  readonly electionMs: number;
+}
+
+/** What is known of the data on a machine. */
+interface Volume {
+  /** The member's latest process. */
+  member?: Member;
+  /** True once the member has served clients. */
+  hasServed?: boolean;
+  hasRetiredData?: boolean;
+  isRetired?: boolean;
+}
+
+export class Orchestrator {
+  readonly #parts: OrchestratorParts;
+  readonly #hosts: readonly SimHost[];
+  readonly #volumes = new Map<SimHost, Volume>();
+  /** The size as each machine knows it. */
+  readonly #sizes = new Map<SimHost, number>();
+  readonly #lostIds = new Set<bigint>();
+  readonly #startedIds = new Set<bigint>();
+  #size = 0;
+  #clusterId: bigint | undefined;
+  #active = true;
+  #ledAt = 0;
+
+  constructor(parts: OrchestratorParts) {
+    this.#parts = parts;
+    this.#hosts = parts.client.hosts;
+  }
+
+  /** Starts a cluster of the first machines. */
+  found({ length }: readonly SimHost[]): void {
+    const { network, client } = this.#parts;
+    const candidates = new Map(this.#hosts.map(({ name }) => [name, [`http://${name}:2380`]]));
+    for (const host of this.#hosts) {
+      network.addName(candidates.get(host.name)![0]!, host.address);
+      this.#volumes.set(host, {});
+      this.#equip(host, candidates);
+    }
+    this.#resize(length);
+    this.#look();
+    this.#repeat(client.prng.pick([4000, 10_000, 20_000]), () => this.#loseDisks());
+    this.#repeat(client.prng.pick([0, 8000, 20_000]), () => this.#scale());
+  }
+
+  stop(): void {
+    this.#active = false;
+    this.#ledAt = this.#parts.client.queue.now;
+  }
+
+  /** True if the wanted machines are the voters, and there are no other members. */
+  get isSettled(): boolean {
+    const wanted = this.#hosts.slice(0, this.#size);
+    return (
+      this.#hosts.slice(this.#size).every((host) => host.isAbsent && host.state === 'down') &&
+      wanted.every((host) => {
+        const members = host.process?.member.machine.cluster.list() ?? [];
+        const votes = ({ memberId }: SimHost) =>
+          members.some(({ id, isLearner }) => id === memberId && !isLearner);
+        return members.length === wanted.length && wanted.every(votes);
+      })
+    );
+  }
+
+  /** True if the lost disks have cost the majority in some surviving member's view. Then the cluster need not heal. */
+  get isMajorityLost(): boolean {
+    if (this.#lostIds.size === 0) return false;
+    const survivors = [...this.#volumes.values()].flatMap(({ member }) => member ?? []);
+    return survivors.some(({ machine }) => {
+      const { voters } = machine.confState;
+      const sound = voters.filter((id) => this.#startedIds.has(id) && !this.#lostIds.has(id));
+      return voters.length > 0 && sound.length <= voters.length / 2;
+    });
+  }
+
+  #equip(host: SimHost, candidates: ReadonlyMap<string, readonly string[]>): void {
+    const { name } = host;
+    host.firstStart = () => {
+      if (this.#volumes.get(host)!.isRetired === true) this.#replaceDisk(host, { hasRetiredData: true });
+      this.#sizes.set(host, this.#size);
+      return { initialCluster: candidates, initialClusterState: 'new' };
+    };
+    host.pilot = (parts) => {
+      const settings = {
+        name,
+        peerUrls: candidates.get(name)!,
+        candidates,
+        size: () => this.#sizes.get(host)!,
+        token: 'simulation',
+        mayFound: this.#volumes.get(host)!.hasRetiredData !== true,
+        maxLearners: 1,
+        electionMs: this.#parts.electionMs,
+      };
+      return new PilotedProcess(settings, parts);
+    };
+    host.onRemoved = () => {
+      const size = this.#sizes.get(host)!;
+      if (this.#hosts.indexOf(host) >= this.#size) host.isAbsent = true;
+      if (size > 1 && this.#hosts.indexOf(host) < size) this.#volumes.get(host)!.isRetired = true;
+    };
+  }
+
+  #replaceDisk(host: SimHost, volume: Volume): void {
+    host.wipe();
+    this.#volumes.set(host, volume);
+  }
+
+  #repeat(meanMs: number, act: () => void): void {
+    const { queue, prng } = this.#parts.client;
+    if (meanMs === 0) return;
+    queue.after(-Math.log(1 - prng.float()) * meanMs, 'orchestrator', () => {
+      if (!this.#active) return;
+      act();
+      this.#repeat(meanMs, act);
+    });
+  }
+
+  #look(): void {
+    const { queue } = this.#parts.client;
+    for (const host of this.#hosts) this.#note(host);
+    if (this.#hosts.some((host) => host.isLeader)) this.#ledAt = queue.now;
+    const isStuck = !this.#active && queue.now - this.#ledAt > RESCUE_MS;
+    for (const host of this.#hosts.slice(this.#size)) {
+      // Members that were killed before they could leave must come back for that.
+      if (isStuck) this.#switchOn(host);
+      const hasLeft = this.#hosts[0]!.process?.member.machine.cluster.list().every(
+        ({ name }) => name !== host.name,
+      );
+      if (!isStuck && (host.isAbsent || (hasLeft === true && this.#ledAt === queue.now)))
+        this.#switchOff(host);
+    }
+    queue.after(LOOK_MS, 'orchestrator', () => this.#look());
+  }
+
+  #note(host: SimHost): void {
+    const member = host.process?.member;
+    if (member === undefined) return;
+    const { clusterId, memberId } = member.options;
+    const volume = this.#volumes.get(host)!;
+    volume.member = member;
+    volume.hasServed ||= member.isReady;
+    this.#startedIds.add(memberId);
+    this.#clusterId ??= clusterId;
+    const { fail } = this.#parts.client;
+    if (clusterId !== this.#clusterId) fail(new Violation(`${host.name} has created a second cluster`));
+    if (volume.hasServed && this.#lostIds.has(memberId)) {
+      fail(new Violation(`${host.name} runs under an id whose data was lost`));
+    }
+  }
+
+  /** True if one of the machines can tell an empty member that the cluster exists. */
+  #hasWitness(hosts: readonly SimHost[]): boolean {
+    return hosts.some((host) => this.#volumes.get(host)!.hasServed === true);
+  }
+
+  /** Most losses leave a majority. The others show that the cluster then stops instead of forgetting. */
+  #loseDisks(): void {
+    const { client, counts } = this.#parts;
+    const { prng } = client;
+    const wanted = this.#hosts.slice(0, this.#size);
+    const isReckless = prng.chance(0.08);
+    const victims = new Set([prng.pick(wanted), ...(prng.chance(0.4) ? [prng.pick(wanted)] : [])]);
+    for (const host of victims) {
+      const others = wanted.filter((each) => each !== host);
+      const voters = others.filter(
+        (each) => this.#hasWitness([each]) && !this.#volumes.get(each)!.member!.isLearner,
+      );
+      if (!this.#hasWitness(others) || (!isReckless && voters.length <= wanted.length / 2)) return;
+      this.#note(host);
+      const { member, hasServed } = this.#volumes.get(host)!;
+      // An id that has never served may be used again, unless the peers know that it has voted.
+      if (member !== undefined)
+        (hasServed === true ? this.#lostIds : this.#startedIds).add(member.options.memberId);
+      if (member !== undefined && hasServed !== true) this.#startedIds.delete(member.options.memberId);
+      counts.disksLost++;
+      host.die(prng.chance(0.5) ? 'kill' : 'power-failure');
+      this.#replaceDisk(host, {});
+    }
+  }
+
+  #scale(): void {
+    const size = this.#parts.client.prng.pick(SIZES);
+    // A member that was removed needs another one to join, so the only member must be a voter.
+    const { member } = this.#volumes.get(this.#hosts[0]!)!;
+    if (size === this.#size || !this.#hasWitness(this.#hosts.slice(0, size))) return;
+    if (size === 1 && !(this.isSettled && member?.isLearner === false)) return;
+    this.#parts.counts.resizes++;
+    this.#resize(size);
+  }
+
+  #resize(size: number): void {
+    const { queue, prng } = this.#parts.client;
+    this.#size = size;
+    this.#hosts.forEach((host, i) => {
+      queue.after(prng.float() * SIZE_DELAY_MS_MAX, 'orchestrator', () => this.#sizes.set(host, this.#size));
+      if (i < size) this.#switchOn(host);
+      else this.#switchOff(host);
+    });
+  }
+
+  #switchOn(host: SimHost): void {
+    if (!host.isAbsent) return;
+    host.isAbsent = false;
+    if (host.state === 'down') host.start();
+  }
+
+  #switchOff(host: SimHost): void {
+    host.isAbsent = true;
+    if (host.state === 'starting') host.die('kill');
+    else host.stop();
+  }
+}

@@ -1,0 +1,41 @@
+/** Breaches of the rules for members without data, and of the autopilot's. */
+import type { ClusterMutant } from './cluster-mutants.js';
+
+function mutant(name: string, file: string, find: string, replace: string): ClusterMutant {
+  return { name, patches: [{ file: `server/${file}`, find, replace }], clients: { autopilot: true } };
+}
+
+export const AUTOPILOT_MUTANTS: readonly ClusterMutant[] = [
+  mutant(
+    'a majority of empty members creates a new cluster',
+    'autopilot/enrolment',
+    'if (missing.length > 0)',
+    'if (missing.length > founders.length / 2)',
+  ),
+  mutant(
+    'a member that lost its disk takes its old id',
+    'autopilot/enrolment',
+    "if (verdict === 'never-ran')",
+    "if (verdict === 'never-ran' || verdict === 'ran')",
+  ),
+  mutant(
+    'a member without a leader takes its old id unasked',
+    'autopilot/enrolment',
+    "verdict === 'never-ran' ? this.#take",
+    'true ? this.#take',
+  ),
+  mutant('a learner is never promoted', 'autopilot/member-id', '(isMarked ? 0n : 1n)', '1n'),
+  mutant(
+    'a member that is gone and not wanted stays',
+    'autopilot/autopilot',
+    'if (gone !== undefined && ',
+    'if (false && ',
+  ),
+  mutant('a learner that is gone blocks the next one', 'autopilot/enrolment', 'if (isStuck)', 'if (false)'),
+  mutant(
+    'a learner never finds out that it was removed',
+    'autopilot/autopilot',
+    'if (view === undefined || lists(view, memberId))',
+    'if (true)',
+  ),
+];
