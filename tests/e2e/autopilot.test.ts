@@ -176,6 +176,18 @@ test('a member may move with or without its data, but not while its name is in u
   await settled([a, twin, moved]);
 });
 
+test('all members may move at once', async (t) => {
+  const [old, next] = [await prepare(t, { flags }), await prepare(t, { flags })];
+  await old.start();
+  const before = await settled(old.members);
+  await old.stop('SIGTERM');
+  next.members.forEach((member, i) => {
+    member.addFlags(`--data-dir=${old.members[i]!.dataDir}`);
+    member.spawn();
+  });
+  assert.deepEqual(await settled(next.members), before);
+});
+
 test("an operator's learner stays a learner, and does not block healing; auth keeps strangers out", async (t) => {
   const cluster = await prepare(t, { flags: [...flags, '--strict-reconfig-check=false', '--bcrypt-cost=4'] });
   await cluster.start();
