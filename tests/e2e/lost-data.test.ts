@@ -1,7 +1,14 @@
 /** A member without data takes no part in Raft until its peers confirm that it has never run. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { freePort, httpGet, MemberProcess, tempDir } from '../harness/index.js';
+import {
+  findServer,
+  freePort,
+  httpGet,
+  MemberProcess,
+  skipWithoutServer,
+  tempDir,
+} from '../harness/index.js';
 import { ctl, logs, loseDisk, prepare, settled } from './autopilot-support.js';
 
 test('a member that lost its disk waits for silent peers, and then refuses its old id', async (t) => {
@@ -57,5 +64,18 @@ test(
       await member.start();
     });
     await Promise.all(starts);
+  },
+);
+
+test(
+  'one member and one fresh etcd member form a cluster of three',
+  { skip: skipWithoutServer('etcd') },
+  async (t) => {
+    const [a, b] = (await prepare(t)).members as [MemberProcess, MemberProcess];
+    a.spawn();
+    await logs(a, /waiting for its peers/);
+    b.replaceProgram(findServer('etcd')!);
+    await Promise.all([b.start(), a.waitReady()]);
+    await ctl(a, 'put', 'key', 'value');
   },
 );

@@ -24,6 +24,12 @@ export const AUTOPILOT_MUTANTS: readonly ClusterMutant[] = [
     "verdict === 'never-ran' ? this.#take",
     'true ? this.#take',
   ),
+  mutant(
+    'a member takes an id that has voted but never announced itself',
+    'autopilot/enrolment',
+    "if (seat.name !== '' || isMarked(this.#parts.sha1, seat.id))",
+    'if (false)',
+  ),
   mutant('a learner is never promoted', 'autopilot/member-id', '(isMarked ? 0n : 1n)', '1n'),
   mutant(
     'a member that is gone and not wanted stays',

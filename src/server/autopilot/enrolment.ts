@@ -27,6 +27,7 @@ import {
   isFresh,
   judgeId,
   quorumOf,
+  type Verdict,
   votersOf,
   waitingForFounders,
 } from '../start/never-ran.js';
@@ -121,6 +122,11 @@ export class Enrolment {
     const clusterIds = new Set(running.map(({ cluster }) => cluster.clusterId.toString(16)));
     if (clusterIds.size > 1) return `the peers belong to different clusters: ${[...clusterIds].join(', ')}`;
     if (emptyLog !== undefined) return this.#take(emptyLog.memberId, running[0]!, answers);
+    // The others may have elected a leader in the moment since this process confirmed that the cluster is new.
+    const isCofounder = ({ cluster, report: theirs }: RunningAnswer): boolean =>
+      cluster.clusterId === founding.metadata.clusterId &&
+      theirs?.foundedWith?.includes(report.instance) === true;
+    if (running.some(isCofounder)) return founding;
     const view = await survey.current(running);
     return view === undefined ? this.#withoutLeader(running, answers) : this.#enter(wanted, answers, view);
   }
@@ -138,18 +144,30 @@ export class Enrolment {
     if (missing.length > 0) {
       return waitingForFounders(this.#parts.waiting.survey, answers, metadata, founders.length, missing);
     }
-    const own = metadata.memberId.toString(16);
-    const hasVoted = [...answers.values()].some(({ report }) => report?.heardFrom?.includes(own));
-    return hasVoted ? 'this member has run before, and the others have no leader yet' : founding;
+    const reports = [...answers.values()].flatMap(({ report }) => report ?? []);
+    if (reports.some(({ heardFrom }) => heardFrom?.includes(metadata.memberId.toString(16)))) {
+      return 'this member has run before, and the others have no leader yet';
+    }
+    this.#parts.waiting.report.foundedWith = reports.map(({ instance }) => instance);
+    return founding;
   }
 
-  /** The cluster may be waiting for this very member, which an operator has added as a voter. */
+  /**
+   * An id that this process has proposed is unused. One that an operator has added is kept if the peers confirm that it
+   * has never run. Any other is replaced, which is cheap and needs no such proof.
+   */
+  async #judge(seat: ClusterMember, { cluster }: RunningAnswer, answers: PeerAnswers): Promise<Verdict> {
+    if (this.#proposedIds.has(seat.id)) return 'never-ran';
+    if (seat.name !== '' || isMarked(this.#parts.sha1, seat.id)) return 'ran';
+    return judgeId(this.#parts.waiting.survey, answers, { clusterId: cluster.clusterId, memberId: seat.id });
+  }
+
+  /** The cluster may be waiting for this very member, if it was added as a voter. */
   async #withoutLeader(running: readonly RunningAnswer[], answers: PeerAnswers): Promise<Outcome> {
     for (const view of running) {
       const seat = view.cluster.members.find((member) => hasUrlIn(member, this.#settings.peerUrls));
       if (seat === undefined) continue;
-      const self = { clusterId: view.cluster.clusterId, memberId: seat.id };
-      const verdict = await judgeId(this.#parts.waiting.survey, answers, self);
+      const verdict = await this.#judge(seat, view, answers);
       return verdict === 'never-ran' ? this.#take(seat.id, view, answers) : NO_MAJORITY;
     }
     return NO_MAJORITY;
@@ -178,9 +196,11 @@ export class Enrolment {
     if (seat.name !== name && wanted.has(seat.name)) {
       return `member ${labelOf(seat)} still has this member's peer URL`;
     }
-    const verdict = await judgeId(this.#parts.waiting.survey, answers, { clusterId, memberId: seat.id });
+    const verdict = await this.#judge(seat, view, answers);
     if (verdict === 'never-ran') return this.#take(seat.id, view, answers);
-    return verdict === 'ran' ? this.#remove(situation, seat, 'it has lost its data') : verdict.waitsFor;
+    return verdict === 'ran'
+      ? this.#remove(situation, seat, 'it has started without data')
+      : verdict.waitsFor;
   }
 
   #observe(answers: PeerAnswers, { cluster: { clusterId, members } }: RunningAnswer): void {

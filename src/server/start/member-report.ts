@@ -17,6 +17,8 @@ export interface MemberReport {
   readonly hasHistory?: boolean;
   /** The members that have sent this process a vote, an entry or an acknowledgement. */
   readonly heardFrom?: readonly string[];
+  /** The processes that had confirmed that the cluster is new when this one created it. */
+  readonly foundedWith?: readonly string[];
   /** The sorted peer URLs of the members that its autopilot wants. */
   readonly wanted?: readonly string[] | undefined;
   /** The only peer URLs that may add themselves to the cluster. Undefined if every peer may. */
@@ -29,6 +31,7 @@ export interface MemberReport {
 export class OwnReport {
   readonly instance: string;
   founds: bigint | undefined;
+  foundedWith: readonly string[] = [];
   member: Member | undefined;
   wanted: () => readonly string[] | undefined = () => undefined;
   /** The peers that the settings name, if peers need no certificate. With auth on, only these may add themselves. */
@@ -54,6 +57,7 @@ export class OwnReport {
       // A restored snapshot has keys in the first term.
       hasHistory: appliedTerm > 1 || member.raftStatus().lastIndex > appliedIndex || store.revision > 1,
       heardFrom: [...member.heardFrom].map((id) => id.toString(16)),
+      foundedWith: this.foundedWith,
       wanted: this.wanted(),
       admits: auth.enabled ? this.trusted() : undefined,
       isStopping: this.isStopping,
@@ -66,7 +70,7 @@ export class OwnReport {
 export function parseReport(header: string | undefined): MemberReport | undefined {
   try {
     const report = JSON.parse(decodeURIComponent(header ?? '')) as MemberReport;
-    const lists = [report.heardFrom, report.wanted, report.admits];
+    const lists = [report.heardFrom, report.foundedWith, report.wanted, report.admits];
     const isValid = lists.every((list) => list === undefined || Array.isArray(list));
     return isValid && typeof report.instance === 'string' ? report : undefined;
   } catch {

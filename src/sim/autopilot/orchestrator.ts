@@ -90,6 +90,7 @@ export class Orchestrator {
   get isMajorityLost(): boolean {
     if (this.#lostIds.size === 0) return false;
     const survivors = [...this.#volumes.values()].flatMap(({ member }) => member ?? []);
+    if (survivors.length === 0) return true;
     return survivors.some(({ machine }) => {
       const { voters } = machine.confState;
       const sound = voters.filter((id) => this.#startedIds.has(id) && !this.#lostIds.has(id));
@@ -167,7 +168,7 @@ export class Orchestrator {
     this.#clusterId ??= clusterId;
     const { fail } = this.#parts.client;
     if (clusterId !== this.#clusterId) fail(new Violation(`${host.name} has created a second cluster`));
-    if (volume.hasServed && this.#lostIds.has(memberId)) {
+    if (this.#lostIds.has(memberId)) {
       fail(new Violation(`${host.name} runs under an id whose data was lost`));
     }
   }
@@ -191,11 +192,8 @@ export class Orchestrator {
       );
       if (!this.#hasWitness(others) || (!isReckless && voters.length <= wanted.length / 2)) return;
       this.#note(host);
-      const { member, hasServed } = this.#volumes.get(host)!;
-      // An id that has never served may be used again, unless the peers know that it has voted.
-      if (member !== undefined)
-        (hasServed === true ? this.#lostIds : this.#startedIds).add(member.options.memberId);
-      if (member !== undefined && hasServed !== true) this.#startedIds.delete(member.options.memberId);
+      const { member } = this.#volumes.get(host)!;
+      if (member !== undefined) this.#lostIds.add(member.options.memberId);
       counts.disksLost++;
       host.die(prng.chance(0.5) ? 'kill' : 'power-failure');
       this.#replaceDisk(host, {});
