@@ -2,12 +2,14 @@
 import { resolve } from 'node:path';
 import type { ResolvedFlags } from '../embed/config/resolved-flags.js';
 import type { ServerConfig } from '../embed/config/server-config.js';
+import { restartOnDatabaseFault } from '../embed/database-fault.js';
 import { Server } from '../embed/server.js';
 import { JsonLog, LogOutputError } from '../node/json-log.js';
 import { widenOldGeneration } from '../node/old-generation.js';
 import { notifyServiceManager } from '../node/service-manager.js';
 import { returnSpareMemory } from '../node/spare-memory.js';
 import { boundYoungGeneration } from '../node/young-generation.js';
+import { must } from '../stdx/index.js';
 import { printNextSteps } from './next-steps.js';
 import { onShutdownSignal } from './signals.js';
 
@@ -37,7 +39,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
     onFailure: ({ name, message, stack }) => {
       log.log('fatal', 'the member cannot go on', {
         error: message,
-        ...(name !== 'DivergedError' && { stacktrace: stack }),
+        ...(name !== 'DataDirError' && { stacktrace: stack }),
       });
       process.exit(1);
     },
@@ -59,5 +61,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
   });
   if (!server.isServing) return;
   await notifyServiceManager('READY=1', log);
+  // Until now the check of the file at startup has protected lmdb.
+  restartOnDatabaseFault(must(server.folders, 'a member that serves has opened its files'), log);
   if (process.env['QUOIN_NEXT_STEPS'] === '1') printNextSteps(config, resolve(config.dataDir));
 }

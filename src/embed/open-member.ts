@@ -115,9 +115,12 @@ async function openBackend(
   { openBackend: open, folders }: MemberStorage,
   defragmentAboveBytes: number,
   log: LogSink,
+  closing: Closing,
+  onDamage: (error: Error) => void,
 ): Promise<ServedBackend> {
   const began = systemClock.now();
-  const backend = await open();
+  const backend = await open(onDamage);
+  closing.add(() => backend.close());
   const took = durationText(systemClock.now() - began);
   log.log('info', 'opened backend db', { path: folders.backendPath, took });
   if (defragmentAboveBytes > 0) await tidyUp(backend, folders.backendPath, defragmentAboveBytes, log);
@@ -125,8 +128,16 @@ async function openBackend(
 }
 
 /** Restores the store from the backend, using the index image if it is valid. A bad image never prevents a start. */
-async function restoreStore(store: Store, image: IndexImageFile | undefined, log: LogSink): Promise<void> {
+async function restoreStore(
+  backend: ServedBackend,
+  image: IndexImageFile | undefined,
+  log: LogSink,
+): Promise<Store> {
   const began = systemClock.now();
+  const store = new Store(backend, {
+    ringBytes: RING_BYTES,
+    hashSeed: Math.floor(systemRandom.float() * 2 ** 32),
+  });
   const builder = store.builder();
   let isImaged = false;
   try {
@@ -142,6 +153,7 @@ async function restoreStore(store: Store, image: IndexImageFile | undefined, log
   }
   const took = durationText(systemClock.now() - began);
   log.log('info', 'kvstore restored', { 'current-rev': store.revision, took });
+  return store;
 }
 
 function backgroundOf(member: Member): BackgroundWork {
@@ -176,12 +188,12 @@ export async function openMember(
   // Unreadable keys are reported before anything is opened.
   const signer = config.jwt === undefined ? undefined : openJwtSigner(config.jwt);
   const { disk, folders, segments } = storage;
-  const backend = await openBackend(storage, config.defragmentAboveBytes, log);
-  const store = new Store(backend, {
-    ringBytes: RING_BYTES,
-    hashSeed: Math.floor(systemRandom.float() * 2 ** 32),
-  });
-  await restoreStore(store, storage.image, log);
+  // Until the member exists, damage simply fails the start.
+  let running: Member | undefined;
+  const backend = await openBackend(storage, config.defragmentAboveBytes, log, closing, (error) =>
+    running?.fail(error),
+  );
+  const store = await restoreStore(backend, storage.image, log);
   const initial = await initialClusterOf(config, folders, disk, log);
   let peers: Pick<OpenMember, 'network' | 'etcdVersion'> | undefined;
   const { member, wal } = await bootstrapMember(
@@ -208,6 +220,7 @@ export async function openMember(
       resolveHost,
       openSpool: storage.openSpool,
       legacyProtocol: LEGACY_PROTOCOL,
+      onLogOpened: (opened) => closing.add(() => opened.close()),
       openNetwork: (self) => {
         const { etcdVersion } = self;
         const parts = { ...self, config, log, tls: peerTls, version: etcdVersion };
@@ -216,7 +229,8 @@ export async function openMember(
         return network;
       },
     },
-  ).catch((error: unknown) => backend.close().then(() => Promise.reject(error)));
+  );
+  running = member;
   // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
   backend.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const watchable = openWatchable(member, store);
@@ -227,8 +241,6 @@ export async function openMember(
     simpleTokenTtlMs: config.simpleTokenTtlMs,
     random: systemRandom,
   });
-  closing.add(() => backend.close());
-  closing.add(() => wal.close());
   closing.add(() => logins.stop());
   if (storage.image !== undefined) keepImage(member, storage.image, log, closing);
   return { member, backend, watchable, logins, wal, ...must(peers, 'a member is made with its network') };

@@ -13,6 +13,7 @@ import { encodeMemberJson } from '../formats/index.js';
 import type { Member } from '../membership/index.js';
 import type { HttpHandler } from '../node/http/http-server.js';
 import type { ClusterView } from '../peer/index.js';
+import { FORMAT_VERSION } from '../storage/index.js';
 import type { ServedPeerNetwork } from './peer-network.js';
 
 export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
@@ -31,6 +32,9 @@ export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
   /** The network gets each request first, because it has its own paths. */
   readonly network: Pick<ServedPeerNetwork, 'serve'>;
 }
+
+/** Responds with the newest format of stored data that this release knows. */
+export const FORMAT_PATH = '/quoin/format';
 
 const JSON_HEADERS = { 'Content-Type': 'application/json' };
 
@@ -62,6 +66,10 @@ export function peerEndpoints(source: PeerEndpointsSource): HttpHandler {
     membersEndpoint,
     downgradeEndpoint,
     ...(source.report === undefined ? [] : [source.report]),
+    [
+      FORMAT_PATH,
+      (_, respond) => respond({ status: 200, headers: TEXT_HEADERS, body: `${FORMAT_VERSION}\n` }),
+    ],
   ]);
   const view: ClusterView = {
     members,

@@ -32,19 +32,20 @@ import {
   AbandonedError,
   AutoCompactor,
   AutomaticActions,
-  DivergedError,
-  LostLogError,
   type Member,
   type OwnReport,
+  writeDamageMark,
 } from '../server/index.js';
-import { ByteWriter } from '../stdx/index.js';
-import { Wal } from '../storage/index.js';
+import { ByteWriter, DamageError } from '../stdx/index.js';
+import { type DataDir, Wal } from '../storage/index.js';
 import { type ServiceTable, SlowCalls } from '../transport/index.js';
 import { API_VERSION, Reason } from '../wire/index.js';
 import { Steering } from './autopilot/steering.js';
 import { Closing } from './closing.js';
+import { withAssignedPorts } from './config/assigned-ports.js';
 import type { ServerConfig } from './config/server-config.js';
 import { type InspectionSetup, type OpenInspection, openInspection } from './inspection.js';
+import { startIntegrityMaintenance } from './integrity-maintenance.js';
 import { clientHttp, type LabFiles, readLab } from './listeners/client-http.js';
 import { ClientListeners } from './listeners/client-listeners.js';
 import { MetricsListeners } from './listeners/metrics-listeners.js';
@@ -54,12 +55,16 @@ import { type Monitoring, openMonitoring } from './monitoring.js';
 import { type OpenMember, openMember } from './open-member.js';
 import { peerEndpoints } from './peer-endpoints.js';
 import { startProtocolMaintenance } from './protocol-maintenance.js';
+import { refuseMarked, repairMember } from './repair.js';
 import { closingFields, noteServing, noteStart } from './start-note.js';
 import { startPatiently } from './start-patiently.js';
-import { type OpenStorage, openOnDisk } from './storage.js';
+import { type MemberStorage, type OpenStorage, openOnDisk } from './storage.js';
 
 /** grpc-go's receive limit is the largest request plus this much for its envelope. */
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
+
+/** If the member does not start after so many repairs, another one will not help. */
+const REPAIRS_IN_A_ROW_MAX = 3;
 
 /** The initial size of the response buffer, which grows as needed. */
 const SCRATCH_BYTES = 256 * 1024;
@@ -205,7 +210,7 @@ export type ServerEnd =
   | { readonly kind: 'closed' }
   /** The member was removed from its cluster. Its data can be deleted. */
   | { readonly kind: 'removed' }
-  /** A disk failure or a bug. Some ports and files may stay open until the process exits. */
+  /** A disk failure, damage that cannot be repaired, or a bug. Some ports and files may stay open until the process exits. */
   | { readonly kind: 'failed'; readonly error: Error };
 
 export interface ServerParts {
@@ -220,21 +225,27 @@ export interface ServerParts {
 /** One member with its ports, in this process. It touches neither the process's signals nor its exit code. */
 export class Server {
   readonly #parts: ServerParts;
+  /** Each opening of the member, and each repair, has its own. */
   #closing = new Closing();
-  #steering: Steering | undefined;
   #isClosed = false;
-  /** True if the member is to be opened again once this opening has been closed. */
-  #reopens = false;
+  /** From the first opening on it has the assigned ports, which clients must find again after a repair. */
+  #config: ServerConfig;
+  #steering: Steering | undefined;
+  /** Why the member is to be opened again once this opening has been closed. */
+  #reopensFor: DamageError | 'new-id' | undefined;
   readonly #end: (end: ServerEnd) => void;
   /** Resolves when the server has stopped, whatever the cause. */
   readonly ended: Promise<ServerEnd>;
   /** What the server has done by itself. The record outlives each opening of the member. */
   readonly actions: AutomaticActions;
+  /** Where the member keeps its files; undefined before the start. */
+  folders: DataDir | undefined;
   #clientUrls: readonly string[] = [];
   #isServing = false;
 
   constructor(parts: ServerParts) {
     this.#parts = parts;
+    this.#config = parts.config;
     this.actions = new AutomaticActions(systemClock, parts.log);
     let end: (end: ServerEnd) => void;
     this.ended = new Promise((resolve) => {
@@ -248,7 +259,7 @@ export class Server {
     return this.#clientUrls;
   }
 
-  /** False while it starts, and if it was closed meanwhile. */
+  /** False while it starts or repairs its files, and if it was closed meanwhile. */
   get isServing(): boolean {
     return this.#isServing && !this.#closing.hasBegun;
   }
@@ -256,41 +267,11 @@ export class Server {
   /** Resolves once the member serves, or when it was closed before. Rejects if it cannot start, with all closed again. */
   async start(): Promise<void> {
     try {
-      await this.#open();
+      await this.#openUntilSettled();
     } catch (error) {
-      if (error instanceof LostLogError)
-        this.#reopens = this.#steering?.startOver('the log is missing') === true;
       await this.#closing.run();
-      if (!this.#reopens && !(error instanceof AbandonedError)) {
-        this.#end({ kind: 'failed', error: error as Error });
-        throw error;
-      }
-    }
-    if (this.#reopens) await this.#reopen();
-  }
-
-  async #reopen(): Promise<void> {
-    await this.#closing.run();
-    this.#reopens = false;
-    if (this.#isClosed) return;
-    this.#closing = new Closing();
-    this.#isServing = false;
-    await this.start();
-  }
-
-  #onRemoved(dataDir: string): void {
-    const { log, onFailure } = this.#parts;
-    if (this.#closing.hasBegun && this.#reopens) return;
-    log.log('warn', 'server error', { error: 'the member has been permanently removed from the cluster' });
-    this.#reopens = !this.#isClosed && this.#steering?.startOver('the cluster has removed its id') === true;
-    if (!this.#reopens) {
-      log.log('warn', 'data-dir used by this member must be removed', { 'data-dir': dataDir });
-      void this.#closing.run().then(() => this.#end({ kind: 'removed' }));
-    } else if (this.#isServing) {
-      this.#reopen().catch((error: unknown) => onFailure?.(error as Error));
-    } else {
-      // The start that is in progress opens the member again.
-      void this.#closing.run();
+      this.#end({ kind: 'failed', error: error as Error });
+      throw error;
     }
   }
 
@@ -305,17 +286,84 @@ export class Server {
     this.#end({ kind: 'closed' });
   }
 
-  /** Returns the advertised URLs, with port 0 replaced by the assigned port. */
-  #advertised(): readonly string[] {
-    const { listenClientUrls, advertiseClientUrls } = this.#parts.config;
-    return advertiseClientUrls.map((text) => {
-      const index = listenClientUrls.findIndex((url) => url.port === 0 && url.text === text);
-      return this.#clientUrls[index] ?? text;
+  /** Opens the member, and does so again after a repair of its files or the loss of its id. */
+  async #openUntilSettled(): Promise<void> {
+    let repairs = 0;
+    do {
+      const cause = this.#reopensFor;
+      if (cause instanceof DamageError && ++repairs > REPAIRS_IN_A_ROW_MAX) throw cause;
+      if (cause instanceof DamageError && (await this.#closeForNext())) await this.#repair(cause);
+      if (cause !== undefined && !(await this.#closeForNext())) return;
+      this.#reopensFor = undefined;
+      await this.#open().catch((error: unknown) => {
+        if (this.#isRepairable(error)) this.#reopensFor ??= error;
+        if (this.#reopensFor === undefined && !(error instanceof AbandonedError)) throw error;
+      });
+    } while (this.#reopensFor !== undefined);
+    if (this.#closing.hasBegun) await this.#closing.run();
+  }
+
+  /** Closes what is open. Resolves with false if the server was closed meanwhile. */
+  async #closeForNext(): Promise<boolean> {
+    await this.#closing.run();
+    this.#isServing = false;
+    if (!this.#isClosed) this.#closing = new Closing();
+    return !this.#isClosed;
+  }
+
+  #reopen(cause: DamageError | 'new-id'): void {
+    const wasServing = this.isServing;
+    const closing = this.#closing;
+    this.#reopensFor ??= cause;
+    this.#isServing = false;
+    // The work that has met the cause must unwind first. A start that is in progress opens the member again by itself.
+    systemClock.defer(() => {
+      (wasServing ? this.#openUntilSettled() : closing.run()).catch((error: Error) => {
+        this.#closing.run().catch(() => {});
+        this.#fail(error);
+      });
     });
   }
 
+  async #repair(damage: DamageError): Promise<void> {
+    const { log } = this.#parts;
+    log.log('error', 'the member stops serving to repair its files', { error: damage.message });
+    const storage = await openOnDisk(this.#config, log, this.#closing);
+    const startOver = (reason: string): boolean => this.#steering?.startOver(reason) === true;
+    const outcome = await repairMember(damage, this.#config, storage, log, this.#closing, startOver);
+    if (outcome !== undefined) this.actions.record(`repair-${damage.part}`, `${damage.message}; ${outcome}`);
+  }
+
+  /** Data in memory would not outlast the closing. */
+  #isRepairable(error: unknown): error is DamageError {
+    return error instanceof DamageError && (this.#parts.openStorage ?? openOnDisk) === openOnDisk;
+  }
+
+  #fail(error: Error): void {
+    this.#parts.onFailure?.(error);
+    this.#end({ kind: 'failed', error });
+  }
+
+  #onFatal(error: Error, { disk, folders }: MemberStorage): void {
+    if (!this.#isRepairable(error)) return this.#fail(error);
+    // If the mark cannot be written, the damage is found again after a restart.
+    this.#closing.add(() => writeDamageMark(disk, folders.memberDir, error).catch(() => {}));
+    if (!this.#closing.hasBegun) this.#reopen(error);
+  }
+
+  #onRemoved(dataDir: string): void {
+    const { log } = this.#parts;
+    if (this.#reopensFor !== undefined) return;
+    log.log('warn', 'server error', { error: 'the member has been permanently removed from the cluster' });
+    if (!this.#isClosed && this.#steering?.startOver('the cluster has removed its id') === true)
+      return this.#reopen('new-id');
+    log.log('warn', 'data-dir used by this member must be removed', { 'data-dir': dataDir });
+    void this.#closing.run().then(() => this.#end({ kind: 'removed' }));
+  }
+
   async #open(): Promise<void> {
-    const { config, log, openStorage = openOnDisk } = this.#parts;
+    const { log, openStorage = openOnDisk } = this.#parts;
+    const config = this.#config;
     const closing = this.#closing;
     const storage = await openStorage(config, log, closing);
     const { folders } = storage;
@@ -323,6 +371,7 @@ export class Server {
     const connections = new OpenConnections(fileDescriptorLimit(), log);
     const steering = new Steering({ config, storage, tls: tls.peers, log, actions: this.actions, closing });
     this.#steering = steering;
+    await refuseMarked(config, storage);
     const { report } = steering;
     const clientListeners = new ClientListeners(config, tls.clients, log, connections);
     const peerListeners = new PeerListeners(config, tls.peers, log, connections, () => report.headers());
@@ -334,18 +383,20 @@ export class Server {
     await peerListeners.bind();
     await metricsListeners.bind();
     this.#clientUrls = clientListeners.boundUrls();
-    const served = { ...config, advertiseClientUrls: this.#advertised() };
+    this.#config = withAssignedPorts(config, this.#clientUrls);
+    this.folders = folders;
     noteStart(config, folders, await Wal.exists(storage.disk, folders.walDir), log);
     let failure: Error | undefined;
     const fatal = (error: Error): void => {
+      // Damage ends whatever was in progress, which may cause further errors.
+      if (failure instanceof DamageError) return;
       failure = error;
-      if (error instanceof DivergedError) storage.markDiverged?.(error.message);
-      this.#parts.onFailure?.(error);
-      this.#end({ kind: 'failed', error });
+      if (error instanceof DamageError) open.member.fail(error);
+      this.#onFatal(error, storage);
     };
     const events = { onFatal: fatal, onRemoved: () => this.#onRemoved(folders.path) };
     const ports = { events, ...steering.startPorts(() => metricsListeners.answerWhileWaiting()) };
-    const open = await openMember(served, storage, log, closing, tls.peers, ports);
+    const open: OpenMember = await openMember(this.#config, storage, log, closing, tls.peers, ports);
     const { member } = open;
     closing.add(() => peerListeners.close());
     closing.add(() => member.stop());
@@ -355,6 +406,7 @@ export class Server {
     // Metrics are served early, so that monitoring sees that the member is waiting for its peers.
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));
+    const lab = await readLab(config);
     await startPatiently(member, log, closing, config.featureGates.get('InitialCorruptCheck')!.isOn);
     if (failure !== undefined) throw failure;
     if (closing.hasBegun) return closing.run();
@@ -362,8 +414,11 @@ export class Server {
     const compactor = startAutoCompaction(config, member, log);
     closing.add(() => compactor?.stop());
     closing.add(startProtocolMaintenance(config, open, tls.peers, log));
-    serveClients(config, log, api, clientListeners, await readLab(config), fatal);
-    closing.add(() => clientListeners.close(member.requestTimeoutMs, () => api.openEnded.end()));
+    closing.add(startIntegrityMaintenance(config, open, tls.peers, log, this.actions));
+    serveClients(config, log, api, clientListeners, lab, fatal);
+    closing.add(() =>
+      clientListeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, () => api.openEnded.end()),
+    );
     // Leadership is transferred first, so that the peers need not wait for an election timeout.
     closing.add(() => Promise.race([member.handOver(), elapsed(config.electionMs)]));
     closing.add(() => log.log('info', 'closing etcd server', closingFields(config, folders)));

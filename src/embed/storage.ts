@@ -4,11 +4,11 @@ import type { ReplaceableBackend } from '../mvcc/index.js';
 import { NodeHttpClient } from '../node/http/http-client.js';
 import type { Disk, LogSink } from '../platform/index.js';
 import { type OpenSpool, oldPeerAmong } from '../server/index.js';
-import { type DataDir, IndexImageFile, openDataDir, PackedBackend } from '../storage/index.js';
+import type { DamageError } from '../stdx/index.js';
+import { type DataDir, IndexImageFile, openDataDir } from '../storage/index.js';
 import { finishRetirement, hasRetiredData, retireData } from './autopilot/retirement.js';
 import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
-import { clearDiverged, markDiverged, refuseDiverged } from './diverged-mark.js';
 import { openPeerTls } from './listeners/tls-files.js';
 import { closingFields } from './start-note.js';
 import { layoutOf, mayNeedTakeover } from './takeover/layout.js';
@@ -25,40 +25,19 @@ export interface ServedBackend extends ReplaceableBackend {
   mayPack?: () => boolean;
 }
 
-/** Records on a disk are worth packing. */
-class ServedPackedBackend extends PackedBackend implements ServedBackend {
-  readonly #inner: ServedBackend;
-
-  constructor(inner: ServedBackend) {
-    super(inner);
-    this.#inner = inner;
-  }
-
-  get path(): string {
-    return this.#inner.path;
-  }
-
-  get snapshotCount(): number {
-    return this.#inner.snapshotCount;
-  }
-
-  defragment(): Promise<boolean> {
-    return this.#inner.defragment();
-  }
-}
-
 export interface MemberStorage {
   readonly disk: Disk;
   readonly folders: DataDir;
   /** Sizes of the log's files; default: those of a server. */
   readonly segments?: { readonly segmentBytesFirst: number; readonly segmentBytesMax: number };
-  openBackend(): Promise<ServedBackend>;
+  /** `onDamage` is told of damage before the read that met it throws. */
+  openBackend(onDamage?: (error: DamageError) => void): Promise<ServedBackend>;
   /** The index image, which saves a start from reading the backend. Undefined if a start has nothing to read. */
   readonly image?: IndexImageFile;
   /** Opens the buffer for an incoming snapshot. */
   readonly openSpool: OpenSpool;
-  /** Keeps the member from starting on this data again. */
-  markDiverged?(reason: string): void;
+  /** Moves the closed database away. Undefined if the data does not outlast the member, which then cannot be repaired. */
+  readonly setBackendAside?: () => Promise<void>;
   /** Makes the next opening set this data aside. */
   retire?(reason: string): void;
   readonly hasRetiredData?: boolean;
@@ -75,14 +54,19 @@ const SPOOL_NAME = 'received';
 
 /** Opens and locks the configured directories. The modules that only disk storage needs are loaded here. */
 export const openOnDisk: OpenStorage = async (config, log, closing) => {
-  const [{ DataDirLock }, { dirPermissionProblem }, { NodeDisk }, { LmdbBackend }, { NODE_CRC32 }] =
-    await Promise.all([
-      import('../node/data-dir-lock.js'),
-      import('../node/data-dir-permission.js'),
-      import('../node/disk.js'),
-      import('../node/lmdb/backend.js'),
-      import('../node/checksum.js'),
-    ]);
+  const [
+    { DataDirLock },
+    { dirPermissionProblem },
+    { NodeDisk },
+    { openDatabase, setDatabaseAside },
+    { NODE_CRC32 },
+  ] = await Promise.all([
+    import('../node/data-dir-lock.js'),
+    import('../node/data-dir-permission.js'),
+    import('../node/disk.js'),
+    import('./database.js'),
+    import('../node/checksum.js'),
+  ]);
   const disk = new NodeDisk();
   const dataDir = resolve(config.dataDir);
   const walDir = config.walDir === '' ? {} : { walDir: resolve(config.walDir) };
@@ -106,16 +90,19 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   closing.add(() => log.log('info', 'closed etcd server', closingFields(config, folders)));
   closing.add(() => lock.release());
   finishRetirement(folders);
-  if (config.forceNewCluster) clearDiverged(folders.memberDir);
-  refuseDiverged(folders.memberDir);
+  const image = new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32);
   return {
     disk,
     folders,
-    markDiverged: (reason) => markDiverged(folders.memberDir, reason),
+    image,
+    openBackend: (onDamage) => openDatabase(folders.backendPath, onDamage),
+    setBackendAside: async () => {
+      // The image of a database that has diverged could pass for one of its replacement.
+      await image.remove();
+      setDatabaseAside(folders.backendPath);
+    },
     retire: (reason) => retireData(folders, reason),
     hasRetiredData: hasRetiredData(folders),
-    image: new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32),
-    openBackend: async () => new ServedPackedBackend(await LmdbBackend.open(folders.backendPath)),
     openSpool: async () => {
       const { FileSpool } = await import('../node/file-spool.js');
       return FileSpool.open(join(dirname(folders.backendPath), SPOOL_NAME));

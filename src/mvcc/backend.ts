@@ -5,10 +5,22 @@
  *
  * Reads see only committed transactions. Writers keep their own overlay of uncommitted changes.
  */
+import type { Tally } from './tally.js';
+
 export const TABLES = ['key', 'meta', 'lease', 'auth', 'members', 'alarm'] as const;
 export type Table = (typeof TABLES)[number];
 
+/** What a backend with checksums offers besides verifying each read. */
+export interface BackendIntegrity {
+  /** Reports damage that the caller has found, and returns the error to throw. */
+  report(problem: string): Error;
+  /** False if the `key` table should hold other records than those in `tally`. */
+  hasRevisions(tally: Tally): boolean;
+}
+
+/** Any read may throw DamageError. */
 export interface BackendReader {
+  readonly integrity?: BackendIntegrity | undefined;
   /** Returns the value as a view that is valid until the next call on this backend, or undefined if it is absent. */
   get(table: Table, key: Uint8Array): Uint8Array | undefined;
   /**
@@ -23,6 +35,7 @@ export interface BackendReader {
   ): void;
 }
 
+/** For a revision in the `key` table, a put must add a record that is not there, and a delete must remove one that is. */
 export interface BackendTransaction {
   /** `key` and `value` must stay unchanged until the transaction has committed. */
   put(table: Table, key: Uint8Array, value: Uint8Array): void;
@@ -67,7 +80,7 @@ export interface KnownRecords {
   showMore(visit: (key: Uint8Array, valueBytes: number) => void): Uint8Array | undefined;
 }
 
-/** Values up to this length have their real content in an outline. */
+/** Values up to this length, as they are stored, have their real content in an outline. */
 export const OUTLINED_BYTES_MAX = 2048;
 
 export interface BackendSnapshot extends BackendReader {

@@ -1,5 +1,6 @@
 export type {
   Backend,
+  BackendIntegrity,
   BackendReader,
   BackendSnapshot,
   BackendTransaction,
@@ -10,6 +11,7 @@ export type {
 export { OUTLINED_BYTES_MAX, TABLES } from './backend.js';
 export type { CommitListener, CommittedRevision, RevisionRecord } from './commit-listener.js';
 export type { CompactionHash } from './compaction-hashes.js';
+export { CorruptStoreError, describeRecord } from './corrupt-store.js';
 export { HashKvRun } from './hash-kv.js';
 export type { ImageWriter } from './index-image/image-writer.js';
 export type { IndexImages } from './index-image/index-images.js';
@@ -38,12 +40,14 @@ export {
   subOfRevisionKey,
   TOMBSTONE_KEY_BYTES,
 } from './records/revision-key.js';
+export type { Scrub } from './scrub.js';
 export type { CompactStatus } from './store.js';
 export { Store } from './store.js';
-export { CorruptStoreError, StoreBuilder } from './store-builder.js';
+export { StoreBuilder } from './store-builder.js';
 export { StoreCounters } from './store-counters.js';
 export type { StoreOptions } from './store-options.js';
 export type { Survey } from './survey.js';
+export { revisionHash, Tally } from './tally.js';
 export type {
   EventPieces,
   LongEvents,

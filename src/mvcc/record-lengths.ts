@@ -4,9 +4,9 @@
  * The log and the view agree on everything that was committed when the view was created, until a compaction removes
  * something. The caller reads the remaining records from the view.
  */
-import { must } from '../stdx/index.js';
 import type { BackendReader, BackendSnapshot, KnownRecords } from './backend.js';
 import type { Compaction } from './compaction.js';
+import { committedRecord } from './corrupt-store.js';
 import { LENGTHS_AT_ONCE, LENGTHS_PER_READ } from './limits.js';
 import { putRevisionKey, REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import type { StoreState } from './state.js';
@@ -54,10 +54,7 @@ class RecordLengths implements KnownRecords {
       if (isDelete) work += LENGTHS_PER_READ;
       // The log has the length of a tombstone's event rather than its record, and imported tombstones may have any
       // encoding.
-      visit(
-        key,
-        isDelete ? must(this.#view.get('key', key), 'a view has what was committed').length : log.kvLength,
-      );
+      visit(key, isDelete ? committedRecord(this.#view, key).length : log.kvLength);
     }
     return key;
   }

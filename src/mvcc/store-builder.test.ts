@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MapBackend } from '../../tests/support/mvcc/map-backend.js';
 import { AssertionError, encodeUtf8, Prng, toHex } from '../stdx/index.js';
+import { CorruptStoreError } from './corrupt-store.js';
 import { Store } from './store.js';
-import { CorruptStoreError, type StoreBuilder } from './store-builder.js';
+import type { StoreBuilder } from './store-builder.js';
 
 const NO_KEY = new Uint8Array(0);
 

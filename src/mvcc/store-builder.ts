@@ -3,9 +3,10 @@
  * revision order, which is the log's order. Keys are added to the hash as they appear, and are sorted and bulk-loaded
  * into the tree at the end, which is far cheaper than inserting them one by one.
  */
-import { assert, ByteReader, copyOf, EMPTY_BYTES, MalformedError, must, toHex } from '../stdx/index.js';
+import { assert, ByteReader, copyOf, EMPTY_BYTES, MalformedError, toHex } from '../stdx/index.js';
 import type { Backend, BackendReader } from './backend.js';
 import { Compaction, FINISHED_COMPACT_KEY, SCHEDULED_COMPACT_KEY } from './compaction.js';
+import { CorruptStoreError, committedRecord } from './corrupt-store.js';
 import { UNKNOWN_VERSION } from './index-image/image-format.js';
 import { ImageReader } from './index-image/image-reader.js';
 import { IndexImages } from './index-image/index-images.js';
@@ -23,16 +24,12 @@ import {
 import { addRestored } from './restored-entry.js';
 import { StoreState } from './state.js';
 import type { StoreOptions } from './store-options.js';
+import { revisionHash, Tally } from './tally.js';
 
 /** No transaction has more changes than this. */
 const SUB_REVISION_MAX = 2 ** 31 - 1;
 /** The keys visited between two pauses. They take a fraction of a millisecond. */
 const LIVES_PER_SLICE = 4096;
-
-/** The backend holds something that no store wrote. The message names the record. */
-export class CorruptStoreError extends Error {
-  override readonly name = 'CorruptStoreError';
-}
 
 export interface StoreParts {
   readonly state: StoreState;
@@ -79,6 +76,18 @@ export class StoreBuilder {
       this.add(key, value);
       return true;
     });
+    if (isBegun) this.#checkRevisions();
+  }
+
+  /** A backend notices missing records only in a scan of all of them, which an image avoids. */
+  #checkRevisions(): void {
+    const { log, backend } = this.#state;
+    if (backend.integrity === undefined) return;
+    const tally = new Tally();
+    for (let seq = log.seekFrom(0); seq < log.end; seq = log.seekFrom(seq + 1)) {
+      tally.add(revisionHash(log.main, log.sub));
+    }
+    if (!backend.integrity.hasRevisions(tally)) throw new MalformedError('it does not match the database');
   }
 
   /**
@@ -183,7 +192,7 @@ export class StoreBuilder {
       if (id % LIVES_PER_SLICE === 0) yield;
       if (table.version(id) !== UNKNOWN_VERSION) continue;
       putRevisionKey(key, 0, table.modRevision(id), table.sub(id), false);
-      this.#reader.reset(must(backend.get('key', key), 'the backend has what was committed'));
+      this.#reader.reset(committedRecord(backend, key));
       fields.read(this.#reader);
       table.setLife(id, fields.createRevision, fields.version, fields.leaseLow, fields.leaseHigh);
     }

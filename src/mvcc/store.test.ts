@@ -4,12 +4,12 @@ import { MapBackend } from '../../tests/support/mvcc/map-backend.js';
 import { bytesOf } from '../../tests/support/mvcc/naive-store.js';
 import { ByteReader, ByteWriter } from '../stdx/index.js';
 import { revisionValue } from './compaction.js';
+import { CorruptStoreError } from './corrupt-store.js';
 import { RING_BYTES_MIN, SLAB_BYTES } from './limits.js';
 import { RangeQuery } from './range/range-query.js';
 import { KeyValueFields } from './records/key-value.js';
 import { putRevisionKey } from './records/revision-key.js';
 import { Store } from './store.js';
-import { CorruptStoreError } from './store-builder.js';
 
 const NONE = new Uint8Array(0);
 

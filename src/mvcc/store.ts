@@ -27,6 +27,7 @@ import { HASHED_PER_DELETE } from './limits.js';
 import type { RangeStatus } from './range/range-query.js';
 import { ReadableStore } from './readable-store.js';
 import { knownView } from './record-lengths.js';
+import { Scrub } from './scrub.js';
 import type { SliceBudget } from './slice-budget.js';
 import { StoreState } from './state.js';
 import { StoreBuilder } from './store-builder.js';
@@ -298,6 +299,11 @@ export class Store extends ReadableStore {
   /** A view of what the backend has committed, to be written as a file. */
   snapshot(): BackendSnapshot {
     return knownView(this.#state, this.#compaction);
+  }
+
+  /** Starts a pass over all stored records. The caller closes it. */
+  scrub(): Scrub {
+    return new Scrub(() => this.#state);
   }
 
   /** Returns the hash that was saved before a compaction. */

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers';
 import type { Clock, Timer } from '../platform/index.js';
+import { untilDamage } from '../stdx/index.js';
 
 /**
  * Captured at load time, because fake timers in a program's tests would otherwise block every socket write.
@@ -22,11 +23,11 @@ export const systemClock: Clock = {
   wallTime: () => Date.now(),
   setTimer(ms: number, fn: () => void): Timer {
     if (ms > TIMEOUT_MS_MAX) return new LongTimer(ms, fn);
-    const handle = setTimeout(fn, ms);
+    const handle = setTimeout(untilDamage, ms, fn);
     return { cancel: () => clearTimeout(handle) };
   },
   defer(fn: () => void): void {
-    realImmediate(fn);
+    realImmediate(untilDamage, fn);
   },
 };
 

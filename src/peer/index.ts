@@ -4,6 +4,7 @@ export type { ClusterView } from './etcd/answers.js';
 export { EtcdPeerNetwork, type EtcdPeerNetworkOptions } from './etcd/etcd-peer-network.js';
 export type { Answer, IncomingRequest, Respond } from './etcd/incoming-request.js';
 export { OutsideClient } from './etcd/outside-client.js';
+export { RepairPeerNetwork } from './etcd/repair-peer-network.js';
 export {
   ANNOUNCED_URLS_MAX,
   CALL_ANSWER_BYTES_MAX,

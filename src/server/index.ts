@@ -12,9 +12,11 @@ export { StorageGuard } from './log/storage-guard.js';
 export { type LoginOptions, Logins } from './logins.js';
 export { type AutoCompaction, AutoCompactor } from './maintenance/auto-compactor.js';
 export { BackgroundWork } from './maintenance/background-work.js';
+export { FormatConverter } from './maintenance/format-converter.js';
 export { IndexImageKeeper } from './maintenance/index-image-keeper.js';
 export { DivergedError } from './maintenance/peer-comparison.js';
 export { Quota } from './maintenance/quota.js';
+export { Scrubber } from './maintenance/scrubber.js';
 export { VersionMonitor } from './maintenance/version-monitor.js';
 export { Member, type MemberOptions } from './member.js';
 export { MemberCounters } from './member-counters.js';
@@ -45,6 +47,17 @@ export type {
   SnapshotSource,
 } from './protocol.js';
 export type { ReadContinuation } from './read-barrier.js';
+export {
+  clearDamageMark,
+  DAMAGE_MARK_NAME,
+  damageMarkText,
+  readDamageMark,
+  writeDamageMark,
+} from './repair/damage-mark.js';
+export { RepairImpossibleError } from './repair/remedy.js';
+export { Repair } from './repair/repair.js';
+export type { RepairAnswers, RepairRequest } from './repair/repair-answers.js';
+export type { PeerStatus, RepairNetwork, RepairSnapshotMessage } from './repair/repair-network.js';
 export { EtcdSnapshots } from './snapshot/etcd-snapshots.js';
 export { PacedChunks } from './snapshot/paced-chunks.js';
 export type { SnapshotPace } from './snapshot/snapshot-pace.js';
@@ -58,7 +71,7 @@ export {
   type NetworkIdentity,
   type RaftChoices,
 } from './start/bootstrap.js';
-export { BootstrapError, LostLogError } from './start/bootstrap-error.js';
+export { BootstrapError } from './start/bootstrap-error.js';
 export { type FirstStart, firstStart, type Waiting } from './start/first-start.js';
 export { OwnReport } from './start/member-report.js';
 export { AbandonedError, Patience } from './start/patience.js';

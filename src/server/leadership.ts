@@ -145,6 +145,13 @@ export class Leadership {
     return NOBODY;
   }
 
+  /** A leader that must stop at once tells its best follower to campaign, so that nobody waits for a timeout. */
+  abdicate(): void {
+    const { role, id, term } = this.#node;
+    const to = role === 'leader' ? this.bestSuccessor() : NOBODY;
+    if (to !== NOBODY) this.#network.send({ kind: 'timeout-now', from: id, to, term });
+  }
+
   /** Returns the reachable voter with the longest log, or NOBODY if there is none. */
   bestSuccessor(): NodeId {
     let best: NodeId = NOBODY;

@@ -220,3 +220,32 @@ export const WAIT_LOG_MS = 10_000;
 
 /** How long a peer may take for a linearizable read, which may include an election. */
 export const ASK_FOR_CURRENT_MS = 4000;
+
+/** The first scrub comes soon after a start, which with an index image has read few records. */
+export const SCRUB_FIRST_MS = 10_000;
+/** Later ones wait this many times as long as the last one worked, which limits scrubbing to 0.1 % of a core. */
+export const SCRUB_INTERVAL_FACTOR = 1000;
+export const SCRUB_INTERVAL_MS_MIN = 30_000;
+export const SCRUB_INTERVAL_MS_MAX = 24 * 3_600_000;
+/** A slice of a scrub takes well under a millisecond unless the disk is slow. A rest of this many times that follows. */
+export const SCRUB_SLICE_BYTES = 128 * 1024;
+export const SCRUB_REST_FACTOR = 20;
+/** How often the scrub checks whether a damaged log segment can be released. */
+export const SCRUB_RELEASE_MS = 100;
+
+/** One commit of the conversion to the current format, and the pause after it. That makes some 30 MB a second. */
+export const CONVERSION_SLICE_BYTES = 1024 * 1024;
+export const CONVERSION_REST_MS = 20;
+/** How often the conversion checks whether it may begin or go on. */
+export const CONVERSION_POLL_MS = 2000;
+/** The conversion pauses while more than this share of the quota is in use, so that it never causes NOSPACE. */
+export const CONVERSION_QUOTA_SHARE = 0.9;
+
+/** A repair proceeds in rounds of half an election timeout. It asks another donor after so many without a snapshot. */
+export const REPAIR_DONOR_ROUNDS = 20;
+/** A member that knows no peers waits so many rounds for one to call. */
+export const REPAIR_CALLERS_ROUNDS = 10;
+/** A snapshot for a repair is given up after so many election timeouts without data. */
+export const REPAIR_SILENCE_ELECTIONS = 10;
+/** The interval at which a waiting repair logs its reason. */
+export const REPAIR_NOTE_MS = 10_000;

@@ -6,7 +6,7 @@ import type { Credentials } from '../auth/index.js';
 import type { Clock, LogSink, Timer } from '../platform/index.js';
 import { NOBODY, type NodeId, type RaftNode, type RaftStatus } from '../raft/index.js';
 import type { HeaderWriter, StateMachine } from '../state-machine/index.js';
-import { assert, encodeLossless } from '../stdx/index.js';
+import { assert, DamageError, encodeLossless } from '../stdx/index.js';
 import type { RequestKind } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { Applier } from './applier.js';
@@ -97,7 +97,7 @@ export class Member {
     const isKnown = (): boolean => (parts.machine.cluster.get(options.memberId)?.clientUrls.length ?? 0) > 0;
     this.#publication = new Publication(proposals, options, isKnown);
     this.leases = new LeaseKeeper(options, { ...parts, proposals, schedule, readBarrier });
-    const fail = (error: Error): void => this.#fail(error);
+    const fail = (error: Error): void => this.fail(error);
     this.guard = new StorageGuard(options, { ...parts, proposals, schedule, fail });
     this.#writer = new LogWriter({
       ...parts,
@@ -134,6 +134,7 @@ export class Member {
       roster: this.#roster,
       leases: this.leases,
       isStopped: () => this.#stopped,
+      readBarrier: (read) => this.readBarrier(read),
       guard: (work) => this.#guard(work),
       process: () => this.#process(),
       schedule: () => this.#schedule(),
@@ -219,6 +220,11 @@ export class Member {
   /** See {@link PeerIntake.heardFrom}. */
   get heardFrom(): ReadonlySet<bigint> {
     return this.#intake.heardFrom;
+  }
+
+  /** True after a fatal error. The state may be inconsistent then, and nothing may be read from it. */
+  get hasFailed(): boolean {
+    return this.#failed;
   }
 
   raftStatus(): RaftStatus {
@@ -318,7 +324,7 @@ export class Member {
   }
 
   async #finishAll(): Promise<void> {
-    this.#guard(() => this.#updates.noteApplied(this.#applier.finish()));
+    if (!this.#failed) this.#guard(() => this.#updates.noteApplied(this.#applier.finish()));
     this.#quiesce();
     await this.#writer.stop();
     this.#network.stop();
@@ -347,16 +353,19 @@ export class Member {
   }
 
   /** Handles a fatal error. The member stops rather than continue from an unknown state. */
-  #fail(error: Error): void {
+  fail(error: Error): void {
     if (this.#failed) return;
     this.#failed = true;
+    if (error instanceof DamageError) this.#leadership.abdicate();
     this.#quiesce();
     this.maintenance.abandon();
     this.#network.stop();
     void this.#snapshots.stop();
     void this.#writer.stop();
     this.#giveUp(Reason.STOPPED);
-    this.#sink.log('fatal', 'member stopped', { error: error.message });
+    this.#sink.log(error instanceof DamageError ? 'error' : 'fatal', 'member stopped', {
+      error: error.message,
+    });
     this.#events.onFatal(error);
   }
 
@@ -373,7 +382,7 @@ export class Member {
     try {
       work();
     } catch (error) {
-      this.#fail(error as Error);
+      this.fail(error as Error);
     }
   }
 

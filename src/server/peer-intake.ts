@@ -2,6 +2,7 @@
 import type { Clock } from '../platform/index.js';
 import type { Message, ProposeMessage, RaftNode, SnapshotMessage } from '../raft/index.js';
 import type { EtcdPeers, StateMachine } from '../state-machine/index.js';
+import { DamageError } from '../stdx/index.js';
 import type { LeaseResponder } from './lease/lease-forwarder.js';
 import type { PeerComparison } from './maintenance/peer-comparison.js';
 import { PeerAnswers } from './membership/peer-answers.js';
@@ -9,6 +10,9 @@ import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Roster } from './membership/roster.js';
 import type { MemberAnswers, PeerReceiver, SnapshotWriter } from './peer-network.js';
 import type { Proposals } from './proposals.js';
+import type { ReadContinuation } from './read-barrier.js';
+import type { RepairAnswers } from './repair/repair-answers.js';
+import { RepairDonor } from './repair/repair-donor.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 
 export interface PeerIntakeParts {
@@ -22,6 +26,7 @@ export interface PeerIntakeParts {
   readonly leases: LeaseResponder;
   readonly comparison: PeerComparison;
   isStopped(): boolean;
+  readBarrier(read: ReadContinuation): void;
   /** Runs the work, and fails the member if it throws. */
   guard(work: () => void): void;
   /** Processes the resulting updates after the pending input. */
@@ -33,6 +38,7 @@ export interface PeerIntakeParts {
 export class PeerIntake implements PeerReceiver {
   readonly leases: LeaseResponder;
   readonly answers: MemberAnswers;
+  readonly repairs: RepairAnswers;
   readonly etcdPeers: EtcdPeers;
   /** The members that have sent this process a vote, an entry or an acknowledgement, and so have a log. */
   readonly heardFrom = new Set<bigint>();
@@ -43,6 +49,11 @@ export class PeerIntake implements PeerReceiver {
   constructor({ electionMs }: { readonly electionMs: number }, parts: PeerIntakeParts) {
     this.leases = parts.leases;
     this.answers = new PeerAnswers(parts);
+    this.repairs = new RepairDonor({
+      ...parts,
+      isInDoubt: () => parts.comparison.isInDoubt,
+      send: (message) => parts.guard(() => parts.snapshots.send(message)),
+    });
     this.etcdPeers = parts.machine.etcdPeers;
     this.#parts = parts;
     this.#adoptedMs = 2 * electionMs;
@@ -54,6 +65,7 @@ export class PeerIntake implements PeerReceiver {
     if (isStopped()) return;
     this.#noteSender(message);
     guard(() => {
+      if (message.kind === 'heartbeat' && message.commit > node.commitIndex) this.#checkLog(message);
       const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
       const result = node.step({ kind: 'receive', message: taken });
       if (message.kind !== 'propose') return;
@@ -68,6 +80,16 @@ export class PeerIntake implements PeerReceiver {
     if (kind !== 'append' && kind !== 'append-response' && kind !== 'vote' && kind !== 'vote-response')
       return;
     if (!this.heardFrom.has(from) && this.#parts.machine.cluster.knows(from)) this.heardFrom.add(from);
+  }
+
+  /** A heartbeat names only entries that its receiver has acknowledged, so it reveals writes that the disk has dropped. */
+  #checkLog({ term, commit }: { readonly term: number; readonly commit: number }): void {
+    const { node } = this.#parts;
+    if (term < node.term || commit <= node.lastIndex) return;
+    throw new DamageError(
+      'log',
+      `the write-ahead log ends at index ${node.lastIndex}, but this member has acknowledged index ${commit}: the disk has lost writes, or the data directory is an older copy`,
+    );
   }
 
   /**

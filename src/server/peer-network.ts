@@ -8,6 +8,7 @@ import type { Message, SnapshotMessage } from '../raft/index.js';
 import type { EtcdPeers } from '../state-machine/index.js';
 import type { Refusal, StateHash } from '../wire/index.js';
 import type { LeaseForwarder, LeaseResponder } from './lease/lease-forwarder.js';
+import type { RepairAnswers } from './repair/repair-answers.js';
 
 /** Another member and its peer URLs. */
 export interface Peer {
@@ -63,6 +64,8 @@ export interface PeerReceiver {
   readonly etcdPeers?: Pick<EtcdPeers, 'noteConnected' | 'noteFormer' | 'lastRelease'>;
   /** Serves {@link MemberQuestions}. */
   readonly answers?: MemberAnswers;
+  /** Helps damaged members. */
+  readonly repairs?: RepairAnswers;
 }
 
 /** Requests to a single peer. If there is no response (no connection, a timeout), `done` receives undefined. */

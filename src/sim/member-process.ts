@@ -24,7 +24,7 @@ import {
   type RaftChoices,
 } from '../server/index.js';
 import { ByteWriter, encodeUtf8, equalBytes } from '../stdx/index.js';
-import { CRC32C, openDataDir, PackedBackend, type Wal } from '../storage/index.js';
+import { CRC32C, openDataDir, VerifiedBackend, type Wal } from '../storage/index.js';
 import type { ServiceTable } from '../transport/index.js';
 import { API_VERSION } from '../wire/index.js';
 import { KnownCallers } from './known-callers.js';
@@ -66,6 +66,8 @@ export interface ProcessSettings {
   readonly initialCluster: ReadonlyMap<string, readonly string[]>;
   readonly initialClusterState: 'new' | 'existing';
   readonly hashSeed: number;
+  /** Turns checksums off, so that a deliberately broken backend shows the harm that it does. */
+  readonly isUnverified?: boolean;
   /** Default: yes. */
   readonly preVote?: boolean;
   readonly raft?: RaftChoices;
@@ -86,7 +88,14 @@ export interface MemberProcess {
 export async function openProcess(settings: ProcessSettings, ports: ProcessPorts): Promise<MemberProcess> {
   const { name, tuning, hashSeed } = settings;
   const { disk, clock, random, sink, sha1, http, openNetwork, protocol, events, observer } = ports;
-  const packed = protocol === 'legacy' ? undefined : new PackedBackend(ports.backend);
+  const packed =
+    protocol === 'legacy'
+      ? undefined
+      : new VerifiedBackend(ports.backend, {
+          checksum: CRC32C,
+          path: 'db',
+          keepsOldFormat: settings.isUnverified === true,
+        });
   const backend = packed ?? ports.backend;
   const folders = await openDataDir(disk, DATA_DIR, { log: sink });
   const store = new Store(backend, { ringBytes: tuning.ringBytes, hashSeed, sliceKeys: tuning.sliceKeys });
@@ -96,6 +105,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
   const options = {
     ...tuning,
     retention,
+    segments: { ...tuning.segments, leavesUnmarked: true },
     name,
     clientUrls: [`http://${name}:2379`],
     maxRequestBytes: MAX_REQUEST_BYTES,
@@ -139,7 +149,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     background: (slice, isUrgent) => background.run(slice, isUrgent),
     logBytes: tuning.watchLogBytes,
   });
-  const services = servicesOf(member, watchable, tuning, ports);
+  const services = servicesOf(member, watchable, tuning, { ...ports, backend });
   return { member, node, retention, store, backend, wal, services };
 }
 

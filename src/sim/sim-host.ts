@@ -266,6 +266,7 @@ export class SimHost implements Machine {
       tuning: options.member,
       ...firstStart,
       hashSeed: prng.uint32(),
+      isUnverified: wrappers.backend !== undefined,
       preVote: this.#parts.preVote ?? true,
       raft: { ...this.#parts.raft, trace },
     };

@@ -17,6 +17,7 @@ export {
   toHex,
 } from './bytes.js';
 export { crc32c } from './crc32c.js';
+export { DamageError, untilDamage } from './damage.js';
 export {
   putUint32BE,
   putUint32LE,

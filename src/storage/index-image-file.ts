@@ -122,6 +122,10 @@ export class IndexImageFile {
     throw new MalformedError('the file is truncated');
   }
 
+  remove(): Promise<void> {
+    return this.#remove(this.#path);
+  }
+
   async #remove(path: string): Promise<void> {
     try {
       await this.#disk.remove(path);

@@ -51,6 +51,11 @@ export const CATALOG: readonly Listed[] = [
     load: async () => (await import('./commands/snapshot-status.js')).snapshotStatus,
   },
   {
+    path: ['truncate-log'],
+    summary: 'Drops the damaged log of a stopped member from the damage on, and accepts the loss',
+    load: async () => (await import('./commands/truncate-log.js')).truncateLog,
+  },
+  {
     path: ['verify'],
     summary: 'Checks the data of a stopped member for damage, and suggests a remedy',
     load: async () => (await import('./commands/verify.js')).verify,

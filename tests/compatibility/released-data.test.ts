@@ -12,7 +12,9 @@ import {
   RawClient,
   REPOSITORY_ROOT,
   removeDir,
+  sleep,
   tempDir,
+  waitUntil,
 } from '../harness/index.js';
 
 const TESTDATA = join(REPOSITORY_ROOT, 'tests', 'compatibility', 'testdata');
@@ -119,13 +121,21 @@ for (const release of RELEASES) {
       const dataDir = unpack(join(TESTDATA, release.commit, name));
       members.push(await MemberProcess.prepare('quoin', { name, dataDir, ...(peerPort && { peerPort }) }));
     }
-    // The second start reads what the first one wrote, and does without the index image.
+    // The conversion to the current format is killed a moment after it has begun.
+    const logged = (text: string): Promise<boolean> =>
+      waitUntil(() => members.every(({ log }) => log.includes(text)), 60_000);
+    for (const member of members) member.spawn();
+    assert.ok(await logged('converting the database'));
+    await sleep(30);
+    await Promise.all(members.map((member) => member.kill9()));
+    // The last start reads what the others wrote, and does without the index image.
     for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
       await Promise.all(members.map((member) => member.start()));
       for (const member of members) {
         const client = new RawClient(member.endpoint);
         await check(client, release).finally(() => client.close());
       }
+      assert.ok(await logged('the database has the current format'));
       await Promise.all(members.map((member) => member.stop(signal)));
       for (const { dataDir } of members) rmSync(join(dataDir, 'member', 'index'), { force: true });
     }

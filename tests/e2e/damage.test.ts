@@ -1,5 +1,5 @@
 /**
- * Damaged files: a member must not start on them, must say which file and where, and must not make it worse: with the file
+ * Damaged files of a single member. Unless it can rebuild its database from its log, it must not start, must say which file and where, and must not make it worse: with the file
  * put back, everything is there.
  */
 import assert from 'node:assert/strict';
@@ -71,11 +71,11 @@ describe('damaged files', { skip }, () => {
       .map((name) => join(wal, name));
   }
 
-  /** Where the written part of a segment ends: the rest is zeros. */
+  /** Where the written part of a segment ends: the rest repeats its last eight bytes. */
   function usedBytes(path: string): number {
     const bytes = readFileSync(path);
     let end = bytes.length;
-    while (end > 0 && bytes[end - 1] === 0) end--;
+    while (end > 0 && bytes[end - 1] === bytes.at(((end - 1) % 8) - 8)) end--;
     return end;
   }
 
@@ -218,20 +218,20 @@ describe('damaged files', { skip }, () => {
     await refuses(t, early, join('member', 'wal'));
   });
 
-  test('the first pages of the database overwritten', async (t) => {
+  test('the first pages of the database overwritten', async () => {
     const folder = copy('db-head');
     const db = databaseFile(folder);
     const file = openSync(db, 'r+');
     writeSync(file, Buffer.alloc(8192, 0xa5), 0, 8192, 0);
     closeSync(file);
-    await refuses(t, folder, join('member', 'db'));
+    await servesEverything(folder);
   });
 
-  test('the database cut in half', async (t) => {
+  test('the database cut in half', async () => {
     const folder = copy('db-cut');
     const db = databaseFile(folder);
     cut(db, Math.floor(statSync(db).size / 8192) * 4096);
-    await refuses(t, folder, join('member', 'db'));
+    await servesEverything(folder);
   });
 
   for (const [how, damage] of [

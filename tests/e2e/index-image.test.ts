@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { openDatabase } from '../../src/embed/database.js';
 import { Store } from '../../src/mvcc/index.js';
 import { NODE_CRC32 } from '../../src/node/checksum.js';
 import { NodeDisk } from '../../src/node/disk.js';
-import { LmdbBackend } from '../../src/node/lmdb/backend.js';
-import { IndexImageFile, PackedBackend } from '../../src/storage/index.js';
+import { IndexImageFile } from '../../src/storage/index.js';
 import { get, MemberProcess, put, RawClient } from '../harness/index.js';
 
 /** What a member writes once its store is large. */
 async function writeImage(memberDir: string): Promise<void> {
-  const backend = new PackedBackend(await LmdbBackend.open(join(memberDir, 'db')));
+  const backend = await openDatabase(join(memberDir, 'db'));
   const store = new Store(backend);
   store.restore();
   const writer = store.images.begin()!;

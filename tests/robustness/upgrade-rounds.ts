@@ -1,10 +1,14 @@
 /**
  * Members of two versions in one cluster, under load: one after the other is stopped and started by the other version on the
- * data it has, there and back. At every step both kinds serve, some rounds have a leader of either, and what was acknowledged
- * must be in the history, once, with the members' hashes equal.
+ * data it has. Each round but the last turns back before the last member, whose upgrade closes the way back. The members then
+ * convert their databases, and one is killed meanwhile. What was acknowledged must be in the history, once, with the
+ * members' hashes equal.
  */
+import { join } from 'node:path';
+import { openDatabase } from '../../src/embed/database.js';
+import { Store } from '../../src/mvcc/index.js';
 import { Prng } from '../../src/stdx/index.js';
-import { ClusterProcess, type MemberProcess, RawClient, sleep } from '../harness/index.js';
+import { ClusterProcess, type MemberProcess, RawClient, sleep, waitUntil } from '../harness/index.js';
 import { currentRevision } from './history.js';
 import { Ledger } from './ledger.js';
 import { useEveryService } from './upgrade-services.js';
@@ -29,6 +33,7 @@ export interface UpgradeResult {
 const VALUE_BYTES_MAX = 4000;
 const LOAD_MS = 300;
 const STOP_MS = 20_000;
+const CONVERSION_MS = 60_000;
 
 export async function upgradeRounds(options: UpgradeOptions): Promise<UpgradeResult> {
   const cluster = await ClusterProcess.prepare('quoin', { size: 3, readyTimeoutMs: 60_000 });
@@ -70,28 +75,55 @@ class UpgradeRun {
 
   async all(): Promise<void> {
     const { from, to, rounds } = this.#options;
-    for (let round = 1; round <= rounds; round++) {
-      await this.#replaceAll(`round ${round}, there`, to);
-      if (round < rounds) await this.#replaceAll(`round ${round}, back`, from);
+    for (let round = 1; round < rounds; round++) {
+      const some = this.#prng.shuffle([...this.#cluster.members]).slice(1);
+      await this.#replace(`round ${round}, there`, some, to);
+      await this.#replace(`round ${round}, back`, some, from);
+    }
+    await this.#replace(`round ${rounds}, there`, this.#cluster.members, to);
+    const [victim] = this.#cluster.members as [MemberProcess];
+    await waitUntil(() => victim.log.includes('converting the database'), CONVERSION_MS);
+    await this.#step('a kill during the conversion', victim, to, 'SIGKILL');
+    await this.#checkConverted(from);
+  }
+
+  async #replace(name: string, members: readonly MemberProcess[], program: string): Promise<void> {
+    for (const member of this.#prng.shuffle([...members])) {
+      if (this.faults.length === 0) await this.#step(`${name}, ${member.name}`, member, program);
     }
   }
 
-  async #replaceAll(name: string, program: string): Promise<void> {
-    const waiting = [...this.#cluster.members];
-    while (waiting.length > 0 && this.faults.length === 0) {
-      const [member] = waiting.splice(this.#prng.below(waiting.length), 1);
-      await this.#step(`${name}, ${member!.name}`, member!, program);
+  async #checkConverted(oldProgram: string): Promise<void> {
+    const isConverted = ({ log }: MemberProcess): boolean => log.includes('has the current format');
+    await waitUntil(() => this.#cluster.members.every(isConverted), CONVERSION_MS);
+    for (const member of this.#cluster.members) {
+      await member.stop('SIGTERM', STOP_MS);
+      const database = await openDatabase(join(member.dataDir, 'member', 'db'));
+      if (database.conversion !== 'complete')
+        this.faults.push(`${member.name} has not converted its database`);
+      new Store(database).restore();
+      await database.close();
+      member.replaceProgram(oldProgram);
+      member.spawn();
+      const { code } = await member.waitExit(STOP_MS);
+      if (code !== 1)
+        this.faults.push(`the old release does not refuse the converted data of ${member.name}`);
     }
   }
 
-  async #step(name: string, member: MemberProcess, program: string): Promise<void> {
+  async #step(
+    name: string,
+    member: MemberProcess,
+    program: string,
+    signal: NodeJS.Signals = 'SIGTERM',
+  ): Promise<void> {
     this.#steps++;
     const { members } = this.#cluster;
     const clients = members.map(({ endpoint }) => new RawClient(endpoint));
     let isOver = false;
     const loads = this.#writers.map((writer, i) => writer.run(clients[i % clients.length]!, () => isOver));
-    await sleep(this.#prng.below(LOAD_MS));
-    await member.stop('SIGTERM', STOP_MS);
+    if (signal === 'SIGTERM') await sleep(this.#prng.below(LOAD_MS));
+    await member.stop(signal, STOP_MS);
     member.replaceProgram(program);
     await member.start();
     await sleep(this.#prng.below(LOAD_MS));

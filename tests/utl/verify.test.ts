@@ -150,7 +150,7 @@ describe('verify', { skip: skipWithoutServer('quoin') }, () => {
     flip(frames[frames.length >> 1]!.file, frames[frames.length >> 1]!.offset + 40, new Prng(1));
     const { code, stdout } = await utl('verify', '--data-dir', dir);
     assert.equal(code, 1);
-    assert.match(stdout, /after entry \d+: .*\n.*quoinutl export FILE --database-only/);
+    assert.match(stdout, /after entry \d+: .*\n.*quoinutl truncate-log --data-dir/);
     const file = join(dir, 'saved.db');
     assert.equal((await utl('export', file, '--data-dir', dir)).code, 1, 'the log cannot be read');
     const exported = await utl('export', file, '--database-only', '--data-dir', dir);

@@ -65,6 +65,10 @@ export function refuseMalformedMessage(call: ServerCall, error: unknown): void {
  */
 export function admit(context: ApiContext, call: ServerCall, servesLearner = false): boolean {
   const { member } = context;
+  if (member.hasFailed) {
+    refuse(call, Reason.STOPPED);
+    return false;
+  }
   if (member.isLearner && !servesLearner) {
     refuse(call, Reason.NOT_FOR_LEARNER);
     return false;

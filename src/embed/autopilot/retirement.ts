@@ -21,7 +21,7 @@ type Folders = Pick<DataDir, 'memberDir' | 'walDir' | 'backendPath'>;
 
 const MARK = 'retired';
 const SET_ASIDE = 'set-aside';
-const DATA_FILE = /^(?:(?:db|index|received)(?:[.-].*)?|diverged|.*\.wal)$/;
+const DATA_FILE = /^(?:(?:db|index|received)(?:[.-].*)?|damaged|.*\.wal(?:\.damaged)?)$/;
 
 function foldersOf({ memberDir, walDir, backendPath }: Folders): string[] {
   return [...new Set([walDir, dirname(backendPath), memberDir])];

@@ -299,7 +299,7 @@ const ROWS: readonly Row[] = [
     'duration',
     '0s',
     'works',
-    'Interval at which members compare hashes of their keys; 0 means 5m.',
+    'Interval at which a member compares its keys with its peers and reads its files; 0 chooses it by their size.',
   ],
   [
     'compact-hash-check-time',

@@ -35,12 +35,12 @@ export class MetricsListeners extends HeldListeners {
   }
 
   /** A member that waits for its peers is alive, so a liveness probe must not have it killed. */
-  answerWhileWaiting(): void {
+  answerWhileWaiting(reason = 'the member has no data and is waiting for its peers'): void {
     if (this.#isWaiting) return;
     this.#isWaiting = true;
     const headers = { 'Content-Type': 'text/plain; charset=utf-8', Connection: 'close' };
     const alive = { status: 200, headers, body: 'ok\n' };
-    const waiting = { status: 503, headers, body: 'the member has no data and is waiting for its peers\n' };
+    const waiting = { status: 503, headers, body: `${reason}\n` };
     const metrics = { status: 200, headers, body: WAITING_METRICS };
     const json = { ...headers, 'Content-Type': 'application/json' };
     const health = { status: 503, headers: json, body: '{"health":"false","reason":"RAFT NO LEADER"}' };

@@ -2,10 +2,10 @@
 import { type TakenLog, takeState } from '../../formats/index.js';
 import { NODE_CRC32 } from '../../node/checksum.js';
 import { NodeDisk } from '../../node/disk.js';
-import { LmdbBackend } from '../../node/lmdb/backend.js';
 import { systemRandom } from '../../node/random.js';
 import type { Entry, HardState } from '../../raft/index.js';
-import { Wal } from '../../storage/index.js';
+import { type ProtocolName, Wal } from '../../storage/index.js';
+import { openDatabase } from '../database.js';
 import type { EtcdFiles } from './etcd-files.js';
 
 /** The new log is written in batches of this size. */
@@ -13,7 +13,7 @@ const APPEND_BYTES = 8 * 1024 * 1024;
 
 /** Resolves with the revision of the new database. */
 export async function writeDatabase(to: string, { file, database, taken, path }: EtcdFiles): Promise<number> {
-  const backend = await LmdbBackend.open(to);
+  const backend = await openDatabase(to);
   try {
     return await takeState(file, backend, database, taken, path);
   } finally {
@@ -23,12 +23,13 @@ export async function writeDatabase(to: string, { file, database, taken, path }:
 
 export async function writeLog(
   dir: string,
-  { identity, marker, hardState, entries }: TakenLog,
+  { identity, marker, hardState, entries }: Pick<TakenLog, 'identity' | 'marker' | 'hardState' | 'entries'>,
+  protocol: ProtocolName = 'etcd',
 ): Promise<void> {
   const wal = await Wal.create(
     new NodeDisk(),
     dir,
-    { ...identity, protocol: 'etcd' },
+    { ...identity, protocol },
     {
       checksum: NODE_CRC32,
       random: systemRandom,

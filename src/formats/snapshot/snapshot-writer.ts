@@ -3,7 +3,8 @@
  * records, without reading them where possible, and the second writes them. The caller appends etcd's SHA-256 trailer.
  */
 import { BoltLayout, BoltWriter, type PageSink } from '../../bolt/index.js';
-import type { BackendSnapshot } from '../../mvcc/index.js';
+import { type BackendSnapshot, TABLES } from '../../mvcc/index.js';
+import { AssertionError, EMPTY_BYTES } from '../../stdx/index.js';
 import { type BucketVisitor, ViewWalk } from './view-walk.js';
 
 type View = Omit<BackendSnapshot, 'close'>;
@@ -59,8 +60,18 @@ export class SnapshotFileWriter {
    */
   write(recordsMax: number, bytesMax: number, sink: PageSink): boolean {
     this.#writer ??= new BoltWriter(this.#layout, sink);
-    if (!this.#walk.step(recordsMax, bytesMax, this.#writer)) return false;
-    this.#writer.finish();
-    return true;
+    try {
+      if (!this.#walk.step(recordsMax, bytesMax, this.#writer)) return false;
+      this.#writer.finish();
+      return true;
+    } catch (error) {
+      if (error instanceof AssertionError) this.#lookForDamage();
+      throw error;
+    }
+  }
+
+  /** A missing or surplus record upsets the layout before the scan reaches its end, where it would be reported. */
+  #lookForDamage(): void {
+    for (const table of TABLES) this.#view.scan(table, EMPTY_BYTES, undefined, () => true);
   }
 }

@@ -1,5 +1,6 @@
-import { ByteReader, must } from '../../stdx/index.js';
+import { ByteReader } from '../../stdx/index.js';
 import type { Backend } from '../backend.js';
+import { committedRecord } from '../corrupt-store.js';
 import { putRevisionKey, REVISION_KEY_BYTES } from './revision-key.js';
 import type { SlabRing } from './slab-ring.js';
 
@@ -32,7 +33,7 @@ export class RecordSource {
       return;
     }
     putRevisionKey(this.#key, 0, main, sub, false);
-    this.buf = must(this.#backend.get('key', this.#key), 'the backend has every record that left the ring');
+    this.buf = committedRecord(this.#backend, this.#key);
     this.start = 0;
     this.end = this.buf.length;
     this.isFramed = false;

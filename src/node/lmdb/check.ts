@@ -2,11 +2,11 @@
  * Checks a database file before lmdb maps it. lmdb trusts its file: a wrong page number or a file cut short
  * crashes the process (SIGSEGV, SIGBUS) at the first read that meets it. This reader walks the trees from the
  * newest meta page, level by level so that the file is read in ascending order, and checks what keeps lmdb
- * within bounds: page numbers, page kinds, node offsets, key order, that no page is used twice or free and
- * used at once. Contents of values are not covered: lmdb keeps no checksums.
+ * within bounds: page numbers, page kinds, node offsets, key order within and between pages, and that no page
+ * is used twice or free and used at once. Values have checksums of their own (`storage/backend/integrity`).
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { compareSlices } from '../../stdx/index.js';
+import { compareBytes, compareSlices, DamageError } from '../../stdx/index.js';
 import {
   KEY_BYTES_AT,
   NODE_FLAGS_AT,
@@ -22,7 +22,7 @@ import {
 } from './layout.js';
 
 /** A database file whose structure is damaged. */
-export class CorruptBackendError extends Error {
+export class CorruptBackendError extends DamageError {
   override readonly name = 'CorruptBackendError';
   readonly file: string;
   /** Byte offset of the page concerned. */
@@ -30,7 +30,7 @@ export class CorruptBackendError extends Error {
   readonly reason: string;
 
   constructor(file: string, offset: number, reason: string) {
-    super(`database is damaged: ${file}, offset ${offset}: ${reason}`);
+    super('database', `database is damaged: ${file}, offset ${offset}: ${reason}`);
     this.file = file;
     this.offset = offset;
     this.reason = reason;
@@ -56,6 +56,13 @@ interface Tree {
   readonly root: number | undefined;
   readonly depth: number;
   readonly integerKeys: boolean;
+}
+
+/** A page, with the range of keys that its parent assigns to it. */
+interface Child {
+  readonly page: number;
+  readonly from: Uint8Array | undefined;
+  readonly to: Uint8Array | undefined;
 }
 
 interface Meta {
@@ -86,6 +93,7 @@ class FileCheck {
   readonly #fileBytes: number;
   #pageBytes = 4096;
   #lastPage = 0;
+  #transaction = 0n;
   #full = true;
   /** One bit a page: reached from a root, or listed as free. */
   #seen = new Uint8Array(0);
@@ -102,6 +110,7 @@ class FileCheck {
     const meta = this.#newestMeta();
     this.#pageBytes = meta.pageBytes;
     this.#lastPage = meta.lastPage;
+    this.#transaction = meta.transaction;
     this.#full = this.#depth === 'whole' || this.#fileBytes <= FULL_CHECK_BYTES_MAX;
     this.#seen = new Uint8Array((meta.lastPage >> 3) + 1);
     this.#trees.push(meta.free, meta.main);
@@ -165,14 +174,14 @@ class FileCheck {
 
   #walk(tree: Tree): void {
     if (tree.root === undefined) return;
-    let level = [tree.root];
+    let level: Child[] = [{ page: tree.root, from: undefined, to: undefined }];
     for (let depth = 1; level.length > 0; depth++) {
       if (depth > tree.depth)
-        this.#fail(level[0]!, `tree '${tree.name}' is deeper than its ${tree.depth} levels`);
+        this.#fail(level[0]!.page, `tree '${tree.name}' is deeper than its ${tree.depth} levels`);
       const isLeaf = depth === tree.depth;
-      for (const page of level) this.#claim(page, `tree '${tree.name}'`);
+      for (const { page } of level) this.#claim(page, `tree '${tree.name}'`);
       if (isLeaf && !this.#full && tree.name !== 'main') return;
-      level.sort((a, b) => a - b);
+      level.sort((a, b) => a.page - b.page);
       level = this.#readLevel(tree, level, isLeaf);
     }
   }
@@ -188,25 +197,44 @@ class FileCheck {
   }
 
   /** Reads pages in ascending order, neighbours together. Returns the pages below. */
-  #readLevel(tree: Tree, pages: readonly number[], isLeaf: boolean): number[] {
-    const below: number[] = [];
+  #readLevel(tree: Tree, pages: readonly Child[], isLeaf: boolean): Child[] {
+    const below: Child[] = [];
     const buffer = new Uint8Array(READ_PAGES_MAX * this.#pageBytes);
     const view = new DataView(buffer.buffer);
     for (let i = 0; i < pages.length; ) {
+      const first = pages[i]!.page;
       let count = 1;
-      while (count < READ_PAGES_MAX && pages[i + count] === pages[i]! + count) count++;
+      while (count < READ_PAGES_MAX && pages[i + count]?.page === first + count) count++;
       const wanted = count * this.#pageBytes;
-      const read = readSync(this.#fd, buffer, 0, wanted, pages[i]! * this.#pageBytes);
-      if (read < wanted) this.#fail(pages[i]! + Math.floor(read / this.#pageBytes), 'the file was cut short');
-      for (let n = 0; n < count; n++)
-        this.#checkPage(tree, pages[i + n]!, view, n * this.#pageBytes, isLeaf, below);
+      const read = readSync(this.#fd, buffer, 0, wanted, first * this.#pageBytes);
+      if (read < wanted) this.#fail(first + Math.floor(read / this.#pageBytes), 'the file was cut short');
+      for (let n = 0; n < count; n++) {
+        const nodes = this.#checkPage(tree, first + n, view, n * this.#pageBytes, isLeaf);
+        this.#checkBounds(tree, pages[i + n]!, view, nodes.slice(isLeaf ? 0 : 1));
+        if (!isLeaf) below.push(...this.#childrenOf(pages[i + n]!, view, nodes));
+      }
       i += count;
     }
     return below;
   }
 
-  #checkPage(tree: Tree, page: number, view: DataView, base: number, isLeaf: boolean, below: number[]): void {
-    if (this.#number(view, base, page) !== page) this.#fail(page, 'the page has the wrong page number');
+  /** A search would miss a key that lies outside the range that the branch above gives to its page. */
+  #checkBounds(tree: Tree, { page, from, to }: Child, view: DataView, nodes: readonly number[]): void {
+    if (tree.name === 'free list' || tree.integerKeys) return;
+    const isBelow = from !== undefined && compareBytes(keyAt(view, nodes[0]!), from) < 0;
+    const isAbove = to !== undefined && compareBytes(keyAt(view, nodes.at(-1)!), to) >= 0;
+    if (isBelow || isAbove)
+      this.#fail(page, 'the keys of the page are outside the range that its branch names');
+  }
+
+  #childrenOf({ from, to }: Child, view: DataView, nodes: readonly number[]): Child[] {
+    const bounds = [from, ...nodes.slice(1).map((at) => keyAt(view, at).slice()), to];
+    return nodes.map((at, i) => ({ page: this.#childOf(view, at), from: bounds[i], to: bounds[i + 1] }));
+  }
+
+  /** Returns the positions of the page's nodes. */
+  #checkPage(tree: Tree, page: number, view: DataView, base: number, isLeaf: boolean): number[] {
+    this.#checkHeader(page, view, base);
     const kind = view.getUint16(base + PAGE_FLAGS_AT, true) & 0x2f;
     if (kind !== (isLeaf ? PageFlag.LEAF : PageFlag.BRANCH)) {
       this.#fail(page, `page of kind ${kind} where tree '${tree.name}' has a ${isLeaf ? 'leaf' : 'branch'}`);
@@ -218,7 +246,7 @@ class FileCheck {
       this.#fail(page, 'the bounds of the free space are invalid');
     const nodes = lower / 2;
     if (nodes < (isLeaf ? 1 : 2)) this.#fail(page, `a page with ${nodes} nodes`);
-    let previous = -1;
+    const positions: number[] = [];
     for (let i = 0; i < nodes; i++) {
       const node = view.getUint16(base + PAGE_HEADER_BYTES + i * 2, true);
       if (node < upper || node + NODE_HEADER_BYTES > room) this.#fail(page, `node ${i} is out of bounds`);
@@ -227,11 +255,18 @@ class FileCheck {
       const end = node + NODE_HEADER_BYTES + keyBytes;
       if (end > room) this.#fail(page, `key ${i} is out of bounds`);
       if (isLeaf) this.#checkLeafNode(tree, page, view, at, room - end);
-      else below.push(this.#childOf(view, at));
       // A branch's first key stands for minus infinity.
-      if (previous >= 0 && (isLeaf || i > 1)) this.#checkOrder(tree, page, view, previous, at);
-      previous = at;
+      if (i > (isLeaf ? 0 : 1)) this.#checkOrder(tree, page, view, positions[i - 1]!, at);
+      positions.push(at);
     }
+    return positions;
+  }
+
+  /** lmdb would take a page of a future transaction for its own copy, and write into its read-only map. */
+  #checkHeader(page: number, view: DataView, base: number): void {
+    if (this.#number(view, base, page) !== page) this.#fail(page, 'the page has the wrong page number');
+    if (view.getBigUint64(base + 8, true) > this.#transaction)
+      this.#fail(page, 'the page is newer than the database');
   }
 
   #childOf(view: DataView, at: number): number {
@@ -292,7 +327,7 @@ class FileCheck {
       this.#fail(first, 'the file was cut short');
     }
     const headerView = new DataView(header.buffer);
-    if (this.#number(headerView, 0, first) !== first) this.#fail(first, 'the page has the wrong page number');
+    this.#checkHeader(first, headerView, 0);
     if ((headerView.getUint16(18, true) & 0x2f) !== PageFlag.OVERFLOW)
       this.#fail(first, 'not an overflow page');
     if (headerView.getUint32(20, true) !== pages) this.#fail(first, 'the number of overflow pages differs');
@@ -319,6 +354,10 @@ class FileCheck {
       for (let n = 0; n < run; n++) this.#claim(first + n, 'the free list');
     }
   }
+}
+
+function keyAt(view: DataView, node: number): Uint8Array {
+  return new Uint8Array(view.buffer, node + NODE_HEADER_BYTES, view.getUint16(node + KEY_BYTES_AT, true));
 }
 
 /** True if `bytes`, the first 28 or more of a file, are those of an lmdb file. */

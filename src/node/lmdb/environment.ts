@@ -106,11 +106,14 @@ export function syncDirOf(path: string): void {
   }
 }
 
+/** The errors that lmdb raises only if its file is not what it wrote. */
+const DAMAGE_CODES =
+  /MDB_(INVALID|CORRUPTED|PAGE_NOTFOUND|VERSION_MISMATCH|PANIC|PROBLEM|BAD_TXN|BAD_DBI|BAD_VALSIZE|INCOMPATIBLE|PAGE_FULL|CURSOR_FULL)/;
+
 function toBackendError(error: unknown, path: string): Error {
   if (error instanceof DiskError) return error;
   const { message, code } = error as Error & { code?: number };
-  const damaged = /MDB_(INVALID|CORRUPTED|PAGE_NOTFOUND|VERSION_MISMATCH|PANIC)/.test(message);
-  if (damaged) return new CorruptBackendError(path, 0, message);
+  if (DAMAGE_CODES.test(message)) return new CorruptBackendError(path, 0, message);
   if (isNoSpace(message, path))
     return new DiskError('ENOSPC', 'open', path, `no space left on device (${message})`);
   return new Error(`cannot open database ${path}: ${message}${code === undefined ? '' : ` (${code})`}`, {
@@ -357,6 +360,7 @@ async function commitFailure(error: unknown, path: string): Promise<never> {
   const { commitError } = error as { commitError?: Promise<unknown> };
   const reason = await commitError?.catch((cause: unknown) => cause);
   const cause = reason instanceof Error ? reason : (error as Error);
+  if (DAMAGE_CODES.test(cause.message)) throw new CorruptBackendError(path, 0, cause.message);
   const code: DiskErrorCode = isNoSpace(cause.message, path) ? 'ENOSPC' : 'EIO';
   let detail = cause.message;
   if (code === 'ENOSPC') detail = `no space left on device (${detail})`;

@@ -17,6 +17,7 @@ const NO_TREE: LmdbTree = { root: 0, depth: 0 };
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 
 export class LmdbFileReader implements BackendReader {
+  readonly path: string;
   readonly #fd: number;
   readonly #trees: LmdbTrees;
   readonly #tables = new Map<string, LmdbTree>();
@@ -25,6 +26,7 @@ export class LmdbFileReader implements BackendReader {
   /** Throws CorruptBackendError, or the system's error if the file cannot be opened. */
   constructor(path: string) {
     checkLmdbFile(path, 'whole');
+    this.path = path;
     this.#fd = openSync(path, 'r');
     const first = this.#readMeta(0);
     const pageBytes = first.getUint32(PAGE_BYTES_AT, true);

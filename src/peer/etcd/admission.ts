@@ -39,11 +39,13 @@ export function requestHeaders({ self, version }: EtcdPeerEnvironment): Record<s
   };
 }
 
-export function answerHeaders({ self, version }: EtcdPeerEnvironment): Record<string, string> {
+type Responder = Pick<EtcdPeerEnvironment, 'self' | 'version'>;
+
+export function answerHeaders({ self, version }: Responder): Record<string, string> {
   return { 'X-Etcd-Cluster-ID': self.clusterId.toString(16), 'X-Server-Version': semantic(version()) };
 }
 
-export function refusal(env: EtcdPeerEnvironment, status: number, text: string): Answer {
+export function refusal(env: Responder, status: number, text: string): Answer {
   return { status, headers: { ...answerHeaders(env), 'Content-Type': TEXT }, body: `${text}\n` };
 }
 

@@ -1,5 +1,5 @@
-/** Serves peer requests about leases, members, versions and hashes. */
-import type { LeaseResponder, MemberAnswers } from '../../server/index.js';
+/** Serves peer requests about leases, members, versions, hashes and repairs. */
+import type { LeaseResponder, MemberAnswers, RepairAnswers } from '../../server/index.js';
 import { joinPieces, MalformedError } from '../../stdx/index.js';
 import {
   LeaseKeepAliveRequest,
@@ -17,6 +17,7 @@ import { hashAnswer, revisionAsked } from './hash-json.js';
 import { type Answer, type IncomingRequest, type Respond, readWhole } from './incoming-request.js';
 import { unwrapped, wrapped } from './lease-envelope.js';
 import { QUESTION_BYTES_MAX } from './limits.js';
+import { decodeRepairRequest, encodeRepairJson, REPAIR_PATH, STATUS_PATH } from './repair-messages.js';
 
 /** The cluster information that the responses need. */
 export interface ClusterView {
@@ -36,6 +37,7 @@ const PROTOBUF = { 'Content-Type': 'application/protobuf' };
 export interface Answerer {
   readonly leases?: LeaseResponder;
   readonly answers?: MemberAnswers;
+  readonly repairs?: RepairAnswers;
 }
 
 export class Answers {
@@ -55,6 +57,7 @@ export class Answers {
     else if (path === '/members/hashkv') this.#hash(request, respond);
     else if (path.startsWith(PROMOTION)) this.#promote(request, respond, view);
     else if (path === '/version') this.#version(request, respond, view);
+    else if (path === STATUS_PATH || path === REPAIR_PATH) this.#repair(request, respond);
     else return false;
     return true;
   }
@@ -125,6 +128,30 @@ export class Answers {
         respond({ status: 200, headers: this.#headers(JSON_TYPE), body: hashAnswer(hash) });
       };
       answers.hashKvForPeer(revision, answer, request.header('x-server-program') !== 'quoin');
+    });
+  }
+
+  #repair(request: IncomingRequest, respond: Respond): void {
+    const isStatus = request.path === STATUS_PATH;
+    this.#answer(request, respond, isStatus ? 'GET' : 'POST', (body) => {
+      if (idOf(request.header('x-etcd-cluster-id')) !== this.#env.self.clusterId) {
+        return respond(refusal(this.#env, 412, 'cluster ID mismatch'));
+      }
+      const repairs = this.#answerer()?.repairs;
+      if (repairs === undefined) return this.#cannot(respond);
+      if (isStatus)
+        return respond({
+          status: 200,
+          headers: this.#headers(JSON_TYPE),
+          body: encodeRepairJson(repairs.status()),
+        });
+      repairs.help(decodeRepairRequest(body), (reason) =>
+        respond(
+          reason === undefined
+            ? { status: 202, headers: this.#headers({}), body: '' }
+            : refusal(this.#env, 409, reason),
+        ),
+      );
     });
   }
 

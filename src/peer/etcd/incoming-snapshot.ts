@@ -14,6 +14,8 @@ import { SNAPSHOT_HEAD_BYTES_MAX, SNAPSHOT_WAITING_BYTES } from './limits.js';
 import { readMessage } from './read-message.js';
 import { LENGTH_BYTES } from './write-message.js';
 
+export type SnapshotEnvironment = Pick<EtcdPeerEnvironment, 'self' | 'version' | 'clock' | 'log'>;
+
 export interface IncomingSnapshotOwner {
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined;
   onEnd(state: IncomingSnapshot, ok: boolean): void;
@@ -23,7 +25,7 @@ export class IncomingSnapshot {
   readonly from: bigint;
   /** When the transfer began, on the environment's clock. */
   readonly began: number;
-  readonly #env: EtcdPeerEnvironment;
+  readonly #env: SnapshotEnvironment;
   readonly #owner: IncomingSnapshotOwner;
   readonly #respond: Respond;
   readonly #flow: BodyFlow;
@@ -39,7 +41,7 @@ export class IncomingSnapshot {
     from: bigint,
     request: IncomingRequest,
     respond: Respond,
-    env: EtcdPeerEnvironment,
+    env: SnapshotEnvironment,
     owner: IncomingSnapshotOwner,
   ) {
     this.from = from;

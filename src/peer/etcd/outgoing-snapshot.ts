@@ -4,12 +4,13 @@
  */
 import type { HttpCall, Timer } from '../../platform/index.js';
 import type { SnapshotMessage } from '../../raft/index.js';
-import type { SnapshotReader } from '../../server/index.js';
+import type { RepairSnapshotMessage, SnapshotReader } from '../../server/index.js';
 import { PieceWriter } from '../../stdx/index.js';
 import { SNAPSHOT_FINISH_MS, SNAPSHOT_STALL_FACTOR } from '../limits.js';
 import { requestHeaders } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { RefusalText } from './refusal-text.js';
+import { REPAIR_SNAPSHOT_PATH } from './repair-messages.js';
 import { writeMessage } from './write-message.js';
 
 const NO_CONTENT = 204;
@@ -33,7 +34,7 @@ export class OutgoingSnapshot {
 
   /** `onEnd` is called once, never before the constructor has returned. */
   constructor(
-    message: SnapshotMessage,
+    message: SnapshotMessage | RepairSnapshotMessage,
     body: SnapshotReader,
     server: string,
     env: EtcdPeerEnvironment,
@@ -44,8 +45,9 @@ export class OutgoingSnapshot {
     this.#body = body;
     this.#onEnd = onEnd;
     const headers = { ...requestHeaders(env), 'Content-Type': 'application/octet-stream' };
+    const path = 'ticket' in message ? `${REPAIR_SNAPSHOT_PATH}${message.ticket}` : '/raft/snapshot';
     this.#call = env.http.call(
-      { method: 'POST', server, path: '/raft/snapshot', headers, sharesConnection: false },
+      { method: 'POST', server, path, headers, sharesConnection: false },
       {
         onHead: (status) => {
           if (status === NO_CONTENT && this.#isSent) this.#finish(true, '');

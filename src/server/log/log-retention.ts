@@ -108,6 +108,13 @@ export class LogRetention {
     if (begin > 0) this.#milestones.splice(0, begin);
   }
 
+  /** Like {@link noteDurable}, but releases the log however short it is. */
+  releaseNow(marker: SnapshotMarker): void {
+    if (marker.index <= this.#markedIndex) return this.#wal.releaseTo(this.#markedIndex);
+    this.#isMarkerLost = true;
+    this.noteDurable(marker);
+  }
+
   /** A snapshot is about to replace the log, which makes older markers obsolete. */
   noteReplacing(index: number): void {
     assert(index >= this.#markedIndex, 'snapshot markers never move back');

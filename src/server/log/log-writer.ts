@@ -42,6 +42,7 @@ export class LogWriter {
   /** A commit index alone does not justify a write, so it is saved with the next one. */
   #lazyHardState: HardState | undefined;
   #stopped = false;
+  #idle: Promise<void> | undefined;
   #onIdle: (() => void) | undefined;
 
   /** Set while the disk is full. */
@@ -93,8 +94,8 @@ export class LogWriter {
   }
 
   /**
-   * Called at each tick. When the log is idle, writes the lazy hard state or else seals the last write. A corrupt last
-   * frame looks like a torn write unless another frame follows it.
+   * Called at each tick. When the log is idle, writes the lazy hard state or else seals the last write. A last frame of
+   * which the disk has dropped a sector looks like a torn write unless another frame follows it.
    */
   sealWhenIdle(): void {
     const isIdle = !this.#busy && !this.#wrote && !this.#stopped;
@@ -118,9 +119,10 @@ export class LogWriter {
       this.#busy = false;
     }
     if (!this.#busy) return Promise.resolve();
-    return new Promise((resolve) => {
+    this.#idle ??= new Promise((resolve) => {
       this.#onIdle = resolve;
     });
+    return this.#idle;
   }
 
   #start(): void {

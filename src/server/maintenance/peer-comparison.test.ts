@@ -68,7 +68,7 @@ function memberBeside(peers: Peer[], { leader = SELF, isLearner = false } = {}) 
 test('a member that differs from the majority stops, and raises no alarm', () => {
   for (const role of [{}, { leader: 2n }, { leader: 2n, isLearner: true }]) {
     const { stop, alarms } = memberBeside(['etcd differs', 'etcd differs'], role).run(3000);
-    assert.match(stop, /differ from those of m2, m3 at revision 2 .* remove member 1 from the cluster/);
+    assert.match(stop, /differ from those of m2, m3 at revision 2 \(hash \d+, theirs 7\)/);
     assert.equal(alarms.size, 0);
   }
 });

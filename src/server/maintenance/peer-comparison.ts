@@ -6,6 +6,7 @@
 import type { Clock, LogSink, Timer } from '../../platform/index.js';
 import { NOBODY } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
+import { DamageError } from '../../stdx/index.js';
 import type { StateHash } from '../../wire/index.js';
 import { COMPARED_BYTES_MAX, COMPARISON_INTERVAL_MS, COMPARISON_RECHECK_MS } from '../limits.js';
 import type { PeerNetwork } from '../peer-network.js';
@@ -13,8 +14,12 @@ import { judgeHashes, type Report } from './hash-verdict.js';
 import { hashInSlices } from './sliced-hash.js';
 
 /** The member's keys differ from those of the majority. It must not serve from this data again. */
-export class DivergedError extends Error {
+export class DivergedError extends DamageError {
   override readonly name = 'DivergedError';
+
+  constructor(message: string) {
+    super('database', message);
+  }
 }
 
 export interface PeerComparisonParts {
@@ -59,6 +64,11 @@ export class PeerComparison {
     this.#parts = parts;
     this.#intervalMs = parts.intervalMs ?? COMPARISON_INTERVAL_MS;
     this.#nextAt = parts.clock.now() + this.#intervalMs;
+  }
+
+  /** True from a first difference until a second round has shown who is right. */
+  get isInDoubt(): boolean {
+    return this.#isSuspicious;
   }
 
   /** Called at each tick of a member that serves. */
@@ -214,11 +224,10 @@ export class PeerComparison {
   }
 
   #divergence({ revision, hash }: StateHash, others: readonly Report[]): DivergedError {
-    const { machine, memberId } = this.#parts;
+    const { machine } = this.#parts;
     const names = others.map(({ id }) => machine.cluster.get(id)?.name || id.toString(16)).join(', ');
     return new DivergedError(
-      `the keys of this member differ from those of ${names} at revision ${revision} (hash ${hash}, theirs ${others[0]!.hash}): ` +
-        `remove member ${memberId.toString(16)} from the cluster, and add it again with an empty data directory`,
+      `the keys of this member differ from those of ${names} at revision ${revision} (hash ${hash}, theirs ${others[0]!.hash})`,
     );
   }
 }

@@ -7,7 +7,7 @@ import type { Clock } from '../../platform/index.js';
 import type { Entry, MemoryStorage } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { assert } from '../../stdx/index.js';
-import type { Wal } from '../../storage/index.js';
+import type { SnapshotMarker, Wal } from '../../storage/index.js';
 import { LogRetention, type RetentionOptions } from '../log/log-retention.js';
 import type { MemberCounters } from '../member-counters.js';
 import { BackendFlusher } from './backend-flusher.js';
@@ -142,6 +142,11 @@ export class StateMaintenance {
   /** Calls back once the removal of what was compacted below `revision` is finished and committed. */
   whenCompacted(revision: number, done: CompactionContinuation): void {
     this.#compactor.whenFinished(revision, done);
+  }
+
+  /** Releases the log up to `marker`, which the backend has reached, without waiting until enough has gathered. */
+  releaseLog(marker: SnapshotMarker): void {
+    this.#retention.releaseNow(marker);
   }
 
   /** Commits the backend without waiting for the batch interval. */

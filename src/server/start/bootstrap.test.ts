@@ -6,7 +6,7 @@ import {
   type Outcome,
   VERSIONS,
 } from '../../../tests/support/server/member-fixture.js';
-import { Prng } from '../../stdx/index.js';
+import { DamageError, Prng } from '../../stdx/index.js';
 import { CRC32C, MemoryBackend, Wal } from '../../storage/index.js';
 import { NO_NETWORK, type Peer } from '../peer-network.js';
 import type { BootstrapOptions, NetworkIdentity } from './bootstrap.js';
@@ -19,7 +19,7 @@ async function refusal(fixture: MemberFixture, options: Partial<BootstrapOptions
     () => undefined,
     (reason: unknown) => reason,
   );
-  assert.ok(error instanceof BootstrapError, String(error));
+  assert.ok(error instanceof BootstrapError || error instanceof DamageError, String(error));
   return error.message;
 }
 

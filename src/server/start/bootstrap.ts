@@ -18,6 +18,7 @@ import {
   RaftNode,
 } from '../../raft/index.js';
 import { holdsState, type LogProtocol, StateMachine } from '../../state-machine/index.js';
+import { DamageError } from '../../stdx/index.js';
 import {
   type Checksum,
   type ProtocolName,
@@ -35,7 +36,7 @@ import type { ClusterProtocol, EntryFormat, LegacyProtocol } from '../protocol.j
 import { EtcdSnapshots } from '../snapshot/etcd-snapshots.js';
 import { recoverStaged } from '../snapshot/snapshot-receiver.js';
 import type { OpenSpool } from '../snapshot/spool.js';
-import { BootstrapError, LostLogError } from './bootstrap-error.js';
+import { BootstrapError } from './bootstrap-error.js';
 import { etcdVersionOf } from './etcd-version.js';
 import { type FirstStart, type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
 import { forceNewCluster } from './force-new-cluster.js';
@@ -49,7 +50,7 @@ export interface BootstrapOptions extends Omit<MemberOptions, 'clusterId' | 'mem
   /** Overrides the server's Raft settings, for simulators. */
   readonly raft?: RaftChoices;
   /** Sizes of the log's segments; for simulators. */
-  readonly segments?: Pick<WalOptions, 'segmentBytesFirst' | 'segmentBytesMax'>;
+  readonly segments?: Pick<WalOptions, 'segmentBytesFirst' | 'segmentBytesMax' | 'leavesUnmarked'>;
   /** The protocol of a new cluster, etcd's by default. A joiner learns the protocol from its peers. */
   readonly peerProtocol?: ProtocolName;
   /** The etcd version that the cluster may upgrade to, such as `3.6`. The default is its current version. */
@@ -94,6 +95,8 @@ export interface BootstrapPorts extends FirstStartPorts {
   readonly enrol?: ((emptyLog?: WalMetadata) => Promise<FirstStart>) | undefined;
   /** Peer URLs by member name, to be tried when a member does not respond at the URLs that the cluster has stored. */
   readonly listedUrls?: ReadonlyMap<string, readonly string[]> | undefined;
+  /** Called as soon as the log is open, so that its owner can close it even if the start fails. */
+  readonly onLogOpened?: ((wal: Wal) => void) | undefined;
   /** Creates the Raft node that the member drives. The default is a plain node. */
   readonly makeNode?: (config: RaftConfig, log: LogStorage) => RaftNode;
   /** Opens the peer network and is called once. Undefined if the member has no peers. */
@@ -121,10 +124,16 @@ export async function bootstrapMember(
   ports: BootstrapPorts,
 ): Promise<Bootstrapped> {
   const isRestart = await Wal.exists(ports.disk, options.walDir);
-  if (!isRestart && holdsState(ports.backend)) throw new LostLogError(options.walDir);
+  if (!isRestart && holdsState(ports.backend)) {
+    throw new DamageError(
+      'log',
+      `the backend holds data, but there is no write-ahead log in ${options.walDir}`,
+    );
+  }
   const { wal, remotes, versions, ...opened } = isRestart
     ? await openLog(options, ports)
     : await createLog(options, ports);
+  ports.onLogOpened?.(wal);
   let { recovered } = opened;
   if (await recoverStaged(ports.backend, recovered.snapshotMarker)) ports.store.reload();
   const { clusterId, memberId, protocol = 'quoin' } = recovered.metadata;
@@ -139,21 +148,7 @@ export async function bootstrapMember(
     recovered = await forceNewCluster(wal, recovered, machine, formatOf, ports.sink);
   }
   const log = rebuildLog(recovered, machine, options.walDir);
-  const makeNode = ports.makeNode ?? ((config, storage) => new RaftNode(config, storage));
-  const node = makeNode(
-    {
-      ...DEFAULT_RAFT_CONFIG,
-      ...options.raft,
-      id: memberId,
-      electionTicks: Math.floor(options.electionMs / options.heartbeatMs),
-      heartbeatTicks: 1,
-      preVote: options.preVote,
-      applied: machine.appliedIndex,
-      random: () => ports.random.float(),
-    },
-    log,
-  );
-  if (options.initialElectionTickAdvance === true) advanceElection(node, options);
+  const node = nodeOf(options, ports, memberId, machine, log);
   ports.sink.log('info', isRestart ? 'restarting local member' : 'starting local member', {
     'cluster-id': clusterId,
     'local-member-id': memberId,
@@ -193,6 +188,28 @@ function movedPeers({ cluster }: StateMachine, memberId: bigint, { listedUrls }:
     const listed = listedUrls?.get(name) ?? peerUrls;
     return id === memberId || listed.join() === peerUrls.join() ? [] : [{ id, peerUrls: listed }];
   });
+}
+
+function nodeOf(
+  options: BootstrapOptions,
+  ports: BootstrapPorts,
+  id: bigint,
+  machine: StateMachine,
+  log: LogStorage,
+): RaftNode {
+  const config = {
+    ...DEFAULT_RAFT_CONFIG,
+    ...options.raft,
+    id,
+    electionTicks: Math.floor(options.electionMs / options.heartbeatMs),
+    heartbeatTicks: 1,
+    preVote: options.preVote,
+    applied: machine.appliedIndex,
+    random: () => ports.random.float(),
+  };
+  const node = ports.makeNode?.(config, log) ?? new RaftNode(config, log);
+  if (options.initialElectionTickAdvance === true) advanceElection(node, options);
+  return node;
 }
 
 function legacyOf({ legacyProtocol }: BootstrapPorts): LegacyProtocol {
@@ -351,22 +368,19 @@ function claimBackend(machine: StateMachine, recovered: RecoveredWal, walDir: st
   }
 }
 
-const LOST_DATABASE =
-  '; the database is empty, and the log no longer goes back to the beginning: put the data directory back, ' +
-  'or remove the log, too, and add the member again or restore a snapshot';
-
 /** Rebuilds Raft's log from disk: the entries after the snapshot marker, with the state machine's configuration. */
 function rebuildLog(recovered: RecoveredWal, machine: StateMachine, walDir: string): MemoryStorage {
   const { snapshotMarker: marker, entries, hardState } = recovered;
   const last = entries.length === 0 ? marker.index : entries[entries.length - 1]!.index;
   if (machine.appliedIndex < marker.index) {
-    const advice = machine.appliedIndex === 0 ? LOST_DATABASE : '';
-    throw new BootstrapError(
-      `database file (index ${machine.appliedIndex}) does not match with snapshot (index ${marker.index}) of the log in ${walDir}${advice}`,
+    throw new DamageError(
+      'database',
+      `database file (index ${machine.appliedIndex}) does not match with snapshot (index ${marker.index}) of the log in ${walDir}`,
     );
   }
   if (machine.appliedIndex > last) {
-    throw new BootstrapError(
+    throw new DamageError(
+      'log',
       `database file (index ${machine.appliedIndex}) is ahead of the log in ${walDir}, which ends at index ${last}`,
     );
   }

@@ -48,6 +48,11 @@ export class MemoryBackend implements ReplaceableBackend {
     this.#failure = error;
   }
 
+  /** Changes or removes a committed record at once, as a faulty disk would. */
+  tamper(table: Table, key: Uint8Array, value: Uint8Array | undefined): void {
+    this.#content.applyOne({ table, key, value });
+  }
+
   /** Returns the backend as a power failure would leave it: whole transactions, including all acknowledged ones. */
   crashClone(prng: Prng): MemoryBackend {
     const clone = new MemoryBackend(this.#options);

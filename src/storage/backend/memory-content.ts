@@ -82,11 +82,11 @@ export class MemoryContent {
   }
 
   #apply(operations: readonly Operation[]): void {
-    for (const operation of operations) this.#applyOne(operation);
+    for (const operation of operations) this.applyOne(operation);
     this.allocatedBytes = Math.max(this.allocatedBytes, this.inUseBytes);
   }
 
-  #applyOne({ table, key, value }: Operation): void {
+  applyOne({ table, key, value }: Operation): void {
     const records = this.tables[table];
     if (records.shared) {
       records.keys = [...records.keys];

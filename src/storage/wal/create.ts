@@ -12,7 +12,8 @@ import { SEGMENT_BYTES_FIRST } from './limits.js';
 import type { WalOptions } from './options.js';
 import { encodeHeader, encodeRecords, type SnapshotMarker, type WalMetadata } from './record.js';
 import { EMPTY_MARKER } from './replay.js';
-import { PREPARING_NAME, segmentName, writeZeros } from './segment-file.js';
+import { fillSlice, PREPARING_NAME, segmentName, ZEROS } from './segment-file.js';
+import { UnwrittenPattern } from './unwritten.js';
 
 export interface WalCreateOptions extends WalOptions {
   readonly random: Random;
@@ -33,10 +34,12 @@ export async function createFirstSegment(
   await disk.makeDir(dir);
   await removePreparing(disk, dir);
   const segmentBytes = options.segmentBytesFirst ?? SEGMENT_BYTES_FIRST;
+  const salt = saltFrom(options.random);
+  const filler = options.leavesUnmarked === true ? ZEROS : new UnwrittenPattern(salt, 1).slice(segmentBytes);
   const writer = new ByteWriter();
   writer.len = FRAME_HEADER_BYTES;
   encodeHeader(writer, {
-    salt: saltFrom(options.random),
+    salt,
     segmentBytes,
     segmentBytesMin: segmentBytes,
     metadata,
@@ -46,7 +49,7 @@ export async function createFirstSegment(
   const path = `${dir}/${PREPARING_NAME}`;
   const file = await disk.create(path, 'buffered');
   try {
-    for (let at = 0; at < segmentBytes; ) at = await writeZeros(file, at, segmentBytes);
+    for (let at = 0; at < segmentBytes; ) at = await fillSlice(file, at, segmentBytes, filler);
     await writeAll(file, writer.view());
     await file.sync();
   } finally {

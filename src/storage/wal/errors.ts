@@ -1,16 +1,21 @@
+import { DamageError } from '../../stdx/index.js';
+import type { Replay } from './replay.js';
+
 /**
- * Durable bytes have changed or are missing. The member must not start, because it may have lost a vote or an
- * acknowledged entry.
+ * Durable bytes have changed or are missing. The member must not take part in Raft with this log, because it may have
+ * lost a vote or an acknowledged entry.
  */
-export class CorruptWalError extends Error {
+export class CorruptWalError extends DamageError {
   override readonly name = 'CorruptWalError';
   readonly file: string;
   /** Byte offset in `file` where the first damaged or missing frame begins. */
   readonly offset: number;
   readonly reason: string;
+  /** What recovery had read before it met the damage. */
+  intactPart: Replay | undefined;
 
   constructor(file: string, offset: number, reason: string) {
-    super(`write-ahead log is damaged: ${file}, offset ${offset}: ${reason}`);
+    super('log', `write-ahead log is damaged: ${file}, offset ${offset}: ${reason}`);
     this.file = file;
     this.offset = offset;
     this.reason = reason;

@@ -11,8 +11,9 @@
  *
  * A frame can be judged alone (crc) and in its place (segment, sequence, chain). Since the next frame is written only
  * when the last one is durable, an invalid frame followed anywhere by a valid one was durable once: that is damage. An
- * invalid frame followed by none is an unfinished write, and is cut. Frames of a recycled file's earlier use carry
- * another segment number. The salt is random: a client cannot store a value that looks like a frame.
+ * invalid frame followed by none is cut only if part of it was never written (last-frame.ts). Old releases recycled
+ * files, and frames of the earlier use carry another segment number.
+ * The salt is random: a client cannot store a value that looks like a frame.
  */
 import { assert, putUint32LE, readUint32LE } from '../../stdx/index.js';
 import type { Checksum } from './checksum.js';

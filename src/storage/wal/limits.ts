@@ -3,32 +3,28 @@
 /** A full-grown segment. Large enough that a roll is rare, small enough that releasing one frees disk soon. */
 export const SEGMENT_BYTES_MAX = 64 * 1024 * 1024;
 
-/** The first segment: zeros for it are written before the member is ready, in a few milliseconds. */
+/** The first segment: it is filled before the member is ready, in a few milliseconds. */
 export const SEGMENT_BYTES_FIRST = 4 * 1024 * 1024;
 
 /** Each new segment is this many times the last one, up to the maximum: small stores stay small on disk. */
 export const SEGMENT_GROWTH = 2;
 
-/** Zeros written at once while the next segment is prepared: about as long as one batch under load. */
+/** Bytes written at once while the next segment is prepared: about as long as one batch under load. */
 export const PREPARE_SLICE_BYTES = 256 * 1024;
 
 /**
- * The zeros are synced in steps of this size. One sync at the end would delay the log's own writes, and a sync per
+ * A prepared segment is synced in steps of this size. One sync at the end would delay the log's own writes, and a sync per
  * slice would constantly commit the file system's journal.
  */
 export const PREPARE_SYNC_BYTES = 4 * 1024 * 1024;
 
-/**
- * Preparation begins when the current segment is this full. A short-lived or idle log then prepares nothing, and a busy
- * one can recycle an old segment first. That avoids the zeros, which would be most of what a log of large values
- * writes.
- */
+/** Preparation begins when the current segment is this full, so that a short-lived or idle log prepares nothing. */
 export const PREPARE_FROM_FRACTION = 0.5;
 
 /** The next segment is ready when the current one is this full, so that a burst cannot easily overtake it. */
 export const PREPARE_UNTIL_FRACTION = 0.9;
 
-/** A released segment is reused if it has at least this share of the current one's size. */
+/** With `leavesUnmarked`, a released segment is reused if it has at least this share of the current one's size. */
 export const RECYCLE_FRACTION_MIN = 0.5;
 
 /** Segments kept ready. More than one because releases come in bursts after a snapshot. */

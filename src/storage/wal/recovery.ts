@@ -1,8 +1,8 @@
 /**
  * Recovers a log. Segments are read in order, and within each the frames up to the first that does not belong there.
  * What follows that frame decides the outcome (see frame.ts). If nothing valid follows and this is the last used
- * segment, it is the end of the log, and any unfinished write is truncated. If anything valid follows, the log is
- * corrupt and is rejected.
+ * segment, it is the end of the log, and an unfinished write is truncated. If anything valid follows, or the frame was
+ * written whole, the log is corrupt and is rejected.
  */
 import type { Disk, DiskFile } from '../../platform/index.js';
 import { assert, copyOf, MalformedError } from '../../stdx/index.js';
@@ -16,23 +16,28 @@ import {
   isIntactFrame,
   readFrameHeader,
 } from './frame.js';
+import { wasWrittenWhole } from './last-frame.js';
 import { decodeRecords, type Records } from './record.js';
 import { Replay } from './replay.js';
 import { type Segment, segmentName, segmentNumber } from './segment-file.js';
 import { SegmentReader } from './segment-reader.js';
+import { UnwrittenPattern } from './unwritten.js';
 
 /** A segment that holds frames. */
 export interface UsedSegment extends Segment {
   /** Largest index of its entries; 0 if it has none. */
   entryIndexMax: number;
+  /** Where its last frame ends. */
+  endOffset: number;
 }
 
 export interface Recovery {
   readonly replay: Replay;
   readonly used: readonly UsedSegment[];
   readonly spares: readonly Segment[];
-  /** Where the next frame goes in the last used segment, and what it must carry. */
-  readonly endOffset: number;
+  /** The numbers of the segments in which something other than the pattern follows the last frame. */
+  readonly unmarked: ReadonlySet<number>;
+  /** What the next frame must carry. */
   readonly chain: number;
   readonly nextSequence: number;
   /** Bytes of an unfinished write that were dropped, as far as they are known. */
@@ -62,9 +67,18 @@ export async function recoverWal(
   checksum: Checksum,
   visit?: FrameVisitor,
 ): Promise<Recovery> {
+  const reader = new LogReader(checksum, visit);
+  try {
+    return await readSegments(disk, dir, reader);
+  } catch (error) {
+    if (error instanceof CorruptWalError) error.intactPart = reader.replay;
+    throw error;
+  }
+}
+
+async function readSegments(disk: Disk, dir: string, reader: LogReader): Promise<Recovery> {
   const numbers = await listSegments(disk, dir);
   if (numbers.length === 0) throw new CorruptWalError(dir, 0, 'there is no segment');
-  const reader = new LogReader(checksum, visit);
   for (let i = 0; i < numbers.length; i++) {
     const number = numbers[i]!;
     if (number !== numbers[0]! + i) {
@@ -86,11 +100,11 @@ export async function recoverWal(
 class LogReader {
   readonly #checksum: Checksum;
   readonly #visit: FrameVisitor | undefined;
-  readonly #replay = new Replay();
+  readonly replay = new Replay();
+  readonly #unmarked = new Set<number>();
   readonly #used: UsedSegment[] = [];
   readonly #spares: Segment[] = [];
   #reader: SegmentReader | undefined;
-  #endOffset = 0;
   #chain = 0;
   #nextSequence = 0;
   #bytesCut = 0;
@@ -117,13 +131,13 @@ class LogReader {
   finish(): Recovery {
     const last = this.#used[this.#used.length - 1];
     assert(last !== undefined, 'a log without a readable first segment is refused');
-    const problem = this.#replay.finish();
-    if (problem !== undefined) throw new CorruptWalError(last.path, this.#endOffset, problem);
+    const problem = this.replay.finish();
+    if (problem !== undefined) throw new CorruptWalError(last.path, last.endOffset, problem);
     return {
-      replay: this.#replay,
+      replay: this.replay,
       used: this.#used,
       spares: this.#spares,
-      endOffset: this.#endOffset,
+      unmarked: this.#unmarked,
       chain: this.#chain,
       nextSequence: this.#nextSequence,
       bytesCut: this.#bytesCut,
@@ -157,9 +171,10 @@ class LogReader {
     if (this.#used.length === 0) {
       throw new CorruptWalError(segment.path, 0, 'the first segment does not begin with a valid frame');
     }
-    await this.#refuseFramesAfter(reader, segment, 0);
+    const isNext = first !== undefined && this.#isUnfinishedFirstFrame(segment, first);
+    await this.#checkRest(reader, segment, 0, isNext ? first : undefined);
     this.#refuseShortSpare(segment);
-    if (first !== undefined && this.#isUnfinishedFirstFrame(segment, first)) {
+    if (isNext) {
       const frameBytes = FRAME_HEADER_BYTES + first.payloadBytes;
       if (frameBytes > segment.bytes) {
         const reason = `the file was cut short: its first frame has ${frameBytes} bytes`;
@@ -172,7 +187,7 @@ class LogReader {
 
   /** A segment gets its full size before its name, so a shorter one may have lost acknowledged frames. */
   #refuseShortSpare(segment: Segment): void {
-    const { segmentBytesMin } = this.#replay;
+    const { segmentBytesMin } = this.replay;
     if (segment.bytes >= segmentBytesMin) return;
     const reason = `the file was cut short: it has ${segment.bytes} bytes of at least ${segmentBytesMin}`;
     throw new CorruptWalError(segment.path, 0, reason);
@@ -185,7 +200,7 @@ class LogReader {
 
   async #readFrames(reader: SegmentReader, segment: Segment, first: FrameHeader): Promise<void> {
     this.#checkContinuity(segment, first);
-    const used: UsedSegment = { ...segment, entryIndexMax: 0 };
+    const used: UsedSegment = { ...segment, entryIndexMax: 0, endOffset: 0 };
     this.#used.push(used);
     let at = 0;
     for (let header: FrameHeader | undefined = first; header !== undefined; ) {
@@ -195,9 +210,32 @@ class LogReader {
       this.#nextSequence = header.sequence + 1;
       header = await this.#frameAt(reader, segment, at);
     }
+    used.endOffset = at;
+    const last = await this.#headerAt(reader, at);
+    const next = last !== undefined && this.#follows(segment, last) ? last : undefined;
+    await this.#checkRest(reader, segment, at, next);
+    this.#bytesCut =
+      next === undefined ? 0 : Math.min(FRAME_HEADER_BYTES + next.payloadBytes, segment.bytes - at);
+  }
+
+  /** Checks what follows a segment's valid frames. `next` is the header there, if it is the one that the log expects. */
+  async #checkRest(
+    reader: SegmentReader,
+    segment: Segment,
+    at: number,
+    next: FrameHeader | undefined,
+  ): Promise<void> {
+    const pattern = new UnwrittenPattern(this.replay.salt, segment.number);
+    if ((await pattern.find(reader, at, reader.size, false)) === undefined) return;
+    this.#unmarked.add(segment.number);
     await this.#refuseFramesAfter(reader, segment, at);
-    this.#endOffset = at;
-    this.#bytesCut = await this.#unfinishedBytes(reader, segment, at);
+    if (!(await pattern.endsSegment(reader))) return;
+    if (!(await wasWrittenWhole(reader, at, next, pattern, this.#checksum))) return;
+    throw new CorruptWalError(
+      segment.path,
+      at,
+      `frame ${this.#nextSequence} is damaged: it was written whole, and may have been acknowledged`,
+    );
   }
 
   /** The frame before this segment's first one must be the last one read. */
@@ -210,7 +248,7 @@ class LogReader {
     }
     if (first.sequence === this.#nextSequence && first.chain === this.#chain) return;
     const reason = `frame ${this.#nextSequence} is damaged: ${segment.path} continues with frame ${first.sequence}`;
-    throw new CorruptWalError(last.path, this.#endOffset, reason);
+    throw new CorruptWalError(last.path, last.endOffset, reason);
   }
 
   /** The header of the intact frame at `at` if it is the one that follows; otherwise undefined. */
@@ -222,7 +260,7 @@ class LogReader {
 
   /** True if the header's position fields are those of the next frame. */
   #follows(segment: Segment, header: FrameHeader): boolean {
-    if (header.tag !== this.#replay.salt || header.segment !== segment.number) return false;
+    if (header.tag !== this.replay.salt || header.segment !== segment.number) return false;
     return header.sequence === this.#nextSequence && header.chain === this.#chain;
   }
 
@@ -230,7 +268,7 @@ class LogReader {
     for (let at = from; at + FRAME_HEADER_BYTES <= reader.size; ) {
       if (!reader.has(at, FRAME_HEADER_BYTES)) await reader.load(at, FRAME_HEADER_BYTES);
       const start = at - reader.base;
-      const found = findHeader(reader.bytes, start, reader.filled, segment.number, this.#replay.salt);
+      const found = findHeader(reader.bytes, start, reader.filled, segment.number, this.replay.salt);
       if (found === undefined) {
         // Headers begin at multiples of eight; the last ones in the window did not fit.
         at += Math.floor((reader.filled - start - FRAME_HEADER_BYTES) / 8) * 8 + 8;
@@ -251,7 +289,7 @@ class LogReader {
     let records: Records | undefined;
     try {
       records = decodeRecords(copyOf(reader.bytes, start, start + header.payloadBytes));
-      problem = this.#replay.apply(records);
+      problem = this.replay.apply(records);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       problem = error.message;
@@ -269,11 +307,5 @@ class LogReader {
       const reason = `the file was cut short: it has ${used.bytes} bytes of ${allocated}`;
       throw new CorruptWalError(used.path, used.bytes, reason);
     }
-  }
-
-  async #unfinishedBytes(reader: SegmentReader, segment: Segment, at: number): Promise<number> {
-    const header = await this.#headerAt(reader, at);
-    if (header === undefined || !this.#follows(segment, header)) return 0;
-    return Math.min(FRAME_HEADER_BYTES + header.payloadBytes, segment.bytes - at);
   }
 }

@@ -1,4 +1,4 @@
-/** Names of segment files, and writing zeros. */
+/** Names of segment files, and filling them. */
 import type { DiskError, DiskFile } from '../../platform/index.js';
 import { PREPARE_SLICE_BYTES } from './limits.js';
 
@@ -25,12 +25,12 @@ export interface Segment {
   readonly bytes: number;
 }
 
-const ZEROS = new Uint8Array(PREPARE_SLICE_BYTES);
+export const ZEROS = new Uint8Array(PREPARE_SLICE_BYTES);
 
-/** Writes one slice of zeros at `from`, ending at `to` at the latest. Resolves to where it ended. */
-export function writeZeros(file: DiskFile, from: number, to: number): Promise<number> {
-  const length = Math.min(PREPARE_SLICE_BYTES, to - from);
-  const slice = length === PREPARE_SLICE_BYTES ? ZEROS : ZEROS.subarray(0, length);
+/** Writes `filler`, or as much of it as fits between `from` and `to`. Resolves to where it ended. */
+export function fillSlice(file: DiskFile, from: number, to: number, filler: Uint8Array): Promise<number> {
+  const length = Math.min(filler.length, to - from);
+  const slice = filler.subarray(0, length);
   return new Promise((resolve, reject) => {
     file.write(slice, from, (error?: DiskError) => {
       if (error === undefined) resolve(from + length);

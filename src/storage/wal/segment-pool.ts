@@ -1,8 +1,8 @@
 /**
- * Prepares future segments. Overwriting allocated blocks costs a third less than growing a file, so a segment is either
- * filled with zeros or recycled before it is written. Each finished batch triggers a slice of preparation, in
- * proportion to how full the active segment is. An idle log therefore prepares nothing, a busy one is ready in time,
- * and no timer is needed. A ready segment already has its final name, so rolling over takes only a write.
+ * Prepares future segments. Overwriting allocated blocks costs a third less than growing a file, so a segment is filled
+ * before it is written (unwritten.ts). Each finished batch triggers a slice of preparation, in proportion to how full
+ * the active segment is. An idle log therefore prepares nothing, a busy one is ready in time, and no timer is needed. A
+ * ready segment already has its final name, so rolling over takes only a write.
  */
 import type { Disk, DiskFile, LogSink } from '../../platform/index.js';
 import { DiskError } from '../../platform/index.js';
@@ -14,11 +14,13 @@ import {
   RECYCLE_FRACTION_MIN,
   SPARES_MAX,
 } from './limits.js';
-import { PREPARING_NAME, type Segment, segmentName, writeZeros } from './segment-file.js';
+import { fillSlice, PREPARING_NAME, type Segment, segmentName, ZEROS } from './segment-file.js';
+import { UnwrittenPattern } from './unwritten.js';
 
 interface Preparation {
   readonly file: DiskFile;
   readonly bytes: number;
+  readonly filler: Uint8Array;
   prepared: number;
 }
 
@@ -26,6 +28,7 @@ export class SegmentPool {
   readonly #disk: Disk;
   readonly #dir: string;
   readonly #log: LogSink | undefined;
+  readonly #salt: number | undefined;
   /** Ready segments, numbered consecutively after the active one. */
   readonly #spares: Segment[];
   #nextNumber: number;
@@ -42,7 +45,16 @@ export class SegmentPool {
   /** A name change failed half-way: numbers are uncertain, so no further change may be made. */
   #failure: unknown;
 
-  constructor(disk: Disk, dir: string, spares: readonly Segment[], nextNumber: number, log?: LogSink) {
+  /** Without `salt`, segments are filled with zeros and recycled. */
+  constructor(
+    disk: Disk,
+    dir: string,
+    spares: readonly Segment[],
+    nextNumber: number,
+    salt: number | undefined,
+    log?: LogSink,
+  ) {
+    this.#salt = salt;
     this.#disk = disk;
     this.#dir = dir;
     this.#spares = [...spares];
@@ -98,7 +110,9 @@ export class SegmentPool {
   recycle(segment: Segment, bytesActive: number): void {
     this.#change(async () => {
       if (this.#closing) return;
-      if (this.#spares.length < SPARES_MAX && segment.bytes >= bytesActive * RECYCLE_FRACTION_MIN) {
+      const isWanted =
+        this.#spares.length < SPARES_MAX && segment.bytes >= bytesActive * RECYCLE_FRACTION_MIN;
+      if (isWanted && this.#salt === undefined) {
         await this.#admit(segment.path, segment.bytes);
       } else {
         await this.#disk.remove(segment.path);
@@ -121,14 +135,19 @@ export class SegmentPool {
     await this.#changes;
   }
 
-  /** Writes zeros until the target is reached; a full file becomes a spare. */
+  /** Fills the file until the target is reached; a full file becomes a spare. */
   async #prepare(bytes: number): Promise<void> {
     try {
       this.#preparation ??= await this.#beginPreparation(bytes);
       const preparation = this.#preparation;
       while (preparation.prepared < preparation.bytes) {
         if (preparation.prepared >= this.#targetBytes || this.#closing) return;
-        preparation.prepared = await writeZeros(preparation.file, preparation.prepared, preparation.bytes);
+        preparation.prepared = await fillSlice(
+          preparation.file,
+          preparation.prepared,
+          preparation.bytes,
+          preparation.filler,
+        );
         if (preparation.prepared % PREPARE_SYNC_BYTES === 0) await preparation.file.sync();
       }
       await preparation.file.sync();
@@ -143,7 +162,11 @@ export class SegmentPool {
 
   async #beginPreparation(bytes: number): Promise<Preparation> {
     const file = await this.#disk.create(`${this.#dir}/${PREPARING_NAME}`, 'buffered');
-    return { file, bytes, prepared: 0 };
+    return { file, bytes, filler: this.#fillerOf(this.#nextNumber, bytes), prepared: 0 };
+  }
+
+  #fillerOf(number: number, bytes: number): Uint8Array {
+    return this.#salt === undefined ? ZEROS : new UnwrittenPattern(this.#salt, number).slice(bytes);
   }
 
   async #discardPreparation(): Promise<void> {
@@ -180,7 +203,8 @@ export class SegmentPool {
   async #extend(segment: Segment, bytes: number): Promise<void> {
     const file = await this.#disk.open(segment.path, 'buffered');
     try {
-      for (let at = segment.bytes; at < bytes; ) at = await writeZeros(file, at, bytes);
+      const filler = this.#fillerOf(segment.number, bytes);
+      for (let at = segment.bytes; at < bytes; ) at = await fillSlice(file, at, bytes, filler);
       await file.sync();
     } finally {
       await file.close();

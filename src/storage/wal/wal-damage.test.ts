@@ -58,7 +58,7 @@ function changeBetween(
   after: ReadonlyMap<string, Uint8Array>,
 ): { path: string; offset: number; end: number } {
   for (const [path, content] of after) {
-    const old = before.get(path) ?? new Uint8Array(content.length);
+    const old = before.get(path) ?? content.map((_, at) => content.at((at % 8) - 8)!);
     const offset = content.findIndex((byte, i) => byte !== old[i]);
     if (offset < 0 || !path.endsWith('.wal')) continue;
     const start = offset - (offset % 8);
@@ -147,29 +147,69 @@ test('a flipped bit anywhere in a sealed log is found, or hits nothing', async (
 function isPastFrames(content: Uint8Array, at: number): boolean {
   const view = new DataView(content.buffer, content.byteOffset);
   let end = 0;
-  while (end + FRAME_HEADER_BYTES <= content.length && view.getUint32(end + 28, true) !== 0) {
+  while (end + FRAME_HEADER_BYTES <= content.length && view.getUint32(end + 24, true) === CRC32C.id) {
     end += FRAME_HEADER_BYTES + view.getUint32(end + 4, true);
   }
   return at >= end;
 }
 
-test('a flipped bit in the last frame of a log that was not sealed cuts that frame and no other', async () => {
-  const content = unsealed.files.get(unsealed.lastFile)!;
-  let cut = 0;
-  for (let at = 0; at < content.length; at++) {
-    const flipped = content.slice();
-    flipped[at]! ^= 0x10;
-    const result = await openDamaged(unsealed, { path: unsealed.lastFile, content: flipped });
-    if (at < unsealed.lastFrame) {
-      assert.ok(result instanceof CorruptWalError, `offset ${at}`);
-    } else {
-      assert.ok(!(result instanceof CorruptWalError), `offset ${at}: ${String(result)}`);
-      const expected = at < unsealed.end ? unsealed.entries.slice(0, -1) : unsealed.entries;
-      assert.deepEqual(result.entries.map(describe), expected, `offset ${at}`);
-      if (at < unsealed.end && result.bytesCut > 0) cut++;
+test('damage in the last frame is found even without a seal, and never cut', async () => {
+  const { lastFile: path, lastFrame, end } = unsealed;
+  const damages: ((content: Uint8Array, at: number) => void)[] = [
+    ...[1, 8, 128].map((bit) => (content: Uint8Array, at: number) => void (content[at]! ^= bit)),
+    (content, at) => content.fill(0, at, end + 64),
+    (content, at) => content.fill(0xa5, lastFrame, at + 1),
+  ];
+  for (let at = lastFrame; at < end; at++) {
+    for (const damage of damages) {
+      const content = unsealed.files.get(path)!.slice();
+      damage(content, at);
+      if (content.subarray(0, end).every((byte, i) => byte === unsealed.files.get(path)![i])) continue;
+      const result = await openDamaged(unsealed, { path, content });
+      assert.ok(result instanceof CorruptWalError && result.offset === lastFrame, `offset ${at}: ${damage}`);
     }
   }
-  assert.ok(cut > 0);
+});
+
+test('a last frame of which a part was never written is cut, and so is the next one in its place', async () => {
+  const { lastFile: path, lastFrame, end } = unsealed;
+  for (let from = lastFrame; from < end; from += 8) {
+    const content = unsealed.files.get(path)!.slice();
+    content.set(content.subarray(-8), from);
+    const disk = await diskOf(unsealed, { path, content });
+    const { wal, recovered } = await Wal.open(disk, DIR, OPTIONS);
+    assert.deepEqual(recovered.entries.map(describe), unsealed.entries.slice(0, -1), `offset ${from}`);
+    // The seal is shorter than the frame that was cut, whose remains must not pass for damage behind it.
+    await wal.close();
+    assert.equal((await Wal.open(disk, DIR, OPTIONS)).recovered.bytesCut, 0);
+  }
+});
+
+test('a log of an older release gets the pattern when it is opened', async () => {
+  const { lastFile: path, end } = unsealed;
+  const disk = await diskOf(unsealed, { path, content: unsealed.files.get(path)!.slice().fill(0, end) });
+  await Wal.open(disk, DIR, OPTIONS);
+  assert.deepEqual(disk.contentOf(path), unsealed.files.get(path));
+});
+
+test('the scrub finds a flipped bit in every frame of a log that is in use', async () => {
+  const disk = await diskOf(unsealed);
+  const { wal } = await Wal.open(disk, DIR, OPTIONS);
+  const scrub = async (): Promise<void> => {
+    for (const number of wal.segmentNumbers) await wal.scrub(number, async () => {});
+  };
+  await scrub();
+  for (const path of usedFiles(unsealed)) {
+    const content = unsealed.files.get(path)!;
+    for (let at = 0; !isPastFrames(content, at); at += 13) {
+      disk.setContent(
+        path,
+        content.map((byte, i) => (i === at ? byte ^ 4 : byte)),
+      );
+      await assert.rejects(scrub(), CorruptWalError, `${path} at ${at}`);
+    }
+    disk.setContent(path, content);
+  }
 });
 
 test('a file cut short is found at any length', async () => {
@@ -268,11 +308,14 @@ test('a value that looks like a frame does not turn an unfinished write into dam
   const path = disk.paths().find((each) => each.endsWith('0001.wal'))!;
   const content = disk.contentOf(path);
   const frames: number[] = [];
-  for (let at = 0; at + 32 <= content.length && content[at + 28] !== 0; ) {
+  for (
+    let at = 0;
+    at + 32 <= content.length && new DataView(content.buffer).getUint32(at + 24, true) === CRC32C.id;
+  ) {
     frames.push(at);
     at += FRAME_HEADER_BYTES + new DataView(content.buffer).getUint32(at + 4, true);
   }
-  content[frames[frames.length - 1]! + 40]! ^= 1;
+  content.set(content.subarray(-8), frames[frames.length - 1]! + 40);
   disk.setContent(path, content);
   const { recovered } = await Wal.open(disk, DIR, OPTIONS);
   assert.ok(recovered.bytesCut > 0);

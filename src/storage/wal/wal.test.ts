@@ -173,7 +173,7 @@ test('two appends at once, gaps in a batch and markers that go back are bugs of 
   assert.throws(() => wal.saveSnapshotMarker(markerAt(2, 1)), /only advance/);
 });
 
-test('released segments are recycled: the log stays small however much goes through it', async () => {
+test('released segments are removed: the log stays small however much goes through it', async () => {
   const disk = new MemoryDisk();
   const wal = await createWal(disk);
   let filesMax = 0;
@@ -256,8 +256,8 @@ test('a closed log ends in a seal, also when a marker was the last write', async
   await wal.close();
   const path = disk.paths()[0]!;
   const content = disk.contentOf(path);
-  const last = content.findLastIndex((byte) => byte !== 0);
-  // Behind the seal all is zero: the frame before it ends where the seal's header begins.
+  const last = content.findLastIndex((byte, at) => byte !== content.at((at % 8) - 8));
+  // The pattern follows the seal, and the frame before it ends where the seal's header begins.
   const seal = last - (last % 8) + 8 - 32;
   content[seal - 8]! ^= 1;
   disk.setContent(path, content);

@@ -3,7 +3,7 @@
  * unacknowledged append survives either completely or not at all.
  *
  * One append is one frame and one write on an `O_DSYNC` descriptor. The caller collects what arrives during a write for
- * the next one (group commit). Segments are preallocated and recycled (segment-pool.ts). Each begins with everything a
+ * the next one (group commit). Segments are preallocated (segment-pool.ts). Each begins with everything a
  * reader needs (metadata, hard state, snapshot marker), so older ones can be released at any time.
  *
  * A failed write breaks the log permanently. The kernel may have dropped the dirty page and report success next time
@@ -28,7 +28,10 @@ import {
   type WalMetadata,
 } from './record.js';
 import { listSegments, type Recovery, recoverWal, type UsedSegment } from './recovery.js';
+import { markUnwritten } from './reopen.js';
 import { SegmentPool } from './segment-pool.js';
+import { scrubSegment } from './segment-scrub.js';
+import { PATTERN_BYTES } from './unwritten.js';
 
 /** A log's content at start. */
 export interface RecoveredWal {
@@ -67,15 +70,15 @@ export class Wal {
   readonly #checksum: Checksum;
   readonly #segmentBytesMax: number;
   #metadata: WalMetadata;
-  /** The metadata in the active segment's header. */
-  #headerMetadata: WalMetadata;
   readonly #salt: number;
   readonly #segmentBytesMin: number;
   readonly #pool: SegmentPool;
   /** Oldest first; the last is the active one. */
   readonly #segments: UsedSegment[];
   #file: DiskFile;
-  #offset: number;
+  /** The bytes at the end of a segment that no frame may cover. */
+  readonly #reservedBytes: number;
+  #mustRoll = false;
   #chain: number;
   #nextSequence: number;
   #hardState: HardState;
@@ -103,13 +106,13 @@ export class Wal {
     this.#checksum = options.checksum;
     this.#segmentBytesMax = options.segmentBytesMax ?? SEGMENT_BYTES_MAX;
     this.#metadata = replay.metadata!;
-    this.#headerMetadata = this.#metadata;
     this.#salt = replay.salt;
     this.#segmentBytesMin = replay.segmentBytesMin;
     this.#segments = [...used];
-    this.#pool = new SegmentPool(disk, dir, spares, active.number + spares.length + 1, options.log);
+    const salt = options.leavesUnmarked === true ? undefined : replay.salt;
+    this.#pool = new SegmentPool(disk, dir, spares, active.number + spares.length + 1, salt, options.log);
     this.#file = file;
-    this.#offset = recovery.endOffset;
+    this.#reservedBytes = salt === undefined ? 0 : PATTERN_BYTES;
     this.#chain = recovery.chain;
     this.#nextSequence = recovery.nextSequence;
     this.#hardState = replay.hardState;
@@ -145,8 +148,9 @@ export class Wal {
     dir: string,
     options: WalOptions,
   ): Promise<{ readonly wal: Wal; readonly recovered: RecoveredWal }> {
-    const recovery = await recoverWal(disk, dir, options.checksum);
+    const found = await recoverWal(disk, dir, options.checksum);
     await removePreparing(disk, dir);
+    const recovery = options.leavesUnmarked === true ? found : await markUnwritten(disk, dir, found);
     const { replay, used } = recovery;
     const file = await disk.open(used[used.length - 1]!.path, 'durable');
     const wal = new Wal(disk, dir, options, recovery, file);
@@ -222,8 +226,8 @@ export class Wal {
   }
 
   /**
-   * Writes an empty frame, unless the last one is empty. A corrupt last frame looks like an unfinished write and is
-   * truncated, which a following frame prevents. Call this when the log has been idle for a moment.
+   * Writes an empty frame, unless the last one is empty. A last frame of which the disk has dropped a sector looks like
+   * an unfinished write and is truncated, which a following frame prevents. Call this when the log has been idle.
    */
   seal(): void {
     if (!this.#writing && !this.#closed) this.#seal();
@@ -240,8 +244,25 @@ export class Wal {
   changeProtocol(protocol: ProtocolName): void {
     if (this.#closed || this.#metadata.protocol === protocol) return;
     this.#metadata = { ...this.#metadata, protocol };
+    this.beginSegment();
+  }
+
+  /** Continues in a new segment, so that the current one can be released. */
+  beginSegment(): void {
+    this.#mustRoll = true;
     this.#sealed = false;
     this.seal();
+  }
+
+  /** The numbers of the segments in use, oldest first. */
+  get segmentNumbers(): number[] {
+    return this.#segments.map(({ number }) => number);
+  }
+
+  /** Reads a segment again, unless it has been released. See {@link scrubSegment}. */
+  async scrub(number: number, pause: () => Promise<void>): Promise<void> {
+    const segment = this.#segments.find((each) => each.number === number);
+    if (segment !== undefined) await scrubSegment(this.#disk, segment, this.#checksum, pause);
   }
 
   /** Releases, in the background, the segments that have no entry above `index` or above the snapshot marker. */
@@ -288,11 +309,11 @@ export class Wal {
     const writer = this.#writer;
     writer.len = FRAME_HEADER_BYTES;
     encodeRecords(writer, batch?.hardState, marker, batch?.entries ?? NO_ENTRIES);
-    if (this.#headerMetadata !== this.#metadata || this.#offset + writer.len > active.bytes) {
+    if (this.#mustRoll || active.endOffset + writer.len > active.bytes - this.#reservedBytes) {
       void this.#roll(work);
       return;
     }
-    this.#write(work, active, this.#file, this.#offset, this.#salt);
+    this.#write(work, active, this.#file, active.endOffset, this.#salt);
   }
 
   /** Rolls over to the next segment. This frame becomes its first, with the segment header before the records. */
@@ -302,7 +323,7 @@ export class Wal {
     const active = this.#segments[this.#segments.length - 1]!;
     // The header and a repeated marker come on top of what was encoded.
     const headerBytesMax = 128 + 16 * countIds(marker);
-    const bytesMin = Math.ceil((this.#writer.len + headerBytesMax) / 8) * 8;
+    const bytesMin = Math.ceil((this.#writer.len + headerBytesMax) / 8) * 8 + this.#reservedBytes;
     const bytesWanted = Math.max(bytesMin, this.#nextSegmentBytes(active));
     let file: DiskFile;
     let next: UsedSegment;
@@ -310,7 +331,7 @@ export class Wal {
       const segment = await this.#pool.take(bytesMin, bytesWanted);
       assert(segment.number === active.number + 1, 'segments are numbered without gaps');
       file = await this.#disk.open(segment.path, 'durable');
-      next = { ...segment, entryIndexMax: 0 };
+      next = { ...segment, entryIndexMax: 0, endOffset: 0 };
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       if (error.code !== 'ENOSPC') this.#failure = new WalBrokenError(error);
@@ -319,7 +340,7 @@ export class Wal {
     }
     const writer = this.#writer;
     writer.len = FRAME_HEADER_BYTES;
-    this.#headerMetadata = this.#metadata;
+    this.#mustRoll = false;
     encodeHeader(writer, {
       salt: this.#salt,
       segmentBytes: next.bytes,
@@ -327,7 +348,7 @@ export class Wal {
       metadata: this.#metadata,
     });
     encodeRecords(writer, batch?.hardState ?? this.#hardState, marker, batch?.entries ?? NO_ENTRIES);
-    assert(writer.len <= next.bytes, 'a frame never grows its segment');
+    assert(writer.len <= next.bytes - this.#reservedBytes, 'a frame never grows its segment');
     this.#write(work, next, file, 0, FIRST_FRAME_TAG);
   }
 
@@ -343,7 +364,7 @@ export class Wal {
         return;
       }
       if (offset === 0) this.#activate(segment, file);
-      this.#offset = offset + len;
+      segment.endOffset = offset + len;
       this.writtenBytes += len;
       this.#chain = crc;
       this.#nextSequence++;
@@ -406,7 +427,7 @@ export class Wal {
   #prepareNext(): void {
     if (this.#closed || this.#failure !== undefined) return;
     const active = this.#segments[this.#segments.length - 1]!;
-    this.#pool.advance(this.#offset / active.bytes, this.#nextSegmentBytes(active));
+    this.#pool.advance(active.endOffset / active.bytes, this.#nextSegmentBytes(active));
   }
 
   #nextSegmentBytes(active: UsedSegment): number {

@@ -5,7 +5,6 @@
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { refuseDiverged } from '../../embed/diverged-mark.js';
 import { isFileProblem } from '../../embed/takeover/inspect.js';
 import { layoutOf } from '../../embed/takeover/layout.js';
 import {
@@ -18,6 +17,7 @@ import {
 import type { Cluster, Member } from '../../membership/index.js';
 import { NodeDisk } from '../../node/disk.js';
 import { syncDirOf } from '../../node/lmdb/environment.js';
+import { DAMAGE_MARK_NAME, readDamageMark } from '../../server/index.js';
 import { syncAncestors } from '../../storage/ancestors.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
@@ -52,11 +52,7 @@ export const exportDataDir: Command = {
       );
     }
     const entries = call.is('newest-log') ? 'all' : 'committed';
-    try {
-      refuseDiverged(join(call.text('data-dir'), 'member'));
-    } catch (error) {
-      throw isFileProblem(error) ? new CommandError(error.message) : error;
-    }
+    await refuseMarked(join(call.text('data-dir'), 'member'));
     if (!isInPlace) return exportToNewDirectory(call.args[0]!, call, entries);
     await handBack(
       layoutOf(call.text('data-dir'), call.text('wal-dir')),
@@ -185,4 +181,12 @@ function writeEtcdFiles(
 function writeDurably(path: string, content: Uint8Array): void {
   writeFileSync(path, content, { mode: 0o600, flush: true });
   syncDirOf(path);
+}
+
+/** etcd would serve keys that differ from those of its peers. */
+async function refuseMarked(memberDir: string): Promise<void> {
+  const path = join(memberDir, DAMAGE_MARK_NAME);
+  const damage = existsSync(path) ? await readDamageMark(new NodeDisk(), memberDir) : undefined;
+  if (damage !== undefined)
+    throw new CommandError(`${damage.message}. To use this data anyway, delete ${path}`);
 }

@@ -11,6 +11,7 @@ import type { BoltFile } from '../../bolt/index.js';
 import { ConfigError } from '../../embed/config/config-error.js';
 import { parseInitialCluster } from '../../embed/config/endpoints.js';
 import { parseMemberUrls, UrlError } from '../../embed/config/urls.js';
+import { type Database, openDatabase } from '../../embed/database.js';
 import { type Imported, importSnapshot, SnapshotError } from '../../formats/index.js';
 import type { Member } from '../../membership/index.js';
 import { CorruptStoreError, Store } from '../../mvcc/index.js';
@@ -18,7 +19,6 @@ import { NODE_CRC32 } from '../../node/checksum.js';
 import { systemClock } from '../../node/clock.js';
 import { DataDirInUseError, DataDirLock } from '../../node/data-dir-lock.js';
 import { NodeDisk } from '../../node/disk.js';
-import { LmdbBackend } from '../../node/lmdb/backend.js';
 import { resolveHost } from '../../node/net/host-resolver.js';
 import { systemRandom } from '../../node/random.js';
 import type { LogSink } from '../../platform/index.js';
@@ -123,7 +123,7 @@ async function restore(path: string, flags: RestoreFlags, log: LogSink): Promise
   const walDir = flags.walDir === '' ? `${dataDir}/member/wal` : flags.walDir;
   const fields = { path, 'wal-dir': walDir, 'data-dir': dataDir };
   log.log('info', 'restoring snapshot', fields);
-  const fill = async (file: BoltFile, backend: LmdbBackend): Promise<void> => {
+  const fill = async (file: BoltFile, backend: Database): Promise<void> => {
     const { metadata: identity, founders: members } = start;
     const { bumpRevision } = flags;
     noteImported(await importSnapshot(file, backend, { identity, members, bumpRevision }), flags, log);
@@ -206,7 +206,7 @@ async function fillDataDir(
   dataDir: string,
   flags: RestoreFlags,
   start: FirstStart,
-  fill: (backend: LmdbBackend) => Promise<void>,
+  fill: (backend: Database) => Promise<void>,
 ): Promise<void> {
   const disk = new NodeDisk();
   const walDir = flags.walDir === '' ? {} : { walDir: resolve(flags.walDir) };
@@ -220,7 +220,7 @@ async function fillDataDir(
     );
   }
   try {
-    const backend = await LmdbBackend.open(folders.backendPath);
+    const backend = await openDatabase(folders.backendPath);
     try {
       await fill(backend);
       // Load the data as the server will, so that a failure shows now rather than at startup.

@@ -1,4 +1,5 @@
 /** `verify`: checks a stopped member's data, and reports what is damaged, where, and how to repair it. */
+import { folderFlagsOf } from '../../embed/folder-flags.js';
 import { CommandError } from '../../tool/command-error.js';
 import type { Command } from '../command.js';
 import { FOLDER_FLAGS, lockFolders, type MemberFolders, memberFolders } from '../data-dir/folders.js';
@@ -56,7 +57,7 @@ function reportOf(folders: MemberFolders, log: LogReport, database: DatabaseRepo
     memberCount: database.state?.memberCount ?? (voters > 0 ? voters : undefined),
     isDatabaseSound: database.state !== undefined,
     isLogComplete: replay !== undefined && log.damages.length === 0 && replay.marker.index === 0,
-    dataDir: folders.path,
+    folderFlags: folderFlagsOf(folders),
     backendPath: folders.backendPath,
   };
   return {
@@ -90,9 +91,12 @@ function disagreements(
     const found = exists ? `it ends at entry ${applied}` : 'it is missing';
     problems.push(`${found}, and the log starts after entry ${marker.index}`);
   }
-  if (applied > lastIndex) problems.push(`it ends at entry ${applied}, but the log ends at ${lastIndex}`);
   const place = { part: 'database', file: folders.backendPath, offset: undefined, record: '' } as const;
-  return problems.map((problem): Damage => ({ ...place, problem }));
+  const found = problems.map((problem): Damage => ({ ...place, problem }));
+  const problem = `it ends at entry ${lastIndex}, but the database has entry ${applied}`;
+  return applied > lastIndex
+    ? [...found, { ...place, part: 'log' as const, file: folders.walDir, problem }]
+    : found;
 }
 
 const hex = (id: bigint): string => id.toString(16);

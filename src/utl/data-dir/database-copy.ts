@@ -2,12 +2,12 @@
 import { rmSync } from 'node:fs';
 import { BoltFile } from '../../bolt/index.js';
 import { FileBoltSource } from '../../node/bolt-source.js';
-import { CorruptBackendError } from '../../node/lmdb/check.js';
 import { LmdbFileReader } from '../../node/lmdb/reader.js';
 import type { LogSink } from '../../platform/index.js';
 import { readStatePoint } from '../../state-machine/index.js';
-import { PackedReader } from '../../storage/index.js';
+import { DamageError } from '../../stdx/index.js';
 import { CommandError } from '../../tool/command-error.js';
+import { recordsOf } from './verified-records.js';
 import { writeSnapshotFile } from './write-snapshot.js';
 
 const ADVICE = '`quoinutl export FILE --data-dir DIR` creates a snapshot that includes the log';
@@ -22,7 +22,7 @@ export async function withSnapshotOfDatabase(
   let reader: LmdbFileReader | undefined;
   try {
     reader = new LmdbFileReader(path);
-    const records = new PackedReader(reader);
+    const records = recordsOf(reader);
     const index = readStatePoint(records)?.index ?? 0;
     if (index === 0) throw new CommandError(`${path} holds no data yet; ${ADVICE}`);
     log.log('warn', 'a copy of the database lacks the newest writes unless the member had stopped cleanly', {
@@ -31,7 +31,7 @@ export async function withSnapshotOfDatabase(
     });
     writeSnapshotFile(records, scratchPath, false);
   } catch (error) {
-    if (!(error instanceof CorruptBackendError)) throw error;
+    if (!(error instanceof DamageError)) throw error;
     throw new CommandError(`${error.message}; a copy of a running member's database may be torn; ${ADVICE}`);
   } finally {
     reader?.close();

@@ -5,25 +5,24 @@
 import { existsSync } from 'node:fs';
 import { changedConfState } from '../../formats/index.js';
 import { Cluster } from '../../membership/index.js';
-import { type BackendReader, CorruptStoreError, Store } from '../../mvcc/index.js';
+import { type BackendReader, Store } from '../../mvcc/index.js';
 import { NODE_CRC32 } from '../../node/checksum.js';
 import type { DataDirLock } from '../../node/data-dir-lock.js';
 import { NodeDisk } from '../../node/disk.js';
-import { CorruptBackendError } from '../../node/lmdb/check.js';
 import { LmdbFileReader } from '../../node/lmdb/reader.js';
 import { DiskError } from '../../platform/index.js';
 import { type ConfState, type Entry, EntryKind } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
 import { readIdentity, readStatePoint, StateMachine } from '../../state-machine/index.js';
-import { CorruptWalError, MemoryBackend, OverlayBackend, PackedReader } from '../../storage/index.js';
-import { recoverWal } from '../../storage/wal/recovery.js';
-import type { Replay } from '../../storage/wal/replay.js';
+import { DamageError } from '../../stdx/index.js';
+import { MemoryBackend, OverlayBackend, type Replay, recoverWal } from '../../storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { HeaderEncoder, ReplicatedRequestView } from '../../wire/index.js';
 import type { Call } from '../command.js';
 import { entryFormatOf } from '../log/entry-format.js';
 import { lockFolders, type MemberFolders } from './folders.js';
 import { ReadOnlyDisk } from './read-only-disk.js';
+import { recordsOf } from './verified-records.js';
 
 /**
  * Which entries of the log count: those that are known to be committed, all (as if the member had been elected), or none,
@@ -78,12 +77,18 @@ export class StoppedMember {
     try {
       const log = entries === 'none' ? undefined : await readLog(folders.walDir);
       file = openDatabase(folders.backendPath, log?.marker.index ?? 0);
-      const state = await restoreState(new PackedReader(file ?? new MemoryBackend()), log, entries);
+      const state = await restoreState(
+        file === undefined ? new MemoryBackend() : recordsOf(file),
+        log,
+        entries,
+      );
       return new StoppedMember(state, log, file, lock);
     } catch (error) {
       file?.close();
       await lock?.release();
-      throw isDamage(error) ? new CommandError(error.message) : error;
+      throw error instanceof DamageError || error instanceof DiskError
+        ? new CommandError(error.message)
+        : error;
     }
   }
 
@@ -95,12 +100,6 @@ export class StoppedMember {
 
 async function readLog(walDir: string): Promise<Replay> {
   return (await recoverWal(new ReadOnlyDisk(new NodeDisk()), walDir, NODE_CRC32)).replay;
-}
-
-function isDamage(error: unknown): error is Error {
-  return [CorruptWalError, CorruptBackendError, CorruptStoreError, DiskError].some(
-    (type) => error instanceof type,
-  );
 }
 
 /** A snapshot from the leader may have arrived completely, with the crash coming before it was installed. */
@@ -118,8 +117,8 @@ function openDatabase(path: string, markerIndex: number): LmdbFileReader | undef
   return arrived;
 }
 
-function appliedIndexOf(reader: BackendReader): number {
-  return readStatePoint(reader)?.index ?? 0;
+function appliedIndexOf(file: LmdbFileReader): number {
+  return readStatePoint(recordsOf(file))?.index ?? 0;
 }
 
 async function restoreState(

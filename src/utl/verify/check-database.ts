@@ -13,9 +13,10 @@ import {
   readStatePoint,
   unpackRecords,
 } from '../../state-machine/index.js';
-import { decodeUtf8, EMPTY_BYTES, equalBytes, MalformedError, toHex } from '../../stdx/index.js';
-import { OverlayBackend, PackedReader } from '../../storage/index.js';
+import { DamageError, decodeUtf8, EMPTY_BYTES, equalBytes, MalformedError, toHex } from '../../stdx/index.js';
+import { OverlayBackend } from '../../storage/index.js';
 import { AlarmMember, LeaseRecord, Member, Role, User } from '../../wire/index.js';
+import { recordsOf } from '../data-dir/verified-records.js';
 import { DAMAGES_MAX, type Damage } from './damage.js';
 
 export interface DatabaseReport {
@@ -41,23 +42,31 @@ const RECORDS_PER_STEP = 10_000;
 
 export function checkDatabase(path: string): DatabaseReport {
   if (!existsSync(path)) return { damages: [], state: undefined, exists: false };
-  let reader: LmdbFileReader;
+  let reader: LmdbFileReader | undefined;
   try {
     reader = new LmdbFileReader(path);
-  } catch (error) {
-    if (!(error instanceof CorruptBackendError)) throw error;
-    const { file, offset, reason: problem } = error;
-    return {
-      damages: [{ part: 'database', file, offset, record: '', problem }],
-      state: undefined,
-      exists: true,
-    };
-  }
-  try {
     return { ...new DatabaseCheck(reader, path).run(), exists: true };
+  } catch (error) {
+    if (!(error instanceof DamageError)) throw error;
+    const offset = error instanceof CorruptBackendError ? error.offset : reader?.offset;
+    const damage = {
+      part: 'database',
+      file: path,
+      offset,
+      record: '',
+      problem: problemOf(error, path),
+    } as const;
+    return { damages: [damage], state: undefined, exists: true };
   } finally {
-    reader.close();
+    reader?.close();
   }
+}
+
+/** The report names the file by itself. */
+function problemOf(error: Error, path: string): string {
+  return error instanceof CorruptBackendError
+    ? error.reason
+    : error.message.replace(`database is damaged: ${path}: `, '');
 }
 
 class DatabaseCheck {
@@ -70,7 +79,7 @@ class DatabaseCheck {
 
   constructor(reader: LmdbFileReader, path: string) {
     this.#file = reader;
-    this.#reader = new PackedReader(reader);
+    this.#reader = recordsOf(reader);
     this.#path = path;
     this.#store = new Store(new OverlayBackend(this.#reader), { hashSeed: 1 });
     this.#builder = this.#store.builder();
@@ -142,7 +151,7 @@ class DatabaseCheck {
     } catch (error) {
       // A damaged file may trip any assertion, so everything but a system error counts as damage.
       if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error;
-      const problem = (error as Error).message;
+      const problem = problemOf(error as Error, this.#path);
       const place = part === 'index' ? undefined : this.#file.offset;
       this.#damages.push({ part, file: this.#path, offset: place, record, problem });
       return undefined;

@@ -7,22 +7,24 @@ export interface Situation {
   readonly isDatabaseSound: boolean;
   /** The log can be read and goes back to the beginning. */
   readonly isLogComplete: boolean;
-  readonly dataDir: string;
+  /** The flags that name the member's directories. */
+  readonly folderFlags: string;
   readonly backendPath: string;
 }
 
-const REPLACE =
-  'replace this member: remove it, add it again, and start it with an empty data directory; the other members have its data';
+const FROM_PEERS =
+  'start the member: it gets the data from its peers, or says what to do if they cannot help';
 
 export function remedyFor({ part }: Damage, situation: Situation): string {
-  const { memberCount, isDatabaseSound, isLogComplete, dataDir, backendPath } = situation;
+  const { memberCount, isDatabaseSound, isLogComplete, folderFlags, backendPath } = situation;
   if (part !== 'log' && isLogComplete) {
     return `move ${backendPath} away: the next start rebuilds it from the log`;
   }
-  const restore =
+  const restore = 'restore the newest snapshot or backup';
+  const alone =
     part === 'log' && isDatabaseSound
-      ? `export the database (quoinutl export FILE --database-only --data-dir ${dataDir}), and restore that file or a newer snapshot`
-      : 'restore the newest snapshot';
-  if (memberCount === undefined) return `in a cluster, ${REPLACE}; for a single member, ${restore}`;
-  return memberCount > 1 ? REPLACE : restore;
+      ? `${restore}, or accept the loss of the log from the damage on: quoinutl truncate-log ${folderFlags}`
+      : restore;
+  if (memberCount === undefined) return `in a cluster, ${FROM_PEERS}; for a single member, ${alone}`;
+  return memberCount > 1 ? FROM_PEERS : alone;
 }

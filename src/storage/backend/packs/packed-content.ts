@@ -14,7 +14,7 @@ import { PackedReader } from './packed-reader.js';
 import { RecordPacker } from './record-packer.js';
 
 /** The packs that one commit writes. */
-interface Packs {
+export interface Packs {
   /** The resulting packs by start position. An empty one is deleted. */
   readonly byPlace: Map<number | string, Uint8Array>;
   readonly blocks: Uint8Array[];

@@ -7,19 +7,22 @@ import {
   TOMBSTONE_KEY_BYTES,
 } from '../../../mvcc/index.js';
 import { compareBytes, crc32c, Prng, toHex } from '../../../stdx/index.js';
+import { CRC32C } from '../../wal/checksum.js';
 import { backendConformance } from '../backend.conformance.js';
+import { TRAILER_BYTES } from '../integrity/record-checksums.js';
 import { MemoryBackend } from '../memory-backend.js';
+import { VerifiedBackend } from '../verified-backend.js';
 import { isPackKey } from './pack.js';
-import { PackedBackend } from './packed-backend.js';
 import { PackedReader } from './packed-reader.js';
 
+const OPTIONS = { checksum: CRC32C, path: 'db' };
 const EMPTY: Uint8Array = new Uint8Array(0);
 
 backendConformance('packed', async () => {
   const inner = new MemoryBackend();
   return {
-    backend: new PackedBackend(inner, () => true),
-    reopen: async () => new PackedBackend(inner, () => true),
+    backend: new VerifiedBackend(inner, OPTIONS, () => true),
+    reopen: async () => new VerifiedBackend(inner, OPTIONS, () => true),
     dispose: async () => {},
   };
 });
@@ -109,7 +112,7 @@ for (const bytesMax of [30, 400, 3000]) {
     const model = new Model(new Prng(seed + bytesMax), bytesMax);
     const { prng } = model;
     const inner = new MemoryBackend();
-    let backend = new PackedBackend(inner, () => true);
+    let backend = new VerifiedBackend(inner, OPTIONS, () => true);
     let packsMax = 0;
     for (let round = 0; round < 60; round++) {
       const commits: Promise<void>[] = [];
@@ -123,7 +126,7 @@ for (const bytesMax of [30, 400, 3000]) {
       }
       await Promise.all(commits);
       packsMax = Math.max(packsMax, packsIn(inner));
-      if (prng.chance(0.1)) backend = new PackedBackend(inner, () => true);
+      if (prng.chance(0.1)) backend = new VerifiedBackend(inner, OPTIONS, () => true);
       assertSame(linesOf(backend), model.lines(), `round ${round}`);
       for (let i = 0; i < 4 && model.records.length > 0; i++) {
         const { key, value } = prng.pick(model.records);
@@ -151,7 +154,7 @@ for (const bytesMax of [30, 400, 3000]) {
 
 test('small neighbours take a twentieth of the records', async () => {
   const inner = new MemoryBackend();
-  const backend = new PackedBackend(inner, () => true);
+  const backend = new VerifiedBackend(inner, OPTIONS, () => true);
   await backend.commit((tx) => {
     for (let main = 2; main < 3202; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
   });
@@ -160,9 +163,9 @@ test('small neighbours take a twentieth of the records', async () => {
   assert.ok(records < 160, `${records} records`);
 });
 
-test('without leave to pack, records stand as release 0.1 writes them', async () => {
+test('without leave to pack, each record stands alone', async () => {
   const inner = new MemoryBackend();
-  const backend = new PackedBackend(inner);
+  const backend = new VerifiedBackend(inner, OPTIONS);
   await backend.commit((tx) => {
     for (let main = 2; main < 300; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
   });
@@ -178,7 +181,7 @@ test('without leave to pack, records stand as release 0.1 writes them', async ()
 
 test('a damaged pack is named', async () => {
   const inner = new MemoryBackend();
-  const backend = new PackedBackend(inner, () => true);
+  const backend = new VerifiedBackend(inner, OPTIONS, () => true);
   await backend.commit((tx) => {
     for (let main = 1; main < 200; main++) tx.put('key', keyOf(main, 0), new Uint8Array(40));
   });
@@ -189,11 +192,11 @@ test('a damaged pack is named', async () => {
   });
   const pack = inner.get('key', name)!.slice();
   await inner.commit((tx) => tx.put('key', name, pack.subarray(0, pack.length - 1)));
-  assert.throws(() => linesOf(backend), new RegExp(`record ${toHex(name)} of the key table`));
+  assert.throws(() => linesOf(backend), /db: the record at revision \d+ does not match its checksum/);
 });
 
 test('without leave to pack there are no commits in parts, whose mark release 0.1 does not know', () => {
-  const backend = new PackedBackend(new MemoryBackend());
+  const backend = new VerifiedBackend(new MemoryBackend(), OPTIONS);
   assert.equal(typeof backend.commitInParts, 'undefined');
   backend.mayPack = () => true;
   assert.equal(typeof backend.commitInParts, 'function');
@@ -202,7 +205,7 @@ test('without leave to pack there are no commits in parts, whose mark release 0.
 test('a record that comes late, as the stand-in for a bumped revision does, is read in its place', async () => {
   for (let late = 64; late < 110; late++) {
     for (const isApart of [false, true]) {
-      const write = async (backend: PackedBackend | MemoryBackend): Promise<string[]> => {
+      const write = async (backend: VerifiedBackend | MemoryBackend): Promise<string[]> => {
         const staged = await backend.stage();
         const putLate = (tx: BackendTransaction): void =>
           tx.put('key', keyOf(late, 0, true), Uint8Array.of(0));
@@ -217,7 +220,7 @@ test('a record that comes late, as the stand-in for a bumped revision does, is r
         for (let main = 2; main < 110; main++) assert.ok(staged.get('key', keyOf(main, 0, main === late)));
         return linesOf(staged);
       };
-      const packed = new PackedBackend(new MemoryBackend(), () => true);
+      const packed = new VerifiedBackend(new MemoryBackend(), OPTIONS, () => true);
       assertSame(await write(packed), await write(new MemoryBackend()), `revision ${late}`);
     }
   }
@@ -225,7 +228,7 @@ test('a record that comes late, as the stand-in for a bumped revision does, is r
 
 test('a commit that is heard late, as from the file before a defragmentation, brings nothing back', async () => {
   const inner = new MemoryBackend();
-  const backend = new PackedBackend(inner, () => true);
+  const backend = new VerifiedBackend(inner, OPTIONS, () => true);
   const commit = inner.commit.bind(inner);
   inner.commit = (fill) => commit(fill).then(() => new Promise(() => {}));
   void backend.commit((tx) => {
@@ -238,7 +241,7 @@ test('a commit that is heard late, as from the file before a defragmentation, br
 
 test('a record too large for a pack is deleted without a read', async (t) => {
   const inner = new MemoryBackend();
-  const backend = new PackedBackend(inner, () => true);
+  const backend = new VerifiedBackend(inner, OPTIONS, () => true);
   await backend.commit((tx) => {
     for (let main = 1; main < 100; main++)
       tx.put('key', keyOf(main, 0), new Uint8Array(main === 50 ? 2001 : 10));
@@ -257,14 +260,14 @@ for (const [writer, changes] of [
   test(`a record of ${writer} is found by one look into the database`, async () => {
     const inner = new MemoryBackend();
     const keys = Array.from({ length: 4800 }, (_, i) => keyOf(32 + Math.floor(i / changes), i % changes));
-    await new PackedBackend(inner, () => true).commit((tx) => {
+    await new VerifiedBackend(inner, OPTIONS, () => true).commit((tx) => {
       for (const key of keys) tx.put('key', key, new Uint8Array(150));
     });
     let looks = 0;
     const reader = new PackedReader({
       get(table, key) {
         looks++;
-        return inner.get(table, key);
+        return inner.get(table, key)?.subarray(0, -TRAILER_BYTES);
       },
       scan: (...args) => inner.scan(...args),
     });

@@ -1,27 +1,49 @@
-/** A backend that transparently stores the records of the `key` table in packs. */
+/**
+ * The backend of a member. It stores the records of the `key` table in packs and verifies every read, and the store
+ * above it is unaware of both.
+ */
 import type {
+  BackendIntegrity,
   BackendReader,
   BackendSnapshot,
   BackendTransaction,
   ReplaceableBackend,
   StagedBackend,
   Table,
-} from '../../../mvcc/index.js';
-import { PackedContent } from './packed-content.js';
-import { PackedReader } from './packed-reader.js';
+} from '../../mvcc/index.js';
+import type { IntegrityOptions } from './integrity/record-checksums.js';
+import { VerifiedContent } from './integrity/verified-content.js';
+import { verifiedView } from './integrity/verified-view.js';
 
-export class PackedBackend implements ReplaceableBackend {
+export class VerifiedBackend implements ReplaceableBackend {
   readonly #inner: ReplaceableBackend;
   readonly #mayPack = (): boolean => this.mayPack();
-  #content: PackedContent;
+  readonly #options: IntegrityOptions;
+  #content: VerifiedContent;
 
   /** True if new records may go into packs, which release 0.1 cannot read. */
   mayPack: () => boolean;
 
-  constructor(inner: ReplaceableBackend, mayPack: () => boolean = () => false) {
+  /** Throws DamageError, as every later read may. */
+  constructor(inner: ReplaceableBackend, options: IntegrityOptions, mayPack: () => boolean = () => false) {
+    this.#options = options;
     this.#inner = inner;
     this.mayPack = mayPack;
-    this.#content = new PackedContent(inner, this.#mayPack);
+    this.#content = new VerifiedContent(inner, this.#mayPack, options);
+  }
+
+  get integrity(): BackendIntegrity | undefined {
+    return this.#content.reader.integrity;
+  }
+
+  /** See {@link VerifiedContent.conversion}. */
+  get conversion(): VerifiedContent['conversion'] {
+    return this.#content.conversion;
+  }
+
+  /** Adds checksums to about `bytesMax` bytes that an older release wrote. A rejection is fatal to the member. */
+  convert(bytesMax: number): Promise<void> {
+    return this.#content.convert((fill) => this.#inner.commit(fill), bytesMax);
   }
 
   get(table: Table, key: Uint8Array): Uint8Array | undefined {
@@ -53,13 +75,19 @@ export class PackedBackend implements ReplaceableBackend {
 
   snapshot(): BackendSnapshot {
     const view = this.#inner.snapshot();
-    const reader = new PackedReader(view);
-    return {
-      get: (table, key) => reader.get(table, key),
-      scan: (...args) => reader.scan(...args),
-      outline: view.outline && new PackedReader(view.outline),
-      close: () => view.close(),
-    };
+    try {
+      const { reader, outlineOf } = verifiedView(view, this.#options);
+      return {
+        get: (table, key) => reader.get(table, key),
+        scan: (...args) => reader.scan(...args),
+        integrity: reader.integrity,
+        outline: view.outline && outlineOf(view.outline),
+        close: () => view.close(),
+      };
+    } catch (error) {
+      view.close();
+      throw error;
+    }
   }
 
   size(): { readonly allocatedBytes: number; readonly inUseBytes: number } {
@@ -71,23 +99,24 @@ export class PackedBackend implements ReplaceableBackend {
   }
 
   async stage(): Promise<StagedBackend> {
-    return this.#stagedAs(await this.#inner.stage());
+    // A snapshot must not close the way back to an older release before the conversion does.
+    return this.#stagedAs(await this.#inner.stage(), this.conversion === 'not-begun');
   }
 
   async leftover(): Promise<StagedBackend | undefined> {
     const staged = await this.#inner.leftover();
-    return staged && this.#stagedAs(staged);
+    return staged && this.#stagedAs(staged, false);
   }
 
-  #stagedAs(staged: StagedBackend): StagedBackend {
-    const content = new PackedContent(staged, this.#mayPack);
+  #stagedAs(staged: StagedBackend, keepsOldFormat: boolean): StagedBackend {
+    const content = new VerifiedContent(staged, this.#mayPack, { ...this.#options, keepsOldFormat });
     return {
       get: (table, key) => content.reader.get(table, key),
       scan: (...args) => content.reader.scan(...args),
       commit: (fill) => commitTo(content, (whole) => staged.commit(whole), fill),
       promote: () => {
         staged.promote();
-        this.#content = new PackedContent(this.#inner, this.#mayPack);
+        this.#content = new VerifiedContent(this.#inner, this.#mayPack, this.#options);
       },
       discard: () => staged.discard(),
     };
@@ -95,7 +124,7 @@ export class PackedBackend implements ReplaceableBackend {
 }
 
 function commitTo(
-  content: PackedContent,
+  content: VerifiedContent,
   commit: (fill: (tx: BackendTransaction) => void) => Promise<void>,
   fill: (tx: BackendTransaction) => void,
 ): Promise<void> {

@@ -1,0 +1,34 @@
+/** What the server does when lmdb crashes on its file. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CorruptBackendError, checkLmdbFile } from '../node/lmdb/check.js';
+import { catchMappedFileFaults } from '../node/mapped-file-fault.js';
+import type { LogSink } from '../platform/index.js';
+import { DAMAGE_MARK_NAME, damageMarkText } from '../server/index.js';
+import type { DataDir } from '../storage/index.js';
+
+/** If the database is to blame, the server starts again and repairs it. */
+export function restartOnDatabaseFault({ backendPath, memberDir, path }: DataDir, log: LogSink): void {
+  catchMappedFileFaults((signal) => {
+    try {
+      checkLmdbFile(backendPath, 'whole');
+    } catch (error) {
+      if (error instanceof CorruptBackendError) {
+        log.log('error', 'the member restarts to repair its database', { signal, error: error.message });
+        writeMark(join(memberDir, DAMAGE_MARK_NAME), damageMarkText(error));
+        return true;
+      }
+    }
+    const remedy = `check the system log for errors of the disk, and run quoinutl verify on ${path}`;
+    log.log('fatal', 'the member has crashed', { signal, database: backendPath, remedy });
+    return false;
+  });
+}
+
+function writeMark(path: string, text: string): void {
+  try {
+    writeFileSync(path, text, { mode: 0o600 });
+  } catch {
+    // The start checks the file too, though not all of a large one.
+  }
+}

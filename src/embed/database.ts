@@ -1,0 +1,55 @@
+/** The database file as every program opens it: lmdb, with packs and checksums above it. */
+import { existsSync, renameSync, rmSync } from 'node:fs';
+import { NODE_CRC32 } from '../node/checksum.js';
+import { LmdbBackend } from '../node/lmdb/backend.js';
+import { syncDirOf } from '../node/lmdb/environment.js';
+import { LOCK_SUFFIX } from '../node/lmdb/files.js';
+import { DamageError } from '../stdx/index.js';
+import { DAMAGED_SUFFIX, VerifiedBackend } from '../storage/index.js';
+
+type OnDamage = ((error: DamageError) => void) | undefined;
+
+export class Database extends VerifiedBackend {
+  readonly #file: LmdbBackend;
+  readonly #onDamage: OnDamage;
+
+  constructor(file: LmdbBackend, onDamage: OnDamage) {
+    super(file, { checksum: NODE_CRC32, path: file.path, onDamage });
+    this.#file = file;
+    this.#onDamage = onDamage;
+  }
+
+  get path(): string {
+    return this.#file.path;
+  }
+
+  get snapshotCount(): number {
+    return this.#file.snapshotCount;
+  }
+
+  /** The copy has the records with their old checksums, so it hides no damage. */
+  defragment(): Promise<boolean> {
+    return this.#file.defragment().catch((error: unknown) => {
+      if (error instanceof DamageError) this.#onDamage?.(error);
+      throw error;
+    });
+  }
+}
+
+/** Opens or creates a database. Rejects with DamageError if it is damaged. */
+export async function openDatabase(path: string, onDamage?: OnDamage): Promise<Database> {
+  const file = await LmdbBackend.open(path);
+  try {
+    return new Database(file, onDamage);
+  } catch (error) {
+    await file.close();
+    throw error;
+  }
+}
+
+/** Renames a closed database. It replaces the one that was set aside before. */
+export function setDatabaseAside(path: string): void {
+  if (existsSync(path)) renameSync(path, path + DAMAGED_SUFFIX);
+  rmSync(path + LOCK_SUFFIX, { force: true });
+  syncDirOf(path);
+}

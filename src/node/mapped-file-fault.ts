@@ -1,0 +1,49 @@
+/**
+ * Catches the signals with which a process dies when lmdb meets a damaged or truncated file in its memory map. JavaScript
+ * cannot handle them, so a C callback is registered. The thread that has the fault never continues.
+ */
+import { constants } from 'node:os';
+import { loadPackage } from './load-package.js';
+
+const { SIGBUS, SIGSEGV, SIGALRM } = constants.signals;
+const SIG_DFL = null;
+const F_SETFD = 2;
+/** A process whose handler hangs, perhaps on a lock that the faulting thread holds, is ended by SIGALRM. */
+const HANDLER_SECONDS_MAX = 120;
+
+/**
+ * `onFault` runs on the main thread. If it returns true, the program is executed anew in the same process. Otherwise the
+ * signal takes its usual course. This does nothing on systems other than Linux, or without koffi's binary.
+ */
+export function catchMappedFileFaults(onFault: (signal: string) => boolean): void {
+  if (process.platform !== 'linux') return;
+  let koffi: typeof import('koffi');
+  try {
+    koffi = loadPackage('koffi');
+  } catch {
+    return;
+  }
+  const libc = koffi.load(null);
+  const setHandler = libc.func('void *signal(int, void *)');
+  const alarm = libc.func('unsigned int alarm(unsigned int)');
+  const raise = libc.func('int raise(int)');
+  const fcntl = libc.func('int fcntl(int, int, int)');
+  const execv = libc.func('int execv(const char *, const char **)');
+  const names = new Map([
+    [SIGBUS, 'SIGBUS'],
+    [SIGSEGV, 'SIGSEGV'],
+  ]);
+  const handle = (signal: number): void => {
+    for (const each of [...names.keys(), SIGALRM]) setHandler(each, SIG_DFL);
+    alarm(HANDLER_SECONDS_MAX);
+    if (onFault(names.get(signal)!)) {
+      alarm(0);
+      // Node.js marks the standard streams to be closed by exec.
+      for (const fd of [0, 1, 2]) fcntl(fd, F_SETFD, 0);
+      execv(process.execPath, [process.execPath, ...process.execArgv, ...process.argv.slice(1), null]);
+    }
+    raise(signal);
+  };
+  const handler = koffi.register(handle, koffi.pointer(koffi.proto('void', ['int'])));
+  for (const signal of names.keys()) setHandler(signal, handler);
+}

@@ -1,0 +1,125 @@
+/** The peer port of a member that is being repaired. It takes snapshots for the repair, and no message of Raft. */
+import type { Clock, HttpCaller, LogSink } from '../../platform/index.js';
+import type {
+  PeerStatus,
+  RepairNetwork,
+  RepairRequest,
+  RepairSnapshotMessage,
+  SnapshotWriter,
+} from '../../server/index.js';
+import { decodeUtf8, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
+import { API_VERSION } from '../../wire/index.js';
+import { CALL_TIMEOUT_FACTOR } from '../limits.js';
+import { PeerLog } from '../peer-log.js';
+import { announcedUrls, idOf, refusal } from './admission.js';
+import type { EtcdSelf } from './environment.js';
+import type { IncomingRequest, Respond } from './incoming-request.js';
+import { IncomingSnapshot, type SnapshotEnvironment } from './incoming-snapshot.js';
+import {
+  decodeStatus,
+  encodeRepairJson,
+  REPAIR_PATH,
+  REPAIR_SNAPSHOT_PATH,
+  STATUS_PATH,
+} from './repair-messages.js';
+import { Requests, type WholeAnswer } from './requests.js';
+
+export interface RepairPeerNetworkOptions {
+  readonly self: Omit<EtcdSelf, 'peerUrls'>;
+  readonly http: HttpCaller;
+  readonly clock: Clock;
+  readonly log: LogSink;
+  readonly electionMs: number;
+}
+
+/** More than any cluster has. */
+const CALLERS_MAX = 64;
+
+export class RepairPeerNetwork implements RepairNetwork {
+  readonly callers = new Set<string>();
+  readonly #options: RepairPeerNetworkOptions;
+  readonly #env: SnapshotEnvironment;
+  readonly #requests: Requests;
+  readonly #incoming = new Set<IncomingSnapshot>();
+  #begin: ((message: RepairSnapshotMessage) => SnapshotWriter | undefined) | undefined;
+
+  constructor(options: RepairPeerNetworkOptions) {
+    const { self, clock, log } = options;
+    this.#options = options;
+    this.#env = {
+      self: { ...self, peerUrls: [] },
+      version: () => API_VERSION,
+      clock,
+      log: new PeerLog(clock, log),
+    };
+    this.#requests = new Requests(options);
+  }
+
+  async status(url: string): Promise<PeerStatus> {
+    const answer = await this.#send('GET', url, STATUS_PATH, EMPTY_BYTES);
+    if (typeof answer === 'string') return { kind: 'silent' };
+    if (answer.status !== 200) return { kind: answer.status === 404 ? 'unable' : 'silent' };
+    try {
+      return decodeStatus(answer.body);
+    } catch (error) {
+      if (!(error instanceof MalformedError)) throw error;
+      return { kind: 'unable' };
+    }
+  }
+
+  async request(url: string, request: RepairRequest): Promise<string | undefined> {
+    const answer = await this.#send('POST', url, REPAIR_PATH, encodeRepairJson(request));
+    if (typeof answer === 'string') return answer;
+    return answer.status === 202
+      ? undefined
+      : decodeUtf8(answer.body, 0, answer.body.length).trim().slice(0, 200);
+  }
+
+  #send(
+    method: 'GET' | 'POST',
+    server: string,
+    path: string,
+    body: Uint8Array,
+  ): Promise<WholeAnswer | string> {
+    const { self, electionMs } = this.#options;
+    const headers = { 'X-Etcd-Cluster-ID': self.clusterId.toString(16) };
+    const request = { method, server, path, headers, body, sharesConnection: true };
+    return new Promise((resolve) => this.#requests.send(request, CALL_TIMEOUT_FACTOR * electionMs, resolve));
+  }
+
+  receive(begin: (message: RepairSnapshotMessage) => SnapshotWriter | undefined): void {
+    this.#begin = begin;
+  }
+
+  serve(request: IncomingRequest, respond: Respond): void {
+    const { self } = this.#options;
+    const isOwnCluster = idOf(request.header('x-etcd-cluster-id')) === self.clusterId;
+    for (const url of isOwnCluster ? announcedUrls(request) : []) {
+      if (this.callers.size < CALLERS_MAX) this.callers.add(url);
+    }
+    if (isOwnCluster && request.path === STATUS_PATH) {
+      respond({ status: 200, headers: {}, body: encodeRepairJson({ kind: 'repairing', id: self.memberId }) });
+    } else if (isOwnCluster && request.path.startsWith(REPAIR_SNAPSHOT_PATH)) {
+      this.#takeSnapshot(request, respond);
+    } else {
+      respond(refusal(this.#env, 503, 'the member is being repaired'));
+    }
+  }
+
+  #takeSnapshot(request: IncomingRequest, respond: Respond): void {
+    const ticket = request.path.slice(REPAIR_SNAPSHOT_PATH.length);
+    const from = idOf(request.header('x-server-from')) ?? 0n;
+    const snapshot = new IncomingSnapshot(from, request, respond, this.#env, {
+      beginSnapshot: (message) => this.#begin?.({ ...message, ticket }),
+      onEnd: (ended) => void this.#incoming.delete(ended),
+    });
+    this.#incoming.add(snapshot);
+  }
+
+  stop(): void {
+    this.#begin = undefined;
+    for (const snapshot of [...this.#incoming]) snapshot.end(503, 'the repair has ended');
+    this.#requests.stop();
+    this.#options.http.close();
+  }
+}

@@ -1,0 +1,72 @@
+/** Decides which peers may supply the data for a repair. */
+import { NOBODY } from '../../raft/index.js';
+import type { ServingStatus } from './repair-answers.js';
+import type { PeerStatus } from './repair-network.js';
+
+/** The responses of one round, by peer URL. */
+export type Statuses = ReadonlyMap<string, PeerStatus>;
+
+export interface Donor {
+  readonly url: string;
+  readonly status: ServingStatus;
+}
+
+export type Choice =
+  | { readonly kind: 'ask'; readonly donors: readonly Donor[] }
+  /** `hasLeader` means that the cluster works without this member, which could therefore be replaced. */
+  | { readonly kind: 'wait'; readonly reason: string; readonly hasLeader: boolean }
+  | { readonly kind: 'impossible'; readonly reason: string };
+
+/** With up to four voters, a majority without the damaged member consists of all the others. */
+const VOTERS_ALL_IN_QUORUM = 4;
+
+export function chooseDonors(self: bigint, hasLostLog: boolean, statuses: Statuses): Choice {
+  const serving = [...statuses].flatMap(([url, status]) =>
+    status.kind === 'serving' ? [{ url, status }] : [],
+  );
+  if (serving.some(({ status }) => status.removed.includes(self))) {
+    return { kind: 'impossible', reason: 'the member has been removed from the cluster' };
+  }
+  if (serving.length === 0) {
+    const all = [...statuses.values()];
+    if (all.length > 0 && all.every(({ kind }) => kind === 'unable')) {
+      return { kind: 'impossible', reason: 'its peers are etcd or an older release, and cannot repair it' };
+    }
+    return { kind: 'wait', reason: 'no peer with intact data responds', hasLeader: false };
+  }
+  // The database is derived from the log, so any committed state will do, and no leader is needed.
+  return hasLostLog ? chooseLeader(self, serving, statuses) : { kind: 'ask', donors: serving };
+}
+
+/**
+ * A member that has lost its log may also have lost a vote, which some candidate could still count. That is harmless if
+ * the candidate's term is not above the leader's, so every other voter must have reported such a term since.
+ */
+function chooseLeader(self: bigint, serving: readonly Donor[], statuses: Statuses): Choice {
+  const newest = serving.reduce((a, b) => (b.status.term > a.status.term ? b : a)).status;
+  const statusOf = (id: bigint): PeerStatus['kind'] => {
+    const urls = newest.members.find((member) => member.id === id)?.peerUrls ?? [];
+    const isUnable = urls.some((url) => statuses.get(url)?.kind === 'unable');
+    const own = [...statuses.values()].find((status) => 'id' in status && status.id === id);
+    return own?.kind ?? (isUnable ? 'unable' : 'silent');
+  };
+  const leader = serving.find(({ status }) => status.leader === status.id && status.term === newest.term);
+  if (leader === undefined) {
+    if (newest.leader !== NOBODY && statusOf(newest.leader) === 'unable') {
+      return {
+        kind: 'impossible',
+        reason: 'the leader is etcd or an older release, and cannot repair a log',
+      };
+    }
+    return { kind: 'wait', reason: 'the other members have no leader', hasLeader: false };
+  }
+  const { voters } = leader.status;
+  const others = voters.length > VOTERS_ALL_IN_QUORUM ? voters.filter((id) => id !== self) : [];
+  if (others.some((id) => statusOf(id) === 'unable')) {
+    return { kind: 'impossible', reason: 'a voter is etcd or an older release, and cannot report its term' };
+  }
+  const silent = others.find((id) => statusOf(id) === 'silent');
+  if (silent === undefined) return { kind: 'ask', donors: [leader] };
+  const reason = `member ${silent.toString(16)} does not respond, and may hold a vote of this member; start it or remove it`;
+  return { kind: 'wait', reason, hasLeader: true };
+}

@@ -1,0 +1,45 @@
+/** Makes a received snapshot the state of a member that is being repaired. A crash at any point repeats the repair. */
+import type { Disk } from '../../platform/index.js';
+import { type HardState, NOBODY } from '../../raft/index.js';
+import type { Identity } from '../../state-machine/index.js';
+import { setLogAside, Wal, type WalCreateOptions } from '../../storage/index.js';
+import type { ReceivedState } from './repair-intake.js';
+
+export interface LogPlace {
+  readonly disk: Disk;
+  readonly walDir: string;
+  readonly options: WalCreateOptions;
+}
+
+/** Keeps the term, the vote and the entries after the snapshot, so the member breaks no promise that it has made. */
+export async function installBesideLog({ snapshot, staged }: ReceivedState, place: LogPlace): Promise<void> {
+  const { wal, recovered } = await Wal.open(place.disk, place.walDir, place.options);
+  try {
+    const hardState = covering(recovered.hardState, snapshot);
+    await new Promise<void>((resolve, reject) => {
+      wal.append(hardState, [], (error) => (error === undefined ? resolve() : reject(error)), snapshot);
+    });
+  } finally {
+    await wal.close();
+  }
+  staged.promote();
+}
+
+/** The member takes the leader's term. It counts as having voted for that leader, so it cannot vote twice in the term. */
+export async function installWithNewLog(
+  { snapshot, staged, from, term }: ReceivedState,
+  { clusterId, memberId }: Identity,
+  { disk, walDir, options }: LogPlace,
+): Promise<void> {
+  await setLogAside(disk, walDir);
+  const hardState = covering({ term, vote: from, commit: 0 }, snapshot);
+  const metadata = { clusterId, memberId, protocol: 'etcd' } as const;
+  const wal = await Wal.create(disk, walDir, metadata, { ...options, marker: snapshot, hardState });
+  await wal.close();
+  staged.promote();
+}
+
+function covering(state: HardState, { index, term }: ReceivedState['snapshot']): HardState {
+  const commit = Math.max(state.commit, index);
+  return term > state.term ? { term, vote: NOBODY, commit } : { ...state, commit };
+}

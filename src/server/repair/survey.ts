@@ -1,0 +1,77 @@
+/** Finds out what is still intact in the files of a damaged member. It changes nothing. */
+import { Cluster } from '../../membership/index.js';
+import type { ReplaceableBackend } from '../../mvcc/index.js';
+import type { Disk } from '../../platform/index.js';
+import { EntryKind } from '../../raft/index.js';
+import { type Identity, Persisted } from '../../state-machine/index.js';
+import { DamageError, MalformedError } from '../../stdx/index.js';
+import { type Checksum, CorruptWalError, type Replay, recoverWal, Wal } from '../../storage/index.js';
+
+export interface SurveyPorts {
+  readonly disk: Disk;
+  readonly checksum: Checksum;
+  /** Rejects with DamageError if the database cannot be opened. */
+  openBackend(): Promise<ReplaceableBackend>;
+}
+
+export interface Survey {
+  /** Undefined if neither the log nor the database has it. */
+  readonly identity: Identity | undefined;
+  /** Undefined if the log may have lost anything. */
+  readonly log: Replay | undefined;
+  readonly isDatabaseUsable: boolean;
+  /** The peer URLs of the other members; undefined if the files do not tell. */
+  readonly peerUrls: readonly string[] | undefined;
+}
+
+export async function surveyDamage(damage: DamageError, walDir: string, ports: SurveyPorts): Promise<Survey> {
+  const { replay, isIntact } = await readLog(walDir, ports);
+  const database = await readDatabase(ports);
+  const identity = replay?.metadata ?? database?.persisted.identity;
+  const isWhole = isIntact && (database?.persisted.appliedIndex ?? 0) <= replay!.lastIndex;
+  const log = isWhole && damage.part !== 'log' ? replay : undefined;
+  const members = database?.cluster.list() ?? [];
+  const others = members.flatMap(({ id, peerUrls }) => (id === identity?.memberId ? [] : peerUrls));
+  return {
+    identity,
+    log,
+    isDatabaseUsable: database !== undefined && damage.part !== 'database',
+    peerUrls: members.length > 0 || (log !== undefined && isAloneIn(log)) ? others : undefined,
+  };
+}
+
+function isAloneIn({ marker, entries }: Replay): boolean {
+  const { voters, learners } = marker.confState;
+  return voters.length + learners.length === 1 && entries.every(({ kind }) => kind === EntryKind.NORMAL);
+}
+
+async function readLog(
+  walDir: string,
+  { disk, checksum }: SurveyPorts,
+): Promise<{ readonly replay: Replay | undefined; readonly isIntact: boolean }> {
+  if (!(await Wal.exists(disk, walDir))) return { replay: undefined, isIntact: false };
+  try {
+    return { replay: (await recoverWal(disk, walDir, checksum)).replay, isIntact: true };
+  } catch (error) {
+    if (!(error instanceof CorruptWalError)) throw error;
+    return { replay: error.intactPart, isIntact: false };
+  }
+}
+
+async function readDatabase(
+  ports: SurveyPorts,
+): Promise<{ readonly cluster: Cluster; readonly persisted: Persisted } | undefined> {
+  let backend: ReplaceableBackend | undefined;
+  try {
+    backend = await ports.openBackend();
+    const cluster = new Cluster();
+    const persisted = new Persisted(cluster);
+    persisted.restore(backend);
+    return { cluster, persisted };
+  } catch (error) {
+    if (error instanceof DamageError || error instanceof MalformedError) return undefined;
+    throw error;
+  } finally {
+    await backend?.close();
+  }
+}
