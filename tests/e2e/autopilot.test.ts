@@ -176,6 +176,22 @@ test('a member may move with or without its data, but not while its name is in u
   await settled([a, twin, moved]);
 });
 
+test('a learner that cannot be reached is not promoted, and makes way for the next member', async (t) => {
+  const cluster = await prepare(t, { flags });
+  await cluster.start();
+  const elsewhere = `--listen-peer-urls=http://127.0.0.1:${await freePort()}`;
+  const stuck = await newcomer(t, 'stuck', cluster.members, { flags: [elsewhere] });
+  stuck.spawn();
+  await logs(stuck, /ready to serve client requests/);
+  const b = cluster.members[1]!;
+  await loseDisk(b);
+  b.spawn();
+  await logs(b, /removed member stuck .* blocks the next member/);
+  await settled(cluster.members);
+  await logs(stuck, /"action":"set-data-aside"/);
+  assert.doesNotMatch(stuck.log, /promote-learner/);
+});
+
 test('all members may move at once', async (t) => {
   const [old, next] = [await prepare(t, { flags }), await prepare(t, { flags })];
   await old.start();
