@@ -36,6 +36,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
   const server = new Server({
     config,
     log,
+    onStandby: () => void notifyServiceManager('READY=1', log),
     onFailure: ({ name, message, stack }) => {
       log.log('fatal', 'the member cannot go on', {
         error: message,

@@ -25,6 +25,16 @@ export const CATALOG: readonly Listed[] = [
     async () => (await import('./commands/watch.js')).watch,
   ),
   listed(
+    'history',
+    'Shows the changes of a key or a range of keys',
+    async () => (await import('./commands/history.js')).history,
+  ),
+  listed(
+    'undo',
+    'Brings a key or a range of keys back to an earlier time or revision',
+    async () => (await import('./commands/undo.js')).undo,
+  ),
+  listed(
     'compaction',
     'Discards the history before a revision',
     async () => (await import('./commands/compaction.js')).compaction,

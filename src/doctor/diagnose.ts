@@ -1,4 +1,5 @@
 /** All checks, errors first. */
+import { checkBackup } from './checks/backup.js';
 import { checkCertificates } from './checks/certificates.js';
 import { checkClocks } from './checks/clocks.js';
 import { checkClusters } from './checks/clusters.js';
@@ -24,6 +25,7 @@ const CHECKS: readonly Check[] = [
   checkEndpoints,
   checkMembers,
   checkHashes,
+  checkBackup,
   checkCertificates,
   checkExposure,
   checkProgress,

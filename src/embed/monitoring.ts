@@ -54,7 +54,10 @@ export function openMonitoring(
     featureGates,
   };
   const runtime = new RuntimeMetrics();
-  const writeMetrics = (out: Exposition): void => writeMemberMetrics(out, measured);
+  const writeMetrics = (out: Exposition): void => {
+    writeMemberMetrics(out, measured);
+    open.backup?.writeMetrics(out);
+  };
   const metrics = metricsEndpoint(writeMetrics, () => runtime.text());
   return {
     calls,

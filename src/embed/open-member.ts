@@ -29,6 +29,7 @@ import {
 } from '../server/index.js';
 import { MalformedError, must } from '../stdx/index.js';
 import { type DataDir, type IndexImageFile, Wal } from '../storage/index.js';
+import type { MemberBackup } from './backup/member-backup.js';
 import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
 import { discoverByRegistry } from './discovery/discover-by-registry.js';
@@ -53,6 +54,8 @@ export interface OpenMember {
   readonly network: ServedPeerNetwork;
   readonly wal: Wal;
   readonly logins: Logins;
+  /** Set by the server if `--backup-url` is. */
+  backup?: MemberBackup | undefined;
   /** The etcd version that the member reports. */
   readonly etcdVersion: () => string;
 }

@@ -41,6 +41,7 @@ import { type DataDir, Wal } from '../storage/index.js';
 import { type ServiceTable, SlowCalls } from '../transport/index.js';
 import { API_VERSION, Reason } from '../wire/index.js';
 import { Steering } from './autopilot/steering.js';
+import { backupOf, standBy, startPortsOf } from './backup/hooks.js';
 import { Closing } from './closing.js';
 import { withAssignedPorts } from './config/assigned-ports.js';
 import type { ServerConfig } from './config/server-config.js';
@@ -220,6 +221,8 @@ export interface ServerParts {
   readonly openStorage?: OpenStorage;
   /** Called synchronously when a serving member hits a fatal error, before any further response is sent. */
   readonly onFailure?: (error: Error) => void;
+  /** Called when a standby serves. The start goes on when it is promoted. */
+  readonly onStandby?: () => void;
 }
 
 /** One member with its ports, in this process. It touches neither the process's signals nor its exit code. */
@@ -367,6 +370,7 @@ export class Server {
     const closing = this.#closing;
     const storage = await openStorage(config, log, closing);
     const { folders } = storage;
+    if (!(await standBy({ ...this.#parts, config, storage, closing }))) return closing.run();
     const tls = await openTls(config, folders.path, log);
     const connections = new OpenConnections(fileDescriptorLimit(), log);
     const steering = new Steering({ config, storage, tls: tls.peers, log, actions: this.actions, closing });
@@ -395,12 +399,14 @@ export class Server {
       this.#onFatal(error, storage);
     };
     const events = { onFatal: fatal, onRemoved: () => this.#onRemoved(folders.path) };
-    const ports = { events, ...steering.startPorts(() => metricsListeners.answerWhileWaiting()) };
+    const onWait = (): void => metricsListeners.answerWhileWaiting();
+    const ports = { events, ...(await startPortsOf({ config, storage, log, closing, steering, onWait })) };
     const open: OpenMember = await openMember(this.#config, storage, log, closing, tls.peers, ports);
     const { member } = open;
     closing.add(() => peerListeners.close());
     closing.add(() => member.stop());
     steering.attach(member, open.backend, events);
+    open.backup = await backupOf(config, member, folders, log, closing);
     const api = openApi(config, log, open, { actions: this.actions, peerTls: tls.peers, closing, fatal });
     servePeers(open, api, peerListeners, report, fatal);
     // Metrics are served early, so that monitoring sees that the member is waiting for its peers.
@@ -411,6 +417,7 @@ export class Server {
     if (failure !== undefined) throw failure;
     if (closing.hasBegun) return closing.run();
     api.inspection.start();
+    open.backup?.start();
     const compactor = startAutoCompaction(config, member, log);
     closing.add(() => compactor?.stop());
     closing.add(startProtocolMaintenance(config, open, tls.peers, log));

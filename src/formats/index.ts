@@ -26,6 +26,8 @@ export {
   importRecords,
   importSnapshot,
   type RecordTarget,
+  raiseRevision,
+  writeMembership,
 } from './snapshot/snapshot-import.js';
 export { readSnapshotStatus, type SnapshotStatus } from './snapshot/snapshot-status.js';
 export { SnapshotFileWriter } from './snapshot/snapshot-writer.js';

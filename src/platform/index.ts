@@ -18,4 +18,5 @@ export type { LogLevel, LogSink } from './log-sink.js';
 export { bytesText, databaseSizeFields, defragmentationFields, durationText } from './log-text.js';
 export type { PasswordHasher } from './password-hasher.js';
 export type { Random } from './random.js';
+export { parseTime, TimeTextError, timeText } from './time-text.js';
 export type { SignedLogin, TokenSigner } from './token-signer.js';

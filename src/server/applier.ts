@@ -48,7 +48,7 @@ export class Applier {
   readonly #clock: Clock;
   readonly #sink: LogSink;
   readonly #counters: MemberCounters;
-  readonly #observer: MemberObserver | undefined;
+  observer: MemberObserver | undefined;
   readonly #appliedLog: AppliedLog;
   readonly #warningMs: number;
   readonly #pauseMs: number;
@@ -84,7 +84,7 @@ export class Applier {
     this.#sink = parts.sink;
     this.#counters = parts.counters;
     this.#entries = parts.entries;
-    this.#observer = parts.observer;
+    this.observer = parts.observer;
     this.#appliedLog = new AppliedLog(parts.machine, parts.sink);
     this.#warningMs = options.warningApplyMs ?? WARNING_APPLY_MS_DEFAULT;
     this.#pauseMs = options.applyPauseMs ?? 0;
@@ -145,7 +145,7 @@ export class Applier {
       const isApplied = count === 0 && this.#machine.isBusy ? this.#applyMore(entry) : this.#apply(entry);
       if (!isApplied) break;
       count++;
-      this.#observer?.applied(entry, store.revision);
+      this.observer?.applied(entry, store.revision);
       if (store.slice.isOver || this.#answers === SLICE_ANSWERS) break;
       if (isLong(entry) && this.#clock.now() - sliceBegan >= SLICE_MS) break;
     }

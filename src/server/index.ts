@@ -6,7 +6,7 @@ export { type AutopilotSettings, urlsOf, wantedOf } from './autopilot/settings.j
 export { SpaceKeeper } from './autopilot/space-keeper.js';
 export type { TransferContinuation } from './leadership.js';
 export type { LeaseForwarder, LeaseResponder, LeaseTimeToLive } from './lease/lease-forwarder.js';
-export { LeaseKeeper } from './lease/lease-keeper.js';
+export { LeaseKeeper, leaseTtlMin } from './lease/lease-keeper.js';
 export { ASK_TO_JOIN_MS, SNAPSHOT_CHUNK_BYTES, SNAPSHOT_SLICE_RECORDS } from './limits.js';
 export { StorageGuard } from './log/storage-guard.js';
 export { type LoginOptions, Logins } from './logins.js';
@@ -23,6 +23,7 @@ export { MemberCounters } from './member-counters.js';
 export type { MemberEvents, MemberObserver } from './member-parts.js';
 export type { HostResolver } from './membership/peer-urls.js';
 export { promotionRefusal } from './membership/promotion-check.js';
+export { fetchRemoteCluster } from './membership/remote-members.js';
 export { oldPeerAmong } from './membership/remote-protocol.js';
 export {
   type MemberAnswers,

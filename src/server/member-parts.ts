@@ -51,7 +51,7 @@ export interface MemberEvents {
   onRemoved(): void;
 }
 
-/** Lets a simulator observe a member without changing it. */
+/** Lets a simulator or a backup observe a member without changing it. */
 export interface MemberObserver {
   /** The state machine has applied an entry, and the store is now at `revision`. */
   applied(entry: Entry, revision: number): void;

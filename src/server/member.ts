@@ -4,7 +4,14 @@
  */
 import type { Credentials } from '../auth/index.js';
 import type { Clock, LogSink, Timer } from '../platform/index.js';
-import { NOBODY, type NodeId, type RaftNode, type RaftStatus } from '../raft/index.js';
+import {
+  type Entry,
+  type MemoryStorage,
+  NOBODY,
+  type NodeId,
+  type RaftNode,
+  type RaftStatus,
+} from '../raft/index.js';
 import type { HeaderWriter, StateMachine } from '../state-machine/index.js';
 import { assert, DamageError, encodeLossless } from '../stdx/index.js';
 import type { RequestKind } from '../wire/index.js';
@@ -17,7 +24,7 @@ import { LogWriter, type WriteOrder } from './log/log-writer.js';
 import { StorageGuard } from './log/storage-guard.js';
 import { StateMaintenance } from './maintenance/state-maintenance.js';
 import { MemberCounters } from './member-counters.js';
-import type { MemberEvents, MemberOptions, MemberParts } from './member-parts.js';
+import type { MemberEvents, MemberObserver, MemberOptions, MemberParts } from './member-parts.js';
 import { Publication } from './membership/publication.js';
 import { Reconfiguration } from './membership/reconfiguration.js';
 import { Roster } from './membership/roster.js';
@@ -45,6 +52,7 @@ export class Member {
   readonly guard: StorageGuard;
   readonly maintenance: StateMaintenance;
   readonly #node: RaftNode;
+  readonly #log: MemoryStorage;
   readonly #sink: LogSink;
   readonly #proposals: Proposals;
   readonly #reads: ReadBarrier;
@@ -74,6 +82,7 @@ export class Member {
     this.clock = parts.clock;
     this.#events = parts.events;
     this.#node = parts.node;
+    this.#log = parts.log;
     this.#sink = parts.sink;
     const random = (): number => Math.floor((parts.random.float() * parts.entries.requestIds) / 2);
     this.#proposals = new Proposals(random(), parts.entries, counters, options.proposalBytesMax);
@@ -229,6 +238,14 @@ export class Member {
 
   raftStatus(): RaftStatus {
     return this.#node.status();
+  }
+
+  /** Registers the single observer of applied entries, and returns the applied entries that the log still has. */
+  observe(observer: MemberObserver): readonly Entry[] {
+    assert(this.#applier.observer === undefined, 'there is only one observer');
+    this.#applier.observer = observer;
+    const [first, last] = [this.#log.firstIndex(), this.machine.appliedIndex];
+    return first > last ? [] : this.#log.entries(first, last + 1, Number.POSITIVE_INFINITY);
   }
 
   /** Starts the member. Resolves when it has published itself and serves clients. */

@@ -12,6 +12,8 @@ export const ETCD_PEERS_KEY = encodeUtf8('etcd_peers');
 export class EtcdPeers {
   /** How many contested requests this process has applied. */
   contestedCount = 0;
+  /** Rises whenever {@link describe} may have changed. */
+  changeCount = 0;
   /** The members that run etcd, and their releases. */
   readonly #present = new Map<bigint, string>();
   /** The members that have not reconnected, and so have not restarted, since this member applied an alarm. */
@@ -34,6 +36,7 @@ export class EtcdPeers {
 
   /** A member has connected. `release` is undefined if it runs Quoin. */
   noteConnected(id: bigint, release: string | undefined): void {
+    this.changeCount++;
     this.#sinceAlarm.delete(id);
     if (release === undefined) return this.#forget(id);
     this.#isChanged ||= this.#present.get(id) !== release;
@@ -47,6 +50,7 @@ export class EtcdPeers {
   #forget(id: bigint): void {
     const release = this.#present.get(id);
     if (release === undefined) return;
+    this.changeCount++;
     this.#present.delete(id);
     this.#former = release;
     this.#isChanged = true;
@@ -55,12 +59,36 @@ export class EtcdPeers {
   /** Takes the {@link lastRelease} of a Quoin peer, unless this member knows one itself. */
   noteFormer(release: string): void {
     if (this.lastRelease !== '') return;
+    this.changeCount++;
     this.#former = release;
     this.#isChanged = true;
   }
 
   noteAlarmRaised(): void {
+    this.changeCount++;
     this.#sinceAlarm = new Set(this.#present.keys());
+  }
+
+  /** Returns this knowledge as text, so that a replay elsewhere can apply entries as this member does. */
+  describe(): string {
+    const present = [...this.#present].map(([id, release]) => [
+      String(id),
+      release,
+      this.#sinceAlarm.has(id),
+    ]);
+    return JSON.stringify([this.#former, present]);
+  }
+
+  /** Replaces this knowledge with what {@link describe} returned. */
+  adopt(description: string): void {
+    const [former, present] = JSON.parse(description) as [string, [string, string, boolean][]];
+    this.#former = former;
+    this.#present.clear();
+    this.#sinceAlarm.clear();
+    for (const [id, release, isSinceAlarm] of present) {
+      this.#present.set(BigInt(id), release);
+      if (isSinceAlarm) this.#sinceAlarm.add(BigInt(id));
+    }
   }
 
   /**

@@ -5,6 +5,16 @@ const loadHashKv = async () => (await import('./commands/hashkv.js')).hashKv;
 
 export const CATALOG: readonly Listed[] = [
   {
+    path: ['backup', 'list'],
+    summary: 'Lists the times and revisions that an archive can restore',
+    load: async () => (await import('./commands/backup-list.js')).backupList,
+  },
+  {
+    path: ['backup', 'verify'],
+    summary: 'Replays an archive and compares it with the hashes that the cluster recorded',
+    load: async () => (await import('./commands/backup-verify.js')).backupVerify,
+  },
+  {
     path: ['completion'],
     summary: 'Generates the autocompletion script for the specified shell',
     load: async () => (await import('./commands/completion.js')).completionOf(CATALOG),
@@ -39,6 +49,11 @@ export const CATALOG: readonly Listed[] = [
     summary: 'Checks whether Quoin can take over the data directory of a stopped etcd member',
     load: async () => (await import('./commands/preflight.js')).preflight,
   },
+  {
+    path: ['restore'],
+    summary: 'Restores an archive to a time, a revision or its latest state',
+    load: async () => (await import('./commands/restore.js')).restore,
+  },
   { path: ['snapshot', 'hashkv'], summary: 'Does the same as hashkv', load: loadHashKv },
   {
     path: ['snapshot', 'restore'],
@@ -49,6 +64,11 @@ export const CATALOG: readonly Listed[] = [
     path: ['snapshot', 'status'],
     summary: 'Prints the status of a snapshot file',
     load: async () => (await import('./commands/snapshot-status.js')).snapshotStatus,
+  },
+  {
+    path: ['standby', 'promote'],
+    summary: 'Turns a running standby into a member of a new cluster',
+    load: async () => (await import('./commands/standby-promote.js')).standbyPromote,
   },
   {
     path: ['truncate-log'],

@@ -52,3 +52,9 @@ export function printFields(format: string, row: readonly Field[]): void {
 export function checkFormat(format: string): void {
   if (!FORMATS.includes(format)) throw new CommandError('unsupported output format', 4);
 }
+
+/** For results that have no fixed fields. Throws CommandError. */
+export function checkListFormat(format: string, formats: readonly string[] = ['simple', 'json']): void {
+  checkFormat(format);
+  if (!formats.includes(format)) throw new CommandError(`${format} not supported as output format`, 4);
+}

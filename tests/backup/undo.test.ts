@@ -7,7 +7,7 @@ import { connectRpc } from '../../src/node/client/rpc-client.js';
 import { systemClock } from '../../src/node/clock.js';
 import { applyUndo, planUndo, storedHistory, storedPast, type UndoOptions } from '../../src/undo/index.js';
 
-const server = await startServer();
+const server = await startServer({ memory: true });
 const client = connectRpc({ endpoints: [...server.endpoints] });
 const { rpc } = client;
 after(async () => {

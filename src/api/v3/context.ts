@@ -12,8 +12,12 @@ export interface ApiOptions {
   readonly version: string;
 }
 
-export interface ApiContext {
-  readonly member: Member;
+/** What reads need. A standby has this much, but no member. */
+export interface ReadContext {
+  readonly member: Pick<
+    Member,
+    'isLearner' | 'hasLeader' | 'hasFailed' | 'readsAreLocal' | 'readBarrier' | 'header' | 'clock'
+  >;
   readonly machine: StateMachine;
   readonly logins: Logins;
   readonly options: ApiOptions;
@@ -22,11 +26,15 @@ export interface ApiContext {
   readonly scratch: ByteWriter;
 }
 
+export interface ApiContext extends ReadContext {
+  readonly member: Member;
+}
+
 /** How much memory the scratch buffer may keep after a large response. */
 const SCRATCH_BYTES_KEPT = 4 * 1024 * 1024;
 
 /** Returns the scratch buffer, emptied. */
-export function emptyScratch(context: ApiContext): ByteWriter {
+export function emptyScratch(context: ReadContext): ByteWriter {
   context.scratch.resetWithin(SCRATCH_BYTES_KEPT);
   return context.scratch;
 }
@@ -63,7 +71,7 @@ export function refuseMalformedMessage(call: ServerCall, error: unknown): void {
  * requests that may be stale (`servesLearner`). The metadata `hasleader: true` asks for an error while no leader is
  * known.
  */
-export function admit(context: ApiContext, call: ServerCall, servesLearner = false): boolean {
+export function admit(context: ReadContext, call: ServerCall, servesLearner = false): boolean {
   const { member } = context;
   if (member.hasFailed) {
     refuse(call, Reason.STOPPED);

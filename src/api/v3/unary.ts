@@ -2,10 +2,10 @@
 import type { MethodHandler, ServerCall } from '../../transport/index.js';
 import type { MessageType } from '../../wire/index.js';
 import { identify, type Needed, refusalOf } from './auth/credentials.js';
-import { type ApiContext, admit, emptyScratch, refuse, refuseMalformed } from './context.js';
+import { admit, emptyScratch, type ReadContext, refuse, refuseMalformed } from './context.js';
 
 /** Sends the response of a call. */
-export function replyWith<T>(context: ApiContext, call: ServerCall, type: MessageType<T>, answer: T): void {
+export function replyWith<T>(context: ReadContext, call: ServerCall, type: MessageType<T>, answer: T): void {
   const scratch = emptyScratch(context);
   type.encode(scratch, answer);
   call.reply(scratch.buf, 0, scratch.len);
@@ -20,7 +20,7 @@ export interface MethodAccess {
 
 /** Wraps a handler that takes a decoded request and may respond later. */
 export function unaryMethod<T>(
-  context: ApiContext,
+  context: ReadContext,
   type: MessageType<T>,
   handle: (call: ServerCall, request: T) => void,
   { servesLearner = false, needs = 'nothing' }: MethodAccess = {},

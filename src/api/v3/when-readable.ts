@@ -2,11 +2,11 @@
 import type { Credentials } from '../../auth/index.js';
 import type { ServerCall } from '../../transport/index.js';
 import { identify } from './auth/credentials.js';
-import { type ApiContext, refuse } from './context.js';
+import { type ReadContext, refuse } from './context.js';
 
 /** Continues when the local state may be read and the caller is identified. */
 export function whenReadable(
-  context: ApiContext,
+  context: ReadContext,
   call: ServerCall,
   serializable: boolean,
   next: (caller: Credentials | undefined) => void,

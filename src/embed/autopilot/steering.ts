@@ -39,6 +39,8 @@ export interface SteeringParts {
   readonly closing: Closing;
 }
 
+export type StartPorts = Pick<BootstrapPorts, 'http' | 'waiting' | 'enrol' | 'listedUrls'>;
+
 const sha1 = (bytes: Uint8Array): Uint8Array => createHash('sha1').update(bytes).digest();
 
 function settingsOf({ config, storage, log }: SteeringParts): AutopilotSettings | undefined {
@@ -76,8 +78,11 @@ export class Steering {
     this.report.trusted = () => urlsOf(settings === undefined ? config.initialCluster : wantedOf(settings));
   }
 
-  /** Returns the ports for a start that may have no data. `onWait` is called whenever it has to wait for peers. */
-  startPorts(onWait: () => void): Pick<BootstrapPorts, 'http' | 'waiting' | 'enrol' | 'listedUrls'> {
+  /**
+   * Returns the ports for a start that may have no data. `onWait` is called whenever it has to wait for peers.
+   * `findToken` is for a cluster that starts from an archive.
+   */
+  startPorts(onWait: () => void, findToken?: () => Promise<string>): StartPorts {
     const { log: sink, actions, tls, closing } = this.#parts;
     const http = this.#http;
     const patience = new Patience(systemClock, sink, onWait);
@@ -95,6 +100,7 @@ export class Steering {
       actions,
       legacyProtocol: LEGACY_PROTOCOL,
       sendProposal: http.sendProposal,
+      findToken,
     });
     return { enrol: (emptyLog) => enrolment.run(emptyLog), listedUrls: this.#settings.candidates };
   }

@@ -12,6 +12,7 @@ import { KNOWN_FLAGS } from '../flags/flag-aliases.js';
 import { AuthTokenError, parseAuthToken } from './auth-token.js';
 import { AutoCompactionError, parseAutoCompaction } from './auto-compaction.js';
 import { type AutopilotConfig, readAutopilot } from './autopilot.js';
+import { type BackupConfig, readBackup } from './backup.js';
 import { ConfigError } from './config-error.js';
 import { notesOf } from './config-notes.js';
 import { type Discovery, readDiscovery } from './discovery.js';
@@ -34,7 +35,7 @@ const BCRYPT_COST_MIN = 4;
 const BCRYPT_COST_MAX = 31;
 const BCRYPT_COST_DEFAULT = 10;
 
-export interface ServerConfig extends Endpoints, TlsConfig, Logging {
+export interface ServerConfig extends BackupConfig, Endpoints, TlsConfig, Logging {
   readonly name: string;
   readonly dataDir: string;
   /** '' for `<data-dir>/member/wal`. */
@@ -177,7 +178,7 @@ function peerVersionOf(text: string, maxLearners: number): Pick<ServerConfig, 'p
   );
 }
 
-function toConfig(flags: ResolvedFlags): ServerConfig {
+function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig> {
   const text = (name: string): string => flags.value(name) as string;
   const number = (name: string): number => flags.value(name) as number;
   const list = (name: string): readonly string[] => flags.value(name) as readonly string[];
@@ -294,7 +295,7 @@ export function readServerConfig(argv: readonly string[], environment: Environme
   const flags =
     file === undefined ? resolveFlags(parsed, environment) : resolveFile(file, readConfigFile(file));
   try {
-    return { kind: 'run', config: toConfig(flags), flags };
+    return { kind: 'run', config: { ...toConfig(flags), ...readBackup(flags, environment) }, flags };
   } catch (error) {
     if (error instanceof UrlError || error instanceof AutoCompactionError || error instanceof AuthTokenError)
       throw new ConfigError(error.message, 1);

@@ -1,5 +1,6 @@
 /** Every flag of etcd's server, with its default and whether Quoin acts on it today. */
 import type { FlagKind, FlagSpec } from '../../flags/go-flags.js';
+import { BACKUP_FLAGS } from './backup-flags.js';
 
 type Row = readonly [
   name: string,
@@ -366,6 +367,9 @@ const ROWS: readonly Row[] = [
     'works',
     'File that holds --autopilot-size, and may change while the member runs. Quoin only.',
   ],
+  ...BACKUP_FLAGS.map(
+    ([name, kind, fallback, usage]): Row => [name, kind, fallback, 'works', `${usage} Quoin only.`],
+  ),
   ['enable-lab', 'bool', 'true', 'works', 'Serve the Raft Lab at /lab/ on the client port. Quoin only.'],
   [
     'feature-gates',

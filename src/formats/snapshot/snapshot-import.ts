@@ -5,10 +5,10 @@
  */
 import { type BoltCursor, type BoltFile, isBucket } from '../../bolt/index.js';
 import { Cluster, type Member } from '../../membership/index.js';
-import type { Backend, Table } from '../../mvcc/index.js';
+import type { Backend, BackendTransaction, Table } from '../../mvcc/index.js';
 import { EMPTY_CONF_STATE } from '../../raft/index.js';
 import { type Identity, KEY_NAME_BYTES_MAX, Persisted, packRecords } from '../../state-machine/index.js';
-import { copyOf, decodeUtf8, encodeUtf8, equalBytes } from '../../stdx/index.js';
+import { copyOf, decodeUtf8, EMPTY_BYTES, encodeUtf8, equalBytes } from '../../stdx/index.js';
 import {
   COPIED_BUCKETS,
   type CopiedBucket,
@@ -151,13 +151,27 @@ function readMarks(cursor: BoltCursor, marks: Map<string, number>): void {
 }
 
 /** Writes the state as if one entry per new member had been applied, so that all members start from the same index. */
-async function writeMembership(backend: Backend, { identity, members }: ImportOptions): Promise<void> {
+export async function writeMembership(
+  backend: Backend,
+  { identity, members }: Pick<ImportOptions, 'identity' | 'members'>,
+): Promise<void> {
+  const former: Uint8Array[] = [];
+  backend.scan('members', EMPTY_BYTES, undefined, (key) => former.push(copyOf(key)) > 0);
   const cluster = new Cluster();
   for (const member of members) cluster.add(member);
   const persisted = new Persisted(cluster);
   persisted.identity = identity;
   persisted.confState = { ...EMPTY_CONF_STATE, voters: cluster.list().map(({ id }) => id) };
-  await backend.commit((tx) => persisted.write(tx, members.length, 1));
+  await backend.commit((tx) => {
+    for (const key of former) tx.delete('members', key);
+    persisted.write(tx, members.length, 1);
+  });
+}
+
+/** Gives a complete state a higher revision and marks it as compacted, as `bumpRevision` does during an import. */
+export function raiseRevision(tx: BackendTransaction, revision: number): void {
+  tx.put('key', compactionMark(revision), EMPTY_BYTES);
+  tx.put('meta', encodeUtf8(SCHEDULED_COMPACTION), compactionMark(revision));
 }
 
 /** Gathers records and commits them many at a time. */

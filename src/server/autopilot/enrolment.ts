@@ -53,6 +53,8 @@ export interface EnrolmentParts extends FirstStartPorts {
   readonly random: Random;
   readonly actions: AutomaticActions;
   readonly sendProposal: SendProposal;
+  /** Replaces the token of the settings. It is called only while no cluster is running, and its result may change. */
+  readonly findToken?: (() => Promise<string>) | undefined;
 }
 
 /** Either the member can start, or it waits for this reason. */
@@ -81,10 +83,13 @@ export class Enrolment {
   #proposed = { what: '', at: 0, attempts: 0 };
   /** The member that last had this member's peer URL. */
   #former: ClusterMember | undefined;
+  /** The token of the cluster that this member would create, once it is known. */
+  #token: string | undefined;
 
   constructor(settings: AutopilotSettings, parts: EnrolmentParts) {
     this.#settings = settings;
     this.#parts = parts;
+    if (parts.findToken === undefined) this.#token = settings.token;
     this.#silent = new Durations(parts.clock);
     this.#learning = new Durations(parts.clock);
   }
@@ -99,7 +104,8 @@ export class Enrolment {
   }
 
   async #round(emptyLog: Identity | undefined): Promise<Outcome> {
-    const { name, peerUrls, token, mayFound } = this.#settings;
+    const { name, peerUrls, mayFound } = this.#settings;
+    const token = this.#token;
     const { survey, report } = this.#parts.waiting;
     const wanted = wantedOf(this.#settings);
     if (!this.#settings.candidates.has(name)) throw unlistedName(name);
@@ -108,17 +114,22 @@ export class Enrolment {
       return `${name} is not among the wanted members ${[...wanted.keys()].join(', ')}`;
     }
     const founding = foundingOf(
-      { name, initialCluster: wanted, initialClusterToken: token },
+      { name, initialCluster: wanted, initialClusterToken: token ?? '' },
       this.#parts.sha1,
     );
-    report.founds = mayFound ? founding.metadata.clusterId : undefined;
+    report.founds = mayFound && token !== undefined ? founding.metadata.clusterId : undefined;
     const answers = await survey.explore(urlsOf(wanted));
     const own = answerAt(answers, peerUrls);
     if ((own?.report ?? own?.cluster) !== undefined && own?.report?.instance !== report.instance) {
       return `another process responds at this member's peer URL ${peerUrls.join()}`;
     }
     const running = [...answers.values()].filter(isRunning).filter(hasHistory);
-    if (running.length === 0) return this.#found(founding, answers);
+    if (running.length === 0) {
+      if (mayFound) this.#token = (await this.#parts.findToken?.()) ?? token;
+      return this.#token === token
+        ? this.#found(founding, answers)
+        : 'the founders must agree on the state to restore';
+    }
     const clusterIds = new Set(running.map(({ cluster }) => cluster.clusterId.toString(16)));
     if (clusterIds.size > 1) return `the peers belong to different clusters: ${[...clusterIds].join(', ')}`;
     if (emptyLog !== undefined) return this.#take(emptyLog.memberId, running[0]!, answers);

@@ -12,25 +12,24 @@ import { ConfigError } from '../../embed/config/config-error.js';
 import { parseInitialCluster } from '../../embed/config/endpoints.js';
 import { parseMemberUrls, UrlError } from '../../embed/config/urls.js';
 import { type Database, openDatabase } from '../../embed/database.js';
+import { createRestoredLog } from '../../embed/restored-log.js';
 import { type Imported, importSnapshot, SnapshotError } from '../../formats/index.js';
 import type { Member } from '../../membership/index.js';
 import { CorruptStoreError, Store } from '../../mvcc/index.js';
-import { NODE_CRC32 } from '../../node/checksum.js';
 import { systemClock } from '../../node/clock.js';
 import { DataDirInUseError, DataDirLock } from '../../node/data-dir-lock.js';
 import { NodeDisk } from '../../node/disk.js';
 import { resolveHost } from '../../node/net/host-resolver.js';
 import { systemRandom } from '../../node/random.js';
 import type { LogSink } from '../../platform/index.js';
-import { EMPTY_CONF_STATE, NOBODY } from '../../raft/index.js';
 import { BootstrapError, type FirstStart, firstStart } from '../../server/index.js';
-import { type DataDir, openDataDir, Wal } from '../../storage/index.js';
+import { openDataDir, Wal } from '../../storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
 import { withSnapshotOfDatabase } from '../data-dir/database-copy.js';
 import { checkedBoltFile, integrityError, isQuoinDatabase, openSnapshot } from '../snapshot-input.js';
 
-interface RestoreFlags {
+export interface RestoreFlags {
   readonly name: string;
   readonly dataDir: string;
   readonly walDir: string;
@@ -102,7 +101,7 @@ export const snapshotRestore: Command = {
   },
 };
 
-function flagsOf(call: Call): RestoreFlags {
+export function flagsOf(call: Call): RestoreFlags {
   return {
     name: call.text('name'),
     dataDir: call.text('data-dir'),
@@ -148,7 +147,7 @@ async function restore(path: string, flags: RestoreFlags, log: LogSink): Promise
 }
 
 /** Ids and members of the cluster that the restored members will be. */
-async function newCluster(flags: RestoreFlags, log: LogSink): Promise<FirstStart> {
+export async function newCluster(flags: RestoreFlags, log: LogSink): Promise<FirstStart> {
   try {
     const advertised = flags.initialAdvertisePeerUrls.split(',');
     return await firstStart(
@@ -172,7 +171,7 @@ async function newCluster(flags: RestoreFlags, log: LogSink): Promise<FirstStart
 }
 
 /** Errors that the operator can fix become command errors. Anything else is a bug. */
-function commandErrorOf(error: unknown): unknown {
+export function commandErrorOf(error: unknown): unknown {
   const isExpected =
     error instanceof BootstrapError ||
     error instanceof ConfigError ||
@@ -183,7 +182,7 @@ function commandErrorOf(error: unknown): unknown {
   return isExpected ? new CommandError(error.message) : integrityError(error);
 }
 
-function checkTarget(dataDir: string, walDir: string): void {
+export function checkTarget(dataDir: string, walDir: string): void {
   if (existsSync(dataDir) && !isEmptyDir(dataDir)) {
     throw new CommandError(`data-dir ${JSON.stringify(dataDir)} not empty or could not be read`);
   }
@@ -228,7 +227,7 @@ async function fillDataDir(
     } finally {
       await backend.close();
     }
-    await createLog(disk, folders, start);
+    await createRestoredLog(disk, folders.walDir, start);
   } catch (error) {
     // This command created all of these files.
     const made = existed ? folders.memberDir : folders.path;
@@ -237,22 +236,6 @@ async function fillDataDir(
   } finally {
     await lock.release();
   }
-}
-
-async function createLog(
-  disk: NodeDisk,
-  folders: DataDir,
-  { metadata, founders }: FirstStart,
-): Promise<void> {
-  const index = founders.length;
-  const confState = { ...EMPTY_CONF_STATE, voters: founders.map(({ id }) => id) };
-  const wal = await Wal.create(disk, folders.walDir, metadata, {
-    checksum: NODE_CRC32,
-    random: systemRandom,
-    marker: { index, term: 1, confState },
-    hardState: { term: 1, vote: NOBODY, commit: index },
-  });
-  await wal.close();
 }
 
 function noteImported(imported: Imported, { bumpRevision }: RestoreFlags, log: LogSink): void {

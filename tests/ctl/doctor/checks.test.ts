@@ -237,6 +237,17 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
     withCounters({ quoin_disk_wal_fsync_recent_seconds: 0.6 }),
     'disk-sync-slow',
   ],
+  ['a backup that has stopped', withCounters({ quoin_backup_lag_seconds: 900 }), 'backup-behind'],
+  [
+    'a backup task that fails',
+    withCounters({ quoin_backup_lag_seconds: 1, quoin_backup_failing: 1 }),
+    'backup-failing',
+  ],
+  [
+    'a damaged archive',
+    withCounters({ quoin_backup_lag_seconds: 1, quoin_backup_damaged: 1 }),
+    'backup-damaged',
+  ],
   ['a disk that hangs', withCounters({ quoin_disk_wal_fsync_pending_seconds: 9 }), 'disk-stalled'],
   [
     'an etcd member whose disk has become slow',

@@ -7,7 +7,7 @@ import type { AuthRefusal, Credentials } from '../../../auth/index.js';
 import { authReason } from '../../../state-machine/index.js';
 import { type ServerCall, Status, type StreamCall } from '../../../transport/index.js';
 import { Reason, type Refusal } from '../../../wire/index.js';
-import { type ApiContext, refuse } from '../context.js';
+import { type ApiContext, type ReadContext, refuse } from '../context.js';
 
 const BEARER = 'Bearer ';
 
@@ -54,7 +54,7 @@ export function judgeAdmin(
  * Returns the user that the call's certificate names, with current permissions. As in etcd, this excludes calls marked
  * as coming from a gateway, whose certificate is the gateway's.
  */
-export function certifiedCaller(context: ApiContext, call: ServerCall): Credentials | undefined {
+export function certifiedCaller(context: ReadContext, call: ServerCall): Credentials | undefined {
   const user = call.certifiedName;
   if (user === undefined || call.metadata('grpcgateway-accept') !== undefined) return undefined;
   return { user, revision: context.machine.auth.revision };
@@ -64,7 +64,7 @@ export function certifiedCaller(context: ApiContext, call: ServerCall): Credenti
  * Continues once the caller is identified. An invalid token ends the call. Tokens are ignored while auth is disabled.
  */
 export function identify(
-  context: ApiContext,
+  context: ReadContext,
   call: ServerCall,
   next: (caller: Credentials | undefined) => void,
 ): void {
@@ -79,7 +79,7 @@ export function identify(
 }
 
 /** Returns the caller if it is known without waiting. Undefined means that {@link identify} must decide. */
-export function knownCaller(context: ApiContext, call: ServerCall): Credentials | undefined {
+export function knownCaller(context: ReadContext, call: ServerCall): Credentials | undefined {
   const token = tokenOf(call);
   return token === undefined ? certifiedCaller(context, call) : context.logins.known(token);
 }
@@ -88,7 +88,7 @@ export function knownCaller(context: ApiContext, call: ServerCall): Credentials 
 export type Needed = 'nothing' | 'user' | 'root';
 
 export function refusalOf(
-  context: ApiContext,
+  context: ReadContext,
   caller: Credentials | undefined,
   needed: Needed,
 ): Refusal | undefined {

@@ -22,7 +22,7 @@ import {
   RequestKind,
   type TxnRequest,
 } from '../../../wire/index.js';
-import { type ApiContext, admit, refuse, refuseMalformed } from '../context.js';
+import { type ApiContext, admit, type ReadContext, refuse, refuseMalformed } from '../context.js';
 import { propose } from '../propose.js';
 import { whenReadable } from '../when-readable.js';
 import { RangeMethod } from './range.js';
@@ -86,7 +86,7 @@ function txn(
   propose(context, call, RequestKind.TXN, buf, start, end);
 }
 
-function readTxn(context: ApiContext, queue: ReadQueue, call: ServerCall, request: TxnRequest): void {
+export function readTxn(context: ReadContext, queue: ReadQueue, call: ServerCall, request: TxnRequest): void {
   whenReadable(context, call, isSerializableTxn(request), (caller) => {
     const { permissions } = context.machine;
     const authRefusal = permissions.txn(caller, request) ?? permissions.upToDate(caller);

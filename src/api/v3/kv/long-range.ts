@@ -4,7 +4,7 @@ import { endRange } from '../../../state-machine/index.js';
 import { PieceWriter } from '../../../stdx/index.js';
 import type { ServerCall } from '../../../transport/index.js';
 import { Reason } from '../../../wire/index.js';
-import { ANSWER_TOO_LONG, type ApiContext, refuse } from '../context.js';
+import { ANSWER_TOO_LONG, type ReadContext, refuse } from '../context.js';
 import { ANSWER_BYTES_MAX, RANGE_SLICE_BYTES, RANGE_SLICE_VISITS } from '../limits.js';
 import type { LongRead, ReadQueue } from './read-queue.js';
 
@@ -18,7 +18,7 @@ const WITHOUT_AUTH = -1;
 const OUTCOME_BYTES_MAX = 16;
 
 export interface LongRangeParts {
-  readonly context: ApiContext;
+  readonly context: ReadContext;
   readonly queue: ReadQueue;
   readonly call: ServerCall;
   /** Continues the range. */
@@ -72,7 +72,7 @@ export class LongRange implements LongRead {
   }
 }
 
-function authRevisionOf(context: ApiContext): number {
+function authRevisionOf(context: ReadContext): number {
   const { auth } = context.machine;
   return auth.enabled ? auth.revision : WITHOUT_AUTH;
 }

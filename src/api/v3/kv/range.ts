@@ -15,7 +15,7 @@ import type { ByteWriter } from '../../../stdx/index.js';
 import type { ServerCall } from '../../../transport/index.js';
 import { RangeRequestView, Reason, type Refusal } from '../../../wire/index.js';
 import { knownCaller } from '../auth/credentials.js';
-import { type ApiContext, admit, emptyScratch, refuse } from '../context.js';
+import { admit, emptyScratch, type ReadContext, refuse } from '../context.js';
 import { KEY_VISIT_COST, RANGE_SLICED_ATTEMPTS, RANGE_START_BYTES, RANGE_START_VISITS } from '../limits.js';
 import { whenReadable } from '../when-readable.js';
 import { LongRange } from './long-range.js';
@@ -47,7 +47,7 @@ function fillQuery(): void {
 }
 
 /** Returns an error if the caller may not read the range in `view`. */
-function authRefusalOf(context: ApiContext, caller: Credentials | undefined): Refusal | undefined {
+function authRefusalOf(context: ReadContext, caller: Credentials | undefined): Refusal | undefined {
   const { permissions } = context.machine;
   const { buf, keyStart, keyEnd, rangeEndStart, rangeEndEnd } = view;
   if (rangeEndEnd === rangeEndStart) return authReason(permissions.readKey(caller, buf, keyStart, keyEnd));
@@ -57,10 +57,10 @@ function authRefusalOf(context: ApiContext, caller: Credentials | undefined): Re
 }
 
 export class RangeMethod {
-  readonly #context: ApiContext;
+  readonly #context: ReadContext;
   readonly #queue: ReadQueue;
 
-  constructor(context: ApiContext, queue: ReadQueue) {
+  constructor(context: ReadContext, queue: ReadQueue) {
     this.#context = context;
     this.#queue = queue;
   }

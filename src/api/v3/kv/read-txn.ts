@@ -5,7 +5,7 @@ import { Answer, atOnce, OVERTAKEN, type Slices } from '../../../state-machine/i
 import { ByteWriter } from '../../../stdx/index.js';
 import type { ServerCall } from '../../../transport/index.js';
 import { Reason, type Refusal, type TxnRequest } from '../../../wire/index.js';
-import { ANSWER_TOO_LONG, type ApiContext, emptyScratch, refuse } from '../context.js';
+import { ANSWER_TOO_LONG, emptyScratch, type ReadContext, refuse } from '../context.js';
 import { ANSWER_BYTES_MAX, RANGE_SLICED_ATTEMPTS } from '../limits.js';
 import type { LongRead, ReadQueue } from './read-queue.js';
 
@@ -25,7 +25,7 @@ function hasIntervals({ compare, success, failure }: TxnRequest): boolean {
 
 /** Serves the transaction or starts its first slice. The caller's permissions must have been checked. */
 export function answerReadTxn(
-  context: ApiContext,
+  context: ReadContext,
   queue: ReadQueue,
   call: ServerCall,
   request: TxnRequest,
@@ -45,7 +45,7 @@ export function answerReadTxn(
 }
 
 class LongTxn implements LongRead {
-  readonly #context: ApiContext;
+  readonly #context: ReadContext;
   readonly #call: ServerCall;
   readonly #request: TxnRequest;
   readonly #authRevision: number;
@@ -54,7 +54,7 @@ class LongTxn implements LongRead {
   #work: Slices<Refusal | undefined>;
   #compactedRevision: number;
 
-  constructor(context: ApiContext, call: ServerCall, request: TxnRequest) {
+  constructor(context: ReadContext, call: ServerCall, request: TxnRequest) {
     this.#context = context;
     this.#call = call;
     this.#request = request;
@@ -108,7 +108,7 @@ class LongTxn implements LongRead {
   }
 }
 
-function authRevisionOf(context: ApiContext): number {
+function authRevisionOf(context: ReadContext): number {
   const { auth } = context.machine;
   return auth.enabled ? auth.revision : WITHOUT_AUTH;
 }

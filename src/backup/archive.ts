@@ -1,0 +1,142 @@
+/**
+ * Typed access to the objects of an archive.
+ *
+ * No write depends on a condition or a lock. Every object states a fact about committed history, under a name that
+ * includes its timeline. Two uploaders of one cluster therefore write overlapping segments with equal entries, and two
+ * clusters write to different timelines.
+ */
+import { decodeUtf8, encodeUtf8, MalformedError } from '../stdx/index.js';
+import { ArchiveDamageError, BackupError } from './errors.js';
+import {
+  type BaseName,
+  type Gap,
+  headName,
+  parseBase,
+  parseGap,
+  parseSegment,
+  type SegmentName,
+  segmentPrefix,
+  TIMELINE_ID,
+  TIMELINES,
+} from './format/names.js';
+import { FORMAT_VERSION, type Head, type Timeline } from './format/records.js';
+import { type Block, decodeSegment } from './format/segment.js';
+import type { Envelope, ObjectStore, Sha256 } from './ports.js';
+
+export class Archive {
+  readonly store: ObjectStore;
+  readonly newSha256: () => Sha256;
+  readonly #envelope: Envelope;
+
+  constructor(store: ObjectStore, envelope: Envelope, newSha256: () => Sha256) {
+    this.store = store;
+    this.#envelope = envelope;
+    this.newSha256 = newSha256;
+  }
+
+  /** Resolves with the size of the stored object. */
+  async write(name: string, content: Uint8Array): Promise<number> {
+    const stored = await this.#envelope.seal(name, content);
+    await this.store.put(name, stored);
+    return stored.length;
+  }
+
+  writeRecord(name: string, record: object): Promise<number> {
+    return this.write(name, encodeUtf8(JSON.stringify(record)));
+  }
+
+  async read(name: string): Promise<Uint8Array> {
+    const stored = await this.store.get(name);
+    if (stored === undefined) throw new ArchiveDamageError(name, 'is missing');
+    return this.#envelope.open(name, stored);
+  }
+
+  async readRecord<T>(name: string): Promise<T> {
+    return parseRecord(name, await this.read(name));
+  }
+
+  async readSegment({ name, firstIndex, index }: SegmentName): Promise<Block[]> {
+    try {
+      const blocks = decodeSegment(await this.read(name));
+      if (blocks[0]?.firstIndex === firstIndex && blocks.at(-1)!.index === index) return blocks;
+      throw new MalformedError('it has other entries than its name says');
+    } catch (error) {
+      throw error instanceof MalformedError
+        ? new ArchiveDamageError(name, `is damaged: ${error.message}`)
+        : error;
+    }
+  }
+
+  /** Resolves with undefined if there is no head yet. */
+  async readHead(timeline: string): Promise<Head | undefined> {
+    const name = headName(timeline);
+    const stored = await this.store.get(name);
+    return stored && parseRecord<Head>(name, await this.#envelope.open(name, stored));
+  }
+
+  /** Oldest first. */
+  timelineIds(): Promise<string[]> {
+    return this.listed(TIMELINES, (name) => TIMELINE_ID.exec(name.slice(TIMELINES.length))?.[0]);
+  }
+
+  /** Oldest first. A timeline with a damaged record can still be read, but its cluster is unknown. */
+  async timelines(): Promise<Timeline[]> {
+    const timelines: Timeline[] = [];
+    for (const id of await this.timelineIds()) {
+      const unknown: Timeline = { format: FORMAT_VERSION, id, clusterId: '', createdAt: 0 };
+      const timeline = (await unlessDamaged(this.readRecord<Timeline>(TIMELINES + id))) ?? unknown;
+      if (timeline.format !== FORMAT_VERSION) {
+        throw new BackupError(
+          `${this.store.url} has format ${timeline.format}, and this release reads format ${FORMAT_VERSION}: upgrade Quoin`,
+        );
+      }
+      timelines.push({ ...timeline, id });
+    }
+    return timelines;
+  }
+
+  bases(timeline: string): Promise<BaseName[]> {
+    return this.listed(`${timeline}/bases/`, parseBase);
+  }
+
+  gaps(timeline: string): Promise<Gap[]> {
+    return this.listed(`${timeline}/gaps/`, parseGap);
+  }
+
+  /** Yields the segments that end at `fromIndex` or later, in the order of their last entries. */
+  async *segments(timeline: string, fromIndex: number): AsyncGenerator<SegmentName> {
+    for await (const name of this.store.list(`${timeline}/log/`, segmentPrefix(timeline, fromIndex))) {
+      const segment = parseSegment(name);
+      if (segment !== undefined) yield segment;
+    }
+  }
+
+  /** Lists a folder. Objects with foreign names are ignored. */
+  async listed<T>(folder: string, parse: (name: string) => T | undefined): Promise<T[]> {
+    return (await collect(this.store.list(folder))).map(parse).filter((item) => item !== undefined);
+  }
+}
+
+export async function collect<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const all: T[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}
+
+/** Resolves with undefined if the object is damaged, for callers that can do without it. */
+export async function unlessDamaged<T>(read: Promise<T>): Promise<T | undefined> {
+  try {
+    return await read;
+  } catch (error) {
+    if (error instanceof ArchiveDamageError) return undefined;
+    throw error;
+  }
+}
+
+function parseRecord<T>(name: string, content: Uint8Array): T {
+  try {
+    return Object(JSON.parse(decodeUtf8(content))) as T;
+  } catch {
+    throw new ArchiveDamageError(name, 'is damaged: it is not JSON');
+  }
+}

@@ -1,0 +1,62 @@
+/** The objects of an archive that are JSON. Readers ignore fields that they do not know. */
+
+export const FORMAT_VERSION = 1;
+
+/** Identifies a log entry. A request contains a unique ID, so equal fingerprints mean equal histories up to there. */
+export interface Fingerprint {
+  readonly index: number;
+  readonly term: number;
+  readonly crc: number;
+}
+
+/** The timeline that another one was restored or forked from. */
+export interface Parent {
+  readonly timeline: string;
+  /** The restored revision, if it is known. */
+  readonly revision?: number;
+}
+
+/** One history of one cluster. */
+export interface Timeline {
+  readonly format: number;
+  readonly id: string;
+  /** In hexadecimal. */
+  readonly clusterId: string;
+  readonly createdAt: number;
+  readonly parent?: Parent | undefined;
+  /** An entry from the time of its creation. */
+  readonly anchor?: Fingerprint | undefined;
+}
+
+/** Written after the parts of a base, which it completes. */
+export interface BaseManifest {
+  readonly parts: number;
+  /** The size of the snapshot file. */
+  readonly bytes: number;
+}
+
+/** What the cluster's state was after an entry. */
+export interface RecordedHash {
+  readonly index: number;
+  readonly revision: number;
+  readonly compactRevision: number;
+  /** etcd's HashKV. */
+  readonly hash: number;
+  readonly leases: number;
+  readonly authRevision: number;
+}
+
+export interface Verification {
+  readonly time: number;
+  readonly isIntact: boolean;
+}
+
+/** The heartbeat, and the only object that is overwritten. Each version stays true, so any of them may win. */
+export interface Head {
+  /** The archive has all entries up to `index`, and these include everything committed before `time`. */
+  readonly index: number;
+  readonly time: number;
+  readonly writer: string;
+  /** The last scheduled verification. */
+  readonly verification?: Verification | undefined;
+}

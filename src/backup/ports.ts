@@ -1,0 +1,58 @@
+/** What backups need from the system. `node/backup` implements these ports. */
+import type { BoltSource } from '../bolt/index.js';
+import type { Backend } from '../mvcc/index.js';
+
+/** A folder or a bucket. Names are relative to the archive and use `/`. Failures are BackupErrors. */
+export interface ObjectStore {
+  /** The location, for messages. */
+  readonly url: string;
+  /** Stores the object durably. It appears whole or not at all. */
+  put(name: string, bytes: Uint8Array): Promise<void>;
+  /** Resolves with undefined if there is no such object. */
+  get(name: string): Promise<Uint8Array | undefined>;
+  /** Yields the names below `folder`, which ends with `/`, in ascending order. It begins after the name `after`. */
+  list(folder: string, after?: string): AsyncIterable<string>;
+  /** Succeeds if the object does not exist. */
+  delete(name: string): Promise<void>;
+  /** Ends the requests in progress. Later ones fail. */
+  close(): void;
+}
+
+/** Compresses, checksums and encrypts objects. */
+export interface Envelope {
+  seal(name: string, content: Uint8Array): Promise<Uint8Array>;
+  /** Rejects with a ArchiveDamageError, or with a BackupError if the key is wrong. */
+  open(name: string, stored: Uint8Array): Promise<Uint8Array>;
+}
+
+export interface Sha256 {
+  update(bytes: Uint8Array): void;
+  digest(): Uint8Array;
+}
+
+export interface ScratchFile {
+  append(bytes: Uint8Array): Promise<void>;
+  /** Reads what has been appended. */
+  read(): BoltSource;
+  remove(): Promise<void>;
+}
+
+export interface ScratchBackend {
+  /** Its name in the workspace. */
+  readonly name: string;
+  readonly backend: Backend;
+  /** Closes the backend and removes its files. */
+  remove(): Promise<void>;
+}
+
+/** The disk space and the functions that a replay needs. */
+export interface Workspace {
+  newFile(): Promise<ScratchFile>;
+  newBackend(): Promise<ScratchBackend>;
+  /** Lets the event loop run. */
+  pause(): Promise<void>;
+  /** A secret seed for the key index. */
+  readonly hashSeed: number;
+  /** For log entries of etcd 3.4, which contain plain passwords. */
+  readonly hashPassword: (password: string) => Uint8Array;
+}

@@ -1,0 +1,101 @@
+/** Keys and their changes from the archive, for undo and for the history of a key. */
+import type { Store } from '../../mvcc/index.js';
+import { compareSlices, copyOf } from '../../stdx/index.js';
+import { KeyValue, RequestKind } from '../../wire/index.js';
+import { collect } from '../archive.js';
+import { applySegments, type ReplayParts } from './replay.js';
+import { Replica } from './replica.js';
+import { pointText, type Summary } from './timelines.js';
+
+const PAGE_KEYS = 1024;
+
+/** As in a range request. */
+interface KeyRange {
+  readonly key: Uint8Array;
+  readonly rangeEnd: Uint8Array;
+}
+
+export interface ArchivedChange {
+  readonly isDelete: boolean;
+  readonly kv: KeyValue;
+  readonly time: number;
+  /** Empty if auth was off. */
+  readonly user: string;
+  /** True if the key was deleted because its lease expired or was revoked. */
+  readonly isLeaseEnd: boolean;
+}
+
+/** Yields the current keys of a range in key order. */
+export function* keysOf(store: Store, { key, rangeEnd }: KeyRange): Generator<KeyValue> {
+  const end = rangeEnd.length > 0 ? rangeEnd : Uint8Array.from([...key, 0]);
+  for (let from: Uint8Array | undefined = key; from !== undefined; ) {
+    const page: KeyValue[] = [];
+    from = store.visitRange(from, end, 0, PAGE_KEYS, (kv) => {
+      page.push(KeyValue.decode(copyOf(kv.buf, kv.start, kv.end)));
+      return true;
+    });
+    yield* page;
+  }
+}
+
+function contains({ key, rangeEnd }: KeyRange, buf: Uint8Array, start: number, end: number): boolean {
+  const order = compareSlices(buf, start, end, key, 0, key.length);
+  if (rangeEnd.length === 0) return order === 0;
+  const isOpen = rangeEnd.length === 1 && rangeEnd[0] === 0;
+  return order >= 0 && (isOpen || compareSlices(buf, start, end, rangeEnd, 0, rangeEnd.length) < 0);
+}
+
+/** Replays a timeline from the last base before the time `since`, and returns the changes of a range, oldest first. */
+export async function archivedHistory(
+  { archive, workspace, onProgress, warn }: ReplayParts,
+  { timeline, bases, last }: Summary,
+  range: KeyRange,
+  since: number,
+): Promise<ArchivedChange[]> {
+  const changes: ArchivedChange[] = [];
+  const first = bases.findLast(({ time }) => time <= since) ?? bases[0]!;
+  const segments = await collect(archive.segments(timeline.id, first.index + 1));
+  let base: (typeof bases)[number] | undefined = first;
+  while (base !== undefined) {
+    const replica: Replica = await Replica.load(archive, workspace, timeline, base);
+    try {
+      listen(replica, range, changes);
+      const report = (): void =>
+        onProgress?.('replaying the log', (replica.point.index - first.index) / (last.index - first.index));
+      const rest = segments.filter(({ index }) => index > replica.point.index);
+      const { damage } = await applySegments(archive, replica, rest, () => false, report);
+      if (replica.point.index < last.index) {
+        warn(
+          `the archive lacks changes after ${pointText(replica.point)}${damage ? `: ${damage.message}` : ''}`,
+        );
+      }
+      base = bases.find(({ index }) => index > replica.point.index);
+    } finally {
+      await replica.remove();
+    }
+  }
+  return changes;
+}
+
+function listen(replica: Replica, range: KeyRange, changes: ArchivedChange[]): void {
+  const { request } = replica;
+  replica.machine.store.listenToCommits({
+    onCommit(committed) {
+      for (let i = 0; i < committed.count; i++) {
+        const { buf, start, end, keyStart, keyEnd, isDelete } = committed.at(i);
+        if (!contains(range, buf, keyStart, keyEnd)) continue;
+        const kv = { ...KeyValue.decode(copyOf(buf, start, end)), modRevision: committed.revision };
+        const isLeaseEnd =
+          request.kind === RequestKind.LEASE_REVOKE || request.kind === RequestKind.LEASE_EXPIRE;
+        // An expiry is proposed in the name of root, although no user asked for it.
+        changes.push({
+          isDelete,
+          kv,
+          time: replica.time,
+          user: isLeaseEnd ? '' : request.username(),
+          isLeaseEnd,
+        });
+      }
+    },
+  });
+}

@@ -1,0 +1,189 @@
+/**
+ * Proves that a timeline can be restored. It loads every base, replays the log up to the next one, and compares the
+ * states with the hashes that the cluster recorded.
+ */
+import { type Archive, collect } from '../archive.js';
+import { ArchiveDamageError } from '../errors.js';
+import {
+  type BaseName,
+  type Gap,
+  type Point,
+  parseHash,
+  type SegmentName,
+  TIMELINES,
+} from '../format/names.js';
+import type { RecordedHash } from '../format/records.js';
+import type { Block } from '../format/segment.js';
+import { prefetched } from './prefetch.js';
+import type { ReplayParts } from './replay.js';
+import { Replica } from './replica.js';
+import { extended, pointText, type Span, type Summary } from './timelines.js';
+
+/** Each comparison reads the whole store, so only this many of the hashes between two bases are compared. */
+const HASHES_PER_BASE = 16;
+
+export interface Verified {
+  readonly timeline: string;
+  /** What can be restored. */
+  readonly spans: readonly Span[];
+  /** One sentence for each damaged or missing object. */
+  readonly damage: readonly string[];
+  /** The gaps that the uploader recorded. They are not damage. */
+  readonly gaps: number;
+  readonly bases: number;
+  readonly entries: number;
+  readonly hashes: number;
+}
+
+export function verifyTimeline(parts: Omit<ReplayParts, 'warn'>, summary: Summary): Promise<Verified> {
+  return new Verifier(parts, summary).run();
+}
+
+class Verifier {
+  readonly #parts: Omit<ReplayParts, 'warn'>;
+  readonly #archive: Archive;
+  readonly #summary: Summary;
+  readonly #spans: Span[] = [];
+  readonly #damage = new Set<string>();
+  readonly #counts = { gaps: 0, bases: 0, entries: 0, hashes: 0 };
+  #replica: Replica | undefined;
+  /** The last state of the current replica that is known to be right. */
+  #proven: Point | undefined;
+  /** The hashes that remain to be compared before the next base. */
+  #hashes: { readonly name: string; readonly index: number }[] = [];
+
+  constructor(parts: Omit<ReplayParts, 'warn'>, summary: Summary) {
+    this.#parts = parts;
+    this.#archive = parts.archive;
+    this.#summary = summary;
+  }
+
+  async run(): Promise<Verified> {
+    const archive = this.#archive;
+    const { timeline, bases, head } = this.#summary;
+    await this.#checked(archive.readRecord(TIMELINES + timeline.id));
+    await this.#checked(archive.readHead(timeline.id));
+    const hashes = await archive.listed(`${timeline.id}/hashes/`, parseHash);
+    const segments = await collect(archive.segments(timeline.id, bases[0]!.index + 1));
+    const gaps = await archive.gaps(timeline.id);
+    const lastIndex = Math.max(head?.index ?? 0, segments.at(-1)?.index ?? 0, bases.at(-1)!.index);
+    try {
+      for (const [i, base] of bases.entries()) {
+        const end = bases[i + 1]?.index ?? lastIndex;
+        const known = new Set(this.#damage);
+        this.#hashes = spread(hashes.filter(({ index }) => index >= base.index && index <= end));
+        const own = segments.filter(({ index, firstIndex }) => index > base.index && firstIndex <= end);
+        await this.#checkStretch(base, own, end, gaps);
+        // Retention may have deleted this stretch in the meantime.
+        if (this.#damage.size === known.size || (await archive.store.get(base.name)) !== undefined) continue;
+        for (const message of this.#damage) if (!known.has(message)) this.#damage.delete(message);
+      }
+    } finally {
+      await this.#replica?.remove();
+    }
+    const spans = this.#spans.map(({ first, last }) => ({
+      first,
+      last: extended(last, last.index === lastIndex ? head : undefined),
+    }));
+    return { timeline: timeline.id, spans, damage: [...this.#damage], ...this.#counts };
+  }
+
+  /** Resolves with undefined if `work` finds damage, which is noted. */
+  async #checked<T>(work: Promise<T>): Promise<T | undefined> {
+    try {
+      return await work;
+    } catch (error) {
+      if (!(error instanceof ArchiveDamageError)) throw error;
+      this.#damage.add(error.message);
+      return undefined;
+    }
+  }
+
+  /** Checks a base and the log after it, up to the entry `end`. */
+  async #checkStretch(
+    base: BaseName,
+    segments: SegmentName[],
+    end: number,
+    gaps: readonly Gap[],
+  ): Promise<void> {
+    const { archive, workspace, onProgress } = this.#parts;
+    const { timeline, first, last } = this.#summary;
+    const loaded = await this.#checked(Replica.load(archive, workspace, timeline, base));
+    // Without this base, a restore replays from the one before.
+    if (loaded !== undefined) {
+      await this.#replica?.remove();
+      if (this.#replica === undefined) this.#spans.push({ first: base, last: base });
+      this.#replica = loaded;
+      this.#proven = base;
+      this.#counts.bases++;
+    }
+    await this.#advance(base.name, [], end);
+    let listedIndex = base.index;
+    for (const [segment, read] of prefetched(segments, (each) => archive.readSegment(each))) {
+      const blocks = await this.#checked(read);
+      if (segment.firstIndex > listedIndex + 1) this.#noteHole(listedIndex, segment.firstIndex - 1, gaps);
+      listedIndex = segment.index;
+      const continues = segment.firstIndex <= (this.#replica?.point.index ?? -1) + 1;
+      if (blocks !== undefined && continues) await this.#advance(segment.name, blocks, end);
+      onProgress?.(
+        `verifying timeline ${timeline.id}`,
+        (segment.index - first.index) / (last.index - first.index),
+      );
+    }
+    if (listedIndex < end) this.#noteHole(listedIndex, end, gaps);
+    if (this.#replica !== undefined && this.#replica.point.index < end) await this.#endSpan();
+  }
+
+  #noteHole(afterIndex: number, index: number, gaps: readonly Gap[]): void {
+    // The uploader may have stopped between recording a gap and the segments that follow it.
+    if (gaps.some((gap) => gap.afterIndex <= afterIndex && gap.index > afterIndex)) this.#counts.gaps++;
+    else
+      this.#damage.add(
+        `${this.#summary.timeline.id}/log/ is missing the entries ${afterIndex + 1} to ${index}`,
+      );
+  }
+
+  /** Applies the blocks up to the entry `end`, and compares the hashes on the way. */
+  async #advance(name: string, blocks: readonly Block[], end: number): Promise<void> {
+    for (let replica = this.#replica; replica !== undefined; replica = this.#replica) {
+      const before = replica.point.index;
+      const stopIndex = this.#hashes[0]?.index ?? end;
+      const isApplied = await this.#checked(replica.apply(name, blocks, ({ index }) => index > stopIndex));
+      if (isApplied === undefined) return this.#endSpan();
+      this.#counts.entries += replica.point.index - before;
+      this.#setSpanEnd(replica.point);
+      if (replica.point.index !== this.#hashes[0]?.index) return;
+      await this.#compare(replica, this.#hashes.shift()!.name);
+    }
+  }
+
+  async #compare(replica: Replica, name: string): Promise<void> {
+    const recorded = await this.#checked(this.#archive.readRecord<RecordedHash>(name));
+    if (recorded === undefined) return;
+    const difference = await replica.compare(recorded);
+    if (difference === undefined) {
+      this.#counts.hashes++;
+      this.#proven = replica.point;
+      return;
+    }
+    this.#damage.add(`${name} does not match the state at ${pointText(replica.point)}: ${difference}`);
+    this.#setSpanEnd(this.#proven!);
+    await this.#endSpan();
+  }
+
+  #setSpanEnd(last: Point): void {
+    this.#spans.push({ first: this.#spans.pop()!.first, last });
+  }
+
+  async #endSpan(): Promise<void> {
+    await this.#replica?.remove();
+    this.#replica = undefined;
+  }
+}
+
+/** Picks evenly, including the first and the last. */
+function spread<T>(items: readonly T[]): T[] {
+  if (items.length <= HASHES_PER_BASE) return [...items];
+  const step = (items.length - 1) / (HASHES_PER_BASE - 1);
+  return Array.from({ length: HASHES_PER_BASE }, (_, i) => items[Math.round(i * step)]!);
+}

@@ -1,0 +1,27 @@
+/** What a member remembers about its backup, beside its data. Losing it costs at most a new timeline. */
+import type { Parent } from '../format/records.js';
+import type { Mark } from './recorder.js';
+
+export interface Lineage {
+  /** The timeline that the member has found to be its own history. */
+  readonly timeline?: string | undefined;
+  /** Set by a restore. */
+  readonly parent?: Parent | undefined;
+  /** Timelines with this cluster's ID that the member has found to be another history. */
+  readonly foreign?: readonly string[] | undefined;
+}
+
+export interface Progress {
+  readonly safeTime: number;
+  readonly marks: readonly Mark[];
+}
+
+export interface LocalState {
+  readonly lineage: Lineage;
+  /** As the previous run left it. */
+  readonly progress: Progress | undefined;
+  /** Stores the lineage durably. */
+  saveLineage(lineage: Lineage): Promise<void>;
+  /** Stores the progress without waiting for the disk. It never fails, and may do nothing. */
+  saveProgress(progress: Progress): void;
+}

@@ -1,0 +1,55 @@
+/** The settings of a backup, the timings that follow from them, and what it reports. */
+import type { Verification } from '../format/records.js';
+
+export interface BackupSettings {
+  /** How often new entries are uploaded. */
+  readonly intervalMs: number;
+  /** How often a base is taken, if there were changes. */
+  readonly baseIntervalMs: number;
+  /** 0 keeps everything. */
+  readonly retentionMs: number;
+  /** 0 turns scheduled verification off. */
+  readonly verifyIntervalMs: number;
+}
+
+export interface Timings {
+  /** How often a member closes its block and confirms that it is up to date. */
+  readonly tickMs: number;
+  readonly heartbeatMs: number;
+  /** How long the archive may lag before the first other member takes over. Each further one waits an interval more. */
+  readonly takeoverMs: number;
+  /** How long a member that lacks entries waits for another member to upload them. */
+  readonly graceMs: number;
+  /** The least time between two hashes, or two attempts at a task that failed. */
+  readonly taskPauseMs: number;
+  /** How long a stopping member tries to upload its last entries. */
+  readonly stopMs: number;
+}
+
+export function timingsOf({ intervalMs }: BackupSettings): Timings {
+  const short = Math.min(intervalMs, 1000);
+  return {
+    tickMs: short / 4,
+    heartbeatMs: Math.max(60 * short, intervalMs),
+    takeoverMs: intervalMs + 2 * short,
+    graceMs: 5 * intervalMs + 5 * short,
+    taskPauseMs: 10 * intervalMs,
+    stopMs: 3000,
+  };
+}
+
+export class BackupStatus {
+  /** The member has found the archive to hold everything that was committed before this time. */
+  safeTime = 0;
+  /** True while this member is the one that uploads. */
+  isUploader = false;
+  /** The time of the newest base; 0 if none is known. */
+  baseTime = 0;
+  verification: Verification | undefined;
+  bufferedBytes = 0;
+  uploadedBytes = 0;
+  failures = 0;
+  gaps = 0;
+  /** The current error of each task that fails. */
+  readonly errors = new Map<string, string>();
+}

@@ -1,0 +1,55 @@
+/** A continuous backup that has fallen behind, fails or is damaged. A cluster without one is not reported. */
+import { timeText } from '../../platform/index.js';
+import { type Facts, type MemberFacts, nameOf } from '../facts.js';
+import type { Finding } from '../finding.js';
+
+/** A takeover by another member and a few retries take seconds. */
+const LAG_SECONDS_MAX = 60;
+
+const READ_THE_LOG = 'The log of the member has the cause after "the backup failed".';
+
+const metricOf = ({ metrics }: MemberFacts, name: string): number | undefined =>
+  metrics?.sum(`quoin_backup_${name}`);
+
+export function checkBackup({ members, nowMs }: Facts): Finding[] {
+  const backing = members.filter((member) => metricOf(member, 'lag_seconds') !== undefined);
+  if (backing.length === 0) return [];
+  const findings: Finding[] = [];
+  const failing = backing.filter((member) => metricOf(member, 'failing') === 1).map(nameOf);
+  const lagSeconds = Math.min(...backing.map((member) => metricOf(member, 'lag_seconds')!));
+  const intervalSeconds = Math.max(...backing.map((member) => metricOf(member, 'interval_seconds') ?? 0));
+  const safe = `the last safe moment was ${Math.round(lagSeconds)} s ago, at ${timeText(Math.round(nowMs - 1000 * lagSeconds))}`;
+  if (lagSeconds > LAG_SECONDS_MAX + intervalSeconds) {
+    findings.push({
+      severity: 'error',
+      code: 'backup-behind',
+      subjects: failing,
+      problem: `the backup is behind: ${safe}`,
+      reason: 'If the cluster is lost now, later changes cannot be restored.',
+      remedy: `Check the archive's address, credentials and free space. ${READ_THE_LOG}`,
+      commands: [],
+    });
+  } else if (failing.length > 0) {
+    findings.push({
+      severity: 'warning',
+      code: 'backup-failing',
+      subjects: failing,
+      problem: `a backup task fails; ${safe}`,
+      reason: 'The member retries, and leaves a gap in the archive if the failure lasts.',
+      remedy: READ_THE_LOG,
+      commands: [],
+    });
+  }
+  if (backing.some((member) => metricOf(member, 'damaged') === 1)) {
+    findings.push({
+      severity: 'error',
+      code: 'backup-damaged',
+      subjects: [],
+      problem: 'the last scheduled verification found damage in the archive',
+      reason: 'Some earlier states cannot be restored. A new base snapshot protects the later ones.',
+      remedy: '"quoinutl backup verify" names the damaged objects and what can still be restored.',
+      commands: [],
+    });
+  }
+  return findings;
+}

@@ -1,0 +1,169 @@
+/**
+ * `--restore-from` for a member without data. If the cluster is running, the member joins it and the archive is not
+ * read. Otherwise the founders agree on a new cluster as usual. Its ID includes the restored state, so they can agree
+ * only if they have all found the same one.
+ */
+import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  type Archive,
+  BackupError,
+  chooseTimeline,
+  locate,
+  pointText,
+  replayTo,
+  restoredRevision,
+  type Summary,
+  summarizeAll,
+} from '../../backup/index.js';
+import { openArchive } from '../../node/backup/open-archive.js';
+import { NodeWorkspace } from '../../node/backup/workspace.js';
+import { systemClock } from '../../node/clock.js';
+import { resolveHost } from '../../node/net/host-resolver.js';
+import type { LogSink } from '../../platform/index.js';
+import { AbandonedError, type FirstStart, fetchRemoteCluster, firstStart } from '../../server/index.js';
+import { must } from '../../stdx/index.js';
+import type { StartPorts, Steering } from '../autopilot/steering.js';
+import type { Closing } from '../closing.js';
+import type { RestoreConfig } from '../config/backup.js';
+import type { ServerConfig } from '../config/server-config.js';
+import type { MemberStorage } from '../storage.js';
+import { restoreFolder } from './folders.js';
+import { sha1 } from './founding.js';
+import { installState, type Origin, tokenFor } from './install.js';
+
+/** While the founders wait for each other, the archive is read again this often, in case it has grown. */
+const ORIGIN_AGE_MS_MAX = 3000;
+
+const ASK_PEER_MS = 2000;
+const PROGRESS_INTERVAL_MS = 5000;
+
+export interface FirstStartParts {
+  readonly config: ServerConfig;
+  readonly storage: MemberStorage;
+  readonly log: LogSink;
+  readonly closing: Closing;
+  readonly steering: Steering;
+  /** Called whenever the start has to wait. */
+  readonly onWait: () => void;
+}
+
+interface Found {
+  readonly summary: Summary;
+  readonly origin: Origin;
+  readonly foundAt: number;
+}
+
+/** Resolves with the ports for opening the member, whose data has been restored if it is a founder. */
+export async function startFromArchive(parts: FirstStartParts, restore: RestoreConfig): Promise<StartPorts> {
+  const archive = await openArchive(restore.location, restore.keyFile);
+  parts.closing.add(() => archive.store.close());
+  try {
+    return await new ArchiveStart(parts, restore, archive).run();
+  } catch (error) {
+    throw parts.closing.hasBegun ? new AbandonedError() : error;
+  } finally {
+    archive.store.close();
+  }
+}
+
+class ArchiveStart {
+  readonly #parts: FirstStartParts;
+  readonly #restore: RestoreConfig;
+  readonly #archive: Archive;
+  readonly #warned = new Set<string>();
+  #found: Found | undefined;
+
+  constructor(parts: FirstStartParts, restore: RestoreConfig, archive: Archive) {
+    this.#parts = parts;
+    this.#restore = restore;
+    this.#archive = archive;
+  }
+
+  async run(): Promise<StartPorts> {
+    const { steering, onWait, storage, closing } = this.#parts;
+    // An interrupted restore may have left its database.
+    for (const path of [storage.folders.backendPath, restoreFolder(storage.folders)])
+      rmSync(path, { recursive: true, force: true });
+    const ports = steering.startPorts(onWait, () => this.#token());
+    const start = await (ports.enrol?.() ?? this.#withoutAutopilot(ports));
+    if (start.founders.length === 0) return { ...ports, enrol: async () => start };
+    // A restore can take longer than a liveness probe waits.
+    onWait();
+    const installed = this.#install(start);
+    closing.add(async () => {
+      this.#archive.store.close();
+      await installed.catch(() => {});
+    });
+    await installed;
+    return ports;
+  }
+
+  readonly #warn = (message: string): void => {
+    if (!this.#warned.has(message)) this.#parts.log.log('warn', message);
+    this.#warned.add(message);
+  };
+
+  async #withoutAutopilot({ http, waiting }: StartPorts): Promise<FirstStart> {
+    const { config, log: sink } = this.#parts;
+    const ports = { sha1, clock: systemClock, sink, http, waiting, resolveHost };
+    const others = [...config.initialCluster].flatMap(([name, urls]) => (name === config.name ? [] : urls));
+    const exists =
+      config.initialClusterState === 'existing' ||
+      (await fetchRemoteCluster(others, http, ASK_PEER_MS, undefined)) !== undefined;
+    if (exists) return firstStart({ ...config, initialClusterState: 'existing' }, ports);
+    return firstStart({ ...config, initialClusterToken: await this.#token() }, ports);
+  }
+
+  async #token(): Promise<string> {
+    if (this.#found === undefined || systemClock.now() - this.#found.foundAt > ORIGIN_AGE_MS_MAX) {
+      const { target, timelineId } = this.#restore;
+      const summaries = await summarizeAll(this.#archive);
+      const summary = chooseTimeline(summaries, target, timelineId, Date.now());
+      const { index, revision } = await locate({ archive: this.#archive, warn: this.#warn }, summary, target);
+      const origin = {
+        timeline: summary.timeline.id,
+        index,
+        revision,
+        newRevision: restoredRevision(summaries),
+      };
+      this.#found = { summary, origin, foundAt: systemClock.now() };
+    }
+    return tokenFor(this.#parts.config.initialClusterToken, this.#found.origin);
+  }
+
+  async #install(start: FirstStart): Promise<void> {
+    const { log, storage, closing } = this.#parts;
+    const { summary, origin } = must(this.#found, 'a founder has read the archive');
+    const workspace = new NodeWorkspace(restoreFolder(storage.folders));
+    mkdirSync(workspace.path, 0o700);
+    log.log('info', 'restoring from the archive', {
+      url: this.#archive.store.url,
+      timeline: origin.timeline,
+      revision: origin.revision,
+    });
+    let loggedAt = systemClock.now();
+    const onProgress = (step: string, share: number): void => {
+      if (closing.hasBegun) throw new BackupError('the member is stopping');
+      if (systemClock.now() - loggedAt < PROGRESS_INTERVAL_MS) return;
+      loggedAt = systemClock.now();
+      log.log('info', 'still restoring from the archive', { step, percent: Math.floor(100 * share) });
+    };
+    const parts = { archive: this.#archive, workspace, onProgress, warn: this.#warn };
+    const replica = await replayTo(parts, summary, { kind: 'index', index: origin.index });
+    await replica.settle();
+    await replica.backend.close();
+    await installState(
+      storage.disk,
+      storage.folders,
+      join(workspace.path, replica.name, 'db'),
+      origin,
+      start,
+    );
+    rmSync(workspace.path, { recursive: true });
+    log.log('info', 'restored from the archive', {
+      restored: pointText(replica.point),
+      'new-revision': origin.newRevision,
+    });
+  }
+}

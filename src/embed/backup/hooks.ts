@@ -1,0 +1,64 @@
+/** The points at which a server's start uses an archive. A server without these flags loads no other backup code. */
+import { existsSync } from 'node:fs';
+import type { LogSink } from '../../platform/index.js';
+import type { Member } from '../../server/index.js';
+import { holdsState } from '../../state-machine/index.js';
+import type { DataDir } from '../../storage/index.js';
+import type { StartPorts } from '../autopilot/steering.js';
+import type { Closing } from '../closing.js';
+import type { ServerConfig } from '../config/server-config.js';
+import type { MemberStorage } from '../storage.js';
+import type { FirstStartParts } from './first-start.js';
+import { refuseUnfinishedRestore, removeRestoreFolders, restoreFolder } from './folders.js';
+import type { MemberBackup } from './member-backup.js';
+
+export interface ArchiveStartParts {
+  readonly config: ServerConfig;
+  readonly storage: MemberStorage;
+  readonly log: LogSink;
+  readonly closing: Closing;
+  readonly onStandby?: () => void;
+  readonly onFailure?: (error: Error) => void;
+}
+
+/** Runs the standby, if this is one. Resolves with false if the server was closed in the meantime. */
+export async function standBy(parts: ArchiveStartParts): Promise<boolean> {
+  const { config, storage, closing, onStandby = () => {}, onFailure: onFatal = () => {} } = parts;
+  const { restore } = config;
+  if (storage.folders.hasWal) {
+    removeRestoreFolders(storage.folders);
+    return true;
+  }
+  refuseUnfinishedRestore(storage.folders, restore);
+  if (restore?.isStandby !== true) return true;
+  await (await import('./standby.js')).runStandby({ ...parts, restore, onServing: onStandby, onFatal });
+  return !closing.hasBegun;
+}
+
+export async function backupOf(
+  { backup }: ServerConfig,
+  member: Member,
+  folders: DataDir,
+  log: LogSink,
+  closing: Closing,
+): Promise<MemberBackup | undefined> {
+  return backup && (await import('./member-backup.js')).openBackup(backup, member, folders, log, closing);
+}
+
+/** Returns the ports for opening the member. A founder without data restores it first, if it is told to. */
+export async function startPortsOf(parts: FirstStartParts): Promise<StartPorts> {
+  const { restore } = parts.config;
+  const { folders } = parts.storage;
+  const isTold = restore !== undefined && !restore.isStandby && !folders.hasWal;
+  if (!isTold || (await hasLostLog(parts.storage))) return parts.steering.startPorts(parts.onWait);
+  return (await import('./first-start.js')).startFromArchive(parts, restore);
+}
+
+/** A start that only waited for its peers leaves an empty database. Any other is the member's own, and is kept. */
+async function hasLostLog({ folders, openBackend }: MemberStorage): Promise<boolean> {
+  if (!existsSync(folders.backendPath) || existsSync(restoreFolder(folders))) return false;
+  const backend = await openBackend();
+  const hasState = holdsState(backend);
+  await backend.close();
+  return hasState;
+}

@@ -1,0 +1,84 @@
+/** Wires a member's continuous backup. This file is loaded only if `--backup-url` is set. */
+import { existsSync } from 'node:fs';
+import type { Exposition } from '../../api/index.js';
+import { type BackupStatus, Source, Uploader } from '../../backup/index.js';
+import { FileLocalState } from '../../node/backup/local-state.js';
+import { openArchive } from '../../node/backup/open-archive.js';
+import { systemRandom } from '../../node/random.js';
+import type { LogSink } from '../../platform/index.js';
+import type { Member } from '../../server/index.js';
+import type { DataDir } from '../../storage/index.js';
+import type { Closing } from '../closing.js';
+import type { BackupConfig } from '../config/backup.js';
+import { verifyInProcess } from './verify-process.js';
+
+export interface MemberBackup {
+  /** Called once the member is ready. */
+  start(): void;
+  writeMetrics(out: Exposition): void;
+}
+
+/** Reads the key file, and begins to record. The member must not have been started, and stops after the backup. */
+export async function openBackup(
+  config: NonNullable<BackupConfig['backup']>,
+  member: Member,
+  { memberDir, backendPath }: DataDir,
+  log: LogSink,
+  closing: Closing,
+): Promise<MemberBackup> {
+  const archive = await openArchive(config.location, config.keyFile);
+  // An embedded server may keep its data in memory.
+  const isOnDisk = existsSync(backendPath);
+  const local = new FileLocalState(isOnDisk ? memberDir : undefined);
+  const stopping = new AbortController();
+  const uploader = new Uploader({
+    archive,
+    source: new Source(member, local.progress),
+    local,
+    log,
+    random: systemRandom,
+    settings: config,
+    verify: (timeline) =>
+      verifyInProcess(config, timeline, isOnDisk ? memberDir : undefined, stopping.signal),
+  });
+  closing.add(async () => {
+    await uploader.stop();
+    stopping.abort();
+  });
+  return {
+    start: () => uploader.start(),
+    writeMetrics: (out) => writeMetrics(out, uploader.status, config.intervalMs),
+  };
+}
+
+function writeMetrics(out: Exposition, status: BackupStatus, intervalMs: number): void {
+  const gauge = (name: string, help: string, value: number | boolean): void =>
+    out.gauge(`quoin_backup_${name}`, help, Number(value));
+  const counter = (name: string, help: string, value: number): void =>
+    out.counter(`quoin_backup_${name}`, help, value);
+  const lagSeconds = Math.max(Date.now() - status.safeTime, 0) / 1000;
+  gauge('lag_seconds', 'Age of the last moment that this member knows to be in the archive.', lagSeconds);
+  gauge('interval_seconds', 'How often new changes are uploaded.', intervalMs / 1000);
+  gauge('uploader', 'Whether this member is the one that uploads.', status.isUploader);
+  gauge('failing', "Whether this member's last attempt at a backup task has failed.", status.errors.size > 0);
+  gauge(
+    'base_timestamp_seconds',
+    'Time of the newest base snapshot that this member knows of.',
+    status.baseTime / 1000,
+  );
+  gauge('buffered_bytes', 'Memory that holds log entries for the archive.', status.bufferedBytes);
+  counter(
+    'uploaded_bytes_total',
+    'Bytes of log segments that this member has uploaded.',
+    status.uploadedBytes,
+  );
+  counter('failures_total', 'Failed attempts at backup tasks.', status.failures);
+  counter('gaps_total', 'Gaps in the archive that this member has recorded.', status.gaps);
+  if (status.verification === undefined) return;
+  gauge(
+    'verified_timestamp_seconds',
+    'Time of the last scheduled verification.',
+    status.verification.time / 1000,
+  );
+  gauge('damaged', 'Whether the last scheduled verification found damage.', !status.verification.isIntact);
+}

@@ -1,0 +1,150 @@
+/** The client and metrics ports of a standby. */
+import {
+  type Endpoint,
+  type Exposition,
+  HttpRouter,
+  metricsEndpoint,
+  StandbyServices,
+  TEXT_HEADERS,
+} from '../../api/index.js';
+import type { Followed, Follower } from '../../backup/index.js';
+import { systemClock } from '../../node/clock.js';
+import { gunzip } from '../../node/gunzip.js';
+import { createHttpServer } from '../../node/http/http-server.js';
+import { openJwtSigner } from '../../node/jwt.js';
+import { OpenConnections } from '../../node/net/open-connections.js';
+import { systemRandom } from '../../node/random.js';
+import { fileDescriptorLimit, RuntimeMetrics } from '../../node/runtime-metrics.js';
+import { type HttpRequest, type LogSink, type Respond, timeText } from '../../platform/index.js';
+import { API_VERSION } from '../../wire/index.js';
+import type { ServerConfig } from '../config/server-config.js';
+import { ClientListeners } from '../listeners/client-listeners.js';
+import type { HeldListeners } from '../listeners/held-listeners.js';
+import { answerHttp2 } from '../listeners/http2-exchange.js';
+import { MetricsListeners } from '../listeners/metrics-listeners.js';
+import { openTls } from '../listeners/tls-files.js';
+import { passwordHasher } from '../password-hasher.js';
+
+export interface StandbyServerParts {
+  readonly config: ServerConfig;
+  readonly log: LogSink;
+  readonly follower: Follower;
+  /** Why the last poll of the archive failed, if it did. */
+  readonly error: () => string | undefined;
+  readonly onFatal: (error: Error) => void;
+}
+
+export class StandbyServer {
+  readonly #parts: StandbyServerParts;
+  readonly #services: StandbyServices;
+  #listeners: HeldListeners[] = [];
+  #copy: Followed | undefined;
+
+  constructor(parts: StandbyServerParts) {
+    const { config, log } = parts;
+    this.#parts = parts;
+    this.#services = new StandbyServices({
+      clock: systemClock,
+      log,
+      options: { maxTxnOps: config.maxTxnOps, version: API_VERSION },
+      loginOptions: {
+        hasher: passwordHasher(config.bcryptCost),
+        signer: config.jwt === undefined ? undefined : openJwtSigner(config.jwt),
+        simpleTokenTtlMs: config.simpleTokenTtlMs,
+        random: systemRandom,
+      },
+    });
+  }
+
+  async open(dataDir: string): Promise<void> {
+    const { config, log, onFatal } = this.#parts;
+    const tls = await openTls(config, dataDir, log);
+    const connections = new OpenConnections(fileDescriptorLimit(), log);
+    const clients = new ClientListeners(config, tls.clients, log, connections);
+    const metrics = new MetricsListeners(config, tls.clients, log, connections);
+    this.#listeners = [clients, metrics];
+    await clients.bind();
+    await metrics.bind();
+    const router = new HttpRouter(undefined, this.#endpoints());
+    const handle = (request: HttpRequest, respond: Respond): void => router.handle(request, respond);
+    metrics.serveHttp(createHttpServer(handle));
+    clients.serve({
+      options: {
+        services: this.#services.table,
+        maxRecvMessageBytes: config.maxRequestBytes,
+        gunzip,
+        onHandlerError: (error) => onFatal(error as Error),
+      },
+      http: createHttpServer(handle),
+      onHttpCall: answerHttp2(handle),
+    });
+  }
+
+  serve(copy: Followed | undefined): void {
+    this.#copy = copy;
+    if (copy === undefined) return this.#services.serve(undefined);
+    const { machine, header, backend } = copy.replica;
+    this.#services.serve({ machine, header, backend, clusterId: BigInt(`0x0${copy.timeline.clusterId}`) });
+  }
+
+  async close(): Promise<void> {
+    this.serve(undefined);
+    await Promise.all(this.#listeners.map((each) => each.close(0)));
+  }
+
+  get #lagSeconds(): number {
+    return Math.max(Date.now() - this.#parts.follower.completeUntil, 0) / 1000;
+  }
+
+  #endpoints(): Endpoint[] {
+    const runtime = new RuntimeMetrics();
+    const status = (): number => (this.#copy === undefined ? 503 : 200);
+    const headers = { 'Content-Type': 'application/json' };
+    return [
+      metricsEndpoint(
+        (out) => this.#writeMetrics(out),
+        () => runtime.text(),
+      ),
+      ['/livez', (_, respond) => respond({ status: 200, headers: TEXT_HEADERS, body: 'ok\n' })],
+      [
+        '/readyz',
+        (_, respond) =>
+          respond({ status: status(), headers: TEXT_HEADERS, body: status() === 200 ? 'ok\n' : 'loading\n' }),
+      ],
+      [
+        '/health',
+        (_, respond) => respond({ status: status(), headers, body: `${JSON.stringify(this.#health())}\n` }),
+      ],
+    ];
+  }
+
+  /** The error itself is only in the log, because this page needs no login. */
+  #health(): object {
+    const { follower, error } = this.#parts;
+    if (this.#copy === undefined)
+      return { health: 'false', reason: 'the standby has not loaded the backup yet' };
+    const standby = {
+      timeline: this.#copy.timeline.id,
+      revision: this.#copy.replica.point.revision,
+      completeUntil: timeText(follower.completeUntil),
+      lagSeconds: this.#lagSeconds,
+      isFollowing: error() === undefined,
+    };
+    return { health: 'true', reason: '', standby };
+  }
+
+  #writeMetrics(out: Exposition): void {
+    out.gauge(
+      'quoin_standby_failing',
+      'Whether the last poll of the archive has failed.',
+      Number(this.#parts.error() !== undefined),
+    );
+    if (this.#copy === undefined) return;
+    out.gauge(
+      'quoin_standby_lag_seconds',
+      'Age of the last moment up to which the standby is known to be complete.',
+      this.#lagSeconds,
+    );
+    out.gauge('quoin_standby_revision', 'Revision of the standby.', this.#copy.replica.point.revision);
+  }
+}

@@ -1,0 +1,28 @@
+import { NODE_CRC32 } from '../node/checksum.js';
+import { systemRandom } from '../node/random.js';
+import type { Disk } from '../platform/index.js';
+import { EMPTY_CONF_STATE, NOBODY } from '../raft/index.js';
+import type { FirstStart } from '../server/index.js';
+import { Wal } from '../storage/index.js';
+
+/** Creates the log of a restored member. It begins where the restored state ends: after one entry per founder. */
+export async function createRestoredLog(
+  disk: Disk,
+  walDir: string,
+  { metadata, founders }: FirstStart,
+): Promise<void> {
+  const index = founders.length;
+  const confState = { ...EMPTY_CONF_STATE, voters: founders.map(({ id }) => id) };
+  const wal = await Wal.create(
+    disk,
+    walDir,
+    { ...metadata, protocol: 'etcd' },
+    {
+      checksum: NODE_CRC32,
+      random: systemRandom,
+      marker: { index, term: 1, confState },
+      hardState: { term: 1, vote: NOBODY, commit: index },
+    },
+  );
+  await wal.close();
+}

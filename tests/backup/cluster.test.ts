@@ -1,0 +1,141 @@
+/** Several members and one archive: who uploads, a cluster that starts from the archive, and a standby. */
+import assert from 'node:assert/strict';
+import { mkdirSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { spansOf, summarizeAll } from '../../src/backup/index.js';
+import { ClusterProcess, eventually, httpGet, MemberProcess, sleep, tempDir } from '../harness/index.js';
+import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.js';
+import {
+  ALL_KEYS,
+  archiveAt,
+  archived,
+  backedUp,
+  bytes,
+  clientOf,
+  enableAuth,
+  FAST_ELECTIONS,
+  fails,
+  metricOf,
+  succeeds,
+  text,
+} from './support.js';
+
+Object.assign(process.env, TEST_CREDENTIALS, { AWS_SESSION_TOKEN: '' });
+
+test('one member uploads, and another uploads what a killed leader could not', async (t) => {
+  const bucket = await FakeBucket.open();
+  const archive = await archiveAt(bucket.url);
+  const flags = [...FAST_ELECTIONS, `--backup-url=${bucket.url}`, '--backup-interval=200ms'];
+  const cluster = await ClusterProcess.launch('quoin', { flags });
+  const client = clientOf(cluster.members);
+  t.after(async () => {
+    for (const each of [client, archive.store, bucket]) each.close();
+    await cluster.stop();
+  });
+  const hasOneUploader = async (): Promise<void> => {
+    const uploads = await Promise.all(
+      cluster.running.map((member) => metricOf(member, 'quoin_backup_uploader')),
+    );
+    assert.equal(uploads.filter((value) => value === 1).length, 1);
+  };
+  await archived(archive, 1);
+  await eventually(hasOneUploader);
+  bucket.mode = 'error';
+  const { revision } = (await client.rpc.kv.put({ key: bytes('key') })).header!;
+  await (await cluster.leader()).kill9();
+  bucket.mode = 'up';
+  await archived(archive, revision);
+  await eventually(hasOneUploader);
+  assert.equal((await spansOf(archive, (await summarizeAll(archive))[0]!)).length, 1);
+  await eventually(async () => {
+    const before = bucket.requests;
+    await sleep(1500);
+    assert.equal(bucket.requests, before, 'an idle cluster makes no requests between its heartbeats');
+  });
+});
+
+for (const extra of [['--autopilot'], []]) {
+  test(`a new cluster starts from the archive once, with one command line ${extra}`, async (t) => {
+    const folder = tempDir('archive');
+    const archive = await archiveAt(folder);
+    const old = await backedUp(t, folder);
+    await archived(archive, 1);
+    await old.put('kept');
+    await archived(archive, await old.put('mistake'));
+    await old.member.stop();
+    const flags = [
+      ...FAST_ELECTIONS,
+      ...extra,
+      `--restore-from=${folder}`,
+      '--restore-to-revision=2',
+      `--backup-url=${folder}`,
+    ];
+    const cluster = await ClusterProcess.prepare('quoin', { flags });
+    const client = clientOf(cluster.members);
+    t.after(async () => {
+      client.close();
+      await cluster.stop();
+    });
+    const keys = async (): Promise<string[]> =>
+      (await client.rpc.kv.range(ALL_KEYS)).kvs.map(({ key }) => text(key));
+    await cluster.start();
+    assert.deepEqual(await keys(), ['kept']);
+    await archived(archive, (await client.rpc.kv.put({ key: bytes('new') })).header!.revision);
+    assert.equal((await summarizeAll(archive)).at(-1)!.timeline.parent?.revision, 2);
+    await cluster.stop();
+    // A member that has lost its volume joins its peers, and does not need the archive for that.
+    const lost = cluster.members[0]!;
+    if (extra.length > 0) {
+      rmSync(lost.dataDir, { recursive: true });
+      await Promise.all(cluster.members.slice(1).map((member) => member.start()));
+      lost.addFlags(`--restore-from=${folder}/missing`);
+    }
+    await cluster.start();
+    await cluster.agree();
+    assert.deepEqual(await eventually(keys), ['kept', 'new']);
+  });
+}
+
+test('a member does not create an empty cluster in the place of a restore', async () => {
+  const member = await MemberProcess.prepare('quoin');
+  mkdirSync(join(member.dataDir, 'member', 'restore.tmp'), { recursive: true });
+  await assert.rejects(member.start(), /a restore into .* was interrupted/);
+  member.addFlags(`--restore-from=${tempDir('archive')}`);
+  await assert.rejects(member.start(), /there is no backup at/);
+});
+
+test('a standby serves reads with permissions, and is promoted after a restart without its archive', async (t) => {
+  const folder = tempDir('archive');
+  const primary = await backedUp(t, folder);
+  const standby = await MemberProcess.launch('quoin', {
+    flags: [...FAST_ELECTIONS, '--standby', `--restore-from=${folder}`],
+  });
+  const [anonymous, root] = [clientOf([standby]), clientOf([standby], 'secret')];
+  t.after(async () => {
+    anonymous.close();
+    root.close();
+    await standby.kill9();
+  });
+  await primary.put('key', 'value');
+  await enableAuth(primary.rpc, 'secret');
+  const read = { key: bytes('key'), serializable: true };
+  await eventually(() => assert.rejects(anonymous.rpc.kv.range(read), /user name is empty/));
+  assert.equal(text((await root.rpc.kv.range(read)).kvs[0]!.value), 'value');
+  await assert.rejects(root.rpc.kv.range({ key: read.key }), /only serializable reads/);
+  await assert.rejects(root.rpc.kv.put({ key: read.key }), /only serializable reads/);
+  assert.equal(JSON.parse((await httpGet(`${standby.clientUrl}/health`, 5000)).body).standby.revision, 2);
+  assert.ok((await metricOf(standby, 'quoin_standby_lag_seconds'))! < 60);
+  await primary.member.kill9();
+  await standby.stop();
+  renameSync(folder, join(tempDir('lost'), 'archive'));
+  const promote = ['standby', 'promote', `--data-dir=${standby.dataDir}`];
+  await fails(/not running/, 'quoinutl', promote);
+  await standby.start();
+  assert.match(await succeeds('quoinutl', promote), /at revision 2 /);
+  await standby.waitReady();
+  assert.equal((await eventually(() => root.rpc.kv.put({ key: read.key }))).header!.revision, 1_000_000_001);
+  await standby.kill9();
+  await standby.start();
+  await fails(/not the data directory of a standby/, 'quoinutl', promote);
+});
