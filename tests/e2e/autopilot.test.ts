@@ -48,7 +48,7 @@ async function newcomer(
   return member;
 }
 
-test('with auth and TLS, a member that lost its disk or its log returns as a new voter', async (t) => {
+test('with auth and TLS, a member gets a new id after a lost disk, and keeps its id after a lost log', async (t) => {
   const authority = await TestAuthority.make('authority');
   const { cert, key } = await authority.issue();
   const access = { ca: authority.ca, cert, key };
@@ -76,9 +76,8 @@ test('with auth and TLS, a member that lost its disk or its log returns as a new
   const after = await settled(cluster.members, access);
   assert.deepEqual(
     after.map((id, i) => id === before[i]),
-    [true, false, false],
+    [true, false, true],
   );
-  assert.ok(existsSync(join(c.dataDir, 'member/set-aside/db')));
   for (const member of [b, c])
     assert.equal(await ctl(member, ROOT, 'get', 'key', '--print-value-only'), 'kept');
   const { body } = await httpGet(`${b.clientUrl}/metrics`, 5000, b.tls);
@@ -136,6 +135,7 @@ test('the size alone scales a cluster from 1 to 3, 5, 3, 1 and 3', async (t) => 
   // They return with the data of their removed ids.
   for (const member of [b, c]) member.spawn();
   await settled(three);
+  assert.ok(existsSync(join(c.dataDir, 'member/set-aside/db')));
   assert.equal(await ctl(c, 'get', '', '--prefix', '--print-value-only'), 'too\nkept');
   writeFileSync(file, '1\n');
   for (const member of [b, c]) assert.equal((await member.waitExit(45_000)).code, 0);

@@ -38,10 +38,4 @@ export const AUTOPILOT_MUTANTS: readonly ClusterMutant[] = [
     'if (false && ',
   ),
   mutant('a learner that is gone blocks the next one', 'autopilot/enrolment', 'if (isStuck)', 'if (false)'),
-  mutant(
-    'a learner never finds out that it was removed',
-    'autopilot/autopilot',
-    'if (view === undefined || lists(view, memberId))',
-    'if (true)',
-  ),
 ];
