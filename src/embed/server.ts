@@ -406,7 +406,7 @@ export class Server {
     closing.add(() => peerListeners.close());
     closing.add(() => member.stop());
     steering.attach(member, open.backend, events);
-    open.backup = await backupOf(config, member, folders, log, closing);
+    open.backup = await backupOf(config, member, storage, log, closing);
     const api = openApi(config, log, open, { actions: this.actions, peerTls: tls.peers, closing, fatal });
     servePeers(open, api, peerListeners, report, fatal);
     // Metrics are served early, so that monitoring sees that the member is waiting for its peers.

@@ -1,9 +1,8 @@
 /** The points at which a server's start uses an archive. A server without these flags loads no other backup code. */
 import { existsSync } from 'node:fs';
 import type { LogSink } from '../../platform/index.js';
-import type { Member } from '../../server/index.js';
+import { BootstrapError, type Member } from '../../server/index.js';
 import { holdsState } from '../../state-machine/index.js';
-import type { DataDir } from '../../storage/index.js';
 import type { StartPorts } from '../autopilot/steering.js';
 import type { Closing } from '../closing.js';
 import type { ServerConfig } from '../config/server-config.js';
@@ -21,10 +20,17 @@ export interface ArchiveStartParts {
   readonly onFailure?: (error: Error) => void;
 }
 
+const isOnDisk = ({ image }: MemberStorage): boolean => image !== undefined;
+
 /** Runs the standby, if this is one. Resolves with false if the server was closed in the meantime. */
 export async function standBy(parts: ArchiveStartParts): Promise<boolean> {
   const { config, storage, closing, onStandby = () => {}, onFailure: onFatal = () => {} } = parts;
   const { restore } = config;
+  if (!isOnDisk(storage)) {
+    if (restore !== undefined)
+      throw new BootstrapError('--restore-from needs a data directory, but the server is in memory');
+    return true;
+  }
   if (storage.folders.hasWal) {
     removeRestoreFolders(storage.folders);
     return true;
@@ -38,11 +44,12 @@ export async function standBy(parts: ArchiveStartParts): Promise<boolean> {
 export async function backupOf(
   { backup }: ServerConfig,
   member: Member,
-  folders: DataDir,
+  storage: MemberStorage,
   log: LogSink,
   closing: Closing,
 ): Promise<MemberBackup | undefined> {
-  return backup && (await import('./member-backup.js')).openBackup(backup, member, folders, log, closing);
+  const memberDir = isOnDisk(storage) ? storage.folders.memberDir : undefined;
+  return backup && (await import('./member-backup.js')).openBackup(backup, member, memberDir, log, closing);
 }
 
 /** Returns the ports for opening the member. A founder without data restores it first, if it is told to. */

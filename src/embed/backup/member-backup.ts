@@ -1,5 +1,4 @@
 /** Wires a member's continuous backup. This file is loaded only if `--backup-url` is set. */
-import { existsSync } from 'node:fs';
 import type { Exposition } from '../../api/index.js';
 import { type BackupStatus, Source, Uploader } from '../../backup/index.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
@@ -7,7 +6,6 @@ import { openArchive } from '../../node/backup/open-archive.js';
 import { systemRandom } from '../../node/random.js';
 import type { LogSink } from '../../platform/index.js';
 import type { Member } from '../../server/index.js';
-import type { DataDir } from '../../storage/index.js';
 import type { Closing } from '../closing.js';
 import type { BackupConfig } from '../config/backup.js';
 import { verifyInProcess } from './verify-process.js';
@@ -18,18 +16,19 @@ export interface MemberBackup {
   writeMetrics(out: Exposition): void;
 }
 
-/** Reads the key file, and begins to record. The member must not have been started, and stops after the backup. */
+/**
+ * Reads the key file, and begins to record. The member must not have been started, and stops after the backup.
+ * `memberDir` is undefined if its data is in memory.
+ */
 export async function openBackup(
   config: NonNullable<BackupConfig['backup']>,
   member: Member,
-  { memberDir, backendPath }: DataDir,
+  memberDir: string | undefined,
   log: LogSink,
   closing: Closing,
 ): Promise<MemberBackup> {
   const archive = await openArchive(config.location, config.keyFile);
-  // An embedded server may keep its data in memory.
-  const isOnDisk = existsSync(backendPath);
-  const local = new FileLocalState(isOnDisk ? memberDir : undefined);
+  const local = new FileLocalState(memberDir);
   const stopping = new AbortController();
   const uploader = new Uploader({
     archive,
@@ -38,8 +37,7 @@ export async function openBackup(
     log,
     random: systemRandom,
     settings: config,
-    verify: (timeline) =>
-      verifyInProcess(config, timeline, isOnDisk ? memberDir : undefined, stopping.signal),
+    verify: (timeline) => verifyInProcess(config, timeline, memberDir, stopping.signal),
   });
   closing.add(async () => {
     await uploader.stop();

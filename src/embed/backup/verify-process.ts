@@ -63,11 +63,11 @@ export async function verifyInProcess(
   });
 }
 
-/** The child gets the CPU last, and Linux kills it first if memory runs out. Either may be forbidden, which is harmless. */
+/** The child has a lower priority, and Linux kills it first if memory runs out. Either may be forbidden, which is harmless. */
 function yieldToMember(pid: number): void {
   writeFile(`/proc/${pid}/oom_score_adj`, '1000').catch(() => {});
   try {
-    setPriority(pid, constants.priority.PRIORITY_LOW);
+    setPriority(pid, constants.priority.PRIORITY_BELOW_NORMAL);
   } catch {
     // The verification then competes with the member on equal terms.
   }
