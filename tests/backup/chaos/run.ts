@@ -5,7 +5,7 @@ import type { Rpcs } from '../../../src/client/index.js';
 import { Prng } from '../../../src/stdx/index.js';
 import { ClusterProcess, eventually, MemberProcess, removeDir, sleep, tempDir } from '../../harness/index.js';
 import { FakeBucket } from '../fake-bucket.js';
-import { archiveAt, archived, clientOf, enableAuth, FAST_ELECTIONS, metricOf } from '../support.js';
+import { archiveAt, archived, clientOf, enableAuth, metricOf } from '../support.js';
 import { type Counts, checkArchive, leasesAndUsersOf } from './checks.js';
 import { Load } from './load.js';
 
@@ -97,7 +97,7 @@ export async function runOnce(
   ];
   const program = isEtcd ? 'etcd' : 'quoin';
   const cluster = await ClusterProcess.prepare(program, {
-    flags: [...FAST_ELECTIONS, '--strict-reconfig-check=false'],
+    flags: ['--bcrypt-cost=4', '--strict-reconfig-check=false'],
   });
   const archive = await archiveAt(bucket.url, keyFile);
   const [anonymous, client] = [clientOf(cluster.members), clientOf(cluster.members, password)];
