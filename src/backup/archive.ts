@@ -79,10 +79,23 @@ export class Archive {
     return this.listed(TIMELINES, (name) => TIMELINE_ID.exec(name.slice(TIMELINES.length))?.[0]);
   }
 
-  /** Oldest first. A timeline with a damaged record can still be read, but its cluster is unknown. */
-  async timelines(): Promise<Timeline[]> {
+  /** Like {@link timelineIds}, but also finds the timelines whose record is lost, with one request for each folder. */
+  async allTimelineIds(): Promise<string[]> {
+    const ids = new Set(await this.timelineIds());
+    // IDs begin with the year, and `0` follows `/`.
+    for (let after = '1'; ; ) {
+      const first = await this.store.list('', after)[Symbol.asyncIterator]().next();
+      const id = first.done === true ? '' : first.value.split('/')[0]!;
+      if (!TIMELINE_ID.test(id) || id < after) return [...ids].sort();
+      ids.add(id);
+      after = `${id}0`;
+    }
+  }
+
+  /** Oldest first. A timeline without a valid record can still be read, but its cluster is unknown. */
+  async timelines(ids?: readonly string[]): Promise<Timeline[]> {
     const timelines: Timeline[] = [];
-    for (const id of await this.timelineIds()) {
+    for (const id of ids ?? (await this.timelineIds())) {
       const unknown: Timeline = { format: FORMAT_VERSION, id, clusterId: '', createdAt: 0 };
       const timeline = (await unlessDamaged(this.readRecord<Timeline>(TIMELINES + id))) ?? unknown;
       if (timeline.format !== FORMAT_VERSION) {

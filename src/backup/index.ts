@@ -20,7 +20,7 @@ export {
   summarizeAll,
   type Target,
 } from './read/timelines.js';
-export { type Verified, verifyTimeline } from './read/verify.js';
+export { lostTimelines, type Verified, verifyTimeline } from './read/verify.js';
 export type { Lineage, LocalState, Progress } from './write/local-state.js';
 export type { BackupSettings, BackupStatus } from './write/settings.js';
 export { Source } from './write/source.js';

@@ -88,6 +88,8 @@ test('verify names damage and what can still be restored, and restore agrees', a
   }
   await damaged(String.raw`/log/.*\d{16}-\d+-4-`, rmSync, /is missing the entries[\s\S]*to revision 3 /);
   await damaged('/parts/', rmSync, /parts\S+ is missing[\s\S]*restorable: nothing/);
+  await damaged(String.raw`/log/.*\d{16}-1-`, cut, /is damaged: it does not match its checksum/);
+  await damaged('/timelines/', rmSync, /timelines\S+ is missing\n.*restorable: .* to revision 4 /);
   const falsify = (path: string): void =>
     writeFileSync(path, gzipSync(JSON.stringify({ ...hashOf(path), hash: 1 })));
   await damaged('/hashes/', falsify, /does not match the state at revision 4/);
@@ -195,6 +197,13 @@ test('a cluster that was restored by way of a snapshot file starts a new timelin
   await archived(archive, 1_000_000_001);
   const [old, current] = await summarizeAll(archive);
   assert.equal(current!.timeline.parent?.timeline, old!.timeline.id);
+  rmSync(join(folder, old!.timeline.id, 'bases'), { recursive: true });
+  const { stdout } = await fails(/damaged/, 'quoinutl', ['backup', 'verify', `--from=${folder}`]);
+  assert.match(stdout, /is missing its base snapshots/);
+  await second.member.stop();
+  second.member.addFlags('--backup-retention=10ms');
+  await second.member.start();
+  await eventually(async () => assert.deepEqual(await archive.allTimelineIds(), [current!.timeline.id]));
 });
 
 test('history has times and users, and undo reaches behind a compaction', async (t) => {

@@ -70,9 +70,11 @@ export async function summarize(archive: Archive, timelines: readonly Timeline[]
 
 /** Like {@link summarize} for the whole archive, which must have something to restore. */
 export async function summarizeAll(archive: Archive): Promise<Summary[]> {
-  const summaries = await summarize(archive, await archive.timelines());
-  if (summaries.length === 0) throw new BackupError(`there is no backup at ${archive.store.url}`);
-  return summaries;
+  const ids = await archive.allTimelineIds();
+  const summaries = await summarize(archive, await archive.timelines(ids));
+  if (summaries.length > 0) return summaries;
+  const reason = ids.length === 0 ? '' : `: ${ids.at(-1)}/bases/ has no base snapshot, or none yet`;
+  throw new BackupError(`there is no backup at ${archive.store.url}${reason}`);
 }
 
 /** Lists the whole log of a timeline, and returns the spans between its gaps. */

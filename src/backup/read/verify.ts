@@ -2,11 +2,12 @@
  * Proves that a timeline can be restored. It loads every base, replays the log up to the next one, and compares the
  * states with the hashes that the cluster recorded.
  */
-import { type Archive, collect } from '../archive.js';
+import { type Archive, collect, unlessDamaged } from '../archive.js';
 import { ArchiveDamageError } from '../errors.js';
 import {
   type BaseName,
   type Gap,
+  headName,
   type Point,
   parseHash,
   type SegmentName,
@@ -33,6 +34,22 @@ export interface Verified {
   readonly bases: number;
   readonly entries: number;
   readonly hashes: number;
+}
+
+/** Reports the timelines that have lost all of their bases. A head is written only after the first base. */
+export async function lostTimelines(archive: Archive, summaries: readonly Summary[]): Promise<Verified[]> {
+  const lost: Verified[] = [];
+  for (const timeline of await archive.timelineIds()) {
+    if (summaries.some((each) => each.timeline.id === timeline)) continue;
+    if (
+      (await archive.store.get(headName(timeline))) === undefined ||
+      (await archive.bases(timeline)).length > 0
+    )
+      continue;
+    const damage = [`${timeline}/bases/ is missing its base snapshots`];
+    lost.push({ timeline, spans: [], damage, gaps: 0, bases: 0, entries: 0, hashes: 0 });
+  }
+  return lost;
 }
 
 export function verifyTimeline(parts: Omit<ReplayParts, 'warn'>, summary: Summary): Promise<Verified> {
@@ -64,9 +81,14 @@ class Verifier {
     await this.#checked(archive.readRecord(TIMELINES + timeline.id));
     await this.#checked(archive.readHead(timeline.id));
     const hashes = await archive.listed(`${timeline.id}/hashes/`, parseHash);
-    const segments = await collect(archive.segments(timeline.id, bases[0]!.index + 1));
+    const segments = await collect(archive.segments(timeline.id, 0));
     const gaps = await archive.gaps(timeline.id);
     const lastIndex = Math.max(head?.index ?? 0, segments.at(-1)?.index ?? 0, bases.at(-1)!.index);
+    await this.#checkChecksums([
+      ...segments.filter(({ index }) => index <= bases[0]!.index),
+      ...hashes,
+      ...gaps,
+    ]);
     try {
       for (const [i, base] of bases.entries()) {
         const end = bases[i + 1]?.index ?? lastIndex;
@@ -96,6 +118,15 @@ class Verifier {
       if (!(error instanceof ArchiveDamageError)) throw error;
       this.#damage.add(error.message);
       return undefined;
+    }
+  }
+
+  /** For the objects that the replay may not read. Retention can delete them at any moment. */
+  async #checkChecksums(objects: readonly { readonly name: string }[]): Promise<void> {
+    const archive = this.#archive;
+    for (const [{ name }, read] of prefetched(objects, (each) => archive.read(each.name))) {
+      const isIntact = (await unlessDamaged(read)) !== undefined;
+      if (!isIntact && (await archive.store.get(name)) !== undefined) await this.#checked(read);
     }
   }
 

@@ -1,6 +1,6 @@
 /** Deletes what no restore within the retention period needs. An interrupted run leaves a valid archive. */
 import { type Archive, collect } from '../archive.js';
-import { baseOfPart, parseHash, TIMELINES } from '../format/names.js';
+import { baseOfPart, headName, parseHash, TIMELINES } from '../format/names.js';
 import type { Timeline } from '../format/records.js';
 import { ORPHAN_AGE_MS } from '../limits.js';
 import { relativesOf, summarize } from '../read/timelines.js';
@@ -40,6 +40,7 @@ export async function prune(
     const [summary] = await summarize(archive, [timeline]);
     // Later timelines stay too, because an earlier one is found through them.
     if (summary !== undefined && summary.last.time > cutoff) break;
+    await remove(headName(timeline.id));
     for (const folder of ['bases/', '']) {
       for await (const name of archive.store.list(`${timeline.id}/${folder}`)) await remove(name);
     }

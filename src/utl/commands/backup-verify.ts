@@ -1,5 +1,5 @@
 /** `backup verify`: replays an archive, and names what is damaged and what can still be restored. */
-import { spanText, summarizeAll, type Verified, verifyTimeline } from '../../backup/index.js';
+import { lostTimelines, spanText, summarizeAll, type Verified, verifyTimeline } from '../../backup/index.js';
 import { withWorkspace } from '../../node/backup/workspace.js';
 import { ARCHIVE_FLAGS, withArchive } from '../../tool/archive-flags.js';
 import { CommandError } from '../../tool/command-error.js';
@@ -19,7 +19,9 @@ export const backupVerify: Command = {
     const progress = new StepProgress();
     const results: Verified[] = [];
     await withArchive(call, process.env, async (archive) => {
-      for (const summary of chosenOf(call, await summarizeAll(archive))) {
+      const summaries = await summarizeAll(archive);
+      if (call.text('timeline') === '') results.push(...(await lostTimelines(archive, summaries)));
+      for (const summary of chosenOf(call, summaries)) {
         results.push(
           await withWorkspace((workspace) =>
             verifyTimeline({ archive, workspace, onProgress: progress.show }, summary),
