@@ -1,6 +1,6 @@
-// npm run build: the server and the tests by tsc, and the Raft Lab's bundle (dist/lab) by vite.
-import { buildLab, ensureBuilt, ensureInstalled } from './prepare.mjs';
+// npm run build: the server and the tests by tsc, and the pages (dist/lab, dist/console) by vite.
+import { buildPages, ensureBuilt, ensureInstalled } from './prepare.mjs';
 
 ensureInstalled();
 ensureBuilt();
-if (!buildLab()) process.exit(1);
+if (!buildPages()) process.exit(1);

@@ -1,6 +1,7 @@
 // npm run cluster: a cluster of real processes on this machine, on durable data. See scripts/cluster/main.ts.
-import { ensureBuilt, ensureInstalled } from './prepare.mjs';
+import { ensureBuilt, ensureInstalled, ensurePages } from './prepare.mjs';
 
 ensureInstalled();
 ensureBuilt();
+ensurePages();
 await import('../dist/scripts/cluster/main.js');

@@ -1,7 +1,7 @@
 // npm run lab: the Raft Lab by itself on 127.0.0.1, rebuilt as its sources change. `-- --port N` chooses the port,
 // `-- --built` serves the bundle that a server would, after building it.
 import { join } from 'node:path';
-import { buildLab, ensureInstalled, root } from './prepare.mjs';
+import { buildPages, ensureInstalled, root } from './prepare.mjs';
 
 ensureInstalled();
 const words = process.argv.slice(2);
@@ -16,7 +16,7 @@ const options = { configFile: join(root, 'web/lab/vite.config.mjs'), logLevel: '
 const address = { host: '127.0.0.1', port };
 let server;
 if (words.includes('--built')) {
-  if (!buildLab()) process.exit(1);
+  if (!buildPages(['lab'])) process.exit(1);
   server = await preview({ ...options, preview: address });
 } else {
   server = await createServer({ ...options, server: address });

@@ -87,26 +87,23 @@ export function ensureBuilt() {
 }
 
 /** It takes seconds; a start of the server must not wait for one that hangs. */
-const LAB_BUILD_MS_MAX = 120_000;
+const PAGE_BUILD_MS_MAX = 120_000;
+const PAGES = { lab: 'Raft Lab', console: 'console' };
 
-/** Builds the Raft Lab into dist/lab; false, with the reason shown, if that fails. */
-export function buildLab() {
-  console.error('Building the Raft Lab (vite)...');
-  const vite = join(root, 'node_modules', 'vite', 'bin', 'vite.js');
-  const config = join(root, 'web', 'lab', 'vite.config.mjs');
-  const flags = ['build', '--config', config, '--logLevel', 'warn'];
-  const options = { cwd: root, stdio: ['ignore', 2, 2], timeout: LAB_BUILD_MS_MAX };
-  const result = spawnSync(process.execPath, [vite, ...flags], options);
-  return result.status === 0;
+/** Builds pages into dist/NAME, by default all. Returns false, with the reason shown, if that fails. */
+export function buildPages(names = Object.keys(PAGES)) {
+  console.error(`Building the ${names.map((name) => PAGES[name]).join(' and the ')} (vite)...`);
+  const options = { cwd: root, stdio: ['ignore', 2, 2], timeout: PAGE_BUILD_MS_MAX };
+  return spawnSync(process.execPath, [join(root, 'scripts', 'pages.mjs'), ...names], options).status === 0;
 }
 
-/**
- * Builds the Raft Lab unless it is newer than its sources. The server works without it, so a failure is not
- * fatal.
- */
-export function ensureLab() {
-  const page = join(root, 'dist', 'lab', 'index.html');
+/** Builds the pages that are older than their sources. The server works without them, so a failure is not fatal. */
+export function ensurePages() {
   const newest = Math.max(newestSource(join(root, 'web')), newestSource(join(root, 'src')));
-  if (existsSync(page) && statSync(page).mtimeMs >= newest) return;
-  if (!buildLab()) console.error('The Raft Lab was not built: the server starts without /lab/.');
+  const stale = Object.keys(PAGES).filter((name) => {
+    const built = statSync(join(root, 'dist', name, 'index.html'), { throwIfNoEntry: false });
+    return built === undefined || built.mtimeMs < newest;
+  });
+  if (stale.length > 0 && !buildPages(stale))
+    console.error('The server starts without the pages that were not built.');
 }

@@ -1,13 +1,22 @@
 // npm start: a durable single member on 127.0.0.1:2379. Flags after `--` go to the server.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { ensureBuilt, ensureInstalled, ensureLab, root } from './prepare.mjs';
+import { ensureBuilt, ensureInstalled, ensurePages, root } from './prepare.mjs';
 
 ensureInstalled();
 ensureBuilt();
-ensureLab();
+ensurePages();
 
-const flags = process.argv.slice(2);
+const given = process.argv.slice(2);
+// A proxy has no console, and a user who configures the console gets exactly that.
+const isMember = given.length === 0 || given[0].startsWith('-');
+const isConfigured = [...given, ...Object.keys(process.env)].some((word) =>
+  /listen.console.urls|console.write/i.test(word),
+);
+const flags =
+  isMember && !isConfigured
+    ? ['--listen-console-urls=http://127.0.0.1:0', '--console-write', ...given]
+    : given;
 const child = spawn(process.execPath, [join(root, 'bin', 'quoin'), ...flags], {
   stdio: ['inherit', 'inherit', 'inherit'],
   env: { ...process.env, QUOIN_NEXT_STEPS: '1' },

@@ -3,13 +3,13 @@
 //   npm test                     the tests that need only Node.js, without the slow ones
 //   npm test -- PART...          the tests of any tier whose path contains one of the strings
 //   --quick, --slow              that tier, in addition to any PART
-//   --all                        every test unless a PART is given; also builds the Raft Lab
+//   --all                        every test unless a PART is given; also builds the pages
 //   --skip-slow                  leaves out the slow tier
 //   --list                       prints the files instead of running them
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { ensureBuilt, ensureInstalled, ensureLab, root } from './prepare.mjs';
+import { ensureBuilt, ensureInstalled, ensurePages, root } from './prepare.mjs';
 
 const FLAGS = ['--quick', '--slow', '--all', '--skip-slow', '--list'];
 const flags = new Set(process.argv.slice(2).filter((word) => word.startsWith('-')));
@@ -22,7 +22,7 @@ if (unknown !== undefined) {
 
 ensureInstalled();
 ensureBuilt();
-if (flags.has('--all')) ensureLab();
+if (flags.has('--all')) ensurePages();
 
 const tiers = JSON.parse(readFileSync(join(root, 'tests', 'tiers.json'), 'utf8'));
 

@@ -15,11 +15,18 @@ export class LocalMember {
   readonly name: string;
   readonly #command: readonly string[];
   readonly #handlers: LocalMemberHandlers;
+  readonly #env: NodeJS.ProcessEnv;
   #child: ChildProcess | undefined;
   #isPaused = false;
 
   /** `command` is the program and its arguments. */
-  constructor(name: string, command: readonly string[], handlers: LocalMemberHandlers) {
+  constructor(
+    name: string,
+    command: readonly string[],
+    handlers: LocalMemberHandlers,
+    env: NodeJS.ProcessEnv = {},
+  ) {
+    this.#env = { ...process.env, ...env };
     this.name = name;
     this.#command = command;
     this.#handlers = handlers;
@@ -37,7 +44,7 @@ export class LocalMember {
   start(): void {
     if (this.#child !== undefined) return;
     const [program, ...args] = this.#command as [string, ...string[]];
-    const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env: this.#env });
     this.#child = child;
     for (const stream of [child.stdout, child.stderr]) {
       createInterface({ input: stream }).on('line', (line) => this.#handlers.onLine(line));

@@ -38,6 +38,9 @@ class LocalCluster {
   readonly #roles = new Map<string, string>();
   readonly #served = new Set<string>();
   readonly #controls: Controls;
+  /** A process of its own, so that the page outlives any member. */
+  readonly #console: LocalMember;
+  #consoleLine: string | undefined;
   #isQuitting = false;
 
   constructor(options: ClusterOptions) {
@@ -51,6 +54,20 @@ class LocalCluster {
         onExit: (how) => this.#onExit(address.name, how),
       });
     });
+    const endpoints = `--endpoints=${this.#addresses.map(({ clientUrl }) => clientUrl).join(',')}`;
+    const tool = [
+      process.execPath,
+      join(REPOSITORY_ROOT, 'bin', 'quoinctl'),
+      'console',
+      '--write',
+      endpoints,
+    ];
+    const handlers = { onLine: (line: string) => this.#onConsoleLine(line), onExit: () => {} };
+    // The tool refuses a flag whose variable is set.
+    this.#console = new LocalMember('console', tool, handlers, {
+      ETCDCTL_ENDPOINTS: '',
+      QUOINCTL_ENDPOINTS: '',
+    });
     this.#controls = new Controls(this.#members, {
       say,
       roleOf: (name) => this.#roles.get(name) ?? 'starting',
@@ -59,10 +76,10 @@ class LocalCluster {
   }
 
   start(): void {
-    for (const member of this.#members) member.start();
+    for (const member of [...this.#members, this.#console]) member.start();
     // Kill the members however this program exits.
     process.on('exit', () => {
-      for (const member of this.#members) member.kill();
+      for (const member of [...this.#members, this.#console]) member.kill();
     });
     for (const signal of ['SIGINT', 'SIGTERM'] as const) {
       process.on(signal, () => void this.quit(signal === 'SIGINT' ? 130 : 143));
@@ -93,6 +110,16 @@ class LocalCluster {
     if (this.#served.size === this.#members.length) this.#printNextSteps();
   }
 
+  #onConsoleLine(line: string): void {
+    const isFirstLink = line.startsWith('Console: ');
+    if (isFirstLink) this.#consoleLine = line;
+    // The first link is a part of the next steps, unless they are already printed.
+    const isShown = isFirstLink
+      ? this.#served.size === this.#members.length
+      : /^(The next link|Error)/.test(line);
+    if (isShown) say(line);
+  }
+
   #onExit(name: string, how: string): void {
     this.#roles.delete(name);
     say(`${name} ended: ${how}`);
@@ -112,6 +139,7 @@ class LocalCluster {
       '  bin/quoinctl doctor',
       '  bin/quoinctl top',
       '',
+      ...(this.#consoleLine === undefined ? [] : [this.#consoleLine, '']),
       process.stdin.isTTY === true
         ? KEYS_HELP
         : 'SIGINT or SIGTERM stops the cluster. Acknowledged writes are kept.',

@@ -1,5 +1,6 @@
 export { type GatewayOptions, gatewayEndpoints } from './gateway/gateway.js';
 export { JSON_BYTES_PER_MESSAGE_BYTE } from './gateway/limits.js';
+export { LocalCalls } from './gateway/local-call.js';
 export { bridgeWebSocket } from './gateway/websocket-bridge.js';
 export { type HttpOptions, isAllowedSocket } from './http/cross-origin.js';
 export { type DebugVariables, debugVarsEndpoint, raftVariables } from './http/debug-vars.js';

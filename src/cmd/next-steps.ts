@@ -1,7 +1,7 @@
 /** A newcomer's next commands after `npm start`. */
 import type { ServerConfig } from '../embed/config/server-config.js';
 
-export function printNextSteps(config: ServerConfig, dataDir: string): void {
+export function printNextSteps(config: ServerConfig, dataDir: string, consoleLink: string | undefined): void {
   const url = config.listenClientUrls[0]!;
   const address = `${url.host === 'localhost' ? '127.0.0.1' : url.host}:${url.port}`;
   const endpoint = url.scheme === 'https' ? `https://${address}` : address;
@@ -21,6 +21,7 @@ export function printNextSteps(config: ServerConfig, dataDir: string): void {
     `  bin/quoinctl${named}${trust} top`,
     `  curl ${curlTrust}${url.scheme}://${address}/version`,
     '',
+    ...(consoleLink === undefined ? [] : [`Console: ${consoleLink}`, '']),
     'Press Ctrl-C to stop the server. Acknowledged writes are kept.',
     '',
   ];

@@ -64,5 +64,6 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
   await notifyServiceManager('READY=1', log);
   // Until now the check of the file at startup has protected lmdb.
   restartOnDatabaseFault(must(server.folders, 'a member that serves has opened its files'), log);
-  if (process.env['QUOIN_NEXT_STEPS'] === '1') printNextSteps(config, resolve(config.dataDir));
+  if (process.env['QUOIN_NEXT_STEPS'] === '1')
+    printNextSteps(config, resolve(config.dataDir), server.consoleLink);
 }

@@ -101,6 +101,11 @@ export const CATALOG: readonly Listed[] = [
     async () => (await import('./commands/endpoint-status.js')).endpointStatus,
   ),
   listed(
+    'console',
+    'Serves a web console for the cluster on this machine',
+    async () => (await import('./commands/console.js')).consoleCommand,
+  ),
+  listed(
     'doctor',
     'Diagnoses problems in a cluster and suggests remedies',
     async () => (await import('./commands/doctor.js')).doctor,

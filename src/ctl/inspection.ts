@@ -1,12 +1,11 @@
 /** What `ls`, `find` and `du` have in common. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inspector } from '../inspect/index.js';
-import { decodeLossless } from '../stdx/index.js';
+import { decodeLossless, printable } from '../stdx/index.js';
 import { CommandError } from '../tool/command-error.js';
 import { hexEscaped } from '../tool/go-text.js';
 import { rawBytes } from '../tool/raw-text.js';
 import { badArguments, type Call, option } from './command.js';
-import { printable } from './print/printable.js';
 
 const UNSUPPORTED = 4;
 const SEPARATOR_BYTES_MAX = 16;

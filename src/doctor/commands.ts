@@ -1,18 +1,9 @@
 /** Command lines that several findings advise, without the program's name. Everything that a member reports is quoted. */
-import { encodeLossless } from '../stdx/index.js';
+import { shellWord } from '../stdx/index.js';
 import { type Facts, leaderOf, type MemberFacts, nameOf, responding } from './facts.js';
 
 /** Defragmenting a larger file may outlast the default timeout of five seconds. */
 const QUICK_DEFRAGMENTATION_BYTES_MAX = 100_000_000;
-
-/** Quotes one word for a POSIX shell. Control characters are escaped, so the word is also safe to print. */
-export function shellWord(text: string): string {
-  if (/^[\w@%+=:,./-]+$/.test(text)) return text;
-  if (!/[\p{Cc}\p{Cf}\p{Cs}]/u.test(text)) return `'${text.replaceAll("'", "'\\''")}'`;
-  const escaped = (character: string): string =>
-    [...encodeLossless(character)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
-  return `$'${text.replace(/[\p{Cc}\p{Cf}\p{Cs}'\\]/gu, escaped)}'`;
-}
 
 export function answeringAt({ id, endpoints }: MemberFacts): string {
   return endpoints.find(({ status }) => status?.header?.memberId === id)?.endpoint ?? 'ENDPOINT';

@@ -51,8 +51,8 @@ export interface MemberFacts {
   readonly earlierMetrics?: Metrics | undefined;
   /** Its automatic actions, if it reports them. */
   readonly actions?: readonly { readonly action: string; readonly atMs: number; readonly message: string }[];
-  /** True if it responds to its peers but does not serve clients yet. */
-  readonly isStarting?: boolean;
+  /** Set if it responds to another member. While it is `starting`, it serves no clients. */
+  readonly seenByPeer?: 'starting' | 'running';
   /** The flags on its command line; undefined if it does not report them. */
   readonly flags: ReadonlyMap<string, string> | undefined;
   readonly hash: HashFacts | undefined;
@@ -73,14 +73,14 @@ export interface CertificateFacts {
 }
 
 /** The facts that only a member's report to the inspection service has. */
-export function reportedFacts(report: MemberReport | undefined): Pick<MemberFacts, 'actions' | 'isStarting'> {
+export function reportedFacts(report: MemberReport | undefined): Pick<MemberFacts, 'actions' | 'seenByPeer'> {
   if (report === undefined) return {};
   const actions = report.actions.map(({ action, reason, wallTimeMs }) => ({
     action,
     atMs: wallTimeMs,
     message: reason,
   }));
-  return { actions, isStarting: !report.serving };
+  return { actions, seenByPeer: report.serving ? 'running' : 'starting' };
 }
 
 /** The name, or for a member without one its id. */
@@ -118,8 +118,12 @@ export function alarmed({ members }: Facts, kind: 'NOSPACE' | 'CORRUPT'): bigint
  * True if the member responds, or is unreachable from here but connected to other members. A hung member keeps its
  * connections for a while, so they prove nothing about a silent one.
  */
-export function isAlive({ members }: Facts, { id, status, endpoints, isStarting }: MemberFacts): boolean {
-  if (status !== undefined || isStarting === true || endpoints.some(({ state }) => state === 'leaderless'))
+export function isAlive({ members }: Facts, { id, status, endpoints, seenByPeer }: MemberFacts): boolean {
+  if (
+    status !== undefined ||
+    seenByPeer !== undefined ||
+    endpoints.some(({ state }) => state === 'leaderless')
+  )
     return true;
   const remote = { Remote: id.toString(16) };
   const isSeen = members.some(({ metrics }) => (metrics?.sum('etcd_network_active_peers', remote) ?? 0) > 0);

@@ -13,6 +13,7 @@ import { NodeHttpCaller } from '../node/http/http-caller.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import type { AutomaticActions } from '../server/index.js';
 import type { MethodHandler } from '../transport/index.js';
+import type { MemberView } from '../wire/index.js';
 import type { Closing } from './closing.js';
 import type { OpenMember } from './open-member.js';
 import { dialTo } from './peer-network.js';
@@ -20,12 +21,14 @@ import { dialTo } from './peer-network.js';
 export interface InspectionSetup {
   readonly actions: AutomaticActions;
   readonly peerTls: ReloadingFiles;
+  readonly consoleUrl: string | undefined;
   readonly closing: Closing;
   readonly fatal: (error: Error) => void;
 }
 
 export interface OpenInspection {
   readonly methods: readonly [string, MethodHandler][];
+  readonly members: () => Promise<MemberView[]>;
   /** For the peer port. */
   readonly reportEndpoint: Endpoint;
   /** Starts recording the times of revisions. Call it once the member has caught up. */
@@ -36,17 +39,20 @@ export function openInspection(
   context: ApiContext,
   { member, backend, network, watchable }: OpenMember,
   writeMetrics: (out: Exposition) => void,
-  { actions, peerTls, closing, fatal }: InspectionSetup,
+  { actions, peerTls, consoleUrl, closing, fatal }: InspectionSetup,
 ): OpenInspection {
   const http = new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, peerTls, signal, onAccepted));
   closing.add(() => http.close());
   const startSeconds = Math.round(Date.now() / 1000 - process.uptime());
-  const processMetrics = `process_start_time_seconds ${startSeconds}\nnodejs_version_info 1\n`;
+  const consoleMetric = consoleUrl === undefined ? '' : `quoin_console_info{url="${consoleUrl}"} 1\n`;
+  const processMetrics = `process_start_time_seconds ${startSeconds}\nnodejs_version_info 1\n${consoleMetric}`;
   const ownReport = () => memberReport({ context, backend, actions, writeMetrics, processMetrics });
   const view = new ClusterView({ member, network, http, ownReport });
+  const members = () => view.members();
   const times = new RevisionTimes();
   return {
-    methods: inspectionService(context, { watchable, times, members: () => view.members(), onError: fatal }),
+    methods: inspectionService(context, { watchable, times, members, onError: fatal }),
+    members,
     reportEndpoint: view.endpoint,
     start() {
       const note = (): void => times.note(member.machine.store.revision, Date.now());

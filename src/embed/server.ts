@@ -45,9 +45,10 @@ import { backupOf, standBy, startPortsOf } from './backup/hooks.js';
 import { Closing } from './closing.js';
 import { withAssignedPorts } from './config/assigned-ports.js';
 import type { ServerConfig } from './config/server-config.js';
+import type { MemberConsole } from './console/member-console.js';
 import { type InspectionSetup, type OpenInspection, openInspection } from './inspection.js';
 import { startIntegrityMaintenance } from './integrity-maintenance.js';
-import { clientHttp, type LabFiles, readLab } from './listeners/client-http.js';
+import { type ClientHttpParts, clientHttp, readLab } from './listeners/client-http.js';
 import { ClientListeners } from './listeners/client-listeners.js';
 import { MetricsListeners } from './listeners/metrics-listeners.js';
 import { PeerListeners } from './listeners/peer-listener.js';
@@ -177,7 +178,7 @@ function serveClients(
   log: LogSink,
   { context, services, monitoring }: Api,
   clients: ClientListeners,
-  lab: LabFiles,
+  pages: Pick<ClientHttpParts, 'lab' | 'consoleUrl'>,
   fatal: (error: Error) => void,
 ): void {
   const shared = {
@@ -192,7 +193,7 @@ function serveClients(
     gateway: { ...shared, counters: monitoring.calls, clock: systemClock, isAuthEnabled },
     clusterVersion: () => context.machine.version.orOf(API_VERSION),
     monitoring: [...monitoring.endpoints, ...monitoring.debugEndpoints],
-    lab,
+    ...pages,
   });
   clients.serve({
     options: {
@@ -245,6 +246,7 @@ export class Server {
   folders: DataDir | undefined;
   #clientUrls: readonly string[] = [];
   #isServing = false;
+  #console: MemberConsole | undefined;
 
   constructor(parts: ServerParts) {
     this.#parts = parts;
@@ -260,6 +262,11 @@ export class Server {
   /** The URLs at which clients reach the server, with port 0 replaced by the assigned port. */
   get clientUrls(): readonly string[] {
     return this.#clientUrls;
+  }
+
+  /** The address at which to open the console, with its one-time code if it needs one. Undefined if the console is off. */
+  get consoleLink(): string | undefined {
+    return this.#console?.link;
   }
 
   /** False while it starts or repairs its files, and if it was closed meanwhile. */
@@ -364,6 +371,15 @@ export class Server {
     void this.#closing.run().then(() => this.#end({ kind: 'removed' }));
   }
 
+  /** Returns the console's URL, if it is on. Its code is loaded only then. */
+  async #bindConsole(connections: OpenConnections): Promise<string | undefined> {
+    const { config, log } = this.#parts;
+    if (config.console.urls.length === 0) return undefined;
+    this.#console ??= new (await import('./console/member-console.js')).MemberConsole(config, log);
+    await this.#console.bind(connections, this.#closing);
+    return this.#console.url;
+  }
+
   async #open(): Promise<void> {
     const { log, openStorage = openOnDisk } = this.#parts;
     const config = this.#config;
@@ -383,9 +399,8 @@ export class Server {
     const listeners = [clientListeners, peerListeners, metricsListeners];
     closing.add(async () => void (await Promise.all(listeners.map((each) => each.close(0)))));
     // Bind the ports first, so that a port in use is reported before a long recovery.
-    await clientListeners.bind();
-    await peerListeners.bind();
-    await metricsListeners.bind();
+    for (const each of listeners) await each.bind();
+    const consoleUrl = await this.#bindConsole(connections);
     this.#clientUrls = clientListeners.boundUrls();
     this.#config = withAssignedPorts(config, this.#clientUrls);
     this.folders = folders;
@@ -407,11 +422,13 @@ export class Server {
     closing.add(() => member.stop());
     steering.attach(member, open.backend, events);
     open.backup = await backupOf(config, member, storage, log, closing);
-    const api = openApi(config, log, open, { actions: this.actions, peerTls: tls.peers, closing, fatal });
+    const setup = { actions: this.actions, peerTls: tls.peers, consoleUrl, closing, fatal };
+    const api = openApi(config, log, open, setup);
     servePeers(open, api, peerListeners, report, fatal);
     // Metrics are served early, so that monitoring sees that the member is waiting for its peers.
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));
+    this.#console?.serve(api, fatal, closing);
     const lab = await readLab(config);
     await startPatiently(member, log, closing, config.featureGates.get('InitialCorruptCheck')!.isOn);
     if (failure !== undefined) throw failure;
@@ -422,7 +439,7 @@ export class Server {
     closing.add(() => compactor?.stop());
     closing.add(startProtocolMaintenance(config, open, tls.peers, log));
     closing.add(startIntegrityMaintenance(config, open, tls.peers, log, this.actions));
-    serveClients(config, log, api, clientListeners, lab, fatal);
+    serveClients(config, log, api, clientListeners, { lab, consoleUrl }, fatal);
     closing.add(() =>
       clientListeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, () => api.openEnded.end()),
     );

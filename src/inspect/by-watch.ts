@@ -1,6 +1,6 @@
 /** History for a server without the inspection service. A watch replays one window of revisions for each page. */
-import type { CallOptions } from '../client/index.js';
-import { type KeySpan, rangeOfSpan } from '../stdx/index.js';
+import { type CallOptions, EtcdError } from '../client/index.js';
+import { commonPrefix, type KeySpan, rangeOfSpan, Status } from '../stdx/index.js';
 import {
   type Event,
   EventType,
@@ -22,6 +22,7 @@ interface Growing {
   readonly wallTimeMs: 0;
   puts: number;
   deletes: number;
+  commonPrefix: Uint8Array;
   readonly changes: KeyChange[];
 }
 
@@ -44,9 +45,17 @@ export async function historyByWatch(
   let compactRevision = 0;
   const add = (event: Event): void => {
     const revision = event.kv!.modRevision;
-    const entry = byRevision.get(revision) ?? { revision, wallTimeMs: 0, puts: 0, deletes: 0, changes: [] };
+    const entry = byRevision.get(revision) ?? {
+      revision,
+      wallTimeMs: 0,
+      puts: 0,
+      deletes: 0,
+      changes: [],
+      commonPrefix: event.kv!.key,
+    };
     byRevision.set(revision, entry);
     entry[event.type === EventType.DELETE ? 'deletes' : 'puts']++;
+    entry.commonPrefix = commonPrefix(entry.commonPrefix, event.kv!.key);
     entry.changes.push(changeOf(event, request.valueBytes));
     if (entry.changes.length > pageLimit(request.changesLimit)) entry.changes.shift();
   };
@@ -80,7 +89,7 @@ async function replay(
     stream.send({ createRequest: { ...rangeOfSpan(span), startRevision: first, prevKv: true } });
     for await (const { header, created, canceled, cancelReason, compactRevision, events } of stream) {
       if (compactRevision > 0) return compactRevision;
-      if (canceled) throw new Error(cancelReason);
+      if (canceled) throw new EtcdError(Status.UNKNOWN, cancelReason);
       if (created) void askForProgress();
       for (const event of events) if (event.kv!.modRevision <= last) add(event);
       const reached = events.at(-1)?.kv?.modRevision ?? (created ? 0 : (header?.revision ?? 0));

@@ -127,7 +127,7 @@ export class Logins implements LoginListener {
   async logIn(user: string, password: string, done: (outcome: Refusal | string) => void): Promise<void> {
     for (let tries = 0; tries < LOGIN_TRIES_MAX; tries++) {
       const { revision } = this.#auth;
-      const refusal = await this.#checkPassword(user, password);
+      const refusal = await this.checkPassword(user, password);
       if (refusal !== undefined) return done(refusal);
       const outcome = await this.#issue(user, revision);
       if (typeof outcome === 'string' || outcome.message !== Reason.AUTH_OLD_REVISION.message)
@@ -141,7 +141,8 @@ export class Logins implements LoginListener {
     return this.#issue(user, revision);
   }
 
-  async #checkPassword(name: string, password: string): Promise<Refusal | undefined> {
+  /** Checks against this member's own copy of the users. */
+  async checkPassword(name: string, password: string): Promise<Refusal | undefined> {
     if (!this.#auth.enabled) return Reason.AUTH_NOT_ENABLED;
     const user = this.#auth.user(name);
     if (user === undefined) return Reason.AUTH_FAILED;

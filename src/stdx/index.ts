@@ -30,6 +30,7 @@ export { Status } from './grpc-status.js';
 export {
   afterSeparator,
   clipSpans,
+  commonPrefix,
   type KeySpan,
   rangeOfSpan,
   spanOfPrefix,
@@ -40,6 +41,7 @@ export { mergeSorted } from './merge-sort.js';
 export { joinPieces, lengthOfPieces, type Piece, PieceWriter } from './piece-writer.js';
 export { Prng } from './prng.js';
 export { RecentMap } from './recent-map.js';
+export { printable, shellWord } from './safe-text.js';
 export { Slab, type SlabSizes } from './slab.js';
 export { decodeUtf8, encodeUtf8, isUtf8 } from './utf8.js';
 export { Wildcard } from './wildcard.js';

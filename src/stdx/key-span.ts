@@ -50,3 +50,15 @@ export function afterSeparator(buf: Uint8Array, from: number, end: number, separ
   }
   return -1;
 }
+
+/** Returns the part of `prefix` that `buf[start, end)` begins with. */
+export function commonPrefix(
+  prefix: Uint8Array,
+  buf: Uint8Array,
+  start = 0,
+  end: number = buf.length,
+): Uint8Array {
+  let length = 0;
+  while (length < prefix.length && start + length < end && prefix[length] === buf[start + length]) length++;
+  return length === prefix.length ? prefix : prefix.subarray(0, length);
+}

@@ -311,6 +311,8 @@ export interface RevisionChanges {
   readonly deletes: number;
   /** The last changes of the revision, up to the limit, in their order. */
   readonly changes: readonly KeyChange[];
+  /** The longest prefix of all its changed keys. */
+  readonly commonPrefix: Uint8Array;
 }
 export const RevisionChanges: MessageType<RevisionChanges> = new MessageType('quoinpb.RevisionChanges', {
   revision: int64(1),
@@ -318,6 +320,7 @@ export const RevisionChanges: MessageType<RevisionChanges> = new MessageType('qu
   puts: int64(3),
   deletes: int64(4),
   changes: repeated(message(5, () => KeyChange)),
+  commonPrefix: bytes(6, 'common_prefix'),
 });
 
 export interface KeyChange {

@@ -11,6 +11,7 @@ const steps = [...SCRIPTS, DISCOVERY].flatMap(({ commands }) => Object.values(co
 
 /** Commands that etcdctl 3.5 lacks. */
 const OWN_COMMANDS = [
+  'console',
   'doctor',
   'downgrade cancel',
   'downgrade enable',

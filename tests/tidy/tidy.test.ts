@@ -150,15 +150,16 @@ test('only the listed files and its own tests import the legacy protocol', () =>
   assert.deepEqual(importers.map(({ path }) => path).sort(), layers.legacyPluggedInBy);
 });
 
-test("the Lab's page knows the engine by its index alone, and no other part of the product", () => {
+test("the pages import only the Lab's engine, the console's protocol and stdx", () => {
+  const allowed = ['src/lab/index.ts', 'src/console/protocol.ts', 'src/stdx/index.ts'];
   const problems: string[] = [];
   for (const source of sourcesBelow('web')) {
     for (const specifier of importsOf(source.text)) {
       if (!specifier.startsWith('.')) continue;
       const target = resolveImport(source.path, specifier);
       const isPage = target.startsWith('web/');
-      if (!source.isTest && !isPage && target !== 'src/lab/index.ts') {
-        problems.push(`${source.path} imports ${target}: import from src/lab/index.ts`);
+      if (!source.isTest && !isPage && !allowed.includes(target)) {
+        problems.push(`${source.path} imports ${target}: import from ${allowed.join(', ')}`);
       }
     }
   }

@@ -15,6 +15,7 @@ import { storyOf } from './lessons/story.js';
 import { App } from './page/App.js';
 import { Session } from './session/session.js';
 import { openFragment } from './share/open.js';
+import { openWhatIf } from './share/what-if.js';
 
 declare global {
   interface Window {
@@ -50,5 +51,7 @@ window.__lab = {
   labScript,
 };
 render(() => <App session={session} isEmbedded={query.has('embed')} />, document.getElementById('lab')!);
-if (!(await openFragment(session, location.hash))) await storyOf(session).openFirstMinute();
+const isOpen =
+  (await openWhatIf(session, query.get('what-if'))) || (await openFragment(session, location.hash));
+if (!isOpen) await storyOf(session).openFirstMinute();
 addEventListener('hashchange', () => openFragment(session, location.hash));

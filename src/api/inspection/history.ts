@@ -1,6 +1,6 @@
 /** Lists the changes of a range, newest first. One key is followed along its chain, and a range through the whole log. */
 import type { Survey } from '../../mvcc/index.js';
-import { compareSlices, copyOf, type KeySpan } from '../../stdx/index.js';
+import { commonPrefix, compareSlices, copyOf, type KeySpan } from '../../stdx/index.js';
 import type {
   HistoryRequest,
   HistoryResponse,
@@ -20,6 +20,7 @@ export interface HistoryBounds {
 interface Growing extends RevisionChanges {
   puts: number;
   deletes: number;
+  commonPrefix: Uint8Array;
   readonly changes: KeyChange[];
 }
 
@@ -53,9 +54,18 @@ export function* readHistory(
     last = Math.min(last, revision);
     const bytesBefore = reader.workBytes;
     if (isWanted) {
-      if (isNew) revisions.push({ revision, wallTimeMs: timeOf(revision), puts: 0, deletes: 0, changes: [] });
+      if (isNew)
+        revisions.push({
+          revision,
+          wallTimeMs: timeOf(revision),
+          puts: 0,
+          deletes: 0,
+          changes: [],
+          commonPrefix: survey.key(),
+        });
       const entry = revisions.at(-1)!;
       entry[survey.isDelete ? 'deletes' : 'puts']++;
+      entry.commonPrefix = commonPrefix(entry.commonPrefix, survey.keyBuf, survey.keyStart, survey.keyEnd);
       const hasRoom = entry.changes.length === 0 || reader.bytes < 2 * PAGE_BYTES_MAX;
       if (hasRoom && entry.changes.length < pageLimit(request.changesLimit))
         entry.changes.push(reader.read(seq));

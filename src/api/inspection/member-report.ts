@@ -11,7 +11,7 @@ const REPORTED = [
   /^etcd_disk_(wal_fsync|backend_commit)_duration_seconds$/,
   /^etcd_server_(leader_changes_seen_total|request_duration_seconds)$/,
   /^etcd_network_(active_peers|disconnected_peers_total)$/,
-  /^etcd_debugging_mvcc_(compact_revision|watcher_total)$/,
+  /^etcd_debugging_mvcc_(compact_revision|current_revision|watcher_total)$/,
 ];
 
 export interface ReportParts {

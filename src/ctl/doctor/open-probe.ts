@@ -2,12 +2,12 @@ import type { Call } from '../command.js';
 import { Probe } from './probe.js';
 
 /** Creates a probe with the connection settings of the command line. */
-export async function openProbe(call: Call): Promise<Probe> {
+export async function openProbe(call: Call, timeoutMs = call.number('command-timeout')): Promise<Probe> {
   return new Probe({
     client: await call.connect(),
     http: await call.http(),
     addressOf: (endpoint) => call.only(endpoint).endpoint,
-    timeoutMs: call.number('command-timeout'),
+    timeoutMs,
     certificateFiles: ['cert', 'cacert'].map((flag) => call.text(flag)).filter((path) => path !== ''),
   });
 }

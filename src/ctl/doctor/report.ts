@@ -9,10 +9,10 @@ import {
   quotaOf,
   recentActions,
 } from '../../doctor/index.js';
+import { printable } from '../../stdx/index.js';
 import type { Output } from '../../tool/output.js';
 import { humanBytes } from '../../tool/size.js';
 import { renderTable } from '../../tool/table.js';
-import { printable } from '../print/printable.js';
 import type { View } from '../print/view.js';
 
 const HEADERS = ['MEMBER', 'ID', 'ROLE', 'VERSION', 'BEHIND', 'CLOCK', 'DB SIZE', 'IN USE', 'QUOTA'];

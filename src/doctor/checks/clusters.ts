@@ -1,5 +1,5 @@
 /** Endpoints of different clusters in one list. */
-import { shellWord } from '../commands.js';
+import { shellWord } from '../../stdx/index.js';
 import type { Facts } from '../facts.js';
 import type { Finding } from '../finding.js';
 

@@ -1,5 +1,6 @@
 /** Reports members that were never started, do not respond, or advertise wrong URLs. */
-import { addition, replacement, shellWord, throughSoundMembers } from '../commands.js';
+import { shellWord } from '../../stdx/index.js';
+import { addition, replacement, throughSoundMembers } from '../commands.js';
 import type { EndpointFacts, Facts, MemberFacts } from '../facts.js';
 import { hasQuorum, isAlive, isQuoin, leaderOf, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
@@ -9,7 +10,7 @@ import { damagedMembers } from './hashes.js';
 export function checkMembers(facts: Facts): Finding[] {
   return facts.members.flatMap((member) => {
     if (member.name === '' && member.clientUrls.length === 0) return [unstarted(facts, member)];
-    if (member.isStarting === true) return [starting(member)];
+    if (member.seenByPeer === 'starting') return [starting(member)];
     // The finding about the quorum or the leader covers a member that cannot grant a login.
     if (member.endpoints.some(({ state }) => state === 'leaderless')) return [];
     const isRefused =

@@ -30,6 +30,13 @@ export class Metrics {
     }
   }
 
+  /** Drops a metric, and returns this. */
+  without(name: string): this {
+    this.#lines.delete(name);
+    this.#samples.delete(name);
+    return this;
+  }
+
   /** Returns the samples of a name that have these labels. */
   samples(name: string, wanted: Labels = {}): Sample[] {
     let all = this.#samples.get(name);

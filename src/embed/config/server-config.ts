@@ -15,6 +15,7 @@ import { type AutopilotConfig, readAutopilot } from './autopilot.js';
 import { type BackupConfig, readBackup } from './backup.js';
 import { ConfigError } from './config-error.js';
 import { notesOf } from './config-notes.js';
+import { type ConsoleConfig, readConsole } from './console.js';
 import { type Discovery, readDiscovery } from './discovery.js';
 import { checkClientsFindIt, type Endpoints, readEndpoints } from './endpoints.js';
 import { type FeatureGates, readFeatureGates } from './feature-gates.js';
@@ -88,6 +89,7 @@ export interface ServerConfig extends BackupConfig, Endpoints, TlsConfig, Loggin
   readonly peerVersion?: string;
   /** Serves the Raft Lab. */
   readonly enableLab: boolean;
+  readonly console: ConsoleConfig;
   readonly cors: readonly string[];
   readonly hostWhitelist: readonly string[];
   /** Times calls, too. */
@@ -236,6 +238,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig> 
     ...protocolOf(text('peer-protocol')),
     ...peerVersionOf(text('peer-version'), number('max-learners')),
     enableLab: flags.value('enable-lab') as boolean,
+    console: readConsole(flags, tls.clientTls),
     cors: list('cors'),
     hostWhitelist: list('host-whitelist'),
     hasExtensiveMetrics: text('metrics') === 'extensive',

@@ -370,6 +370,28 @@ const ROWS: readonly Row[] = [
   ...BACKUP_FLAGS.map(
     ([name, kind, fallback, usage]): Row => [name, kind, fallback, 'works', `${usage} Quoin only.`],
   ),
+  [
+    'listen-console-urls',
+    'list',
+    '',
+    'works',
+    'URLs to serve the web console on. Beyond loopback it needs https and users. Quoin only.',
+  ],
+  [
+    'console-write',
+    'bool',
+    'false',
+    'works',
+    'Allow changes to keys and members in the console. Quoin only.',
+  ],
+  [
+    'console-mask',
+    'list',
+    '',
+    'works',
+    'Prefixes whose values the console hides until they are revealed. Quoin only.',
+  ],
+  ['console-hosts', 'list', '', 'works', 'Host names under which a proxy serves the console. Quoin only.'],
   ['enable-lab', 'bool', 'true', 'works', 'Serve the Raft Lab at /lab/ on the client port. Quoin only.'],
   [
     'feature-gates',

@@ -1,8 +1,5 @@
 /** The client port's HTTP: which endpoints there are, and the server that takes the connections. */
-import { existsSync } from 'node:fs';
 import type { Server } from 'node:http';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import {
   bridgeWebSocket,
   type Endpoint,
@@ -14,9 +11,9 @@ import {
   labEndpoint,
   versionEndpoint,
 } from '../../api/index.js';
-import { readAssetFolder } from '../../node/http/asset-folder.js';
+import { readPage } from '../../node/http/asset-folder.js';
 import { createHttpServer } from '../../node/http/http-server.js';
-import type { HttpRequest } from '../../platform/index.js';
+import type { HttpRequest, Respond } from '../../platform/index.js';
 import type { HttpCallHandler } from '../../transport/index.js';
 import { API_VERSION } from '../../wire/index.js';
 import type { ServerConfig } from '../config/server-config.js';
@@ -28,23 +25,15 @@ export interface ClientHttpParts {
   /** Health, metrics and the like. */
   readonly monitoring: readonly Endpoint[];
   readonly lab: LabFiles;
+  /** Undefined if the console is off. */
+  readonly consoleUrl: string | undefined;
 }
 
 /** Undefined if the Lab was not built, or is not wanted. */
 export type LabFiles = ReadonlyMap<string, Uint8Array> | undefined;
 
-/** `dist/lab`: above this file as it was compiled, and above the bundle that it has become a part of. */
-function labFolder(): string | undefined {
-  // A program's CommonJS bundle has no `import.meta`, and no Lab.
-  if (import.meta.url === undefined) return undefined;
-  const here = dirname(fileURLToPath(import.meta.url));
-  const above = ['..', '../..', '../../..'].map((up) => join(here, up, 'lab'));
-  return above.find((folder) => existsSync(join(folder, 'index.html'))) ?? above[0]!;
-}
-
 export async function readLab(config: ServerConfig): Promise<LabFiles> {
-  const folder = config.enableLab ? labFolder() : undefined;
-  return folder === undefined ? undefined : await readAssetFolder(folder);
+  return config.enableLab ? readPage('lab') : undefined;
 }
 
 export interface ClientHttp {
@@ -65,9 +54,17 @@ export function clientHttp(config: ServerConfig, parts: ClientHttpParts): Client
     isAllowedSocket(options, request.header('origin'), request.header('host'))
       ? bridgeWebSocket(router, request)
       : undefined;
+  const handle = (request: HttpRequest, respond: Respond): void => {
+    const { consoleUrl } = parts;
+    const isHome = request.path === '/' && request.method === 'GET' && router.answersFor(request);
+    if (consoleUrl === undefined || !isHome) return router.handle(request, respond);
+    const host = (request.header('host') ?? '').replace(/:\d+$/, '');
+    const location = consoleUrl.replace(/(?<=\/\/)(0\.0\.0\.0|\[::\])/, () => host);
+    respond({ status: 302, headers: { Location: `${location}/` }, body: '' });
+  };
   const server = createHttpServer(
-    (request, respond) => router.handle(request, respond),
+    handle,
     config.enableGrpcGateway ? { upgrade: { handler: openSocket, messageBytesMax } } : {},
   );
-  return { server, onHttpCall: answerHttp2((request, respond) => router.handle(request, respond)) };
+  return { server, onHttpCall: answerHttp2(handle) };
 }

@@ -2,13 +2,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import {
-  diagnose,
-  type Facts,
-  type MemberFacts,
-  recentActions,
-  shellWord,
-} from '../../../src/doctor/index.js';
+import { diagnose, type Facts, type MemberFacts, recentActions } from '../../../src/doctor/index.js';
+import { shellWord } from '../../../src/stdx/index.js';
 import type { StatusResponse } from '../../../src/wire/index.js';
 import { factsOf, memberWith, metricsWith, NOW_MS, silentMember, statusWith } from './healthy.js';
 

@@ -127,6 +127,7 @@ export const galleryTexts = {
   'share.copied': 'Copied',
   'share.unframed':
     'This server does not let other pages frame it. Host the Lab as files (npm run lab:export), and take the code there.',
+  'share.what-if': 'Simulation: a cluster of {size} loses one member. This is not your cluster.',
   'share.damaged': 'This link cannot be opened: {reason}',
   'share.differs':
     'This link was made by another version of the code: the run ends differently (event {event}, hash {hash}, the link says {expected}).',

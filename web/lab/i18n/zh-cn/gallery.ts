@@ -129,6 +129,7 @@ export const galleryTexts: Record<keyof typeof english, string> = {
   'share.copied': '已复制',
   'share.unframed':
     '本服务器不允许其他网页嵌入。请用 npm run lab:export 导出静态文件，另行托管，再从那里复制代码。',
+  'share.what-if': '模拟：{size} 个成员的集群失去一个成员。这不是你的集群。',
   'share.damaged': '无法打开这个链接：{reason}',
   'share.differs':
     '这个链接由另一版本的代码生成：运行结果不同（事件 {event}，哈希 {hash}，链接中为 {expected}）。',

@@ -1,0 +1,41 @@
+import { EtcdError } from '../client/index.js';
+import { Status } from '../stdx/index.js';
+import { UndoError } from '../undo/index.js';
+import type { Failure } from './protocol.js';
+
+/** An expected failure of a call. */
+export class ConsoleError extends Error {
+  override readonly name = 'ConsoleError';
+  readonly code: Failure['code'];
+
+  constructor(code: Failure['code'], message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+export const HTTP_STATUS: Readonly<Record<Failure['code'], number>> = {
+  session: 401,
+  'overview-only': 403,
+  'read-only': 403,
+  denied: 403,
+  compacted: 410,
+  unavailable: 503,
+  'unknown-outcome': 504,
+  invalid: 400,
+  other: 409,
+};
+
+/** Returns undefined for an error that is not expected. */
+export function failureOf(error: unknown): Failure | undefined {
+  if (error instanceof ConsoleError) return { code: error.code, message: error.message };
+  if (error instanceof UndoError) return { code: 'other', message: error.message };
+  return error instanceof EtcdError ? { code: codeOf(error), message: error.message } : undefined;
+}
+
+function codeOf({ code, reason, mayHaveBeenDone }: EtcdError): Failure['code'] {
+  if (mayHaveBeenDone) return 'unknown-outcome';
+  if (reason === 'PERMISSION_DENIED' || reason === 'USER_EMPTY') return 'denied';
+  if (reason === 'COMPACTED') return 'compacted';
+  return code === Status.UNAVAILABLE || code === Status.DEADLINE_EXCEEDED ? 'unavailable' : 'other';
+}

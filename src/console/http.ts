@@ -1,0 +1,111 @@
+/**
+ * The console over HTTP. GET serves files and changes nothing. A call is a POST of JSON from the page's own origin, with
+ * the session's token in a header. There are no cookies and no CORS headers, so a page of another origin can do nothing.
+ */
+import { isLoopback } from '../doctor/index.js';
+import type { HttpRequest, HttpResponse, Respond } from '../platform/index.js';
+import type { Console } from './console.js';
+import { ConsoleError, failureOf, HTTP_STATUS } from './failure.js';
+import { Fields } from './fields.js';
+import { BODY_BYTES_MAX, LOGIN_BODY_BYTES_MAX } from './limits.js';
+import { PageFiles, type ReadPage, SAFE_HEADERS, textResponse } from './page-files.js';
+import type { Source } from './source.js';
+
+const API_ROOT = '/api/';
+const TOKEN_HEADER = 'x-quoin-session';
+
+export interface HttpParts {
+  readonly console: Console;
+  readonly source: Source;
+  readonly readPage: ReadPage;
+  /** The host names besides loopback under which a proxy may serve the console. */
+  readonly hosts: readonly string[];
+}
+
+export function consoleHandler(parts: HttpParts): (request: HttpRequest, respond: Respond) => void {
+  const files = new PageFiles(parts.readPage);
+  const answer = async (request: HttpRequest): Promise<HttpResponse> => {
+    const { method, path } = request;
+    if (!isOwnHost(request, parts.hosts))
+      return textResponse(421, 'The console is not served under this host name.');
+    if (path.startsWith(API_ROOT)) {
+      if (method !== 'POST') return textResponse(405, 'Method Not Allowed');
+      return isOwnPage(request)
+        ? call(parts, request)
+        : textResponse(403, "Only the console's own page may call it.");
+    }
+    if (method !== 'GET' && method !== 'HEAD') return textResponse(405, 'Method Not Allowed');
+    return files.respond(path, /\bgzip\b/.test(request.header('accept-encoding') ?? ''));
+  };
+  return (request, respond) => {
+    answer(request).then(respond, (error) => {
+      const failure = failureOf(error);
+      if (failure === undefined) parts.console.noteBug(error);
+      respond(
+        failure
+          ? json(HTTP_STATUS[failure.code], failure)
+          : json(500, { code: 'other', message: 'internal error' }),
+      );
+    });
+  };
+}
+
+/** Without TLS, any name could be made to resolve to this address (DNS rebinding). A certificate rules that out. */
+function isOwnHost(request: HttpRequest, hosts: readonly string[]): boolean {
+  const url = `http://${request.header('host') ?? ''}`;
+  return (
+    request.isSecure || (URL.canParse(url) && (isLoopback(url) || hosts.includes(new URL(url).hostname)))
+  );
+}
+
+/** The scheme is not compared, because a proxy may terminate TLS. */
+function isOwnPage(request: HttpRequest): boolean {
+  const origin = request.header('origin');
+  return (
+    (origin === undefined || origin.replace(/^https?:\/\//, '') === request.header('host')) &&
+    (request.header('sec-fetch-site') ?? 'same-origin') === 'same-origin' &&
+    /^application\/json\b/.test(request.header('content-type') ?? '')
+  );
+}
+
+async function call({ console, source }: HttpParts, request: HttpRequest): Promise<HttpResponse> {
+  const name = request.path.slice(API_ROOT.length);
+  const token = request.header(TOKEN_HEADER) ?? '';
+  const needsSession = name !== 'hello' && name !== 'login';
+  // A large body is read only for a session.
+  if (needsSession) console.sessions.find(token, source.users);
+  const gone = new AbortController();
+  request.onGone = () => gone.abort();
+  const body = await readJson(request, needsSession ? BODY_BYTES_MAX : LOGIN_BODY_BYTES_MAX);
+  const visitor = { token, address: request.remoteAddress, signal: gone.signal };
+  return json(200, await console.call(source, name, new Fields(body), visitor));
+}
+
+function readJson(request: HttpRequest, bytesMax: number): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const chunks: Uint8Array[] = [];
+    let bytes = 0;
+    request.readBody({
+      onChunk(chunk) {
+        bytes += chunk.length;
+        if (bytes <= bytesMax) chunks.push(chunk);
+        else reject(new ConsoleError('invalid', 'the request is too large'));
+      },
+      onEnd() {
+        try {
+          resolve(JSON.parse(Buffer.concat(chunks).toString('utf8')));
+        } catch {
+          reject(new ConsoleError('invalid', 'the request is not JSON'));
+        }
+      },
+    });
+  });
+}
+
+function json(status: number, body: object): HttpResponse {
+  return {
+    status,
+    headers: { ...SAFE_HEADERS, 'Content-Type': 'application/json' },
+    body: JSON.stringify(body),
+  };
+}

@@ -1,0 +1,38 @@
+/** The bounds of the console's server. */
+
+/** A session ends after this long without a request. A page in a hidden tab makes none. */
+export const SESSION_IDLE_MS = 30 * 60_000;
+/** Beyond this number, the session that was used longest ago ends. */
+export const SESSIONS_MAX = 100;
+/** Passwords that are checked at once. Each check takes a thread for tens of milliseconds. */
+export const LOGINS_AT_ONCE_MAX = 2;
+
+/** A request's body. A value of 1.5 MiB takes up to six times that as JSON. */
+export const BODY_BYTES_MAX = 10 * 1024 * 1024;
+export const LOGIN_BODY_BYTES_MAX = 4096;
+
+/** An observation of the cluster serves all pages for this long. */
+export const OBSERVATION_FRESH_MS = 300;
+/** How often the cluster is observed while no page asks, and the least time between two points of the charts. */
+export const OBSERVATION_IDLE_MS = 5000;
+export const SAMPLE_MS_MIN = 2000;
+export const TIMELINE_MS = 15 * 60_000;
+export const EVENTS_MAX = 30;
+
+/** How much of a value a difference shows: in a list of changes, and in the history of one key. */
+export const PREVIEW_BYTES = 4096;
+export const KEY_PREVIEW_BYTES = 65_536;
+export const HISTORY_REVISIONS = 40;
+export const CHANGES_PER_REVISION = 4;
+export const UNDO_CHANGES_SHOWN = 50;
+/** A planned undo stays in memory until it is applied or replaced. There is one for each console. */
+export const UNDO_BYTES_MAX = 128 * 1024 * 1024;
+export const UNDO_KEPT_MS = 10 * 60_000;
+
+/** Keys per page of an export, and per transaction of an import. etcd allows 128 operations by default. */
+export const BATCH_KEYS_MAX = 100;
+export const USAGE_PREFIXES_SHOWN = 50;
+/** Each user and role costs a request. */
+export const ACCESS_NAMES_MAX = 200;
+
+export const MAINTENANCE_TIMEOUT_MS = 30 * 60_000;

@@ -1,0 +1,138 @@
+/** Observes the cluster, and remembers fifteen minutes of figures and events in memory. */
+import { type MemberFacts, type Metrics, nameOf, recentActions } from '../doctor/index.js';
+import { EVENTS_MAX, OBSERVATION_FRESH_MS, SAMPLE_MS_MIN, TIMELINE_MS } from './limits.js';
+import { memberStateOf, type Picture, pictureOf } from './picture.js';
+import type { ClusterEvent, Sample } from './protocol.js';
+import type { Source } from './source.js';
+
+const DURATIONS = 'etcd_server_request_duration_seconds';
+
+export class Monitor {
+  readonly #samples: Sample[] = [];
+  /** Oldest first. */
+  readonly #events: ClusterEvent[] = [];
+  readonly #lastSeenMs = new Map<bigint, number>();
+  #picture: Picture | undefined;
+  #takenAt = 0;
+  /** The picture at the last sample. */
+  #sampled: Picture | undefined;
+  #pending: Promise<Picture> | undefined;
+
+  /** Returns a picture that is at most `ageMsMax` old. */
+  async picture(source: Source, ageMsMax = OBSERVATION_FRESH_MS): Promise<Picture> {
+    if (this.#picture !== undefined && performance.now() - this.#takenAt < ageMsMax) return this.#picture;
+    this.#pending ??= source
+      .observe()
+      .then((observation) => this.#record(pictureOf(observation)))
+      .finally(() => {
+        this.#pending = undefined;
+      });
+    return this.#pending;
+  }
+
+  samplesSince(atMs: number): Sample[] {
+    return this.#samples.filter((sample) => sample.atMs > atMs);
+  }
+
+  /** The observed events and the members' automatic actions, newest first. */
+  events({ facts }: Picture, withReasons: boolean): ClusterEvent[] {
+    const actions = recentActions(facts).map(
+      ({ atMs, member, action, message }): ClusterEvent => ({
+        atMs,
+        kind: 'action',
+        name: member,
+        action,
+        reason: withReasons ? message : '',
+      }),
+    );
+    return [...actions, ...this.#events.toReversed()].sort((a, b) => b.atMs - a.atMs).slice(0, EVENTS_MAX);
+  }
+
+  lastSeenMs({ id }: MemberFacts): number | undefined {
+    return this.#lastSeenMs.get(id);
+  }
+
+  #record(picture: Picture): Picture {
+    const { nowMs, members } = picture.facts;
+    const before = this.#picture;
+    if (before !== undefined && before.facts.members.length > 0) {
+      this.#events.push(...eventsBetween(before, picture).map((event) => ({ ...event, atMs: nowMs })));
+      this.#events.splice(0, this.#events.length - EVENTS_MAX);
+    }
+    for (const member of members) if (isUp(picture, member)) this.#lastSeenMs.set(member.id, nowMs);
+    const sampled = this.#sampled;
+    if (sampled === undefined || Math.abs(nowMs - sampled.facts.nowMs) >= SAMPLE_MS_MIN) {
+      this.#samples.push(sampleOf(sampled, picture));
+      while (this.#samples[0]!.atMs < nowMs - TIMELINE_MS) this.#samples.shift();
+      this.#sampled = picture;
+    }
+    this.#picture = picture;
+    this.#takenAt = performance.now();
+    return picture;
+  }
+}
+
+function isUp(picture: Picture, member: MemberFacts): boolean {
+  return !['down', 'unstarted'].includes(memberStateOf(picture, member));
+}
+
+function eventsBetween(before: Picture, after: Picture): Omit<ClusterEvent, 'atMs'>[] {
+  const events: Omit<ClusterEvent, 'atMs'>[] = [];
+  const find = ({ facts }: Picture, { id }: MemberFacts) => facts.members.find((member) => member.id === id);
+  for (const member of before.facts.members) {
+    if (find(after, member) === undefined) events.push({ kind: 'removed', name: nameOf(member) });
+  }
+  for (const member of after.facts.members) {
+    const earlier = find(before, member);
+    const name = nameOf(member);
+    if (earlier === undefined) events.push({ kind: 'added', name });
+    else if (isUp(before, earlier) !== isUp(after, member))
+      events.push({ kind: isUp(after, member) ? 'up' : 'down', name });
+  }
+  if (before.leader?.id !== after.leader?.id) {
+    events.push(
+      after.leader === undefined
+        ? { kind: 'no-leader', name: '' }
+        : { kind: 'leader', name: nameOf(after.leader) },
+    );
+  }
+  // Alarms are unknown while no member responds.
+  if (after.state === 'unreachable' || before.state === 'unreachable') return events;
+  for (const name of after.alarms) if (!before.alarms.includes(name)) events.push({ kind: 'alarm', name });
+  for (const name of before.alarms) if (!after.alarms.includes(name)) events.push({ kind: 'disarmed', name });
+  return events;
+}
+
+function sampleOf(before: Picture | undefined, after: Picture): Sample {
+  const sample = { atMs: after.facts.nowMs, leader: after.leader === undefined ? '' : nameOf(after.leader) };
+  if (before === undefined) return sample;
+  const seconds = (after.facts.nowMs - before.facts.nowMs) / 1000;
+  const pairs = after.facts.members.flatMap(({ id, metrics }) => {
+    const earlier = before.facts.members.find((member) => member.id === id)?.metrics;
+    return metrics === undefined || earlier === undefined ? [] : [[earlier, metrics] as const];
+  });
+  // A member that has restarted has reset its counters.
+  const requests = pairs.reduce(
+    (sum, [earlier, later]) => sum + Math.max(0, requestsOf(later) - requestsOf(earlier)),
+    0,
+  );
+  const slowest = pairs.flatMap(
+    ([earlier, later]) => later.histogram(DURATIONS).since(earlier.histogram(DURATIONS)).quantile(0.99) ?? [],
+  );
+  const isKnown = before.revision > 0 && after.revision > 0;
+  return {
+    ...sample,
+    requestsPerSecond: pairs.length === 0 ? undefined : requests / seconds,
+    revisionsPerSecond: isKnown ? Math.max(0, after.revision - before.revision) / seconds : undefined,
+    p99Ms: slowest.length === 0 ? undefined : 1000 * Math.max(...slowest),
+  };
+}
+
+/** etcd 3.5 does not time its requests. */
+function requestsOf(metrics: Metrics): number {
+  return (
+    metrics.sum(`${DURATIONS}_count`) ??
+    metrics.sum('grpc_server_handled_total', { grpc_service: 'etcdserverpb.KV' }) ??
+    0
+  );
+}

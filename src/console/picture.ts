@@ -1,0 +1,121 @@
+/** Sums up one observation of the cluster: its state in one word, and a row for each member. */
+import {
+  alarmed,
+  countedBytes,
+  diagnose,
+  type Facts,
+  type Finding,
+  isAlive,
+  isQuoin,
+  leaderOf,
+  type MemberFacts,
+  nameOf,
+  quorumOf,
+  quotaOf,
+  recentSyncSeconds,
+  votersOf,
+} from '../doctor/index.js';
+import type { BackupState, ClusterState, MemberRow } from './protocol.js';
+import type { Observation } from './source.js';
+
+export interface Picture extends Observation {
+  readonly state: ClusterState;
+  readonly aliveVoters: number;
+  /** Undefined unless it is alive and has a majority. */
+  readonly leader: MemberFacts | undefined;
+  readonly revision: number;
+  readonly alarms: readonly string[];
+  readonly findings: readonly Finding[];
+  /** The member from whose own copy keys are read, while linearizable reads are not possible. */
+  readonly staleSource: MemberFacts | undefined;
+}
+
+export function pictureOf(observation: Observation): Picture {
+  const { facts, self } = observation;
+  const aliveVoters = votersOf(facts).filter((member) => isAlive(facts, member)).length;
+  const named = leaderOf(facts);
+  const leader = named && isAlive(facts, named) && aliveVoters >= quorumOf(facts) ? named : undefined;
+  const findings = diagnose(facts);
+  const alarms = (['CORRUPT', 'NOSPACE'] as const).filter((kind) => alarmed(facts, kind).length > 0);
+  const [newest] = facts.members.filter(({ status }) => status).sort((a, b) => revisionOf(b) - revisionOf(a));
+  const own = facts.members.find(({ id }) => id === self);
+  const isCurrent =
+    leader !== undefined && (own === undefined || (Boolean(own.status?.leader) && !own.isLearner));
+  const state = stateOf(facts, findings, { aliveVoters, leader, alarms });
+  const staleSource = isCurrent ? undefined : (own ?? newest);
+  return {
+    ...observation,
+    state,
+    aliveVoters,
+    leader,
+    revision: revisionOf(newest),
+    alarms,
+    findings,
+    staleSource,
+  };
+}
+
+export function revisionOf(member: MemberFacts | undefined): number {
+  return (
+    member?.status?.header?.revision ?? member?.metrics?.sum('etcd_debugging_mvcc_current_revision') ?? 0
+  );
+}
+
+function stateOf(
+  facts: Facts,
+  findings: readonly Finding[],
+  { aliveVoters, leader, alarms }: Pick<Picture, 'aliveVoters' | 'leader' | 'alarms'>,
+): ClusterState {
+  if (!facts.members.some((member) => isAlive(facts, member))) return 'unreachable';
+  if (aliveVoters < quorumOf(facts)) return 'stopped';
+  if (leader === undefined) return 'electing';
+  if (alarms.length > 0) return 'alarm';
+  if (aliveVoters === quorumOf(facts) && aliveVoters < votersOf(facts).length) return 'at-risk';
+  return findings.length > 0 ? 'attention' : 'healthy';
+}
+
+export function memberStateOf({ facts, leader }: Picture, member: MemberFacts): MemberRow['state'] {
+  if (member.seenByPeer === 'starting') return 'starting';
+  if (!isAlive(facts, member)) return member.name === '' ? 'unstarted' : 'down';
+  if (member === leader) return 'leader';
+  return leader === undefined || member.status?.leader === 0n ? 'no-leader' : 'follower';
+}
+
+export function rowOf(picture: Picture, member: MemberFacts): Omit<MemberRow, 'isAddressable'> {
+  const { id, isLearner, status, metrics, lag, clientUrls, peerUrls } = member;
+  const medianSeconds = metrics?.histogram('etcd_disk_wal_fsync_duration_seconds').quantile(0.5);
+  const syncSeconds = recentSyncSeconds(member) ?? medianSeconds;
+  const isOpaque = metrics === undefined && member.seenByPeer !== undefined;
+  return {
+    ...{ id: id.toString(16), name: nameOf(member), state: memberStateOf(picture, member) },
+    ...{ isLearner, clientUrls, peerUrls },
+    program: isQuoin(member) ? 'quoin' : metrics !== undefined || isOpaque ? 'etcd' : undefined,
+    version: status?.version,
+    behind: lag,
+    syncMs: syncSeconds === undefined ? undefined : syncSeconds * 1000,
+    fileBytes: status?.dbSize,
+    usedBytes: status?.dbSizeInUse,
+    countedBytes: status && countedBytes(member),
+    quotaBytes: quotaOf(member) > 0 ? quotaOf(member) : undefined,
+    watchers: metrics?.sum('etcd_debugging_mvcc_watcher_total'),
+    consoleUrl: metrics?.samples('quoin_console_info')[0]?.labels['url'],
+  };
+}
+
+export function backupOf({ facts }: Picture): BackupState {
+  const figure = ({ metrics }: MemberFacts, name: string) => metrics?.sum(`quoin_backup_${name}`);
+  const members = facts.members.filter((member) => figure(member, 'lag_seconds') !== undefined);
+  if (members.length === 0) return { isOn: false };
+  const uploader = members.find((member) => figure(member, 'uploader') === 1);
+  const latestMs = (name: string): number =>
+    1000 * Math.max(...members.map((member) => figure(member, name) ?? 0));
+  return {
+    isOn: true,
+    uploader: uploader && nameOf(uploader),
+    lagMs: 1000 * Math.min(...members.map((member) => figure(member, 'lag_seconds')!)),
+    baseAtMs: latestMs('base_timestamp_seconds'),
+    verifiedAtMs: latestMs('verified_timestamp_seconds'),
+    isFailing: members.some((member) => figure(member, 'failing') === 1),
+    isDamaged: members.some((member) => figure(member, 'damaged') === 1),
+  };
+}

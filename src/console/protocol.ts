@@ -1,0 +1,338 @@
+/**
+ * What the console's page and its server say to each other. Each call is a POST of JSON to `api/NAME`. Keys and values are
+ * strings in which a byte that is not UTF-8 is a lone surrogate (stdx/lossless-text.ts). IDs are hexadecimal.
+ */
+type Empty = Record<string, never>;
+
+export interface Calls {
+  hello: [Empty, { login: LoginKind }];
+  login: [{ code: string } | { name: string; password: string }, { token: string }];
+  logout: [Empty, Empty];
+  overview: [{ sinceMs: number }, Overview];
+
+  children: [{ prefix: string; separator: string; start: string; limit: number }, ChildrenPage];
+  search: [{ pattern: string; inValues: boolean; start: string; revision: number }, SearchPage];
+  get: [{ key: string; reveal: boolean }, { entry?: Entry }];
+  history: [Scope & { before: number; after: number; reveal: boolean }, HistoryPage];
+  export: [{ prefix: string; start: string; revision: number; reveal: boolean }, ExportPage];
+  compare: [{ entries: KeyAndValue[] }, { comparisons: Comparison[] }];
+  planUndo: [Scope & { revision: number; detach: boolean }, UndoPreview];
+  usage: [{ prefix: string; separator: string; isFirst: boolean }, UsageSoFar];
+  writers: [{ after: number; depth: number }, { revision: number; changes: [string, number][] }];
+  watches: [Empty, Watches];
+  leases: [Empty, { leases: LeaseRow[]; total: number }];
+  access: [Empty, Access];
+  explain: [{ user: string; access: 'read' | 'write'; key: string }, { grant?: GrantRow; roles: string[] }];
+
+  /** Each key is written only if it still has that `modRevision`, where 0 means that it does not exist. */
+  put: [{ entries: (KeyAndValue & { modRevision: number })[] }, Written];
+  /** Nothing is deleted if a key in the scope was written after `revision`. */
+  delete: [Scope & { revision: number }, Written];
+  applyUndo: [{ id: string }, { outcome: 'done' | 'conflict'; applied: number; keys: string[] }];
+  compact: [{ revision: number }, Empty];
+  defragment: [{ id: string }, Empty];
+  disarm: [Empty, Empty];
+  moveLeader: [{ id: string }, Empty];
+  addLearner: [{ name: string; peerUrl: string }, { initialCluster: string }];
+  promote: [{ id: string }, Empty];
+  removeMember: [{ id: string }, Empty];
+}
+
+export type RequestOf<Name extends keyof Calls> = Calls[Name][0];
+export type ResponseOf<Name extends keyof Calls> = Calls[Name][1];
+
+/** The body of every response whose status is not 200. */
+export interface Failure {
+  readonly code:
+    | 'session'
+    | 'overview-only'
+    | 'read-only'
+    | 'denied'
+    | 'compacted'
+    | 'unavailable'
+    | 'unknown-outcome'
+    | 'invalid'
+    | 'other';
+  readonly message: string;
+}
+
+/** `impossible`: the console listens beyond loopback, and the cluster has no users. */
+export type LoginKind = 'code' | 'password' | 'impossible';
+
+/** One key, or all keys with a prefix. */
+export interface Scope {
+  readonly key: string;
+  readonly isPrefix: boolean;
+}
+
+export interface KeyAndValue {
+  readonly key: string;
+  readonly value: string;
+}
+
+export type ClusterState =
+  | 'healthy'
+  | 'attention'
+  | 'at-risk'
+  | 'alarm'
+  | 'electing'
+  | 'stopped'
+  | 'unreachable';
+
+export interface Overview {
+  readonly nowMs: number;
+  readonly state: ClusterState;
+  readonly voters: number;
+  readonly aliveVoters: number;
+  readonly quorum: number;
+  readonly revision: number;
+  readonly compactRevision: number;
+  readonly electionMs: number;
+  readonly alarms: readonly string[];
+  readonly members: readonly MemberRow[];
+  readonly findings: readonly FindingRow[];
+  /** Only those after the request's `sinceMs`. */
+  readonly samples: readonly Sample[];
+  /** Newest first. */
+  readonly events: readonly ClusterEvent[];
+  /** Absent for a user without the root role. */
+  readonly backup?: BackupState | undefined;
+  /** The member that serves the page, if one does. */
+  readonly servedBy?: string | undefined;
+  /** Set while keys are read from one member's own copy, which may be old. */
+  readonly staleFrom?: { readonly name: string; readonly revision: number } | undefined;
+  readonly authEnabled?: boolean | undefined;
+  /** True if the cluster lacks the inspection service. */
+  readonly usesRanges: boolean;
+  /** `quoinctl` with the flags that reach this cluster. */
+  readonly program: string;
+  readonly session: {
+    readonly user?: string | undefined;
+    readonly mayWrite: boolean;
+    readonly isRoot: boolean;
+    /** The password was checked without a majority. */
+    readonly isOverviewOnly: boolean;
+  };
+}
+
+/** A figure that a member does not report is absent. */
+export interface MemberRow {
+  readonly id: string;
+  readonly name: string;
+  readonly state: 'leader' | 'follower' | 'no-leader' | 'starting' | 'unstarted' | 'down';
+  readonly isLearner: boolean;
+  readonly program?: 'quoin' | 'etcd' | undefined;
+  readonly version?: string | undefined;
+  /** When it last responded, if it is down and has been seen. */
+  readonly lastSeenMs?: number | undefined;
+  readonly behind?: number | undefined;
+  readonly syncMs?: number | undefined;
+  readonly fileBytes?: number | undefined;
+  readonly usedBytes?: number | undefined;
+  /** The bytes that count against the quota. */
+  readonly countedBytes?: number | undefined;
+  readonly quotaBytes?: number | undefined;
+  readonly watchers?: number | undefined;
+  readonly clientUrls: readonly string[];
+  readonly peerUrls: readonly string[];
+  readonly consoleUrl?: string | undefined;
+  /** True if the console can send requests to this member in particular. */
+  readonly isAddressable: boolean;
+}
+
+export interface FindingRow {
+  readonly severity: 'error' | 'warning';
+  readonly code: string;
+  readonly variant?: string;
+  readonly subjects: readonly string[];
+  readonly problem: string;
+  readonly reason: string;
+  readonly remedy: string;
+  /** Whole command lines. */
+  readonly commands: readonly string[];
+}
+
+export interface Sample {
+  readonly atMs: number;
+  /** Empty without a leader. */
+  readonly leader: string;
+  readonly requestsPerSecond?: number | undefined;
+  readonly revisionsPerSecond?: number | undefined;
+  readonly p99Ms?: number | undefined;
+}
+
+export interface ClusterEvent {
+  readonly atMs: number;
+  readonly kind:
+    | 'down'
+    | 'up'
+    | 'leader'
+    | 'no-leader'
+    | 'added'
+    | 'removed'
+    | 'alarm'
+    | 'disarmed'
+    | 'action';
+  /** A member or an alarm. */
+  readonly name: string;
+  readonly action?: string;
+  readonly reason?: string;
+}
+
+export type BackupState =
+  | { readonly isOn: false }
+  | {
+      readonly isOn: true;
+      readonly uploader?: string | undefined;
+      /** The age of the last moment that is in the archive. */
+      readonly lagMs: number;
+      /** 0 if there has been none. */
+      readonly baseAtMs: number;
+      readonly verifiedAtMs: number;
+      readonly isFailing: boolean;
+      readonly isDamaged: boolean;
+    };
+
+export interface ChildRow {
+  readonly key: string;
+  readonly isPrefix: boolean;
+  readonly keys: number;
+  readonly bytes: number;
+  readonly historyBytes: number;
+  readonly modRevision: number;
+}
+
+export interface ChildrenPage {
+  readonly children: readonly ChildRow[];
+  readonly next: string;
+  readonly total: number;
+  readonly revision: number;
+  readonly restricted: boolean;
+}
+
+export interface SearchPage {
+  readonly hits: readonly { readonly key: string; readonly excerpt: string }[];
+  readonly next: string;
+  readonly revision: number;
+  readonly scanned: number;
+  readonly total: number;
+  readonly restricted: boolean;
+}
+
+/** A value, or its beginning. */
+export interface Shown {
+  /** Absent if it is masked. */
+  readonly text?: string | undefined;
+  readonly size: number;
+  readonly isCut: boolean;
+}
+
+export interface Entry {
+  readonly value: Shown;
+  readonly createRevision: number;
+  readonly modRevision: number;
+  readonly version: number;
+  readonly lease?: { readonly id: string; readonly ttl: number | undefined } | undefined;
+}
+
+export interface ChangeRow {
+  readonly key: string;
+  readonly kind: 'create' | 'change' | 'delete';
+  /** Also absent if it is compacted. */
+  readonly before?: Shown | undefined;
+  readonly after?: Shown | undefined;
+}
+
+export interface RevisionRow {
+  readonly revision: number;
+  /** 0 if it is not known. */
+  readonly atMs: number;
+  readonly puts: number;
+  readonly deletes: number;
+  readonly commonPrefix: string;
+  /** The last few. */
+  readonly changes: readonly ChangeRow[];
+}
+
+export interface HistoryPage {
+  readonly revisions: readonly RevisionRow[];
+  readonly next: number;
+  readonly revision: number;
+  readonly compactRevision: number;
+  readonly restricted: boolean;
+}
+
+export interface ExportPage {
+  readonly entries: readonly KeyAndValue[];
+  /** The number of masked keys that were left out. */
+  readonly withheld: number;
+  readonly next: string;
+  readonly revision: number;
+}
+
+export interface Comparison {
+  readonly kind: 'create' | 'change' | 'equal';
+  readonly modRevision: number;
+  readonly before?: Shown | undefined;
+}
+
+export interface UndoPreview {
+  readonly id: string;
+  readonly counts: Readonly<Record<ChangeRow['kind'], number>>;
+  /** The first few. */
+  readonly changes: readonly ChangeRow[];
+  readonly transactions: number;
+  /** The number of keys whose lease has ended. */
+  readonly leasesGone: number;
+}
+
+export interface Written {
+  readonly succeeded: boolean;
+  readonly revision: number;
+}
+
+export interface UsageSoFar {
+  readonly prefixes: readonly ChildRow[];
+  readonly otherCount: number;
+  readonly others: ChildRow;
+  readonly direct: ChildRow;
+  readonly whole: ChildRow;
+  readonly largest: readonly ChildRow[];
+  readonly total: number;
+  readonly isDone: boolean;
+  readonly restricted: boolean;
+}
+
+export interface KeyRangeRow {
+  readonly key: string;
+  readonly kind: 'key' | 'prefix' | 'range' | 'from' | 'all';
+  readonly end: string;
+}
+
+export interface Watches {
+  readonly member: string;
+  readonly ranges: readonly (KeyRangeRow & { watchers: number; behind: number; address: string })[];
+  readonly watchers: number;
+  readonly rangeCount: number;
+}
+
+export interface LeaseRow {
+  readonly id: string;
+  readonly grantedTtl: number;
+  readonly keys: number;
+  readonly key: string;
+}
+
+export interface GrantRow extends KeyRangeRow {
+  readonly role: string;
+  readonly reads: boolean;
+  readonly writes: boolean;
+}
+
+/** A user without the root role sees only their own name and roles. */
+export interface Access {
+  readonly users: readonly { readonly name: string; readonly roles: readonly string[] }[];
+  readonly roles: readonly { readonly name: string; readonly grants: readonly GrantRow[] }[];
+  readonly userCount: number;
+  readonly roleCount: number;
+}

@@ -1,0 +1,168 @@
+/**
+ * Observes a cluster from outside, for `quoinctl console`. Each member is asked for its status directly, so the picture
+ * survives the loss of any of them. The figures come from the inspection service, or else from `/metrics`.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Observation } from '../../console/index.js';
+import {
+  addressKey,
+  type EndpointFacts,
+  type MemberFacts,
+  Metrics,
+  reportedFacts,
+} from '../../doctor/index.js';
+import type { Member, MemberView } from '../../wire/index.js';
+import type { Probe } from '../doctor/probe.js';
+import { isEtcdError } from '../failures.js';
+
+/** A status that takes longer is raced by a new connection, which fails at once if the member is gone. */
+const STATUS_EXPECTED_MS = 150;
+/** An observation waits this long for anything that failed the last time, or that it can do without. */
+const GLANCE_MS = 100;
+const METRICS_MS = 1900;
+const AUTH_STATUS_MS = 30_000;
+const ELECTION_MS_DEFAULT = 1000;
+
+/** A fact that is read again and again, with at most one request in flight. */
+class Polled<T> {
+  value: T | undefined;
+  #pending: Promise<void> | undefined;
+  #beganAt = Number.NEGATIVE_INFINITY;
+
+  /** Starts a reading unless one began within `periodMs`, and waits for it for at most `waitMs`. */
+  async refresh(read: () => Promise<T | undefined>, waitMs?: number, periodMs = 0): Promise<T | undefined> {
+    if (this.#pending === undefined && performance.now() - this.#beganAt >= periodMs) {
+      this.#beganAt = performance.now();
+      this.#pending = read().then((value) => {
+        this.value = value;
+        this.#pending = undefined;
+      });
+    }
+    await Promise.race([this.#pending, ...(waitMs === undefined ? [] : [sleep(waitMs)])]);
+    return this.value;
+  }
+}
+
+function polledIn<T>(map: Map<string, Polled<T>>, endpoint: string): Polled<T> {
+  if (!map.has(endpoint)) map.set(endpoint, new Polled());
+  return map.get(endpoint)!;
+}
+
+export class Observer {
+  readonly #probe: Probe;
+  readonly #given: readonly string[];
+  readonly #looks = new Map<string, Polled<EndpointFacts>>();
+  readonly #metrics = new Map<string, Polled<readonly [latest: Metrics, earlier: Metrics | undefined]>>();
+  readonly #views = new Polled<readonly MemberView[]>();
+  readonly #list = new Polled<readonly Member[]>();
+  readonly #auth = new Polled<boolean>();
+  /** The given endpoint at which each member has answered. */
+  readonly #known = new Map<bigint, string>();
+
+  constructor(probe: Probe, given: readonly string[]) {
+    this.#probe = probe;
+    this.#given = given;
+  }
+
+  async observe(): Promise<Observation> {
+    const [endpoints] = await Promise.all([
+      Promise.all(this.#given.map((endpoint) => this.#look(endpoint))),
+      Promise.all((this.#list.value ?? []).map((member) => this.#lookAside(member))),
+    ]);
+    for (const { endpoint, status } of endpoints)
+      if (status?.header) this.#known.set(status.header.memberId, endpoint);
+    const answering = [...this.#looks.values()].flatMap(({ value }) => (value?.status ? [value] : []));
+    const best = answering.find(({ status }) => status!.leader !== 0n && !status!.isLearner) ?? answering[0];
+    const isFirst = this.#list.value === undefined;
+    const [listed = [], views] = await Promise.all([
+      this.#list.refresh(() => this.#members(best), isFirst ? undefined : GLANCE_MS),
+      this.#views.refresh(
+        async () => best && this.#probe.views(best.endpoint),
+        isFirst ? undefined : GLANCE_MS,
+      ),
+      // etcd writes this request to its log.
+      best?.status?.leader &&
+        this.#auth.refresh(() => this.#probe.isAuthEnabled(), GLANCE_MS, AUTH_STATUS_MS),
+    ]);
+    if (isFirst) await Promise.all(listed.map((member) => this.#lookAside(member)));
+    const committed = Math.max(0, ...answering.map(({ status }) => status!.raftIndex));
+    const members = await Promise.all(listed.map((member) => this.#factsOf(member, committed, views)));
+    members.sort((a, b) => (a.name < b.name ? -1 : 1));
+    const facts = {
+      nowMs: Date.now(),
+      endpoints,
+      members,
+      isAuthEnabled: this.#auth.value,
+      ownCertificates: [],
+    };
+    return {
+      facts,
+      electionMs: views?.find(({ report }) => report)?.report?.electionMs ?? ELECTION_MS_DEFAULT,
+    };
+  }
+
+  #endpointOf({ id, clientUrls }: Member): string | undefined {
+    const advertised = clientUrls.map(addressKey);
+    return (
+      this.#known.get(id) ??
+      this.#given.find((each) => advertised.includes(addressKey(each))) ??
+      clientUrls[0]
+    );
+  }
+
+  /** Looks at a member that is not among the given endpoints. */
+  async #lookAside(member: Member): Promise<void> {
+    const endpoint = this.#endpointOf(member);
+    if (endpoint !== undefined && !this.#given.includes(endpoint)) await this.#look(endpoint);
+  }
+
+  async #look(endpoint: string): Promise<EndpointFacts> {
+    const polled = polledIn(this.#looks, endpoint);
+    const last = polled.value;
+    const read = async (): Promise<EndpointFacts> => {
+      const status =
+        last?.status && (await Promise.race([this.#probe.status(endpoint), sleep(STATUS_EXPECTED_MS)]));
+      return status ? { ...last!, status } : this.#probe.look(endpoint);
+    };
+    return (await polled.refresh(read, last === undefined || last.status ? undefined : GLANCE_MS))!;
+  }
+
+  /** Keeps the last list while no member gives one. */
+  async #members(from: EndpointFacts | undefined): Promise<readonly Member[] | undefined> {
+    try {
+      if (from !== undefined) return (await this.#probe.members(from.endpoint)).members;
+    } catch (error) {
+      if (!isEtcdError(error)) throw error;
+    }
+    return this.#views.value?.map(({ member }) => member!) ?? this.#list.value;
+  }
+
+  async #factsOf(
+    member: Member,
+    committed: number,
+    views: readonly MemberView[] | undefined,
+  ): Promise<MemberFacts> {
+    const endpoint = this.#endpointOf(member);
+    const look = endpoint === undefined ? undefined : this.#looks.get(endpoint)?.value;
+    const status = look?.status?.header?.memberId === member.id ? look.status : undefined;
+    const view = views?.find((each) => each.member?.id === member.id)?.report;
+    // A view may be older than the failure of the member.
+    const report = status !== undefined || view?.serving === false ? view : undefined;
+    const polled = polledIn(this.#metrics, endpoint ?? '');
+    const scrape = async () => {
+      const latest = await this.#probe.metrics(endpoint!);
+      return latest && ([latest, polled.value?.[0]] as const);
+    };
+    const scraped =
+      status && report === undefined ? await polled.refresh(scrape, GLANCE_MS, METRICS_MS) : undefined;
+    const [metrics, earlierMetrics] = report ? [new Metrics(report.metrics)] : (scraped ?? []);
+    return {
+      ...{ ...member, status, earlierMetrics, ...reportedFacts(report) },
+      // These metrics are a moment old, and would show a member that has just died as connected.
+      metrics: metrics?.without('etcd_network_active_peers'),
+      endpoints: look === undefined ? [] : [look],
+      lag: status && Math.max(0, committed - status.raftAppliedIndex),
+      ...{ clockAheadMs: undefined, flags: undefined, hash: undefined },
+    };
+  }
+}

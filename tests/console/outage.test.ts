@@ -1,0 +1,96 @@
+/** Three real members are killed, lose their majority and return. What the page says must be true within two seconds. */
+import assert from 'node:assert/strict';
+import { after, before, describe, type TestContext, test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { connect } from '../../src/exports/client.js';
+import { ClusterProcess, type MemberProcess, type Program, skipWithoutServer } from '../harness/index.js';
+import { CONSOLE_FLAG, ConsoleBrowser, inspect, linkOf, press, sees, serveConsole, skipWithoutBrowser, visit } from './browser.js';
+
+/** A machine that is busy with other tests can raise this. */
+const TRUE_WITHIN_MS = Number(process.env['QUOIN_CONSOLE_TRUE_MS'] ?? 2000);
+
+describe('an outage', { skip: skipWithoutBrowser }, () => {
+  let browser: ConsoleBrowser;
+  before(async () => {
+    browser = await ConsoleBrowser.start();
+  });
+  after(async () => {
+    await browser.close();
+    assert.deepEqual(browser.problems, []);
+  });
+
+  async function launch(t: TestContext, program: Program, ...flags: string[]): Promise<ClusterProcess> {
+    const cluster = await ClusterProcess.launch(program, { flags });
+    t.after(() => cluster.stop());
+    await using client = connect(cluster.members[0]!.endpoint);
+    await client.put('/app/pay', 'limit 20');
+    await client.put('/app/pay', 'limit 50');
+    return cluster;
+  }
+
+  async function soon(t: TestContext, page: Page, text: string): Promise<void> {
+    const began = performance.now();
+    await sees(page, text);
+    const ms = Math.round(performance.now() - began);
+    t.diagnostic(`${ms} ms: ${text}`);
+    assert.ok(ms < TRUE_WITHIN_MS, `"${text}" took ${ms} ms`);
+  }
+
+  async function play(t: TestContext, cluster: ClusterProcess, page: Page, name: string): Promise<void> {
+    const [, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
+    await cluster.lead(third);
+    await sees(page, '3 of 3 voting members respond, and m3 leads.');
+    await third.kill9();
+    await soon(t, page, 'silent for');
+    await soon(t, page, `2 of 3 voting members respond, and ${(await cluster.leader()).name} leads.`);
+    await sees(page, 'Working, but the next failure stops it.');
+    await inspect(page, `${name}-at-risk`);
+    await second.kill9();
+    await soon(t, page, 'Stopped: 1 of 3 respond, and 2 are needed.');
+    await sees(page, '--force-new-cluster');
+    await inspect(page, `${name}-stopped`);
+    await visit(page, '#/keys?key=/app/pay');
+    await sees(page, 'limit 50');
+    await sees(page, 'Keys come from m1 at revision 3, and may be old.');
+    assert.ok(await page.getByRole('button', { name: 'Edit' }).isDisabled());
+    await inspect(page, `${name}-stopped-keys`);
+    await visit(page, '#/overview');
+    await cluster.start();
+    await soon(t, page, `3 of 3 voting members respond, and ${(await cluster.leader()).name} leads.`);
+    await visit(page, '#/changes');
+    await press(page, 'Put back…');
+    await sees(page, '0 to create, 1 to change');
+    await press(page.getByTestId('sheet'), 'Restore');
+    await sees(page, 'Restored 1 key.');
+  }
+
+  test("through a member's own console, until that member is gone too", async (t) => {
+    const cluster = await launch(t, 'quoin', CONSOLE_FLAG, '--console-write');
+    const page = await browser.open(await linkOf(cluster.members[0]!));
+    await play(t, cluster, page, 'member');
+    await visit(page, '#/overview');
+    await cluster.members[0]!.kill9();
+    await soon(t, page, 'm1 does not respond. This picture is');
+    await sees(page, 'Open the console of m2');
+    await inspect(page, 'member-gone');
+    await page.close();
+  });
+
+  for (const program of ['etcd', 'quoin'] as const) {
+    test(`through quoinctl console, with ${program} members`, { skip: skipWithoutServer(program) }, async (t) => {
+      const cluster = await launch(t, program);
+      const { link, process } = await serveConsole(`--endpoints=${cluster.endpoints}`, '--write');
+      t.after(() => process.kill());
+      const page = await browser.open(link);
+      await play(t, cluster, page, program);
+      await visit(page, '#/usage');
+      await sees(page, program === 'etcd' ? 'History: not reported by etcd' : /History: \d+ B/);
+      await visit(page, '#/keys?find=limit&in=values');
+      await sees(page, '1 found in all 1');
+      await visit(page, '#/overview');
+      await cluster.stop();
+      await soon(t, page, 'No member responds.');
+      await page.close();
+    });
+  }
+});

@@ -1,0 +1,153 @@
+/** Answers "may this user do that?" with the rule that decides, and lists the users and roles. */
+import { createMemo, For, type JSX, Show } from 'solid-js';
+import type { Access, GrantRow } from '../../../src/console/protocol.js';
+import { Command, commandLine, Problem, rangeText, Table } from '../parts/small.js';
+import { call } from '../shell/api.js';
+import { cluster } from '../shell/live.js';
+import { load } from '../shell/load.js';
+import { go, hrefWith, parameter } from '../shell/route.js';
+import { count, safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+
+export function AccessScreen(): JSX.Element {
+  const access = load(
+    () => '',
+    (_, signal) => call('access', {}, signal),
+  );
+  return (
+    <div class="screen narrow">
+      <h1>{t('access.title')}</h1>
+      <Show when={cluster().authEnabled === false}>
+        <section class="card stack">
+          <h2>{t('access.off')}</h2>
+          <p class="quiet">{t('access.off-help')}</p>
+          <Command line={commandLine('user add', ['root'])} />
+          <Command line={commandLine('auth enable')} />
+        </section>
+      </Show>
+      <Problem failure={access.failure()} />
+      <Show when={access.value()?.users.length}>
+        <Question access={access.value()!} />
+        <Lists access={access.value()!} />
+      </Show>
+    </div>
+  );
+}
+
+function grantText(grant: GrantRow): string {
+  return t(grant.reads && grant.writes ? 'access.readwrite' : grant.reads ? 'access.read' : 'access.write');
+}
+
+function Question(props: { readonly access: Access }): JSX.Element {
+  const question = createMemo(() => ({
+    user: parameter('user') ?? props.access.users[0]!.name,
+    access: parameter('access') === 'write' ? ('write' as const) : ('read' as const),
+    key: parameter('key') ?? '',
+  }));
+  const answer = load(question, async (asked, signal) =>
+    asked.key === '' ? undefined : call('explain', asked, signal),
+  );
+  const set = (name: string) => (event: { currentTarget: { value: string } }) =>
+    go(hrefWith({ [name]: event.currentTarget.value }), true);
+  const reason = ({ grant, roles }: NonNullable<ReturnType<typeof answer.value>>): string => {
+    if (grant !== undefined)
+      return t('access.because', {
+        role: safe(grant.role),
+        access: grantText(grant),
+        range: rangeText(grant),
+      });
+    return roles.length === 0 ? t('access.no-roles') : t('access.no-rule', { roles: safe(roles.join(', ')) });
+  };
+  return (
+    <section class="card stack">
+      <div class="question">
+        {t('access.may')}
+        <input
+          aria-label={t('access.user')}
+          list="users"
+          size="12"
+          value={question().user}
+          onChange={set('user')}
+        />
+        <datalist id="users">
+          <For each={props.access.users}>{({ name }) => <option value={name} />}</For>
+        </datalist>
+        <select aria-label={t('access.action')} value={question().access} onChange={set('access')}>
+          <option value="read">{t('access.read')}</option>
+          <option value="write">{t('access.write')}</option>
+        </select>
+        <input
+          class="mono"
+          aria-label={t('table.key')}
+          placeholder="/app/pay"
+          spellcheck={false}
+          value={question().key}
+          onInput={set('key')}
+        />
+        {t('access.mark')}
+      </div>
+      <Problem failure={answer.failure()} />
+      <p class="answer" aria-live="polite" data-testid="answer">
+        <Show
+          when={answer.value()}
+          fallback={<span class="quiet">{question().key === '' ? t('access.hint') : ''}</span>}
+        >
+          {(found) => (
+            <>
+              <strong class={found().grant ? 'good-text' : 'bad-text'}>
+                {t(found().grant ? 'access.yes' : 'access.no')}
+              </strong>{' '}
+              {reason(found())} {cluster().authEnabled === false ? t('access.once-on') : ''}
+            </>
+          )}
+        </Show>
+      </p>
+    </section>
+  );
+}
+
+function Lists(props: { readonly access: Access }): JSX.Element {
+  const more = (total: number, shown: number) =>
+    total > shown && <p class="history-end quiet small">{t('page.more', { n: count(total - shown) })}</p>;
+  return (
+    <div class="access-lists">
+      <div class="card flush">
+        <Table label={t('access.user')} headings={[t('access.user'), t('access.roles')]}>
+          <For each={props.access.users}>
+            {({ name, roles }) => (
+              <tr>
+                <th scope="row">
+                  <a href={hrefWith({ user: name })}>{safe(name)}</a>
+                </th>
+                <td>{safe(roles.join(', ')) || '–'}</td>
+              </tr>
+            )}
+          </For>
+        </Table>
+        {more(props.access.userCount, props.access.users.length)}
+      </div>
+      <div class="card flush">
+        <Table label={t('access.roles')} headings={[t('access.role'), t('access.rules')]}>
+          <For each={props.access.roles}>
+            {({ name, grants }) => (
+              <tr>
+                <th scope="row">{safe(name)}</th>
+                <td>
+                  <For each={grants} fallback="–">
+                    {(grant) => (
+                      <p>
+                        <span class="tag">{grantText(grant)}</span>{' '}
+                        <span class="mono">{rangeText(grant)}</span>
+                      </p>
+                    )}
+                  </For>
+                </td>
+              </tr>
+            )}
+          </For>
+        </Table>
+        {more(props.access.roleCount, props.access.roles.length)}
+      </div>
+    </div>
+  );
+}

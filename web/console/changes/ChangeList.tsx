@@ -1,0 +1,37 @@
+/** The preview of a change to many keys. Each key opens to show its difference. */
+import { createSignal, For, type JSX, Show } from 'solid-js';
+import type { ChangeRow } from '../../../src/console/protocol.js';
+import { count, safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+import { Difference } from '../values/Difference.js';
+
+const OPEN_CHANGES_MAX = 3;
+
+export function ChangeList(props: {
+  readonly changes: readonly ChangeRow[];
+  readonly total: number;
+}): JSX.Element {
+  return (
+    <div class="change-list">
+      <For each={props.changes}>
+        {(change) => {
+          const [isOpen, setOpen] = createSignal(props.total <= OPEN_CHANGES_MAX);
+          return (
+            <details open={isOpen()} onToggle={(event) => setOpen(event.currentTarget.open)}>
+              <summary>
+                <span class={`tag ${change.kind}`}>{t(`plan.${change.kind}`)}</span>{' '}
+                <span class="mono">{safe(change.key)}</span>
+              </summary>
+              <Show when={isOpen()}>
+                <Difference name={change.key} before={change.before} after={change.after} linesMax={20} />
+              </Show>
+            </details>
+          );
+        }}
+      </For>
+      <Show when={props.total > props.changes.length}>
+        <p class="quiet small">{t('tree.more', { n: count(props.total - props.changes.length) })}</p>
+      </Show>
+    </div>
+  );
+}

@@ -1,0 +1,74 @@
+/** The changes of a key or a prefix: older pages on request, and new changes as they happen. */
+import { createEffect, createMemo, createSignal, on } from 'solid-js';
+import type { HistoryPage, Scope } from '../../../src/console/protocol.js';
+import { asCallError, type CallError, call } from '../shell/api.js';
+import { cluster } from '../shell/live.js';
+import { load, onChanges } from '../shell/load.js';
+
+const ROWS_WANTED = 20;
+/** Beyond this, new changes push the oldest rows out. */
+const ROWS_MAX = 120;
+/** A search for older changes pauses after this time, so that a rare key does not keep a server busy. */
+const SEARCH_MS_MAX = 3000;
+
+export interface FeedOptions {
+  readonly scope: Scope;
+  readonly reveal: boolean;
+  /** 0 for the newest changes, which are then followed. */
+  readonly before: number;
+}
+
+export function historyFeed(options: () => FeedOptions, isPaused: () => boolean) {
+  const [page, setPage] = createSignal<HistoryPage>();
+  const [isSearching, setSearching] = createSignal(false);
+  const [failure, setFailure] = createSignal<CallError>();
+  const identity = createMemo(() => JSON.stringify(options()));
+  const read = (before: number, after: number, signal?: AbortSignal) =>
+    call('history', { ...options().scope, reveal: options().reveal, before, after }, signal);
+  const search = async (before: number, signal?: AbortSignal): Promise<HistoryPage> => {
+    const began = performance.now();
+    let found = await read(before, 0, signal);
+    while (
+      found.next > 0 &&
+      found.revisions.length < ROWS_WANTED &&
+      performance.now() - began < SEARCH_MS_MAX
+    ) {
+      const older = await read(found.next, 0, signal);
+      found = { ...older, revision: found.revision, revisions: [...found.revisions, ...older.revisions] };
+    }
+    return found;
+  };
+  const first = load(options, ({ before }, signal) => search(before, signal));
+  createEffect(on(first.value, setPage));
+  onChanges(
+    async (signal) => {
+      const [shown, asked] = [page(), identity()];
+      if (shown === undefined || options().before > 0 || isPaused()) return;
+      if (cluster().compactRevision > shown.compactRevision && !cluster().usesRanges) return first.reload();
+      const fresh = await read(0, Math.max(shown.revision, shown.revisions[0]?.revision ?? 0), signal);
+      if (asked !== identity() || page() !== shown || isPaused()) return;
+      // If more has happened than one page holds, the older rows would follow a gap.
+      const all = fresh.next > 0 ? fresh.revisions : [...fresh.revisions, ...shown.revisions];
+      const revisions = all.slice(0, Math.max(ROWS_MAX, shown.revisions.length));
+      const next = revisions.length < all.length ? revisions.at(-1)!.revision : fresh.next || shown.next;
+      setPage({ ...shown, revisions, next, revision: fresh.revision });
+    },
+    () => `${isPaused()} ${page() === undefined} ${cluster().compactRevision}`,
+  );
+  const older = async (): Promise<void> => {
+    const [before, asked] = [page()!.next, identity()];
+    setSearching(true);
+    try {
+      const { revisions, next, compactRevision } = await search(before);
+      const shown = page();
+      if (asked === identity() && shown?.next === before)
+        setPage({ ...shown, next, compactRevision, revisions: [...shown.revisions, ...revisions] });
+      setFailure(undefined);
+    } catch (error) {
+      setFailure(asCallError(error));
+    } finally {
+      setSearching(false);
+    }
+  };
+  return { page, older, isSearching, failure: () => first.failure() ?? failure() };
+}

@@ -1,0 +1,97 @@
+/** Finds any key, and shows it. */
+import { createMemo, type JSX, Match, onCleanup, Show, Switch } from 'solid-js';
+import { Choice } from '../parts/small.js';
+import { go, hrefWith, parameter } from '../shell/route.js';
+import { t } from '../texts/index.js';
+import { KeyPane } from './KeyPane.js';
+import { PrefixPane } from './PrefixPane.js';
+import { SearchView } from './SearchView.js';
+import { TreeView } from './TreeView.js';
+import { Tree } from './tree.js';
+
+/** A search begins when the typing pauses for this long. */
+const TYPING_MS = 60;
+const PATTERN_CHARACTERS_MAX = 80;
+
+export function KeysScreen(): JSX.Element {
+  const separator = createMemo(() => parameter('separator') ?? '/');
+  const tree = createMemo(() => new Tree(separator()));
+  const pattern = createMemo(() => parameter('find') ?? '');
+  const scope = createMemo(() => (parameter('in') === 'values' ? 'values' : 'names'));
+  const key = createMemo(() => parameter('key'));
+  let typing: number | undefined;
+  onCleanup(() => clearTimeout(typing));
+  const onInput = (text: string): void => {
+    clearTimeout(typing);
+    typing = setTimeout(() => go(hrefWith({ find: text || undefined }), true), TYPING_MS);
+  };
+  return (
+    <div class="keys" classList={{ 'has-key': key() !== undefined || tree().total() === 0 }}>
+      <h1 class="visually-hidden">{t('screen.keys')}</h1>
+      <section class="keys-list" aria-label={t('tree.label')}>
+        <div class="keys-tools">
+          <input
+            type="search"
+            class="mono"
+            aria-label={t('search.button')}
+            placeholder={t('search.placeholder')}
+            maxlength={PATTERN_CHARACTERS_MAX}
+            spellcheck={false}
+            value={pattern()}
+            onInput={(event) => onInput(event.currentTarget.value)}
+            onKeyDown={(event) =>
+              event.key === 'ArrowDown' && document.querySelector<HTMLElement>('.rows')?.focus()
+            }
+          />
+          <Choice
+            label={t('search.scope')}
+            options={['names', 'values']}
+            chosen={scope()}
+            text={(option) => t(`search.${option}`)}
+            onChoose={(option) => go(hrefWith({ in: option === 'values' ? option : undefined }), true)}
+          />
+        </div>
+        <Switch>
+          <Match when={pattern() !== '' && scope()} keyed>
+            <SearchView pattern={pattern()} inValues={scope() === 'values'} />
+          </Match>
+          <Match when={tree()} keyed>
+            <TreeView tree={tree()} />
+            <Layout separator={separator()} />
+          </Match>
+        </Switch>
+      </section>
+      <section class="keys-pane" aria-label={t('value.label')}>
+        <Show when={key()} keyed fallback={<PrefixPane prefix={parameter('prefix') ?? ''} />}>
+          {(name) => <KeyPane name={name} separator={separator()} />}
+        </Show>
+      </section>
+    </div>
+  );
+}
+
+function Layout(props: { readonly separator: string }): JSX.Element {
+  const set = (separator: string): void =>
+    go(hrefWith({ separator: separator === '/' ? undefined : separator }), true);
+  return (
+    <footer class="keys-foot small">
+      <Choice
+        label={t('tree.layout')}
+        options={['tree', 'flat']}
+        chosen={props.separator === '' ? 'flat' : 'tree'}
+        text={(option) => t(`tree.${option}`)}
+        onChoose={(option) => set(option === 'flat' ? '' : '/')}
+      />
+      <label class="quiet">
+        {t('tree.separator')}{' '}
+        <input
+          class="mono"
+          size="2"
+          maxlength="4"
+          value={props.separator}
+          onChange={(event) => set(event.currentTarget.value)}
+        />
+      </label>
+    </footer>
+  );
+}

@@ -1,0 +1,71 @@
+/** A prefix, or all keys: how many there are, what can be done with them, and their latest changes. */
+import { type JSX, Match, Show, Switch } from 'solid-js';
+import { History } from '../changes/History.js';
+import { openSheet } from '../parts/sheet.js';
+import { Command, commandLine, WriteButton } from '../parts/small.js';
+import { call } from '../shell/api.js';
+import { load, onChanges } from '../shell/load.js';
+import { href } from '../shell/route.js';
+import { keyCount, safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+import { DeletePrefix, NewKey } from './key-dialogs.js';
+import { ExportKeys, ImportKeys } from './transfer-dialogs.js';
+
+export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
+  const summary = load(
+    () => ({ prefix: props.prefix, separator: '', start: '', limit: 1 }),
+    (request, signal) => call('children', request, signal),
+  );
+  onChanges(async () => summary.reload());
+  const total = () => summary.value()?.total;
+  const open = (dialog: (props: { prefix: string }) => JSX.Element) => () =>
+    openSheet(dialog.bind(undefined, { prefix: props.prefix }));
+  return (
+    <Switch>
+      <Match when={props.prefix === '' && total() === 0}>
+        <div class="empty" data-testid="no-keys">
+          <h2>{t(summary.value()!.restricted ? 'empty.restricted' : 'empty.title')}</h2>
+          <Show when={!summary.value()!.restricted}>
+            <p class="quiet">{t('empty.help')}</p>
+            <Command line={commandLine('put', ['/app/greeting', 'hello'])} />
+          </Show>
+          <div class="buttons">
+            <WriteButton onClick={open(ImportKeys)}>{t('import.button')}</WriteButton>
+            <WriteButton class="primary" onClick={open(NewKey)}>
+              {t('new.title')}
+            </WriteButton>
+          </div>
+        </div>
+      </Match>
+      <Match when={true}>
+        <header class="pane-head">
+          <h2 class="path" classList={{ mono: props.prefix !== '' }}>
+            {safe(props.prefix) || t('range.all')}
+          </h2>
+          <p class="facts small">
+            <span data-testid="prefix-count">{total() === undefined ? '…' : keyCount(total()!)}</span>
+            <a href={href('usage', { prefix: props.prefix || undefined })}>{t('prefix.usage')}</a>
+            <a href={href('changes', { prefix: props.prefix || undefined })}>{t('prefix.changes')}</a>
+          </p>
+        </header>
+        <div class="pane-tools">
+          <h3>{t('prefix.latest')}</h3>
+          <span class="space" />
+          <button type="button" onClick={open(ExportKeys)}>
+            {t('export.button')}
+          </button>
+          <WriteButton onClick={open(ImportKeys)}>{t('import.button')}</WriteButton>
+          <Show when={props.prefix !== ''}>
+            <WriteButton onClick={open(DeletePrefix)}>{t('value.delete')}</WriteButton>
+          </Show>
+          <WriteButton class="primary" onClick={open(NewKey)}>
+            {t('new.title')}
+          </WriteButton>
+        </div>
+        <div class="pane-scroll">
+          <History scope={{ key: props.prefix, isPrefix: true }} isBrief />
+        </div>
+      </Match>
+    </Switch>
+  );
+}

@@ -1,0 +1,108 @@
+/** A long list of rows of equal height, of which only those in view exist. The arrow keys move through it. */
+import { createVirtualizer } from '@tanstack/solid-virtual';
+import { createEffect, createMemo, Index, type JSX, on } from 'solid-js';
+
+export const ROW_HEIGHT = 28;
+const OVERSCAN = 12;
+
+export interface RowListProps<T> {
+  readonly role: 'tree' | 'listbox';
+  readonly label: string;
+  readonly rows: readonly T[];
+  readonly height?: number;
+  /** The index of the selected row, or −1. */
+  readonly selected: number;
+  /** The row is scrolled into view when this changes. */
+  readonly selection: string;
+  readonly idOf: (row: T) => string;
+  readonly onMove: (row: T) => void;
+  readonly onKey?: (key: string) => void;
+  readonly onView?: (rows: readonly T[]) => void;
+  readonly children: (
+    row: () => T,
+    attributes: () => { id: string; 'aria-selected': boolean },
+  ) => JSX.Element;
+}
+
+export function RowList<T>(props: RowListProps<T>): JSX.Element {
+  let scroller!: HTMLDivElement;
+  const height = (): number => props.height ?? ROW_HEIGHT;
+  const virtual = createVirtualizer({
+    get count() {
+      return props.rows.length;
+    },
+    getScrollElement: () => scroller,
+    estimateSize: height,
+    overscan: OVERSCAN,
+  });
+  const first = createMemo(() => virtual.getVirtualItems()[0]?.index ?? 0);
+  const end = createMemo(() => first() + virtual.getVirtualItems().length);
+  const inView = createMemo(() => props.rows.slice(first(), end()));
+  createEffect(() => props.onView?.(inView()));
+  const target = createMemo(() => (props.selected < 0 ? undefined : props.selection));
+  createEffect(
+    on(
+      target,
+      (name) =>
+        name !== undefined &&
+        requestAnimationFrame(() => props.selected >= 0 && virtual.scrollToIndex(props.selected)),
+    ),
+  );
+  // Rows that appear or go above the visible ones must not move them.
+  createEffect(
+    on(
+      () => props.rows,
+      (rows, before) => {
+        const top = Math.floor(scroller.scrollTop / height());
+        const anchor = top > 0 ? before?.[top] : undefined;
+        if (anchor === undefined || (rows[top] !== undefined && props.idOf(rows[top]) === props.idOf(anchor)))
+          return;
+        const at = rows.findIndex((row) => props.idOf(row) === props.idOf(anchor));
+        if (at >= 0) scroller.scrollTop += (at - top) * height();
+      },
+    ),
+  );
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const page = Math.floor(scroller.clientHeight / height());
+    const steps: Record<string, number> = {
+      ArrowDown: 1,
+      ArrowUp: -1,
+      PageDown: page,
+      PageUp: -page,
+      Home: -Infinity,
+      End: Infinity,
+    };
+    if (!(event.key in steps)) return props.onKey?.(event.key);
+    event.preventDefault();
+    const row = props.rows[Math.max(0, Math.min(props.rows.length - 1, props.selected + steps[event.key]!))];
+    if (row !== undefined) props.onMove(row);
+  };
+  const active = () =>
+    props.selected >= first() && props.selected < end() ? `row-${props.selected}` : undefined;
+  return (
+    // biome-ignore lint/a11y/noStaticElementInteractions lint/a11y/useAriaPropsSupportedByRole lint/a11y/useAriaActivedescendantWithTabindex: the role is a tree or a list box.
+    <div
+      ref={scroller}
+      class="rows"
+      role={props.role}
+      aria-label={props.label}
+      aria-activedescendant={active()}
+      tabindex="0"
+      onKeyDown={onKeyDown}
+    >
+      <div
+        role="presentation"
+        style={{ height: `${props.rows.length * height()}px`, 'padding-top': `${first() * height()}px` }}
+      >
+        <Index each={inView()}>
+          {(row, at) =>
+            props.children(row, () => ({
+              id: `row-${first() + at}`,
+              'aria-selected': first() + at === props.selected,
+            }))
+          }
+        </Index>
+      </div>
+    </div>
+  );
+}

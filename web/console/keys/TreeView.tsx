@@ -1,0 +1,134 @@
+/** The tree, or with an empty separator the flat list. It follows changes while its rows stay where they are. */
+import { createEffect, createMemo, type JSX, on, Show } from 'solid-js';
+import { Problem, Restricted } from '../parts/small.js';
+import { sleep } from '../shell/api.js';
+import { situation } from '../shell/live.js';
+import { onChanges } from '../shell/load.js';
+import { go, hrefWith, parameter } from '../shell/route.js';
+import { bytes, count, safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+import { RowList } from './RowList.js';
+import type { Row, Tree } from './tree.js';
+
+/** Rows do not move under a pointer that has moved within this time. */
+const POINTER_REST_MS = 800;
+const FLASH_MS = 1200;
+const INDENT = 16;
+
+export function select(key: string, isPrefix: boolean, replace = false): void {
+  go(
+    hrefWith({ key: isPrefix ? undefined : key, prefix: isPrefix ? key : undefined, view: undefined }),
+    replace,
+  );
+}
+
+export function TreeView(props: { readonly tree: Tree }): JSX.Element {
+  const { tree } = props;
+  let inView: readonly Row[] = [];
+  let movedAt = Number.NEGATIVE_INFINITY;
+  const chosen = createMemo(() => parameter('key') ?? parameter('prefix'));
+  const isChosen = (row: Row) =>
+    row.kind === 'node' &&
+    row.node.key === chosen() &&
+    row.node.isPrefix === (parameter('key') === undefined);
+  const selected = createMemo(() => tree.rows().findIndex(isChosen));
+  createEffect(
+    on(
+      [chosen, createMemo(situation)],
+      () => void (chosen() ? tree.reveal(chosen()!) : tree.total() === undefined && tree.open('')),
+    ),
+  );
+  const whenStill = async (): Promise<void> => {
+    while (performance.now() - movedAt < POINTER_REST_MS) await sleep(100);
+  };
+  // Rows that come into view may have been loaded long ago.
+  onChanges(
+    (signal) => tree.refresh(inView, signal, whenStill),
+    () => `${situation()} ${inView[0] && idOf(inView[0])}`,
+  );
+  const activate = (row: Row): void => {
+    if (row.kind !== 'node')
+      return void (row.kind === 'more' ? tree.more(row.parent) : tree.open(row.parent));
+    select(row.node.key, row.node.isPrefix);
+    if (row.isOpen) tree.close(row.node.key);
+    else if (row.node.isPrefix) void tree.open(row.node.key);
+  };
+  const onKey = (key: string): void => {
+    const row = tree.rows()[selected()];
+    if (row?.kind !== 'node') return;
+    if (key === 'Enter' || key === (row.isOpen ? 'ArrowLeft' : 'ArrowRight')) activate(row);
+    else if (key === 'ArrowLeft' && row.parent !== '') select(row.parent, true, true);
+  };
+  const onView = (rows: readonly Row[]): void => {
+    inView = rows;
+    for (const row of rows) if (row.kind === 'more') void tree.more(row.parent);
+  };
+  return (
+    <div class="list" onPointerMove={() => (movedAt = performance.now())}>
+      <Problem failure={tree.failure()} needs={t('right.read-any')} />
+      <Restricted when={tree.isRestricted()} />
+      <Show when={tree.rows().length > 0}>
+        <RowList
+          {...{ role: 'tree', idOf, onKey, onView }}
+          label={t('screen.keys')}
+          rows={tree.rows()}
+          selected={selected()}
+          selection={chosen() ?? ''}
+          onMove={(row) =>
+            row.kind === 'node' ? select(row.node.key, row.node.isPrefix, true) : activate(row)
+          }
+        >
+          {(row, attributes) => (
+            <TreeRow row={row()} attributes={attributes()} onClick={() => activate(row())} />
+          )}
+        </RowList>
+      </Show>
+    </div>
+  );
+}
+
+function idOf(row: Row): string {
+  return row.kind === 'node' ? `${row.node.isPrefix} ${row.node.key}` : `${row.kind} ${row.parent}`;
+}
+
+function TreeRow(props: {
+  readonly row: Row;
+  readonly attributes: object;
+  readonly onClick: () => void;
+}): JSX.Element {
+  let element!: HTMLDivElement;
+  const node = createMemo(() => (props.row.kind === 'node' ? props.row.node : undefined));
+  createEffect(() => {
+    const ageMs = performance.now() - (node()?.changedAt ?? Number.NEGATIVE_INFINITY);
+    for (const animation of element.getAnimations()) animation.cancel();
+    if (ageMs < FLASH_MS)
+      element.animate(
+        { backgroundColor: ['var(--flash)', 'transparent'] },
+        { duration: FLASH_MS, delay: -ageMs },
+      );
+  });
+  const name = (): string => {
+    const { row } = props;
+    if (row.kind === 'node') return safe(row.node.key.slice(row.parent.length)) || t('tree.itself');
+    return row.kind === 'more' ? t('tree.more', { n: count(row.hiddenKeys) }) : t('tree.earlier');
+  };
+  const figure = (): string =>
+    node()?.isPrefix ? count(node()!.keys) : node()?.bytes ? bytes(node()!.bytes) : '';
+  return (
+    // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/useFocusableInteractive: the list has the focus and takes the keys.
+    <div
+      ref={element}
+      {...props.attributes}
+      class="row"
+      classList={{ prefix: node()?.isPrefix, quiet: node() === undefined }}
+      role="treeitem"
+      aria-level={props.row.depth + 1}
+      aria-expanded={props.row.kind === 'node' && props.row.node.isPrefix ? props.row.isOpen : undefined}
+      style={{ 'padding-left': `${8 + INDENT * props.row.depth}px` }}
+      onClick={() => props.onClick()}
+    >
+      <span class="row-name">{name()}</span>
+      <span class="row-figure">{figure()}</span>
+    </div>
+  );
+}

@@ -1,0 +1,36 @@
+/** What the loss or the removal of a member does to the majority. This is arithmetic on the current facts. */
+import type { MemberRow, Overview } from '../../../src/console/protocol.js';
+
+type Counts = Pick<Overview, 'voters' | 'aliveVoters'>;
+
+export interface Outcome {
+  readonly alive: number;
+  readonly voters: number;
+  readonly quorum: number;
+  /** The further failures that the cluster would survive; negative if it stops. */
+  readonly spare: number;
+}
+
+function outcome(alive: number, voters: number): Outcome {
+  const quorum = Math.floor(voters / 2) + 1;
+  return { alive, voters, quorum, spare: alive - quorum };
+}
+
+export function isUp({ state }: Pick<MemberRow, 'state'>): boolean {
+  return state !== 'down' && state !== 'unstarted';
+}
+
+export function ifStopped(
+  { voters, aliveVoters }: Counts,
+  member: Pick<MemberRow, 'state' | 'isLearner'>,
+): Outcome {
+  return outcome(aliveVoters - Number(isUp(member) && !member.isLearner), voters);
+}
+
+export function ifRemoved(counts: Counts, member: Pick<MemberRow, 'state' | 'isLearner'>): Outcome {
+  return outcome(ifStopped(counts, member).alive, counts.voters - Number(!member.isLearner));
+}
+
+export function ifPromoted({ voters, aliveVoters }: Counts): Outcome {
+  return outcome(aliveVoters + 1, voters + 1);
+}

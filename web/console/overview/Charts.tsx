@@ -1,0 +1,115 @@
+/** The last minutes: who led, and three figures. Each chart gives its current and its highest value as text. */
+import { createMemo, createSignal, Index, type JSX, Show } from 'solid-js';
+import type { Sample } from '../../../src/console/protocol.js';
+import { cluster, samples } from '../shell/live.js';
+import { clock, duration, figure, safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+
+const SPAN_MS_MIN = 60_000;
+const [WIDTH, HEIGHT] = [300, 56];
+
+type Series = 'requestsPerSecond' | 'revisionsPerSecond' | 'p99Ms';
+
+const endMs = (): number => samples().at(-1)?.atMs ?? 0;
+const spanMs = (): number => Math.max(SPAN_MS_MIN, endMs() - (samples()[0]?.atMs ?? 0));
+const fractionAt = (atMs: number): number => 1 - (endMs() - atMs) / spanMs();
+
+export function Charts(): JSX.Element {
+  const [pointed, setPointed] = createSignal<Sample>();
+  const lacksLatency = () => cluster().usesRanges && samples().every(({ p99Ms }) => p99Ms === undefined);
+  return (
+    <section class="card stack">
+      <header class="card-head">
+        <h2>{t('charts.title', { span: duration(spanMs()) })}</h2>
+        <span class="quiet small">{pointed() && clock(pointed()!.atMs)}</span>
+      </header>
+      <div class="charts">
+        <Chart series="requestsPerSecond" pointed={pointed()} onPoint={setPointed} />
+        <Chart series="revisionsPerSecond" pointed={pointed()} onPoint={setPointed} />
+        <Chart
+          series="p99Ms"
+          pointed={pointed()}
+          onPoint={setPointed}
+          note={lacksLatency() ? t('page.not-reported') : undefined}
+        />
+      </div>
+      <Leaders />
+    </section>
+  );
+}
+
+function Chart(props: {
+  readonly series: Series;
+  readonly note?: string | undefined;
+  readonly pointed: Sample | undefined;
+  readonly onPoint: (sample: Sample | undefined) => void;
+}): JSX.Element {
+  const peak = createMemo(() => Math.max(0, ...samples().map((sample) => sample[props.series] ?? 0)));
+  const text = (value: number | undefined) =>
+    value === undefined ? '–' : `${figure(value)}${props.series === 'p99Ms' ? ' ms' : ''}`;
+  /** The runs of samples that have a value. A gap is not drawn as zero. */
+  const runs = createMemo(() => {
+    const all: [number, number][][] = [[]];
+    for (const { atMs, [props.series]: value } of samples()) {
+      if (value === undefined) all.push([]);
+      else all.at(-1)!.push([WIDTH * fractionAt(atMs), HEIGHT - 1 - ((HEIGHT - 4) * value) / (peak() || 1)]);
+    }
+    return all.filter((run) => run.length > 0);
+  });
+  const point = (event: PointerEvent & { currentTarget: Element }): void => {
+    const { left, width } = event.currentTarget.getBoundingClientRect();
+    props.onPoint(samples().find(({ atMs }) => fractionAt(atMs) >= (event.clientX - left) / width));
+  };
+  return (
+    <figure class="chart">
+      <figcaption>
+        <span class="quiet small">{t(`charts.${props.series}`)}</span>
+        <strong>{text((props.pointed ?? samples().at(-1))?.[props.series])}</strong>
+        <span class="quiet small">{props.note ?? t('charts.peak', { value: text(peak()) })}</span>
+      </figcaption>
+      <svg
+        viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
+        preserveAspectRatio="none"
+        aria-hidden="true"
+        onPointerMove={point}
+        onPointerLeave={() => props.onPoint(undefined)}
+      >
+        <path
+          class="chart-area"
+          d={runs()
+            .map((run) => `M${run[0]![0]},${HEIGHT}L${run.join(' ')}V${HEIGHT}Z`)
+            .join('')}
+        />
+        <path
+          class="chart-line"
+          d={runs()
+            .map((run) => `M${run.join(' ')}h0`)
+            .join('')}
+        />
+        <Show when={props.pointed}>
+          {(sample) => <path class="chart-cursor" d={`M${WIDTH * fractionAt(sample().atMs)},0V${HEIGHT}`} />}
+        </Show>
+      </svg>
+    </figure>
+  );
+}
+
+function Leaders(): JSX.Element {
+  const terms = createMemo(() => samples().filter(({ leader }, at, all) => leader !== all[at - 1]?.leader));
+  const widthOf = (at: number): number =>
+    fractionAt(terms()[at + 1]?.atMs ?? endMs()) - fractionAt(terms()[at]?.atMs ?? endMs());
+  return (
+    <div class="leaders small">
+      <span class="quiet">{t('charts.leader')}</span>
+      <ol>
+        <Index each={terms()}>
+          {(term, at) => (
+            <li classList={{ none: term().leader === '' }} style={{ width: `${100 * widthOf(at)}%` }}>
+              {term().leader === '' ? t('charts.none') : safe(term().leader)}
+            </li>
+          )}
+        </Index>
+      </ol>
+    </div>
+  );
+}

@@ -1,0 +1,193 @@
+/** Says in one sentence whether to act, and then what to do. */
+import { For, type JSX, Show } from 'solid-js';
+import type { BackupState, FindingRow, MemberRow } from '../../../src/console/protocol.js';
+import { language } from '../../kit/language.js';
+import { Command, Meter, Table } from '../parts/small.js';
+import { cluster } from '../shell/live.js';
+import { href } from '../shell/route.js';
+import { chineseFinding } from '../texts/findings.js';
+import { bytes, clock, count, duration, figure, percent, safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+import { Charts } from './Charts.js';
+import { headline, subline, toneOf } from './headline.js';
+import { Ring, stateText } from './Ring.js';
+
+const QUOTA_WARNING = 0.8;
+const EVENTS_SHOWN = 8;
+
+export function OverviewScreen(): JSX.Element {
+  return (
+    <div class="screen overview">
+      <header class={`headline ${toneOf()}`} aria-live="polite">
+        <h1 data-testid="headline">{headline()}</h1>
+        <p class="quiet" data-testid="subline">
+          {subline()}
+        </p>
+      </header>
+      <Show when={cluster().session.isOverviewOnly}>
+        <p class="notice">{t('failure.overview-only')}</p>
+      </Show>
+      <div class="overview-top">
+        <Show when={cluster().members.length > 0}>
+          <Ring />
+        </Show>
+        <div class="stack overview-main">
+          <For each={cluster().findings}>{(finding) => <Finding finding={finding} />}</For>
+          <Show when={cluster().members.length > 0}>
+            <MemberTable />
+          </Show>
+        </div>
+      </div>
+      <Charts />
+      <div class="overview-bottom">
+        <Events />
+        <Show when={cluster().backup}>{(backup) => <Backup backup={backup()} />}</Show>
+      </div>
+    </div>
+  );
+}
+
+function Finding(props: { readonly finding: FindingRow }): JSX.Element {
+  const chinese = () => (language() === 'en' ? undefined : chineseFinding(props.finding));
+  const subjects = () =>
+    props.finding.subjects.length === 0 ? '' : `${props.finding.subjects.join(', ')}: `;
+  const problem = () =>
+    props.finding.problem.replace(/^./, (letter) => (subjects() === '' ? letter.toUpperCase() : letter));
+  return (
+    <section class={`finding ${props.finding.severity}`} data-testid={`finding-${props.finding.code}`}>
+      <h2>
+        <span class="tag">{t(`finding.${props.finding.severity}`)}</span>
+        {safe(subjects() + (chinese()?.title ?? problem()))}
+      </h2>
+      <Show when={chinese()} fallback={<p>{safe(`${props.finding.reason} ${props.finding.remedy}`)}</p>}>
+        {(text) => (
+          <>
+            <p class="quiet small" lang="en">
+              {safe(props.finding.problem)}
+            </p>
+            <p>{text().remedy}</p>
+          </>
+        )}
+      </Show>
+      <For each={props.finding.commands}>{(line) => <Command line={line} />}</For>
+      <Show when={/nospace|quota-nearly|fragmented/.test(props.finding.code)}>
+        <a href={href('usage')}>{t('finding.see-usage')}</a>
+      </Show>
+    </section>
+  );
+}
+
+function MemberTable(): JSX.Element {
+  const headings = () => [
+    t('table.member'),
+    t('table.state'),
+    `${t('table.behind')}>`,
+    `${t('table.sync')}>`,
+    t('table.quota'),
+    t('table.version'),
+  ];
+  return (
+    <div class="card flush">
+      <Table label={t('screen.members')} headings={headings()}>
+        <For each={cluster().members}>{(member) => <MemberLine member={member} />}</For>
+      </Table>
+    </div>
+  );
+}
+
+function MemberLine(props: { readonly member: MemberRow }): JSX.Element {
+  const part = () => (props.member.countedBytes ?? 0) / (props.member.quotaBytes ?? Number.POSITIVE_INFINITY);
+  const lacking = () =>
+    props.member.program === 'etcd' && props.member.state !== 'down' ? t('page.not-reported') : '–';
+  return (
+    <tr data-testid={`member-${props.member.name}`} data-state={props.member.state}>
+      <th scope="row">{safe(props.member.name)}</th>
+      <td classList={{ 'bad-text': ['down', 'no-leader'].includes(props.member.state) }}>
+        {stateText(props.member)}
+      </td>
+      <td class="number">{props.member.behind === undefined ? '–' : count(props.member.behind)}</td>
+      <td class="number">{props.member.syncMs === undefined ? '–' : `${figure(props.member.syncMs)} ms`}</td>
+      <td>
+        <Show
+          when={props.member.countedBytes !== undefined}
+          fallback={<span class="quiet">{lacking()}</span>}
+        >
+          <span class="with-meter">
+            <Meter parts={[[part() > QUOTA_WARNING ? 'full' : 'live', part()]]} />
+            {bytes(props.member.countedBytes!)}{' '}
+            <span class="quiet">{props.member.quotaBytes && percent(part())}</span>
+          </span>
+        </Show>
+      </td>
+      <td class="quiet">
+        {safe(
+          props.member.program === 'quoin'
+            ? 'Quoin'
+            : `${props.member.program ?? '–'} ${props.member.version ?? ''}`,
+        )}
+      </td>
+    </tr>
+  );
+}
+
+function Events(): JSX.Element {
+  return (
+    <section class="card stack" data-testid="events">
+      <h2>{t('events.title')}</h2>
+      <ol class="events">
+        <For
+          each={cluster().events.slice(0, EVENTS_SHOWN)}
+          fallback={<li class="quiet">{t('events.none')}</li>}
+        >
+          {(event) => (
+            <li>
+              <time class="quiet">{clock(event.atMs)}</time>
+              <span>
+                {t(`event.${event.kind}`, { name: safe(event.name), action: safe(event.action ?? '') })}{' '}
+                <span class="quiet">{safe(event.reason ?? '')}</span>
+              </span>
+            </li>
+          )}
+        </For>
+      </ol>
+      <Show when={cluster().events.length > EVENTS_SHOWN}>
+        <p class="quiet small">{t('events.more', { n: cluster().events.length - EVENTS_SHOWN })}</p>
+      </Show>
+    </section>
+  );
+}
+
+function Backup(props: { readonly backup: BackupState }): JSX.Element {
+  const on = () => (props.backup.isOn ? props.backup : undefined);
+  const ago = (atMs: number) =>
+    atMs === 0 ? t('backup.never') : t('time.ago', { age: duration(cluster().nowMs - atMs) });
+  return (
+    <section class="card stack" data-testid="backup">
+      <h2>{t('backup.title')}</h2>
+      <Show
+        when={on()}
+        fallback={<p class="quiet">{t(cluster().usesRanges ? 'backup.etcd' : 'backup.off')}</p>}
+      >
+        {(backup) => (
+          <>
+            <p>
+              {backup().baseAtMs === 0
+                ? t('backup.empty')
+                : t('backup.lag', { age: duration(backup().lagMs) })}
+            </p>
+            <Show when={backup().isFailing || backup().isDamaged}>
+              <p class="notice bad">{t(backup().isDamaged ? 'backup.damaged' : 'backup.failing')}</p>
+            </Show>
+            <p class="quiet small">
+              {t('backup.details', {
+                name: safe(backup().uploader ?? '–'),
+                base: ago(backup().baseAtMs),
+                verified: ago(backup().verifiedAtMs),
+              })}
+            </p>
+          </>
+        )}
+      </Show>
+    </section>
+  );
+}

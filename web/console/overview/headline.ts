@@ -1,0 +1,30 @@
+/** The state of the cluster in one sentence, and what follows from it. */
+import { cluster } from '../shell/live.js';
+import { safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+
+export function toneOf(): 'good' | 'warn' | 'bad' {
+  const { state } = cluster();
+  return state === 'healthy' ? 'good' : state === 'attention' || state === 'at-risk' ? 'warn' : 'bad';
+}
+
+export function headline(): string {
+  const { state, aliveVoters, voters, quorum, alarms, findings } = cluster();
+  // With users and no leader, the tool may know only that the quorum is lost.
+  if (voters === 0 && findings.some(({ code }) => code === 'quorum-lost' || code === 'no-leader'))
+    return t('state.electing');
+  return t(`state.${state}`, { alive: aliveVoters, voters, quorum, alarm: alarms.join(', ') });
+}
+
+export function subline(): string {
+  const { state, aliveVoters, voters, quorum, members, servedBy } = cluster();
+  const leader = members.find((member) => member.state === 'leader');
+  if (leader === undefined) {
+    const view = servedBy === undefined ? '' : t('state.view-of', { name: safe(servedBy) });
+    return state === 'unreachable' ? '' : `${t('state.no-service')} ${view}`;
+  }
+  if (voters === 1) return t('state.single', { name: safe(leader.name) });
+  const spare = aliveVoters - quorum;
+  const margin = spare === 0 ? '' : t(spare === 1 ? 'state.spare-one' : 'state.spare', { n: spare });
+  return `${t('state.counts', { alive: aliveVoters, voters, name: safe(leader.name) })} ${margin}`;
+}

@@ -1,0 +1,128 @@
+/** The one dialog that may be open, and the frame of every dialog that changes something. */
+import { createSignal, type JSX, onCleanup, Show } from 'solid-js';
+import { Dynamic } from 'solid-js/web';
+import { Dialog } from '../../kit/Dialog.js';
+import { asCallError, type CallError } from '../shell/api.js';
+import { cluster, mayWrite } from '../shell/live.js';
+import { safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+import { Command, Problem } from './small.js';
+
+const TOAST_MS = 5000;
+
+const [sheet, setSheet] = createSignal<() => JSX.Element>();
+const [toast, setToast] = createSignal('');
+let opener: Element | null = null;
+
+export function openSheet(content: () => JSX.Element): void {
+  if (sheet() === undefined) opener = document.activeElement;
+  setSheet(() => content);
+}
+
+export function closeSheet(): void {
+  setSheet(undefined);
+  if (opener instanceof HTMLElement) opener.focus();
+}
+
+export function announce(text: string): void {
+  setToast(text);
+  setTimeout(() => toast() === text && setToast(''), TOAST_MS);
+}
+
+export function Sheets(): JSX.Element {
+  onCleanup(() => setSheet(undefined));
+  return (
+    <>
+      <Dynamic component={sheet()} />
+      <output class="toast">{toast()}</output>
+    </>
+  );
+}
+
+export function Sheet(props: { readonly title: string; readonly children: JSX.Element }): JSX.Element {
+  return (
+    <Dialog title={props.title} testId="sheet" onClose={closeSheet}>
+      <div class="stack">{props.children}</div>
+    </Dialog>
+  );
+}
+
+export interface ConfirmProps {
+  readonly title: string;
+  /** The same change with `quoinctl`, if it has a command for it. */
+  readonly command?: string | undefined;
+  readonly button: string;
+  readonly isDangerous?: boolean;
+  readonly isReady?: boolean;
+  /** The text that the user must type first. */
+  readonly toType?: string | undefined;
+  /** Why the console cannot make this change, so that only the command remains. */
+  readonly obstacle?: string | undefined;
+  readonly needs?: string;
+  /** Resolves to the message of success, or to undefined if the dialog is to stay open. */
+  readonly run: () => Promise<string | undefined>;
+  readonly children?: JSX.Element;
+}
+
+/** Shows what a change will do and its command line, and then makes it. */
+export function Confirm(props: ConfirmProps): JSX.Element {
+  const [typed, setTyped] = createSignal('');
+  const [isRunning, setRunning] = createSignal(false);
+  const [failure, setFailure] = createSignal<CallError>();
+  const obstacle = () => (cluster().session.mayWrite ? props.obstacle : t('failure.read-only'));
+  const isAllowed = () =>
+    mayWrite() && props.isReady !== false && !isRunning() && typed() === (props.toType ?? '');
+  const submit = async (event: Event): Promise<void> => {
+    event.preventDefault();
+    if (!isAllowed() || obstacle() !== undefined) return;
+    setRunning(true);
+    setFailure(undefined);
+    try {
+      const done = await props.run();
+      if (done === undefined) return;
+      closeSheet();
+      announce(done);
+    } catch (error) {
+      const problem = asCallError(error);
+      // A response that was lost says nothing about the change.
+      setFailure(problem.code === 'gone' ? Object.assign(problem, { code: 'unknown-outcome' }) : problem);
+    } finally {
+      setRunning(false);
+    }
+  };
+  return (
+    <Sheet title={props.title}>
+      <form class="stack" onSubmit={(event) => void submit(event)}>
+        {props.children}
+        <Show when={props.command}>{(line) => <Command line={line()} />}</Show>
+        <Show when={props.toType !== undefined && obstacle() === undefined}>
+          <label class="field">
+            {t('confirm.type', { text: safe(props.toType!) })}
+            <input
+              class="mono"
+              autocomplete="off"
+              spellcheck={false}
+              onInput={(event) => setTyped(event.currentTarget.value)}
+            />
+          </label>
+        </Show>
+        <Problem failure={failure()} {...(props.needs !== undefined && { needs: props.needs })} />
+        <footer class="buttons">
+          <span class="quiet small">{obstacle()}</span>
+          <button type="button" onClick={closeSheet}>
+            {t(obstacle() === undefined ? 'page.cancel' : 'page.close')}
+          </button>
+          <Show when={obstacle() === undefined}>
+            <button
+              type="submit"
+              class={props.isDangerous ? 'primary danger' : 'primary'}
+              disabled={!isAllowed()}
+            >
+              {isRunning() ? t('page.working') : props.button}
+            </button>
+          </Show>
+        </footer>
+      </form>
+    </Sheet>
+  );
+}

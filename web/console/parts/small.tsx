@@ -1,0 +1,157 @@
+/** Small parts that several screens use. */
+import { createSignal, For, type JSX, Show } from 'solid-js';
+import type { KeyRangeRow } from '../../../src/console/protocol.js';
+import { shellWord } from '../../../src/stdx/index.js';
+import type { CallError } from '../shell/api.js';
+import { cluster, mayWrite } from '../shell/live.js';
+import { safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+
+const COPIED_MS = 2000;
+
+/** A `quoinctl` line. Operands are quoted, and follow `--` if one could be taken for a flag. */
+export function commandLine(command: string, operands: readonly string[] = [], flags = ''): string {
+  const words = operands.map(shellWord);
+  const rest = operands.some((operand) => operand.startsWith('-'))
+    ? [flags, '--', ...words]
+    : [...words, flags];
+  return [cluster().program, command, ...rest].filter((word) => word !== '').join(' ');
+}
+
+export function Command(props: { readonly line: string }): JSX.Element {
+  let code!: HTMLElement;
+  const [isCopied, setCopied] = createSignal(false);
+  const copy = async (): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(props.line);
+      setCopied(true);
+      setTimeout(() => setCopied(false), COPIED_MS);
+    } catch {
+      getSelection()?.selectAllChildren(code);
+    }
+  };
+  return (
+    <div class="command">
+      <code ref={code}>{props.line}</code>
+      <button type="button" class="plain small" onClick={() => void copy()}>
+        {t(isCopied() ? 'page.copied' : 'page.copy')}
+      </button>
+    </div>
+  );
+}
+
+/** `needs` names the right that a refusal is about. */
+export function Problem(props: {
+  readonly failure: CallError | undefined;
+  readonly needs?: string;
+}): JSX.Element {
+  const text = ({ code, message }: CallError): string => {
+    if (code === 'denied') return t('failure.denied', { right: props.needs ?? t('right.root') });
+    if (code === 'other' || code === 'invalid' || code === 'session') return safe(message);
+    return t(`failure.${code}`, { message: safe(message) });
+  };
+  return (
+    <Show when={props.failure}>
+      {(failure) => (
+        <p class="notice bad" role="alert">
+          {text(failure())}
+        </p>
+      )}
+    </Show>
+  );
+}
+
+export function Restricted(props: { readonly when: boolean | undefined }): JSX.Element {
+  return (
+    <Show when={props.when}>
+      <p class="notice small">{t('page.restricted')}</p>
+    </Show>
+  );
+}
+
+/** Buttons that select one of several views. */
+export function Choice<T extends string>(props: {
+  readonly label: string;
+  readonly options: readonly T[];
+  readonly chosen: T;
+  readonly text: (option: T) => string;
+  readonly onChoose: (option: T) => void;
+}): JSX.Element {
+  return (
+    <fieldset class="choice" aria-label={props.label}>
+      <For each={props.options}>
+        {(option) => (
+          <button type="button" aria-pressed={option === props.chosen} onClick={() => props.onChoose(option)}>
+            {props.text(option)}
+          </button>
+        )}
+      </For>
+    </fieldset>
+  );
+}
+
+/** A button that changes the cluster. It is absent in a read-only console, and disabled without a leader. */
+export function WriteButton(props: {
+  readonly class?: string;
+  readonly onClick: () => void;
+  readonly children: JSX.Element;
+}): JSX.Element {
+  return (
+    <Show when={cluster().session.mayWrite}>
+      <button type="button" class={props.class} disabled={!mayWrite()} onClick={() => props.onClick()}>
+        {props.children}
+      </button>
+    </Show>
+  );
+}
+
+/** A bar of parts, each a fraction of its width. The figures are always given as text beside it. */
+export function Meter(props: {
+  readonly parts: readonly (readonly [kind: string, fraction: number])[];
+}): JSX.Element {
+  return (
+    <span class="meter" aria-hidden="true">
+      <For each={props.parts}>
+        {([kind, fraction]) => (
+          <span class={kind} style={{ width: `${100 * Math.min(1, fraction || 0)}%` }} />
+        )}
+      </For>
+    </span>
+  );
+}
+
+/** A table that scrolls sideways on a narrow screen. A heading that ends with `>` is aligned to the right. */
+export function Table(props: {
+  readonly label: string;
+  readonly headings: readonly string[];
+  readonly children: JSX.Element;
+}): JSX.Element {
+  return (
+    <section class="table" aria-label={props.label} tabindex="0">
+      <table>
+        <thead>
+          <tr>
+            <For each={props.headings}>
+              {(heading) => (
+                <th classList={{ number: heading.endsWith('>') }}>{heading.replace(/>$/, '')}</th>
+              )}
+            </For>
+          </tr>
+        </thead>
+        <tbody>{props.children}</tbody>
+      </table>
+    </section>
+  );
+}
+
+export function rangeText({ kind, key, end }: KeyRangeRow): string {
+  return t(`range.${kind}`, { key: safe(key), end: safe(end) });
+}
+
+export function download(name: string, parts: BlobPart[]): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(new Blob(parts, { type: 'application/octet-stream' }));
+  link.download = name.replace(/[^\p{L}\p{N}.-]+/gu, '-').replace(/^-+/, '');
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+}

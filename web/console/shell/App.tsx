@@ -1,0 +1,172 @@
+/** The page: the login, or the bar with one screen below it. */
+import { createEffect, ErrorBoundary, For, type JSX, Match, onCleanup, Show, Switch } from 'solid-js';
+import { Dynamic } from 'solid-js/web';
+import { language } from '../../kit/language.js';
+import { Mark, Settings } from '../../kit/Settings.js';
+import { AccessScreen } from '../access/AccessScreen.js';
+import { ChangesScreen } from '../changes/ChangesScreen.js';
+import { KeysScreen } from '../keys/KeysScreen.js';
+import { MembersScreen } from '../members/MembersScreen.js';
+import { headline, toneOf } from '../overview/headline.js';
+import { OverviewScreen } from '../overview/OverviewScreen.js';
+import { Sheets } from '../parts/sheet.js';
+import { count, duration, safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+import { UsageScreen } from '../usage/UsageScreen.js';
+import { token } from './api.js';
+import { Login } from './Login.js';
+import { cluster, followCluster, goneSince, hasPicture, now } from './live.js';
+import { go, href, route, SCREENS } from './route.js';
+import { hasBegun, logOut } from './session.js';
+
+const COMPONENTS = {
+  overview: OverviewScreen,
+  keys: KeysScreen,
+  changes: ChangesScreen,
+  usage: UsageScreen,
+  members: MembersScreen,
+  access: AccessScreen,
+};
+
+export function App(): JSX.Element {
+  createEffect(() => {
+    document.documentElement.lang = language();
+    const sign = hasPicture() && (toneOf() === 'bad' || goneSince() !== undefined) ? '⚠ ' : '';
+    document.title = `${sign}${t(`screen.${route().screen}`)} · Quoin`;
+  });
+  return (
+    <Show when={hasBegun()}>
+      <Show when={token()} fallback={<Login />} keyed>
+        <Console />
+      </Show>
+    </Show>
+  );
+}
+
+function Console(): JSX.Element {
+  followCluster();
+  const onKey = (event: KeyboardEvent): void => {
+    const isTyping = event
+      .composedPath()
+      .some(
+        (node) =>
+          node instanceof HTMLElement && node.matches('input, select, dialog, [contenteditable=true]'),
+      );
+    if (isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
+    const screen = SCREENS[Number(event.key) - 1];
+    if (screen !== undefined) go(href(screen));
+    if (event.key !== '/') return;
+    event.preventDefault();
+    search();
+  };
+  addEventListener('keydown', onKey);
+  onCleanup(() => removeEventListener('keydown', onKey));
+  return (
+    <div class="page">
+      <Bar />
+      <Show
+        when={hasPicture()}
+        fallback={<main class="waiting quiet">{t(goneSince() ? 'gone.never' : 'page.loading')}</main>}
+      >
+        <Banner />
+        <main classList={{ gone: goneSince() !== undefined }}>
+          <Show when={route().screen} keyed>
+            {(screen) => (
+              <ErrorBoundary fallback={(error) => <p class="notice bad">{safe(String(error))}</p>}>
+                <Dynamic component={COMPONENTS[screen]} />
+              </ErrorBoundary>
+            )}
+          </Show>
+        </main>
+        <Sheets />
+      </Show>
+    </div>
+  );
+}
+
+function search(): void {
+  if (route().screen !== 'keys') go(href('keys'));
+  document.querySelector<HTMLInputElement>('input[type=search]')?.select();
+}
+
+function Bar(): JSX.Element {
+  return (
+    <header class="bar">
+      <a class="brand" href={href('overview')}>
+        <Mark />
+        Quoin
+      </a>
+      <nav aria-label={t('page.screens')}>
+        <For each={SCREENS}>
+          {(screen) => (
+            <a href={href(screen)} aria-current={route().screen === screen ? 'page' : undefined}>
+              {t(`screen.${screen}`)}
+            </a>
+          )}
+        </For>
+      </nav>
+      <button type="button" class="bar-search quiet" onClick={search}>
+        {t('search.button')} <kbd>/</kbd>
+      </button>
+      <Show when={hasPicture()}>
+        <span class="bar-session quiet small">
+          {[
+            safe(cluster().session.user ?? ''),
+            t(cluster().session.mayWrite ? 'page.writable' : 'page.read-only'),
+          ]
+            .filter(Boolean)
+            .join(' · ')}
+        </span>
+        <Show when={cluster().session.user !== undefined && cluster().servedBy !== undefined}>
+          <button type="button" class="plain" onClick={() => void logOut()}>
+            {t('login.out')}
+          </button>
+        </Show>
+      </Show>
+      <Settings />
+    </header>
+  );
+}
+
+/** Says on every screen when what it shows is not current. */
+function Banner(): JSX.Element {
+  const others = () =>
+    cluster().members.filter(
+      ({ name, consoleUrl }) => /^https?:/.test(consoleUrl ?? '') && name !== cluster().servedBy,
+    );
+  return (
+    <div aria-live="polite" data-testid="banner">
+      <Switch>
+        <Match when={goneSince()}>
+          {(since) => (
+            <p class="banner bad">
+              {t('gone.banner', {
+                name: safe(cluster().servedBy ?? 'quoinctl console'),
+                age: duration(now() - since()),
+              })}
+              <For each={others()}>
+                {({ name, consoleUrl }) => (
+                  <a href={`${consoleUrl}/`}>{t('gone.other', { name: safe(name) })}</a>
+                )}
+              </For>
+            </p>
+          )}
+        </Match>
+        <Match
+          when={
+            route().screen !== 'overview' &&
+            (toneOf() === 'bad' || cluster().state === 'at-risk' || cluster().staleFrom)
+          }
+        >
+          <p class={`banner ${toneOf() === 'bad' ? 'bad' : 'warn'}`}>
+            <strong>{headline()}</strong>
+            <Show when={cluster().staleFrom}>
+              {(from) => t('page.stale', { name: safe(from().name), revision: count(from().revision) })}
+            </Show>
+            <a href={href('overview')}>{t('page.what-to-do')}</a>
+          </p>
+        </Match>
+      </Switch>
+    </div>
+  );
+}

@@ -1,0 +1,91 @@
+import { createSignal, type JSX, Match, onCleanup, Show, Switch } from 'solid-js';
+import type { LoginKind } from '../../../src/console/protocol.js';
+import { Mark, Settings } from '../../kit/Settings.js';
+import { safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+import { asCallError, call, setToken } from './api.js';
+import { hasExpired } from './session.js';
+
+const ASK_AGAIN_MS = 2000;
+
+export function Login(): JSX.Element {
+  const [kind, setKind] = createSignal<LoginKind | 'gone'>();
+  const ask = (): void =>
+    void call('hello', {}).then(
+      ({ login }) => setKind(login),
+      () => setKind('gone'),
+    );
+  ask();
+  const timer = setInterval(ask, ASK_AGAIN_MS);
+  onCleanup(() => clearInterval(timer));
+  return (
+    <main class="login">
+      <div class="card">
+        <header>
+          <h1 class="brand">
+            <Mark />
+            {t('login.title')}
+          </h1>
+          <Settings />
+        </header>
+        <Switch>
+          <Match when={kind() === 'password'}>
+            <PasswordForm />
+          </Match>
+          <Match when={kind() === 'code'}>
+            <h2>{t(hasExpired() ? 'login.expired' : 'login.link')}</h2>
+            <p class="quiet">{t('login.link-help')}</p>
+          </Match>
+          <Match when={kind() === 'impossible'}>
+            <p>{t('login.impossible')}</p>
+          </Match>
+          <Match when={kind() === 'gone'}>
+            <p>{t('gone.never')}</p>
+          </Match>
+        </Switch>
+      </div>
+    </main>
+  );
+}
+
+function PasswordForm(): JSX.Element {
+  const [problem, setProblem] = createSignal('');
+  const submit = async (form: HTMLFormElement): Promise<void> => {
+    const fields = new FormData(form);
+    try {
+      setToken(
+        (await call('login', { name: String(fields.get('name')), password: String(fields.get('password')) }))
+          .token,
+      );
+    } catch (error) {
+      const { code, message } = asCallError(error);
+      setProblem(code === 'session' ? t('login.wrong') : safe(message));
+    }
+  };
+  return (
+    <form
+      class="stack"
+      onSubmit={(event) => {
+        event.preventDefault();
+        void submit(event.currentTarget);
+      }}
+    >
+      <label class="field">
+        {t('login.name')}
+        <input name="name" autocomplete="username" required autofocus />
+      </label>
+      <label class="field">
+        {t('login.password')}
+        <input name="password" type="password" autocomplete="current-password" />
+      </label>
+      <Show when={problem()}>
+        <p class="notice bad" role="alert">
+          {problem()}
+        </p>
+      </Show>
+      <button type="submit" class="primary">
+        {t('login.submit')}
+      </button>
+    </form>
+  );
+}

@@ -1,0 +1,52 @@
+/** Calls the console's server. */
+import { createSignal } from 'solid-js';
+import type { Calls, Failure, RequestOf, ResponseOf } from '../../../src/console/protocol.js';
+
+/** `gone`: the console's own server does not respond. */
+export class CallError extends Error {
+  readonly code: Failure['code'] | 'gone';
+
+  constructor(code: CallError['code'], message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+export function asCallError(error: unknown): CallError {
+  return error instanceof CallError
+    ? error
+    : new CallError('other', String((error as Error)?.message ?? error));
+}
+
+/** The session's token; empty without one. */
+export const [token, setToken] = createSignal('');
+
+export async function call<Name extends keyof Calls>(
+  name: Name,
+  request: RequestOf<Name>,
+  signal?: AbortSignal,
+): Promise<ResponseOf<Name>> {
+  const used = token();
+  const headers = { 'Content-Type': 'application/json', 'X-Quoin-Session': used };
+  let response: Response;
+  let body: unknown;
+  try {
+    response = await fetch(`api/${name}`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(request),
+      signal: signal ?? null,
+    });
+    body = await response.json();
+  } catch (error) {
+    throw new CallError('gone', (error as Error).message);
+  }
+  if (response.ok) return body as ResponseOf<Name>;
+  const { code, message } = body as Failure;
+  if (code === 'session' && used === token()) setToken('');
+  throw new CallError(code, message);
+}
+
+export function sleep(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms));
+}

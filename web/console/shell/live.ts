@@ -1,0 +1,60 @@
+/** The picture of the cluster, which is polled while the tab is visible. */
+import { createSignal, onCleanup } from 'solid-js';
+import { createStore, reconcile } from 'solid-js/store';
+import type { Overview, Sample } from '../../../src/console/protocol.js';
+import { call, sleep } from './api.js';
+
+const POLL_MS = 400;
+/** The server observes the cluster within a second, or two election timeouts. Without a response by then it is gone. */
+const PATIENCE_MS_MIN = 1500;
+export const TIMELINE_MS = 15 * 60_000;
+
+const [store, setStore] = createStore<{ overview?: Overview }>({});
+export const [samples, setSamples] = createSignal<readonly Sample[]>([]);
+/** When the last picture arrived, by this machine's clock, while the server does not respond. */
+export const [goneSince, setGoneSince] = createSignal<number>();
+/** This machine's clock, once a second. */
+export const [now, setNow] = createSignal(Date.now());
+setInterval(() => setNow(Date.now()), 1000);
+
+export const hasPicture = (): boolean => store.overview !== undefined;
+export const cluster = (): Overview => store.overview!;
+
+export const hasLeader = (): boolean => cluster().members.some(({ state }) => state === 'leader');
+export const mayWrite = (): boolean => cluster().session.mayWrite && hasLeader() && goneSince() === undefined;
+
+/** Changes whenever a read that has failed, or has been stale, is worth repeating. */
+export const situation = (): string =>
+  `${cluster().state} ${cluster().staleFrom?.name} ${goneSince() === undefined} ${cluster().session.isOverviewOnly}`;
+
+export function followCluster(): void {
+  let isOn = true;
+  let arrivedAt = Date.now();
+  const poll = async (): Promise<void> => {
+    const patienceMs = Math.max(PATIENCE_MS_MIN, 1.5 * (store.overview?.electionMs ?? 0));
+    const late = setTimeout(() => setGoneSince(arrivedAt), patienceMs);
+    try {
+      const sinceMs = samples().at(-1)?.atMs ?? 0;
+      const overview = await call('overview', { sinceMs }, AbortSignal.timeout(10 * patienceMs));
+      if (!isOn) return;
+      const oldestMs = overview.nowMs - TIMELINE_MS;
+      if (overview.samples.length > 0)
+        setSamples([...samples(), ...overview.samples].filter(({ atMs }) => atMs >= oldestMs));
+      setStore(reconcile({ overview: { ...overview, samples: [] } }, { merge: true }));
+      setGoneSince(undefined);
+      arrivedAt = Date.now();
+    } catch {
+      if (isOn) setGoneSince(arrivedAt);
+    } finally {
+      clearTimeout(late);
+    }
+  };
+  void (async () => {
+    for (; isOn; await sleep(POLL_MS)) if (!document.hidden) await poll();
+  })();
+  onCleanup(() => {
+    isOn = false;
+    setStore(reconcile({}));
+    setGoneSince(undefined);
+  });
+}

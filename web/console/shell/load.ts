@@ -1,0 +1,64 @@
+/** Loads data for a component, and cancels the request when its inputs change or the component goes. */
+import { batch, createEffect, createMemo, createSignal, on, onCleanup } from 'solid-js';
+import { asCallError, type CallError, sleep } from './api.js';
+import { cluster, situation } from './live.js';
+
+const REFRESH_MS_MIN = 700;
+/** A refresh that is costly for the server, as a count in etcd is, is repeated less often. */
+const REFRESH_REST_FACTOR = 10;
+
+export interface Loaded<T> {
+  readonly value: () => T | undefined;
+  readonly failure: () => CallError | undefined;
+  readonly reload: () => void;
+}
+
+/** `read` may call `show` with partial results. The last value stays visible during a reload with the same input. */
+export function load<Input, T>(
+  input: () => Input,
+  read: (input: Input, signal: AbortSignal, show: (value: T) => void) => Promise<T>,
+): Loaded<T> {
+  const [value, setValue] = createSignal<T>();
+  const [failure, setFailure] = createSignal<CallError>();
+  const [attempt, setAttempt] = createSignal(0);
+  const identity = createMemo(() => JSON.stringify(input()));
+  createEffect(on(identity, () => batch(() => [setValue(undefined), setFailure(undefined)])));
+  createEffect(
+    on([identity, attempt, createMemo(situation)], () => {
+      const stop = new AbortController();
+      onCleanup(() => stop.abort());
+      const show = (next: T): void =>
+        void (stop.signal.aborted || batch(() => [setValue(() => next), setFailure(undefined)]));
+      read(input(), stop.signal, show).then(
+        show,
+        (error) => stop.signal.aborted || setFailure(asCallError(error)),
+      );
+    }),
+  );
+  return { value, failure, reload: () => setAttempt(attempt() + 1) };
+}
+
+/** Calls `refresh` whenever the cluster's revision has changed, but never twice at once and at most about once a second. */
+export function onChanges(
+  refresh: (signal: AbortSignal) => unknown,
+  alsoWhen: () => unknown = () => '',
+): void {
+  const stop = new AbortController();
+  onCleanup(() => stop.abort());
+  const stamp = (): string => `${cluster().revision} ${alsoWhen()}`;
+  void (async () => {
+    let seen = stamp();
+    for (let restMs = 0; !stop.signal.aborted; await sleep(restMs || 100)) {
+      restMs = 0;
+      if (seen === stamp()) continue;
+      const [began, next] = [performance.now(), stamp()];
+      try {
+        await refresh(stop.signal);
+        seen = next;
+      } catch {
+        // What is shown stays, and the refresh is repeated. The page's banner tells if the cluster is the cause.
+      }
+      restMs = Math.max(REFRESH_MS_MIN, REFRESH_REST_FACTOR * (performance.now() - began));
+    }
+  })();
+}

@@ -1,0 +1,55 @@
+/** Begins and keeps the session. Its token lives in this tab's storage, and a new tab asks the open ones for it. */
+import { createEffect, createRoot, createSignal } from 'solid-js';
+import { call, setToken, sleep, token } from './api.js';
+
+/** Consoles below different paths of one proxy are different consoles. */
+const NAME = `quoin-console ${location.pathname}`;
+const OTHER_TABS_MS = 150;
+
+export const [hasBegun, setBegun] = createSignal(false);
+/** True if the page had a session or a code, and it is no longer valid. */
+export const [hasExpired, setExpired] = createSignal(false);
+
+export async function beginSession(): Promise<void> {
+  const tabs = new BroadcastChannel(NAME);
+  tabs.onmessage = ({ data }) => {
+    if (data === '') token() !== '' && tabs.postMessage(token());
+    else if (token() === '') setToken(String(data));
+  };
+  setToken(sessionStorage.getItem(NAME) ?? '');
+  await useCode();
+  addEventListener('hashchange', () => void useCode());
+  if (token() === '') {
+    tabs.postMessage('');
+    await sleep(OTHER_TABS_MS);
+  }
+  createRoot(() =>
+    createEffect((before) => {
+      sessionStorage.setItem(NAME, token());
+      if (before && token() === '') setExpired(true);
+      return token();
+    }),
+  );
+  setBegun(true);
+}
+
+async function useCode(): Promise<void> {
+  const code = /^#code=([\w-]+)/.exec(location.hash)?.[1];
+  if (code === undefined) return;
+  history.replaceState(null, '', '#/');
+  const known = token();
+  try {
+    setToken((await call('login', { code })).token);
+  } catch {
+    // A used link still opens the console in a tab that has a session.
+    setToken(known);
+    setExpired(true);
+  }
+}
+
+export async function logOut(): Promise<void> {
+  await call('logout', {}).catch(() => {});
+  // A reload leaves nothing of this user's data in the page.
+  sessionStorage.removeItem(NAME);
+  location.reload();
+}

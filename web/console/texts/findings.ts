@@ -1,0 +1,111 @@
+/** The findings of `doctor` in Chinese, by code and variant. The server's English text has the figures, and is shown too. */
+import type { FindingRow } from '../../../src/console/protocol.js';
+
+const LATER = '请先解决上面的问题，之后这里会给出处理步骤。';
+const DISK = '每次写入都要等待磁盘。请把数据移到更快的或专用的磁盘上。';
+
+export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: string]>> = {
+  'quorum-lost': [
+    '集群失去了多数派',
+    '请启动缺失的成员。只有在它们的磁盘永久丢失时，才用 --force-new-cluster 启动一个幸存成员，或从快照恢复；两者都可能丢失最近的写入。',
+  ],
+  'quorum-at-risk': [
+    '再有一个成员故障，集群就会失去多数派',
+    '在做其他变更之前，请先重启或替换缺失的成员，并立即保存快照：',
+  ],
+  'no-leader': ['没有成员拥有领导者', '多数成员正在运行，它们很可能无法互相连通。请检查对等 URL 和防火墙。'],
+  'member-without-leader': [
+    '没有领导者，而其他成员有',
+    '它会拒绝写入，读到的数据也会过时。请检查它与其他成员之间的网络。',
+  ],
+  'even-voters': ['投票成员的数量是偶数', '偶数个成员不会比少一个时更能容错。请添加或移除一个成员：'],
+  'member-closed': [
+    '未运行或无法访问',
+    '请查看它的日志末尾并重新启动它。如果磁盘已丢失，则需要替换它；使用 --autopilot 时直接启动即可。',
+  ],
+  'member-silent': [
+    '接受连接但没有响应',
+    '成员在启动、等待多数派或修复数据时不提供服务。请查看它的日志，只有在毫无进展时才重启。',
+  ],
+  'member-refused': ['正在监听，但握手失败', '请检查 TLS 设置：--cacert、--cert 和 --key。'],
+  'member-starting': [
+    '正在运行，但尚未提供服务',
+    '它正在等待多数派、追赶领导者或修复数据。请等待，不要重启它。',
+  ],
+  'member-unstarted': ['已添加但从未启动', '请用添加时给出的参数启动它，或将它移除：'],
+  'member-lags': ['落后于领导者', '它返回的数据可能已过时。请检查它的磁盘、CPU 和网络。'],
+  'member-flaps': ['连接反复中断', '请检查它的日志中是否有重启记录，并检查它的网络。'],
+  'learner-lags': [
+    '学习者落后于领导者',
+    '追上进度之前无法提升它。如果差距没有缩小，说明它的磁盘或网络太慢。',
+  ],
+  'learner-not-promoted': [
+    '已追上进度，但仍是学习者',
+    '学习者不投票，不能提高容错能力。除非有意保留，否则请提升它：',
+  ],
+  'endpoint-unreachable': ['无法访问此端点', '请启动该成员，或把它从 --endpoints 中去掉。'],
+  'endpoint-is-learner': ['此端点是学习者，不提供成员列表', '请在 --endpoints 中加入一个投票成员。'],
+  'login-needed': ['成员要求登录', '请以拥有 root 角色的用户身份运行：'],
+  'several-clusters': ['这些端点属于不同的集群', '请只使用同一个集群的端点。'],
+  'advertised-url-wrong': [
+    '公布的客户端 URL 无法访问',
+    '请使用客户端能访问的 --advertise-client-urls 重启它。',
+  ],
+  'advertised-url-loopback': [
+    '公布的是回环地址',
+    '其他主机上的客户端无法访问它。请使用正确的 --advertise-client-urls 重启它。',
+  ],
+  'alarm-nospace': [
+    '数据库已达到配额（NOSPACE 告警）',
+    '集群只接受读取和删除。请删除不需要的键或提高配额，然后依次压缩、整理碎片并解除告警：',
+  ],
+  'alarm-nospace stale': ['空间已经足够，但 NOSPACE 告警仍未解除', '解除告警后集群即可恢复写入：'],
+  'alarm-nospace fragmented': ['数据库文件超出配额，但数据本身没有', '请整理碎片，然后解除告警：'],
+  'alarm-nospace live-data': [
+    '数据库已达到配额（NOSPACE 告警）',
+    '历史已经压缩过。请删除不需要的键，或用更大的 --quota-backend-bytes 重启成员。',
+  ],
+  'quota-nearly-used': [
+    '配额即将用完',
+    '用完后集群将拒绝写入。请删除不需要的键、提高 --quota-backend-bytes，或释放空间。',
+  ],
+  'quotas-differ': [
+    '各成员的配额不同',
+    '最小的配额对整个集群生效。请使用相同的 --quota-backend-bytes 重启成员。',
+  ],
+  'database-fragmented': ['数据库文件大部分是空闲空间', '请逐个成员整理碎片：'],
+  'alarm-corrupt': [
+    '成员之间的数据不一致（CORRUPT 告警）',
+    '告警可能指向健康的成员。在比较所有成员的哈希之前，不要移除任何成员：',
+  ],
+  'hashes-differ': ['键与其他成员不一致', '请从数据正确的成员保存快照，再替换损坏的成员：'],
+  'disk-sync-slow': ['日志写入缓慢', DISK],
+  'disk-commit-slow': ['数据库提交缓慢', DISK],
+  'disk-stalled': ['磁盘没有响应', '请检查磁盘是否已满，以及内核日志中是否有 I/O 错误。'],
+  'leader-changes': [
+    '领导者频繁更换',
+    '请检查磁盘、CPU 和网络。如果成员相距较远，请调大 --heartbeat-interval 和 --election-timeout。',
+  ],
+  'heartbeat-too-short': [
+    '心跳间隔短于网络往返时间',
+    '请调大所有成员的 --heartbeat-interval 和 --election-timeout。',
+  ],
+  'clocks-apart': ['成员之间的时钟不一致', '请让所有主机使用相同的时间服务器。'],
+  'versions-differ': ['各成员的版本不同', '请逐个成员完成升级，领导者放在最后。'],
+  'downgrade-under-way': ['降级正在进行', '请替换每个成员的程序，或取消降级：'],
+  'settings-differ': ['各成员的设置不同', '请逐个成员使用相同的设置重启。'],
+  'schemes-differ': ['部分成员使用 TLS，部分没有', '请让所有成员使用相同的协议。'],
+  'certificate-expired': ['证书已过期', '请把新的证书和密钥写入原来的文件，无需重启。'],
+  'certificate-ends-soon': ['证书即将过期', '请把新的证书和密钥写入原来的文件，无需重启。'],
+  'open-to-everybody': [
+    '在公网地址上提供服务，且没有 TLS 或认证',
+    '请先禁止外部访问该端口，再启用 TLS 或认证：',
+  ],
+  'descriptors-nearly-used': ['文件描述符即将用完', '请提高打开文件数的上限，或查找泄漏连接的客户端。'],
+};
+
+/** Returns undefined for a finding that has no translation, which is then shown in English. */
+export function chineseFinding({ code, variant }: FindingRow): { title: string; remedy: string } | undefined {
+  const text = FINDINGS[`${code} ${variant}`] ?? FINDINGS[code];
+  return text && { title: text[0], remedy: variant === 'later' ? LATER : text[1] };
+}

@@ -1,0 +1,11 @@
+/** The console's texts. Each is a pair of English and Chinese. */
+import { filled, language, type TextValues } from '../../kit/language.js';
+import { CLUSTER_TEXTS } from './cluster.js';
+import { KEY_TEXTS } from './keys.js';
+import { PAGE_TEXTS } from './page.js';
+
+const TEXTS = { ...PAGE_TEXTS, ...CLUSTER_TEXTS, ...KEY_TEXTS };
+
+export function t(key: keyof typeof TEXTS, values?: TextValues): string {
+  return filled(TEXTS[key][language() === 'en' ? 0 : 1], values);
+}

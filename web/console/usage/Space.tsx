@@ -1,0 +1,224 @@
+/** The database by prefix, and the steps that free space. */
+import { createMemo, For, type JSX, Show } from 'solid-js';
+import type { ChildRow, UsageSoFar } from '../../../src/console/protocol.js';
+import { openSheet } from '../parts/sheet.js';
+import { Meter, Problem, Restricted, Table } from '../parts/small.js';
+import { call } from '../shell/api.js';
+import { cluster } from '../shell/live.js';
+import { load } from '../shell/load.js';
+import { href, parameter } from '../shell/route.js';
+import { bytes, count, percent, safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+import { Compact, Defragment, Disarm } from './space-dialogs.js';
+
+/** Levels with one child say nothing, so the screen begins at the first level that branches. */
+async function firstBranching(signal: AbortSignal): Promise<string> {
+  for (let prefix = ''; ; ) {
+    const { children } = await call('children', { prefix, separator: '/', start: '', limit: 2 }, signal);
+    if (children.length !== 1 || !children[0]!.isPrefix) return prefix;
+    prefix = children[0]!.key;
+  }
+}
+
+export function Space(): JSX.Element {
+  const usage = load(
+    () => ({ asked: parameter('prefix'), compacted: cluster().usesRanges || cluster().compactRevision }),
+    async ({ asked }, signal, show: (sums: UsageSoFar & { prefix: string }) => void) => {
+      const prefix = asked ?? (await firstBranching(signal));
+      for (let isFirst = true; ; isFirst = false) {
+        const sums = { ...(await call('usage', { prefix, separator: '/', isFirst }, signal)), prefix };
+        if (sums.isDone) return sums;
+        show(sums);
+      }
+    },
+  );
+  return (
+    <>
+      <Database />
+      <Problem failure={usage.failure()} needs={t('right.read-any')} />
+      <Show when={usage.value()} fallback={<p class="quiet">{usage.failure() ? '' : t('page.loading')}</p>}>
+        {(sums) => (
+          <>
+            <Restricted when={sums().restricted} />
+            <Prefixes sums={sums()} prefix={sums().prefix} onAgain={usage.reload} />
+            <Show when={sums().largest.length > 0}>
+              <Largest keys={sums().largest} />
+            </Show>
+          </>
+        )}
+      </Show>
+    </>
+  );
+}
+
+/** The member with the most bytes against its quota stops the writes first. */
+function Database(): JSX.Element {
+  const fullest = createMemo(
+    () =>
+      cluster()
+        .members.filter(({ fileBytes }) => fileBytes !== undefined)
+        .toSorted((a, b) => b.countedBytes! - a.countedBytes!)[0],
+  );
+  const isFull = () => cluster().alarms.includes('NOSPACE');
+  const step = (n: number, text: string): string => (isFull() ? `${n}. ${text}` : text);
+  return (
+    <Show when={fullest()}>
+      {(member) => {
+        const scale = () => Math.max(member().fileBytes!, member().quotaBytes ?? 0);
+        const free = () => Math.max(0, member().fileBytes! - member().usedBytes!);
+        return (
+          <section class="card stack database" data-testid="database">
+            <header class="card-head">
+              <h2>{t('space.database', { name: safe(member().name) })}</h2>
+              <Show when={cluster().session.isRoot}>
+                <div class="buttons">
+                  <button type="button" onClick={() => openSheet(Compact)}>
+                    {step(1, t('compact.button'))}
+                  </button>
+                  <button type="button" onClick={() => openSheet(Defragment)}>
+                    {step(2, t('defragment.button'))}
+                  </button>
+                  <Show when={isFull()}>
+                    <button type="button" onClick={() => openSheet(Disarm)}>
+                      {step(3, t('disarm.button'))}
+                    </button>
+                  </Show>
+                </div>
+              </Show>
+            </header>
+            <Meter
+              parts={[
+                [isFull() ? 'full' : 'live', member().usedBytes! / scale()],
+                ['free', free() / scale()],
+              ]}
+            />
+            <p class="legend small">
+              <span class={isFull() ? 'full' : 'live'}>
+                {t('space.used', { size: bytes(member().usedBytes!) })}
+              </span>
+              <span class="free">{t('space.free', { size: bytes(free()) })}</span>
+              <span class="rest">
+                {member().quotaBytes
+                  ? t('space.quota', {
+                      size: bytes(member().quotaBytes!),
+                      part: percent(member().countedBytes! / member().quotaBytes!),
+                    })
+                  : t('space.no-quota')}
+              </span>
+            </p>
+          </section>
+        );
+      }}
+    </Show>
+  );
+}
+
+function Prefixes(props: {
+  readonly sums: UsageSoFar;
+  readonly prefix: string;
+  readonly onAgain: () => void;
+}): JSX.Element {
+  const whole = () => props.sums.whole;
+  const sizeOf = ({ bytes, historyBytes }: ChildRow): number => bytes + historyBytes;
+  const history = (row: ChildRow): string => (cluster().usesRanges ? '–' : bytes(row.historyBytes));
+  const line = (name: JSX.Element, row: ChildRow): JSX.Element => (
+    <tr>
+      <th scope="row">{name}</th>
+      <td class="share">
+        <span class="with-meter">
+          <Meter
+            parts={[
+              ['live', row.bytes / sizeOf(whole())],
+              ['old', row.historyBytes / sizeOf(whole())],
+            ]}
+          />
+          {percent(sizeOf(row) / sizeOf(whole()))}
+        </span>
+      </td>
+      <td class="number">{bytes(row.bytes)}</td>
+      <td class="number">{history(row)}</td>
+      <td class="number">{count(row.keys)}</td>
+    </tr>
+  );
+  const above = () =>
+    [...props.prefix.matchAll(/[^/]*\/|[^/]+$/g)].map(
+      (match) => [match[0], props.prefix.slice(0, match.index + match[0].length)] as const,
+    );
+  return (
+    <section class="card flush" data-testid="prefixes">
+      <header class="card-head">
+        <h2 class="path">
+          <a href={href('usage', { prefix: '' })}>{t('range.all')}</a>{' '}
+          <span class="mono">
+            <For each={above()}>
+              {([part, prefix]) => <a href={href('usage', { prefix })}>{safe(part)}</a>}
+            </For>
+          </span>
+        </h2>
+        <p class="legend small">
+          <span class="live">{t('space.live', { size: bytes(whole().bytes) })}</span>
+          <span class="old">
+            {t('space.history', { size: cluster().usesRanges ? t('page.not-reported') : history(whole()) })}
+          </span>
+          <Show
+            when={props.sums.isDone}
+            fallback={
+              <span aria-live="polite">
+                {t('space.so-far', { part: percent(Math.min(0.99, whole().keys / props.sums.total)) })}
+              </span>
+            }
+          >
+            <button type="button" class="plain small" onClick={() => props.onAgain()}>
+              {t('space.again')}
+            </button>
+          </Show>
+        </p>
+      </header>
+      <Table
+        label={t('usage.space')}
+        headings={[
+          t('table.prefix'),
+          t('table.share'),
+          `${t('table.current')}>`,
+          `${t('table.history')}>`,
+          `${t('screen.keys')}>`,
+        ]}
+      >
+        <For each={props.sums.prefixes}>
+          {(row) =>
+            line(
+              <a class="mono" href={href('usage', { prefix: row.key })}>
+                {safe(row.key.slice(props.prefix.length))}
+              </a>,
+              row,
+            )
+          }
+        </For>
+        {props.sums.otherCount > 0 &&
+          line(t('space.others', { n: count(props.sums.otherCount) }), props.sums.others)}
+        {sizeOf(props.sums.direct) > 0 && line(t('space.direct'), props.sums.direct)}
+      </Table>
+    </section>
+  );
+}
+
+function Largest(props: { readonly keys: readonly ChildRow[] }): JSX.Element {
+  return (
+    <div class="card flush">
+      <Table label={t('space.largest')} headings={[t('space.largest'), `${t('value.size')}>`]}>
+        <For each={props.keys}>
+          {({ key, bytes: size }) => (
+            <tr>
+              <th scope="row">
+                <a class="mono" href={href('keys', { key })}>
+                  {safe(key)}
+                </a>
+              </th>
+              <td class="number">{bytes(size)}</td>
+            </tr>
+          )}
+        </For>
+      </Table>
+    </div>
+  );
+}

@@ -1,0 +1,30 @@
+/** What takes the space and the time. */
+import { createMemo, type JSX } from 'solid-js';
+import { Dynamic } from 'solid-js/web';
+import { Choice } from '../parts/small.js';
+import { go, href, parameter } from '../shell/route.js';
+import { t } from '../texts/index.js';
+import { Leases, Watches, Writers } from './activity.js';
+import { Space } from './Space.js';
+
+const TABS = { space: Space, writers: Writers, watches: Watches, leases: Leases };
+const NAMES = Object.keys(TABS) as (keyof typeof TABS)[];
+
+export function UsageScreen(): JSX.Element {
+  const tab = createMemo(() => NAMES.find((name) => name === parameter('tab')) ?? 'space');
+  return (
+    <div class="screen narrow">
+      <header class="screen-head">
+        <h1>{t(`usage.${tab()}-title`)}</h1>
+        <Choice
+          label={t('screen.usage')}
+          options={NAMES}
+          chosen={tab()}
+          text={(name) => t(`usage.${name}`)}
+          onChoose={(name) => go(href('usage', { tab: name }))}
+        />
+      </header>
+      <Dynamic component={TABS[tab()]} />
+    </div>
+  );
+}

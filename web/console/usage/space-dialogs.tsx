@@ -1,0 +1,86 @@
+/** The three steps that free space: compact, defragment, and disarm the alarm. */
+import { createSignal, For, type JSX } from 'solid-js';
+import { Confirm } from '../parts/sheet.js';
+import { commandLine } from '../parts/small.js';
+import { call } from '../shell/api.js';
+import { cluster } from '../shell/live.js';
+import { bytes, count, safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+
+export function Compact(): JSX.Element {
+  const [revision, setRevision] = createSignal(cluster().revision);
+  const isValid = () =>
+    Number.isSafeInteger(revision()) &&
+    revision() > cluster().compactRevision &&
+    revision() <= cluster().revision;
+  const run = () => call('compact', { revision: revision() }).then(() => t('compact.done'));
+  return (
+    <Confirm
+      title={t('compact.title')}
+      command={commandLine('compaction', [String(revision())], '--physical')}
+      button={t('compact.run')}
+      isDangerous
+      isReady={isValid()}
+      run={run}
+    >
+      <label class="field">
+        {t('compact.revision', {
+          oldest: count(Math.max(1, cluster().compactRevision)),
+          newest: count(cluster().revision),
+        })}
+        <input
+          type="number"
+          value={revision()}
+          onInput={(event) => setRevision(event.currentTarget.valueAsNumber)}
+        />
+      </label>
+      <p>{t('compact.help')}</p>
+    </Confirm>
+  );
+}
+
+export function Defragment(): JSX.Element {
+  const voters = () =>
+    cluster().members.filter(({ isLearner, fileBytes }) => !isLearner && fileBytes !== undefined);
+  const run = async (): Promise<string> => {
+    for (const { id } of voters().filter(({ isAddressable }) => isAddressable))
+      await call('defragment', { id });
+    return t('defragment.done');
+  };
+  return (
+    <Confirm
+      title={t('defragment.title')}
+      command={commandLine('defrag', [], '--cluster')}
+      button={t('defragment.run')}
+      run={run}
+    >
+      <p>{t(cluster().usesRanges ? 'defragment.help-etcd' : 'defragment.help')}</p>
+      <ul>
+        <For each={voters()}>
+          {(member) => (
+            <li classList={{ quiet: !member.isAddressable }}>
+              {t(member.isAddressable ? 'defragment.member' : 'defragment.elsewhere', {
+                name: safe(member.name),
+                size: bytes(Math.max(0, member.fileBytes! - member.usedBytes!)),
+              })}
+            </li>
+          )}
+        </For>
+      </ul>
+    </Confirm>
+  );
+}
+
+export function Disarm(): JSX.Element {
+  const run = () => call('disarm', {}).then(() => t('disarm.done'));
+  return (
+    <Confirm
+      title={t('disarm.title')}
+      command={commandLine('alarm disarm')}
+      button={t('disarm.run')}
+      run={run}
+    >
+      <p>{t('disarm.help')}</p>
+    </Confirm>
+  );
+}
