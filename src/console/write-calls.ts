@@ -39,13 +39,11 @@ export const WRITE_CALLS: Handlers<
   | 'removeMember'
 > = {
   async put({ rpc, audit }, request) {
-    const entries = request
-      .list('entries')
-      .map((entry) => ({
-        key: entry.bytes('key'),
-        value: entry.bytes('value'),
-        modRevision: entry.count('modRevision'),
-      }));
+    const entries = request.list('entries').map((entry) => ({
+      key: entry.bytes('key'),
+      value: entry.bytes('value'),
+      modRevision: entry.count('modRevision'),
+    }));
     audit('put', { keys: entries.map(({ key }) => decodeLossless(key)) });
     const { succeeded, header } = await rpc.kv.txn({
       compare: entries.map(({ key, modRevision }) => ({

@@ -31,8 +31,12 @@ export class ConsoleBrowser {
 
   /** Opens an address in a profile of its own. */
   async open(address: string): Promise<Page> {
-    const context = await this.#browser.newContext({ viewport: { width: 1440, height: 900 }, locale: 'en' });
-    context.setDefaultTimeout(20_000);
+    const context = await this.#browser.newContext({
+      viewport: { width: 1440, height: 900 },
+      locale: 'en',
+      reducedMotion: 'reduce',
+    });
+    context.setDefaultTimeout(12_000);
     const page = await context.newPage();
     page.on('pageerror', (error) => this.problems.push(String(error.stack)));
     page.on('dialog', (dialog) => this.problems.push(`a script opened a dialog: ${dialog.message()}`));
@@ -97,11 +101,18 @@ export async function checkAccessibility(page: Page, name: string): Promise<void
 export async function inspect(page: Page, name: string): Promise<void> {
   const folder = process.env['QUOIN_SCREENSHOTS'];
   if (folder === undefined) return checkAccessibility(page, name);
-  for (const [width, height] of [[390, 664], [1440, 900]] as const) {
+  for (const [width, height] of [
+    [390, 664],
+    [1440, 900],
+  ] as const) {
     await page.setViewportSize({ width, height });
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.emulateMedia({ colorScheme });
-      await page.screenshot({ path: join(folder, `${name}-${width}-${colorScheme}.png`), animations: 'disabled', caret: 'initial' });
+      await page.screenshot({
+        path: join(folder, `${name}-${width}-${colorScheme}.png`),
+        animations: 'disabled',
+        caret: 'initial',
+      });
     }
   }
   await checkAccessibility(page, name);

@@ -4,7 +4,17 @@ import { after, before, describe, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { connect } from '../../src/exports/client.js';
 import { ClusterProcess, type MemberProcess, type Program, skipWithoutServer } from '../harness/index.js';
-import { CONSOLE_FLAG, ConsoleBrowser, inspect, linkOf, press, sees, serveConsole, skipWithoutBrowser, visit } from './browser.js';
+import {
+  CONSOLE_FLAG,
+  ConsoleBrowser,
+  inspect,
+  linkOf,
+  press,
+  sees,
+  serveConsole,
+  skipWithoutBrowser,
+  visit,
+} from './browser.js';
 
 /** A machine that is busy with other tests can raise this. */
 const TRUE_WITHIN_MS = Number(process.env['QUOIN_CONSOLE_TRUE_MS'] ?? 2000);
@@ -77,20 +87,24 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
   });
 
   for (const program of ['etcd', 'quoin'] as const) {
-    test(`through quoinctl console, with ${program} members`, { skip: skipWithoutServer(program) }, async (t) => {
-      const cluster = await launch(t, program);
-      const { link, process } = await serveConsole(`--endpoints=${cluster.endpoints}`, '--write');
-      t.after(() => process.kill());
-      const page = await browser.open(link);
-      await play(t, cluster, page, program);
-      await visit(page, '#/usage');
-      await sees(page, program === 'etcd' ? 'History: not reported by etcd' : /History: \d+ B/);
-      await visit(page, '#/keys?find=limit&in=values');
-      await sees(page, '1 found in all 1');
-      await visit(page, '#/overview');
-      await cluster.stop();
-      await soon(t, page, 'No member responds.');
-      await page.close();
-    });
+    test(
+      `through quoinctl console, with ${program} members`,
+      { skip: skipWithoutServer(program) },
+      async (t) => {
+        const cluster = await launch(t, program);
+        const { link, process } = await serveConsole(`--endpoints=${cluster.endpoints}`, '--write');
+        t.after(() => process.kill());
+        const page = await browser.open(link);
+        await play(t, cluster, page, program);
+        await visit(page, '#/usage');
+        await sees(page, program === 'etcd' ? 'History: not reported by etcd' : /History: \d+ B/);
+        await visit(page, '#/keys?find=limit&in=values');
+        await sees(page, '1 found in all 1');
+        await visit(page, '#/overview');
+        await cluster.stop();
+        await soon(t, page, 'No member responds.');
+        await page.close();
+      },
+    );
   }
 });

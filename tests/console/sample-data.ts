@@ -8,8 +8,7 @@ type Field = readonly [number: number, value: string | number | Uint8Array];
 function message(...fields: readonly Field[]): Uint8Array {
   return concatBytes(
     fields.flatMap(([number, value]) => {
-      if (typeof value === 'number')
-        return [varint(BigInt(number * 8)), varint(BigInt(value))];
+      if (typeof value === 'number') return [varint(BigInt(number * 8)), varint(BigInt(value))];
       const bytes = typeof value === 'string' ? encodeUtf8(value) : value;
       return [varint(BigInt(number * 8 + 2)), varint(BigInt(bytes.length)), bytes];
     }),

@@ -9,7 +9,16 @@ import type { Page } from 'playwright-core';
 import { connect } from '../../src/exports/client.js';
 import { run } from '../ctl/doctor/diagnosis.js';
 import { ClusterProcess, eventually, MemberProcess } from '../harness/index.js';
-import { CONSOLE_FLAG, ConsoleBrowser, inspect, linkOf, press, sees, skipWithoutBrowser, visit } from './browser.js';
+import {
+  CONSOLE_FLAG,
+  ConsoleBrowser,
+  inspect,
+  linkOf,
+  press,
+  sees,
+  skipWithoutBrowser,
+  visit,
+} from './browser.js';
 import { PAY, writeSampleData } from './sample-data.js';
 
 const HOSTILE = '<img src=x onerror=alert(1)>\u001b[2J\u202e';
@@ -20,15 +29,19 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
   let page: Page;
   let client: ReturnType<typeof connect>;
   const sheet = () => page.getByTestId('sheet');
-  const valueOf = async (key: string) => (await client.get(key))?.value;
+  const stored = async (key: string) => (await client.get(key))?.value;
   const type = async (text: string): Promise<void> => {
     await page.locator('[contenteditable=true]:not([aria-readonly])').click();
     await page.keyboard.press('ControlOrMeta+a');
+    await page.keyboard.press('Delete');
     await page.keyboard.insertText(text);
   };
   before(async () => {
     const flags = [CONSOLE_FLAG, '--console-write', '--bcrypt-cost=4'];
-    [cluster, browser] = await Promise.all([ClusterProcess.launch('quoin', { flags }), ConsoleBrowser.start()]);
+    [cluster, browser] = await Promise.all([
+      ClusterProcess.launch('quoin', { flags }),
+      ConsoleBrowser.start(),
+    ]);
     client = connect(cluster.members[0]!.endpoint);
     page = await browser.open(await linkOf(cluster.members[0]!));
   });
@@ -89,10 +102,13 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
     await press(sheet(), 'Save');
     await sees(sheet(), '"limit": 60');
     await inspect(page, 'edit-conflict');
-    assert.equal(await valueOf('/app/pay'), PAY(60));
+    assert.equal(await stored('/app/pay'), PAY(60));
     await press(sheet(), 'Overwrite theirs');
     await sees(page, 'The key is saved.');
-    assert.equal(await valueOf('/app/pay'), PAY(70));
+    await press(page, 'History');
+    await sees(page.getByTestId('revision').first(), '"limit": 70');
+    await inspect(page, 'keys-history');
+    assert.equal(await stored('/app/pay'), PAY(70));
   });
 
   test('a deleted prefix is restored', async () => {
@@ -105,7 +121,7 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
     await inspect(page, 'changes-restore');
     await press(sheet(), 'Restore');
     await sees(page, 'Restored 214 keys.');
-    assert.equal(await valueOf('/app/v1/route-8'), 'backend-1');
+    assert.equal(await stored('/app/v1/route-8'), 'backend-1');
   });
 
   test('a prefix is exported, deleted by typing its name, and imported', async () => {
@@ -176,7 +192,13 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
     await client.rpc.auth.userAdd({ name: HOSTILE, password: 'p' });
     const shown = '<img src=x onerror=alert(1)>\\x1b[2J\\xe2\\x80\\xae';
     const key = encodeURIComponent(`/x/${HOSTILE}`);
-    for (const view of [`keys?key=${key}`, 'keys?find=onerror', 'changes?prefix=/x/', 'usage?prefix=/x/', 'access']) {
+    for (const view of [
+      `keys?key=${key}`,
+      'keys?find=onerror',
+      'changes?prefix=/x/',
+      'usage?prefix=/x/',
+      'access',
+    ]) {
       await visit(page, `#/${view}`);
       await sees(page, shown);
       assert.equal(await page.locator('img').count(), 0, view);
@@ -186,7 +208,12 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
   });
 
   test('with users, the link ends, and a user sees only what they may read', async () => {
-    const lines = ['user add root:r', 'user add ann:a', 'role add dev', 'role grant-permission dev read /app/p --prefix'];
+    const lines = [
+      'user add root:r',
+      'user add ann:a',
+      'role add dev',
+      'role grant-permission dev read /app/p --prefix',
+    ];
     for (const line of [...lines, 'user grant-role ann dev', 'auth enable']) {
       await run(...line.split(' '), `--endpoints=${cluster.members[0]!.endpoint}`);
     }
@@ -205,7 +232,9 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
   });
 
   test('a full quota is freed in three steps', async (t) => {
-    const member = await MemberProcess.launch('quoin', { flags: [CONSOLE_FLAG, '--console-write', '--quota-backend-bytes=4000000'] });
+    const member = await MemberProcess.launch('quoin', {
+      flags: [CONSOLE_FLAG, '--console-write', '--quota-backend-bytes=4000000'],
+    });
     t.after(() => member.kill9());
     await using filler = connect(member.endpoint);
     await eventually(() => assert.rejects(filler.put('large', 'x'.repeat(300_000)), { reason: 'NO_SPACE' }));

@@ -64,7 +64,9 @@ function ended(child: ChildProcess): Promise<void> {
 /** Runs the installed `quoin` in an empty directory, and uses it with etcd's own client. */
 async function checkProgram(project: string): Promise<void> {
   const [clients, peers] = [`http://127.0.0.1:${await freePort()}`, `http://127.0.0.1:${await freePort()}`];
+  const consoleUrl = `http://127.0.0.1:${await freePort()}`;
   const flags = [
+    `--listen-console-urls=${consoleUrl}`,
     `--listen-client-urls=${clients}`,
     `--advertise-client-urls=${clients}`,
     `--listen-peer-urls=${peers}`,
@@ -79,6 +81,7 @@ async function checkProgram(project: string): Promise<void> {
     await Promise.race([served(`${clients}/health`), end]);
     assert.equal(member.exitCode, null, readFileSync(join(project, 'member.log'), 'utf8'));
     assert.equal((await httpGet(`${clients}/lab/`)).status, 200, 'the Raft Lab is in the package');
+    assert.equal((await httpGet(`${consoleUrl}/`)).status, 200, 'the console is in the package');
     for (const { path } of installedEtcdctls()) {
       assert.equal(await run(project, path, `--endpoints=${clients}`, 'put', 'greeting', 'hello'), 'OK\n');
     }

@@ -61,7 +61,7 @@ export function ChangesScreen(): JSX.Element {
         </button>
       </div>
       <div class="card flush">
-        <History scope={{ key: prefix(), isPrefix: true }} before={upTo() && upTo() + 1} />
+        <History scope={{ key: prefix(), isPrefix: true }} before={upTo() === 0 ? 0 : upTo() + 1} />
       </div>
     </div>
   );

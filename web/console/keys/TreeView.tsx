@@ -1,11 +1,12 @@
 /** The tree, or with an empty separator the flat list. It follows changes while its rows stay where they are. */
 import { createEffect, createMemo, type JSX, on, Show } from 'solid-js';
+import type { ChildRow } from '../../../src/console/protocol.js';
 import { Problem, Restricted } from '../parts/small.js';
 import { sleep } from '../shell/api.js';
 import { situation } from '../shell/live.js';
 import { onChanges } from '../shell/load.js';
 import { go, hrefWith, parameter } from '../shell/route.js';
-import { bytes, count, safe } from '../texts/format.js';
+import { count, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { RowList } from './RowList.js';
 import type { Row, Tree } from './tree.js';
@@ -32,12 +33,17 @@ export function TreeView(props: { readonly tree: Tree }): JSX.Element {
     row.node.key === chosen() &&
     row.node.isPrefix === (parameter('key') === undefined);
   const selected = createMemo(() => tree.rows().findIndex(isChosen));
-  createEffect(
-    on(
-      [chosen, createMemo(situation)],
-      () => void (chosen() ? tree.reveal(chosen()!) : tree.total() === undefined && tree.open('')),
-    ),
-  );
+  // A prefix that a link leads to opens. One that the user has stepped on in the tree stays as it is.
+  let steppedOn: string | undefined;
+  const step = ({ key, isPrefix }: ChildRow, replace: boolean): void => {
+    steppedOn = key;
+    select(key, isPrefix, replace);
+  };
+  const show = () =>
+    chosen() !== steppedOn || tree.total() === undefined
+      ? tree.reveal(chosen() ?? '', parameter('key') === undefined)
+      : undefined;
+  createEffect(on([chosen, createMemo(situation)], () => void show()));
   const whenStill = async (): Promise<void> => {
     while (performance.now() - movedAt < POINTER_REST_MS) await sleep(100);
   };
@@ -49,7 +55,7 @@ export function TreeView(props: { readonly tree: Tree }): JSX.Element {
   const activate = (row: Row): void => {
     if (row.kind !== 'node')
       return void (row.kind === 'more' ? tree.more(row.parent) : tree.open(row.parent));
-    select(row.node.key, row.node.isPrefix);
+    step(row.node, false);
     if (row.isOpen) tree.close(row.node.key);
     else if (row.node.isPrefix) void tree.open(row.node.key);
   };
@@ -74,9 +80,7 @@ export function TreeView(props: { readonly tree: Tree }): JSX.Element {
           rows={tree.rows()}
           selected={selected()}
           selection={chosen() ?? ''}
-          onMove={(row) =>
-            row.kind === 'node' ? select(row.node.key, row.node.isPrefix, true) : activate(row)
-          }
+          onMove={(row) => (row.kind === 'node' ? step(row.node, true) : activate(row))}
         >
           {(row, attributes) => (
             <TreeRow row={row()} attributes={attributes()} onClick={() => activate(row())} />
@@ -112,8 +116,6 @@ function TreeRow(props: {
     if (row.kind === 'node') return safe(row.node.key.slice(row.parent.length)) || t('tree.itself');
     return row.kind === 'more' ? t('tree.more', { n: count(row.hiddenKeys) }) : t('tree.earlier');
   };
-  const figure = (): string =>
-    node()?.isPrefix ? count(node()!.keys) : node()?.bytes ? bytes(node()!.bytes) : '';
   return (
     // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/useFocusableInteractive: the list has the focus and takes the keys.
     <div
@@ -128,7 +130,9 @@ function TreeRow(props: {
       onClick={() => props.onClick()}
     >
       <span class="row-name">{name()}</span>
-      <span class="row-figure">{figure()}</span>
+      <Show when={node()?.isPrefix}>
+        <span class="row-figure">{count(node()?.keys ?? 0)}</span>
+      </Show>
     </div>
   );
 }

@@ -91,7 +91,7 @@ export class Tree {
   }
 
   /** Opens the levels above a key. A level with many children begins at the one that leads to the key. */
-  async reveal(key: string): Promise<void> {
+  async reveal(key: string, isPrefix: boolean): Promise<void> {
     for (let prefix = ''; prefix !== key; ) {
       const at = this.#separator === '' ? -1 : key.indexOf(this.#separator, prefix.length);
       const child = at < 0 ? key : key.slice(0, at + this.#separator.length);
@@ -102,6 +102,9 @@ export class Tree {
         await this.open(prefix, child);
       prefix = child;
     }
+    if (isPrefix && !this.#levels.has(key) && this.#separator !== '' && key.endsWith(this.#separator))
+      await this.open(key);
+    else if (!this.#levels.has('')) await this.open('');
   }
 
   /** Reloads one page of each level that has rows in view, and of the levels above them. */

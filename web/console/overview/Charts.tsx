@@ -63,7 +63,7 @@ function Chart(props: {
   return (
     <figure class="chart">
       <figcaption>
-        <span class="quiet small">{t(`charts.${props.series}`)}</span>
+        <span class="chart-name quiet small">{t(`charts.${props.series}`)}</span>
         <strong>{text((props.pointed ?? samples().at(-1))?.[props.series])}</strong>
         <span class="quiet small">{props.note ?? t('charts.peak', { value: text(peak()) })}</span>
       </figcaption>

@@ -134,13 +134,13 @@ function Events(): JSX.Element {
   return (
     <section class="card stack" data-testid="events">
       <h2>{t('events.title')}</h2>
-      <ol class="events">
+      <ol>
         <For
           each={cluster().events.slice(0, EVENTS_SHOWN)}
           fallback={<li class="quiet">{t('events.none')}</li>}
         >
           {(event) => (
-            <li>
+            <li class="event">
               <time class="quiet">{clock(event.atMs)}</time>
               <span>
                 {t(`event.${event.kind}`, { name: safe(event.name), action: safe(event.action ?? '') })}{' '}

@@ -1,9 +1,10 @@
 /** The one dialog that may be open, and the frame of every dialog that changes something. */
-import { createSignal, type JSX, onCleanup, Show } from 'solid-js';
+import { createEffect, createMemo, createSignal, type JSX, on, Show } from 'solid-js';
 import { Dynamic } from 'solid-js/web';
 import { Dialog } from '../../kit/Dialog.js';
 import { asCallError, type CallError } from '../shell/api.js';
 import { cluster, mayWrite } from '../shell/live.js';
+import { route } from '../shell/route.js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Command, Problem } from './small.js';
@@ -30,7 +31,12 @@ export function announce(text: string): void {
 }
 
 export function Sheets(): JSX.Element {
-  onCleanup(() => setSheet(undefined));
+  createEffect(
+    on(
+      createMemo(() => route().screen),
+      () => setSheet(undefined),
+    ),
+  );
   return (
     <>
       <Dynamic component={sheet()} />

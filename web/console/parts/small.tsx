@@ -32,7 +32,9 @@ export function Command(props: { readonly line: string }): JSX.Element {
   };
   return (
     <div class="command">
-      <code ref={code}>{props.line}</code>
+      <code ref={code}>
+        <For each={props.line.split(/( )/)}>{(word) => (word === ' ' ? word : <span>{word}</span>)}</For>
+      </code>
       <button type="button" class="plain small" onClick={() => void copy()}>
         {t(isCopied() ? 'page.copied' : 'page.copy')}
       </button>

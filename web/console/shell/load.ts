@@ -4,7 +4,7 @@ import { asCallError, type CallError, sleep } from './api.js';
 import { cluster, situation } from './live.js';
 
 const REFRESH_MS_MIN = 700;
-/** A refresh that is costly for the server, as a count in etcd is, is repeated less often. */
+/** etcd walks a whole range to count it, so a slow refresh is repeated less often. */
 const REFRESH_REST_FACTOR = 10;
 
 export interface Loaded<T> {
@@ -58,7 +58,8 @@ export function onChanges(
       } catch {
         // What is shown stays, and the refresh is repeated. The page's banner tells if the cluster is the cause.
       }
-      restMs = Math.max(REFRESH_MS_MIN, REFRESH_REST_FACTOR * (performance.now() - began));
+      const costMs = cluster()?.usesRanges ? performance.now() - began : 0;
+      restMs = Math.max(REFRESH_MS_MIN, REFRESH_REST_FACTOR * costMs);
     }
   })();
 }

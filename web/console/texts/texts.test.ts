@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { CLUSTER_TEXTS } from './cluster.js';
+import { FINDINGS } from './findings.js';
+import { KEY_TEXTS } from './keys.js';
+import { PAGE_TEXTS } from './page.js';
+
+test('both languages name the same values', () => {
+  const placeholders = (text: string): string[] => [...new Set(text.match(/\{\w+\}/g))].sort();
+  for (const [key, [english, chinese]] of Object.entries({ ...PAGE_TEXTS, ...CLUSTER_TEXTS, ...KEY_TEXTS })) {
+    assert.deepEqual(placeholders(chinese), placeholders(english), key);
+  }
+});
+
+test("every code of doctor's findings has a Chinese text", () => {
+  const folder = new URL('../../../../src/doctor/checks/', import.meta.url);
+  const source = readdirSync(folder)
+    .map((name) => readFileSync(new URL(name, folder), 'utf8'))
+    .join('');
+  const codes = [...source.matchAll(/\bcode: '([\w-]+)'/g)].map(([, code]) => code!);
+  assert.ok(codes.length > 20);
+  assert.deepEqual(
+    codes.filter((code) => !(code in FINDINGS)),
+    [],
+  );
+});
