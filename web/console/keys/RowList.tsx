@@ -48,20 +48,7 @@ export function RowList<T>(props: RowListProps<T>): JSX.Element {
         requestAnimationFrame(() => props.selected >= 0 && virtual.scrollToIndex(props.selected)),
     ),
   );
-  // Rows that appear or go above the visible ones must not move them.
-  createEffect(
-    on(
-      () => props.rows,
-      (rows, before) => {
-        const top = Math.floor(scroller.scrollTop / height());
-        const anchor = top > 0 ? before?.[top] : undefined;
-        if (anchor === undefined || (rows[top] !== undefined && props.idOf(rows[top]) === props.idOf(anchor)))
-          return;
-        const at = rows.findIndex((row) => props.idOf(row) === props.idOf(anchor));
-        if (at >= 0) scroller.scrollTop += (at - top) * height();
-      },
-    ),
-  );
+  keepPosition(props, () => scroller, height);
   const onKeyDown = (event: KeyboardEvent): void => {
     const page = Math.floor(scroller.clientHeight / height());
     const steps: Record<string, number> = {
@@ -104,5 +91,22 @@ export function RowList<T>(props: RowListProps<T>): JSX.Element {
         </Index>
       </div>
     </div>
+  );
+}
+
+/** Rows that appear or go above the visible ones must not move them. */
+function keepPosition<T>(props: RowListProps<T>, scroller: () => HTMLElement, height: () => number): void {
+  createEffect(
+    on(
+      () => props.rows,
+      (rows, before) => {
+        const top = Math.floor(scroller().scrollTop / height());
+        const anchor = top > 0 ? before?.[top] : undefined;
+        if (anchor === undefined || (rows[top] !== undefined && props.idOf(rows[top]) === props.idOf(anchor)))
+          return;
+        const at = rows.findIndex((row) => props.idOf(row) === props.idOf(anchor));
+        if (at >= 0) scroller().scrollTop += (at - top) * height();
+      },
+    ),
   );
 }

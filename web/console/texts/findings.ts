@@ -101,6 +101,12 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '在公网地址上提供服务，且没有 TLS 或认证',
     '请先禁止外部访问该端口，再启用 TLS 或认证：',
   ],
+  'backup-behind': ['备份落后', '最近的写入还没有进入归档。请检查存储桶或目录是否可用，以及上传成员的日志。'],
+  'backup-failing': ['备份任务失败', '请在该成员的日志中查看原因，并检查存储桶、凭据和剩余空间。'],
+  'backup-damaged': [
+    '备份归档已损坏',
+    '部分时间点可能无法恢复。请校验归档以确定可恢复的范围，并立即保存快照。',
+  ],
   'descriptors-nearly-used': ['文件描述符即将用完', '请提高打开文件数的上限，或查找泄漏连接的客户端。'],
 };
 

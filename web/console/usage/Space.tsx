@@ -113,26 +113,22 @@ function Database(): JSX.Element {
   );
 }
 
-function Prefixes(props: {
-  readonly sums: UsageSoFar;
-  readonly prefix: string;
-  readonly onAgain: () => void;
-}): JSX.Element {
-  const whole = () => props.sums.whole;
-  const sizeOf = ({ bytes, historyBytes }: ChildRow): number => bytes + historyBytes;
-  const history = (row: ChildRow): string => (cluster().usesRanges ? '–' : bytes(row.historyBytes));
-  const line = (name: JSX.Element, row: ChildRow): JSX.Element => (
+const sizeOf = ({ bytes, historyBytes }: ChildRow): number => bytes + historyBytes;
+const history = (row: ChildRow): string => (cluster().usesRanges ? '–' : bytes(row.historyBytes));
+
+function prefixLine(name: JSX.Element, row: ChildRow, whole: ChildRow): JSX.Element {
+  return (
     <tr>
       <th scope="row">{name}</th>
       <td class="share">
         <span class="with-meter">
           <Meter
             parts={[
-              ['live', row.bytes / sizeOf(whole())],
-              ['old', row.historyBytes / sizeOf(whole())],
+              ['live', row.bytes / sizeOf(whole)],
+              ['old', row.historyBytes / sizeOf(whole)],
             ]}
           />
-          {percent(sizeOf(row) / sizeOf(whole()))}
+          {percent(sizeOf(row) / sizeOf(whole))}
         </span>
       </td>
       <td class="number">{bytes(row.bytes)}</td>
@@ -140,6 +136,15 @@ function Prefixes(props: {
       <td class="number">{count(row.keys)}</td>
     </tr>
   );
+}
+
+function Prefixes(props: {
+  readonly sums: UsageSoFar;
+  readonly prefix: string;
+  readonly onAgain: () => void;
+}): JSX.Element {
+  const whole = () => props.sums.whole;
+  const line = (name: JSX.Element, row: ChildRow) => prefixLine(name, row, whole());
   const above = () =>
     [...props.prefix.matchAll(/[^/]*\/|[^/]+$/g)].map(
       (match) => [match[0], props.prefix.slice(0, match.index + match[0].length)] as const,
