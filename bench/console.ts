@@ -4,6 +4,8 @@
  *
  * usage: npm run bench:console -- [--keys 1000000] [--watchers 10000] [--rounds 8]
  */
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import { parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';
 import { connect } from '../src/exports/client.js';
@@ -148,39 +150,21 @@ async function putFor(client: Client, durationMs: number): Promise<number[]> {
   return Promise.all(puts);
 }
 
-/** Makes the page's requests without a browser, which would compete with the member for this machine's cores. */
-async function useConsole(origin: string, token: string, isOn: () => boolean): Promise<void> {
-  const call = async (name: string, body: object) => {
-    const headers = { 'content-type': 'application/json', 'x-quoin-session': token };
-    const response = await fetch(`${origin}/api/${name}`, {
-      method: 'POST',
-      headers,
-      body: JSON.stringify(body),
-    });
-    if (!response.ok) throw new Error(await response.text());
-    return response.json() as Promise<{ next: string }>;
-  };
-  const poll = async (): Promise<void> => {
-    for (; isOn(); await sleep(400)) await call('overview', { sinceMs: Date.now() });
-  };
-  const search = async (): Promise<void> => {
-    for (let start = ''; isOn(); )
-      start = (await call('search', { pattern: 'absent', inValues: true, start, revision: 0 })).next;
-  };
-  await Promise.all([poll(), search()]);
-}
-
 async function measureCost(client: Client, origin: string, token: string): Promise<string[][]> {
   const p99 = { without: [] as number[], with: [] as number[] };
+  const visitor = fork(new URL('./console-visitor.js', import.meta.url), [origin, token]);
+  const switchVisitor = (isOn: boolean) => visitor.send(isOn) && once(visitor, 'message');
+  // One round warms up both processes.
+  await switchVisitor(true);
   await putFor(client, ROUND_MS);
+  await switchVisitor(false);
   for (let round = 0; round < ROUNDS; round++) {
     p99.without.push(quantile(await putFor(client, ROUND_MS), 0.99));
-    let isOn = true;
-    const visiting = useConsole(origin, token, () => isOn);
+    await switchVisitor(true);
     p99.with.push(quantile(await putFor(client, ROUND_MS), 0.99));
-    isOn = false;
-    await visiting;
+    await switchVisitor(false);
   }
+  visitor.kill();
   const [before, after] = [quantile(p99.without, 0.5), quantile(p99.with, 0.5)];
   const rise = `${after >= before ? '+' : ''}${Math.round(100 * (after / before - 1))}%`;
   return [

@@ -136,7 +136,12 @@ export class Console {
     const members = facts.members.map((member) => {
       const row = rowOf(picture, member);
       const lastSeenMs = row.state === 'down' ? monitor.lastSeenMs(member) : undefined;
-      return { ...row, lastSeenMs, isAddressable: source.optionsFor(member) !== undefined };
+      return {
+        ...row,
+        lastSeenMs,
+        watchers: isRoot ? row.watchers : undefined,
+        isAddressable: source.optionsFor(member) !== undefined,
+      };
     });
     const compacted = facts.members.map(
       ({ metrics }) => metrics?.sum('etcd_debugging_mvcc_compact_revision') ?? 0,

@@ -2,6 +2,7 @@
  * The console over HTTP. GET serves files and changes nothing. A call is a POST of JSON from the page's own origin, with
  * the session's token in a header. There are no cookies and no CORS headers, so a page of another origin can do nothing.
  */
+import { setMaxListeners } from 'node:events';
 import { isLoopback } from '../doctor/index.js';
 import type { HttpRequest, HttpResponse, Respond } from '../platform/index.js';
 import type { Console } from './console.js';
@@ -75,6 +76,8 @@ async function call({ console, source }: HttpParts, request: HttpRequest): Promi
   // A large body is read only for a session.
   if (needsSession) console.sessions.find(token, source.users);
   const gone = new AbortController();
+  // One call may make hundreds of requests at once.
+  setMaxListeners(0, gone.signal);
   request.onGone = () => gone.abort();
   const body = await readJson(request, needsSession ? BODY_BYTES_MAX : LOGIN_BODY_BYTES_MAX);
   const visitor = { token, address: request.remoteAddress, signal: gone.signal };

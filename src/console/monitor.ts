@@ -1,4 +1,5 @@
 /** Observes the cluster, and remembers fifteen minutes of figures and events in memory. */
+import { setImmediate } from 'node:timers/promises';
 import { type MemberFacts, type Metrics, nameOf, recentActions } from '../doctor/index.js';
 import { EVENTS_MAX, OBSERVATION_FRESH_MS, SAMPLE_MS_MIN, TIMELINE_MS } from './limits.js';
 import { memberStateOf, type Picture, pictureOf } from './picture.js';
@@ -23,6 +24,8 @@ export class Monitor {
     if (this.#picture !== undefined && performance.now() - this.#takenAt < ageMsMax) return this.#picture;
     this.#pending ??= source
       .observe()
+      // In a member, the clients' requests get a turn between the observation and its diagnosis.
+      .then((observation) => setImmediate(observation))
       .then((observation) => this.#record(pictureOf(observation)))
       .finally(() => {
         this.#pending = undefined;

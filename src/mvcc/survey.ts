@@ -10,11 +10,16 @@ import type { KeyValueCursor } from './records/key-value-cursor.js';
 import { StoredKeyValue } from './records/stored-key-value.js';
 import type { StoreState } from './state.js';
 
+const READ_AHEAD_KEYS = 32;
+const CACHE_LINE_BYTES = 64;
+
 export class Survey {
   readonly #state: StoreState;
   readonly #walk: Interval;
   readonly #cursor: StoredKeyValue;
   #id = 0;
+  /** Keeps the compiler from removing the reads of `#readAhead`. */
+  readonly #touched = new Int32Array(READ_AHEAD_KEYS);
 
   /** The current key is `keyBuf[keyStart, keyEnd)`. */
   keyBuf: Uint8Array = EMPTY_BYTES;
@@ -51,6 +56,7 @@ export class Survey {
       for (let slot = walk.slot; slot < walk.slotEnd; slot++) {
         const id = index.tree.idAt(walk.page, slot);
         if (!continues) return index.keyOf(id);
+        if ((slot - walk.slot) % READ_AHEAD_KEYS === 1) this.#readAhead(walk, slot);
         this.#moveTo(id);
         continues = visit();
       }
@@ -69,8 +75,9 @@ export class Survey {
       if (leaves >= leavesMax && walk.slot < walk.slotEnd) {
         return { count, next: state.index.keyOf(tree.idAt(walk.page, walk.slot)) };
       }
-      if (isNewest && walk.isWholeLeaf) {
-        count += tree.liveEntries(walk.page);
+      const deleted = tree.entries(walk.page) - tree.liveEntries(walk.page);
+      if (isNewest && (deleted === 0 || walk.isWholeLeaf)) {
+        count += walk.slotEnd - walk.slot - deleted;
         continue;
       }
       for (let slot = walk.slot; slot < walk.slotEnd; slot++) {
@@ -114,6 +121,23 @@ export class Survey {
   /** Fetches the KeyValue of a put. */
   read(seq: number): KeyValueCursor {
     return this.#cursor.setEntry(seq);
+  }
+
+  /**
+   * Neighbouring keys are scattered in memory. Touching several in a tight loop lets the processor wait for all their
+   * cache misses at once.
+   */
+  #readAhead({ page, slotEnd }: Interval, slot: number): void {
+    const { tree, table, arena } = this.#state.index;
+    const touched = this.#touched;
+    const count = Math.min(READ_AHEAD_KEYS, slotEnd - slot);
+    for (let at = 0; at < count; at++) touched[at] = table.address(tree.idAt(page, slot + at));
+    for (let at = 0; at < count; at++) {
+      const address = touched[at]! >>> 0;
+      const segment = arena.segmentOf(address);
+      const start = arena.offsetOf(address);
+      touched[at] = segment[start]! + segment[Math.min(start + CACHE_LINE_BYTES / 2, segment.length - 1)]!;
+    }
   }
 
   #open(span: KeySpan): Interval {

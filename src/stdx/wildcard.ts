@@ -12,6 +12,8 @@ interface Part {
   readonly bytes: Uint8Array;
   /** For each length matched so far, the length that remains matched after a mismatch. */
   readonly fallback: Int32Array;
+  /** How far the part can move on if this byte is under its last one, as in Horspool's algorithm. */
+  readonly shift: Int32Array;
 }
 
 function partOf(bytes: readonly number[]): Part {
@@ -21,7 +23,9 @@ function partOf(bytes: readonly number[]): Part {
     if (bytes[at] === bytes[length]) length++;
     fallback[at + 1] = length;
   }
-  return { bytes: Uint8Array.from(bytes), fallback };
+  const shift = new Int32Array(256).fill(bytes.length);
+  for (const [at, byte] of bytes.entries()) shift[byte] = bytes.length - 1 - at;
+  return { bytes: Uint8Array.from(bytes), fallback, shift };
 }
 
 export class Wildcard {
@@ -56,15 +60,19 @@ export class Wildcard {
     return first;
   }
 
-  #endOf({ bytes, fallback }: Part, buf: Uint8Array, start: number, end: number): number {
+  #endOf({ bytes, fallback, shift }: Part, buf: Uint8Array, start: number, end: number): number {
     const fold = this.#fold;
-    const head = bytes[0];
+    const last = bytes.length - 1;
     let length = 0;
-    for (let at = start; at < end; at++) {
-      const byte = fold[buf[at]!];
-      if (length === 0 && byte !== head) continue;
+    for (let at = start; at + last - length < end; ) {
+      const skipped = length === 0 ? shift[fold[buf[at + last]!]!]! : 0;
+      if (skipped > 0) {
+        at += skipped;
+        continue;
+      }
+      const byte = fold[buf[at++]!];
       while (length > 0 && byte !== bytes[length]) length = fallback[length]!;
-      if (byte === bytes[length] && ++length === bytes.length) return at + 1;
+      if (byte === bytes[length] && ++length > last) return at;
     }
     return -1;
   }

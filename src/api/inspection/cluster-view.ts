@@ -61,6 +61,7 @@ export class ClusterView {
         if (request.header(CLUSTER_HEADER) !== member.options.clusterId.toString(16)) {
           return respond({ status: 412, headers: TEXT_HEADERS, body: 'cluster ID mismatch\n' });
         }
+        if (member.isStopped) return respond({ status: 503, headers: TEXT_HEADERS, body: 'stopping\n' });
         const headers = { 'Content-Type': 'application/protobuf' };
         respond({ status: 200, headers, body: MemberReport.toBytes(ownReport()) });
       },
@@ -80,6 +81,9 @@ export class ClusterView {
     const now = member.clock.now();
     return listed.map((each, at) => {
       const contact = contacts[at];
+      if (contact === undefined && member.isStopped) {
+        return { member: each, reachable: false, problem: 'it is stopping', ageMs: 0, report: undefined };
+      }
       if (contact === undefined)
         return { member: each, reachable: true, problem: '', ageMs: 0, report: ownReport() };
       const { problem, report } = contact.outcome;
@@ -158,6 +162,7 @@ export class ClusterView {
         },
         onEnd: (problem) => {
           if (problem !== undefined) end({ problem });
+          else if (status === 503) end({ problem: 'it is starting or stopping' });
           else if (status === 412) end({ problem: 'a member of another cluster responds at its peer URL' });
           else end(isQuoin && status === 200 ? outcomeOf(id, concatBytes(chunks)) : { problem: '' });
         },

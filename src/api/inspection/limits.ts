@@ -7,8 +7,8 @@ export const PAGE_ITEMS_MAX = 1000;
 export const PAGE_BYTES_MAX = 1024 * 1024;
 
 /** A page that reports progress ends after this time, and sooner if it has results to show. */
-export const PAGE_MS_MAX = 100;
-export const PAGE_WITH_RESULTS_MS_MAX = 25;
+export const PAGE_MS_MAX = 250;
+export const PAGE_WITH_RESULTS_MS_MAX = 15;
 
 export const PATTERN_BYTES_MAX = 256;
 /** A separator is compared at every position of a key. */

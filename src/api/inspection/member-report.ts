@@ -6,13 +6,17 @@ import type { ApiContext } from '../v3/context.js';
 import { type MaintainedBackend, statusOf } from '../v3/maintenance/maintenance.js';
 
 /** What `doctor` and the console need. The number of keys is left out, because not every user may know it. */
-const REPORTED = [
-  /^quoin_/,
-  /^etcd_disk_(wal_fsync|backend_commit)_duration_seconds$/,
-  /^etcd_server_(leader_changes_seen_total|request_duration_seconds)$/,
-  /^etcd_network_(active_peers|disconnected_peers_total)$/,
-  /^etcd_debugging_mvcc_(compact_revision|current_revision|watcher_total)$/,
-];
+const REPORTED = new Set([
+  'etcd_disk_wal_fsync_duration_seconds',
+  'etcd_disk_backend_commit_duration_seconds',
+  'etcd_server_leader_changes_seen_total',
+  'etcd_server_request_duration_seconds',
+  'etcd_network_active_peers',
+  'etcd_network_disconnected_peers_total',
+  'etcd_debugging_mvcc_compact_revision',
+  'etcd_debugging_mvcc_current_revision',
+  'etcd_debugging_mvcc_watcher_total',
+]);
 
 export interface ReportParts {
   readonly context: ApiContext;
@@ -31,7 +35,7 @@ export function memberReport({
   processMetrics,
 }: ReportParts): MemberReport {
   const { member } = context;
-  const out = new Exposition((name) => REPORTED.some((pattern) => pattern.test(name)));
+  const out = new Exposition((name) => REPORTED.has(name) || name.startsWith('quoin_'));
   writeMetrics(out);
   const { commit, progress } = member.raftStatus();
   return {

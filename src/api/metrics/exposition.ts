@@ -107,6 +107,7 @@ function escaped(value: string): string {
  * shortest form has an exponent of two digits from a million on, and below a ten-thousandth.
  */
 export function numberText(value: number): string {
+  if (value === 0 || (value >= 1e-4 && value < 1e6)) return String(value);
   if (!Number.isFinite(value)) return Number.isNaN(value) ? 'NaN' : value > 0 ? '+Inf' : '-Inf';
   const [mantissa, exponentText] = value.toExponential().split('e') as [string, string];
   const exponent = Number(exponentText);

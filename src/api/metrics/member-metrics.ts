@@ -51,5 +51,5 @@ export function writeMemberMetrics(out: Exposition, measured: MeasuredMember): v
   );
   calls.write(out);
   writeActionMetrics(out, measured.actions);
-  writeAbsentMetrics(out);
+  if (out.wants('etcd_grpc_proxy_cache_hits_total')) writeAbsentMetrics(out);
 }

@@ -33,10 +33,13 @@ class Polled<T> {
   async refresh(read: () => Promise<T | undefined>, waitMs?: number, periodMs = 0): Promise<T | undefined> {
     if (this.#pending === undefined && performance.now() - this.#beganAt >= periodMs) {
       this.#beganAt = performance.now();
-      this.#pending = read().then((value) => {
-        this.value = value;
-        this.#pending = undefined;
-      });
+      this.#pending = read()
+        .then((value) => {
+          this.value = value;
+        })
+        .finally(() => {
+          this.#pending = undefined;
+        });
     }
     await Promise.race([this.#pending, ...(waitMs === undefined ? [] : [sleep(waitMs)])]);
     return this.value;

@@ -66,5 +66,7 @@ export class Metrics {
 }
 
 function labelsOf(text: string): Labels {
-  return Object.fromEntries([...text.matchAll(LABEL)].map(([, key, value]) => [key!, value!]));
+  const labels: Record<string, string> = {};
+  for (let match = LABEL.exec(text); match !== null; match = LABEL.exec(text)) labels[match[1]!] = match[2]!;
+  return labels;
 }

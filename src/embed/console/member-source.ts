@@ -74,6 +74,8 @@ function callLocally(
   { signal, timeoutMs = context.member.requestTimeoutMs, requireLeader = method.needsLeader }: CallOptions,
 ): Promise<object> {
   return new Promise((resolve, reject) => {
+    // The backend of a stopped member may be closed.
+    if (context.member.isStopped) return reject(new EtcdError(Reason.STOPPED.code, Reason.STOPPED.message));
     const cancel = (): void => call.fail(Status.CANCELLED, 'context canceled');
     signal?.addEventListener('abort', cancel);
     const local = {

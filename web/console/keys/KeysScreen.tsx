@@ -10,7 +10,7 @@ import { TreeView } from './TreeView.js';
 import { Tree } from './tree.js';
 
 /** A search begins when the typing pauses for this long. */
-const TYPING_MS = 60;
+const TYPING_MS = 30;
 const PATTERN_CHARACTERS_MAX = 80;
 
 export function KeysScreen(): JSX.Element {

@@ -101,12 +101,13 @@ function TreeRow(props: {
   readonly onClick: () => void;
 }): JSX.Element {
   let element!: HTMLDivElement;
+  let flash: Animation | undefined;
   const node = createMemo(() => (props.row.kind === 'node' ? props.row.node : undefined));
   createEffect(() => {
     const ageMs = performance.now() - (node()?.changedAt ?? Number.NEGATIVE_INFINITY);
-    for (const animation of element.getAnimations()) animation.cancel();
+    flash?.cancel();
     if (ageMs < FLASH_MS)
-      element.animate(
+      flash = element.animate(
         { backgroundColor: ['var(--flash)', 'transparent'] },
         { duration: FLASH_MS, delay: -ageMs },
       );

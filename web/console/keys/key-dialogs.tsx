@@ -30,7 +30,9 @@ async function write(key: string, value: string, modRevision: number): Promise<'
     lost = asCallError(error);
     if (lost.code !== 'unknown-outcome' && lost.code !== 'gone') throw error;
   }
-  const found = await call('get', { key, reveal: true }).catch((error) => Promise.reject(lost ?? error));
+  const found = await call('get', { key, reveal: modRevision > 0 }).catch((error) =>
+    Promise.reject(lost ?? error),
+  );
   if (lost === undefined) return found;
   if ((found.entry?.modRevision ?? 0) === modRevision) throw new CallError('other', t('edit.not-applied'));
   return found.entry?.value.text === value ? 'saved' : found;

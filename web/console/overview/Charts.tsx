@@ -65,7 +65,9 @@ function Chart(props: {
       <figcaption>
         <span class="chart-name quiet small">{t(`charts.${props.series}`)}</span>
         <strong>{text((props.pointed ?? samples().at(-1))?.[props.series])}</strong>
-        <span class="quiet small">{props.note ?? t('charts.peak', { value: text(peak()) })}</span>
+        <span class="quiet small">
+          {props.note ?? (peak() > 0 ? t('charts.peak', { value: text(peak()) }) : '')}
+        </span>
       </figcaption>
       <svg
         viewBox={`0 0 ${WIDTH} ${HEIGHT}`}

@@ -3,7 +3,7 @@ import { For, type JSX, Show } from 'solid-js';
 import type { BackupState, FindingRow, MemberRow } from '../../../src/console/protocol.js';
 import { language } from '../../kit/language.js';
 import { Command, Meter, Table } from '../parts/small.js';
-import { cluster } from '../shell/live.js';
+import { cluster, goneSince } from '../shell/live.js';
 import { href } from '../shell/route.js';
 import { chineseFinding } from '../texts/findings.js';
 import { bytes, clock, count, duration, figure, percent, safe } from '../texts/format.js';
@@ -19,9 +19,9 @@ export function OverviewScreen(): JSX.Element {
   return (
     <div class="screen overview">
       <header class={`headline ${toneOf()}`} aria-live="polite">
-        <h1 data-testid="headline">{headline()}</h1>
+        <h1 data-testid="headline">{goneSince() === undefined ? headline() : t('gone.headline')}</h1>
         <p class="quiet" data-testid="subline">
-          {subline()}
+          {goneSince() === undefined ? subline() : t('gone.last', { state: headline() })}
         </p>
       </header>
       <Show when={cluster().session.isOverviewOnly}>

@@ -4,7 +4,7 @@ import { createStore, reconcile } from 'solid-js/store';
 import type { Overview, Sample } from '../../../src/console/protocol.js';
 import { call, sleep } from './api.js';
 
-const POLL_MS = 400;
+const POLL_MS = 500;
 /** The server observes the cluster within a second, or two election timeouts. Without a response by then it is gone. */
 const PATIENCE_MS_MIN = 1500;
 export const TIMELINE_MS = 15 * 60_000;

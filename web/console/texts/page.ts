@@ -27,6 +27,8 @@ export const PAGE_TEXTS = {
     '{name} does not respond. This picture is {age} old. Trying again…',
     '{name} 没有响应。以下是 {age}前的状态。正在重试…',
   ],
+  'gone.headline': ['The state of the cluster is not known.', '集群状态未知。'],
+  'gone.last': ['The last picture said: {state}', '最后一次看到的状态：{state}'],
   'gone.other': ['Open the console of {name}', '打开 {name} 的控制台'],
   'gone.never': ["The console's server does not respond. Trying again…", '控制台的服务器没有响应。正在重试…'],
   'login.title': ['Quoin console', 'Quoin 控制台'],
