@@ -15,7 +15,7 @@ export const PAGE_TEXTS = {
   'page.copied': ['Copied', '已复制'],
   'page.more': ['+{n} more', '另有 {n} 项'],
   'page.read-only': ['read-only', '只读'],
-  'page.writable': ['changes allowed', '允许修改'],
+  'page.writable': ['writable', '可写'],
   'page.not-reported': ['not reported by etcd', 'etcd 不提供此数据'],
   'page.restricted': ['Only the keys that you may read are included.', '仅包含你有权读取的键。'],
   'page.stale': [
