@@ -8,7 +8,7 @@ import { skipUnless } from '../harness/index.js';
 import { EXPECTATIONS, type Memory } from './expectations.js';
 import { LabBrowser, type LabPage, type Language, labObstacle } from './page.js';
 
-const PRESSES_MAX = 30;
+const PRESSES_MAX = 32;
 const obstacle = labObstacle();
 const skip = skipUnless(obstacle === undefined, obstacle ?? '');
 const TEXTS: Readonly<Record<Language, Record<string, string>>> = { en: english, 'zh-CN': chinese };
@@ -52,6 +52,12 @@ for (const language of ['en', 'zh-CN'] as const) {
       let presses = 0;
       await lab.until('caption-bar', 'data-phase', 'ready');
       for (const lesson of course.lessons) {
+        if (lesson !== course.lessons[0]) {
+          await lab.page.keyboard.press(KEYS[language]);
+          presses++;
+          await lab.until('caption-bar', 'data-phase', 'ready');
+        }
+        assert.equal(await lab.text('caption'), texts[`lesson.${lesson.id}.intro`]);
         for (const card of lesson.cards) {
           const name = `${lesson.id}.${card.id}`;
           await press(lab, KEYS[language], name);

@@ -61,6 +61,7 @@ export class OpenOperation {
   /** The round of heartbeats that confirms it, and its leader; 0: unknown. */
   round = 0;
   roundLeader = 0;
+  roundIndex = 0;
   index = 0;
   term = 0;
   readIndex = 0;
@@ -134,6 +135,8 @@ export class OpenOperation {
       copies: this.#copies,
       voters,
       readIndex,
+      roundLeader: this.roundLeader,
+      roundIndex: this.roundIndex,
       steps: this.#steps(),
     };
     this.#view = keptObject(this.#view ?? null, next);

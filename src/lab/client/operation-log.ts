@@ -80,6 +80,7 @@ export class OperationLog implements ProbeListener {
     for (const operation of this.#withContext(context)) {
       operation.round = core.reads.round + 1;
       operation.roundLeader = member;
+      operation.roundIndex = core.log.committed;
       operation.voters = core.tracker.voterIds().length;
     }
   }

@@ -58,5 +58,8 @@ export interface OperationView {
   readonly voters: number;
   /** The index that a linearizable read waits for; 0: unknown yet. */
   readonly readIndex: number;
+  /** The leader whose round of heartbeats confirms a read, and the commit index that it noted; 0: no round. */
+  readonly roundLeader: number;
+  readonly roundIndex: number;
   readonly steps: readonly OperationStepView[];
 }

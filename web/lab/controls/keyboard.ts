@@ -6,7 +6,7 @@ import type { Session } from '../session/session.js';
 import { isolate } from './compose.js';
 
 /** Elements that a key may press by themselves. */
-const CONTROLS = 'button, a, summary';
+const CONTROLS = 'button, a, summary, select';
 
 /** Takes the keys of the page until the returned function is called. */
 export function followKeys(session: Session, openHelp: () => void): () => void {
@@ -16,7 +16,10 @@ export function followKeys(session: Session, openHelp: () => void): () => void {
     clicked = target instanceof Element ? target.closest(CONTROLS) : null;
   };
   const onKey = (event: KeyboardEvent) => {
-    if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event, clicked)) return;
+    if (event.ctrlKey || event.metaKey || event.altKey) return;
+    // A presenter's clicker sends these keys, wherever the focus was left.
+    const isClicker = /^Page(Up|Down)$/.test(event.key) && !storyOf(session).isLabOpen();
+    if (!isClicker && isTyping(event, clicked)) return;
     if (document.querySelector('dialog[open]') !== null) return;
     if (press(session, event, openHelp)) event.preventDefault();
   };
@@ -28,11 +31,15 @@ export function followKeys(session: Session, openHelp: () => void): () => void {
   };
 }
 
-/** Fields take all keys; a button that was reached with the keyboard takes the space bar. */
+/**
+ * Fields take all keys, but the list of paces leaves the lesson's keys alone. A control that was reached with the keyboard
+ * takes the space bar.
+ */
 function isTyping(event: KeyboardEvent, clicked: Element | null): boolean {
   const target = event.target;
   if (!(target instanceof Element)) return false;
-  if (target.closest('input, select, textarea') !== null) return true;
+  const isBesidePace = target.closest('.pace') !== null && /^( |ArrowLeft|ArrowRight)$/.test(event.key);
+  if (!isBesidePace && target.closest('input, select, textarea') !== null) return true;
   const control = target.closest(CONTROLS);
   return event.key === ' ' && control !== null && control !== clicked;
 }

@@ -4,8 +4,10 @@ import { Dialog } from '../../kit/Dialog.js';
 import { t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';
+import { Picture } from './Picture.js';
 import type { Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios.js';
+import { SKETCHES } from './sketches.js';
 import { scenarioText } from './text-of.js';
 
 export function GalleryDialog(props: {
@@ -23,6 +25,7 @@ export function GalleryDialog(props: {
         <For each={SCENARIOS}>
           {(scenario) => (
             <li>
+              <Picture sketch={SKETCHES[scenario.id]!} />
               <h3>{scenarioText(scenario.id, 'title')}</h3>
               <p>{scenarioText(scenario.id, 'text')}</p>
               <div class="gallery-buttons">

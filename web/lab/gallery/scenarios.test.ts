@@ -9,7 +9,11 @@ import {
 } from '../../../src/lab/index.js';
 import { test } from '../../../tests/support/unhooked-test.js';
 import { galleryTexts } from '../i18n/en/gallery.js';
+import { setLanguageOnce } from '../i18n/index.js';
+import { actionText, traceText } from '../timeline/event-text.js';
 import { SCENARIOS } from './scenarios.js';
+import { sketchOf } from './sketch.js';
+import { SKETCHES } from './sketches.js';
 
 /** So long before its end a scenario has not shown everything. */
 const BEFORE_MS = 700;
@@ -29,11 +33,27 @@ async function replay(run: LabRun): Promise<LabRun> {
   return again;
 }
 
+/** The texts of the event list that have an English word or an unfilled placeholder in Chinese. */
+function untranslated(run: LabRun): string[] {
+  setLanguageOnce('zh-CN');
+  const texts: string[] = [];
+  for (let event = 1; event <= run.eventCount; event++) {
+    const { action, lines } = run.event(event);
+    // Keys and values are the user's.
+    texts.push(actionText(action.replace(/ (key|value)="[^"]*"/g, ' $1=1')), ...lines.map(traceText));
+  }
+  setLanguageOnce('en');
+  return texts.filter((text) => /[a-z]{2}/i.test(text));
+}
+
 for (const scenario of SCENARIOS) {
   test(`${scenario.id}: it comes out as the text says, also from its link`, async () => {
     const run = await play(scenario.script, scenario.endMs);
     const at = (ms: number): LabView => run.viewAt(run.eventAt(ms));
     assert.deepEqual(scenario.missing({ view: run.view(), history: run.history(), at }), []);
+    const { atMs, ...picture } = SKETCHES[scenario.id]!;
+    assert.deepEqual(picture, sketchOf(at(atMs)), 'the picture in the gallery shows this run');
+    assert.deepEqual(untranslated(run), []);
     const failed = [...new Set(run.view().violations.map(({ invariant }) => invariant))];
     if (scenario.fails === undefined) assert.deepEqual(failed, []);
     else

@@ -81,20 +81,22 @@ function machineOf(player: Player): { machine: LessonMachine; phases: LessonPhas
   return { machine: new LessonMachine(player, ({ phase }) => phases.push(phase)), phases };
 }
 
-test('each press goes one card on, and the six steps take at most thirty', async () => {
+test('one key walks through every card and every opening question', async () => {
   const player = new Player();
   const { machine } = machineOf(player);
   await machine.start(LESSON_IDS[0]!);
   const walked: string[] = [];
-  const cards = COURSES[0]!.lessons.flatMap((lesson) => lesson.cards.map(({ id }) => `${lesson.id}.${id}`));
-  assert.ok(cards.length <= 30, `${cards.length} presses`);
-  for (let press = 0; press < cards.length; press++) {
+  const stops = COURSES.flatMap(({ lessons }) => lessons).flatMap(({ id, cards }) => [
+    `${id}.${cards[0]!.id} ready`,
+    ...cards.map((card) => `${id}.${card.id} explained`),
+  ]);
+  for (const _ of stops) {
+    walked.push(`${machine.state.lesson}.${machine.card!.id} ${machine.state.phase}`);
     await machine.forward();
     await player.settle();
-    assert.equal(machine.state.phase, 'explained', `press ${press + 1}`);
-    walked.push(`${machine.state.lesson}.${machine.card!.id}`);
   }
-  assert.deepEqual(walked, cards);
+  assert.deepEqual(walked, stops);
+  assert.equal(machine.state.lesson, '');
 });
 
 test('who presses on before it has happened is one card further all the same', async () => {
@@ -112,7 +114,9 @@ test('going back shows every stop as it was, and going on from there repeats the
   const { machine } = machineOf(player);
   await machine.start('write');
   const stops: [LabView, LessonState][] = [[player.view(), machine.state]];
-  for (const _ of machine.lesson!.cards) {
+  // The walk includes the question and the first card of the next step.
+  const presses = machine.lesson!.cards.length + 2;
+  for (let press = 0; press < presses; press++) {
     await machine.forward();
     await player.settle();
     stops.push([player.view(), machine.state]);

@@ -151,16 +151,19 @@ export class LessonMachine {
     }
   }
 
-  /** The next card, or the first one of the next lesson, which goes on in the same run where there is one. */
+  /** The next card, or the opening question of the next lesson, which goes on in the same run where there is one. */
   async #next(): Promise<void> {
     const { lesson, card } = this.#state;
     const place = placeOf(lesson)!;
     if (card + 1 < place.lesson.cards.length) return this.#begin(lesson, card + 1);
     const following = lessonAfter(lesson);
     if (following === undefined) return this.leave();
-    if (placeOf(following)!.course === place.course) return this.#begin(following, 0);
-    await this.start(following);
-    if (this.#state.phase === 'ready') await this.#begin(following, 0);
+    if (placeOf(following)!.course !== place.course) return this.start(following);
+    this.#trail[this.#at + 1] ??= {
+      place: this.#trail[this.#at]!.place,
+      state: { ...this.#state, lesson: following, card: 0, phase: 'ready' },
+    };
+    this.#show(this.#trail[++this.#at]!);
   }
 
   /** Does what the card says, and lets time pass until it has happened. */

@@ -1,27 +1,73 @@
-/** The keys and values of a member in one line, the newest first, because only so many are in sight. */
-import { createMemo, For, type JSX } from 'solid-js';
+/** The keys and values of a member, the newest first. A button counts those that have no room, and opens the full list. */
+import {
+  createEffect,
+  createMemo,
+  createSignal,
+  For,
+  type JSX,
+  on,
+  onCleanup,
+  onMount,
+  Show,
+} from 'solid-js';
 import type { MemberView } from '../../../src/lab/index.js';
 import { t } from '../i18n/index.js';
 
-export function KeyStrip(props: { readonly member: MemberView }): JSX.Element {
-  const newest = createMemo(() => [...props.member.kv].sort((a, b) => b.modRevision - a.modRevision));
+export function KeyStrip(props: { readonly member: MemberView; readonly onMore: () => void }): JSX.Element {
+  let strip!: HTMLDivElement;
+  const pairs = createMemo(() => props.member.kv);
+  const newest = createMemo(() => [...pairs()].sort((a, b) => b.modRevision - a.modRevision));
+  const [shownCount, setShownCount] = createSignal(Number.POSITIVE_INFINITY);
+  const measure = (): void => {
+    const keys = [...strip.querySelectorAll<HTMLElement>('.key-value')];
+    setShownCount(keys.filter((key) => key.offsetTop + key.offsetHeight <= strip.clientHeight).length);
+  };
+  createEffect(on(newest, measure));
+  onMount(() => {
+    // The button narrows the strip, which must not happen inside the observer's own callback.
+    const observer = new ResizeObserver(() => requestAnimationFrame(measure));
+    observer.observe(strip);
+    onCleanup(() => observer.disconnect());
+  });
+  const hidden = () => newest().slice(shownCount());
+  const hiddenText = () => {
+    const keys = hidden().map(({ key, value }) => `${key}=${value}`);
+    return t('log.more-keys', { count: keys.length, keys: keys.join(', ') });
+  };
   return (
-    <div class="key-strip">
-      <For each={newest()}>
-        {(pair) => (
-          <span
-            class="key-value"
-            title={`${pair.key} = ${pair.value}, ${t('log.revision', { revision: pair.modRevision })}`}
-            data-testid="key-value"
-            data-member={props.member.id}
-            data-key={pair.key}
-            data-value={pair.value}
-            data-revision={pair.modRevision}
-          >
-            {pair.key}={pair.value}
-          </span>
-        )}
-      </For>
+    <div class="store" classList={{ few: pairs().length <= 2 }}>
+      <div class="key-strip" ref={strip}>
+        <Show when={props.member.state === 'down'}>
+          <span class="quiet">{t('log.store-down')}</span>
+        </Show>
+        <For each={newest()}>
+          {(pair, place) => (
+            <span
+              class="key-value"
+              classList={{ 'left-out': place() >= shownCount() }}
+              title={`${pair.key} = ${pair.value}, ${t('log.revision', { revision: pair.modRevision })}`}
+              data-testid="key-value"
+              data-member={props.member.id}
+              data-key={pair.key}
+              data-value={pair.value}
+              data-revision={pair.modRevision}
+            >
+              {pair.key}={pair.value}
+            </span>
+          )}
+        </For>
+      </div>
+      <Show when={hidden().length > 0}>
+        <button
+          type="button"
+          class="plain more-keys"
+          title={hiddenText()}
+          data-testid="more-keys"
+          onClick={() => props.onMore()}
+        >
+          +{hidden().length}
+        </button>
+      </Show>
     </div>
   );
 }

@@ -16,6 +16,8 @@ export function LogBox(props: {
   readonly leader: MemberView | undefined;
   readonly match: number | undefined;
   readonly next: number | undefined;
+  /** The index that a linearizable read waits for. */
+  readonly readIndex: number | undefined;
 }): JSX.Element {
   /** Of the entries of the beginning the newest one that the member has. */
   const box = createMemo(
@@ -30,7 +32,11 @@ export function LogBox(props: {
   const isHere = (index: number | undefined) =>
     index !== undefined && index > 0 && index >= props.column.from && index <= props.column.to;
   return (
-    <span class="log-cell" style={{ '--letters': props.column.letters }}>
+    <span
+      class="log-cell"
+      classList={{ 'read-index': isHere(props.readIndex) }}
+      style={{ '--letters': props.column.letters }}
+    >
       <Show when={box()}>
         {(shown) => (
           <BoxButton session={props.session} member={props.member} box={shown()} column={props.column} />
@@ -79,6 +85,7 @@ function BoxButton(props: {
       type="button"
       class={classes(`log-box box-${props.box.style} ${termClass(entry().term)}`, {
         struck: props.box.struck,
+        'in-memory': !props.box.durable && props.box.style === 'dashed',
         write: isWrite(entry()),
       })}
       tabindex="-1"

@@ -6,10 +6,13 @@ import { createMemo, createSignal, Index, type JSX, onCleanup, onMount, Show } f
 import type { MemberView } from '../../../src/lab/index.js';
 import { classes } from '../../kit/classes.js';
 import { t } from '../i18n/index.js';
+import { holdsDurably } from '../lessons/observe.js';
+import { ReadSteps } from '../read/ReadSteps.js';
+import { shownRead } from '../read/shown-read.js';
 import type { Session } from '../session/session.js';
 import { roleOf, stateOf } from '../stage/member-look.js';
 import { termClass } from '../theme/term-style.js';
-import { presentLeader } from './box.js';
+import { entryAt, presentLeader } from './box.js';
 import { type Column, columnsOf, endShowing, fitting } from './columns.js';
 import { KeyStrip } from './KeyStrip.js';
 import { LogBox } from './LogBox.js';
@@ -19,6 +22,8 @@ const FRAME_LETTERS = 1.8;
 /** How wide a letter is; logs.css says the same. */
 const LETTER_EM = 0.66;
 const PAGE = 6;
+/** A narrower column has room only for its index. */
+const NOTE_LETTERS_MIN = 8;
 
 const sameColumns = (a: readonly Column[], b: readonly Column[]): boolean =>
   a.length === b.length &&
@@ -62,11 +67,7 @@ export function LogGrid(props: { readonly session: Session }): JSX.Element {
         <h2>{t('page.logs')}</h2>
         <div class="log-indexes" ref={track} aria-hidden="true">
           <Index each={columns()}>
-            {(column) => (
-              <span class="log-index" style={{ '--letters': column().letters }}>
-                {column().to > column().from ? t('log.setup') : column().to}
-              </span>
-            )}
+            {(column) => <ColumnHead session={props.session} column={column()} leader={leader()} />}
           </Index>
         </div>
         <div class="log-moves">
@@ -82,7 +83,39 @@ export function LogGrid(props: { readonly session: Session }): JSX.Element {
           <LogRow session={props.session} member={member()} columns={columns()} leader={leader()} />
         )}
       </Index>
+      <ReadSteps session={props.session} />
     </section>
+  );
+}
+
+/** The index, and with it the number of disks that hold an uncommitted entry, or that a read waits for it. */
+function ColumnHead(props: {
+  readonly session: Session;
+  readonly column: Column;
+  readonly leader: MemberView | undefined;
+}): JSX.Element {
+  const note = createMemo((): string | undefined => {
+    const { leader, column } = props;
+    const index = column.to;
+    if (column.letters < NOTE_LETTERS_MIN) return undefined;
+    if (shownRead(props.session)?.index === index) return t('read.index', { index });
+    const entry = leader !== undefined && index > leader.commit ? entryAt(leader, index) : undefined;
+    if (entry === undefined) return undefined;
+    const { voters } = leader!.configuration;
+    const { members } = props.session.view();
+    const copies = members.filter(
+      (each) => voters.includes(each.id) && holdsDurably(each, index, entry.term),
+    );
+    return t('log.copies', { index, copies: copies.length, voters: voters.length });
+  });
+  return (
+    <span
+      class="log-index"
+      classList={{ noted: note() !== undefined }}
+      style={{ '--letters': props.column.letters }}
+    >
+      {note() ?? (props.column.to > props.column.from ? t('log.setup') : props.column.to)}
+    </span>
   );
 }
 
@@ -113,6 +146,7 @@ function LogRow(props: {
 }): JSX.Element {
   const progress = () => props.leader?.progress.find((one) => one.member === props.member.id);
   const isFollower = () => props.leader !== undefined && props.leader.id !== props.member.id;
+  const readIndex = createMemo(() => shownRead(props.session)?.index);
   const isDown = () => stateOf(props.member) === 'down';
   return (
     <div
@@ -142,6 +176,7 @@ function LogRow(props: {
               leader={props.leader}
               match={isFollower() ? progress()?.match : undefined}
               next={isFollower() ? progress()?.next : undefined}
+              readIndex={readIndex()}
             />
           )}
         </Index>
@@ -151,7 +186,10 @@ function LogRow(props: {
           </span>
         </Show>
       </div>
-      <KeyStrip member={props.member} />
+      <KeyStrip
+        member={props.member}
+        onMore={() => props.session.select({ kind: 'member', id: props.member.id })}
+      />
     </div>
   );
 }

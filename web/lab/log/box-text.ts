@@ -1,6 +1,13 @@
 /** A box of the log grid in words, for tooltips and screen readers. */
+import type { EntryView } from '../../../src/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Box } from './box.js';
+import { publisherOf } from './columns.js';
+
+function summaryOf(entry: EntryView): string {
+  if (entry.kind === 'publish') return t('kind.publish', { member: publisherOf(entry) });
+  return entry.kind === 'empty' ? t('kind.no-op') : entry.summary;
+}
 
 export function boxText(member: number, box: Box): string {
   const { entry } = box;
@@ -8,7 +15,7 @@ export function boxText(member: number, box: Box): string {
     member,
     index: entry.index,
     term: entry.term,
-    summary: entry.kind === 'empty' ? t('kind.no-op') : entry.summary,
+    summary: summaryOf(entry),
     status: t(`log.${box.style}`),
     durable: t(box.durable ? 'log.durable' : 'log.not-durable'),
     struck: box.struck ? t('log.struck') : '',

@@ -23,12 +23,17 @@ export function isWrite({ kind }: EntryView): boolean {
   return kind === 'put' || kind === 'delete' || kind === 'txn' || kind === 'compact';
 }
 
+/** The number of the member that announces its address in a `publish` entry. */
+export function publisherOf({ summary }: EntryView): string {
+  return /\d+$/.exec(summary)?.[0] ?? '';
+}
+
 /** The text of a box. */
 export function entryText(entry: EntryView): string {
   // The empty entry of a new leader opens its term.
   if (entry.kind === 'empty') return t('stage.term', { term: entry.term });
   if (entry.kind === 'conf-change') return t('log.members');
-  if (entry.kind === 'publish') return t('log.address');
+  if (entry.kind === 'publish') return t('log.started', { member: publisherOf(entry) });
   if (!isWrite(entry)) return t('log.setup');
   const { summary } = entry;
   return summary.length <= LETTERS_MAX ? summary : `${summary.slice(0, LETTERS_MAX - 1)}…`;

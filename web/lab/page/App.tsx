@@ -14,8 +14,10 @@ import { Inspector } from '../inspector/Inspector.js';
 import { StoryPanel } from '../lessons/StoryPanel.js';
 import { storyOf } from '../lessons/story.js';
 import { LogGrid } from '../log/LogGrid.js';
+import { ReadSteps } from '../read/ReadSteps.js';
 import { RecordingMark } from '../record/RecordingMark.js';
 import type { Session } from '../session/session.js';
+import { keepAddress } from '../share/address.js';
 import { ShareDialog } from '../share/ShareDialog.js';
 import { Legend } from '../stage/Legend.js';
 import { Stage } from '../stage/Stage.js';
@@ -41,6 +43,7 @@ export function App(props: { readonly session: Session; readonly isEmbedded: boo
   const [isTimeOpen, setTimeOpen] = createSignal(innerWidth <= NARROW || innerHeight >= LOW);
   const isLab = () => story.isLabOpen() && !props.isEmbedded;
   onMount(() => onCleanup(followKeys(session, () => setSheet('help'))));
+  keepAddress(story);
   createEffect(() => {
     document.documentElement.lang = language();
     document.title = t('page.title');
@@ -119,7 +122,7 @@ function OpenSheet(props: {
 }
 
 /** Selections that open the inspector; a link does not, because a click has cut it already. */
-const LOOKED_AT = '.member, .message, .client, .log-member, .log-box';
+const LOOKED_AT = '.member, .message, .client, .log-member, .log-box, .more-keys';
 
 function StagePlace(props: {
   readonly session: Session;
@@ -140,7 +143,7 @@ function StagePlace(props: {
       <Show when={props.isLab && session.run().canAct}>
         <ActBar session={session} />
       </Show>
-      <Show when={!props.isEmbedded}>
+      <Show when={!props.isEmbedded} fallback={<ReadSteps session={session} />}>
         <LogGrid session={session} />
         <Legend session={session} />
       </Show>

@@ -16,7 +16,11 @@ const PATHS: Readonly<Partial<Record<Sign, string>>> = {
   request: 'M2 4H12L18 10L12 16H2Z',
   answer: 'M4 4H16V16H4Z',
 };
-const BOXES: readonly Sign[] = ['dashed', 'solid', 'filled', 'struck'];
+const BOXES: readonly Sign[] = ['dashed', 'solid', 'filled', 'struck', 'memory'];
+const BOX_CLASSES: Readonly<Partial<Record<Sign, string>>> = {
+  struck: 'box-dashed struck',
+  memory: 'box-dashed in-memory',
+};
 /** So many colours stand for all. */
 const COLOURS = 3;
 
@@ -72,7 +76,7 @@ export function Legend(props: { readonly session: Session }): JSX.Element {
 
 function Drawn(props: { readonly sign: Sign; readonly terms: readonly number[] }): JSX.Element {
   const newest = () => colourOf(props.terms.at(-1) ?? 0);
-  const box = () => (props.sign === 'struck' ? 'box-dashed struck' : `box-${props.sign}`);
+  const box = () => BOX_CLASSES[props.sign] ?? `box-${props.sign}`;
   return (
     <Switch
       fallback={
@@ -96,6 +100,9 @@ function Drawn(props: { readonly sign: Sign; readonly terms: readonly number[] }
       </Match>
       <Match when={props.sign === 'tick'}>
         <i class="legend-tick">✓</i>
+      </Match>
+      <Match when={props.sign === 'started'}>
+        <i class={`legend-box log-box box-filled ${newest()}`} />
       </Match>
       <Match when={BOXES.includes(props.sign)}>
         <i class={`legend-box log-box ${newest()} ${box()}`} />

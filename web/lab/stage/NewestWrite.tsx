@@ -1,6 +1,7 @@
 /** The newest write in a member's log as a box below it: dashed, solid or filled like those of the log grid. */
 import { createMemo, type JSX, Show } from 'solid-js';
 import type { MemberView } from '../../../src/lab/index.js';
+import { classes } from '../../kit/classes.js';
 import { boxOf } from '../log/box.js';
 import { entryText, isWrite, lettersOf } from '../log/columns.js';
 import { termClass } from '../theme/term-style.js';
@@ -17,9 +18,12 @@ export function NewestWrite(props: { readonly member: MemberView; readonly at: P
       {(entry) => {
         const width = () => lettersOf(entryText(entry())) * LETTER_WIDTH + 14;
         const style = () => boxOf(props.member, entry(), undefined).style;
+        const isInMemory = () => style() === 'dashed' && entry().index > props.member.durableIndex;
         return (
           <g
-            class={`stage-write box-${style()} ${termClass(entry().term)}`}
+            class={classes(`stage-write box-${style()} ${termClass(entry().term)}`, {
+              'in-memory': isInMemory(),
+            })}
             transform={`translate(${props.at.x.toFixed(1)} ${(props.at.y + TIMER_RADIUS + 20).toFixed(1)})`}
             data-testid="stage-write"
             data-member={props.member.id}

@@ -6,6 +6,7 @@ import { createMemo, createSignal, For, Index, type JSX, onCleanup, onMount, Sho
 import type { MessageView } from '../../../src/lab/index.js';
 import { ActionButton } from '../controls/ActionButton.js';
 import { t } from '../i18n/index.js';
+import { ReadRound } from '../read/ReadRound.js';
 import type { Session } from '../session/session.js';
 import { WRITE_HEIGHT } from './below-member.js';
 import { Clients } from './Clients.js';
@@ -71,6 +72,7 @@ export function Stage(props: { readonly session: Session; readonly hasLogs: bool
         <Textures />
         <Partition groups={groups()} members={members()} rooms={standing().rooms} />
         <Links session={props.session} ids={ids()} pointOf={pointOf} />
+        <ReadRound session={props.session} pointOf={pointOf} />
         <Messages
           session={props.session}
           pointOf={pointOf}

@@ -1,6 +1,7 @@
 /** Which signs are to be seen just now, so that the legend explains them and nothing else. */
 import type { LabView, MemberView } from '../../../src/lab/index.js';
 import { boxOf, presentLeader } from '../log/box.js';
+import { isWrite } from '../log/columns.js';
 import { isRunning } from './member-look.js';
 import { isAside, isResponse, type MessageShape, shapeOf } from './message-look.js';
 
@@ -13,6 +14,8 @@ export type Sign =
   | 'filled'
   | 'tick'
   | 'struck'
+  | 'memory'
+  | 'started'
   | MessageShape
   | 'answer';
 
@@ -24,6 +27,7 @@ const ORDER: readonly Sign[] = [
   'filled',
   'solid',
   'dashed',
+  'memory',
   'struck',
   'answer',
   'heartbeat',
@@ -33,6 +37,7 @@ const ORDER: readonly Sign[] = [
   'read',
   'snapshot',
   'request',
+  'started',
 ];
 
 export function signsOf(view: LabView): readonly Sign[] {
@@ -51,6 +56,8 @@ function signsOfMember(member: MemberView, leader: MemberView | undefined): read
   const runs = isRunning(member);
   const campaigns = role === 'candidate' || role === 'pre-candidate';
   const struck = member.log.some((entry) => entry.index > commit && boxOf(member, entry, leader).struck);
+  // Entries before the first write share one box.
+  const firstWrite = member.log.find(isWrite)?.index ?? lastIndex;
   const seen: readonly (readonly [Sign, boolean])[] = [
     ['term', term > 0],
     ['ring', runs && (member.electionTimer ?? member.heartbeatTimer) !== null],
@@ -60,6 +67,8 @@ function signsOfMember(member: MemberView, leader: MemberView | undefined): read
     ['filled', applied > 0],
     ['tick', durableIndex > 0],
     ['struck', struck],
+    ['memory', lastIndex > Math.max(commit, durableIndex)],
+    ['started', member.log.some(({ kind, index }) => kind === 'publish' && index > firstWrite)],
   ];
   return seen.filter(([, isSeen]) => isSeen).map(([sign]) => sign);
 }

@@ -1,7 +1,7 @@
 /** The last events up to the place shown, newest first, each with what the core said about its reasons. */
 import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
 import type { LabEvent, ViewableRun } from '../../../src/lab/index.js';
-import { t } from '../i18n/index.js';
+import { language, t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
 import { actionText, traceText } from './event-text.js';
 
@@ -73,7 +73,7 @@ function EventRow(props: { readonly event: LabEvent; readonly onJump: () => void
         </Show>
         <For each={props.event.lines}>
           {(line) => (
-            <span class="event-line" title={line.text}>
+            <span class="event-line" title={language() === 'en' ? line.text : undefined}>
               <b>{line.member}</b> {traceText(line)}
             </span>
           )}

@@ -10,7 +10,7 @@ const WORDS: Readonly<Record<string, string>> = {
   ok: 'trace',
 };
 
-export function traceText({ kind, text, values }: TraceLine): string {
+export function traceText({ kind, values }: TraceLine): string {
   const told: Record<string, string | number> = {};
   for (const [name, value] of Object.entries(values)) {
     const topic = WORDS[name];
@@ -20,7 +20,7 @@ export function traceText({ kind, text, values }: TraceLine): string {
   if (preVote !== undefined) told['vote'] = t(preVote === 'yes' ? 'trace.pre-vote' : 'trace.vote');
   // Of a count it is a number, of an answer yes or no.
   if (typeof granted === 'string') told['answer'] = t(granted === 'yes' ? 'trace.yes' : 'trace.no');
-  return known(`trace.${kind}`, told) ?? text;
+  return t(`trace.${kind}`, told);
 }
 
 /** `crash member=2 losesUnsynced=true`, as the engine has it, in words. */

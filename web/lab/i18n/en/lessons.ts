@@ -53,7 +53,7 @@ export const lessonTexts = {
   'lesson.write.send.caption': 'It sends the entry to *all followers*, and writes its own copy to disk.',
   'lesson.write.send.why':
     'The message names the entry before it. A follower whose log differs there refuses; so where index and term are equal, everything before is equal too.',
-  'lesson.write.copy.caption': 'Followers write it to disk, then confirm. *Three of five* hold it now.',
+  'lesson.write.copy.caption': 'All have received it. *Three of five* hold it on disk, and confirm.',
   'lesson.write.copy.why':
     'A confirmation promises that a crash will not lose the entry. All boxes are still dashed: nobody knows yet that a majority holds it.',
   'lesson.write.majority.caption': 'The leader hears it from a majority: *committed*. Its box turns solid.',
@@ -106,7 +106,7 @@ export const lessonTexts = {
     'The higher term {term} made it a follower. The leader looked for the last entry on which both logs agree, and sent what follows it. A leader never overwrites its own log.',
   'lesson.return.catchUp.caption': 'It gets what it missed: *five equal logs* again.',
   'lesson.return.catchUp.why':
-    'Five equal logs, five equal stores. Had the leader compacted those entries away, it would have sent a snapshot instead.',
+    'Five equal logs, five equal stores. The entry “{crashed} started” is no client’s write: after each start, a member announces its address through the log. Had the leader compacted those entries away, it would have sent a snapshot instead.',
 
   'lesson.partition.title': '6 · Partition, and three of five down',
   'lesson.partition.intro': 'Two leaders at once: can the data go wrong?',
@@ -154,13 +154,14 @@ export const lessonTexts = {
   'lesson.linearizable.intro': 'The same member, read strictly.',
   'lesson.linearizable.panel':
     'A linearizable read sees every write acknowledged before it began, whichever member is asked: the cluster looks like one machine. It costs a round trip to a majority, and perhaps a wait. etcd reads like this unless told otherwise. The log is not written.',
-  'lesson.linearizable.ask.caption': 'The slow member asks the leader: *how far* must I be?',
+  'lesson.linearizable.ask.caption':
+    'The slow member asks the leader, whose commit index becomes the *read index*.',
   'lesson.linearizable.ask.why':
     'Leader {leader} notes its commit index {readIndex}: everything acknowledged up to now lies at or before it.',
   'lesson.linearizable.round.caption': 'Does it still lead? A round of *heartbeats* makes sure.',
   'lesson.linearizable.round.why':
     'A majority answered in its term, so when the read came nobody else could have committed anything newer.',
-  'lesson.linearizable.index.caption': 'The leader answers: up to here. The slow member is *not there yet*.',
+  'lesson.linearizable.index.caption': 'The slow member gets the read index. It has *not applied* that far.',
   'lesson.linearizable.index.why':
     'Member {slow} must have applied entry {readIndex}. It has applied only {applied}, so the read waits.',
   'lesson.linearizable.wait.caption': 'The slow disk finishes, and the member *applies* the entry.',

@@ -49,7 +49,7 @@ export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.write.send.caption': '领导者把条目发给*所有跟随者*，同时写入自己的磁盘。',
   'lesson.write.send.why':
     '消息里带着前一个条目的索引和任期，对不上的跟随者会拒绝。因此索引和任期相同的两个条目，其之前的日志也完全相同。',
-  'lesson.write.copy.caption': '跟随者先落盘，再确认。现在五个中有*三个*持有它。',
+  'lesson.write.copy.caption': '五个成员都收到了，其中*三个已落盘*。落盘之后才确认。',
   'lesson.write.copy.why':
     '确认就是承诺：宕机也不会丢。所有的框仍是虚线框，因为还没有成员知道多数派已经持有它。',
   'lesson.write.majority.caption': '领导者收到多数派的确认：*已提交*，框变成实线。',
@@ -98,7 +98,8 @@ export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.return.overwrite.why':
     '更高的任期 {term} 使它成为跟随者。领导者找到两份日志一致的最后一个条目，把之后的条目发给它。领导者从不覆盖自己的日志。',
   'lesson.return.catchUp.caption': '它补上错过的条目：*五份日志又完全一致*。',
-  'lesson.return.catchUp.why': '日志一致，存储也一致。如果那些条目在领导者上已被压缩掉，领导者会改发快照。',
+  'lesson.return.catchUp.why':
+    '日志一致，存储也一致。条目“{crashed} 已启动”不是客户端的写入：成员每次启动后，都通过日志公布自己的地址。如果那些条目在领导者上已被压缩掉，领导者会改发快照。',
 
   'lesson.partition.title': '6 · 网络分区与多数派宕机',
   'lesson.partition.intro': '同时有两个领导者，数据会出错吗？',
@@ -142,12 +143,12 @@ export const lessonTexts: Record<keyof typeof english, string> = {
   'lesson.linearizable.intro': '同一个成员，这次严格地读。',
   'lesson.linearizable.panel':
     '线性一致读（linearizable）能看到在它开始之前已确认的全部写入，无论问哪个成员，集群就像一台机器。代价是与多数派往返一次，可能还要等待应用。etcd 默认就是线性一致读。它不写日志。',
-  'lesson.linearizable.ask.caption': '慢成员先问领导者：我要*追到哪里*？',
+  'lesson.linearizable.ask.caption': '慢成员先问领导者，领导者把提交索引记为*读索引*。',
   'lesson.linearizable.ask.why':
     '领导者 {leader} 记下自己的提交索引 {readIndex}：到此刻为止确认过的写入都不超过它。',
   'lesson.linearizable.round.caption': '它还是领导者吗？用一轮*心跳*确认。',
   'lesson.linearizable.round.why': '多数派在它的任期内响应，说明读请求到来时不可能有别人提交过更新的内容。',
-  'lesson.linearizable.index.caption': '领导者回答：到这里为止。慢成员*还没追上*。',
+  'lesson.linearizable.index.caption': '慢成员得到读索引，但*还没应用到*那里。',
   'lesson.linearizable.index.why':
     '成员 {slow} 要应用到条目 {readIndex}，而自己只应用到 {applied}，所以读请求等待。',
   'lesson.linearizable.wait.caption': '慢磁盘终于写完，成员*应用*了该条目。',
