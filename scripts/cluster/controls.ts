@@ -56,12 +56,14 @@ export class Controls {
 
   /** One line: every member, its state, and which one is chosen. */
   status(): string {
-    return this.#members
-      .map((member, i) => {
-        const state = member.state === 'running' ? this.#environment.roleOf(member.name) : member.state;
-        return `${i === this.#chosen ? '▶' : ' '} ${member.name} ${state}`;
-      })
-      .join('  ');
+    return this.states().join('  ');
+  }
+
+  states(): string[] {
+    return this.#members.map((member, i) => {
+      const state = member.state === 'running' ? this.#environment.roleOf(member.name) : member.state;
+      return `${i === this.#chosen ? '▶' : ' '} ${member.name} ${state}`;
+    });
   }
 
   #isLeader(name: string): boolean {

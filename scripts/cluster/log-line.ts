@@ -6,6 +6,8 @@ export interface LogLine {
   /** What the line says about the member: its new role, or that it is serving. */
   readonly role: string | undefined;
   readonly serves: boolean;
+  /** Undefined if the line is not from the log. */
+  readonly record?: { readonly message: string; readonly fields: Readonly<Record<string, unknown>> };
 }
 
 const MESSAGE_OF_ROLE = / became ([a-z-]+) at term \d+$/;
@@ -35,5 +37,6 @@ export function readLogLine(line: string): LogLine {
     level: String(level),
     role: MESSAGE_OF_ROLE.exec(String(msg))?.[1],
     serves: msg === MESSAGE_OF_READY,
+    record: { message: String(msg), fields },
   };
 }

@@ -3,10 +3,12 @@
  * each to kill, pause, continue and start a member, to see what the others make of it. Without a terminal it just runs.
  */
 import { join } from 'node:path';
+import { printable } from '../../src/stdx/index.js';
 import { REPOSITORY_ROOT } from '../../tests/harness/index.js';
 import { Controls, KEYS_HELP } from './controls.js';
 import { LocalMember } from './local-member.js';
 import { type LogLine, readLogLine } from './log-line.js';
+import { MemberLines } from './member-lines.js';
 import {
   type Address,
   addressesOf,
@@ -16,6 +18,7 @@ import {
   readOptions,
   USAGE,
 } from './options.js';
+import { Screen } from './screen.js';
 
 /** Longer than the time that a member gives its in-flight calls. */
 const STOP_TIMEOUT_MS = 15_000;
@@ -27,8 +30,11 @@ function paint(code: number, text: string): string {
   return usesColour ? `\u001b[${code}m${text}\u001b[0m` : text;
 }
 
+const screen = new Screen(process.stdout);
+const hasFooter = process.stdout.isTTY === true && process.stdin.isTTY === true;
+
 function say(text: string): void {
-  process.stdout.write(`${paint(1, text)}\n`);
+  screen.write(`${paint(1, text)}\n`);
 }
 
 class LocalCluster {
@@ -41,6 +47,8 @@ class LocalCluster {
   /** A process of its own, so that the page outlives any member. */
   readonly #console: LocalMember;
   #consoleLine: string | undefined;
+  /** Undefined if the whole log is shown. */
+  #briefLines: MemberLines | undefined;
   #isQuitting = false;
 
   constructor(options: ClusterOptions) {
@@ -84,6 +92,10 @@ class LocalCluster {
     for (const signal of ['SIGINT', 'SIGTERM'] as const) {
       process.on(signal, () => void this.quit(signal === 'SIGINT' ? 130 : 143));
     }
+    const wantsLog = this.#options.flags.some((flag) => /^--?log-(level|format)\b/.test(flag));
+    if (process.stdout.isTTY === true && !wantsLog)
+      this.#briefLines = new MemberLines((name, line) => this.#print(name, line));
+    if (hasFooter) screen.setFooter(() => [this.#controls.states(), KEYS_HELP.split(' · ')]);
     const { stdin } = process;
     if (stdin.isTTY !== true) return;
     stdin.setRawMode(true);
@@ -96,15 +108,24 @@ class LocalCluster {
   async quit(exitCode: number): Promise<void> {
     if (this.#isQuitting) return;
     this.#isQuitting = true;
+    if (hasFooter) screen.setFooter(() => []);
     await Promise.all(this.#members.map((member) => member.stop(STOP_TIMEOUT_MS)));
     process.exit(exitCode);
   }
 
+  #print(name: string, text: string): void {
+    const index = this.#addresses.findIndex((address) => address.name === name);
+    screen.write(`${paint(COLOURS[index]!, `${name} |`)} ${text}\n`);
+  }
+
   #onLine(index: number, line: LogLine): void {
     const { name } = this.#addresses[index]!;
-    const text = line.level === 'info' ? line.text : paint(31, line.text);
-    process.stdout.write(`${paint(COLOURS[index]!, `${name} |`)} ${text}\n`);
     if (line.role !== undefined) this.#roles.set(name, line.role);
+    const text = process.stdout.isTTY === true ? printable(line.text) : line.text;
+    if (this.#briefLines === undefined) this.#print(name, line.level === 'info' ? text : paint(31, text));
+    else this.#briefLines.show(name, line);
+    // The footer shows the roles.
+    if (line.role !== undefined && hasFooter) screen.write('');
     if (!line.serves || this.#served.has(name)) return;
     this.#served.add(name);
     if (this.#served.size === this.#members.length) this.#printNextSteps();
@@ -140,11 +161,10 @@ class LocalCluster {
       '  bin/quoinctl top',
       '',
       ...(this.#consoleLine === undefined ? [] : [this.#consoleLine, '']),
-      process.stdin.isTTY === true
-        ? KEYS_HELP
-        : 'SIGINT or SIGTERM stops the cluster. Acknowledged writes are kept.',
-      '',
     ];
+    const stop = 'SIGINT or SIGTERM stops the cluster. Acknowledged writes are kept.';
+    if (process.stdout.isTTY === true) lines.push(`Raft Lab: ${this.#addresses[0]!.clientUrl}/lab/`, '');
+    if (!hasFooter) lines.push(process.stdin.isTTY === true ? KEYS_HELP : stop, '');
     say(lines.join('\n'));
   }
 }

@@ -1,6 +1,8 @@
 /** The options of `npm run cluster`, and where the members of one data directory listen. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { KNOWN_FLAGS } from '../../src/embed/flags/flag-aliases.js';
+import { flagSuggestion } from '../../src/flags/suggestions.js';
 
 export interface ClusterOptions {
   readonly size: number;
@@ -49,7 +51,10 @@ function parse(argv: readonly string[]): Given {
     if (name === '--size') given.size = wholeNumber('size', text(), 1, SIZE_MAX);
     else if (name === '--base-port') given.basePort = wholeNumber('base-port', text(), 1, 65_000);
     else if (name === '--data-dir') given.dataDir = text() ?? '';
-    else given.flags.push(word);
+    else if (name.startsWith('--') && !KNOWN_FLAGS.has(name.slice(2))) {
+      const suggestion = flagSuggestion(name.slice(2), ['size', 'base-port', ...KNOWN_FLAGS.keys()]);
+      throw new OptionsError(`unknown flag: ${name}${suggestion}`);
+    } else given.flags.push(word);
   }
   if (given.dataDir === '') throw new OptionsError('--data-dir needs a folder');
   return given;

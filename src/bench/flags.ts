@@ -44,7 +44,9 @@ export function parseCommandLine(tool: ToolSpec, args: readonly string[]): Parse
   const { command, rest, unknown, suggestion } = findCommand(catalog, everyFlag, args);
   const fail = (message: string): ParseOutcome => ({ kind: 'usage-error', message, command });
   if (unknown === 'help') {
-    return { kind: 'help', command: findCommand(catalog, [], args.slice(args.indexOf('help') + 1)).command };
+    const topic = findCommand(catalog, [], args.slice(args.indexOf('help') + 1));
+    if (topic.unknown === undefined) return { kind: 'help', command: topic.command };
+    return fail(`unknown help topic "${topic.unknown}"${topic.suggestion}`);
   }
   if (unknown !== undefined) return fail(`unknown command "${unknown}" for "${tool.name}"${suggestion}`);
   try {

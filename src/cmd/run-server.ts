@@ -10,25 +10,35 @@ import { notifyServiceManager } from '../node/service-manager.js';
 import { returnSpareMemory } from '../node/spare-memory.js';
 import { boundYoungGeneration } from '../node/young-generation.js';
 import { must } from '../stdx/index.js';
+import { openReadableLog } from '../tool/terminal-log.js';
 import { printNextSteps } from './next-steps.js';
 import { onShutdownSignal } from './signals.js';
+import { welcomeLines } from './welcome.js';
 
 /** Opens the log, or prints the reason and exits. */
-function openLog(config: ServerConfig): JsonLog {
-  const options = { level: config.logLevel, format: config.logFormat, rotation: config.logRotation };
+function openLog(config: ServerConfig, flags: ResolvedFlags): ReturnType<typeof openReadableLog> {
+  const open = (outputs: readonly string[]): ReturnType<typeof openReadableLog> => {
+    const options = {
+      level: config.logLevel,
+      format: config.logFormat,
+      rotation: config.logRotation,
+      outputs,
+    };
+    if (flags.isSet('log-format')) return { log: new JsonLog(options), terminal: undefined };
+    return openReadableLog(options, flags.isSet('log-level') && ['debug', 'info'].includes(config.logLevel));
+  };
   try {
-    return new JsonLog({ ...options, outputs: config.logOutputs });
+    return open(config.logOutputs);
   } catch (error) {
     if (!(error instanceof LogOutputError)) throw error;
-    const { message } = error;
-    new JsonLog({ ...options, outputs: ['stderr'] }).log('fatal', 'failed to start', { error: message });
+    open(['stderr']).log.log('fatal', 'failed to start', { error: error.message });
     process.exit(1);
   }
 }
 
 /** Resolves once the member serves. The process exits on a signal or a fatal error. */
 export async function runServer(config: ServerConfig, flags: ResolvedFlags): Promise<void> {
-  const log = openLog(config);
+  const { log, terminal } = openLog(config, flags);
   for (const note of [...flags.notes, ...config.notes]) log.log(note.level, note.message, note.fields);
   boundYoungGeneration();
   widenOldGeneration();
@@ -64,6 +74,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
   await notifyServiceManager('READY=1', log);
   // Until now the check of the file at startup has protected lmdb.
   restartOnDatabaseFault(must(server.folders, 'a member that serves has opened its files'), log);
-  if (process.env['QUOIN_NEXT_STEPS'] === '1')
+  if (terminal !== undefined) terminal.started(welcomeLines(config, server.clientUrls, terminal.consoleLink));
+  else if (process.env['QUOIN_NEXT_STEPS'] === '1')
     printNextSteps(config, resolve(config.dataDir), server.consoleLink);
 }

@@ -3,8 +3,10 @@
  * loaded when they do.
  */
 import type { ReadStream } from 'node:tty';
+import type { Progress } from '../platform/index.js';
 import { fileProblem } from '../tool/file-problem.js';
 import { rawText } from '../tool/raw-text.js';
+import { StepProgress } from '../tool/step-progress.js';
 
 const END_OF_TEXT = '\u0003';
 const END_OF_INPUT = '\u0004';
@@ -43,6 +45,11 @@ export class Terminal {
   /** Writes one diagnostic line to standard error. */
   note(line: string): void {
     this.#errors.write(`${line}\n`);
+  }
+
+  /** Returns a line for the progress of long steps, if errors go to a terminal. */
+  openProgress(): Progress | undefined {
+    return (this.#errors as { isTTY?: boolean }).isTTY === true ? new StepProgress(this.#errors) : undefined;
   }
 
   /** A progress bar, from 0 to 1, if errors go to a terminal. */

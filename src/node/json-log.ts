@@ -3,7 +3,7 @@
  * Identifiers are expected as lower-case hexadecimal text; a bigint is written that way.
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
-import type { LogLevel, LogSink } from '../platform/index.js';
+import type { LogLevel, LogSink, Progress } from '../platform/index.js';
 import { LogCallers, mayRepeat } from './log-caller.js';
 import { type LogRotation, RotatingFile } from './rotating-file.js';
 
@@ -21,6 +21,8 @@ export interface LogOptions {
   readonly outputs: readonly string[];
   /** Applies to files. If undefined, they grow without limit. */
   readonly rotation?: LogRotation | undefined;
+  /** Also receives each line that is written, and formats it by itself. */
+  readonly terminal?: LogSink;
 }
 
 /** Where lines go. */
@@ -77,11 +79,15 @@ export class JsonLog implements LogSink {
   readonly #format: 'json' | 'console';
   readonly #outputs: Output[];
   readonly #callers = new LogCallers();
+  readonly #terminal: LogSink | undefined;
+  readonly progress: Progress | undefined;
 
   /** Throws {@link LogOutputError}. */
   constructor(options: LogOptions) {
     this.#threshold = SEVERITY[options.level];
     this.#format = options.format;
+    this.#terminal = options.terminal;
+    this.progress = options.terminal?.progress;
     this.#outputs = options.outputs.map((name) => outputOf(name, options.rotation));
   }
 
@@ -95,6 +101,7 @@ export class JsonLog implements LogSink {
     // A named logger's messages are built dynamically, so it is looked up by its name.
     const known = this.#callers.of(logger ?? message, this.log);
     if (logger === undefined && !mayRepeat(known, Date.now())) return;
+    this.#terminal?.log(level, message, fields);
     const { caller } = known;
     const ts = timestamp();
     const line =

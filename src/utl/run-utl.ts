@@ -1,8 +1,8 @@
 /** The offline tool's main function: finds the command, reads its flags, runs it, and says how it ended. */
 
 import { type ParsedCommand, parseToolFlags, ToolFlagError } from '../flags/pflag.js';
-import { JsonLog } from '../node/json-log.js';
 import { CommandError } from '../tool/command-error.js';
+import { openReadableLog } from '../tool/terminal-log.js';
 import { CATALOG } from './catalog.js';
 import { Call, type Command, type Listed, type ProgramName } from './command.js';
 import { findCommand } from './find-command.js';
@@ -12,8 +12,9 @@ import { overview, usageOf } from './help.js';
 /** Runs a command line and returns the exit code. */
 export async function runUtl(argv: readonly string[], program: ProgramName = 'quoinutl'): Promise<number> {
   const isHelp = argv[0] === 'help';
+  if (isHelp && argv[1] === 'help') return runUtl(argv.slice(1), program);
   const { command, group, rest, unknown, suggestion } = findCommand(CATALOG, isHelp ? argv.slice(1) : argv);
-  if (unknown !== undefined && !isHelp) {
+  if (unknown !== undefined) {
     const message = `Error: unknown command ${JSON.stringify(unknown)} for "${[program, ...group].join(' ')}"`;
     console.error(`${message}${suggestion}\nRun '${program} --help' for usage.\n${message}`);
     return 1;
@@ -26,7 +27,6 @@ export async function runUtl(argv: readonly string[], program: ProgramName = 'qu
       console.error(`Error: ${error.message}\nRun '${program} --help' for usage.\nError: ${error.message}`);
       return 1;
     }
-    if (unknown !== undefined) console.error(`Unknown help topic [\`${unknown}\`]`);
     console.log(overview(CATALOG, group, program));
     return 0;
   }
@@ -42,7 +42,8 @@ async function runCommand(listed: Listed, argv: readonly string[], program: Prog
       return 0;
     }
     checkRequired(command, parsed);
-    await command.run(new Call(parsed, program, openLog()));
+    const { log } = openReadableLog({ level: 'info', format: 'console', outputs: ['stderr'] }, true);
+    await command.run(new Call(parsed, program, log)).finally(() => log.progress?.clear());
     return 0;
   } catch (error) {
     if (error instanceof ToolFlagError) {
@@ -53,10 +54,6 @@ async function runCommand(listed: Listed, argv: readonly string[], program: Prog
     if (error.message !== '') console.error(`Error: ${error.message}`);
     return error.exitCode;
   }
-}
-
-function openLog(): JsonLog {
-  return new JsonLog({ level: 'info', format: 'console', outputs: ['stderr'] });
 }
 
 function checkRequired({ required = [] }: Command, { given }: ParsedCommand): void {

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { BoltFile, CorruptBoltError } from '../bolt/index.js';
 import { FileBoltSource } from '../node/bolt-source.js';
 import { isLmdbFileStart } from '../node/lmdb/check.js';
+import type { Progress } from '../platform/index.js';
 import { CommandError } from '../tool/command-error.js';
 import { fileProblem } from '../tool/file-problem.js';
 
@@ -29,17 +30,20 @@ export function isQuoinDatabase(source: FileBoltSource): boolean {
 }
 
 /** Verifies the file as far as possible before it is used. Throws CommandError. */
-export function checkedBoltFile(source: FileBoltSource, check: HashCheck): BoltFile {
+export function checkedBoltFile(source: FileBoltSource, check: HashCheck, progress?: Progress): BoltFile {
   if (isQuoinDatabase(source)) {
     throw new CommandError(
       "this is Quoin's database file, not a snapshot: create one with `quoinutl export FILE --data-dir DIR`, " +
         'or restore this file with `quoinutl snapshot restore --skip-hash-check`',
     );
   }
+  source.showReads(progress, 'checking the hash');
   if (check !== 'skip') checkHash(source, check);
+  source.showReads(progress, 'checking the pages');
   try {
     const file = new BoltFile(source);
     for (const _ of file.check());
+    source.showReads(progress, 'reading the records');
     return file;
   } catch (error) {
     throw integrityError(error);

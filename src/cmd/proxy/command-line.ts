@@ -1,5 +1,6 @@
 /** The command lines of `quoin gateway` and `quoin grpc-proxy`: etcd's flags, help, and error messages. */
 
+import { type HelpGroup, helpSections } from '../../flags/help-groups.js';
 import { parseToolFlags, type ToolFlag, ToolFlagError, type ToolFlagValue } from '../../flags/pflag.js';
 import { commandSuggestion } from '../../flags/suggestions.js';
 import { durationText } from '../../platform/index.js';
@@ -88,16 +89,32 @@ function overviewOf({ name, summary }: ProxyCommand): string {
   ].join('\n\n');
 }
 
-function helpOf({ name, summary, example, flags }: ProxyCommand): string {
+const HELP_GROUPS: readonly HelpGroup[] = [
+  ['Common flags', 'endpoints', 'listen-addr', 'namespace', 'metrics-addr', 'retry-delay'],
+  ['Finding the members', 'endpoints-*', '*discovery*'],
+  [
+    'TLS',
+    ...['cacert', 'cert', 'key', 'insecure-*', '*-file', 'auto-tls', 'self-signed-*', 'data-dir'],
+    ...['*cipher-suites', 'tls-*'],
+  ],
+  ['Requests and connections', 'max-*', '*keepalive-*', 'permit-without-stream'],
+  ['Registration', 'advertise-client-url', 'resolver-*'],
+];
+
+function flagLines(flags: readonly ProxyFlag[]): string {
   const lines = flags.flatMap((each) => [
     `  --${each.name}${each.kind === 'bool' ? '' : ` ${each.kind}`}${defaultOf(each)}`,
     `        ${each.usage}. Example: --${each.name}${each.example === '' ? '' : `=${each.example}`}`,
   ]);
+  return lines.join('\n');
+}
+
+function helpOf({ name, summary, example, flags }: ProxyCommand): string {
   return [
     `${summary}.`,
     `Usage:\n  quoin ${name} start [flags]`,
     `Example:\n  quoin ${name} start ${example}`,
-    `Flags:\n${lines.join('\n')}`,
+    helpSections(HELP_GROUPS, flags, (each) => each.name, flagLines),
   ].join('\n\n');
 }
 

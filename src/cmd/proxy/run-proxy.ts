@@ -2,10 +2,10 @@
  * `quoin gateway` and `quoin grpc-proxy` as programs: their log, the signals that stop them, and their exit
  * codes.
  */
-import { JsonLog } from '../../node/json-log.js';
 import { notifyServiceManager } from '../../node/service-manager.js';
 import { boundYoungGeneration } from '../../node/young-generation.js';
 import type { LogSink } from '../../platform/index.js';
+import { openReadableLog } from '../../tool/terminal-log.js';
 import { onShutdownSignal } from '../signals.js';
 import { CommandLineError, type ProxyCommand, readCommandLine, type Settings } from './command-line.js';
 import { GATEWAY } from './gateway-command.js';
@@ -43,11 +43,8 @@ export async function runProxy([name, ...argv]: readonly string[]): Promise<void
 
 async function start(settings: Settings, run: Program['run']): Promise<void> {
   boundYoungGeneration();
-  const log = new JsonLog({
-    level: settings.isOn('debug') ? 'debug' : 'info',
-    format: 'json',
-    outputs: ['stderr'],
-  });
+  const level = settings.isOn('debug') ? 'debug' : 'info';
+  const { log } = openReadableLog({ level, format: 'json', outputs: ['stderr'] }, true);
   const close = await run(settings, log);
   onShutdownSignal(log, async () => {
     await notifyServiceManager('STOPPING=1', log);

@@ -1,4 +1,5 @@
 import { CommandError } from '../../tool/command-error.js';
+import { withElapsedTime } from '../../tool/step-progress.js';
 import { type Command, option } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { givenFlags, runUtility } from '../utility.js';
@@ -18,10 +19,12 @@ export const defrag: Command = {
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
     let failures = 0;
-    for (const endpoint of endpoints) {
+    const progress = call.terminal.openProgress();
+    for (const [i, endpoint] of endpoints.entries()) {
       try {
         const timeoutMs = call.number('command-timeout');
-        await client.rpc.maintenance.defragment({}, { ...call.only(endpoint), timeoutMs });
+        const work = client.rpc.maintenance.defragment({}, { ...call.only(endpoint), timeoutMs });
+        await withElapsedTime(progress, `defragmenting ${endpoint} (${i + 1} of ${endpoints.length})`, work);
         call.say(`Finished defragmenting etcd member[${endpoint}]`);
       } catch (error) {
         if (!isEtcdError(error)) throw error;

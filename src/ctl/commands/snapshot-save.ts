@@ -1,5 +1,6 @@
 import { open, rename, rm } from 'node:fs/promises';
 import type { RpcClient } from '../../node/client/rpc-client.js';
+import { bytesText, type Progress } from '../../platform/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { fileProblem } from '../../tool/file-problem.js';
 import { badArguments, type Command } from '../command.js';
@@ -23,7 +24,8 @@ export const snapshotSave: Command = {
     }
     const client = await call.connect();
     const timeoutMs = call.isGiven('command-timeout') ? call.number('command-timeout') : 0;
-    await save(client, path, timeoutMs);
+    const progress = call.terminal.openProgress();
+    await save(client, path, timeoutMs, progress).finally(() => progress?.clear());
     call.say(`Snapshot saved at ${path}`);
   },
 };
@@ -32,10 +34,10 @@ export const snapshotSave: Command = {
  * Uses a temporary name until the file is complete and synced, so that a file at `path` is always a valid
  * snapshot.
  */
-async function save(client: RpcClient, path: string, timeoutMs: number): Promise<void> {
+async function save(client: RpcClient, path: string, timeoutMs: number, progress?: Progress): Promise<void> {
   const partial = `${path}.part`;
   try {
-    const bytes = await download(client, partial, timeoutMs);
+    const bytes = await download(client, partial, timeoutMs, progress);
     if (bytes % PAGE_BYTES_MIN !== HASH_BYTES) {
       throw new CommandError(`sha256 checksum not found [bytes: ${bytes}]`, FAILED);
     }
@@ -47,17 +49,27 @@ async function save(client: RpcClient, path: string, timeoutMs: number): Promise
   }
 }
 
-async function download(client: RpcClient, path: string, timeoutMs: number): Promise<number> {
+async function download(
+  client: RpcClient,
+  path: string,
+  timeoutMs: number,
+  progress?: Progress,
+): Promise<number> {
   const file = await open(path, 'w', 0o600);
   try {
     const stream = client.rpc.snapshot({ timeoutMs });
     let length = 0;
+    progress?.show('waiting for the snapshot');
     for (;;) {
       const { value } = await orFail(stream.next(), FAILED);
       if (value === undefined) break;
       await file.writeFile(value.blob);
       length += value.blob.length;
+      const total = length + value.remainingBytes;
+      const percent = Math.floor((100 * length) / total);
+      progress?.show('saving the snapshot', `${percent}% (${bytesText(length)} of ${bytesText(total)})`);
     }
+    progress?.show('syncing the file');
     await file.sync();
     return length;
   } finally {

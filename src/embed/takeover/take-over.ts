@@ -3,7 +3,7 @@ import { existsSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Member } from '../../membership/index.js';
 import { DataDirLock } from '../../node/data-dir-lock.js';
-import { bytesText, durationText, type LogSink } from '../../platform/index.js';
+import { bytesText, durationText, type LogSink, type Progress } from '../../platform/index.js';
 import { DataDirError } from '../../storage/index.js';
 import { contentsOf, FILES, filesIn, holdsRecords } from './contents.js';
 import { writeDatabase, writeLog } from './convert.js';
@@ -104,6 +104,7 @@ async function takeOver(layout: Layout, log: LogSink, checkPeers?: PeerCheck): P
 async function stageAndDecide(layout: Layout, log: LogSink, checkPeers?: PeerCheck): Promise<Fields> {
   const changedAt = (): bigint => statSync(join(layout.snapDir, 'db'), { bigint: true }).mtimeNs;
   const changedBefore = changedAt();
+  log.progress?.show("reading etcd's log");
   const files = await openEtcdFiles(layout);
   let outlook: Outlook;
   let staged: Staged;
@@ -115,7 +116,7 @@ async function stageAndDecide(layout: Layout, log: LogSink, checkPeers?: PeerChe
     if (problem !== undefined) throw new DataDirError(problem);
     outlook = outlookOf(layout, files);
     for (const warning of outlook.warnings) log.log('warn', warning, { path: layout.memberDir });
-    staged = await stage(layout, files, outlook);
+    staged = await stage(layout, files, outlook, log.progress);
   } finally {
     files.source.close();
   }
@@ -145,7 +146,12 @@ interface Staged {
   readonly steps: readonly Step[];
 }
 
-async function stage(layout: Layout, files: EtcdFiles, { databasePath, space }: Outlook): Promise<Staged> {
+async function stage(
+  layout: Layout,
+  files: EtcdFiles,
+  { databasePath, space }: Outlook,
+  progress: Progress | undefined,
+): Promise<Staged> {
   const { memberDir, snapDir, walDir } = layout;
   const stagedDatabase = join(
     dirname(databasePath) === memberDir ? memberDir : snapDir,
@@ -154,8 +160,10 @@ async function stage(layout: Layout, files: EtcdFiles, { databasePath, space }: 
   const stagedLog = join(walDir, STAGED_LOG_NAME);
   try {
     makeDir(layout, stagedDatabase);
+    files.source.showReads(progress, 'converting the database');
     const revision = await writeDatabase(join(stagedDatabase, 'db'), files);
     makeDir(layout, stagedLog);
+    progress?.show('converting the log');
     await writeLog(stagedLog, files.taken);
     const install = (from: string, to: string): Step => ({ action: 'install', from, to });
     const segments = filesIn(stagedLog, /\.wal$/).map((from) => install(from, join(walDir, basename(from))));

@@ -12,7 +12,7 @@ import type {
   StagedBackend,
   Table,
 } from '../../mvcc/index.js';
-import { DiskError, type DiskErrorCode } from '../../platform/index.js';
+import { DiskError, type DiskErrorCode, type Progress } from '../../platform/index.js';
 import { assert } from '../../stdx/index.js';
 import { CorruptBackendError } from './check.js';
 import { LmdbCopy } from './copy.js';
@@ -107,13 +107,17 @@ export class LmdbBackend implements ReplaceableBackend {
    * As {@link defragment} and then {@link close}, for a backend that nobody else uses. The files change places when both are
    * closed, which works on Windows, too. Resolves with the new size.
    */
-  async defragmentAndClose(): Promise<ReturnType<LmdbBackend['size']>> {
+  async defragmentAndClose(progress?: Progress): Promise<ReturnType<LmdbBackend['size']>> {
     const path = this.#path + COPY_SUFFIX;
     let target: LmdbEnvironment | undefined;
     try {
       if (!this.#hasGaps()) return this.size();
       target = await openFresh(path);
-      await new LmdbCopy(this.#environment, target).run(() => {});
+      const copy = new LmdbCopy(this.#environment, target);
+      const { inUseBytes } = this.size();
+      let copied = 0;
+      copy.onCopied = progress && ((bytes) => progress.show('defragmenting', (copied += bytes) / inUseBytes));
+      await copy.run(() => {});
       const size = target.size();
       await target.close();
       await this.close();

@@ -42,6 +42,8 @@ export class LmdbCopy {
   #notedBytes = 0;
   #held: HeldCommit[] | undefined;
   #reason: string | undefined;
+  /** Receives the size of each slice of the view that has been copied. */
+  onCopied: ((bytes: number) => void) | undefined;
 
   constructor(from: LmdbEnvironment, to: LmdbEnvironment) {
     this.#from = from;
@@ -147,6 +149,7 @@ export class LmdbCopy {
           const slice: Change[] = [];
           from = await this.#readSlice(view, table, from, slice);
           if (slice.length > 0) await this.#to.commit((tx) => write(tx, slice));
+          this.onCopied?.(slice.reduce((sum, { key, value }) => sum + key.length + value!.length, 0));
           this.#check();
         }
       }

@@ -30,11 +30,12 @@ async function defragment(dataDir: string, call: Call): Promise<void> {
   if (!existsSync(path)) throw new CommandError(`open ${path}: no such file or directory`);
   const lock = await lockFolders(folders, call);
   try {
+    call.log.progress?.show('opening the database');
     const backend = await LmdbBackend.open(path);
     const began = performance.now();
     const before = backend.size();
     call.log.log('info', 'defragmenting', { path, ...databaseSizeFields(before) });
-    const after = await backend.defragmentAndClose();
+    const after = await backend.defragmentAndClose(call.log.progress);
     call.log.log('info', 'finished defragmenting directory', {
       path,
       ...defragmentationFields(before, after),

@@ -126,6 +126,7 @@ async function restore(path: string, flags: RestoreFlags, log: LogSink): Promise
     const { metadata: identity, founders: members } = start;
     const { bumpRevision } = flags;
     noteImported(await importSnapshot(file, backend, { identity, members, bumpRevision }), flags, log);
+    log.progress?.show('checking the restored data');
   };
   const source = openSnapshot(path, 'open');
   try {
@@ -134,7 +135,8 @@ async function restore(path: string, flags: RestoreFlags, log: LogSink): Promise
         withSnapshotOfDatabase(path, `${backend.path}.snapshot`, log, (file) => fill(file, backend)),
       );
     } else {
-      const file = checkedBoltFile(source, flags.skipHashCheck ? 'skip' : 'required');
+      const file = checkedBoltFile(source, flags.skipHashCheck ? 'skip' : 'required', log.progress);
+      source.showReads(log.progress, 'restoring the records');
       await fillDataDir(dataDir, flags, start, (backend) => fill(file, backend));
     }
   } catch (error) {

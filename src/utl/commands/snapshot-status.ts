@@ -15,9 +15,10 @@ export const snapshotStatus: Command = {
     if (call.args.length !== 1) throw badArguments('snapshot status requires exactly one argument');
     const source = openSnapshot(call.args[0]!, 'stat');
     try {
-      const steps = readSnapshotStatus(checkedBoltFile(source, 'if-present'));
+      const steps = readSnapshotStatus(checkedBoltFile(source, 'if-present', call.log.progress));
       let step = steps.next();
       while (step.done !== true) step = steps.next();
+      call.log.progress?.clear();
       printFields(call.format, fieldsOf(step.value));
     } catch (error) {
       throw integrityError(error);

@@ -1,5 +1,6 @@
 /** `verify`: checks a stopped member's data, and reports what is damaged, where, and how to repair it. */
 import { folderFlagsOf } from '../../embed/folder-flags.js';
+import type { Progress } from '../../platform/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import type { Command } from '../command.js';
 import { FOLDER_FLAGS, lockFolders, type MemberFolders, memberFolders } from '../data-dir/folders.js';
@@ -29,8 +30,10 @@ export const verify: Command = {
     const folders = memberFolders(call.text('data-dir'), call.text('wal-dir'));
     const lock = await lockFolders(folders, call, { isReader: true });
     try {
-      const log = await checkLog(folders.walDir);
-      const report = reportOf(folders, log, databaseFor(log, folders.backendPath));
+      const { progress } = call.log;
+      const log = await checkLog(folders.walDir, progress);
+      const report = reportOf(folders, log, databaseFor(log, folders.backendPath, progress));
+      progress?.clear();
       if (call.format === 'json') console.log(JSON.stringify(report));
       else printReport(report);
       if (!report.isSound) throw new CommandError('');
@@ -41,11 +44,11 @@ export const verify: Command = {
 };
 
 /** A snapshot from the leader may be complete but not yet installed. The next start installs it. */
-function databaseFor({ log }: LogReport, path: string): DatabaseReport {
+function databaseFor({ log }: LogReport, path: string, progress?: Progress): DatabaseReport {
   const markerIndex = log?.replay.marker.index ?? 0;
-  const database = checkDatabase(path);
+  const database = checkDatabase(path, progress);
   if ((database.state?.appliedIndex ?? 0) >= markerIndex) return database;
-  const staged = checkDatabase(`${path}.staged`);
+  const staged = checkDatabase(`${path}.staged`, progress);
   return staged.state?.appliedIndex === markerIndex ? staged : database;
 }
 

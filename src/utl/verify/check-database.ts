@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { type BackendReader, Store, type StoreBuilder, TABLES, type Table } from '../../mvcc/index.js';
 import { CorruptBackendError } from '../../node/lmdb/check.js';
 import { LmdbFileReader } from '../../node/lmdb/reader.js';
+import type { Progress } from '../../platform/index.js';
 import {
   LONG_ROLES_KEY,
   LONG_USERS_KEY,
@@ -40,12 +41,13 @@ export interface DatabaseState {
 
 const RECORDS_PER_STEP = 10_000;
 
-export function checkDatabase(path: string): DatabaseReport {
+export function checkDatabase(path: string, progress?: Progress): DatabaseReport {
   if (!existsSync(path)) return { damages: [], state: undefined, exists: false };
   let reader: LmdbFileReader | undefined;
   try {
+    progress?.show('checking the pages of the database');
     reader = new LmdbFileReader(path);
-    return { ...new DatabaseCheck(reader, path).run(), exists: true };
+    return { ...new DatabaseCheck(reader, path, progress).run(), exists: true };
   } catch (error) {
     if (!(error instanceof DamageError)) throw error;
     const offset = error instanceof CorruptBackendError ? error.offset : reader?.offset;
@@ -76,8 +78,11 @@ class DatabaseCheck {
   readonly #store: Store;
   readonly #builder: StoreBuilder;
   readonly #damages: Damage[] = [];
+  readonly #progress: Progress | undefined;
+  #recordCount = 0;
 
-  constructor(reader: LmdbFileReader, path: string) {
+  constructor(reader: LmdbFileReader, path: string, progress: Progress | undefined) {
+    this.#progress = progress;
     this.#file = reader;
     this.#reader = recordsOf(reader);
     this.#path = path;
@@ -94,6 +99,8 @@ class DatabaseCheck {
 
   #checkTable(table: Table): void {
     const check = (key: Uint8Array, value: Uint8Array): boolean => {
+      this.#recordCount++;
+      this.#progress?.show('checking the database', `record ${this.#recordCount}`);
       this.#attempt('database', () => this.#checkRecord(table, key, value), `${table} ${nameOf(key)}`);
       return this.#damages.length < DAMAGES_MAX;
     };
@@ -124,10 +131,12 @@ class DatabaseCheck {
         throw new MalformedError(`${id.toString(16)} is a voter, but not a member`);
     }
     const store = this.#store;
+    this.#progress?.show('checking the index');
     store.replace(this.#builder);
     store.validate();
     const run = store.hashKv(0);
-    while (!run.step(RECORDS_PER_STEP));
+    for (let steps = 1; !run.step(RECORDS_PER_STEP); steps++)
+      this.#progress?.show('hashing the keys', (steps * RECORDS_PER_STEP) / this.#recordCount);
     const { revision, keyCount: keys } = store;
     return {
       appliedIndex: point.index,

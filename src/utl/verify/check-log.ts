@@ -1,6 +1,8 @@
 /** Checks a log: each frame's checksum and position, and each entry's encoding. */
+
 import { NODE_CRC32 } from '../../node/checksum.js';
 import { NodeDisk } from '../../node/disk.js';
+import type { Progress } from '../../platform/index.js';
 import { DiskError } from '../../platform/index.js';
 import type { Entry } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
@@ -20,7 +22,7 @@ export interface LogReport {
   readonly last: Entry | undefined;
 }
 
-export async function checkLog(walDir: string): Promise<LogReport> {
+export async function checkLog(walDir: string, progress?: Progress): Promise<LogReport> {
   const damages: Damage[] = [];
   let last: Entry | undefined;
   const format = new LogFormat();
@@ -38,6 +40,7 @@ export async function checkLog(walDir: string): Promise<LogReport> {
           }
           last = entry;
         }
+        progress?.show('checking the log', `entry ${last?.index ?? 0}`);
       },
     );
     return { log, damages, last };

@@ -1,0 +1,35 @@
+/** The members' logs on a terminal: warnings and changes of state, with names in place of IDs. */
+import type { LogLevel } from '../../src/platform/index.js';
+import { printable } from '../../src/stdx/index.js';
+import { TerminalLog, usesColour } from '../../src/tool/terminal-log.js';
+import type { LogLine } from './log-line.js';
+
+export class MemberLines {
+  readonly #write: (name: string, line: string) => void;
+  readonly #logs = new Map<string, TerminalLog>();
+  readonly #nameOfId = new Map<string, string>();
+
+  constructor(write: (name: string, line: string) => void) {
+    this.#write = write;
+  }
+
+  show(name: string, { record, text, level, serves }: LogLine): void {
+    if (record === undefined) return this.#write(name, printable(text));
+    const id = record.fields['local-member-id'];
+    if (typeof id === 'string') this.#nameOfId.set(id, name);
+    const log = this.#logOf(name);
+    log.log(level as LogLevel, record.message, record.fields);
+    if (serves) log.started([]);
+  }
+
+  #logOf(name: string): TerminalLog {
+    const write = (text: string): void => {
+      const named = text.replace(/\b[0-9a-f]{12,16}\b/g, (id) => this.#nameOfId.get(id) ?? id);
+      for (const line of named.trimEnd().split('\n')) this.#write(name, line);
+    };
+    const log =
+      this.#logs.get(name) ?? new TerminalLog({ write }, { isComplete: false, usesColour: usesColour() });
+    this.#logs.set(name, log);
+    return log;
+  }
+}
