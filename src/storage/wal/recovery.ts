@@ -66,8 +66,9 @@ export async function recoverWal(
   dir: string,
   checksum: Checksum,
   visit?: FrameVisitor,
+  leavesUnmarked = false,
 ): Promise<Recovery> {
-  const reader = new LogReader(checksum, visit);
+  const reader = new LogReader(checksum, visit, leavesUnmarked);
   try {
     return await readSegments(disk, dir, reader);
   } catch (error) {
@@ -100,6 +101,8 @@ async function readSegments(disk: Disk, dir: string, reader: LogReader): Promise
 class LogReader {
   readonly #checksum: Checksum;
   readonly #visit: FrameVisitor | undefined;
+  /** See `WalOptions.leavesUnmarked`. Each read is an event in the Raft Lab, so their order must stay as it was released. */
+  readonly #leavesUnmarked: boolean;
   readonly replay = new Replay();
   readonly #unmarked = new Set<number>();
   readonly #used: UsedSegment[] = [];
@@ -109,7 +112,8 @@ class LogReader {
   #nextSequence = 0;
   #bytesCut = 0;
 
-  constructor(checksum: Checksum, visit: FrameVisitor | undefined) {
+  constructor(checksum: Checksum, visit: FrameVisitor | undefined, leavesUnmarked: boolean) {
+    this.#leavesUnmarked = leavesUnmarked;
     this.#checksum = checksum;
     this.#visit = visit;
   }
@@ -172,7 +176,8 @@ class LogReader {
       throw new CorruptWalError(segment.path, 0, 'the first segment does not begin with a valid frame');
     }
     const isNext = first !== undefined && this.#isUnfinishedFirstFrame(segment, first);
-    await this.#checkRest(reader, segment, 0, isNext ? first : undefined);
+    if (this.#leavesUnmarked) await this.#refuseFramesAfter(reader, segment, 0);
+    else await this.#checkRest(reader, segment, 0, isNext ? first : undefined);
     this.#refuseShortSpare(segment);
     if (isNext) {
       const frameBytes = FRAME_HEADER_BYTES + first.payloadBytes;
@@ -211,9 +216,10 @@ class LogReader {
       header = await this.#frameAt(reader, segment, at);
     }
     used.endOffset = at;
+    if (this.#leavesUnmarked) await this.#refuseFramesAfter(reader, segment, at);
     const last = await this.#headerAt(reader, at);
     const next = last !== undefined && this.#follows(segment, last) ? last : undefined;
-    await this.#checkRest(reader, segment, at, next);
+    if (!this.#leavesUnmarked) await this.#checkRest(reader, segment, at, next);
     this.#bytesCut =
       next === undefined ? 0 : Math.min(FRAME_HEADER_BYTES + next.payloadBytes, segment.bytes - at);
   }

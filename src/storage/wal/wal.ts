@@ -148,7 +148,7 @@ export class Wal {
     dir: string,
     options: WalOptions,
   ): Promise<{ readonly wal: Wal; readonly recovered: RecoveredWal }> {
-    const found = await recoverWal(disk, dir, options.checksum);
+    const found = await recoverWal(disk, dir, options.checksum, undefined, options.leavesUnmarked);
     await removePreparing(disk, dir);
     const recovery = options.leavesUnmarked === true ? found : await markUnwritten(disk, dir, found);
     const { replay, used } = recovery;
