@@ -4,6 +4,16 @@ import { printable } from '../../src/stdx/index.js';
 import { TerminalLog, usesColour } from '../../src/tool/terminal-log.js';
 import type { LogLine } from './log-line.js';
 
+/** On one machine these only repeat that a member is not running, which the screen says already. */
+const ABOUT_ABSENT_PEERS: ReadonlySet<string> = new Set([
+  'cannot connect to a peer',
+  'failed to send a message to a peer',
+  'a peer does not answer',
+  'peer became inactive',
+]);
+/** A member responds with this status until it knows its peers. */
+const NOT_FOUND = 404;
+
 export class MemberLines {
   readonly #write: (name: string, line: string) => void;
   readonly #logs = new Map<string, TerminalLog>();
@@ -15,6 +25,7 @@ export class MemberLines {
 
   show(name: string, { record, text, level, serves }: LogLine): void {
     if (record === undefined) return this.#write(name, printable(text));
+    if (ABOUT_ABSENT_PEERS.has(record.message) || record.fields['status'] === NOT_FOUND) return;
     const id = record.fields['local-member-id'];
     if (typeof id === 'string') this.#nameOfId.set(id, name);
     const log = this.#logOf(name);
