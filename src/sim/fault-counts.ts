@@ -24,6 +24,8 @@ export interface FaultCounts {
   membersPromoted: number;
   membersRemoved: number;
   disksLost: number;
+  damages: number;
+  repairs: number;
   resizes: number;
   /** Runs in which lost disks cost the majority, so that the cluster did not have to heal. */
   majoritiesLost: number;
@@ -61,6 +63,8 @@ export function noFaults(): FaultCounts {
     membersPromoted: 0,
     membersRemoved: 0,
     disksLost: 0,
+    damages: 0,
+    repairs: 0,
     resizes: 0,
     majoritiesLost: 0,
     leaderMoves: 0,

@@ -8,6 +8,7 @@ export { type FaultCounts, noFaults } from './fault-counts.js';
 export type { MemberProcess } from './member-process.js';
 export { type Flight, type FlightObserver, SimNetwork } from './network/sim-network.js';
 export type { MemberTuning } from './options.js';
+export type { PortWrappers } from './port-wrappers.js';
 export { legacyEntryFormat, type SimProtocol } from './protocol.js';
 export { settle } from './settle.js';
 export type { SimCall, SimCallListener } from './sim-call.js';
@@ -17,7 +18,6 @@ export {
   type FirstStart,
   type HostObserver,
   type HostParts,
-  type PortWrappers,
   SimHost,
 } from './sim-host.js';
 export { simulate } from './simulation.js';

@@ -32,7 +32,7 @@ import type { MemberTuning } from './options.js';
 import { legacyProtocolOf, type SimProtocol } from './protocol.js';
 import { WrappedNode } from './wrapped-node.js';
 
-const DATA_DIR = 'data';
+export const DATA_DIR = 'data';
 const SCRATCH_BYTES = 64 * 1024;
 /** etcd's defaults for what is not tuned. */
 const MAX_REQUEST_BYTES = 1_572_864;
@@ -88,14 +88,15 @@ export interface MemberProcess {
 export async function openProcess(settings: ProcessSettings, ports: ProcessPorts): Promise<MemberProcess> {
   const { name, tuning, hashSeed } = settings;
   const { disk, clock, random, sink, sha1, http, openNetwork, protocol, events, observer } = ports;
-  const packed =
-    protocol === 'legacy'
-      ? undefined
-      : new VerifiedBackend(ports.backend, {
-          checksum: CRC32C,
-          path: 'db',
-          keepsOldFormat: settings.isUnverified === true,
-        });
+  let running: Member | undefined;
+  const onDamage = (error: Error): void => running?.fail(error);
+  const integrity = {
+    checksum: CRC32C,
+    path: 'db',
+    keepsOldFormat: settings.isUnverified === true,
+    onDamage,
+  };
+  const packed = protocol === 'legacy' ? undefined : new VerifiedBackend(ports.backend, integrity);
   const backend = packed ?? ports.backend;
   const folders = await openDataDir(disk, DATA_DIR, { log: sink });
   const store = new Store(backend, { ringBytes: tuning.ringBytes, hashSeed, sliceKeys: tuning.sliceKeys });
@@ -105,7 +106,8 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
   const options = {
     ...tuning,
     retention,
-    segments: { ...tuning.segments, leavesUnmarked: true },
+    // The Raft Lab replays the seeds without autopilot, so their disk operations must stay those of release 0.2.
+    segments: { ...tuning.segments, leavesUnmarked: ports.pilot === undefined },
     name,
     clientUrls: [`http://${name}:2379`],
     maxRequestBytes: MAX_REQUEST_BYTES,
@@ -142,6 +144,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
       return node;
     },
   });
+  running = member;
   if (packed !== undefined) packed.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const background = new BackgroundWork(clock, () => member.counters.pendingProposals());
   const watchable = new WatchableStore(store, {

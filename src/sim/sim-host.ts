@@ -4,8 +4,7 @@
  * timers, disk completions and calls.
  */
 import type { Sha1 } from '../membership/index.js';
-import type { ReplaceableBackend } from '../mvcc/index.js';
-import type { Disk, LogLevel, LogSink, Random } from '../platform/index.js';
+import type { LogLevel, LogSink, Random } from '../platform/index.js';
 import type { Entry, Message, TraceEvent } from '../raft/index.js';
 import {
   BootstrapError,
@@ -15,13 +14,13 @@ import {
   type RaftChoices,
   VersionMonitor,
 } from '../server/index.js';
-import { AssertionError, assert, type Prng } from '../stdx/index.js';
+import { AssertionError, assert, DamageError, type Prng, untilDamage } from '../stdx/index.js';
 import { MemoryBackend, MemoryDisk } from '../storage/index.js';
-import type { ServiceTable } from '../transport/index.js';
 import type { PilotedParts, PilotedProcess } from './autopilot/piloted-process.js';
 import type { AppliedLog } from './check/applied-log.js';
 import { MemberCheck } from './check/member-check.js';
 import type { RaftTraffic } from './check/raft-traffic.js';
+import type { DamageHandler } from './damage/handler.js';
 import type { EventQueue } from './event-queue.js';
 import type { FaultCounts } from './fault-counts.js';
 import { type MemberProcess, openProcess } from './member-process.js';
@@ -30,20 +29,12 @@ import { SimPeerNetwork } from './network/peer-network.js';
 import { type ClusterNews, SimHttp } from './network/sim-http.js';
 import type { SimNetwork } from './network/sim-network.js';
 import type { SimulationOptions } from './options.js';
+import type { PortWrappers } from './port-wrappers.js';
 import type { SimProtocol } from './protocol.js';
 import { SimCall, type SimCallListener } from './sim-call.js';
 import { SimClock } from './sim-clock.js';
 import { SimEtcdNetwork } from './web/sim-etcd-network.js';
 import type { SimWeb } from './web/sim-web.js';
-
-/** Puts something between the member and its surroundings, to see whether the simulator notices a broken part. */
-export interface PortWrappers {
-  disk?(disk: Disk, later: (fn: () => void) => void): Disk;
-  backend?(backend: ReplaceableBackend, later: (fn: () => void) => void): ReplaceableBackend;
-  services?(services: ServiceTable): ServiceTable;
-  /** Called before a process starts on a disk that has been written. */
-  beforeRestart?(disk: MemoryDisk, prng: Prng): void;
-}
 
 /** Parts that all hosts of a run share. */
 export interface HostParts {
@@ -132,6 +123,7 @@ export class SimHost implements Machine {
   onRemoved: (() => void) | undefined;
   /** Makes the autopilot of each process, if the member has one. */
   pilot: ((parts: PilotedParts) => PilotedProcess) | undefined;
+  damage: DamageHandler | undefined;
   #piloted: PilotedProcess | undefined;
   readonly #parts: HostParts;
   readonly #calls = new Set<SimCall>();
@@ -146,9 +138,11 @@ export class SimHost implements Machine {
   /** Work that waits for an indefinite pause to end. */
   #asleep: (() => void)[] = [];
   readonly #check: MemberCheck;
+  readonly #random: Random;
 
   constructor(parts: HostParts, settings: HostSettings) {
     this.#parts = parts;
+    this.#random = { float: () => parts.prng.float(), bytes: (length) => parts.prng.bytes(length) };
     this.name = settings.name;
     this.address = settings.address;
     this.#check = new MemberCheck(settings.name, parts.traffic, parts.applied);
@@ -164,13 +158,17 @@ export class SimHost implements Machine {
   wipe(): void {
     assert(this.state === 'down', 'disks are changed while nothing runs');
     this.#lastStart = undefined;
-    const { prng } = this.#parts;
     this.disk = new MemoryDisk({
       schedule: (operation, bytes, complete) => {
         const ms = operation === 'read' ? 0.01 : this.#writeMs() + bytes / 500_000;
         this.later(ms, operation, complete);
       },
     });
+    this.wipeBackend();
+  }
+
+  wipeBackend(): void {
+    const { prng } = this.#parts;
     this.backend = new MemoryBackend({
       schedule: (complete) => this.later(0.1 + prng.float() * 3 * this.writeMsMax, 'commit', complete),
     });
@@ -222,7 +220,7 @@ export class SimHost implements Machine {
     }
     if (queue.now < this.#pausedUntil) return this.later(this.#pausedUntil - queue.now, label, fn);
     this.#parts.touched.add(this);
-    fn();
+    untilDamage(fn);
   }
 
   /** Suspends the process for `ms` while the rest of the simulation continues. */
@@ -252,7 +250,14 @@ export class SimHost implements Machine {
     const rejected = (error: unknown): void => {
       if (life === this.#life) this.#onStartFailed(error as Error, firstStart);
     };
-    this.#open(life, firstStart).catch(rejected);
+    const repair = async (error: unknown): Promise<void> => {
+      if (life !== this.#life || this.damage === undefined || !(error instanceof DamageError)) throw error;
+      if (this.state !== 'starting') return;
+      await this.damage.repair(error, this.#random, this.#sink());
+      if (life === this.#life) this.die('kill');
+    };
+    const opening = this.#open(life, firstStart);
+    (this.damage === undefined ? opening : opening.catch(repair)).catch(rejected);
   }
 
   async #open(life: number, firstStart: FirstStart): Promise<void> {
@@ -260,7 +265,7 @@ export class SimHost implements Machine {
     const { name } = this;
     const trace = observer === undefined ? null : (event: TraceEvent) => observer.trace(this, event);
     const later = (fn: () => void): void => this.later(0, 'wrapper', fn);
-    const random: Random = { float: () => prng.float(), bytes: (length) => prng.bytes(length) };
+    const random = this.#random;
     const settings = {
       name,
       tuning: options.member,
@@ -272,6 +277,7 @@ export class SimHost implements Machine {
     };
     const events = { onFatal: (error: Error) => this.#onFatal(error), onRemoved: () => this.#onRemoved() };
     const shared = { clock: this.clock, random, sink: this.#sink(), sha1, events };
+    if (this.damage !== undefined) await this.damage.refuseMarked();
     this.#piloted = this.pilot?.({ ...shared, web: this.#parts.web!, machine: this });
     const opened = await openProcess(settings, {
       disk: wrappers.disk?.(this.disk, later) ?? this.disk,
@@ -285,6 +291,7 @@ export class SimHost implements Machine {
     });
     if (life !== this.#life) return;
     const { member } = opened;
+    this.damage?.beforeJoining(member.raftStatus());
     traffic.restarted(member.raftStatus());
     this.#process = { ...opened, services: wrappers.services?.(opened.services) ?? opened.services };
     observer?.opened(this, opened);
@@ -295,6 +302,7 @@ export class SimHost implements Machine {
     await member.start();
     if (life !== this.#life || this.state !== 'joining') return;
     this.#watchVersions(member);
+    this.damage?.scrub(opened, this.#sink());
     this.state = 'up';
     this.onUp?.();
   }
@@ -378,7 +386,8 @@ export class SimHost implements Machine {
     const { counts, fail, queue, prng } = this.#parts;
     counts.memberStops++;
     this.fatal = error;
-    if (!this.mayFail || error instanceof AssertionError) fail(error);
+    if (error instanceof DamageError && this.damage !== undefined) void this.damage.mark(error);
+    else if (!this.mayFail || error instanceof AssertionError) fail(error);
     const life = this.#life;
     queue.after(prng.float() * 20, 'exit', () => {
       if (life === this.#life) this.die('kill');
@@ -405,6 +414,7 @@ export class SimHost implements Machine {
     this.#check.forget();
     this.#end?.die(death === 'kill');
     this.#piloted?.die(death === 'kill');
+    this.damage?.die(death === 'kill');
     this.#end = undefined;
     this.#pausedUntil = 0;
     this.#asleep = [];
@@ -423,6 +433,7 @@ export class SimHost implements Machine {
   /** Shuts down gracefully, as on SIGTERM. */
   stop(): void {
     const opened = this.#process;
+    if (this.fatal instanceof DamageError) return;
     if ((this.state !== 'up' && this.state !== 'joining') || opened === undefined) return;
     this.state = 'stopping';
     const life = this.#life;

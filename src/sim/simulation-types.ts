@@ -6,8 +6,9 @@ import type { EventHash } from './event-hash.js';
 import type { EventQueue } from './event-queue.js';
 import type { FaultCounts } from './fault-counts.js';
 import type { SimNetwork } from './network/sim-network.js';
+import type { PortWrappers } from './port-wrappers.js';
 import type { SimProtocol } from './protocol.js';
-import type { HostObserver, PortWrappers, SimHost } from './sim-host.js';
+import type { HostObserver, SimHost } from './sim-host.js';
 import type { LeaseCounts } from './workload/lease-client.js';
 
 export interface SimulationInput {

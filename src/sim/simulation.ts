@@ -124,7 +124,13 @@ class Simulation {
     const client = this.#parts;
     const { electionMs } = this.#options.member;
     this.#operator = input.autopilot
-      ? new Orchestrator({ client, network, counts, electionMs })
+      ? new Orchestrator({
+          client,
+          network,
+          counts,
+          electionMs,
+          damage: { web: this.#web!, traffic: this.#traffic, tuning: this.#options.member },
+        })
       : new Operator({
           client,
           hosts: this.#hosts,

@@ -1,8 +1,10 @@
 /**
  * Runs members with the autopilot as a StatefulSet would. It starts and stops machines and tells them the size, each
- * after a delay of its own. It also replaces their disks, sometimes two at once. It never calls the membership API.
+ * after a delay of its own. It also replaces or damages their disks, sometimes two at once.
+ * It never calls the membership API.
  */
 import type { Member } from '../../server/index.js';
+import { type DamageParts, HostDamage, SCRUB_MS } from '../damage/host-damage.js';
 import type { FaultCounts } from '../fault-counts.js';
 import type { SimNetwork } from '../network/sim-network.js';
 import type { SimHost } from '../sim-host.js';
@@ -22,6 +24,7 @@ export interface OrchestratorParts {
   readonly network: SimNetwork;
   readonly counts: FaultCounts;
   readonly electionMs: number;
+  readonly damage: Pick<DamageParts, 'web' | 'traffic' | 'tuning'>;
 }
 
 /** What is known of the data on a machine. */
@@ -40,12 +43,15 @@ export class Orchestrator {
   readonly #volumes = new Map<SimHost, Volume>();
   /** The size as each machine knows it. */
   readonly #sizes = new Map<SimHost, number>();
+  readonly #damages = new Map<SimHost, HostDamage>();
   readonly #lostIds = new Set<bigint>();
   readonly #startedIds = new Set<bigint>();
   #size = 0;
   #clusterId: bigint | undefined;
   #active = true;
   #ledAt = 0;
+  /** When a machine was last seen not to serve. */
+  #disturbedAt = 0;
 
   constructor(parts: OrchestratorParts) {
     this.#parts = parts;
@@ -65,17 +71,22 @@ export class Orchestrator {
     this.#look();
     this.#repeat(client.prng.pick([4000, 10_000, 20_000]), () => this.#loseDisks());
     this.#repeat(client.prng.pick([0, 8000, 20_000]), () => this.#scale());
+    this.#repeat(client.prng.pick([1500, 3000, 8000]), () => this.#damageDisks());
   }
 
   stop(): void {
     this.#active = false;
     this.#ledAt = this.#parts.client.queue.now;
+    this.#disturbedAt = this.#ledAt;
   }
 
   /** True if the wanted machines are the voters, and there are no other members. */
   get isSettled(): boolean {
     const wanted = this.#hosts.slice(0, this.#size);
+    const isScrubbed = this.#parts.client.queue.now > this.#disturbedAt + 2 * SCRUB_MS;
     return (
+      (isScrubbed || wanted.every((host) => !this.#damages.get(host)!.mayBeDamaged)) &&
+      wanted.every(({ fatal }) => fatal === undefined) &&
       this.#hosts.slice(this.#size).every((host) => host.isAbsent && host.state === 'down') &&
       wanted.every((host) => {
         const members = host.process?.member.machine.cluster.list() ?? [];
@@ -86,14 +97,18 @@ export class Orchestrator {
     );
   }
 
-  /** True if the lost disks have cost the majority in some surviving member's view. Then the cluster need not heal. */
+  /** True if lost or damaged disks have cost the majority in some surviving member's view. Then the cluster need not heal. */
   get isMajorityLost(): boolean {
-    if (this.#lostIds.size === 0) return false;
+    const damaged = this.#hosts.filter((host) => this.#damages.get(host)!.isUnrepaired);
+    if (this.#lostIds.size + damaged.length === 0) return false;
+    const isLost = (id: bigint): boolean =>
+      this.#lostIds.has(id) ||
+      damaged.some((host) => this.#volumes.get(host)!.member?.options.memberId === id);
     const survivors = [...this.#volumes.values()].flatMap(({ member }) => member ?? []);
     if (survivors.length === 0) return true;
     return survivors.some(({ machine }) => {
       const { voters } = machine.confState;
-      const sound = voters.filter((id) => this.#startedIds.has(id) && !this.#lostIds.has(id));
+      const sound = voters.filter((id) => this.#startedIds.has(id) && !isLost(id));
       return voters.length > 0 && sound.length <= voters.length / 2;
     });
   }
@@ -118,6 +133,15 @@ export class Orchestrator {
       };
       return new PilotedProcess(settings, parts);
     };
+    const { client, counts } = this.#parts;
+    const damage = new HostDamage(host, { ...client, counts, ...this.#parts.damage });
+    this.#damages.set(host, damage);
+    host.damage = damage;
+    damage.onImpossible = () => {
+      host.onRemoved!();
+      const { isRetired, member } = this.#volumes.get(host)!;
+      if (isRetired === true && member !== undefined) this.#lostIds.add(member.options.memberId);
+    };
     host.onRemoved = () => {
       const size = this.#sizes.get(host)!;
       if (this.#hosts.indexOf(host) >= this.#size) host.isAbsent = true;
@@ -127,6 +151,7 @@ export class Orchestrator {
 
   #replaceDisk(host: SimHost, volume: Volume): void {
     host.wipe();
+    this.#damages.get(host)!.forget();
     this.#volumes.set(host, volume);
   }
 
@@ -143,6 +168,7 @@ export class Orchestrator {
   #look(): void {
     const { queue } = this.#parts.client;
     for (const host of this.#hosts) this.#note(host);
+    if (this.#hosts.slice(0, this.#size).some(({ state }) => state !== 'up')) this.#disturbedAt = queue.now;
     if (this.#hosts.some((host) => host.isLeader)) this.#ledAt = queue.now;
     const isStuck = !this.#active && queue.now - this.#ledAt > RESCUE_MS;
     for (const host of this.#hosts.slice(this.#size)) {
@@ -197,6 +223,22 @@ export class Orchestrator {
       counts.disksLost++;
       host.die(prng.chance(0.5) ? 'kill' : 'power-failure');
       this.#replaceDisk(host, {});
+    }
+  }
+
+  /** Most damage leaves a majority of intact machines. */
+  #damageDisks(): void {
+    const { prng } = this.#parts.client;
+    const wanted = this.#hosts.slice(0, this.#size);
+    const isReckless = prng.chance(0.2);
+    for (let left = prng.pick([1, 1, 2]); left > 0; left--) {
+      const host = prng.pick(wanted);
+      const intact = wanted.filter(
+        (each) => each !== host && each.state === 'up' && !this.#damages.get(each)!.isUnrepaired,
+      );
+      this.#note(host);
+      if (!this.#hasWitness([host]) || (!isReckless && intact.length <= wanted.length / 2)) return;
+      this.#damages.get(host)!.inflict();
     }
   }
 

@@ -125,6 +125,26 @@ export class RaftTraffic {
     );
   }
 
+  /**
+   * A member has replaced its log, and with it its term and vote. That excuses it from the votes that nobody counts any
+   * more, and from its vote in its present term if it now names the winner.
+   */
+  excuseVotes(
+    { id, term, vote }: Pick<RaftStatus, 'id' | 'term' | 'vote'>,
+    isCounted: (candidate: NodeId, term: number) => boolean,
+  ): void {
+    const promises = this.#promises.get(id);
+    if (promises === undefined) return;
+    Object.assign(promises, { term: promises.ackTerm, voteTerm: 0, vote: 0n });
+    for (const [at, votes] of this.#votes) {
+      const candidate = votes.get(id);
+      if (candidate === undefined || at < term) continue;
+      const isSettled = at === term && this.#leaders.get(term) === vote;
+      votes.delete(id);
+      if (!isSettled && isCounted(candidate, at)) this.#noteVote(id, candidate, at);
+    }
+  }
+
   #promisesOf(id: NodeId, term: number): Promises {
     let promises = this.#promises.get(id);
     if (promises === undefined) {

@@ -76,7 +76,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
   }
 
   override start(receiver: PeerReceiver): void {
-    const { leases, answers } = receiver;
+    const { leases, answers, repairs } = receiver;
     const { deliveries } = this.#web;
     super.start({
       receive: (message) => {
@@ -92,6 +92,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
       removed: () => receiver.removed(),
       ...(leases !== undefined && { leases }),
       ...(answers !== undefined && { answers }),
+      ...(repairs !== undefined && { repairs }),
     });
   }
 
@@ -123,7 +124,8 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
 
   override sendSnapshot(message: SnapshotMessage, body: SnapshotReader, done: (ok: boolean) => void): void {
     this.#counts.snapshotsSent++;
-    this.#eavesdrop(message);
+    // Any member may send a snapshot for a repair.
+    if (!('ticket' in message)) this.#eavesdrop(message);
     super.sendSnapshot(message, body, (ok) => {
       if (ok) this.#counts.snapshotsDelivered++;
       else this.#counts.snapshotsBroken++;

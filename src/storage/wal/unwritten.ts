@@ -4,7 +4,7 @@
  * the damage is a sector of zeros. No frame covers a segment's last word, which therefore tells whether the segment was
  * filled. Releases 0.1 and 0.2 left zeros or old frames there.
  */
-import { putUint32LE, readUint32LE } from '../../stdx/index.js';
+import { putUint32LE } from '../../stdx/index.js';
 import { PREPARE_SLICE_BYTES } from './limits.js';
 import type { SegmentReader } from './segment-reader.js';
 
@@ -41,15 +41,17 @@ export class UnwrittenPattern {
     isPattern: boolean,
   ): Promise<number | undefined> {
     const end = Math.min(to, reader.size);
-    const low = this.#low;
-    const high = this.#high;
+    const low = this.#low | 0;
+    const high = this.#high | 0;
     for (let at = from; at + PATTERN_BYTES <= end; ) {
       if (!reader.has(at, PATTERN_BYTES)) await reader.load(at, PATTERN_BYTES);
       const { bytes, base } = reader;
+      // A view reads whole words, which makes a start with a long segment several times faster.
+      const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
       const last = Math.min(reader.filled, end - base) - PATTERN_BYTES;
       let i = at - base;
       for (; i <= last; i += PATTERN_BYTES) {
-        if ((readUint32LE(bytes, i) === low && readUint32LE(bytes, i + 4) === high) === isPattern)
+        if ((view.getInt32(i, true) === low && view.getInt32(i + 4, true) === high) === isPattern)
           return base + i;
       }
       at = base + i;
