@@ -11,12 +11,24 @@ type OnDamage = ((error: DamageError) => void) | undefined;
 
 export class Database extends VerifiedBackend {
   readonly #file: LmdbBackend;
-  readonly #onDamage: OnDamage;
+  readonly #report: (error: DamageError) => void;
+  readonly #health: { isDamaged: boolean };
 
   constructor(file: LmdbBackend, onDamage: OnDamage) {
-    super(file, { checksum: NODE_CRC32, path: file.path, onDamage });
+    const health = { isDamaged: false };
+    const report = (error: DamageError): void => {
+      health.isDamaged = true;
+      onDamage?.(error);
+    };
+    super(file, { checksum: NODE_CRC32, path: file.path, onDamage: onDamage && report });
     this.#file = file;
-    this.#onDamage = onDamage;
+    this.#report = report;
+    this.#health = health;
+  }
+
+  override close(): Promise<void> {
+    if (this.#health.isDamaged) this.#file.closeSnapshots();
+    return super.close();
   }
 
   get path(): string {
@@ -30,7 +42,7 @@ export class Database extends VerifiedBackend {
   /** The copy has the records with their old checksums, so it hides no damage. */
   defragment(): Promise<boolean> {
     return this.#file.defragment().catch((error: unknown) => {
-      if (error instanceof DamageError) this.#onDamage?.(error);
+      if (error instanceof DamageError) this.#report(error);
       throw error;
     });
   }

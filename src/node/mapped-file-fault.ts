@@ -5,7 +5,7 @@
 import { constants } from 'node:os';
 import { loadPackage } from './load-package.js';
 
-const { SIGBUS, SIGSEGV, SIGALRM } = constants.signals;
+const { SIGBUS, SIGSEGV, SIGABRT, SIGALRM } = constants.signals;
 const SIG_DFL = null;
 const F_SETFD = 2;
 /** A process whose handler hangs, perhaps on a lock that the faulting thread holds, is ended by SIGALRM. */
@@ -32,6 +32,8 @@ export function catchMappedFileFaults(onFault: (signal: string) => boolean): voi
   const names = new Map([
     [SIGBUS, 'SIGBUS'],
     [SIGSEGV, 'SIGSEGV'],
+    // lmdb has assertions about its pages.
+    [SIGABRT, 'SIGABRT'],
   ]);
   const handle = (signal: number): void => {
     for (const each of [...names.keys(), SIGALRM]) setHandler(each, SIG_DFL);

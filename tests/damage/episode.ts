@@ -192,7 +192,9 @@ export async function runEpisode(
 }
 
 function troubleIn(log: string): string {
-  const lines = log.split('\n').filter((line) => !/"level":"info"|remote-peer-id|"peer-id"/.test(line));
+  const lines = log
+    .split('\n')
+    .filter((line) => !/"level":"info"|peer-id"|request stats|took too long/.test(line));
   return lines
     .slice(-14)
     .map((line) => line.slice(0, 700))

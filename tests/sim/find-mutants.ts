@@ -5,6 +5,7 @@
 import { parseArgs } from 'node:util';
 import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
 import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
+import { DAMAGE_MUTANTS } from './damage-mutants.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.js';
 import { MUTANTS } from './mutants.js';
@@ -35,7 +36,7 @@ async function main(): Promise<void> {
   ]);
   const mutants = [
     ...CLUSTER_MUTANTS,
-    ...(protocol === 'etcd' ? [...ETCD_MUTANTS, ...AUTOPILOT_MUTANTS] : LEGACY_MUTANTS),
+    ...(protocol === 'etcd' ? [...ETCD_MUTANTS, ...AUTOPILOT_MUTANTS, ...DAMAGE_MUTANTS] : LEGACY_MUTANTS),
   ];
   const consensus = mutants.map((mutant): [string, Find] => [
     mutant.name,

@@ -4,6 +4,7 @@ import { type ObservedWorld, type SimulationResult, simulate } from '../../src/s
 import { test } from '../support/unhooked-test.js';
 import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
 import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
+import { DAMAGE_MUTANTS } from './damage-mutants.js';
 import { environment } from './environment.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { assertFits } from './patched-simulator.js';
@@ -82,7 +83,13 @@ test('work that keeps time from passing is noticed', async () => {
 });
 
 test('what the mutants replace is in the product', () => {
-  for (const { patches } of [...CLUSTER_MUTANTS, ...ETCD_MUTANTS, ...LEGACY_MUTANTS, ...AUTOPILOT_MUTANTS]) {
+  for (const { patches } of [
+    ...CLUSTER_MUTANTS,
+    ...ETCD_MUTANTS,
+    ...LEGACY_MUTANTS,
+    ...AUTOPILOT_MUTANTS,
+    ...DAMAGE_MUTANTS,
+  ]) {
     for (const patch of patches) assertFits(patch);
   }
 });

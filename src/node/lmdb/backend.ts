@@ -87,6 +87,11 @@ export class LmdbBackend implements ReplaceableBackend {
     return this.#environment.snapshotCount;
   }
 
+  /** Closes the views whose owners were interrupted by damage. */
+  closeSnapshots(): void {
+    this.#environment.closeSnapshots();
+  }
+
   size(): { readonly allocatedBytes: number; readonly inUseBytes: number } {
     return this.#environment.size();
   }

@@ -9,7 +9,7 @@
  * run while asynchronous writes are outstanding: the library would commit the first half of a batch to let it
  * in.
  */
-import { chmodSync, closeSync, existsSync, fsyncSync, openSync, statfsSync } from 'node:fs';
+import { chmodSync, closeSync, existsSync, fsyncSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Database, DatabaseOptions, RootDatabase, RootDatabaseOptionsWithPath } from 'lmdb';
 import {
@@ -19,13 +19,13 @@ import {
   TABLES,
   type Table,
 } from '../../mvcc/index.js';
-import type { DiskErrorCode } from '../../platform/index.js';
-import { DiskError } from '../../platform/index.js';
-import { assert, copyOf, EMPTY_BYTES, encodeUtf8, must } from '../../stdx/index.js';
+import { assert, copyOf, EMPTY_BYTES, encodeUtf8 } from '../../stdx/index.js';
 import { loadPackage } from '../load-package.js';
 import { CorruptBackendError, checkLmdbFile } from './check.js';
+import { commitFailure, readFailure, toBackendError } from './errors.js';
 import { prepareLmdbFiles } from './files.js';
 import { LastKeys } from './last-keys.js';
+import { TREE_BYTES } from './layout.js';
 import { commitParts, FinishedReader, removeUnfinished } from './parts.js';
 import { type HeldTransaction, LmdbSnapshot } from './snapshot.js';
 import { LmdbTrees, treeAt } from './trees.js';
@@ -35,8 +35,6 @@ const { open } = loadPackage<typeof import('lmdb')>('lmdb');
 /** lmdb's limit with pages of 4 KiB. Revision keys have 17 bytes. */
 const KEY_BYTES_MAX = 1978;
 const MAX_READERS = 1024;
-/** With less room than this, a failed commit is blamed on the full disk. */
-const FREE_BYTES_MIN = 1024 * 1024;
 const NOTHING = (): void => {};
 /** For a key that comes after all others of its table. */
 const BEHIND_ALL = { append: true };
@@ -104,21 +102,6 @@ export function syncDirOf(path: string): void {
   } finally {
     closeSync(fd);
   }
-}
-
-/** The errors that lmdb raises only if its file is not what it wrote. */
-const DAMAGE_CODES =
-  /MDB_(INVALID|CORRUPTED|PAGE_NOTFOUND|VERSION_MISMATCH|PANIC|PROBLEM|BAD_TXN|BAD_DBI|BAD_VALSIZE|INCOMPATIBLE|PAGE_FULL|CURSOR_FULL)/;
-
-function toBackendError(error: unknown, path: string): Error {
-  if (error instanceof DiskError) return error;
-  const { message, code } = error as Error & { code?: number };
-  if (DAMAGE_CODES.test(message)) return new CorruptBackendError(path, 0, message);
-  if (isNoSpace(message, path))
-    return new DiskError('ENOSPC', 'open', path, `no space left on device (${message})`);
-  return new Error(`cannot open database ${path}: ${message}${code === undefined ? '' : ` (${code})`}`, {
-    cause: error,
-  });
 }
 
 /** One open lmdb file. It holds either a backend's current content or its staged content. */
@@ -294,10 +277,11 @@ export class LmdbEnvironment {
     const main = this.#root as unknown as Store;
     const held: HeldTransaction = {
       // The library keeps the names of tables with their terminating zero.
-      treeOf: (table) =>
-        treeAt(
-          must(getFrom(main, encodeUtf8(`${table}\0`), transaction, this.path), 'each table has a tree'),
-        ),
+      treeOf: (table) => {
+        const tree = getFrom(main, encodeUtf8(`${table}\0`), transaction, this.path);
+        if (tree?.length === TREE_BYTES) return treeAt(tree);
+        throw new CorruptBackendError(this.path, 0, `the ${table} table is missing`);
+      },
       close: () => {
         transaction.done();
         this.#snapshots.delete(snapshot);
@@ -339,6 +323,11 @@ export class LmdbEnvironment {
     await this.close();
   }
 
+  /** Damage may have ended the work that would have closed them. */
+  closeSnapshots(): void {
+    for (const snapshot of [...this.#snapshots]) snapshot.close();
+  }
+
   async close(): Promise<void> {
     if (this.#closed) return;
     await this.#inParts?.catch(NOTHING);
@@ -353,36 +342,6 @@ export class LmdbEnvironment {
 
 function pagesOf(stats: TreeStats): number {
   return stats.treeBranchPageCount + stats.treeLeafPageCount + stats.overflowPages;
-}
-
-/** The library reports that a commit failed, and says why in a promise of its own. */
-async function commitFailure(error: unknown, path: string): Promise<never> {
-  const { commitError } = error as { commitError?: Promise<unknown> };
-  const reason = await commitError?.catch((cause: unknown) => cause);
-  const cause = reason instanceof Error ? reason : (error as Error);
-  if (DAMAGE_CODES.test(cause.message)) throw new CorruptBackendError(path, 0, cause.message);
-  const code: DiskErrorCode = isNoSpace(cause.message, path) ? 'ENOSPC' : 'EIO';
-  let detail = cause.message;
-  if (code === 'ENOSPC') detail = `no space left on device (${detail})`;
-  // Space may have been freed since then, and lmdb reports a short write only as an I/O error.
-  else if (detail === 'Input/output error') detail += ', or no space left on device when it was written';
-  const failure = new DiskError(code, 'write', path, detail);
-  failure.cause = cause;
-  throw failure;
-}
-
-/** lmdb calls a short write an input/output error, also when the disk is full. */
-function isNoSpace(message: string, path: string): boolean {
-  return /ENOSPC|No space/.test(message) || (/Input\/output/.test(message) && isDiskFull(path));
-}
-
-function isDiskFull(path: string): boolean {
-  try {
-    const { bavail, bsize } = statfsSync(dirname(path));
-    return bavail * bsize < FREE_BYTES_MIN;
-  } catch {
-    return false;
-  }
 }
 
 /** Collects the next writes in reused parallel arrays, so that nothing is allocated per operation. */
@@ -443,7 +402,7 @@ function getFrom(
   try {
     bytes = transaction === undefined ? store.getBinaryFast(key) : store.getBinaryFast(key, { transaction });
   } catch (error) {
-    throw toBackendError(error, path);
+    throw readFailure(error, path);
   }
   return bytes === undefined ? undefined : viewOfRead(bytes, store.lastSize);
 }

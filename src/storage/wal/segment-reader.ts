@@ -1,6 +1,6 @@
 /** A window on a segment's content: reading a log takes a megabyte of memory or two, however long its segments. */
 import type { DiskFile } from '../../platform/index.js';
-import { assert } from '../../stdx/index.js';
+import { CorruptWalError } from './errors.js';
 import { READ_WINDOW_BYTES } from './limits.js';
 
 export class SegmentReader {
@@ -31,6 +31,11 @@ export class SegmentReader {
     const into = wanted === this.bytes.length ? this.bytes : this.bytes.subarray(0, wanted);
     this.base = offset;
     this.filled = await this.file.read(into, offset);
-    assert(this.has(offset, length), 'a file shrank while it was read');
+    if (this.has(offset, length)) return;
+    throw new CorruptWalError(
+      this.file.path,
+      offset + this.filled,
+      'the file was cut short while it was read',
+    );
   }
 }

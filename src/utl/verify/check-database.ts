@@ -175,6 +175,7 @@ const META_KEYS = [
   'cluster_version',
   'protocol_changed_at',
   'downgrade',
+  'etcd_peers',
   'scheduledCompactRev',
   'finishedCompactRev',
 ];

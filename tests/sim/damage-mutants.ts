@@ -1,0 +1,61 @@
+/** Breaches of the rules for finding and repairing damage. */
+import type { ClusterMutant } from './cluster-mutants.js';
+
+function mutant(name: string, file: string, find: string, replace: string): ClusterMutant {
+  return { name: `damage: ${name}`, patches: [{ file, find, replace }], clients: { autopilot: true } };
+}
+
+const INTEGRITY = 'storage/backend/integrity';
+
+export const DAMAGE_MUTANTS: readonly ClusterMutant[] = [
+  mutant(
+    'checksums are not compared',
+    `${INTEGRITY}/record-checksums`,
+    'if (this.isIntact(table, key, stored))',
+    'if (true)',
+  ),
+  mutant(
+    'missing records go unnoticed',
+    `${INTEGRITY}/tally-reader`,
+    'if (difference !== undefined)',
+    'if (false)',
+  ),
+  mutant(
+    'a damaged last frame is cut',
+    'storage/wal/recovery',
+    'if (!(await pattern.endsSegment(reader)))',
+    'if (true)',
+  ),
+  mutant(
+    'an unfinished write counts as damage',
+    'storage/wal/last-frame',
+    'if (unwritten === undefined)',
+    'if (true)',
+  ),
+  mutant(
+    "a new log lacks the leader's last entries",
+    'server/repair/repair-donor',
+    'this.#send(request, node.lastIndex);',
+    'this.#send(request, 0);',
+  ),
+  mutant(
+    'a new log forgets the term',
+    'server/repair/install',
+    'covering({ term, vote: from,',
+    'covering({ term: 0, vote: from,',
+  ),
+  mutant('a new log allows a second vote', 'server/repair/install', 'vote: from,', 'vote: NOBODY,'),
+  mutant(
+    'the repair of a database drops the log',
+    'server/repair/repair',
+    'if (log === undefined)\n            await installWithNewLog',
+    'if (true)\n            await installWithNewLog',
+  ),
+  mutant(
+    'a donor may be behind the log',
+    'server/repair/repair',
+    'Math.max(log.marker.index,',
+    'Math.max(0,',
+  ),
+  mutant('the mark of a repair stays', 'server/repair/repair', 'if (outcome !== undefined)', 'if (false)'),
+];
