@@ -1,6 +1,6 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
- * N] [--guests N] [--slice-keys N] [--autopilot] [--twice] [--legacy] [--protocol-change] [--regressions]`.
+ * N] [--guests N] [--slice-keys N] [--autopilot] [--light] [--twice] [--legacy] [--protocol-change] [--regressions]`.
  *
  * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
  * release 0.1, and with `--protocol-change` they migrate from it during the run. With `--slice-keys`, a
@@ -28,6 +28,7 @@ interface Job {
   readonly guests?: number;
   readonly sliceKeys?: number;
   readonly autopilot?: boolean;
+  readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
 
@@ -50,8 +51,10 @@ function printReplay(job: Job): void {
     legacy: ' --legacy',
     migrating: ' --protocol-change',
   }[protocol];
-  console.log(`replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}`);
-  if (protocol === 'migrating' || sliceKeys > 0 || job.autopilot) return;
+  console.log(
+    `replay: npm run sim -- --seed ${seed} --minutes ${minutes}${leases}${users}${slices}${flag}${job.light ? ' --light' : ''}`,
+  );
+  if (protocol === 'migrating' || sliceKeys > 0 || job.autopilot || job.light) return;
   const link = encodeSimLink(seed, minutes, sourceVersion(), { leaseClients, guests, protocol });
   console.log(`in the Raft Lab: npm run lab, then open its address with #${link}`);
 }
@@ -83,6 +86,7 @@ async function main(): Promise<number> {
         sliceKeys,
         protocol,
         autopilot: options.autopilot,
+        light: options.light,
       }));
   const totals = noTotals();
   let current = jobs[0]!;

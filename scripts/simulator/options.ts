@@ -10,6 +10,7 @@ export interface SimOptions {
   /** Keys in a slice of a long request; 0: as many as on a server. */
   readonly sliceKeys: number;
   readonly autopilot: boolean;
+  readonly light: boolean;
   readonly isTwice: boolean;
   readonly protocol: SimProtocol;
   /** Processes that share the seeds. */
@@ -39,6 +40,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     guests: numberOf(argv, 'guests', 0),
     sliceKeys: numberOf(argv, 'slice-keys', 0),
     autopilot: argv.includes('--autopilot'),
+    light: argv.includes('--light'),
     isTwice: argv.includes('--twice'),
     protocol: argv.includes('--protocol-change')
       ? 'migrating'
@@ -58,6 +60,7 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   if (guests > 0) words.push('--guests', `${guests}`);
   if (sliceKeys > 0) words.push('--slice-keys', `${sliceKeys}`);
   if (options.autopilot) words.push('--autopilot');
+  if (options.light) words.push('--light');
   if (isTwice) words.push('--twice');
   if (protocol === 'legacy') words.push('--legacy');
   if (protocol === 'migrating') words.push('--protocol-change');

@@ -105,6 +105,7 @@ function drawFaults(prng: Prng): FaultRates {
 
 /** Small segments are filled and recycled constantly, which a server's rarely are within a minute. */
 const SMALL_SEGMENTS = { segmentBytesFirst: 64 * 1024, segmentBytesMax: 1024 * 1024 };
+const TINY_SEGMENTS = { segmentBytesFirst: 8 * 1024, segmentBytesMax: 32 * 1024 };
 const LARGE_SEGMENTS = { segmentBytesFirst: 4 * 1024 * 1024, segmentBytesMax: 64 * 1024 * 1024 };
 
 export function drawOptions(prng: Prng): SimulationOptions {
@@ -146,6 +147,23 @@ export function drawOptions(prng: Prng): SimulationOptions {
     appendBytesMax: prng.pick([1, 1000, 512 * 1024]),
     network: drawNetwork(prng),
     writeMsMax: prng.pick([0.1, 1, 10, 40]),
+  };
+}
+
+/** The same faults with few clients and small values, which makes a seed several times cheaper. */
+export function lightened(options: SimulationOptions): SimulationOptions {
+  const { workload, member } = options;
+  return {
+    ...options,
+    workload: {
+      ...workload,
+      clients: Math.min(workload.clients, 2),
+      probes: 0,
+      watchers: 1,
+      thinkMsMax: Math.min(Math.max(workload.thinkMsMax, 200), 400),
+      valueBytesMax: Math.min(workload.valueBytesMax, 2500),
+    },
+    member: { ...member, segments: TINY_SEGMENTS },
   };
 }
 

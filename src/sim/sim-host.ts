@@ -278,6 +278,7 @@ export class SimHost implements Machine {
     const events = { onFatal: (error: Error) => this.#onFatal(error), onRemoved: () => this.#onRemoved() };
     const shared = { clock: this.clock, random, sink: this.#sink(), sha1, events };
     if (this.damage !== undefined) await this.damage.refuseMarked();
+    if (life !== this.#life) return;
     this.#piloted = this.pilot?.({ ...shared, web: this.#parts.web!, machine: this });
     const opened = await openProcess(settings, {
       disk: wrappers.disk?.(this.disk, later) ?? this.disk,
@@ -439,6 +440,7 @@ export class SimHost implements Machine {
     const life = this.#life;
     const close = async (): Promise<void> => {
       if (this.#piloted !== undefined) await this.#piloted.depart();
+      if (this.damage !== undefined) await this.damage.stopScrub();
       await opened.member.handOver();
       await opened.member.stop();
       await opened.wal.close();

@@ -32,6 +32,8 @@ export interface SimulationInput {
   readonly sliceKeys?: number;
   /** Members run with the autopilot, while disks are lost and the size changes. It needs etcd's protocol. */
   readonly autopilot?: boolean;
+  /** Runs few clients with small values, so that more seeds fit into the same time. */
+  readonly light?: boolean;
   readonly observer?: SimulationObserver;
 }
 

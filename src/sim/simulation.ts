@@ -22,7 +22,7 @@ import { ClusterNemesis } from './nemesis/cluster-nemesis.js';
 import { HostNemesis } from './nemesis/host-nemesis.js';
 import type { ClusterNews } from './network/sim-http.js';
 import { SimNetwork } from './network/sim-network.js';
-import { drawOptions, type SimulationOptions, withSlices } from './options.js';
+import { drawOptions, lightened, type SimulationOptions, withSlices } from './options.js';
 import type { SimProtocol } from './protocol.js';
 import { settle } from './settle.js';
 import { type HostParts, SimHost } from './sim-host.js';
@@ -97,7 +97,8 @@ class Simulation {
     this.#input = input;
     this.#protocol = input.protocol ?? 'etcd';
     this.#prng = new Prng(input.seed);
-    this.#options = withSlices(drawOptions(this.#prng), input.sliceKeys ?? 0);
+    const options = withSlices(drawOptions(this.#prng), input.sliceKeys ?? 0);
+    this.#options = input.light === true ? lightened(options) : options;
     const queue = this.#queue;
     const prng = this.#prng;
     const counts = this.#counts;
@@ -362,7 +363,7 @@ class Simulation {
     const host = pickServing(this.#parts)!;
     const timeoutMs = Number.POSITIVE_INFINITY;
     send(this.#parts, { host, request: this.#generator.everything(), timeoutMs }, () => {});
-    await this.#runUntil(() => false, CATCH_UP_MS);
+    await this.#runUntil(() => false, this.#input.light === true ? CATCH_UP_MS / 4 : CATCH_UP_MS);
     return true;
   }
 

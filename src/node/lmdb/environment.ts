@@ -300,8 +300,9 @@ export class LmdbEnvironment {
     for (const table of TABLES)
       pages += pagesOf((this.#stores[table] as unknown as { db: { stat(): TreeStats } }).db.stat());
     const { pageSize } = stats.root;
-    const inUseBytes = pages * pageSize;
-    return { allocatedBytes: Math.max((stats.lastPageNumber + 1) * pageSize, inUseBytes), inUseBytes };
+    const allocatedBytes = (stats.lastPageNumber + 1) * pageSize;
+    // No checksum covers the counts, and a few pages are counted twice.
+    return { allocatedBytes, inUseBytes: Math.min(pages * pageSize, allocatedBytes) };
   }
 
   get snapshotCount(): number {

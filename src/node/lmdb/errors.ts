@@ -27,7 +27,9 @@ export async function commitFailure(error: unknown, path: string): Promise<never
   const { commitError } = error as { commitError?: Promise<unknown> };
   const reason = await commitError?.catch((cause: unknown) => cause);
   const cause = reason instanceof Error ? reason : (error as Error);
-  if (DAMAGE_CODES.test(cause.message)) throw new CorruptBackendError(path, 0, cause.message);
+  // An invalid position comes from a damaged list of free pages.
+  if (DAMAGE_CODES.test(cause.message) || /^Invalid argument/.test(cause.message))
+    throw new CorruptBackendError(path, 0, cause.message);
   // lmdb can fail in many other ways on a damaged page. Nothing is written after a failure, so the file can be checked.
   const damage = damageIn(path);
   if (damage !== undefined) throw damage;

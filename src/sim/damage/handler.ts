@@ -9,6 +9,7 @@ export interface DamageHandler {
   refuseMarked(): Promise<void>;
   beforeJoining(status: RaftStatus): void;
   scrub(process: MemberProcess, sink: LogSink): void;
+  stopScrub(): Promise<void>;
   mark(damage: DamageError): Promise<void>;
   /** The process exits afterwards, whatever the outcome. */
   repair(damage: DamageError, random: Random, sink: LogSink): Promise<void>;

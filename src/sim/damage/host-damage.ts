@@ -24,7 +24,7 @@ import type { SimWeb } from '../web/sim-web.js';
 import type { DamageHandler } from './handler.js';
 import { damageDatabase, damageLog, type StoredRecord, storedRecords } from './inflict.js';
 
-export const SCRUB_MS = 1500;
+export const SCRUB_MS = 1000;
 const PATIENCE_MS = 15_000;
 const FOLDERS = { memberDir: `${DATA_DIR}/member`, walDir: `${DATA_DIR}/member/wal` };
 
@@ -46,6 +46,7 @@ export class HostDamage implements DamageHandler {
   #earlier: readonly StoredRecord[] = [];
   #mayHaveLostVotes = false;
   #listener: WebProcess | undefined;
+  #scrubber: Scrubber | undefined;
   /** True from the finding of damage until its repair. */
   isUnrepaired = false;
   /** Called when the member cannot repair itself, and the autopilot would replace it. */
@@ -87,7 +88,7 @@ export class HostDamage implements DamageHandler {
 
   scrub({ member, store, backend, wal }: MemberProcess, sink: LogSink): void {
     this.#earlier = storedRecords(this.#host.backend);
-    new Scrubber({
+    this.#scrubber = new Scrubber({
       store,
       backend,
       wal,
@@ -97,7 +98,12 @@ export class HostDamage implements DamageHandler {
       releaseLog: (marker) => member.maintenance.releaseLog(marker),
       onRepaired: () => {},
       fail: (error) => member.fail(error),
-    }).start();
+    });
+    this.#scrubber.start();
+  }
+
+  async stopScrub(): Promise<void> {
+    await this.#scrubber?.stop();
   }
 
   async mark(damage: DamageError): Promise<void> {
@@ -189,5 +195,6 @@ export class HostDamage implements DamageHandler {
     if (this.#host.fatal instanceof WalBrokenError) this.#injected.add('log');
     if (this.#listener !== undefined) this.#parts.web.end(this.#listener, hasPower);
     this.#listener = undefined;
+    this.#scrubber = undefined;
   }
 }
