@@ -2,7 +2,16 @@
  * Carries out Raft's updates in the one order that is safe. A leader's appends may leave before its own write is durable. An
  * acknowledgement leaves only after the write that it covers. A snapshot replaces the state only after its marker is durable.
  */
-import type { AppendWork, Entry, Message, NodeId, Snapshot, Update } from '../raft/index.js';
+import {
+  type AppendWork,
+  decodeConfChange,
+  type Entry,
+  EntryKind,
+  type Message,
+  type NodeId,
+  type Snapshot,
+  type Update,
+} from '../raft/index.js';
 import { assert } from '../stdx/index.js';
 import type { Applier } from './applier.js';
 import type { LogWriter, WriteOrder } from './log/log-writer.js';
@@ -30,6 +39,8 @@ export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | '
 export class UpdateHandler {
   readonly #options: MemberOptions;
   readonly #parts: UpdateHandlerParts;
+  /** An update that waits for the write of its commit index. No later update is taken meanwhile. */
+  #held: { readonly update: Update; readonly order: WriteOrder } | undefined;
 
   constructor(options: MemberOptions, parts: UpdateHandlerParts) {
     this.#options = options;
@@ -39,8 +50,31 @@ export class UpdateHandler {
   /** Carries out updates until Raft has none left. */
   drain(): void {
     const { node, machine } = this.#parts;
-    while (node.hasUpdate()) this.#carryOut(node.takeUpdate());
+    while (this.#held === undefined && node.hasUpdate()) {
+      const update = node.takeUpdate();
+      if (this.#removesLastPeer(update)) this.#hold(update);
+      else this.#carryOut(update);
+    }
     assert(machine.appliedIndex <= node.commitIndex, 'only committed entries are applied');
+  }
+
+  /**
+   * A member stops for good when it learns of its removal. If the only other voter then restarted without that commit
+   * index, it would wait for the removed member's vote for ever.
+   */
+  #removesLastPeer({ hardState, committedEntries }: Update): boolean {
+    const { node, machine } = this.#parts;
+    if (hardState === null || node.role !== 'leader' || machine.confState.voters.length !== 2) return false;
+    return committedEntries.some(
+      ({ kind, data }) =>
+        kind === EntryKind.CONF_CHANGE && decodeConfChange(kind, data).changes[0]!.type === 'remove',
+    );
+  }
+
+  #hold(update: Update): void {
+    const order = { hardState: update.hardState, entries: [], snapshot: null, append: null };
+    this.#held = { update, order };
+    this.#parts.writer.write(order);
   }
 
   #carryOut(update: Update): void {
@@ -107,6 +141,10 @@ export class UpdateHandler {
       if (hardState !== null) this.#parts.log.setHardState(hardState);
       if (append !== null) this.#acknowledge(append);
     }
+    const held = this.#held;
+    if (held === undefined || !orders.includes(held.order)) return;
+    this.#held = undefined;
+    this.#carryOut(held.update);
   }
 
   /** Switches the log and the state to the snapshot in one step, once its marker is durable. */

@@ -352,19 +352,24 @@ class Simulation {
       });
     });
     const recovered = await this.#runUntil(() => isDone, msMax);
-    if (!recovered && this.#operator instanceof Orchestrator && this.#operator.isMajorityLost) {
-      this.#counts.majoritiesLost++;
-      return false;
-    }
+    if (!recovered && this.#noteLostMajority()) return false;
     if (!recovered) throw new Violation(`no read and put succeeded within ${msMax} ms after the last fault`);
     this.#recoveryMs = this.#queue.now - healedAt;
     const isEqual = await this.#runUntil(() => this.#areEqual(), SETTLE_MS_MAX);
+    // The scrub may have found damage only now.
+    if (!isEqual && this.#noteLostMajority()) return false;
     if (!isEqual) throw new Violation(`the members were not equal ${SETTLE_MS_MAX} ms after a put`);
     const host = pickServing(this.#parts)!;
     const timeoutMs = Number.POSITIVE_INFINITY;
     send(this.#parts, { host, request: this.#generator.everything(), timeoutMs }, () => {});
     await this.#runUntil(() => false, this.#input.light === true ? CATCH_UP_MS / 4 : CATCH_UP_MS);
     return true;
+  }
+
+  #noteLostMajority(): boolean {
+    const isLost = this.#operator instanceof Orchestrator && this.#operator.isMajorityLost;
+    if (isLost) this.#counts.majoritiesLost++;
+    return isLost;
   }
 
   /** Sends a request until it is answered. */

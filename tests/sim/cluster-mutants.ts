@@ -9,6 +9,7 @@ export interface ClusterMutant {
     readonly leaseClients?: number;
     readonly guests?: number;
     readonly autopilot?: boolean;
+    readonly light?: boolean;
   };
 }
 

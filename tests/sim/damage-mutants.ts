@@ -2,7 +2,11 @@
 import type { ClusterMutant } from './cluster-mutants.js';
 
 function mutant(name: string, file: string, find: string, replace: string): ClusterMutant {
-  return { name: `damage: ${name}`, patches: [{ file, find, replace }], clients: { autopilot: true } };
+  return {
+    name: `damage: ${name}`,
+    patches: [{ file, find, replace }],
+    clients: { autopilot: true, light: true },
+  };
 }
 
 const INTEGRITY = 'storage/backend/integrity';

@@ -10,6 +10,8 @@ export interface RegressionSeed {
   readonly leaseClients?: number;
   readonly guests?: number;
   readonly sliceKeys?: number;
+  readonly autopilot?: boolean;
+  readonly light?: boolean;
   /** Default: etcd's. */
   readonly protocol?: SimProtocol;
   readonly about: string;
@@ -74,5 +76,19 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     minutes: 0.5,
     sliceKeys: 2,
     about: 'a short flush that ends beside one in parts',
+  },
+  {
+    seed: 383,
+    minutes: 0.1,
+    autopilot: true,
+    light: true,
+    about: 'an old applied index that returns while the member starts',
+  },
+  {
+    seed: 918,
+    minutes: 0.1,
+    autopilot: true,
+    light: true,
+    about: 'a voter that is killed right after it has removed the only other voter',
   },
 ];

@@ -71,7 +71,8 @@ export class TallyReader implements BackendReader {
     this.#passes?.delete(table);
     const difference = this.#differenceOf(table, pass.tally);
     if (difference !== undefined) throw this.#checksums.report(difference);
-    this.#verified.add(table);
+    // The position in the log is here, and is read again later, when an old version may have returned.
+    if (table !== 'meta' || this.#passes !== undefined) this.#verified.add(table);
   }
 
   #passAt(table: Table, from: Uint8Array): Pass | undefined {
