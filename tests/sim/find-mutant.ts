@@ -16,6 +16,7 @@ export interface Search {
   readonly leaseClients?: number;
   readonly guests?: number;
   readonly autopilot?: boolean;
+  readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
 
@@ -33,13 +34,14 @@ async function search(
     leaseClients = 0,
     guests = 0,
     autopilot = false,
+    light = false,
     protocol = 'etcd',
   }: Search,
   mutant: Mutant | undefined,
 ): Promise<Finding | undefined> {
   for (let seed = first; seed < first + seedsMax; seed++) {
     const wrappers = mutant?.wrappers();
-    const clients = { leaseClients, guests, autopilot };
+    const clients = { leaseClients, guests, autopilot, light };
     const result = await simulator.simulate({
       seed,
       minutes,
