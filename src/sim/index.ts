@@ -20,7 +20,8 @@ export {
   type HostParts,
   SimHost,
 } from './sim-host.js';
-export { simulate } from './simulation.js';
+export { simulate } from './simulate.js';
+export { Simulation } from './simulation.js';
 export type { ObservedWorld, SimulationInput, SimulationResult } from './simulation-types.js';
 export { type SafetyRule, Violation } from './violation.js';
 export { foundingStart, joiningStart } from './workload/first-start.js';

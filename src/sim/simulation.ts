@@ -5,7 +5,7 @@
  */
 import { Prng } from '../stdx/index.js';
 import { ProtocolChange, RequestKind } from '../wire/index.js';
-import { Orchestrator, PILOTED_HOSTS } from './autopilot/orchestrator.js';
+import { type Orchestrator, PILOTED_HOSTS } from './autopilot/orchestrator.js';
 import { AppliedLog } from './check/applied-log.js';
 import { checkHash } from './check/check-hash.js';
 import { checkLeases } from './check/check-leases.js';
@@ -63,7 +63,7 @@ const EVENTS_AT_ONCE_MAX = 100_000;
 /** How long an attempt may take once everything works. */
 const INSISTING_MS_MAX = 1000;
 
-class Simulation {
+export class Simulation {
   readonly #input: SimulationInput;
   readonly #protocol: SimProtocol;
   readonly #prng: Prng;
@@ -93,7 +93,8 @@ class Simulation {
   #violation: Error | undefined;
   #recoveryMs = 0;
 
-  constructor(input: SimulationInput) {
+  /** `input.autopilot` needs `Orchestrating`. It is passed in, so that the Raft Lab's bundle does without it. */
+  constructor(input: SimulationInput, Orchestrating?: typeof Orchestrator) {
     this.#input = input;
     this.#protocol = input.protocol ?? 'etcd';
     this.#prng = new Prng(input.seed);
@@ -125,7 +126,7 @@ class Simulation {
     const client = this.#parts;
     const { electionMs } = this.#options.member;
     this.#operator = input.autopilot
-      ? new Orchestrator({
+      ? new Orchestrating!({
           client,
           network,
           counts,
@@ -367,7 +368,7 @@ class Simulation {
   }
 
   #noteLostMajority(): boolean {
-    const isLost = this.#operator instanceof Orchestrator && this.#operator.isMajorityLost;
+    const isLost = 'isMajorityLost' in this.#operator && this.#operator.isMajorityLost;
     if (isLost) this.#counts.majoritiesLost++;
     return isLost;
   }
@@ -445,9 +446,4 @@ class Simulation {
       compactions: answered.filter(({ request }) => request.kind === 'compact').length,
     };
   }
-}
-
-/** Runs one seed; what goes wrong is in the result. */
-export function simulate(input: SimulationInput): Promise<SimulationResult> {
-  return new Simulation(input).run();
 }

@@ -5,9 +5,9 @@
 import {
   type ObservedWorld,
   type PortWrappers,
+  Simulation,
   type SimulationResult,
   settle,
-  simulate,
 } from '../../sim/index.js';
 import { Recorder } from '../record/recorder.js';
 import type { LabView } from '../view/view.js';
@@ -96,7 +96,7 @@ export class SimRun extends RecordedRun {
 
   async #simulate(): Promise<void> {
     const recorder = this.recorder;
-    this.#result = await simulate({
+    this.#result = await new Simulation({
       ...this.#options,
       sha1,
       settle: () => this.#between(),
@@ -110,7 +110,7 @@ export class SimRun extends RecordedRun {
         opened: (host, opened) => recorder.opened(host, opened),
         failed: (error) => recorder.failed(error),
       },
-    });
+    }).run();
     this.#isOver = true;
     // The last checks may have found something.
     recorder.look('');
