@@ -30,6 +30,7 @@ async function work(): Promise<void> {
     await runEpisode(seed, TRIALS_PER_EPISODE, (trial) => {
       trials.push(trial);
       if (values.verbose) console.log(seed, Object.values(trial).join(' '));
+      else if (trials.length % 100 === 0) console.log(`${trials.length} trials`);
     }).catch((error: Error) => {
       faults++;
       console.log(`FAULT ${error.message}\nreplay: npm run damage -- --seed ${seed} --episodes 1\n`);

@@ -180,7 +180,9 @@ export class Model {
     });
     stream.send(new Uint8Array(0));
     stream.halfClose();
-    assert.ok(await waitUntil(() => stream.ended !== undefined, 30_000), 'the backup never ends');
+    const began = new Date().toISOString();
+    const hasEnded = await waitUntil(() => stream.ended !== undefined, 30_000);
+    assert.ok(hasEnded, `the backup that began at ${began} has not ended, after ${blobs.length} messages`);
     if (stream.ended!.code !== 0) return false;
     const bytes = new Uint8Array(Buffer.concat(blobs.slice(0, -1)));
     const file = new BoltFile({
