@@ -27,8 +27,8 @@ export const DAMAGE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a damaged last frame is cut',
     'storage/wal/recovery',
-    'if (!(await pattern.endsSegment(reader)))',
-    'if (true)',
+    'if (!(await wasWrittenWhole(',
+    'if (true || !(await wasWrittenWhole(',
   ),
   mutant(
     'an unfinished write counts as damage',

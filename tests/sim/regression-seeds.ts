@@ -91,4 +91,11 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     light: true,
     about: 'a voter that is killed right after it has removed the only other voter',
   },
+  {
+    seed: 940,
+    minutes: 0.1,
+    autopilot: true,
+    light: true,
+    about: 'damage that reaches from the last frames to the end of their segment',
+  },
 ];

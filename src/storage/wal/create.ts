@@ -42,6 +42,7 @@ export async function createFirstSegment(
     salt,
     segmentBytes,
     segmentBytesMin: segmentBytes,
+    isFilled: options.leavesUnmarked !== true,
     metadata,
   });
   encodeRecords(writer, options.hardState ?? EMPTY_HARD_STATE, options.marker ?? EMPTY_MARKER, []);

@@ -30,6 +30,8 @@ export interface SegmentHeader {
   readonly segmentBytes: number;
   /** No segment of this log is ever smaller, used or not. */
   readonly segmentBytesMin: number;
+  /** True if the file was filled with the pattern of unwritten.ts. */
+  readonly isFilled: boolean;
   readonly metadata: WalMetadata;
 }
 
@@ -50,7 +52,8 @@ export function encodeHeader(out: ByteWriter, header: SegmentHeader): void {
   out.byte(RecordType.HEADER);
   out.varint(FORMAT_VERSIONS[header.metadata.protocol ?? 'quoin']);
   out.varint(header.salt);
-  out.varint(header.segmentBytes);
+  // Sizes are even. Releases 0.1 and 0.2 accept no new field, but they accept a file that is longer than this.
+  out.varint(header.segmentBytes - (header.isFilled ? 1 : 0));
   out.varint(header.segmentBytesMin);
   out.varint64(header.metadata.clusterId);
   out.varint64(header.metadata.memberId);
@@ -130,11 +133,11 @@ function decodeHeader(reader: ByteReader): SegmentHeader {
   if (!usesEtcdFormat && version !== FORMAT_VERSIONS.quoin)
     throw new MalformedError(`unknown format version ${version}`);
   const salt = reader.uvarint();
-  const segmentBytes = reader.uvarint();
+  const size = reader.uvarint();
   const segmentBytesMin = reader.uvarint();
   const ids = { clusterId: reader.uvarint64(), memberId: reader.uvarint64() };
   const metadata: WalMetadata = usesEtcdFormat ? { ...ids, protocol: 'etcd' } : ids;
-  return { salt, segmentBytes, segmentBytesMin, metadata };
+  return { salt, segmentBytes: size + (size % 2), segmentBytesMin, isFilled: size % 2 === 1, metadata };
 }
 
 function decodeHardState(reader: ByteReader): HardState {

@@ -111,6 +111,8 @@ class LogReader {
   #chain = 0;
   #nextSequence = 0;
   #bytesCut = 0;
+  /** The last segment whose header says that it was filled with the pattern. */
+  #filled = 0;
 
   constructor(checksum: Checksum, visit: FrameVisitor | undefined, leavesUnmarked: boolean) {
     this.#leavesUnmarked = leavesUnmarked;
@@ -235,7 +237,7 @@ class LogReader {
     if ((await pattern.find(reader, at, reader.size, false)) === undefined) return;
     this.#unmarked.add(segment.number);
     await this.#refuseFramesAfter(reader, segment, at);
-    if (!(await pattern.endsSegment(reader))) return;
+    if (segment.number !== this.#filled && !(await pattern.endsSegment(reader))) return;
     if (!(await wasWrittenWhole(reader, at, next, pattern, this.#checksum))) return;
     throw new CorruptWalError(
       segment.path,
@@ -308,6 +310,7 @@ class LogReader {
     const { entries } = records;
     if (entries.length > 0)
       used.entryIndexMax = Math.max(used.entryIndexMax, entries[entries.length - 1]!.index);
+    if (records.header?.isFilled === true) this.#filled = used.number;
     const allocated = records.header?.segmentBytes ?? 0;
     if (allocated > used.bytes) {
       const reason = `the file was cut short: it has ${used.bytes} bytes of ${allocated}`;

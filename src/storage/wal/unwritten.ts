@@ -1,8 +1,8 @@
 /**
  * The unwritten part of a segment is filled with a pattern that depends on the log's salt and the segment's number. A
  * frame that a crash interrupted still has some of it, and a frame that was written and then damaged has none, even if
- * the damage is a sector of zeros. No frame covers a segment's last word, which therefore tells whether the segment was
- * filled. Releases 0.1 and 0.2 left zeros or old frames there.
+ * the damage is a sector of zeros. A segment's header says whether it was filled. For a spare, and for a segment that
+ * release 0.1 or 0.2 began, the last word tells: no frame covers it, and those releases left zeros or old frames there.
  */
 import { putUint32LE } from '../../stdx/index.js';
 import { PREPARE_SLICE_BYTES } from './limits.js';

@@ -25,11 +25,11 @@ interface Image {
 const describe = (entry: Entry): string => `${entry.index}/${entry.term} ${entry.data.join()}`;
 
 /** A log of four segments and two spares. */
-async function makeImage(sealed: boolean): Promise<Image> {
+async function makeImage(sealed: boolean, leavesUnmarked = false): Promise<Image> {
   const prng = new Prng(42);
   const random = { float: () => prng.float(), bytes: (length: number) => prng.bytes(length) };
   const disk = new MemoryDisk();
-  const wal = await Wal.create(disk, DIR, METADATA, { ...OPTIONS, random });
+  const wal = await Wal.create(disk, DIR, METADATA, { ...OPTIONS, random, leavesUnmarked });
   const entries: string[] = [];
   const writes: { path: string; offset: number; end: number }[] = [];
   for (let index = 1; index <= 22; index++) {
@@ -158,6 +158,7 @@ test('damage in the last frame is found even without a seal, and never cut', asy
   const damages: ((content: Uint8Array, at: number) => void)[] = [
     ...[1, 8, 128].map((bit) => (content: Uint8Array, at: number) => void (content[at]! ^= bit)),
     (content, at) => content.fill(0, at, end + 64),
+    (content, at) => content.fill(0, at),
     (content, at) => content.fill(0xa5, lastFrame, at + 1),
   ];
   for (let at = lastFrame; at < end; at++) {
@@ -186,10 +187,13 @@ test('a last frame of which a part was never written is cut, and so is the next 
 });
 
 test('a log of an older release gets the pattern when it is opened', async () => {
-  const { lastFile: path, end } = unsealed;
-  const disk = await diskOf(unsealed, { path, content: unsealed.files.get(path)!.slice().fill(0, end) });
+  const { files, lastFile: path, end } = await makeImage(false, true);
+  const disk = await diskOf({ ...unsealed, files });
   await Wal.open(disk, DIR, OPTIONS);
-  assert.deepEqual(disk.contentOf(path), unsealed.files.get(path));
+  const filled = unsealed.files.get(unsealed.lastFile)!;
+  assert.equal(path, unsealed.lastFile);
+  assert.deepEqual(disk.contentOf(path).subarray(end, end + 8), filled.subarray(-8));
+  assert.deepEqual(disk.contentOf(path).subarray(-8), filled.subarray(-8));
 });
 
 test('the scrub finds a flipped bit in every frame of a log that is in use', async () => {

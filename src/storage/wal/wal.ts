@@ -345,6 +345,7 @@ export class Wal {
       salt: this.#salt,
       segmentBytes: next.bytes,
       segmentBytesMin: this.#segmentBytesMin,
+      isFilled: this.#reservedBytes > 0,
       metadata: this.#metadata,
     });
     encodeRecords(writer, batch?.hardState ?? this.#hardState, marker, batch?.entries ?? NO_ENTRIES);
