@@ -1,4 +1,7 @@
-/** Breaches of the rules for finding and repairing damage. */
+/**
+ * Breaches of the rules for finding and repairing damage. Seeds rarely depend on the rules for a donor's index or for a
+ * partly written payload, so `repair-donor.test.ts` and `wal-damage.test.ts` guard those.
+ */
 import type { ClusterMutant } from './cluster-mutants.js';
 
 function mutant(name: string, file: string, find: string, replace: string): ClusterMutant {
@@ -31,18 +34,6 @@ export const DAMAGE_MUTANTS: readonly ClusterMutant[] = [
     'if (true || !(await wasWrittenWhole(',
   ),
   mutant(
-    'an unfinished write counts as damage',
-    'storage/wal/last-frame',
-    'if (unwritten === undefined)',
-    'if (true)',
-  ),
-  mutant(
-    "a new log lacks the leader's last entries",
-    'server/repair/repair-donor',
-    'this.#send(request, node.lastIndex);',
-    'this.#send(request, 0);',
-  ),
-  mutant(
     'a new log forgets the term',
     'server/repair/install',
     'covering({ term, vote: from,',
@@ -54,12 +45,6 @@ export const DAMAGE_MUTANTS: readonly ClusterMutant[] = [
     'server/repair/repair',
     'if (log === undefined)\n            await installWithNewLog',
     'if (true)\n            await installWithNewLog',
-  ),
-  mutant(
-    'a donor may be behind the log',
-    'server/repair/repair',
-    'Math.max(log.marker.index,',
-    'Math.max(0,',
   ),
   mutant('the mark of a repair stays', 'server/repair/repair', 'if (outcome !== undefined)', 'if (false)'),
 ];
