@@ -55,7 +55,9 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
       process.exit(1);
     },
   });
+  let isStopping = false;
   onShutdownSignal(log, async () => {
+    isStopping = true;
     if (server.isServing) await notifyServiceManager('STOPPING=1', log);
     await server.close();
     await log.close();
@@ -73,7 +75,11 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
   if (!server.isServing) return;
   await notifyServiceManager('READY=1', log);
   // Until now the check of the file at startup has protected lmdb.
-  restartOnDatabaseFault(must(server.folders, 'a member that serves has opened its files'), log);
+  restartOnDatabaseFault(
+    must(server.folders, 'a member that serves has opened its files'),
+    log,
+    () => isStopping,
+  );
   if (terminal !== undefined) terminal.started(welcomeLines(config, server.clientUrls, terminal.consoleLink));
   else if (process.env['QUOIN_NEXT_STEPS'] === '1')
     printNextSteps(config, resolve(config.dataDir), server.consoleLink);

@@ -7,21 +7,26 @@ import type { LogSink } from '../platform/index.js';
 import { DAMAGE_MARK_NAME, damageMarkText } from '../server/index.js';
 import type { DataDir } from '../storage/index.js';
 
-/** If the database is to blame, the server starts again and repairs it. */
-export function restartOnDatabaseFault({ backendPath, memberDir, path }: DataDir, log: LogSink): void {
+/** If the database is to blame, the server starts again and repairs it, unless it has been told to stop. */
+export function restartOnDatabaseFault(
+  { backendPath, memberDir, path }: DataDir,
+  log: LogSink,
+  isStopping: () => boolean,
+): void {
   catchMappedFileFaults((signal) => {
     try {
       checkLmdbFile(backendPath, 'whole');
     } catch (error) {
       if (error instanceof CorruptBackendError) {
-        log.log('error', 'the member restarts to repair its database', { signal, error: error.message });
+        const next = isStopping() ? 'stops, and its next start will' : 'restarts to';
+        log.log('error', `the member ${next} repair its database`, { signal, error: error.message });
         writeMark(join(memberDir, DAMAGE_MARK_NAME), damageMarkText(error));
-        return true;
+        return isStopping() ? 'exit' : 'restart';
       }
     }
     const remedy = `check the system log for errors of the disk, and run quoinutl verify on ${path}`;
     log.log('fatal', 'the member has crashed', { signal, database: backendPath, remedy });
-    return false;
+    return 'crash';
   });
 }
 

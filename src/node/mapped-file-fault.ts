@@ -10,12 +10,13 @@ const SIG_DFL = null;
 const F_SETFD = 2;
 /** A process whose handler hangs, perhaps on a lock that the faulting thread holds, is ended by SIGALRM. */
 const HANDLER_SECONDS_MAX = 120;
+const EXIT_SECONDS_MAX = 10;
 
 /**
- * `onFault` runs on the main thread. If it returns true, the program is executed anew in the same process. Otherwise the
- * signal takes its usual course. This does nothing on systems other than Linux, or without koffi's binary.
+ * `onFault` runs on the main thread. It decides whether the program is executed anew in the same process, exits with 1, or
+ * dies of the signal. This does nothing on systems other than Linux, or without koffi's binary.
  */
-export function catchMappedFileFaults(onFault: (signal: string) => boolean): void {
+export function catchMappedFileFaults(onFault: (signal: string) => 'restart' | 'exit' | 'crash'): void {
   if (process.platform !== 'linux') return;
   let koffi: typeof import('koffi');
   try {
@@ -27,6 +28,7 @@ export function catchMappedFileFaults(onFault: (signal: string) => boolean): voi
   const setHandler = libc.func('void *signal(int, void *)');
   const alarm = libc.func('unsigned int alarm(unsigned int)');
   const raise = libc.func('int raise(int)');
+  const exit = libc.func('void _exit(int)');
   const fcntl = libc.func('int fcntl(int, int, int)');
   const execv = libc.func('int execv(const char *, const char **)');
   const names = new Map([
@@ -38,7 +40,9 @@ export function catchMappedFileFaults(onFault: (signal: string) => boolean): voi
   const handle = (signal: number): void => {
     for (const each of [...names.keys(), SIGALRM]) setHandler(each, SIG_DFL);
     alarm(HANDLER_SECONDS_MAX);
-    if (onFault(names.get(signal)!)) {
+    const action = onFault(names.get(signal)!);
+    if (action === 'exit') exit(1);
+    if (action === 'restart') {
       alarm(0);
       // Node.js marks the standard streams to be closed by exec.
       for (const fd of [0, 1, 2]) fcntl(fd, F_SETFD, 0);
@@ -48,4 +52,9 @@ export function catchMappedFileFaults(onFault: (signal: string) => boolean): voi
   };
   const handler = koffi.register(handle, koffi.pointer(koffi.proto('void', ['int'])));
   for (const signal of names.keys()) setHandler(signal, handler);
+  // An exit waits for lmdb's thread. If that has a fault now, it waits for the handler, which can no longer run.
+  process.once('exit', () => {
+    setHandler(SIGALRM, SIG_DFL);
+    alarm(EXIT_SECONDS_MAX);
+  });
 }

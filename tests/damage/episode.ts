@@ -19,7 +19,7 @@ import {
 import { FAULTS, type Fault, inflict, isLogPlace, PLACES, type Place, readFiles } from './faults.js';
 import { Model } from './model.js';
 
-const STATES = ['running', 'running', 'killed', 'stopped'] as const;
+const STATES = ['running', 'running', 'running', 'killed', 'stopped'] as const;
 const PATIENCE_MS = 30_000;
 const SCRUB_MS = 150;
 
@@ -63,6 +63,8 @@ class Episode {
     const { members } = this.#cluster;
     const place = prng.pick(PLACES);
     const fault = prng.pick(FAULTS);
+    // An image is written once, so it has no earlier content.
+    if (place === 'index-image' && fault === 'lose-write') return undefined;
     const state = place === 'index-image' ? 'stopped' : prng.pick(STATES);
     const role = members.length === 1 ? 'single' : prng.pick(['leader', 'follower'] as const);
     const target = role === 'follower' ? (await this.#cluster.followers())[0]! : await this.#cluster.leader();

@@ -129,7 +129,7 @@ export class LmdbEnvironment {
   /** A reader that also sees the written parts of an unfinished commit. */
   readonly #raw: BackendReader = {
     get: (table, key) => getFrom(this.#stores[table], key, undefined, this.path),
-    scan: (table, from, to, visit) => scanFrom(this.#stores[table], from, to, visit),
+    scan: (table, from, to, visit) => scanFrom(this.#stores[table], from, to, visit, this.path),
   };
 
   private constructor(
@@ -413,6 +413,7 @@ function scanFrom(
   from: Uint8Array,
   to: Uint8Array | undefined,
   visit: (key: Uint8Array, value: Uint8Array) => boolean,
+  path: string,
 ): void {
   const options: Record<string, unknown> = {};
   if (from.length > 0) options['start'] = from;
@@ -420,7 +421,14 @@ function scanFrom(
     if (to.length === 0) return;
     options['end'] = to;
   }
-  for (const { key, value } of store.getRange(options)) {
-    if (!visit(key, value)) return;
+  let isVisiting = false;
+  try {
+    for (const { key, value } of store.getRange(options)) {
+      isVisiting = true;
+      if (!visit(key, value)) return;
+      isVisiting = false;
+    }
+  } catch (error) {
+    throw isVisiting ? error : readFailure(error, path);
   }
 }

@@ -63,8 +63,15 @@ export class PilotedProcess implements WebProcess {
     web.listen(this);
   }
 
+  /** A connection from before the member's network was opened reaches that network afterwards. */
+  serve(request: IncomingRequest, respond: Respond): void {
+    const listener = this.#parts.web.processAt(this.machine.address) ?? this;
+    if (listener === this) this.serveOthers(request, respond);
+    else listener.serve(request, respond);
+  }
+
   /** Serves the peer endpoints that do not belong to the member's network. */
-  serve({ path }: IncomingRequest, respond: Respond): void {
+  serveOthers({ path }: IncomingRequest, respond: Respond): void {
     const { member } = this.#report;
     const headers = this.#report.headers();
     if (member === undefined) return respond({ status: 503, headers, body: '' });

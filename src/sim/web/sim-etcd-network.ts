@@ -26,7 +26,7 @@ export interface SimEtcdNetworkParts
   /** Used to respond to requests about the cluster; undefined before the member participates. */
   readonly state: () => StateMachine | undefined;
   /** Serves the requests that do not belong to the network. */
-  readonly others?: Pick<WebProcess, 'serve'> | undefined;
+  readonly others?: { readonly serveOthers: WebProcess['serve'] } | undefined;
   /** Sees all messages that the member sends. */
   readonly eavesdrop: (message: Message) => void;
 }
@@ -69,7 +69,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
     process.serve = (request, respond) => {
       if (this.serve(request, respond, view)) return;
       if (others === undefined) respond({ status: 404, headers: {}, body: '' });
-      else others.serve(request, respond);
+      else others.serveOthers(request, respond);
     };
     web.listen(process);
     web.shown.learn(memberId, machine.address);
