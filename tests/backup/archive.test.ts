@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { spansOf, summarizeAll } from '../../src/backup/index.js';
+import { OVERLAP_TOLERANCE_MS } from '../../src/backup/limits.js';
+import { unpackReleased } from '../compatibility/released-data.js';
 import { eventually, MemberProcess, sleep, tempDir } from '../harness/index.js';
 import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.js';
 import {
@@ -17,7 +19,9 @@ import {
   fails,
   logs,
   metricOf,
+  restoreFlagsOf,
   succeeds,
+  tool,
 } from './support.js';
 
 Object.assign(process.env, TEST_CREDENTIALS, { AWS_SESSION_TOKEN: '' });
@@ -204,6 +208,64 @@ test('a cluster that was restored by way of a snapshot file starts a new timelin
   second.member.addFlags('--backup-retention=10ms');
   await second.member.start();
   await eventually(async () => assert.deepEqual(await archive.allTimelineIds(), [current!.timeline.id]));
+});
+
+test('an idle cluster replaces a base that was deleted from the archive', async (t) => {
+  const folder = tempDir('archive');
+  const archive = await archiveAt(folder);
+  const { member, put } = await backedUp(t, folder);
+  const revision = await put('key');
+  await archived(archive, revision);
+  for (const path of [...filesOf(folder, '/bases/'), ...filesOf(folder, '/parts/')]) rmSync(path);
+  await logs(member, /the newest base snapshot was deleted/);
+  await archived(archive, revision);
+  await member.stop();
+  assert.match(
+    await succeeds('quoinutl', ['backup', 'verify', `--from=${folder}`]),
+    /restorable: revision 2 /,
+  );
+});
+
+test('a cluster of release 0.1 has an intact archive after it has switched its protocol', async (t) => {
+  const folder = tempDir('archive');
+  const dataDir = unpackReleased('773cf6a', 'one');
+  const { member } = await backedUp(t, folder, ['--backup-interval=1s'], { name: 'one', dataDir });
+  await logs(member, /switch it with --peer-protocol=etcd/);
+  await member.stop();
+  assert.doesNotMatch(member.log, /the backup works again/);
+  member.addFlags('--peer-protocol=etcd');
+  await member.start();
+  await eventually(() => assert.notDeepEqual(filesOf(folder, '/hashes/'), []), 60_000);
+  await member.stop();
+  assert.match(await succeeds('quoinutl', ['backup', 'verify', `--from=${folder}`]), /intact/);
+});
+
+test("history reads a restored cluster's own timeline, and names the one before it", async (t) => {
+  const folder = tempDir('archive');
+  const archive = await archiveAt(folder);
+  const first = await backedUp(t, folder);
+  // A write that the first base already contains has no time.
+  await archived(archive, 1);
+  await archived(archive, await first.put('key', 'before'));
+  const prepared = await MemberProcess.prepare('quoin');
+  await succeeds('quoinutl', ['restore', `--from=${folder}`, ...restoreFlagsOf(prepared)]);
+  const second = await backedUp(t, folder, [], { dataDir: prepared.dataDir, peerPort: prepared.peerPort });
+  await archived(archive, 1_000_000_000);
+  await archived(archive, await second.put('key', 'after'));
+  // The first cluster keeps running, so that both timelines have a latest state.
+  const overlapMs = async (): Promise<number> => {
+    const [old, current] = await summarizeAll(archive);
+    return old!.last.time - current!.first.time;
+  };
+  await eventually(async () => assert.ok((await overlapMs()) > OVERLAP_TOLERANCE_MS), 30_000);
+  const history = ['history', 'key', `--from=${folder}`, `--endpoints=${second.member.endpoint}`];
+  const { stdout, stderr } = await tool('quoinctl', history);
+  assert.match(stdout, /^1000000001 \S+Z - put "key" "after"$/m);
+  const timeline = /For earlier changes, add --timeline (\S+)\./.exec(stderr)?.[1];
+  assert.match(
+    await succeeds('quoinctl', [...history, `--timeline=${timeline}`]),
+    /^2 \S+Z - put "key" "before"$/m,
+  );
 });
 
 test('history has times and users, and undo reaches behind a compaction', async (t) => {

@@ -19,6 +19,7 @@ import {
   metricOf,
   succeeds,
   text,
+  tool,
 } from './support.js';
 
 Object.assign(process.env, TEST_CREDENTIALS, { AWS_SESSION_TOKEN: '' });
@@ -101,6 +102,7 @@ test('a member does not create an empty cluster in the place of a restore', asyn
   const member = await MemberProcess.prepare('quoin');
   mkdirSync(join(member.dataDir, 'member', 'restore.tmp'), { recursive: true });
   await assert.rejects(member.start(), /a restore into .* was interrupted/);
+  await fails(/a restore into .* has not finished/, 'quoinutl', ['verify', `--data-dir=${member.dataDir}`]);
   member.addFlags(`--restore-from=${tempDir('archive')}`);
   await assert.rejects(member.start(), /there is no backup at/);
 });
@@ -126,8 +128,11 @@ test('a standby serves reads with permissions, and is promoted after a restart w
   await assert.rejects(root.rpc.kv.put({ key: read.key }), /only serializable reads/);
   assert.equal(JSON.parse((await httpGet(`${standby.clientUrl}/health`, 5000)).body).standby.revision, 2);
   assert.ok((await metricOf(standby, 'quoin_standby_lag_seconds'))! < 60);
+  const doctor = await tool('quoinctl', ['doctor', `--endpoints=${standby.endpoint}`, '--user=root:secret']);
+  assert.match(doctor.stdout, /is a standby/);
   await primary.member.kill9();
   await standby.stop();
+  await fails(/belongs to a standby/, 'quoinutl', ['verify', `--data-dir=${standby.dataDir}`]);
   renameSync(folder, join(tempDir('lost'), 'archive'));
   const promote = ['standby', 'promote', `--data-dir=${standby.dataDir}`];
   await fails(/not running/, 'quoinutl', promote);

@@ -1,23 +1,20 @@
 /** Data directories of releases 0.1 and 0.2 open without loss. testdata/README.md describes them. */
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { brotliDecompressSync } from 'node:zlib';
 import {
   decode,
   encode,
   MemberProcess,
   type Message,
   RawClient,
-  REPOSITORY_ROOT,
   removeDir,
   sleep,
-  tempDir,
   waitUntil,
 } from '../harness/index.js';
+import { unpackReleased } from './released-data.js';
 
-const TESTDATA = join(REPOSITORY_ROOT, 'tests', 'compatibility', 'testdata');
 const COMPACTED = 300;
 
 interface Release {
@@ -67,17 +64,6 @@ const RELEASES: readonly Release[] = [
   },
 ];
 
-function unpack(source: string): string {
-  const folder = tempDir('released');
-  for (const file of readdirSync(source, { recursive: true, encoding: 'utf8' })) {
-    if (!file.endsWith('.br')) continue;
-    const target = join(folder, file.slice(0, -'.br'.length));
-    mkdirSync(dirname(target), { recursive: true });
-    writeFileSync(target, brotliDecompressSync(readFileSync(join(source, file))));
-  }
-  return folder;
-}
-
 async function check(client: RawClient, release: Release): Promise<void> {
   const ask = async (path: string, request: Message, token = ''): Promise<Message | string> => {
     const type = path.split('/')[1]!;
@@ -118,7 +104,7 @@ for (const release of RELEASES) {
       }
     });
     for (const [name, peerPort] of release.members) {
-      const dataDir = unpack(join(TESTDATA, release.commit, name));
+      const dataDir = unpackReleased(release.commit, name);
       members.push(await MemberProcess.prepare('quoin', { name, dataDir, ...(peerPort && { peerPort }) }));
     }
     // The conversion to the current format is killed a moment after it has begun.

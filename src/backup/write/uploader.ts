@@ -82,7 +82,7 @@ export class Uploader {
     this.#tickTimer?.cancel();
     this.#roundTimer?.cancel();
     let timer: Timer | undefined;
-    const last = this.#round.then(() => wasRunning && this.#attempt('upload', () => this.#uploadLast()));
+    const last = this.#round.then(() => (wasRunning ? this.#uploadLast() : undefined));
     await Promise.race([
       last,
       new Promise<void>((resolve) => (timer = source.clock.setTimer(this.#timings.stopMs, resolve))),
@@ -294,9 +294,7 @@ export class Uploader {
     const newest = recorder.blocks.at(-1);
     const index = newest?.index === recorder.index ? newest.firstIndex - 1 : recorder.index;
     if (tail.index === 0) {
-      // The first segment includes the entry of the first base, by which other members recognize the timeline.
-      tail.skipTo(Math.min(index, (this.#firstView?.point.index ?? Number.POSITIVE_INFINITY) - 1));
-      if (recorder.blocksAfter(tail.index, 0).length === 0) tail.skipTo(index);
+      tail.skipTo(this.#beforeFirstSegment(index));
       return true;
     }
     if (!this.#hasWaited(this.#timings.graceMs)) return false;
@@ -322,6 +320,18 @@ export class Uploader {
     return true;
   }
 
+  /** Returns the entry after which the log of a new timeline begins. That is `index`, unless the first base is older. */
+  #beforeFirstSegment(index: number): number {
+    const { recorder } = this.#parts.source;
+    const base = this.#firstView?.point.index;
+    if (base === undefined || base > index) return index;
+    // The first segment should include the entry of the base, by which other members recognize the timeline.
+    const start = [base - 1, base].find((each) => recorder.blocksAfter(each, 0).length > 0);
+    // Without the entries that follow it, the base would leave a hole that looks like damage.
+    if (start === undefined && base < index) this.#takeFirstView()?.records.close();
+    return start ?? index;
+  }
+
   /** Uploads the entries that are applied now. */
   async #upload(tail: Tail): Promise<void> {
     const { archive, source } = this.#parts;
@@ -344,9 +354,11 @@ export class Uploader {
   async #uploadLast(): Promise<void> {
     const tail = this.#tail;
     if (tail === undefined || tail.index === 0) return;
-    if (this.#parts.source.recorder.index > tail.index) await tail.readSegments();
-    await this.#upload(tail);
-    if (this.status.isUploader) await this.#writeHead(tail);
+    await this.#attempt('upload', async () => {
+      if (this.#parts.source.recorder.index > tail.index) await tail.readSegments();
+      await this.#upload(tail);
+      if (this.status.isUploader) await this.#writeHead(tail);
+    });
   }
 
   async #heartbeat(tail: Tail): Promise<void> {
@@ -360,8 +372,24 @@ export class Uploader {
       if (isOthers && this.#outranksThis(tail.head!.writer)) this.#setUploader(false);
       if (isOthers) this.status.verification = tail.head!.verification;
     }
+    if (this.status.isUploader) await this.#checkBase(tail);
     if (this.status.isUploader && (await this.#checkTimelines())) await this.#writeHead(tail);
     this.#heartbeatAt = source.clock.now();
+  }
+
+  /** A bucket's lifecycle rule can delete the newest base, which an idle cluster would never replace. */
+  async #checkBase(tail: Tail): Promise<void> {
+    const { archive, log } = this.#parts;
+    const { base } = tail;
+    if (base === undefined || (await archive.store.get(base.name)) !== undefined) return;
+    await tail.readBases();
+    // Retention deletes a base only if there is a newer one.
+    if (tail.base !== undefined && tail.base.index >= base.index) return;
+    tail.base = undefined;
+    log.log('error', 'the newest base snapshot was deleted from the backup; taking a new one', {
+      url: archive.store.url,
+      object: base.name,
+    });
   }
 
   async #writeHead(tail: Tail): Promise<void> {

@@ -1,5 +1,5 @@
 /** `history`: the changes of keys. The store has the recent ones, and the archive adds older ones, times and users. */
-import { type ArchivedChange, archivedHistory, chooseTimeline } from '../../backup/index.js';
+import { type ArchivedChange, archivedHistory, chooseTimeline, pointText } from '../../backup/index.js';
 import type { Rpcs } from '../../client/index.js';
 import { systemClock } from '../../node/clock.js';
 import { timeText } from '../../platform/index.js';
@@ -87,7 +87,21 @@ async function withArchived(
     const readAt = Date.now();
     const { header } = await rpc.kv.range({ ...range, countOnly: true });
     const timelines = await clusterTimelines(archive, header!, readAt);
-    const summary = chooseTimeline(timelines, { kind: 'latest' }, call.text('timeline'), readAt);
+    const id = call.text('timeline');
+    // The cluster that this one was restored from may still be writing to its own timeline.
+    const own = timelines.filter(({ timeline }) => timeline.clusterId === header!.clusterId.toString(16));
+    const summary = chooseTimeline(
+      id === '' && own.length > 0 ? own : timelines,
+      { kind: 'latest' },
+      id,
+      readAt,
+    );
+    const parent = timelines.find(({ timeline }) => timeline.id === summary.timeline.parent?.timeline);
+    if (parent !== undefined && since < summary.first.time) {
+      call.terminal.note(
+        `The timeline begins at ${pointText(summary.first)}. For earlier changes, add --timeline ${parent.timeline.id}.`,
+      );
+    }
     const parts = { archive, onProgress: progress.show, warn: progress.warn };
     const archived = await withWorkspace((workspace) =>
       archivedHistory({ ...parts, workspace }, summary, range, since),

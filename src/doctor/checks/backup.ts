@@ -11,6 +11,12 @@ const READ_THE_LOG = 'The log of the member has the cause after "the backup fail
 const metricOf = ({ metrics }: MemberFacts, name: string): number | undefined =>
   metrics?.sum(`quoin_backup_${name}`);
 
+/** True for a learner that backs up a cluster whose voters do not. It is meant to stay, whatever they run. */
+export function isBackupLearner({ members }: Facts, member: MemberFacts): boolean {
+  const isBacking = (each: MemberFacts): boolean => metricOf(each, 'lag_seconds') !== undefined;
+  return isBacking(member) && members.filter(isBacking).every(({ isLearner }) => isLearner);
+}
+
 export function checkBackup({ members, nowMs }: Facts): Finding[] {
   const backing = members.filter((member) => metricOf(member, 'lag_seconds') !== undefined);
   if (backing.length === 0) return [];

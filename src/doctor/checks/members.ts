@@ -31,15 +31,28 @@ export function checkEndpoints(facts: Facts): Finding[] {
   return facts.members.length === 0 && learner !== undefined ? [onlyLearner(learner), ...findings] : findings;
 }
 
-function onlyLearner({ endpoint }: EndpointFacts): Finding {
-  return {
+function onlyLearner({ endpoint, status }: EndpointFacts): Finding {
+  const finding = {
     severity: 'error',
     code: 'endpoint-is-learner',
     subjects: [endpoint],
+    commands: [],
+  } as const;
+  // A standby reports itself as a learner without a member ID.
+  if (status?.header?.memberId === 0n) {
+    return {
+      ...finding,
+      variant: 'standby',
+      problem: 'is a standby, which is not a member of the cluster',
+      reason: 'The cluster cannot be diagnosed through it.',
+      remedy: "Set --endpoints to the members. The standby's /health reports its lag.",
+    };
+  }
+  return {
+    ...finding,
     problem: 'is a learner, which does not list the members',
     reason: 'The cluster cannot be diagnosed without that list.',
     remedy: 'Add a voting member to --endpoints.',
-    commands: [],
   };
 }
 
@@ -120,7 +133,7 @@ function down(facts: Facts, member: MemberFacts): Finding {
     problem: `${LOOKS[state]}: ${problemsOf(member.endpoints)}`,
     reason: isAlive(facts, member)
       ? 'It is connected to the other members, but it cannot be checked from here.'
-      : 'The cluster has one replica and one vote fewer.',
+      : `The cluster has one replica ${member.isLearner ? '' : 'and one vote '}fewer.`,
     remedy: REMEDIES[state],
     commands: [],
   } as const;

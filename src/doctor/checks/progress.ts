@@ -2,6 +2,7 @@
 import { throughSoundMembers } from '../commands.js';
 import { type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
+import { isBackupLearner } from './backup.js';
 import { damagedMembers } from './hashes.js';
 
 /** How many entries a member may lag behind the leader's recent commit index. The limit allows for bursts. */
@@ -12,6 +13,7 @@ export function checkProgress(facts: Facts): Finding[] {
   return facts.members.flatMap((member) => {
     if (member.status === undefined || member.lag === undefined || damaged.includes(member)) return [];
     if (member.lag > LAG_ENTRIES_MAX) return [member.isLearner ? laggingLearner(member) : lagging(member)];
+    if (isBackupLearner(facts, member)) return [];
     return member.isLearner && member.status.leader !== 0n ? [readyLearner(facts, member)] : [];
   });
 }

@@ -1,11 +1,13 @@
 /** Members of different versions. */
 import { type Facts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
+import { isBackupLearner } from './backup.js';
 
-export function checkVersions({ members }: Facts): Finding[] {
+export function checkVersions(facts: Facts): Finding[] {
+  const { members } = facts;
   const byVersion = new Map<string, string[]>();
   for (const member of members) {
-    if (member.status === undefined) continue;
+    if (member.status === undefined || isBackupLearner(facts, member)) continue;
     const { version } = member.status;
     byVersion.set(version, [...(byVersion.get(version) ?? []), nameOf(member)]);
   }

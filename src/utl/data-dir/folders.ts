@@ -1,6 +1,7 @@
 /** The directories of a stopped member, as given by the flags. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { restoreFolder, standbyFolder } from '../../embed/backup/folders.js';
 import { type Contents, contentsOf } from '../../embed/takeover/contents.js';
 import { databaseDirOf, layoutOf } from '../../embed/takeover/layout.js';
 import type { ToolFlag } from '../../flags/pflag.js';
@@ -47,7 +48,19 @@ export function memberFolders(path: string, walDir = ''): MemberFolders {
       `a switch of ${path} between etcd and Quoin was interrupted: start quoin on it, or run export-data-dir --in-place`,
     );
   }
-  return { path: layout.dataDir, walDir: layout.walDir, backendPath: join(databaseDirOf(layout), 'db') };
+  const folders = {
+    path: layout.dataDir,
+    walDir: layout.walDir,
+    backendPath: join(databaseDirOf(layout), 'db'),
+  };
+  // These have no log yet, which would look like damage.
+  if (contents === 'none' && existsSync(standbyFolder(folders))) {
+    throw new CommandError(`${path} belongs to a standby, which has no member's data until it is promoted`);
+  }
+  if (contents === 'none' && existsSync(restoreFolder(folders))) {
+    throw new CommandError(`a restore into ${path} has not finished`);
+  }
+  return folders;
 }
 
 /** Locks the directories against members. Throws CommandError if a member is running there. */

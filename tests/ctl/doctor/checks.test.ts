@@ -47,11 +47,16 @@ const syncs = (count: number, seconds: number) =>
     etcd_disk_wal_fsync_duration_seconds_sum: seconds,
   });
 const learner = memberWith(4, { isLearner: true });
+const backing = metricsWith({ quoin_backup_lag_seconds: 1 });
 
 const WELL: readonly (readonly [string, Facts])[] = [
   ['three members', factsOf([a, b, c])],
   ['five members', factsOf([1, 2, 3, 4, 5].map((id) => memberWith(id)))],
   ['a single member', factsOf([a])],
+  [
+    'a learner of another version that backs up the cluster',
+    factsOf([a, b, c, { ...learner, metrics: backing, status: statusWith(4n, { version: '3.7.0' }) }]),
+  ],
   [
     'a single member on localhost',
     factsOf([memberWith(1, { clientUrls: ['http://localhost:2379'], peerUrls: ['http://localhost:2380'] })]),
@@ -157,6 +162,11 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
   ],
   ['a learner far behind', factsOf([a, b, c, { ...learner, lag: 50_000 }]), 'learner-lags'],
   ['a learner never promoted', factsOf([a, b, c, learner]), 'learner-not-promoted'],
+  [
+    'a learner never promoted in a cluster with a backup',
+    factsOf([a, b, { ...c, metrics: backing }, { ...learner, metrics: backing }]),
+    'learner-not-promoted',
+  ],
   ['a follower far behind', withC({ lag: 50_000 }), 'member-lags'],
   [
     'a member never started',

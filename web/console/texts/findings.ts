@@ -45,6 +45,10 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   ],
   'endpoint-unreachable': ['无法访问此端点', '请启动该成员，或把它从 --endpoints 中去掉。'],
   'endpoint-is-learner': ['此端点是学习者，不提供成员列表', '请在 --endpoints 中加入一个投票成员。'],
+  'endpoint-is-learner standby': [
+    '此端点是备用节点，不是集群成员',
+    '请把 --endpoints 设为集群的成员。备用节点的 /health 会报告它的延迟。',
+  ],
   'login-needed': ['成员要求登录', '请以拥有 root 角色的用户身份运行：'],
   'several-clusters': ['这些端点属于不同的集群', '请只使用同一个集群的端点。'],
   'advertised-url-wrong': [
