@@ -1,7 +1,7 @@
 /** One member and its archive: bad input, damage, outages, retention and other clusters. */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { spansOf, summarizeAll } from '../../src/backup/index.js';
@@ -92,7 +92,7 @@ test('verify names damage and what can still be restored, and restore agrees', a
   }
   await damaged(String.raw`/log/.*\d{16}-\d+-4-`, rmSync, /is missing the entries[\s\S]*to revision 3 /);
   await damaged('/parts/', rmSync, /parts\S+ is missing[\s\S]*restorable: nothing/);
-  await damaged(String.raw`/log/.*\d{16}-1-`, cut, /is damaged: it does not match its checksum/);
+  await damaged(basename(filesOf(folder, '/log/')[0]!), cut, /is damaged: it does not match its checksum/);
   await damaged('/timelines/', rmSync, /timelines\S+ is missing\n.*restorable: .* to revision 4 /);
   const falsify = (path: string): void =>
     writeFileSync(path, gzipSync(JSON.stringify({ ...hashOf(path), hash: 1 })));
