@@ -58,6 +58,7 @@ import { type OpenMember, openMember } from './open-member.js';
 import { peerEndpoints } from './peer-endpoints.js';
 import { startProtocolMaintenance } from './protocol-maintenance.js';
 import { refuseMarked, repairMember } from './repair.js';
+import { requireRootPassword } from './root-user.js';
 import { closingFields, noteServing, noteStart } from './start-note.js';
 import { startPatiently } from './start-patiently.js';
 import { type MemberStorage, type OpenStorage, openOnDisk } from './storage.js';
@@ -431,6 +432,7 @@ export class Server {
     this.#console?.serve(api, fatal, closing);
     const lab = await readLab(config);
     await startPatiently(member, log, closing, config.featureGates.get('InitialCorruptCheck')!.isOn);
+    await requireRootPassword(config, member, log, closing);
     if (failure !== undefined) throw failure;
     if (closing.hasBegun) return closing.run();
     api.inspection.start();

@@ -41,19 +41,26 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 const PREFIXES = ['QUOIN_', 'ETCD_'] as const;
 
 /** Environment variables that are not flags and are known all the same. */
-const OTHER_VARIABLES = new Set(['ETCD_UNSUPPORTED_ARCH', 'ETCD_VERIFY', 'ETCD_VERSION', 'QUOIN_NEXT_STEPS']);
+const OTHER_VARIABLES = new Set([
+  'ETCD_UNSUPPORTED_ARCH',
+  'ETCD_VERIFY',
+  'ETCD_VERSION',
+  'ETCD_ROOT_PASSWORD',
+  'QUOIN_NEXT_STEPS',
+]);
 
 function variableOf(prefix: string, flag: string): string {
   return prefix + flag.toUpperCase().replaceAll('-', '_');
 }
 
+/** The value of a setting's variable, unless it is unset or empty. */
+export function variableValue(environment: Environment, name: string): string | undefined {
+  return PREFIXES.map((prefix) => environment[variableOf(prefix, name)]).find(Boolean);
+}
+
 /** The configuration file that command line or environment name, if they do. */
 export function configFileOf(parsed: ParsedFlags, environment: Environment): string | undefined {
-  const paths = [
-    parsed.given.get('config-file') as string | undefined,
-    ...PREFIXES.map((prefix) => environment[variableOf(prefix, 'config-file')]),
-  ];
-  return paths.find((path) => path !== undefined && path !== '');
+  return (parsed.given.get('config-file') as string | undefined) || variableValue(environment, 'config-file');
 }
 
 /** Resolves the settings from the file at `path`, ignoring flags and environment. Throws {@link ConfigError}. */

@@ -28,6 +28,7 @@ import {
   resolveFile,
   resolveFlags,
 } from './resolved-flags.js';
+import { readRootPassword } from './root-password.js';
 import { type ShownSettings, shownSettings } from './shown-settings.js';
 import { checkSecureUrls, readTls, type TlsConfig } from './tls.js';
 import { UrlError } from './urls.js';
@@ -80,6 +81,8 @@ export interface ServerConfig extends BackupConfig, Endpoints, TlsConfig, Loggin
   readonly jwt: JwtOptions | undefined;
   readonly simpleTokenTtlMs: number;
   readonly bcryptCost: number;
+  /** If set, authentication is turned on before clients are served. */
+  readonly rootPassword: string | undefined;
   readonly enableGrpcGateway: boolean;
   /**
    * The protocol of a new cluster, etcd's by default. A running cluster switches once all its members have this
@@ -180,7 +183,7 @@ function peerVersionOf(text: string, maxLearners: number): Pick<ServerConfig, 'p
   );
 }
 
-function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig> {
+function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig | 'rootPassword'> {
   const text = (name: string): string => flags.value(name) as string;
   const number = (name: string): number => flags.value(name) as number;
   const list = (name: string): readonly string[] => flags.value(name) as readonly string[];
@@ -298,7 +301,8 @@ export function readServerConfig(argv: readonly string[], environment: Environme
   const flags =
     file === undefined ? resolveFlags(parsed, environment) : resolveFile(file, readConfigFile(file));
   try {
-    return { kind: 'run', config: { ...toConfig(flags), ...readBackup(flags, environment) }, flags };
+    const config = { ...toConfig(flags), ...readBackup(flags, environment) };
+    return { kind: 'run', config: { ...config, rootPassword: readRootPassword(flags, environment) }, flags };
   } catch (error) {
     if (error instanceof UrlError || error instanceof AutoCompactionError || error instanceof AuthTokenError)
       throw new ConfigError(error.message, 1);

@@ -232,6 +232,13 @@ const ROWS: readonly Row[] = [
   ['auth-token', 'string', 'simple', 'works', 'Type and options of auth tokens: simple or jwt.'],
   ['bcrypt-cost', 'uint', '10', 'works', 'Cost of bcrypt password hashes.'],
   ['auth-token-ttl', 'uint', '300', 'works', 'Lifetime of a simple token in seconds.'],
+  [
+    'root-password-file',
+    'string',
+    '',
+    'works',
+    'File with a password for root. If authentication is off, it is turned on before clients are served. Quoin only.',
+  ],
   // Observability
   ['logger', 'string', 'zap', 'works', "Logger; only 'zap', etcd's log format, is supported."],
   ['log-level', 'string', 'info', 'works', 'Log level: debug, info, warn, error, panic or fatal.'],

@@ -1,0 +1,38 @@
+/** The root password with which a member turns authentication on. */
+import { readFileSync } from 'node:fs';
+import { ConfigError } from './config-error.js';
+import { type Environment, type ResolvedFlags, variableValue } from './resolved-flags.js';
+
+/** bcrypt ignores the rest. */
+const PASSWORD_BYTES_MAX = 72;
+
+function refuse(message: string): never {
+  throw new ConfigError(message, 1);
+}
+
+function readPasswordFile(path: string): string {
+  try {
+    return readFileSync(path, 'utf8').replace(/(\r?\n)+$/, '');
+  } catch (error) {
+    refuse(`--root-password-file: ${(error as Error).message}`);
+  }
+}
+
+/**
+ * Undefined if none is given. Unlike all others, these variables also count beside a configuration file, because
+ * ignoring them would leave the store open. Throws {@link ConfigError}.
+ */
+export function readRootPassword(flags: ResolvedFlags, environment: Environment): string | undefined {
+  const given = variableValue(environment, 'root-password');
+  const path =
+    (flags.value('root-password-file') as string) || variableValue(environment, 'root-password-file');
+  if (given !== undefined && path !== undefined) {
+    refuse('ETCD_ROOT_PASSWORD and --root-password-file cannot both be set');
+  }
+  const password = path === undefined ? given : readPasswordFile(path);
+  if (password === '') refuse(`--root-password-file: ${path} is empty`);
+  if (password !== undefined && Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
+    refuse(`the root password must have at most ${PASSWORD_BYTES_MAX} bytes`);
+  }
+  return password;
+}
