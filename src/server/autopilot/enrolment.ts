@@ -24,9 +24,9 @@ import {
 import {
   hasHistory,
   type Identity,
-  isFresh,
   judgeId,
   quorumOf,
+  unconfirmed,
   type Verdict,
   votersOf,
   waitingForFounders,
@@ -148,10 +148,7 @@ export class Enrolment {
       return 'no member of the cluster is running, and this member creates no new cluster, because it has set data aside or --initial-cluster-state is "existing"';
     }
     const { metadata, founders } = founding;
-    const missing = founders.filter(
-      ({ id, peerUrls }) =>
-        id !== metadata.memberId && !isFresh(answerAt(answers, peerUrls), metadata.clusterId),
-    );
+    const missing = unconfirmed(founders, answers, metadata, this.#parts.waiting.report.instance);
     if (missing.length > 0) {
       return waitingForFounders(this.#parts.waiting.survey, answers, metadata, founders.length, missing);
     }

@@ -29,7 +29,7 @@ function httpOf(size: number, peers: Readonly<Record<number, FakePeer>>, clock: 
       if (peer.delayMs !== undefined) await new Promise<void>((wake) => clock.setTimer(peer.delayMs!, wake));
       const headers: Record<string, string | undefined> = {
         'x-etcd-cluster-id': peer.clusterId ?? 'c1',
-        'x-quoin-member': peer.report && JSON.stringify({ instance: '', ...peer.report }),
+        'x-quoin-member': peer.report && JSON.stringify({ instance: new URL(url).host, ...peer.report }),
       };
       const header = (name: string): string | undefined => headers[name];
       if (!url.endsWith('/members')) hasRead.add(peer);
@@ -100,6 +100,12 @@ test('a peer that is silent, still opening its data, or in another cluster confi
     'waits',
   );
   assert.equal(await outcomeOf(3, { 2: EMPTY, 3: { started: [1, 3], clusterId: 'c2' } }), 'waits');
+});
+
+test('one process that responds at two addresses confirms only once', async () => {
+  const twice = { report: { founds: 'c1', instance: 'same' } };
+  assert.equal(await outcomeOf(5, { 2: twice, 3: twice }), 'waits');
+  assert.equal(await outcomeOf(5, { 2: twice, 3: twice, 4: EMPTY }), 'starts');
 });
 
 test('one peer that knows of an earlier run is enough to refuse', async () => {

@@ -52,9 +52,30 @@ export function runningIn(answers: PeerAnswers, clusterId: bigint): RunningAnswe
 }
 
 /** True if the peer is about to create this cluster, or has created it and nothing has happened since. */
-export function isFresh(answer: PeerAnswer | undefined, clusterId: bigint): boolean {
+function isFresh(answer: PeerAnswer | undefined, clusterId: bigint): boolean {
   if (isRunning(answer)) return answer.cluster.clusterId === clusterId && !hasHistory(answer);
   return answer?.report?.founds === clusterId.toString(16);
+}
+
+/**
+ * Returns the other founders that have not confirmed that the cluster is new. A process confirms this only once, because
+ * an outdated DNS record may lead to it in place of the member that has the data.
+ */
+export function unconfirmed(
+  founders: readonly ClusterMember[],
+  answers: PeerAnswers,
+  { clusterId, memberId }: Identity,
+  ownInstance?: string,
+): ClusterMember[] {
+  const counted = new Set([ownInstance]);
+  return founders.filter(({ id, peerUrls }) => {
+    if (id === memberId) return false;
+    const answer = answerAt(answers, peerUrls);
+    const instance = answer?.report?.instance;
+    if (instance !== undefined && counted.has(instance)) return true;
+    counted.add(instance);
+    return !isFresh(answer, clusterId);
+  });
 }
 
 /** Judges an id in a cluster that has been running. */
@@ -114,9 +135,7 @@ async function judgeFounder(
       waitsFor: `cluster ID mismatch: ${former.cluster.peerUrl} belongs to a cluster in which a member with this peer URL has already been bootstrapped`,
     };
   }
-  const missing = founders.filter(
-    ({ id, peerUrls }) => id !== memberId && !isFresh(answerAt(answers, peerUrls), clusterId),
-  );
+  const missing = unconfirmed(founders, answers, self);
   const quorum = quorumOf(founders.length);
   if (founders.length - missing.length >= quorum) return 'never-ran';
   return { waitsFor: waitingForFounders(survey, answers, self, quorum, missing) };
