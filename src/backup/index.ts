@@ -2,6 +2,7 @@ export { Archive } from './archive.js';
 export { ArchiveDamageError, BackupError } from './errors.js';
 export type { Point } from './format/names.js';
 export type { Timeline } from './format/records.js';
+export { BUFFER_BYTES_MAX } from './limits.js';
 export type { Envelope, ObjectStore, ScratchBackend, ScratchFile, Workspace } from './ports.js';
 export { type Followed, Follower } from './read/follower.js';
 export { type ArchivedChange, archivedHistory, keysOf } from './read/key-history.js';

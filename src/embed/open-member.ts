@@ -5,7 +5,7 @@ import { Store, WatchableStore } from '../mvcc/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemClock } from '../node/clock.js';
 import { openJwtSigner } from '../node/jwt.js';
-import { requestBytesMax } from '../node/memory-limit.js';
+import { cacheBytes, requestBytesMax } from '../node/memory-limit.js';
 import { resolveHost } from '../node/net/host-resolver.js';
 import { NodeServiceResolver } from '../node/net/service-resolver.js';
 import { hashPasswordSync } from '../node/password-hash-sync.js';
@@ -138,7 +138,7 @@ async function restoreStore(
 ): Promise<Store> {
   const began = systemClock.now();
   const store = new Store(backend, {
-    ringBytes: RING_BYTES,
+    ringBytes: cacheBytes(RING_BYTES),
     hashSeed: Math.floor(systemRandom.float() * 2 ** 32),
   });
   const builder = store.builder();

@@ -1,6 +1,6 @@
 /**
- * The available memory, and the share that client requests may use. The rest is left for the log and the
- * store.
+ * The available memory, and the shares that client requests and caches may use. The rest is left for the log and
+ * the store.
  */
 import { totalmem } from 'node:os';
 
@@ -9,6 +9,7 @@ const REQUEST_BYTES_MAX = 256 * 1024 * 1024;
 const REQUEST_SHARE = 1 / 16;
 /** Enough for a few requests of the default maximum size. */
 const REQUEST_BYTES_MIN = 8 * 1024 * 1024;
+const CACHE_SHARE = 1 / 8;
 
 /** The machine's memory, or the limit of the process's control group. */
 export function memoryBytes(): number {
@@ -19,4 +20,9 @@ export function memoryBytes(): number {
 
 export function requestBytesMax(memory = memoryBytes()): number {
   return Math.max(REQUEST_BYTES_MIN, Math.min(REQUEST_BYTES_MAX, Math.floor(memory * REQUEST_SHARE)));
+}
+
+/** The size of a cache or buffer that has `bytesMax` if there is plenty of memory. */
+export function cacheBytes(bytesMax: number, memory = memoryBytes()): number {
+  return Math.min(bytesMax, Math.floor(memory * CACHE_SHARE));
 }

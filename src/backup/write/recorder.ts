@@ -50,6 +50,10 @@ export class Recorder {
     this.#revision = revision;
   }
 
+  get isHalfFull(): boolean {
+    return this.bytes >= this.#parts.bytesMax / 2;
+  }
+
   /**
    * Reads back the entries that an earlier run had applied. `log` is what the Raft log still has of them, up to the
    * current index. It must be called before any entry is applied.

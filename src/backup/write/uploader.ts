@@ -8,7 +8,7 @@ import { BackupError } from '../errors.js';
 import { gapName, headName, parseSegment, segmentName } from '../format/names.js';
 import type { Head } from '../format/records.js';
 import { encodeSegment } from '../format/segment.js';
-import { BUFFER_BYTES_MAX, SEGMENT_BYTES } from '../limits.js';
+import { SEGMENT_BYTES } from '../limits.js';
 import { type AttachParts, attach, createTimeline } from './attach.js';
 import { type BackupSettings, BackupStatus, type Timings, timingsOf } from './settings.js';
 import type { StateView } from './source.js';
@@ -255,7 +255,7 @@ export class Uploader {
     };
     const isDue = (): boolean =>
       member.isLeader || isLagging() || this.#heartbeatsMissed >= HEARTBEATS_MISSED;
-    if (!isDue() && tail.isRestorable && recorder.bytes < BUFFER_BYTES_MAX / 2) return;
+    if (!isDue() && tail.isRestorable && !recorder.isHalfFull) return;
     await tail.readSegments();
     if (isDue() || !tail.isRestorable) await tail.readBases();
     if (!isDue() || !(await this.#checkTimelines())) return;

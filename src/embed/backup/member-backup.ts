@@ -1,8 +1,9 @@
 /** Wires a member's continuous backup. This file is loaded only if `--backup-url` is set. */
 import type { Exposition } from '../../api/index.js';
-import { type BackupStatus, Source, Uploader } from '../../backup/index.js';
+import { type BackupStatus, BUFFER_BYTES_MAX, Source, Uploader } from '../../backup/index.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
 import { openArchive } from '../../node/backup/open-archive.js';
+import { cacheBytes } from '../../node/memory-limit.js';
 import { systemRandom } from '../../node/random.js';
 import type { LogSink } from '../../platform/index.js';
 import type { Member } from '../../server/index.js';
@@ -32,7 +33,7 @@ export async function openBackup(
   const stopping = new AbortController();
   const uploader = new Uploader({
     archive,
-    source: new Source(member, local.progress),
+    source: new Source(member, local.progress, cacheBytes(BUFFER_BYTES_MAX)),
     local,
     log,
     random: systemRandom,
