@@ -1,0 +1,66 @@
+# Three members on one host, at 127.0.0.1:2379, 127.0.0.1:22379 and 127.0.0.1:32379.
+#
+#   ETCD_ROOT_PASSWORD=secret docker compose up --detach --wait
+name: quoin
+
+x-member: &member
+  image: ${QUOIN_IMAGE:-localhost/quoin:0.3.0}
+  restart: unless-stopped
+  read_only: true
+  tmpfs: [/tmp]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  mem_limit: 1g
+  stop_grace_period: 30s
+  healthcheck:
+    test:
+      - CMD
+      - /usr/lib/quoin/node/bin/node
+      - -e
+      - "http.get('http://127.0.0.1:2381/readyz', (response) => process.exit(response.statusCode === 200 ? 0 : 1))"
+    interval: 10s
+    start_period: 1m
+
+x-environment: &environment
+  ETCD_ROOT_PASSWORD: ${ETCD_ROOT_PASSWORD:?set ETCD_ROOT_PASSWORD to the password for root}
+  ETCD_AUTOPILOT: "true"
+  ETCD_AUTO_COMPACTION_RETENTION: 24h
+  ETCD_DATA_DIR: /var/lib/quoin/data
+  ETCD_INITIAL_CLUSTER: a=http://a:2380,b=http://b:2380,c=http://c:2380
+  ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
+  ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
+  ETCD_LISTEN_METRICS_URLS: http://0.0.0.0:2381
+
+services:
+  a:
+    <<: *member
+    ports: ["127.0.0.1:2379:2379"]
+    volumes: ["a:/var/lib/quoin"]
+    environment:
+      <<: *environment
+      ETCD_NAME: a
+      ETCD_ADVERTISE_CLIENT_URLS: http://a:2379
+      ETCD_INITIAL_ADVERTISE_PEER_URLS: http://a:2380
+  b:
+    <<: *member
+    ports: ["127.0.0.1:22379:2379"]
+    volumes: ["b:/var/lib/quoin"]
+    environment:
+      <<: *environment
+      ETCD_NAME: b
+      ETCD_ADVERTISE_CLIENT_URLS: http://b:2379
+      ETCD_INITIAL_ADVERTISE_PEER_URLS: http://b:2380
+  c:
+    <<: *member
+    ports: ["127.0.0.1:32379:2379"]
+    volumes: ["c:/var/lib/quoin"]
+    environment:
+      <<: *environment
+      ETCD_NAME: c
+      ETCD_ADVERTISE_CLIENT_URLS: http://c:2379
+      ETCD_INITIAL_ADVERTISE_PEER_URLS: http://c:2380
+
+volumes:
+  a:
+  b:
+  c:

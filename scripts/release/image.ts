@@ -1,0 +1,117 @@
+/** The file system and the settings of Quoin's image, and of the variant that stands in for etcd's. */
+import { chmodSync, cpSync, existsSync, mkdirSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { API_VERSION, QUOIN_VERSION } from '../../src/wire/version.js';
+import { type Layer, layerOf, type RunConfig } from './oci.js';
+import { filesBelow, INSTALLED_AT, type Payload, PROGRAMS, useDirectLaunchers } from './payload.js';
+import { isNative, type Libraries, librariesOf, libraryFolders } from './runtime.js';
+import { copyFile, link, ReleaseError, run, writeFile } from './tools.js';
+
+/** Bitnami's image had this user, so its volumes stay usable. */
+const USER_ID = 1001;
+const HOME = '/var/lib/quoin';
+
+const ETCD_NAMES = { etcd: 'quoin', etcdctl: 'quoinctl', etcdutl: 'quoinutl' };
+
+/** No `ETCD_` variable is set, because the server refuses a flag whose variable is set too. */
+const COMMON = {
+  Env: ['PATH=/usr/local/bin', 'UV_THREADPOOL_SIZE=8'],
+  ExposedPorts: { '2379/tcp': {}, '2380/tcp': {} },
+  Labels: {
+    'org.opencontainers.image.title': 'Quoin',
+    'org.opencontainers.image.version': QUOIN_VERSION,
+    'org.opencontainers.image.licenses': 'Apache-2.0',
+  },
+};
+
+export interface Variant {
+  readonly repository: string;
+  readonly tag: string;
+  readonly config: RunConfig;
+}
+
+export const VARIANTS: readonly Variant[] = [
+  {
+    repository: 'quoin',
+    tag: QUOIN_VERSION,
+    config: {
+      ...COMMON,
+      User: `${USER_ID}:${USER_ID}`,
+      WorkingDir: HOME,
+      Volumes: { [HOME]: {} },
+      Cmd: ['quoin'],
+    },
+  },
+  // kubeadm and etcd-operator name no user, and read the tag as etcd's version.
+  {
+    repository: 'etcd',
+    tag: `${API_VERSION}-quoin.${QUOIN_VERSION}`,
+    config: { ...COMMON, User: '0:0', WorkingDir: '/', Cmd: ['/usr/local/bin/etcd'] },
+  },
+];
+
+const SYSTEM_FILES = {
+  'etc/passwd': `root:x:0:0::/root:/sbin/nologin\nquoin:x:${USER_ID}:${USER_ID}::${HOME}:/sbin/nologin\n`,
+  'etc/group': `root:x:0:\nquoin:x:${USER_ID}:\n`,
+  'etc/hosts': '127.0.0.1 localhost\n::1 localhost\n',
+  'etc/nsswitch.conf': 'hosts: files dns\n',
+};
+
+/** Distributions disagree on where the loader looks, so all those folders lead to one. */
+export function addLibraries(root: string, libraries: Libraries): void {
+  for (const [name, path] of libraries) copyFile(path, join(root, 'usr/lib', name), 0o755);
+  link(join(root, 'lib'), 'usr/lib');
+  link(join(root, 'lib64'), 'usr/lib');
+  link(join(root, 'usr/lib64'), 'lib');
+}
+
+function systemLibrariesOf({ folder, runtime }: Payload): Libraries {
+  const { architecture, prefix, ownLibraries } = runtime;
+  const modules = filesBelow(folder).filter((name) => name.endsWith('.node'));
+  const { found, missing } = librariesOf(
+    [runtime.path, ...modules.map((name) => join(folder, name))],
+    [join(folder, 'node/lib'), ...libraryFolders(architecture, prefix)],
+  );
+  if (missing.length > 0) {
+    const packages = ['libc6', 'libstdc++6', 'libatomic1'].map((name) => `${name}-${architecture}-cross`);
+    throw new ReleaseError(
+      `the image needs ${missing.join(', ')} for ${architecture}. On Debian or Ubuntu, install ${packages.join(' ')}`,
+    );
+  }
+  return new Map([...found].filter(([name]) => !ownLibraries.has(name)));
+}
+
+/** Mozilla's list, as Node.js has it. The list of the machine that builds may include private authorities. */
+function publicAuthorities({ runtime }: Payload): string {
+  const node = isNative(runtime.architecture) ? runtime.path : process.execPath;
+  return run(node, ['-p', 'tls.rootCertificates.join("\\n")']);
+}
+
+export function buildRoot(payload: Payload, root: string): void {
+  const installed = join(root, INSTALLED_AT);
+  cpSync(payload.folder, installed, { recursive: true });
+  useDirectLaunchers(installed);
+  const names = { ...Object.fromEntries(PROGRAMS.map((name) => [name, name])), ...ETCD_NAMES };
+  for (const [name, program] of Object.entries(names)) {
+    link(join(root, 'usr/local/bin', name), relative('/usr/local/bin', join(INSTALLED_AT, 'bin', program)));
+  }
+  addLibraries(root, systemLibrariesOf(payload));
+  for (const [path, source] of payload.runtime.systemScripts) copyFile(source, join(root, path));
+  for (const path of ['/usr/share/doc/libc6/copyright', '/usr/share/doc/libstdc++6/copyright'].filter(
+    existsSync,
+  )) {
+    copyFile(path, join(root, path));
+  }
+  for (const [path, text] of Object.entries(SYSTEM_FILES)) writeFile(join(root, path), text);
+  writeFile(join(root, 'etc/ssl/certs/ca-certificates.crt'), publicAuthorities(payload));
+  for (const path of ['tmp', 'var/lib']) mkdirSync(join(root, path), { recursive: true });
+  chmodSync(join(root, 'tmp'), 0o1777);
+}
+
+/** The second layer is only the user's folder, from which a container engine's new volume takes its owner. */
+export function layersOf(root: string): Layer[] {
+  const home = `${root}-home`;
+  mkdirSync(join(home, HOME), { recursive: true });
+  chmodSync(join(home, HOME), 0o700);
+  return [layerOf(root), layerOf(home, [HOME.slice(1)], USER_ID)];
+}

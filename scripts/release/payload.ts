@@ -1,0 +1,114 @@
+/** The folder that every kind of release contains: Quoin, its native modules, and Node.js in `node`. */
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { ARCHITECTURES, isNative, type Runtime } from './runtime.js';
+import { copyFile, REPOSITORY, ReleaseError, run, writeFile } from './tools.js';
+
+/** Where the image and the Debian package have it. */
+export const INSTALLED_AT = '/usr/lib/quoin';
+
+export const TOOLS = ['quoinctl', 'quoinutl', 'quoin-bench'];
+export const PROGRAMS = ['quoin', ...TOOLS];
+
+export interface Payload {
+  readonly folder: string;
+  readonly runtime: Runtime;
+}
+
+export function filesBelow(folder: string): string[] {
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  return names.filter((name) => statSync(join(folder, name)).isFile());
+}
+
+function copyFolder(source: string, target: string, isWanted: (name: string) => boolean): void {
+  for (const name of filesBelow(source).filter(isWanted)) copyFile(join(source, name), join(target, name));
+}
+
+/** Installs the locked dependencies for the architecture, without sources and without the binaries of other systems. */
+function addDependencies({ folder, runtime }: Payload, scratch: string): void {
+  const cpu = ARCHITECTURES[runtime.architecture].node;
+  for (const name of ['package.json', 'package-lock.json'])
+    copyFile(join(REPOSITORY, name), join(scratch, name));
+  const platform = [`--cpu=${cpu}`, '--os=linux', '--libc=glibc'];
+  run(
+    'npm',
+    ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', ...platform],
+    scratch,
+  );
+  // Each package has a binary for Node-API, which works with every release of Node.js.
+  const isOwnBinary = (name: string): boolean => name.includes(`linux-${cpu}`) && !/musl|\babi\d/.test(name);
+  copyFolder(join(scratch, 'node_modules'), join(folder, 'node_modules'), (name) => {
+    if (name.startsWith('.')) return false;
+    return name.endsWith('.node')
+      ? isOwnBinary(name)
+      : /\.([cm]?js|json)$|^(licen[cs]e|notice)/i.test(basename(name));
+  });
+}
+
+/** V8 accepts only a code cache of its own. Without one the programs start a little later. */
+function compileForRuntime({ folder, runtime }: Payload): void {
+  const compiler = pathToFileURL(join(REPOSITORY, 'dist/src/node/compiled-file.js')).href;
+  const built = join(folder, 'dist/package');
+  for (const name of filesBelow(built).filter((each) => each.endsWith('.v8'))) {
+    rmSync(join(built, name));
+    if (!isNative(runtime.architecture)) continue;
+    const code = `import(${JSON.stringify(compiler)}).then(({ compileFile }) => compileFile(process.argv[1]))`;
+    run(runtime.path, ['-e', code, join(built, name.replace(/\.v8$/, ''))]);
+  }
+}
+
+/** Debugging information is a tenth of the size. `strip` knows only this machine's architecture. */
+function stripLibraries({ folder, runtime }: Payload): void {
+  if (!isNative(runtime.architecture)) return;
+  for (const name of filesBelow(folder).filter((each) => /\.node$|\.so[.\d]*$/.test(each))) {
+    const path = join(folder, name);
+    if (run('readelf', ['--wide', '--sections', path]).includes('.debug_info'))
+      run('strip', ['--strip-debug', path]);
+  }
+}
+
+export function buildPayload(runtime: Runtime, scratch: string): Payload {
+  const folder = join(scratch, 'payload');
+  const payload = { folder, runtime };
+  for (const part of ['dist/package', 'dist/lab', 'dist/console', 'bin']) {
+    if (!existsSync(join(REPOSITORY, part)))
+      throw new ReleaseError(`${part} is missing: run "npm run build"`);
+    copyFolder(join(REPOSITORY, part), join(folder, part), (name) => !/\.d\.c?ts$/.test(name));
+  }
+  for (const name of ['package.json', 'LICENSE']) copyFile(join(REPOSITORY, name), join(folder, name));
+  copyFile(runtime.path, join(folder, 'node/bin/node'), 0o755);
+  for (const [name, path] of runtime.ownLibraries) copyFile(path, join(folder, 'node/lib', name));
+  const licence = join(runtime.prefix, 'LICENSE');
+  if (existsSync(licence)) copyFile(licence, join(folder, 'node/LICENSE'));
+  addDependencies(payload, join(scratch, 'dependencies'));
+  stripLibraries(payload);
+  compileForRuntime(payload);
+  return payload;
+}
+
+function replaceFirstLine(path: string, text: string): void {
+  writeFile(
+    path,
+    readFileSync(path, 'utf8').replace(/.*/, () => text),
+    0o755,
+  );
+}
+
+/** Makes the programs in a copy of the payload start the Node.js beside them, wherever the copy is and through any link. */
+export function useShellLaunchers(folder: string): void {
+  const nodeFolder = '$(dirname "$(readlink -f "$0")")/../node/bin';
+  // The shell runs the second line, and for Node.js it is a string and a comment.
+  for (const name of TOOLS) {
+    replaceFirstLine(join(folder, 'bin', name), `#!/bin/sh\n':' //; exec "${nodeFolder}/node" "$0" "$@"`);
+  }
+  replaceFirstLine(join(folder, 'bin/quoin'), `#!/bin/sh\n':' //; PATH="${nodeFolder}:$PATH"`);
+}
+
+/** The same for a copy at {@link INSTALLED_AT} on a system without a shell. */
+export function useDirectLaunchers(folder: string): void {
+  // The signal would open the debugger. The server passes this option on when it executes itself again.
+  const firstLine = `#!${INSTALLED_AT}/node/bin/node --disable-sigusr1`;
+  for (const name of TOOLS) replaceFirstLine(join(folder, 'bin', name), firstLine);
+  writeFile(join(folder, 'bin/quoin'), `${firstLine}\nrequire('./quoin.cjs');\n`, 0o755);
+}
