@@ -1,0 +1,72 @@
+{{/* The rules that the schema cannot explain in words. */}}
+{{- define "quoin.check" -}}
+{{- $values := .Values }}
+{{- $name := include "quoin.fullname" . }}
+{{- if or (gt (len $name) 52) (not (regexMatch "^[a-z]([a-z0-9-]*[a-z0-9])?$" $name)) }}
+  {{- fail (printf "The name %q must be a DNS label of at most 52 characters that begins with a letter. Set fullnameOverride." $name) }}
+{{- end }}
+{{- if regexMatch "^bitnami[a-z]*/etcd$" $values.image.repository }}
+  {{- fail "This chart needs Quoin's image. Remove Bitnami's image.registry, image.repository and image.tag from your values." }}
+{{- end }}
+{{- if ($values.disasterRecovery | default dict).enabled }}
+  {{- fail "disasterRecovery is replaced by a continuous backup. Set backup.url or backup.existingClaim instead." }}
+{{- end }}
+{{- if ($values.startFromSnapshot | default dict).enabled }}
+  {{- fail "startFromSnapshot is not supported. A release that has data does not need it, and restore.enabled starts from a backup." }}
+{{- end }}
+{{- if and $values.backup.url $values.backup.existingClaim }}
+  {{- fail "Set only one of backup.url and backup.existingClaim." }}
+{{- end }}
+{{- with $values.restore }}
+  {{- if and .enabled (not .from) (not (include "quoin.backupUrl" $)) }}
+    {{- fail "restore.enabled needs restore.from, backup.url or backup.existingClaim." }}
+  {{- end }}
+  {{- if and (not .enabled) (or .from .toTime .toRevision .timeline) }}
+    {{- fail "The values under restore need restore.enabled=true." }}
+  {{- end }}
+  {{- if and .toTime .toRevision }}
+    {{- fail "Set only one of restore.toTime and restore.toRevision." }}
+  {{- end }}
+{{- end }}
+{{- with $values.auth.token }}
+  {{- if and (include "quoin.tokenSecret" $) (not .privateKey.existingSecret) (not (regexMatch "^[RP]S" .signMethod)) }}
+    {{- fail (printf "auth.token.signMethod=%s needs auth.token.privateKey.existingSecret, because the chart generates RSA keys." .signMethod) }}
+  {{- end }}
+{{- end }}
+{{- range $side := list "client" "peer" }}
+  {{- $tls := get $values.auth $side }}
+  {{- $sources := compact (list $tls.existingSecret $tls.useAutoTLS $tls.certManager.issuerRef) }}
+  {{- if gt (len $sources) 1 }}
+    {{- fail (printf "Set only one of existingSecret, useAutoTLS and certManager.issuerRef under auth.%s." $side) }}
+  {{- end }}
+  {{- if and (not $tls.secureTransport) (or $sources (and $tls.enableAuthentication (eq $side "client"))) }}
+    {{- fail (printf "The TLS values under auth.%s need auth.%s.secureTransport=true." $side $side) }}
+  {{- end }}
+  {{- if and $tls.useAutoTLS $tls.enableAuthentication }}
+    {{- fail (printf "auth.%s.useAutoTLS needs auth.%s.enableAuthentication=false, because nobody can verify such certificates." $side $side) }}
+  {{- end }}
+  {{- if and $tls.certManager.issuerRef (not $tls.certManager.issuerRef.name) }}
+    {{- fail (printf "auth.%s.certManager.issuerRef needs a name." $side) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Refuses upgrades that would break the running cluster. */}}
+{{- define "quoin.checkUpgrade" -}}
+{{- $name := include "quoin.fullname" . }}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
+{{- range dig "spec" "template" "spec" "containers" list $running }}
+  {{- range .env }}
+    {{- if and (eq .name "ETCD_INITIAL_ADVERTISE_PEER_URLS") (ne (hasPrefix "https" .value) $.Values.auth.peer.secureTransport) }}
+      {{- fail "auth.peer.secureTransport cannot change in a running cluster. Keep it, or restore a backup into a new release." }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- if and .Release.IsUpgrade .Chart.IsRoot (not $running) }}
+  {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+    {{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) $.Release.Name }}
+      {{- fail (printf "This upgrade would replace the cluster %s with an empty one named %s. Keep nameOverride and fullnameOverride. For a release of Bitnami's chart, pass values-bitnami.yaml." .metadata.name $name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
