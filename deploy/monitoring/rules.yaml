@@ -1,5 +1,102 @@
 # Prometheus alerting rules for Quoin. They assume that the members of one cluster share the labels `namespace` and `job`.
+# Each runbook is a path in Quoin's repository.
 groups:
+  - name: quoin
+    rules:
+      - alert: QuoinNoLeader
+        expr: etcd_server_has_leader == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The member {{ $labels.instance }} has no leader.
+          runbook: docs/OPERATING.md#a-member-is-down-or-has-no-leader
+      - alert: QuoinClusterDown
+        expr: max by (namespace, job) (max_over_time(etcd_server_has_leader[1d])) unless on (namespace, job) etcd_server_has_leader
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: No member of {{ $labels.job }} can be scraped.
+          runbook: docs/OPERATING.md#a-member-is-down-or-has-no-leader
+      - alert: QuoinMemberDown
+        expr: count by (namespace, job, To) (etcd_network_active_peers == 0) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The member {{ $labels.To }} of {{ $labels.job }} is down or cut off.
+          runbook: docs/OPERATING.md#a-member-is-down-or-has-no-leader
+      - alert: QuoinLeaderChanges
+        expr: max by (namespace, job) (increase(etcd_server_leader_changes_seen_total[15m])) > 4
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The leader of {{ $labels.job }} changes often.
+          runbook: docs/OPERATING.md#a-member-is-slow
+      - alert: QuoinProposalsFail
+        expr: increase(etcd_server_proposals_failed_total[15m]) > 5
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Writes keep failing on {{ $labels.instance }}.
+          runbook: docs/OPERATING.md#a-member-is-slow
+      - alert: QuoinSlowDisk
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The disk of {{ $labels.instance }} is slow.
+          runbook: docs/OPERATING.md#a-member-is-slow
+      - alert: QuoinSlowApply
+        expr: rate(etcd_server_slow_apply_total[5m]) > 0.1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Many requests are slow to apply on {{ $labels.instance }}.
+          runbook: docs/OPERATING.md#a-member-is-slow
+      - alert: QuoinEventLoopBusy
+        expr: nodejs_eventloop_lag_p99_seconds > 0.2 and on (namespace, job, instance) etcd_server_has_leader
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The member {{ $labels.instance }} is short of CPU time.
+          runbook: docs/OPERATING.md#a-member-is-slow
+      - alert: QuoinFewDescriptors
+        expr: process_open_fds / process_max_fds > 0.8 and on (namespace, job, instance) etcd_server_has_leader
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The member {{ $labels.instance }} is running out of file descriptors.
+          runbook: docs/OPERATING.md#a-member-is-slow
+      - alert: QuoinAlarmRaised
+        expr: max by (namespace, job, alarm_type) (etcd_debugging_server_alarms) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: The alarm {{ $labels.alarm_type }} stops the writes to {{ $labels.job }}.
+          runbook: docs/OPERATING.md#alarms
+      - alert: QuoinQuotaNearlyUsed
+        expr: max by (namespace, job) (etcd_mvcc_db_total_size_in_use_in_bytes / (etcd_server_quota_backend_bytes > 0)) > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The data of {{ $labels.job }} takes {{ $value | humanizePercentage }} of the quota.
+          runbook: docs/OPERATING.md#alarms
+      - alert: QuoinFilesRepaired
+        expr: time() - quoin_automatic_action_last_timestamp_seconds{action=~"repair-.+"} < 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: The member {{ $labels.instance }} has repaired damaged files.
+          runbook: docs/OPERATING.md#damaged-files
   - name: quoin-backup
     rules:
       - alert: QuoinBackupBehind
