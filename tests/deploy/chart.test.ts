@@ -1,0 +1,161 @@
+/** What the Helm chart renders. `npm run kubernetes` runs it. */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { parse, parseAllDocuments } from 'yaml';
+import { readServerConfig, type ServerConfig } from '../../src/embed/config/server-config.js';
+import { QUOIN_VERSION } from '../../src/wire/version.js';
+import { REPOSITORY_ROOT, runCommand, tempDir } from '../harness/index.js';
+import { skipWithout } from './release-files.js';
+
+const CHART = join(REPOSITORY_ROOT, 'deploy/helm/quoin');
+const RULES = join(REPOSITORY_ROOT, 'deploy/monitoring/rules.yaml');
+const BITNAMI = `--values=${CHART}/values-bitnami.yaml`;
+
+/** Rendered objects by kind and name, as in `Service/db-quoin`. */
+type Objects = Record<string, ReturnType<typeof parse>>;
+
+/** Words that are not flags are values to set. */
+async function helm(command: readonly string[], words: readonly string[]): Promise<string> {
+  const flags = words.map((word) => (word.startsWith('--') ? word : `--set=${word}`));
+  const { code, stdout, stderr } = await runCommand('helm', [...command, CHART, ...flags], {
+    timeoutMs: 120_000,
+  });
+  if (code !== 0) throw new Error(stdout + stderr);
+  return stdout;
+}
+
+async function render(...words: string[]): Promise<Objects> {
+  const text = await helm(['template', '--namespace=apps', 'db'], words);
+  const objects = parseAllDocuments(text).map((document) => document.toJS());
+  return Object.fromEntries(objects.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
+}
+
+const setOf = (objects: Objects) => Object.values(objects).find(({ kind }) => kind === 'StatefulSet').spec;
+
+/** Gives the first pod's variables to the server's own parser, and checks that every file that they name is mounted. */
+function configOf(objects: Objects): ServerConfig {
+  const { env, volumeMounts } = setOf(objects).template.spec.containers[0];
+  const size = join(tempDir('chart'), 'size');
+  writeFileSync(size, '3');
+  const environment: Record<string, string> = {};
+  const pod = setOf(objects).serviceName.replace('headless', '0');
+  for (const { name, value = '' } of env) {
+    assert.equal(environment[name], undefined, `${name} is set twice`);
+    for (const [folder] of value.matchAll(/\/etc\/quoin\/\w+|\/var\/\w+\/quoin/g)) {
+      assert.ok(
+        volumeMounts.some(({ mountPath }: { mountPath: string }) => mountPath === folder),
+        `${folder} is not mounted`,
+      );
+    }
+    environment[name] = /(SIZE|PASSWORD)_FILE$/.test(name) ? size : value.replace('$(POD_NAME)', pod);
+  }
+  const command = readServerConfig([], environment);
+  assert.ok(command.kind === 'run');
+  assert.deepEqual(
+    command.flags.notes.filter(({ level }) => level !== 'info'),
+    [],
+  );
+  return command.config;
+}
+
+const MISTAKES: readonly (readonly [values: string, error: RegExp])[] = [
+  ['replicaCount=2', /replicaCount.*1, 3, 5/],
+  ['replicas=3', /'?replicas'? (is )?not allowed/],
+  ['backup.retention=7d', /retention/],
+  ['backup.url=/backups', /backup.url/],
+  ['backup.url=s3://a,backup.existingClaim=b', /only one of backup.url/],
+  ['restore.enabled=true', /needs restore.from/],
+  ['restore.toRevision=4', /need restore.enabled=true/],
+  ['auth.client.existingSecret=a', /need auth.client.secureTransport=true/],
+  ['auth.peer.useAutoTLS=true', /enableAuthentication=false/],
+  ['auth.peer.existingSecret=a,auth.peer.certManager.issuerRef.name=b', /only one of existingSecret/],
+  ['image.repository=bitnamilegacy/etcd', /needs Quoin's image/],
+  ['disasterRecovery.enabled=true', /continuous backup/],
+  [`fullnameOverride=${'a'.repeat(53)}`, /at most 52 characters/],
+];
+
+describe('the chart', { skip: skipWithout('helm'), concurrency: 2 }, () => {
+  test('passes lint, and has the version of the package', async () => {
+    await helm(['lint', '--strict'], []);
+    const { version, appVersion } = parse(readFileSync(join(CHART, 'Chart.yaml'), 'utf8'));
+    assert.deepEqual([version, appVersion], [QUOIN_VERSION, QUOIN_VERSION]);
+  });
+
+  test('gives three protected members by default, whose pods do not change with their number', async () => {
+    const [three, five] = await Promise.all([render(), render('replicaCount=5')]);
+    const { rootPassword, peerTls, autopilot } = configOf(three);
+    assert.ok(rootPassword !== undefined && peerTls.clientCertAuth);
+    assert.deepEqual(autopilot?.candidates.get('db-quoin-2'), [
+      'https://db-quoin-2.db-quoin-headless.apps.svc.cluster.local:2380',
+    ]);
+    assert.equal(three['PodDisruptionBudget/db-quoin'].spec.maxUnavailable, 1);
+    const rules: { ports: { port: number }[]; from?: object }[] =
+      three['NetworkPolicy/db-quoin'].spec.ingress;
+    assert.deepEqual(
+      rules.filter(({ from }) => from === undefined).flatMap(({ ports }) => ports),
+      [{ port: 2379 }, { port: 2381 }],
+    );
+    assert.deepEqual(
+      [setOf(three).replicas, setOf(five).replicas, five['ConfigMap/db-quoin-cluster'].data.size],
+      [3, 5, '5'],
+    );
+    assert.deepEqual(setOf(five).template, setOf(three).template);
+  });
+
+  test('takes certificates from secrets and from cert-manager', async () => {
+    const objects = await render(
+      'auth.client.secureTransport=true,auth.client.existingSecret=own,auth.client.certFilename=cert.pem',
+      'auth.peer.certManager.issuerRef.name=internal,auth.rbac.existingSecret=password',
+    );
+    const { clientTls, peerTls } = configOf(objects);
+    assert.deepEqual([clientTls.certFile, clientTls.trustedCaFile], ['/etc/quoin/client/cert.pem', '']);
+    assert.deepEqual(peerTls.allowedNames, [objects['Certificate/db-quoin-peer-tls'].spec.commonName]);
+    assert.deepEqual(
+      Object.keys(objects).filter((name) => name.startsWith('Secret/')),
+      [],
+    );
+  });
+
+  test('passes on backup, restore, monitoring and extra variables', async () => {
+    const objects = await render(
+      'backup.url=s3://bucket/db,backup.keySecret=key,backup.credentialsSecret=aws,backup.retention=0',
+      'restore.enabled=true,metrics.serviceMonitor.enabled=true,podAntiAffinityPreset=hard',
+      'extraEnvVars[0].name=ETCD_LOG_LEVEL,extraEnvVars[0].value=debug,priorityClassName=high',
+      '--set-json=restore.toRevision=12000000',
+      `--set-file=metrics.prometheusRule.file=${RULES}`,
+    );
+    const { backup, restore, logLevel } = configOf(objects);
+    assert.deepEqual(
+      [backup?.url, backup?.retentionMs, restore?.url, logLevel],
+      ['s3://bucket/db', 0, 's3://bucket/db', 'debug'],
+    );
+    assert.deepEqual(restore?.target, { kind: 'revision', revision: 12_000_000 });
+    assert.equal(setOf(objects).template.spec.priorityClassName, 'high');
+    assert.deepEqual(objects['PrometheusRule/db-quoin'].spec, parse(readFileSync(RULES, 'utf8')));
+    assert.deepEqual(objects['ServiceMonitor/db-quoin'].spec.selector, setOf(objects).selector);
+  });
+
+  test("keeps the names and values of Bitnami's chart", async () => {
+    const objects = await render(
+      BITNAMI,
+      'auth.rbac.create=false,auth.rbac.allowNoneAuthentication=true,auth.token.enabled=false',
+      'persistence.storageClass=fast',
+    );
+    const { selector, serviceName, volumeClaimTemplates } = objects['StatefulSet/db-etcd'].spec;
+    assert.deepEqual(Object.values(selector.matchLabels), ['etcd', 'db', 'etcd']);
+    assert.equal(serviceName, 'db-etcd-headless');
+    const spec = {
+      accessModes: ['ReadWriteOnce'],
+      resources: { requests: { storage: '8Gi' } },
+      storageClassName: 'fast',
+    };
+    assert.deepEqual(volumeClaimTemplates, [{ metadata: { name: 'data' }, spec }]);
+    const { rootPassword, autoCompaction } = configOf(objects);
+    assert.deepEqual([rootPassword, autoCompaction], [undefined, undefined]);
+  });
+
+  for (const [values, error] of MISTAKES)
+    test(`refuses ${values}`, () => assert.rejects(render(values), error));
+});

@@ -1,0 +1,181 @@
+/** The life of a release under writes, from its installation to a restore. Nothing here changes the membership itself. */
+import assert from 'node:assert/strict';
+import { randomBytes, X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import { connect } from 'node:tls';
+import { httpGet, sleep } from '../harness/index.js';
+import { apply, CHART, field, helm, kubectl, run, secret, step, until } from './commands.js';
+import { ctr, QUOIN_IMAGE } from './images.js';
+import { Release } from './release.js';
+import { Writer } from './writer.js';
+
+/** The archive is written every second. The rest allows for a busy machine. */
+const BACKUP_LOSS_MS_MAX = 5000;
+
+const BACKUP = ['--set=backup.existingClaim=archive', '--set=backup.keySecret=archive-key'];
+
+const ALL = '--selector=app.kubernetes.io/instance=quoin';
+
+const release = new Release('quoin');
+
+const upgrade = (...flags: string[]): Promise<string> =>
+  helm('upgrade', 'quoin', CHART, '--reuse-values', ...flags);
+
+async function install(): Promise<void> {
+  await helm('install', 'quoin', CHART);
+  const password = await secret('quoin', 'etcd-root-password');
+  release.options = { user: { name: 'root', password } };
+  await release.settle(3);
+  await assert.rejects(
+    release.use((client) => client.get('key'), {}),
+    /user name is empty/,
+  );
+  assert.equal(
+    await kubectl('exec', 'quoin-0', '--', 'etcdctl', `--user=root:${password}`, 'put', 'a', 'b'),
+    'OK',
+  );
+}
+
+async function deleteVolume(): Promise<void> {
+  const before = await release.memberIds();
+  await kubectl('delete', 'pvc/data-quoin-0', 'pod/quoin-0');
+  await release.settle(3);
+  assert.notEqual((await release.memberIds()).get('quoin-0'), before.get('quoin-0'));
+}
+
+/** Overwrites the file of a running member, except for its two meta pages. */
+async function corruptDatabase(): Promise<void> {
+  const file = openSync(join(await release.dataDirOf(2), 'member/db'), 'r+');
+  const noise = randomBytes(fstatSync(file).size - 8192);
+  writeSync(file, noise, 0, noise.length, 8192);
+  closeSync(file);
+  await until(async () => {
+    const { body } = await httpGet(`http://${release.hostOf(2)}:2381/metrics`);
+    assert.match(body, /^quoin_automatic_actions_total\{action="repair-/m);
+  });
+}
+
+async function scale(size: number): Promise<void> {
+  const kept = (await release.podIds()).slice(0, size);
+  await upgrade(`--set=replicaCount=${size}`);
+  await release.settle(size);
+  assert.deepEqual((await release.podIds()).slice(0, kept.length), kept, 'scaling has restarted a pod');
+}
+
+async function upgradeImage(): Promise<void> {
+  const spec = { accessModes: ['ReadWriteMany'], resources: { requests: { storage: '1Gi' } } };
+  await apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'archive' }, spec });
+  await kubectl(
+    'create',
+    'secret',
+    'generic',
+    'archive-key',
+    `--from-literal=backup.key=${randomBytes(32).toString('hex')}`,
+  );
+  await ctr('tag', QUOIN_IMAGE, 'localhost/quoin:next');
+  await assert.rejects(
+    upgrade('--set=auth.peer.secureTransport=false'),
+    /cannot change in a running cluster/,
+  );
+  const before = await release.podIds();
+  await upgrade('--set=image.tag=next', ...BACKUP);
+  await release.settle(3);
+  assert.deepEqual(
+    (await release.podIds()).filter((id) => before.includes(id)),
+    [],
+  );
+}
+
+async function rotateCertificates(): Promise<void> {
+  const pods = await release.podIds();
+  const issued = (): Promise<string> => secret('quoin-peer-tls', 'tls.crt');
+  const before = await issued();
+  await upgrade();
+  const [cert, key, ca] = await Promise.all([
+    issued(),
+    secret('quoin-peer-tls', 'tls.key'),
+    secret('quoin-peer-tls', 'ca.crt'),
+  ]);
+  assert.notEqual(cert, before);
+  for (const number of [0, 1, 2]) {
+    await until(async () => {
+      const socket = connect({ host: release.hostOf(number), port: 2380, cert, key, ca });
+      await once(socket, 'secureConnect');
+      const { serialNumber } = socket.getPeerCertificate();
+      socket.destroy();
+      assert.equal(serialNumber, new X509Certificate(cert).serialNumber);
+    });
+  }
+  assert.deepEqual(await release.podIds(), pods);
+}
+
+/** Two members cannot be scheduled for a while. */
+async function outlastLostQuorum(): Promise<void> {
+  await kubectl('cordon', 'node');
+  await kubectl('delete', 'pod/quoin-0', 'pod/quoin-2');
+  const statusOf = async (path: string) =>
+    (await httpGet(`http://${release.hostOf(1)}:2381/${path}`, 30_000)).status;
+  await until(async () => assert.equal(await statusOf('readyz'), 503));
+  for (let probe = 0; probe < 5; probe++) {
+    assert.equal(await statusOf('livez'), 200);
+    await sleep(3000);
+  }
+  await kubectl('uncordon', 'node');
+}
+
+/** The new release also requires TLS and certificates from its clients. */
+async function restore(writer: Writer): Promise<string> {
+  // As in a disaster, the members get no time for a last upload. They are frozen and then killed.
+  const ids = await field('pods', '.items[*].status.containerStatuses[0].containerID');
+  const freeze = (id: string) => run('ctr', ['--namespace=k8s.io', 'tasks', 'kill', '--signal=SIGSTOP', id]);
+  await Promise.all(ids.replaceAll('containerd://', '').split(' ').map(freeze));
+  await kubectl('cordon', 'node');
+  await kubectl('delete', 'pods', ALL, '--grace-period=1');
+  await writer.stop();
+  await helm('uninstall', 'quoin');
+  await kubectl('delete', 'pvc,secret', ALL);
+  await kubectl('uncordon', 'node');
+  const clientTls = ['secureTransport', 'enableAuthentication'].map(
+    (name) => `--set=auth.client.${name}=true`,
+  );
+  const password = `--set=auth.rbac.rootPassword=${release.options.user!.password}`;
+  await helm('install', 'quoin', CHART, ...BACKUP, '--set=restore.enabled=true', password, ...clientTls);
+  const [ca, cert, key] = await Promise.all(
+    ['ca.crt', 'tls.crt', 'tls.key'].map((name) => secret('quoin-client-tls', name)),
+  );
+  release.options = { ...release.options, tls: { ca, cert, key } };
+  await release.settle(3);
+  await release.agree(3);
+  const lost = await writer.agesOfLost();
+  const oldestMs = Math.max(0, ...lost);
+  assert.ok(oldestMs <= BACKUP_LOSS_MS_MAX, `a write is lost that was ${oldestMs} ms old`);
+  await release.use((client) => client.put('restored', 'yes'));
+  return `${lost.length} writes of the last ${oldestMs} ms are missing`;
+}
+
+export async function chartLife(): Promise<void> {
+  await step('helm install without values', install);
+  const writer = new Writer(release);
+  const disturb = (title: string, act: () => Promise<unknown>, size = 3): Promise<void> =>
+    step(title, async () => {
+      await act();
+      await release.settle(size);
+      await release.agree(size);
+      return writer.check();
+    });
+  await disturb('delete a pod', () => kubectl('delete', 'pod/quoin-1'));
+  await disturb('delete a volume', deleteVolume);
+  await disturb('corrupt a database', corruptDatabase);
+  await disturb('scale to 5', () => scale(5), 5);
+  await disturb('scale to 3', () => scale(3));
+  await disturb('scale to 1', () => scale(1), 1);
+  await disturb('scale to 3, onto the old volumes', () => scale(3));
+  await disturb('upgrade the image and turn the backup on', upgradeImage);
+  await disturb('rotate the certificates', rotateCertificates);
+  await disturb('stay alive without a quorum', outlastLostQuorum);
+  await disturb('delete all pods at once', () => kubectl('delete', 'pods', ALL));
+  await step('delete everything and restore the backup', () => restore(writer));
+  await helm('uninstall', 'quoin');
+}

@@ -1,0 +1,57 @@
+/** The command-line tools of Kubernetes, and the steps of a scenario. Time limits allow for a very busy machine. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { REPOSITORY_ROOT, runCommand, sleep } from '../harness/index.js';
+
+export const CHART = join(REPOSITORY_ROOT, 'deploy/helm/quoin');
+export const ADMIN_CONFIG = '/etc/kubernetes/super-admin.conf';
+
+const PATIENCE_MS = 360_000;
+
+export async function run(program: string, words: readonly string[], input = ''): Promise<string> {
+  const options = { env: { KUBECONFIG: ADMIN_CONFIG }, input, timeoutMs: PATIENCE_MS };
+  const { code, stdout, stderr } = await runCommand(program, words, options);
+  assert.equal(code, 0, `${program} ${words.join(' ')}: ${stderr}`);
+  return stdout.trim();
+}
+
+export const kubectl = (...words: string[]): Promise<string> => run('kubectl', words);
+export const helm = (...words: string[]): Promise<string> => run('helm', words);
+
+export async function apply(...items: object[]): Promise<void> {
+  await run('kubectl', ['apply', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+}
+
+export const field = (object: string, path: string): Promise<string> =>
+  kubectl('get', object, '-o', `jsonpath={${path}}`);
+
+export async function secret(name: string, key: string): Promise<string> {
+  return Buffer.from(
+    await field(`secret/${name}`, `.data.${key.replaceAll('.', '\\.')}`),
+    'base64',
+  ).toString();
+}
+
+/** Repeats `attempt` until it does not throw. The pauses are long, because most attempts start a program. */
+export async function until<T>(attempt: () => T | Promise<T>): Promise<T> {
+  const deadline = Date.now() + PATIENCE_MS;
+  for (;;) {
+    try {
+      return await attempt();
+    } catch (error) {
+      if (Date.now() > deadline) throw error;
+      await sleep(1500);
+    }
+  }
+}
+
+/** Prints the step with its duration and with what it reports. */
+export async function step(title: string, act: () => Promise<unknown>): Promise<void> {
+  const began = Date.now();
+  const result = await act().catch((error: unknown) => {
+    console.log(`FAIL ${title}`);
+    throw error;
+  });
+  const seconds = Math.round((Date.now() - began) / 1000);
+  console.log(`ok   ${title} (${seconds} s)${typeof result === 'string' ? `: ${result}` : ''}`);
+}
