@@ -132,7 +132,14 @@ export function gapsOf(facts: Facts, hashes: boolean): string[] {
     ],
     [without(({ clockAheadMs }) => clockAheadMs !== undefined), 'the clock: /version cannot be read'],
     [without(({ flags }) => flags !== undefined), 'settings: /debug/vars cannot be read'],
-    [hashes ? without(({ hash }) => hash !== undefined) : '', 'the data: no hash was returned in time'],
+    [
+      hashes ? without(({ hash, isLearner }) => hash !== undefined || isLearner) : '',
+      'the data: no hash was returned in time',
+    ],
+    [
+      hashes ? without(({ hash, isLearner }) => hash !== undefined || !isLearner) : '',
+      'the data: a learner does not report its hash',
+    ],
   ] as const;
   const gaps = lacks.filter(([names]) => names !== '').map(([names, what]) => `${names}: ${what}`);
   if (answering.length > 0 && facts.isAuthEnabled === undefined)

@@ -1,6 +1,7 @@
 /** Every trouble as the facts show it: exactly its findings come, and none in a cluster that is well. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { gapsOf } from '../../../src/ctl/doctor/report.js';
 import { diagnose } from '../../../src/doctor/diagnose.js';
 import type { Facts, MemberFacts } from '../../../src/doctor/facts.js';
 import {
@@ -293,5 +294,16 @@ test('a member that others are connected with is not taken for dead', () => {
   assert.deepEqual(
     findings.map(({ code }) => code),
     ['advertised-url-wrong'],
+  );
+});
+
+test('a learner without a hash is not reported as slow', () => {
+  const gaps = gapsOf(factsOf([a, b, { ...c, hash: undefined }, { ...learner, hash: undefined }]), true);
+  assert.deepEqual(
+    gaps.filter((gap) => gap.includes('the data')),
+    [
+      `${c.name}: the data: no hash was returned in time`,
+      `${learner.name}: the data: a learner does not report its hash`,
+    ],
   );
 });
