@@ -8,9 +8,10 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const POLL_MS = 500;
+const PANE_MS = 700;
 const [origin, token] = process.argv.slice(2) as [string, string];
 
-async function call(name: string, body: object): Promise<{ next: string }> {
+async function call(name: string, body: object): Promise<{ next: string; revision: number }> {
   const headers = { 'content-type': 'application/json', 'x-quoin-session': token };
   const sent = request(`${origin}/api/${name}`, { method: 'POST', headers }).end(JSON.stringify(body));
   const [response] = (await once(sent, 'response')) as [IncomingMessage];
@@ -25,6 +26,14 @@ async function poll(): Promise<void> {
   for (; isOn; await sleep(POLL_MS)) await call('overview', { sinceMs: Date.now() });
 }
 
+/** The pane beside the search follows the number of keys and the latest changes. */
+async function followPane(): Promise<void> {
+  for (let after = 0; isOn; await sleep(PANE_MS)) {
+    await call('children', { prefix: '', separator: '', start: '', limit: 1 });
+    after = (await call('history', { key: '', isPrefix: true, isBrief: true, before: 0, after })).revision;
+  }
+}
+
 async function search(): Promise<void> {
   for (let start = ''; isOn; )
     start = (await call('search', { pattern: 'absent', inValues: true, start, revision: 0 })).next;
@@ -32,7 +41,7 @@ async function search(): Promise<void> {
 
 process.on('message', async (wanted: boolean) => {
   isOn = wanted;
-  if (isOn) running = Promise.all([poll(), search()]);
+  if (isOn) running = Promise.all([poll(), followPane(), search()]);
   else await running;
   process.send!(isOn);
 });

@@ -34,6 +34,7 @@ const WRITERS = 16;
 const PUTS_PER_SECOND = 1000;
 const ROUND_MS = 3000;
 const SCROLL_FRAMES = 240;
+const PATIENCE_MS = 30_000;
 const KINDS = ['pods', 'events', 'leases', 'configmaps'];
 
 type Client = ReturnType<typeof connect>;
@@ -65,13 +66,15 @@ async function fill(client: Client): Promise<void> {
   })().catch(() => {});
 }
 
-/** Runs `action` in the page, and returns the time until `condition` holds at a frame. */
+/** Runs `action` in the page, and returns the time until a frame in which `condition` holds has been painted. */
 function timeInPage(page: Page, action: string, condition: string): Promise<number> {
-  return page.evaluate(`new Promise((resolve) => {
+  return page.evaluate(`new Promise((resolve, reject) => {
+    setTimeout(reject, ${PATIENCE_MS}, new Error('the page does not show the result'));
     const began = performance.now();
     ${action};
-    const look = () => (${condition}) ? resolve(performance.now() - began) : requestAnimationFrame(look);
-    look();
+    const end = () => resolve(performance.now() - began);
+    const look = () => (${condition}) ? scheduler.postTask(end, { priority: 'user-blocking' }) : requestAnimationFrame(look);
+    requestAnimationFrame(look);
   })`);
 }
 
@@ -81,6 +84,9 @@ const rowNamed = (name: string): string =>
 async function measureTree(page: Page): Promise<string[][]> {
   await visit(page, '#/keys');
   await sees(page.getByRole('tree'), 'pods/');
+  // The screen finishes loading first, as it does before a person can click.
+  await page.getByTestId('revision').first().waitFor();
+  await sleep(300);
   const times: number[] = [];
   for (const kind of [...KINDS, ...KINDS]) {
     times.push(await timeInPage(page, `${rowNamed(`${kind}/`)}.click()`, rowNamed('team-0/')));

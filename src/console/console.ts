@@ -132,7 +132,7 @@ export class Console {
     if (session.isOverviewOnly && picture.leader !== undefined)
       session.isOverviewOnly = !(await source.users!.catchUp());
     const { isOverviewOnly, user } = session;
-    const isRoot = user === undefined || (!isOverviewOnly && source.users!.isRoot(user));
+    const isRoot = user === undefined ? !picture.lacksRoot : !isOverviewOnly && source.users!.isRoot(user);
     const members = facts.members.map((member) => {
       const row = rowOf(picture, member);
       const lastSeenMs = row.state === 'down' ? monitor.lastSeenMs(member) : undefined;
@@ -160,13 +160,13 @@ export class Console {
       })),
       samples: monitor.samplesSince(sinceMs),
       events: monitor.events(picture, isRoot),
-      backup: isRoot ? backupOf(picture) : undefined,
+      backup: isRoot && state !== 'unreachable' ? backupOf(picture) : undefined,
       servedBy: members.find(({ id }) => id === self?.toString(16))?.name,
       staleFrom: staleSource && { name: nameOf(staleSource), revision: revisionOf(staleSource) },
       authEnabled: facts.isAuthEnabled,
       usesRanges:
         this.#workspaces.get(session)?.inspector.usesRanges === true ||
-        members.every(({ program }) => program !== 'quoin'),
+        (state !== 'unreachable' && members.every(({ program }) => program !== 'quoin')),
       program: source.lineOf('', user).trimEnd(),
       session: { user: user ?? source.user, mayWrite: this.#options.mayWrite, isRoot, isOverviewOnly },
     };

@@ -14,7 +14,9 @@ import type { Context, Handlers } from './context.js';
 import { ConsoleError } from './failure.js';
 import {
   BATCH_KEYS_MAX,
+  BRIEF_REVISIONS,
   CHANGES_PER_REVISION,
+  EXPORT_PAGE_BYTES,
   HISTORY_REVISIONS,
   KEY_PREVIEW_BYTES,
   PREVIEW_BYTES,
@@ -54,6 +56,15 @@ function changeRow(
     before: previous && masks.show(key, previous.value, previous.size, isRevealed),
     after: current && masks.show(key, current.value, current.size, isRevealed),
   };
+}
+
+function exportPageOf(kvs: readonly KeyValue[]): readonly KeyValue[] {
+  let bytes = 0;
+  for (const [at, { key, value }] of kvs.entries()) {
+    bytes += key.length + value.length;
+    if (bytes >= EXPORT_PAGE_BYTES) return kvs.slice(0, at + 1);
+  }
+  return kvs;
 }
 
 export const KEY_CALLS: Handlers<
@@ -113,11 +124,13 @@ export const KEY_CALLS: Handlers<
     const isOneKey = !request.is('isPrefix');
     const reveal = isOneKey && request.is('reveal');
     const bounds = { before: request.count('before'), after: request.count('after'), serializable };
-    const sizes = {
-      limit: HISTORY_REVISIONS,
-      changesLimit: CHANGES_PER_REVISION,
-      valueBytes: isOneKey ? KEY_PREVIEW_BYTES : PREVIEW_BYTES,
-    };
+    const sizes = request.is('isBrief')
+      ? { limit: BRIEF_REVISIONS, changesLimit: 1, valueBytes: 0 }
+      : {
+          limit: HISTORY_REVISIONS,
+          changesLimit: CHANGES_PER_REVISION,
+          valueBytes: isOneKey ? KEY_PREVIEW_BYTES : PREVIEW_BYTES,
+        };
     const { header, next, compactRevision, restricted, ...page } = await inspector.history(
       { ...request.scope(), ...bounds, ...sizes },
       options,
@@ -140,8 +153,10 @@ export const KEY_CALLS: Handlers<
     });
     if (span === undefined) throw new ConsoleError('invalid', 'start is beyond the prefix');
     const [revision, reveal] = [request.count('revision'), request.is('reveal')];
-    const range = { ...rangeOfSpan(span), revision, serializable, limit: BATCH_KEYS_MAX };
-    const { kvs, more, header } = await rpc.kv.range(range, options);
+    const limit = Math.min(request.count('limit') || 1, BATCH_KEYS_MAX);
+    const read = await rpc.kv.range({ ...rangeOfSpan(span), revision, serializable, limit }, options);
+    const kvs = exportPageOf(read.kvs);
+    const more = read.more || kvs.length < read.kvs.length;
     const masked = kvs.filter(({ key }) => masks.covers(key));
     if (reveal && masked.length > 0) audit('reveal', { prefix: request.text('prefix'), keys: masked.length });
     const shown = reveal ? kvs : kvs.filter((kv) => !masked.includes(kv));
@@ -149,7 +164,7 @@ export const KEY_CALLS: Handlers<
       entries: shown.map(({ key, value }) => ({ key: decodeLossless(key), value: decodeLossless(value) })),
       withheld: kvs.length - shown.length,
       next: more ? decodeLossless(successorOf(kvs.at(-1)!.key)) : '',
-      revision: revision || header!.revision,
+      revision: revision || read.header!.revision,
     };
   },
 
@@ -176,6 +191,8 @@ export const KEY_CALLS: Handlers<
       bytesMax: UNDO_BYTES_MAX,
     } as const;
     const plan = await planUndo(rpc, request.scope(), storedPast(rpc, request.count('revision')), limits);
+    // A plan that the page has abandoned must not replace the one that it shows.
+    if (context.options.signal?.aborted) throw new ConsoleError('other', 'the preview was cancelled');
     const id = randomUUID();
     planned.current = { id, plan, owner: workspace };
     setTimeout(forget, UNDO_KEPT_MS, planned, id).unref();

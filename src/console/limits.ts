@@ -23,6 +23,8 @@ export const EVENTS_MAX = 30;
 export const PREVIEW_BYTES = 4096;
 export const KEY_PREVIEW_BYTES = 65_536;
 export const HISTORY_REVISIONS = 40;
+/** A brief history has no values. */
+export const BRIEF_REVISIONS = 12;
 export const CHANGES_PER_REVISION = 4;
 export const UNDO_CHANGES_SHOWN = 50;
 /** A planned undo stays in memory until it is applied or replaced. There is one for each console. */
@@ -31,6 +33,8 @@ export const UNDO_KEPT_MS = 10 * 60_000;
 
 /** Keys per page of an export, and per transaction of an import. etcd allows 128 operations by default. */
 export const BATCH_KEYS_MAX = 100;
+/** A page of an export ends once it has this many bytes, because a member converts it in one event-loop iteration. */
+export const EXPORT_PAGE_BYTES = 512 * 1024;
 export const USAGE_PREFIXES_SHOWN = 50;
 /** Each user and role costs a request. */
 export const ACCESS_NAMES_MAX = 200;

@@ -91,7 +91,7 @@ export function rowOf(picture: Picture, member: MemberFacts): Omit<MemberRow, 'i
     ...{ isLearner, clientUrls, peerUrls },
     program: isQuoin(member) ? 'quoin' : metrics !== undefined || isOpaque ? 'etcd' : undefined,
     version: status?.version,
-    behind: lag,
+    behind: picture.leader && lag,
     syncMs: syncSeconds === undefined ? undefined : syncSeconds * 1000,
     fileBytes: status?.dbSize,
     usedBytes: status?.dbSizeInUse,

@@ -13,8 +13,8 @@ export interface Calls {
   children: [{ prefix: string; separator: string; start: string; limit: number }, ChildrenPage];
   search: [{ pattern: string; inValues: boolean; start: string; revision: number }, SearchPage];
   get: [{ key: string; reveal: boolean }, { entry?: Entry }];
-  history: [Scope & { before: number; after: number; reveal: boolean }, HistoryPage];
-  export: [{ prefix: string; start: string; revision: number; reveal: boolean }, ExportPage];
+  history: [Scope & { before: number; after: number; reveal: boolean; isBrief?: boolean }, HistoryPage];
+  export: [{ prefix: string; start: string; revision: number; limit: number; reveal: boolean }, ExportPage];
   compare: [{ entries: KeyAndValue[] }, { comparisons: Comparison[] }];
   planUndo: [Scope & { revision: number; detach: boolean }, UndoPreview];
   usage: [{ prefix: string; separator: string; isFirst: boolean }, UsageSoFar];
@@ -95,7 +95,7 @@ export interface Overview {
   readonly samples: readonly Sample[];
   /** Newest first. */
   readonly events: readonly ClusterEvent[];
-  /** Absent for a user without the root role. */
+  /** Absent for a user without the root role, and while no member responds. */
   readonly backup?: BackupState | undefined;
   /** The member that serves the page, if one does. */
   readonly servedBy?: string | undefined;

@@ -10,6 +10,8 @@ export interface Observation {
   readonly electionMs: number;
   /** The member that serves the console, if one does. */
   readonly self?: bigint;
+  /** True if the source's own user is known to lack the root role. */
+  readonly lacksRoot?: boolean | undefined;
 }
 
 export interface Source {

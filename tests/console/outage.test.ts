@@ -13,11 +13,9 @@ import {
   sees,
   serveConsole,
   skipWithoutBrowser,
+  TRUE_WITHIN_MS,
   visit,
 } from './browser.js';
-
-/** A machine that is busy with other tests can raise this. */
-const TRUE_WITHIN_MS = Number(process.env['QUOIN_CONSOLE_TRUE_MS'] ?? 2000);
 
 describe('an outage', { skip: skipWithoutBrowser }, () => {
   let browser: ConsoleBrowser;
@@ -103,6 +101,8 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
         await visit(page, '#/overview');
         await cluster.stop();
         await soon(t, page, 'No member responds.');
+        assert.equal(await page.getByTestId('backup').count(), 0);
+        if (program === 'quoin') await inspect(page, 'unreachable');
         await page.close();
       },
     );

@@ -7,8 +7,9 @@ import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { connect } from '../../src/exports/client.js';
+import { AlarmAction, AlarmType } from '../../src/wire/index.js';
 import { run } from '../ctl/doctor/diagnosis.js';
-import { ClusterProcess, eventually, MemberProcess } from '../harness/index.js';
+import { ClusterProcess, eventually, MemberProcess, tempDir } from '../harness/index.js';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -83,8 +84,22 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
   });
 
   test('a search says how much it has searched, and a secret needs Reveal', async () => {
-    await visit(page, '#/keys?find=nginx*27&in=values&key=/registry/secrets/shop/db');
+    let resume = (): void => {};
+    const resumed = new Promise<void>((resolve) => (resume = resolve));
+    await page.route('**/api/search', async (route) => {
+      if (route.request().postDataJSON().start !== '') await resumed;
+      await route.continue();
+    });
+    await visit(page, '#/keys?find=nginx*27&in=values');
+    await sees(page, /[1-9]\d* so far, \d+% searched/);
+    await inspect(page, 'keys-searching');
+    await press(page, 'Stop');
+    resume();
+    await press(page, 'Continue');
     await sees(page, '640 found in all 648');
+    await page.unroute('**/api/search');
+    await visit(page, '#/keys?find=nginx*27&in=values&key=/registry/secrets/shop/db');
+    await sees(page, 'This value is masked.');
     await inspect(page, 'keys-search-masked');
     await page.getByRole('searchbox').fill('hunter');
     await sees(page, 'None found in all 648');
@@ -109,6 +124,27 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
     await sees(page.getByTestId('revision').first(), '"limit": 70');
     await inspect(page, 'keys-history');
     assert.equal(await stored('/app/pay'), PAY(70));
+  });
+
+  test('after a write without a response, the page reads the key and tells what it found', async () => {
+    await visit(page, '#/keys?key=/app/flags');
+    await sees(page, 'checkout: on');
+    await press(page, 'Edit');
+    await type('checkout: off');
+    await press(page, 'Review…');
+    let isDelivered = false;
+    await page.route('**/api/put', async (route) => {
+      if (isDelivered) await route.fetch();
+      await route.abort();
+    });
+    await press(sheet(), 'Save');
+    await sees(sheet(), /Outcome unknown.*The key is unchanged so far/);
+    await inspect(page, 'edit-unknown');
+    isDelivered = true;
+    await press(sheet(), 'Save');
+    await sheet().waitFor({ state: 'detached' });
+    await page.unroute('**/api/put');
+    assert.equal(await stored('/app/flags'), 'checkout: off');
   });
 
   test('a deleted prefix is restored', async () => {
@@ -140,6 +176,7 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
     const buffer = readFileSync(await download.path());
     await sheet().locator('input').setInputFiles({ name: 'app.json', mimeType: 'application/json', buffer });
     await sees(sheet(), '216 new, 1 changed, 0 equal.');
+    await inspect(page, 'import');
     await press(sheet(), 'Import');
     await sees(page, 'Imported 217 keys.');
     const { kvs } = await client.rpc.kv.range({ key: Buffer.from('/app/logo') });
@@ -163,11 +200,14 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
     watch.send({ createRequest: { key: Buffer.from('/services/'), rangeEnd: Buffer.from('/services0') } });
     await press(page, 'Watches');
     await sees(page, 'prefix /services/');
+    await inspect(page, 'usage-watches');
     watch.cancel();
     await press(page, 'Leases');
     await sees(page, '/services/web/10.0.0.');
+    await inspect(page, 'usage-leases');
     await visit(page, '#/changes?prefix=/services/');
     await sees(page, /History begins at revision/);
+    await inspect(page, 'changes-compacted');
   });
 
   test('the overview and the members say what a failure would do, in both languages', async () => {
@@ -176,6 +216,7 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
     await inspect(page, 'members');
     await press(page.getByTestId('member-m3'), 'Remove…');
     await sees(sheet(), 'so the next failure stops the cluster');
+    await inspect(page, 'members-remove');
     await page.keyboard.press('Escape');
     await sheet().waitFor({ state: 'detached' });
     await page.keyboard.press('1');
@@ -250,5 +291,20 @@ describe('the console of a member', { skip: skipWithoutBrowser }, () => {
       await sheet().waitFor({ state: 'detached' });
     }
     await filler.put('after', '1');
+  });
+
+  test("the overview shows autopilot's actions and the state of backups", async (t) => {
+    const member = await MemberProcess.launch('quoin', {
+      flags: [CONSOLE_FLAG, '--autopilot', `--backup-url=${tempDir('console-backup')}`],
+    });
+    t.after(() => member.kill9());
+    await using admin = connect(member.endpoint);
+    const { memberId } = (await admin.rpc.maintenance.status({})).header!;
+    await admin.rpc.maintenance.alarm({ action: AlarmAction.ACTIVATE, alarm: AlarmType.NOSPACE, memberId });
+    await page.close();
+    page = await browser.open(await linkOf(member));
+    await sees(page.getByTestId('events'), 'lifted the NOSPACE alarm');
+    await sees(page.getByTestId('backup'), 'is in the archive');
+    await inspect(page, 'overview-automatic');
   });
 });

@@ -5,12 +5,15 @@ import { createServer, request as httpRequest, type IncomingMessage } from 'node
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { SESSION_IDLE_MS } from '../../src/console/limits.js';
+import { KEY_CALLS } from '../../src/console/key-calls.js';
+import { EXPORT_PAGE_BYTES, SESSION_IDLE_MS } from '../../src/console/limits.js';
 import { Sessions } from '../../src/console/sessions.js';
+import { SURVEY_CALLS } from '../../src/console/survey-calls.js';
+import { WRITE_CALLS } from '../../src/console/write-calls.js';
 import { readServerConfig } from '../../src/embed/config/server-config.js';
 import { run } from '../ctl/doctor/diagnosis.js';
 import { ClusterProcess, eventually, httpGet, MemberProcess, TestAuthority } from '../harness/index.js';
-import { CONSOLE_FLAG, ConsoleBrowser, linkOf, skipWithoutBrowser } from './browser.js';
+import { CONSOLE_FLAG, ConsoleBrowser, linkOf, serveConsole, skipWithoutBrowser } from './browser.js';
 
 class Visitor {
   token = '';
@@ -129,7 +132,16 @@ test('masked values appear nowhere until they are revealed, which is logged like
   ])
     await ctl(member, line);
   const visitor = await new Visitor(await linkOf(member)).logIn();
-  const place = { key: '/', isPrefix: true, prefix: '/', start: '', revision: 0, before: 0, after: 0 };
+  const place = {
+    key: '/',
+    isPrefix: true,
+    prefix: '/',
+    start: '',
+    revision: 0,
+    before: 0,
+    after: 0,
+    limit: 9,
+  };
   for (const [name, body] of Object.entries({
     get: { key: '/app/a/token' },
     history: { ...place, reveal: true },
@@ -152,6 +164,30 @@ test('masked values appear nowhere until they are revealed, which is logged like
       /"action":"reveal","key":"\/app\/a\/token".*"action":"put","keys":\["k"\],"remote":"127/s,
     ),
   );
+});
+
+test('odd fields in any call are refused or served, and an export of large values comes in small pages', async (t) => {
+  const member = await launch(t, CONSOLE_FLAG, '--console-write');
+  const visitor = await new Visitor(await linkOf(member)).logIn();
+  for (const key of ['a', 'b'])
+    await visitor.call('put', { entries: [{ key, value: 'v'.repeat(EXPORT_PAGE_BYTES), modRevision: 0 }] });
+  const page = await visitor.call('export', { prefix: '', start: '', revision: 0, limit: 100 });
+  assert.deepEqual([page.entries.length, page.next], [1, 'a\0']);
+  const texts = 'key value prefix separator start pattern user access id name peerUrl'.split(' ');
+  const counts = 'limit revision modRevision before after depth sinceMs'.split(' ');
+  for (const name of ['overview', ...Object.keys({ ...KEY_CALLS, ...SURVEY_CALLS, ...WRITE_CALLS })]) {
+    for (const text of ['', '\0', '\udcff', '\ud800*\\']) {
+      for (const count of [0, 1, Number.MAX_SAFE_INTEGER]) {
+        const fields = Object.fromEntries([
+          ...texts.map((each) => [each, text]),
+          ...counts.map((each) => [each, count]),
+        ]);
+        const body = { ...fields, entries: [fields], isPrefix: count !== 1, isFirst: true };
+        assert.notEqual((await visitor.send(name, body)).status, 500, `${name} ${JSON.stringify(body)}`);
+      }
+    }
+  }
+  assert.ok(member.isRunning);
 });
 
 test('an edit keeps the lease, and a delete stops at a key that is newer than its preview', async (t) => {
@@ -194,6 +230,14 @@ test('users keep their rights, and a login without a majority opens only the ove
     assert.equal((await ann.call(name, body)).code, 'denied', name);
   }
   assert.equal((await ann.call('overview', OVERVIEW)).backup, undefined);
+  const tool = await serveConsole(`--endpoints=${first.endpoint}`, '--user=ann:a');
+  t.after(() => tool.process.kill());
+  const throughTool = await new Visitor(tool.link).logIn();
+  await eventually(async () => {
+    const { session, backup } = await throughTool.call('overview', OVERVIEW);
+    assert.deepEqual([session.isRoot, backup], [false, undefined]);
+  });
+  tool.process.kill();
   await ctl(first, 'user delete ann --user=root:r');
   assert.equal((await ann.call('overview', OVERVIEW)).code, 'session');
   await second.kill9();

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
+import { hasReason } from '../../client/index.js';
 import { Console, consoleHandler, type Source } from '../../console/index.js';
 import { answeringAt } from '../../doctor/index.js';
 import { readPage } from '../../node/http/asset-folder.js';
@@ -68,7 +69,16 @@ export const consoleCommand: Command = {
 
 async function sourceOf(call: Call): Promise<Source> {
   const { rpc } = await call.connect();
-  const observer = new Observer(await openProbe(call, PROBE_TIMEOUT_MS), await call.endpoints(false));
+  const lacksRoot = () =>
+    rpc.auth.roleList({}).then(
+      () => false,
+      (error) => hasReason(error, 'PERMISSION_DENIED'),
+    );
+  const observer = new Observer(
+    await openProbe(call, PROBE_TIMEOUT_MS),
+    await call.endpoints(false),
+    lacksRoot,
+  );
   return {
     user: userOf(call),
     observe: () => observer.observe(),

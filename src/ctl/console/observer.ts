@@ -59,10 +59,13 @@ export class Observer {
   readonly #views = new Polled<readonly MemberView[]>();
   readonly #list = new Polled<readonly Member[]>();
   readonly #auth = new Polled<boolean>();
+  readonly #rootCheck = new Polled<boolean>();
+  readonly #lacksRoot: () => Promise<boolean>;
   /** The given endpoint at which each member has answered. */
   readonly #known = new Map<bigint, string>();
 
-  constructor(probe: Probe, given: readonly string[]) {
+  constructor(probe: Probe, given: readonly string[], lacksRoot: () => Promise<boolean>) {
+    this.#lacksRoot = lacksRoot;
     this.#probe = probe;
     this.#given = given;
   }
@@ -87,6 +90,9 @@ export class Observer {
       best?.status?.leader &&
         this.#auth.refresh(() => this.#probe.isAuthEnabled(), GLANCE_MS, AUTH_STATUS_MS),
     ]);
+    // Some servers tell only root whether authentication is enabled.
+    if (this.#auth.value !== false && best?.status?.leader)
+      await this.#rootCheck.refresh(this.#lacksRoot, GLANCE_MS, AUTH_STATUS_MS);
     if (isFirst) await Promise.all(listed.map((member) => this.#lookAside(member)));
     const committed = Math.max(0, ...answering.map(({ status }) => status!.raftIndex));
     const members = await Promise.all(listed.map((member) => this.#factsOf(member, committed, views)));
@@ -100,6 +106,7 @@ export class Observer {
     };
     return {
       facts,
+      lacksRoot: this.#auth.value !== false && this.#rootCheck.value,
       electionMs: views?.find(({ report }) => report)?.report?.electionMs ?? ELECTION_MS_DEFAULT,
     };
   }

@@ -76,8 +76,6 @@ function callLocally(
   return new Promise((resolve, reject) => {
     // The backend of a stopped member may be closed.
     if (context.member.isStopped) return reject(new EtcdError(Reason.STOPPED.code, Reason.STOPPED.message));
-    const cancel = (): void => call.fail(Status.CANCELLED, 'context canceled');
-    signal?.addEventListener('abort', cancel);
     const local = {
       path: method.path,
       message: method.request.toBytes(request),
@@ -85,6 +83,9 @@ function callLocally(
       timeoutMs,
       requireLeader,
     };
+    // Encoding may throw, so the listener is added after it.
+    const cancel = (): void => call.fail(Status.CANCELLED, 'context canceled');
+    signal?.addEventListener('abort', cancel);
     const call = calls.begin(local, ({ code, message, response }) => {
       signal?.removeEventListener('abort', cancel);
       if (response !== undefined) return resolve(method.answer.decode(response));

@@ -125,6 +125,9 @@ function Lists(props: { readonly access: Access }): JSX.Element {
           </For>
         </Table>
         {more(props.access.userCount, props.access.users.length)}
+        <Show when={!cluster().session.isRoot}>
+          <p class="notice small">{t('access.own')}</p>
+        </Show>
       </div>
       <div class="card flush">
         <Table label={t('access.roles')} headings={[t('access.role'), t('access.rules')]}>

@@ -7,12 +7,11 @@ import { href } from '../shell/route.js';
 import { clock, count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Difference } from '../values/Difference.js';
-import { historyFeed } from './history-feed.js';
+import { BRIEF_ROWS, historyFeed } from './history-feed.js';
 import { Restore } from './Restore.js';
 
 /** The list stands still for this long after the pointer has moved over it, so that a click hits what it aims at. */
 const POINTER_REST_MS = 1500;
-const BRIEF_ROWS = 12;
 
 export function History(props: {
   readonly scope: Scope;
@@ -23,7 +22,12 @@ export function History(props: {
 }): JSX.Element {
   let movedAt = Number.NEGATIVE_INFINITY;
   const feed = historyFeed(
-    () => ({ scope: props.scope, reveal: props.reveal === true, before: props.before ?? 0 }),
+    () => ({
+      scope: props.scope,
+      reveal: props.reveal === true,
+      isBrief: props.isBrief === true,
+      before: props.before ?? 0,
+    }),
     () => performance.now() - movedAt < POINTER_REST_MS,
   );
   const rows = createMemo(
@@ -96,7 +100,7 @@ function Revision(props: {
     only === undefined
       ? { key: prefixToRestore(row, scope), isPrefix: true }
       : { key: only.key, isPrefix: false };
-  const kind = only?.kind ?? (row.puts === 0 ? 'delete' : 'change');
+  const kind = only?.kind ?? (row.puts === 0 ? 'delete' : row.deletes === 0 ? 'write' : 'change');
   return (
     <li class="revision" classList={{ brief: props.isBrief }} data-testid="revision">
       <p class="revision-when small">
@@ -128,7 +132,7 @@ function Revision(props: {
           type="button"
           onClick={() => openSheet(() => <Restore scope={target} revision={row.revision - 1} />)}
         >
-          {t(only ? 'undo.put-back' : 'undo.restore')}
+          {t(kind === 'create' ? 'undo.undo' : only ? 'undo.put-back' : 'undo.restore')}
         </button>
       </Show>
       <Show when={!props.isBrief}>

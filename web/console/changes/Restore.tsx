@@ -24,7 +24,7 @@ export function Restore(props: { readonly scope: Scope; readonly revision: numbe
     try {
       const { outcome, applied, keys } = await call('applyUndo', { id: plan.value()!.id });
       if (outcome === 'done') return t('undo.done', { keys: keyCount(applied) });
-      throw new CallError('other', t('undo.conflict', { keys: keys.join(', '), n: count(applied) }));
+      throw new CallError('other', t('undo.conflict', { keys: safe(keys.join(', ')), n: count(applied) }));
     } catch (error) {
       // A new plan shows what is left to do.
       plan.reload();

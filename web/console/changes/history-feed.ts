@@ -6,6 +6,7 @@ import { cluster } from '../shell/live.js';
 import { load, onChanges } from '../shell/load.js';
 
 const ROWS_WANTED = 20;
+export const BRIEF_ROWS = 12;
 /** Beyond this, new changes push the oldest rows out. */
 const ROWS_MAX = 120;
 /** A search for older changes pauses after this time, so that a rare key does not keep a server busy. */
@@ -14,6 +15,7 @@ const SEARCH_MS_MAX = 3000;
 export interface FeedOptions {
   readonly scope: Scope;
   readonly reveal: boolean;
+  readonly isBrief: boolean;
   /** 0 for the newest changes, which are then followed. */
   readonly before: number;
 }
@@ -24,13 +26,17 @@ export function historyFeed(options: () => FeedOptions, isPaused: () => boolean)
   const [failure, setFailure] = createSignal<CallError>();
   const identity = createMemo(() => JSON.stringify(options()));
   const read = (before: number, after: number, signal?: AbortSignal) =>
-    call('history', { ...options().scope, reveal: options().reveal, before, after }, signal);
+    call(
+      'history',
+      { ...options().scope, reveal: options().reveal, isBrief: options().isBrief, before, after },
+      signal,
+    );
   const search = async (before: number, signal?: AbortSignal): Promise<HistoryPage> => {
     const began = performance.now();
     let found = await read(before, 0, signal);
     while (
       found.next > 0 &&
-      found.revisions.length < ROWS_WANTED &&
+      found.revisions.length < (options().isBrief ? BRIEF_ROWS : ROWS_WANTED) &&
       performance.now() - began < SEARCH_MS_MAX
     ) {
       const older = await read(found.next, 0, signal);

@@ -1,6 +1,7 @@
 /** Finds any key, and shows it. */
 import { createMemo, type JSX, Match, onCleanup, Show, Switch } from 'solid-js';
 import { Choice } from '../parts/small.js';
+import { cluster } from '../shell/live.js';
 import { go, hrefWith, parameter } from '../shell/route.js';
 import { t } from '../texts/index.js';
 import { KeyPane } from './KeyPane.js';
@@ -9,8 +10,8 @@ import { SearchView } from './SearchView.js';
 import { TreeView } from './TreeView.js';
 import { Tree } from './tree.js';
 
-/** A search begins when the typing pauses for this long. */
-const TYPING_MS = 30;
+/** etcd has to send all keys for a search, so there it begins only when the typing pauses for this long. */
+const ETCD_TYPING_MS = 150;
 const PATTERN_CHARACTERS_MAX = 80;
 
 export function KeysScreen(): JSX.Element {
@@ -23,7 +24,9 @@ export function KeysScreen(): JSX.Element {
   onCleanup(() => clearTimeout(typing));
   const onInput = (text: string): void => {
     clearTimeout(typing);
-    typing = setTimeout(() => go(hrefWith({ find: text || undefined }), true), TYPING_MS);
+    const search = () => go(hrefWith({ find: text || undefined }), true);
+    if (cluster().usesRanges) typing = setTimeout(search, ETCD_TYPING_MS);
+    else search();
   };
   return (
     <div class="keys" classList={{ 'has-key': key() !== undefined || tree().total() === 0 }}>

@@ -64,6 +64,9 @@ export function SearchView(props: { readonly pattern: string; readonly inValues:
           </button>
         </Show>
       </div>
+      <Show when={props.inValues && isDone()}>
+        <p class="search-note quiet small">{t('search.masked')}</p>
+      </Show>
       <Problem failure={search.failure()} needs={t('right.read-any')} />
       <Restricted when={search.value()?.restricted} />
       <Show when={hits().length > 0}>

@@ -55,9 +55,10 @@ export function TreeView(props: { readonly tree: Tree }): JSX.Element {
   const activate = (row: Row): void => {
     if (row.kind !== 'node')
       return void (row.kind === 'more' ? tree.more(row.parent) : tree.open(row.parent));
-    step(row.node, false);
+    // The level is requested first, so that it does not queue behind the requests of the pane.
     if (row.isOpen) tree.close(row.node.key);
     else if (row.node.isPrefix) void tree.open(row.node.key);
+    step(row.node, false);
   };
   const onKey = (key: string): void => {
     const row = tree.rows()[selected()];

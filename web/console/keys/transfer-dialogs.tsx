@@ -22,13 +22,14 @@ export function ExportKeys(props: { readonly prefix: string }): JSX.Element {
   const run = async (): Promise<void> => {
     const lines: string[] = [];
     let withheld = 0;
-    let place = { start: '', revision: 0 };
+    // The pages grow, so that the server never reads many more large values than it sends.
+    let place = { start: '', revision: 0, limit: 4 };
     do {
       setDone(lines.length);
       const page = await call('export', { prefix: props.prefix, reveal: reveal(), ...place }, stop.signal);
       lines.push(...page.entries.map(exportLine));
       withheld += page.withheld;
-      place = { start: page.next, revision: page.revision };
+      place = { start: page.next, revision: page.revision, limit: 2 * (page.entries.length + page.withheld) };
     } while (place.start !== '');
     download(`${props.prefix || 'keys'}-revision-${place.revision}.json`, exportFile(lines));
     closeSheet();

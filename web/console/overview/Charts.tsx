@@ -97,7 +97,14 @@ function Chart(props: {
 }
 
 function Leaders(): JSX.Element {
-  const terms = createMemo(() => samples().filter(({ leader }, at, all) => leader !== all[at - 1]?.leader));
+  // The last sample may be two seconds older than the rest of the page.
+  const present = () => ({
+    atMs: endMs(),
+    leader: cluster().members.find(({ state }) => state === 'leader')?.name ?? '',
+  });
+  const terms = createMemo(() =>
+    [...samples(), present()].filter(({ leader }, at, all) => leader !== all[at - 1]?.leader),
+  );
   const widthOf = (at: number): number =>
     fractionAt(terms()[at + 1]?.atMs ?? endMs()) - fractionAt(terms()[at]?.atMs ?? endMs());
   return (

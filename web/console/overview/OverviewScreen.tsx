@@ -2,7 +2,7 @@
 import { For, type JSX, Show } from 'solid-js';
 import type { BackupState, FindingRow, MemberRow } from '../../../src/console/protocol.js';
 import { language } from '../../kit/language.js';
-import { Command, Meter, Table } from '../parts/small.js';
+import { Command, Meter, Prose, Table } from '../parts/small.js';
 import { cluster, goneSince } from '../shell/live.js';
 import { href } from '../shell/route.js';
 import { chineseFinding } from '../texts/findings.js';
@@ -47,25 +47,39 @@ export function OverviewScreen(): JSX.Element {
   );
 }
 
+/** A problem of `doctor` is either a predicate of its subject, or a sentence of its own. */
+function titleOf({ code, subjects, problem }: FindingRow, translated: string | undefined): string {
+  const text = translated ?? problem;
+  if (subjects.length === 0 || code.startsWith('quorum-'))
+    return text.replace(/^./, (letter) => letter.toUpperCase());
+  const isPredicate = subjects.length === 1 && /^(is|was|has|accepts|advertises|serves) /.test(problem);
+  return `${subjects.join(', ')}${isPredicate ? '' : ':'} ${text}`;
+}
+
 function Finding(props: { readonly finding: FindingRow }): JSX.Element {
   const chinese = () => (language() === 'en' ? undefined : chineseFinding(props.finding));
-  const subjects = () =>
-    props.finding.subjects.length === 0 ? '' : `${props.finding.subjects.join(', ')}: `;
-  const problem = () =>
-    props.finding.problem.replace(/^./, (letter) => (subjects() === '' ? letter.toUpperCase() : letter));
   return (
     <section class={`finding ${props.finding.severity}`} data-testid={`finding-${props.finding.code}`}>
       <h2>
         <span class="tag">{t(`finding.${props.finding.severity}`)}</span>
-        {safe(subjects() + (chinese()?.title ?? problem()))}
+        {safe(titleOf(props.finding, chinese()?.title))}
       </h2>
-      <Show when={chinese()} fallback={<p>{safe(`${props.finding.reason} ${props.finding.remedy}`)}</p>}>
+      <Show
+        when={chinese()}
+        fallback={
+          <p>
+            <Prose text={safe(`${props.finding.reason} ${props.finding.remedy}`)} />
+          </p>
+        }
+      >
         {(text) => (
           <>
             <p class="quiet small" lang="en">
               {safe(props.finding.problem)}
             </p>
-            <p>{text().remedy}</p>
+            <p>
+              <Prose text={text().remedy} />
+            </p>
           </>
         )}
       </Show>
@@ -143,8 +157,8 @@ function Events(): JSX.Element {
             <li class="event">
               <time class="quiet">{clock(event.atMs)}</time>
               <span>
-                {t(`event.${event.kind}`, { name: safe(event.name), action: safe(event.action ?? '') })}{' '}
-                <span class="quiet">{safe(event.reason ?? '')}</span>
+                {t(`event.${event.kind}`, { name: safe(event.name), action: safe(event.action ?? '') })}
+                <span class="event-reason quiet small">{safe(event.reason ?? '')}</span>
               </span>
             </li>
           )}
@@ -166,7 +180,11 @@ function Backup(props: { readonly backup: BackupState }): JSX.Element {
       <h2>{t('backup.title')}</h2>
       <Show
         when={on()}
-        fallback={<p class="quiet">{t(cluster().usesRanges ? 'backup.etcd' : 'backup.off')}</p>}
+        fallback={
+          <p class="quiet">
+            <Prose text={t(cluster().usesRanges ? 'backup.etcd' : 'backup.off')} />
+          </p>
+        }
       >
         {(backup) => (
           <>

@@ -42,6 +42,15 @@ export function Command(props: { readonly line: string }): JSX.Element {
   );
 }
 
+/** Text in which a line does not break at the dashes of a flag. */
+export function Prose(props: { readonly text: string }): JSX.Element {
+  return (
+    <For each={props.text.split(/(--[a-z][a-z-]*)/)}>
+      {(part, at) => (at() % 2 === 1 ? <span class="flag">{part}</span> : part)}
+    </For>
+  );
+}
+
 /** `needs` names the right that a refusal is about. */
 export function Problem(props: {
   readonly failure: CallError | undefined;

@@ -15,7 +15,7 @@ import { t } from '../texts/index.js';
 import { UsageScreen } from '../usage/UsageScreen.js';
 import { token } from './api.js';
 import { Login } from './Login.js';
-import { cluster, followCluster, goneSince, hasPicture, now } from './live.js';
+import { cluster, followCluster, goneSince, hasPicture, mayWrite, now } from './live.js';
 import { go, href, route, SCREENS } from './route.js';
 import { hasBegun, logOut } from './session.js';
 
@@ -110,10 +110,7 @@ function Bar(): JSX.Element {
       </button>
       <Show when={hasPicture()}>
         <span class="bar-session quiet small">
-          {[
-            safe(cluster().session.user ?? ''),
-            t(cluster().session.mayWrite ? 'page.writable' : 'page.read-only'),
-          ]
+          {[safe(cluster().session.user ?? ''), t(mayWrite() ? 'page.writable' : 'page.read-only')]
             .filter(Boolean)
             .join(' · ')}
         </span>

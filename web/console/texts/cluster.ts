@@ -44,7 +44,7 @@ export const CLUSTER_TEXTS = {
   'charts.leader': ['Leader', '领导者'],
   'charts.none': ['none', '无'],
   'events.title': ['Events and automatic actions', '事件与自动操作'],
-  'events.none': ['Nothing has happened since the console started.', '控制台启动以来没有发生任何事件。'],
+  'events.none': ['The console has seen no events yet.', '控制台尚未观察到任何事件。'],
   'events.more': ['+{n} earlier', '另有 {n} 条更早的事件'],
   'event.down': ['{name} stopped responding.', '{name} 停止响应。'],
   'event.up': ['{name} responds.', '{name} 恢复响应。'],
@@ -54,7 +54,7 @@ export const CLUSTER_TEXTS = {
   'event.removed': ['{name} was removed.', '已移除 {name}。'],
   'event.alarm': ['The alarm {name} was raised.', '触发了 {name} 告警。'],
   'event.disarmed': ['The alarm {name} was disarmed.', '已解除 {name} 告警。'],
-  'event.action': ['{name} acted by itself: {action}.', '{name} 自动执行了 {action}。'],
+  'event.action': ['{name} took the automatic action {action}.', '{name} 自动执行了 {action}。'],
   'backup.title': ['Backups', '备份'],
   'backup.off': [
     'Continuous backup is off. Start the members with --backup-url to be able to restore to any second.',
@@ -85,6 +85,7 @@ export const CLUSTER_TEXTS = {
   'usage.watches-title': ['What is watched', '哪些键被监听'],
   'usage.leases-title': ['Which leases hold keys', '哪些租约持有键'],
   'space.database': ['Database of {name}, the fullest member', '{name} 的数据库（用量最大的成员）'],
+  'space.database-one': ['Database of {name}', '{name} 的数据库'],
   'space.used': ['{size} in use', '已用 {size}'],
   'space.free': ['{size} free in the file', '文件内空闲 {size}'],
   'space.quota': ['{part} of the quota of {size}', '占配额 {size} 的 {part}'],
@@ -251,6 +252,10 @@ export const CLUSTER_TEXTS = {
   'access.off-help': [
     'To turn it on, create the user root and enable authentication:',
     '如需启用，请创建 root 用户并开启认证：',
+  ],
+  'access.own': [
+    'Without the root role, you see only your own user and roles.',
+    '没有 root 角色时，只能看到自己的用户和角色。',
   ],
   'access.may': ['May', '用户'],
   'access.mark': ['?', '是否允许？'],

@@ -69,7 +69,11 @@ function Database(): JSX.Element {
         return (
           <section class="card stack database" data-testid="database">
             <header class="card-head">
-              <h2>{t('space.database', { name: safe(member().name) })}</h2>
+              <h2>
+                {t(cluster().members.length === 1 ? 'space.database-one' : 'space.database', {
+                  name: safe(member().name),
+                })}
+              </h2>
               <Show when={cluster().session.isRoot}>
                 <div class="buttons">
                   <button type="button" onClick={() => openSheet(Compact)}>
@@ -173,7 +177,7 @@ function Prefixes(props: {
               </span>
             }
           >
-            <button type="button" class="plain small" onClick={() => props.onAgain()}>
+            <button type="button" class="small" onClick={() => props.onAgain()}>
               {t('space.again')}
             </button>
           </Show>

@@ -5,7 +5,7 @@ import { call, sleep } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
 import { load } from '../shell/load.js';
 import { href } from '../shell/route.js';
-import { count, duration, figure, safe } from '../texts/format.js';
+import { count, duration, figure, percent, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 
 const WRITERS_MS = 1000;
@@ -43,6 +43,7 @@ export function Writers(): JSX.Element {
   const [depth, setDepth] = createSignal('2');
   const rates = load(() => Number(depth()), followWriters);
   const rows = () => rates.value()?.rows ?? [];
+  const total = () => rows().reduce((sum, [, each]) => sum + each, 0);
   return (
     <section class="card flush">
       <header class="card-head">
@@ -76,7 +77,10 @@ export function Writers(): JSX.Element {
                   </a>
                 </th>
                 <td class="share">
-                  <Meter parts={[['live', perSecond / rows().reduce((sum, [, each]) => sum + each, 0)]]} />
+                  <span class="with-meter">
+                    <Meter parts={[['live', perSecond / total()]]} />
+                    {percent(perSecond / total())}
+                  </span>
                 </td>
                 <td class="number">~{figure(perSecond)}</td>
               </tr>
