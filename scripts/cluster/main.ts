@@ -50,6 +50,7 @@ class LocalCluster {
   /** Undefined if the whole log is shown. */
   #briefLines: MemberLines | undefined;
   #isQuitting = false;
+  #hasNextSteps = false;
 
   constructor(options: ClusterOptions) {
     this.#options = options;
@@ -128,32 +129,38 @@ class LocalCluster {
     if (line.role !== undefined && hasFooter) screen.write('');
     if (!line.serves || this.#served.has(name)) return;
     this.#served.add(name);
-    if (this.#served.size === this.#members.length) this.#printNextSteps();
+    this.#printNextSteps();
   }
 
   #onConsoleLine(line: string): void {
     const isFirstLink = line.startsWith('Console: ');
     if (isFirstLink) this.#consoleLine = line;
     // The first link is a part of the next steps, unless they are already printed.
-    const isShown = isFirstLink
-      ? this.#served.size === this.#members.length
-      : /^(The next link|Error)/.test(line);
+    const isShown = isFirstLink ? this.#hasNextSteps : /^(The next link|Error)/.test(line);
     if (isShown) say(line);
   }
 
   #onExit(name: string, how: string): void {
     this.#roles.delete(name);
     say(`${name} ended: ${how}`);
+    if (!this.#isQuitting) this.#printNextSteps();
     const isOver = this.#members.every((member) => member.state === 'stopped');
     // With keys, the user can start them again.
     if (isOver && process.stdin.isTTY !== true) void this.quit(1);
   }
 
+  /** Prints them once, when every member has either served or ended. */
   #printNextSteps(): void {
+    const serving = this.#addresses.filter(({ name }) => this.#served.has(name));
+    const isStarting = this.#addresses.some(
+      ({ name }, index) => !this.#served.has(name) && this.#members[index]!.state !== 'stopped',
+    );
+    if (this.#hasNextSteps || isStarting || serving.length === 0) return;
+    this.#hasNextSteps = true;
     const endpoints = this.#addresses.map(({ clientUrl }) => clientUrl.replace('http://', '')).join(',');
     const lines = [
       '',
-      `${this.#members.length} members serve the etcd v3 API; their data is in ${this.#options.dataDir}. In another terminal:`,
+      `${serving.length} members serve the etcd v3 API; their data is in ${this.#options.dataDir}. In another terminal:`,
       '',
       `  export ETCDCTL_ENDPOINTS=${endpoints}`,
       '  bin/quoinctl put greeting "hello"',
@@ -163,7 +170,7 @@ class LocalCluster {
       ...(this.#consoleLine === undefined ? [] : [this.#consoleLine, '']),
     ];
     const stop = 'SIGINT or SIGTERM stops the cluster. Acknowledged writes are kept.';
-    if (process.stdout.isTTY === true) lines.push(`Raft Lab: ${this.#addresses[0]!.clientUrl}/lab/`, '');
+    if (process.stdout.isTTY === true) lines.push(`Raft Lab: ${serving[0]!.clientUrl}/lab/`, '');
     if (!hasFooter) lines.push(process.stdin.isTTY === true ? KEYS_HELP : stop, '');
     say(lines.join('\n'));
   }

@@ -3,7 +3,7 @@ import { createMemo, createSignal, type JSX, onCleanup, Show } from 'solid-js';
 import type { ChangeRow, Comparison, KeyAndValue } from '../../../src/console/protocol.js';
 import { ChangeList } from '../changes/ChangeList.js';
 import { announce, Confirm, closeSheet, Sheet } from '../parts/sheet.js';
-import { Command, commandLine, download, Problem } from '../parts/small.js';
+import { Command, commandLine, download, Problem, Prose } from '../parts/small.js';
 import { asCallError, CallError, call } from '../shell/api.js';
 import { load } from '../shell/load.js';
 import { count, keyCount, safe } from '../texts/format.js';
@@ -121,7 +121,9 @@ export function ImportKeys(): JSX.Element {
       run={run}
     >
       <label class="field">
-        {t('import.help')}
+        <span>
+          <Prose text={t('import.help')} />
+        </span>
         <input
           type="file"
           accept=".json"

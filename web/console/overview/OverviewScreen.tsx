@@ -191,7 +191,7 @@ function Backup(props: { readonly backup: BackupState }): JSX.Element {
             <p>
               {backup().baseAtMs === 0
                 ? t('backup.empty')
-                : t('backup.lag', { age: duration(backup().lagMs) })}
+                : t('backup.lag', { age: duration(Math.max(1000, backup().lagMs)) })}
             </p>
             <Show when={backup().isFailing || backup().isDamaged}>
               <p class="notice bad">{t(backup().isDamaged ? 'backup.damaged' : 'backup.failing')}</p>

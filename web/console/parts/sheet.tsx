@@ -112,8 +112,8 @@ export function Confirm(props: ConfirmProps): JSX.Element {
             />
           </label>
         </Show>
-        <Problem failure={failure()} {...(props.needs !== undefined && { needs: props.needs })} />
         <footer class="buttons">
+          <Problem failure={failure()} {...(props.needs !== undefined && { needs: props.needs })} />
           <span class="quiet small">{obstacle()}</span>
           <button type="button" onClick={closeSheet}>
             {t(obstacle() === undefined ? 'page.cancel' : 'page.close')}

@@ -145,7 +145,7 @@ export const CLUSTER_TEXTS = {
   'writers.rate': ['Changes per second', '每秒变更数'],
   'watches.of': ['Watchers on {name}: {n}.', '{name} 上有 {n} 个监听者。'],
   'watches.etcd': ['etcd does not report what is watched.', 'etcd 不提供监听的范围。'],
-  'watches.counts': ['By member: {counts}', '各成员：{counts}'],
+  'watches.counts': ['All members ({counts})', '各成员（{counts}）'],
   'watches.count': ['Watchers', '监听者'],
   'watches.behind': ['Revisions behind', '落后的修订数'],
   'watches.address': ['Slowest client', '最慢的客户端'],
@@ -154,7 +154,7 @@ export const CLUSTER_TEXTS = {
     'Leases: {n}. At most the first 100 are read from etcd.',
     '共 {n} 个租约，最多从 etcd 读取前 100 个。',
   ],
-  'leases.ttl': ['Time to live', '有效期'],
+  'leases.ttl': ['Granted for', '授予的有效期'],
   'leases.example': ['One of its keys', '其中一个键'],
   'members.title': [
     '{voters} voting members, of which {quorum} must agree',

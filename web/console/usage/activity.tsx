@@ -114,7 +114,7 @@ export function Watches(): JSX.Element {
   every(LISTS_MS, watches.reload);
   const counts = () =>
     cluster().members.flatMap(({ name, watchers }) =>
-      watchers === undefined ? [] : `${safe(name)} ${count(watchers)}`,
+      watchers === undefined ? [] : `${safe(name)}: ${count(watchers)}`,
     );
   return (
     <section class="card flush">
@@ -146,7 +146,7 @@ export function Watches(): JSX.Element {
                 </th>
                 <td class="number">{count(range.watchers)}</td>
                 <td class="number">{count(range.behind)}</td>
-                <td class="quiet">{safe(range.address)}</td>
+                <td class="quiet long">{safe(range.address)}</td>
               </tr>
             )}
           </For>
@@ -186,7 +186,7 @@ export function Leases(): JSX.Element {
                 </th>
                 <td class="number">{duration(1000 * grantedTtl)}</td>
                 <td class="number">{count(keys)}</td>
-                <td>
+                <td class="long">
                   <Show when={key}>
                     <a class="mono" href={href('keys', { key })}>
                       {safe(key)}
