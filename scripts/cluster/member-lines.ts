@@ -11,8 +11,8 @@ const ABOUT_ABSENT_PEERS: ReadonlySet<string> = new Set([
   'a peer does not answer',
   'peer became inactive',
 ]);
-/** A member responds with this status until it knows its peers. */
-const NOT_FOUND = 404;
+/** A member responds with these statuses until it has started and knows its peers. */
+const WHILE_STARTING: readonly unknown[] = [404, 503];
 
 export class MemberLines {
   readonly #write: (name: string, line: string) => void;
@@ -25,7 +25,7 @@ export class MemberLines {
 
   show(name: string, { record, text, level, serves }: LogLine): void {
     if (record === undefined) return this.#write(name, printable(text));
-    if (ABOUT_ABSENT_PEERS.has(record.message) || record.fields['status'] === NOT_FOUND) return;
+    if (ABOUT_ABSENT_PEERS.has(record.message) || WHILE_STARTING.includes(record.fields['status'])) return;
     const id = record.fields['local-member-id'];
     if (typeof id === 'string') this.#nameOfId.set(id, name);
     const log = this.#logOf(name);
