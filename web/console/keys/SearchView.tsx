@@ -41,10 +41,8 @@ export function SearchView(props: { readonly pattern: string; readonly inValues:
   const part = () => Math.min(0.99, (search.value()?.scanned ?? 0) / (search.value()?.total || 1));
   const status = (): string => {
     if (!isDone()) return t('search.so-far', { n: count(hits().length), part: percent(part()) });
-    return t(hits().length === 0 ? 'search.none' : 'search.done', {
-      n: count(hits().length),
-      total: count(search.value()!.scanned),
-    });
+    const total = count(search.value()!.scanned);
+    return t(hits().length === 0 ? 'search.none' : 'search.done', { n: count(hits().length), total });
   };
   const selected = createMemo(() => hits().findIndex(({ key }) => key === parameter('key')));
   return (
