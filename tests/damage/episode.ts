@@ -72,7 +72,8 @@ class Episode {
     const earlier = fault === 'lose-write' ? readFiles(target.dataDir) : new Map();
     await this.#change();
     // A single member cannot know of a last write that its disk has dropped, unless the database has it already.
-    if (state === 'running' || (role === 'single' && fault === 'lose-write'))
+    // A misdirected sector of unwritten space looks the same.
+    if (state === 'running' || (role === 'single' && (fault === 'lose-write' || fault === 'misdirect')))
       await this.#model.checkBackup(client);
     if (state !== 'running') await target.stop(state === 'killed' ? 'SIGKILL' : 'SIGTERM');
     if (place === 'index-image') await writeImage(target);

@@ -95,7 +95,15 @@ function spansOf(place: Place, files: Files): Span[] {
       name.endsWith('index') ? [{ path: name, from: 0, to: bytes.length }] : [],
     );
   }
-  if (!isLogPlace(place)) return pagesOf(path, db).get(place)!;
+  if (!isLogPlace(place)) {
+    try {
+      return pagesOf(path, db).get(place)!;
+    } catch (error) {
+      // Earlier damage has not been noticed yet.
+      if (error instanceof RangeError) return [];
+      throw error;
+    }
+  }
   const frames = framesOf(files);
   const last = frames.at(-1)!;
   if (place === 'first-frame') return frames.filter(({ from }) => from === 0);

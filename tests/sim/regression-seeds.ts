@@ -98,4 +98,11 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     light: true,
     about: 'damage that reaches from the last frames to the end of their segment',
   },
+  {
+    seed: 3960,
+    minutes: 0.1,
+    autopilot: true,
+    light: true,
+    about: 'a database that is damaged during the repair of the log',
+  },
 ];

@@ -24,6 +24,7 @@ import { loadPackage } from '../load-package.js';
 import { CorruptBackendError, checkLmdbFile } from './check.js';
 import { commitFailure, readFailure, toBackendError } from './errors.js';
 import { prepareLmdbFiles } from './files.js';
+import { withRoomForAnyKey } from './key-buffer.js';
 import { LastKeys } from './last-keys.js';
 import { TREE_BYTES } from './layout.js';
 import { commitParts, FinishedReader, removeUnfinished } from './parts.js';
@@ -158,7 +159,7 @@ export class LmdbEnvironment {
     let fd: number;
     const stores: Partial<Record<Table, Store>> = {};
     try {
-      root = open<Uint8Array, Uint8Array>({ path, ...ROOT_OPTIONS });
+      root = withRoomForAnyKey(() => open<Uint8Array, Uint8Array>({ path, ...ROOT_OPTIONS }));
       for (const table of TABLES) stores[table] = openTable(root, table);
       fd = openSync(path, 'r');
     } catch (error) {

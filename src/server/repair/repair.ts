@@ -6,7 +6,7 @@
 import type { ReplaceableBackend } from '../../mvcc/index.js';
 import type { Clock, LogSink, Random } from '../../platform/index.js';
 import type { Identity } from '../../state-machine/index.js';
-import { type DamageError, toHex } from '../../stdx/index.js';
+import { DamageError, toHex } from '../../stdx/index.js';
 import type { DataDir, WalOptions } from '../../storage/index.js';
 import {
   REPAIR_CALLERS_ROUNDS,
@@ -190,7 +190,12 @@ export class Repair {
   async #openIntake(identity: Identity, { isDatabaseUsable }: Survey): Promise<void> {
     if (this.#intake !== undefined) return;
     if (!isDatabaseUsable) await this.#ports.setBackendAside();
-    this.#backend = await this.#ports.openBackend();
+    this.#backend = await this.#ports.openBackend().catch(async (error: unknown) => {
+      // The database may have been damaged since the survey.
+      if (!(error instanceof DamageError)) throw error;
+      await this.#ports.setBackendAside();
+      return this.#ports.openBackend();
+    });
     const onEnd = (): void => {
       if (this.#intake?.received !== undefined) this.#pauses.wake();
     };
