@@ -122,6 +122,13 @@ class Episode {
     return true;
   }
 
+  /** A single member may find the damage of an earlier trial only now. Throws `error` unless it has refused properly. */
+  excuseLateRefusal(error: Error): false {
+    const [member, other] = this.#cluster.members;
+    if (other !== undefined || member!.isRunning || !/does not succeed/.test(error.message)) throw error;
+    return this.#checkRefusal(member!);
+  }
+
   #checkRefusal(member: MemberProcess): false {
     assert.equal(this.#cluster.members.length, 1, `${member.name} has ended, though it has peers`);
     assert.deepEqual(member.exited, { code: 1, signal: null });
@@ -176,7 +183,8 @@ export async function runEpisode(
   try {
     await episode.prepare();
     for (let done = 0; done < trials; ) {
-      const trial = await episode.trial();
+      const trial = await episode.trial().catch((error: Error) => episode.excuseLateRefusal(error));
+      if (trial === false) break;
       if (trial === undefined) continue;
       onTrial(trial);
       if (trial.outcome === 'refused') break;

@@ -274,7 +274,7 @@ export class LmdbEnvironment {
     // The shared read transaction may have begun earlier in this event-loop iteration, before the last
     // commit.
     this.#root.resetReadTxn();
-    const transaction = this.#root.useReadTransaction() as unknown as Transaction;
+    const transaction = this.#reading(() => this.#root.useReadTransaction() as unknown as Transaction);
     const main = this.#root as unknown as Store;
     const held: HeldTransaction = {
       // The library keeps the names of tables with their terminating zero.
@@ -296,7 +296,7 @@ export class LmdbEnvironment {
 
   size(): { readonly allocatedBytes: number; readonly inUseBytes: number } {
     this.#root.resetReadTxn();
-    const stats = this.#root.getStats() as EnvironmentStats;
+    const stats = this.#reading(() => this.#root.getStats() as EnvironmentStats);
     let pages = pagesOf(stats) + pagesOf(stats.free) + 2;
     for (const table of TABLES)
       pages += pagesOf((this.#stores[table] as unknown as { db: { stat(): TreeStats } }).db.stat());
@@ -304,6 +304,14 @@ export class LmdbEnvironment {
     const allocatedBytes = (stats.lastPageNumber + 1) * pageSize;
     // No checksum covers the counts, and a few pages are counted twice.
     return { allocatedBytes, inUseBytes: Math.min(pages * pageSize, allocatedBytes) };
+  }
+
+  #reading<T>(read: () => T): T {
+    try {
+      return read();
+    } catch (error) {
+      throw readFailure(error, this.path);
+    }
   }
 
   get snapshotCount(): number {
@@ -400,13 +408,13 @@ function getFrom(
     key.length > 0 && key.length <= KEY_BYTES_MAX,
     'backend keys are neither empty nor longer than lmdb allows',
   );
-  let bytes: Uint8Array | undefined;
   try {
-    bytes = transaction === undefined ? store.getBinaryFast(key) : store.getBinaryFast(key, { transaction });
+    const bytes =
+      transaction === undefined ? store.getBinaryFast(key) : store.getBinaryFast(key, { transaction });
+    return bytes === undefined ? undefined : viewOfRead(bytes, store.lastSize);
   } catch (error) {
     throw readFailure(error, path);
   }
-  return bytes === undefined ? undefined : viewOfRead(bytes, store.lastSize);
 }
 
 function scanFrom(

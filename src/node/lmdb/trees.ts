@@ -4,7 +4,7 @@
  * once, and their records visited in place. The pages of a tree must not change meanwhile: its member has
  * stopped, or a read transaction keeps them.
  */
-import { readSync } from 'node:fs';
+import { fstatSync, readSync } from 'node:fs';
 import {
   compareSlices,
   EMPTY_BYTES,
@@ -162,7 +162,11 @@ export class LmdbTrees {
   }
 
   #bigValue({ memory, readBytesMax }: Scan, firstPage: number, size: number): Uint8Array {
-    if (memory.value.length < size) memory.value = new Uint8Array(Math.ceil(size * 1.25));
+    if (memory.value.length < size) {
+      if (size >= 2 ** 31 || size > fstatSync(this.#fd).size)
+        this.#fail(firstPage, `a value claims to have ${size} bytes`);
+      memory.value = new Uint8Array(Math.ceil(size * 1.25));
+    }
     if (size <= readBytesMax) this.#read(memory.value, size, firstPage, PAGE_HEADER_BYTES);
     return memory.value.subarray(0, size);
   }
@@ -204,8 +208,15 @@ export class LmdbTrees {
 
   #read(into: Uint8Array, bytes: number, page: number, skipped: number): void {
     const offset = page * this.#pageBytes + skipped;
+    if (!Number.isSafeInteger(offset + bytes)) this.#fail(0, `impossible page number ${page}`);
     for (let at = 0; at < bytes; ) {
-      const count = readSync(this.#fd, into, at, bytes - at, offset + at);
+      let count: number;
+      try {
+        count = readSync(this.#fd, into, at, bytes - at, offset + at);
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'EIO') throw error;
+        this.#fail(page, 'the disk cannot read this page');
+      }
       if (count === 0) this.#fail(page, 'the file ends before this page');
       at += count;
     }

@@ -74,7 +74,7 @@ export class VerifiedBackend implements ReplaceableBackend {
   }
 
   snapshot(): BackendSnapshot {
-    const view = this.#inner.snapshot();
+    const view = this.#content.reporting(() => this.#inner.snapshot());
     try {
       const { reader, outlineOf } = verifiedView(view, this.#options);
       return {
@@ -91,7 +91,7 @@ export class VerifiedBackend implements ReplaceableBackend {
   }
 
   size(): { readonly allocatedBytes: number; readonly inUseBytes: number } {
-    return this.#inner.size();
+    return this.#content.reporting(() => this.#inner.size());
   }
 
   close(): Promise<void> {

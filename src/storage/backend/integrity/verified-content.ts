@@ -58,6 +58,15 @@ export class VerifiedContent {
     return coverage.isComplete ? 'complete' : coverage === Coverage.NONE ? 'not-begun' : 'begun';
   }
 
+  /** Runs `read` on the file below, and tells the member of any damage that it meets. */
+  reporting<T>(read: () => T): T {
+    try {
+      return read();
+    } catch (error) {
+      throw this.#checksums.pass(error);
+    }
+  }
+
   /** Converts about `bytesMax` bytes. It does nothing while another commit is in progress, whose changes it cannot read. */
   async convert(
     commit: (fill: (tx: BackendTransaction) => void) => Promise<void>,
