@@ -341,7 +341,12 @@ export class Server {
     log.log('error', 'the member stops serving to repair its files', { error: damage.message });
     const storage = await openOnDisk(this.#config, log, this.#closing);
     const startOver = (reason: string): boolean => this.#steering?.startOver(reason) === true;
-    const outcome = await repairMember(damage, this.#config, storage, log, this.#closing, startOver);
+    const outcome = await repairMember(damage, this.#config, storage, log, this.#closing, startOver).catch(
+      (error: unknown) => {
+        // More damage has appeared meanwhile. The next opening finds it, and another repair follows.
+        if (!(error instanceof DamageError)) throw error;
+      },
+    );
     if (outcome !== undefined) this.actions.record(`repair-${damage.part}`, `${damage.message}; ${outcome}`);
   }
 
