@@ -35,7 +35,7 @@ services:
   a:
     <<: *member
     ports: ["127.0.0.1:2379:2379"]
-    volumes: ["a:/var/lib/quoin"]
+    volumes: ["data-a:/var/lib/quoin"]
     environment:
       <<: *environment
       ETCD_NAME: a
@@ -44,7 +44,7 @@ services:
   b:
     <<: *member
     ports: ["127.0.0.1:22379:2379"]
-    volumes: ["b:/var/lib/quoin"]
+    volumes: ["data-b:/var/lib/quoin"]
     environment:
       <<: *environment
       ETCD_NAME: b
@@ -53,14 +53,15 @@ services:
   c:
     <<: *member
     ports: ["127.0.0.1:32379:2379"]
-    volumes: ["c:/var/lib/quoin"]
+    volumes: ["data-c:/var/lib/quoin"]
     environment:
       <<: *environment
       ETCD_NAME: c
       ETCD_ADVERTISE_CLIENT_URLS: http://c:2379
       ETCD_INITIAL_ADVERTISE_PEER_URLS: http://c:2380
 
+# Compose would take a name of one letter for a Windows drive.
 volumes:
-  a:
-  b:
-  c:
+  data-a:
+  data-b:
+  data-c:

@@ -66,6 +66,9 @@ const { values } = parseArgs({
     only: { type: 'string', multiple: true, default: [] },
   },
 });
+if (values.only.some((name) => name !== 'chart' && name !== 'bitnami')) {
+  throw new Error('--only must be "chart" or "bitnami"');
+}
 if (process.getuid?.() !== 0) refuse('This needs root');
 if (!CONTROLLERS.includes('memory')) refuse('This needs cgroup v1');
 const missing = PROGRAMS.filter((name) => findInPath(name) === undefined);
