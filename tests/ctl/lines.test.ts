@@ -18,10 +18,12 @@ const OWN_COMMANDS = [
   'downgrade validate',
   'du',
   'find',
+  'history',
   'ls',
   'options',
   'preflight',
   'top',
+  'undo',
 ];
 /** Flags that its commands lack, and `--load`s that take minutes to end. */
 const OWN_FLAGS = [

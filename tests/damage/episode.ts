@@ -38,6 +38,8 @@ class Episode {
   readonly #cluster: ClusterProcess;
   readonly #model: Model;
   readonly #clients: RawClient[];
+  /** The log's first frame and the database each hold the member's ID. */
+  #mayLoseIdentity = false;
   /** The trial in progress, for the report of a failure. */
   current = 'the set-up';
 
@@ -81,7 +83,10 @@ class Episode {
     this.current = `${fault} in ${place} of the ${state} ${role} ${target.name}: ${where}`;
     const seen = state === 'running' ? target.log.length : 0;
     if (state !== 'running') target.spawn();
-    const isUp = await this.#recover(target, client, state === 'running' && isLogPlace(place));
+    // The scrub reads only the frames that have been written.
+    const awaitsScrub = state === 'running' && isLogPlace(place) && place !== 'unwritten';
+    this.#mayLoseIdentity = place === 'first-frame';
+    const isUp = await this.#recover(target, client, awaitsScrub);
     const isRepaired = /automatic action|image of the index is of no use/.test(target.log.slice(seen));
     const outcome = isUp ? (isRepaired ? 'repaired' : 'unnoticed') : 'refused';
     return where === undefined && isUp
@@ -130,9 +135,14 @@ class Episode {
   }
 
   #checkRefusal(member: MemberProcess): false {
-    assert.equal(this.#cluster.members.length, 1, `${member.name} has ended, though it has peers`);
-    assert.deepEqual(member.exited, { code: 1, signal: null });
     const last = member.log.trimEnd().split('\n').at(-1)!;
+    // Damage of the database from an earlier trial may have gone unnoticed until now.
+    const hasLostIdentity = this.#mayLoseIdentity && last.includes('database is damaged');
+    assert.ok(
+      this.#cluster.members.length === 1 || hasLostIdentity,
+      `${member.name} has ended, though it has peers`,
+    );
+    assert.deepEqual(member.exited, { code: 1, signal: null });
     assert.ok(
       last.includes(member.dataDir) && last.includes('To repair it,'),
       'the last line names a file and a remedy',

@@ -105,4 +105,11 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     light: true,
     about: 'a database that is damaged during the repair of the log',
   },
+  {
+    seed: 6117,
+    minutes: 0.1,
+    autopilot: true,
+    light: true,
+    about: 'a lost manifest, when the first record is damaged too',
+  },
 ];

@@ -49,6 +49,8 @@ const META_PAGES = 2;
 const META_BYTES = 168;
 const MAGIC = 0xbeefc0de;
 const DATA_VERSION = 2;
+/** The four kinds of page that are written, and two more that only tables with duplicates have. */
+const KIND_BITS = 0x6f;
 const NO_PAGE = 0xffffffffffffffffn;
 
 interface Tree {
@@ -235,7 +237,7 @@ class FileCheck {
   /** Returns the positions of the page's nodes. */
   #checkPage(tree: Tree, page: number, view: DataView, base: number, isLeaf: boolean): number[] {
     this.#checkHeader(page, view, base);
-    const kind = view.getUint16(base + PAGE_FLAGS_AT, true) & 0x2f;
+    const kind = view.getUint16(base + PAGE_FLAGS_AT, true) & KIND_BITS;
     if (kind !== (isLeaf ? PageFlag.LEAF : PageFlag.BRANCH)) {
       this.#fail(page, `page of kind ${kind} where tree '${tree.name}' has a ${isLeaf ? 'leaf' : 'branch'}`);
     }
@@ -328,7 +330,7 @@ class FileCheck {
     }
     const headerView = new DataView(header.buffer);
     this.#checkHeader(first, headerView, 0);
-    if ((headerView.getUint16(18, true) & 0x2f) !== PageFlag.OVERFLOW)
+    if ((headerView.getUint16(18, true) & KIND_BITS) !== PageFlag.OVERFLOW)
       this.#fail(first, 'not an overflow page');
     if (headerView.getUint32(20, true) !== pages) this.#fail(first, 'the number of overflow pages differs');
     if (tree.name === 'free list') this.#checkFreeList(page, headerView, PAGE_HEADER_BYTES, size);

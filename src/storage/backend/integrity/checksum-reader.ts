@@ -6,6 +6,9 @@ import { type RecordChecksums, TRAILER_BYTES } from './record-checksums.js';
 
 type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 
+/** Without a manifest, so many records of each table must lack a checksum for the database to count as an old one. */
+const SAMPLED_RECORDS = 4;
+
 export class ChecksumReader implements BackendReader {
   readonly #inner: BackendReader;
   readonly #checksums: RecordChecksums;
@@ -59,10 +62,11 @@ export function readManifest(stored: BackendReader, checksums: RecordChecksums):
       return Manifest.decode(checksums.open('meta', MANIFEST_KEY, value), checksums.path);
     let isEmpty = true;
     for (const table of TABLES) {
-      stored.scan(table, EMPTY_BYTES, undefined, (key, first) => {
-        if (checksums.isIntact(table, key, first)) throw checksums.report('the manifest is missing');
+      let left = SAMPLED_RECORDS;
+      stored.scan(table, EMPTY_BYTES, undefined, (key, sample) => {
+        if (checksums.isIntact(table, key, sample)) throw checksums.report('the manifest is missing');
         isEmpty = false;
-        return false;
+        return --left > 0;
       });
     }
     return new Manifest(isEmpty ? Coverage.ALL : Coverage.NONE);
