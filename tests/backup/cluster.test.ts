@@ -38,7 +38,10 @@ test('one member uploads, and another uploads what a killed leader could not', a
     const uploads = await Promise.all(
       cluster.running.map((member) => metricOf(member, 'quoin_backup_uploader')),
     );
-    assert.equal(uploads.filter((value) => value === 1).length, 1);
+    const count = uploads.filter((value) => value === 1).length;
+    // A second uploader steps back when it sees the other's segments, or else at its next heartbeat.
+    if (count > 1) await client.rpc.kv.put({ key: bytes('nudge') });
+    assert.equal(count, 1);
   };
   await archived(archive, 1);
   await eventually(hasOneUploader);
