@@ -38,8 +38,6 @@ class Episode {
   readonly #cluster: ClusterProcess;
   readonly #model: Model;
   readonly #clients: RawClient[];
-  /** The log's first frame and the database each hold the member's ID. */
-  #mayLoseIdentity = false;
   /** The trial in progress, for the report of a failure. */
   current = 'the set-up';
 
@@ -85,10 +83,15 @@ class Episode {
     if (state !== 'running') target.spawn();
     // The scrub reads only the frames that have been written.
     const awaitsScrub = state === 'running' && isLogPlace(place) && place !== 'unwritten';
-    this.#mayLoseIdentity = place === 'first-frame';
-    const isUp = await this.#recover(target, client, awaitsScrub);
-    const isRepaired = /automatic action|image of the index is of no use/.test(target.log.slice(seen));
-    const outcome = isUp ? (isRepaired ? 'repaired' : 'unnoticed') : 'refused';
+    const hasRepaired = (): boolean =>
+      /automatic action|image of the index is of no use/.test(target.log.slice(seen));
+    let isUp = await this.#recover(target, client, awaitsScrub);
+    if (isUp && where !== undefined && !isLogPlace(place) && !hasRepaired()) {
+      // A new file keeps this damage from adding to that of a later trial.
+      await client.unary('/etcdserverpb.Maintenance/Defragment', new Uint8Array(0));
+      isUp = await this.#recover(target, client, false);
+    }
+    const outcome = isUp ? (hasRepaired() ? 'repaired' : 'unnoticed') : 'refused';
     return where === undefined && isUp
       ? undefined
       : { place, fault, state, role, where: where ?? '', outcome };
@@ -127,22 +130,10 @@ class Episode {
     return true;
   }
 
-  /** A single member may find the damage of an earlier trial only now. Throws `error` unless it has refused properly. */
-  excuseLateRefusal(error: Error): false {
-    const [member, other] = this.#cluster.members;
-    if (other !== undefined || member!.isRunning || !/does not succeed/.test(error.message)) throw error;
-    return this.#checkRefusal(member!);
-  }
-
   #checkRefusal(member: MemberProcess): false {
-    const last = member.log.trimEnd().split('\n').at(-1)!;
-    // Damage of the database from an earlier trial may have gone unnoticed until now.
-    const hasLostIdentity = this.#mayLoseIdentity && last.includes('database is damaged');
-    assert.ok(
-      this.#cluster.members.length === 1 || hasLostIdentity,
-      `${member.name} has ended, though it has peers`,
-    );
+    assert.equal(this.#cluster.members.length, 1, `${member.name} has ended, though it has peers`);
     assert.deepEqual(member.exited, { code: 1, signal: null });
+    const last = member.log.trimEnd().split('\n').at(-1)!;
     assert.ok(
       last.includes(member.dataDir) && last.includes('To repair it,'),
       'the last line names a file and a remedy',
@@ -193,8 +184,7 @@ export async function runEpisode(
   try {
     await episode.prepare();
     for (let done = 0; done < trials; ) {
-      const trial = await episode.trial().catch((error: Error) => episode.excuseLateRefusal(error));
-      if (trial === false) break;
+      const trial = await episode.trial();
       if (trial === undefined) continue;
       onTrial(trial);
       if (trial.outcome === 'refused') break;
