@@ -165,9 +165,13 @@ describe('certificates', { skip: skipWithoutServer(program) }, () => {
         key: readFileSync(files.key),
         ALPNProtocols: ['h2', 'http/1.1'],
       };
-      // A client that does not trust it says nothing there.
+      // A client that does not trust it sends no request, and at most the reason.
       const server = createServer(options, (socket: TLSSocket) => {
-        socket.on('error', () => {}).once('data', () => spoken.add(what));
+        socket
+          .on('error', () => {})
+          .once('data', (data: Buffer) => {
+            if (/^(GET|POST) /.test(data.toString('latin1'))) spoken.add(what);
+          });
       });
       servers.push(server);
       const port = await freePort();
@@ -221,6 +225,19 @@ describe('certificates', { skip: skipWithoutServer(program) }, () => {
     try {
       strict.spawn();
       doubted.spawn();
+      if (program === 'quoin') {
+        // Members without data wait for each other, so the rest needs a cluster that has run.
+        const waiting = /waiting for its peers.*certificate signed by unknown authority/;
+        assert.ok(
+          await waitUntil(() => [strict, doubted].every(({ log }) => waiting.test(log)), PATIENCE_MS),
+        );
+        await strict.kill9();
+        strict.addFlags(`--peer-trusted-ca-file=${everybody}`);
+        await Promise.all([strict.start(), doubted.waitReady()]);
+        for (const member of [strict, doubted]) await member.kill9();
+        strict.addFlags(`--peer-trusted-ca-file=${company.bundle}`);
+        for (const member of [strict, doubted]) member.spawn();
+      }
       const expected = [
         [strict, /rejected connection on peer endpoint.*certificate signed by unknown authority/],
         [doubted, /rejected connection on peer endpoint.*remote error: tls: /],
