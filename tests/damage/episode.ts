@@ -16,7 +16,7 @@ import {
   removeDir,
   sleep,
 } from '../harness/index.js';
-import { FAULTS, type Fault, inflict, isLogPlace, PLACES, type Place, readFiles } from './faults.js';
+import { FAULTS, type Fault, inflict, isLogPlace, type Place, readFiles } from './faults.js';
 import { Model } from './model.js';
 
 const STATES = ['running', 'running', 'running', 'killed', 'stopped'] as const;
@@ -58,10 +58,10 @@ class Episode {
   }
 
   /** Returns undefined if the drawn damage was not possible. */
-  async trial(): Promise<Trial | undefined> {
+  async trial(places: readonly Place[]): Promise<Trial | undefined> {
     const prng = this.#prng;
     const { members } = this.#cluster;
-    const place = prng.pick(PLACES);
+    const place = prng.pick(places);
     const fault = prng.pick(FAULTS);
     // An image is written once, so it has no earlier content.
     if (place === 'index-image' && fault === 'lose-write') return undefined;
@@ -169,6 +169,7 @@ async function writeImage({ dataDir }: MemberProcess): Promise<void> {
 export async function runEpisode(
   seed: number,
   trials: number,
+  places: readonly Place[],
   onTrial: (trial: Trial) => void,
 ): Promise<void> {
   const prng = new Prng(seed);
@@ -184,7 +185,7 @@ export async function runEpisode(
   try {
     await episode.prepare();
     for (let done = 0; done < trials; ) {
-      const trial = await episode.trial();
+      const trial = await episode.trial(places);
       if (trial === undefined) continue;
       onTrial(trial);
       if (trial.outcome === 'refused') break;

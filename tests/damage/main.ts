@@ -1,10 +1,11 @@
 /**
  * The damage matrix: real processes whose files are damaged in every place and in every way. See README.md.
  *
- *   npm run damage -- [--trials 2000] [--seed N] [--parallel 4] [--verbose]
+ *   npm run damage -- [--trials 2000] [--seed N] [--parallel 4] [--places A,B] [--verbose]
  */
 import { parseArgs } from 'node:util';
 import { runEpisode, type Trial } from './episode.js';
+import { PLACES, type Place } from './faults.js';
 
 const TRIALS_PER_EPISODE = 25;
 
@@ -14,10 +15,14 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     parallel: { type: 'string', default: '4' },
     episodes: { type: 'string', default: 'Infinity' },
+    places: { type: 'string' },
     verbose: { type: 'boolean', default: false },
   },
 });
 const firstSeed = values.seed === undefined ? Math.floor(Math.random() * 1e6) : Number(values.seed);
+const places = (values.places?.split(',') ?? PLACES) as readonly Place[];
+if (places.some((place) => !PLACES.includes(place))) throw new Error(`the places are ${PLACES.join(', ')}`);
+const placesFlag = values.places === undefined ? '' : ` --places ${values.places}`;
 console.log(`seed ${firstSeed}`);
 
 const trials: Trial[] = [];
@@ -27,13 +32,15 @@ let faults = 0;
 async function work(): Promise<void> {
   while (faults < 10 && trials.length < Number(values.trials) && episodes < Number(values.episodes)) {
     const seed = firstSeed + episodes++;
-    await runEpisode(seed, TRIALS_PER_EPISODE, (trial) => {
+    await runEpisode(seed, TRIALS_PER_EPISODE, places, (trial) => {
       trials.push(trial);
       if (values.verbose) console.log(seed, Object.values(trial).join(' '));
       else if (trials.length % 100 === 0) console.log(`${trials.length} trials`);
     }).catch((error: Error) => {
       faults++;
-      console.log(`FAULT ${error.message}\nreplay: npm run damage -- --seed ${seed} --episodes 1\n`);
+      console.log(
+        `FAULT ${error.message}\nreplay: npm run damage -- --seed ${seed} --episodes 1${placesFlag}\n`,
+      );
     });
   }
 }

@@ -27,6 +27,7 @@ const MISSING: readonly [RegExp, string][] = [
 
 /** Quoin's own metrics. */
 const ADDED: readonly [RegExp, string][] = [
+  [/^quoin_/, "Quoin's own"],
   [/^nodejs_/, 'the runtime there is'],
   [/^process_(cpu_system|cpu_user)_seconds_total$/, 'parts of process_cpu_seconds_total'],
   [/^process_heap_bytes$/, 'what prom-client tells of a process besides'],
