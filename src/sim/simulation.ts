@@ -363,7 +363,13 @@ export class Simulation {
     const host = pickServing(this.#parts)!;
     const timeoutMs = Number.POSITIVE_INFINITY;
     send(this.#parts, { host, request: this.#generator.everything(), timeoutMs }, () => {});
-    await this.#runUntil(() => false, this.#input.light === true ? CATCH_UP_MS / 4 : CATCH_UP_MS);
+    // A light run ends early, but not before the watch that records the history has seen all of it.
+    const endsAt = this.#queue.now + (this.#input.light === true ? CATCH_UP_MS / 4 : CATCH_UP_MS);
+    const { revision } = host.process!.store;
+    await this.#runUntil(
+      () => this.#queue.now >= endsAt && this.#observer.record.next > revision,
+      CATCH_UP_MS,
+    );
     return true;
   }
 
