@@ -96,7 +96,8 @@ for (const extra of [['--autopilot'], []]) {
       lost.addFlags(`--restore-from=${folder}/missing`);
     }
     await cluster.start();
-    await cluster.agree();
+    // A learner refuses to give its hash.
+    await eventually(() => cluster.agree(), 30_000);
     assert.deepEqual(await eventually(keys), ['kept', 'new']);
   });
 }
