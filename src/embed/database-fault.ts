@@ -7,6 +7,11 @@ import type { LogSink } from '../platform/index.js';
 import { DAMAGE_MARK_NAME, damageMarkText } from '../server/index.js';
 import type { DataDir } from '../storage/index.js';
 
+/** Holds the time of the last restart for which no damage was found. It outlasts the restart. */
+const RESTARTED_AT = 'QUOIN_RESTARTED_AT';
+/** A second such crash within this time ends the process. */
+const CRASH_LOOP_MS = 60_000;
+
 /** If the database is to blame, the server starts again and repairs it, unless it has been told to stop. */
 export function restartOnDatabaseFault(
   { backendPath, memberDir, path }: DataDir,
@@ -23,6 +28,13 @@ export function restartOnDatabaseFault(
         writeMark(join(memberDir, DAMAGE_MARK_NAME), damageMarkText(error));
         return isStopping() ? 'exit' : 'restart';
       }
+    }
+    // A commit may have replaced the damaged page since. An abort is left alone, because operators send it for a core dump.
+    const isLooping = Date.now() - Number(process.env[RESTARTED_AT] ?? 0) < CRASH_LOOP_MS;
+    if (signal !== 'SIGABRT' && !isLooping && !isStopping()) {
+      log.log('error', 'the member has crashed, and restarts', { signal, database: backendPath });
+      process.env[RESTARTED_AT] = String(Date.now());
+      return 'restart';
     }
     const remedy = `check the system log for errors of the disk, and run quoinutl verify on ${path}`;
     log.log('fatal', 'the member has crashed', { signal, database: backendPath, remedy });

@@ -177,6 +177,19 @@ describe('repair', { concurrency: 2 }, () => {
     },
   );
 
+  test(
+    'a crash without damage restarts the member once',
+    { skip: process.platform !== 'linux' && 'the signal is caught only on Linux' },
+    async (t) => {
+      const [member] = (await launch(t, 1)).members as [MemberProcess];
+      process.kill(member.pid, 'SIGSEGV');
+      await logged(member, /has crashed, and restarts/);
+      assert.equal(await read(member, 'k1'), 'AMOUNT=1000');
+      process.kill(member.pid, 'SIGSEGV');
+      await eventually(async () => assert.equal(member.exited?.signal, 'SIGSEGV'));
+    },
+  );
+
   test('a single member with a damaged log refuses, and the command that it names lets it start', async (t) => {
     const member = await MemberProcess.launch('quoin', {
       dataDir: join(tempDir('single'), "it's here"),

@@ -8,14 +8,20 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { compareBytes, compareSlices, DamageError } from '../../stdx/index.js';
 import {
+  FREE_TREE_AT,
   KEY_BYTES_AT,
+  LAST_PAGE_AT,
+  MAIN_TREE_AT,
+  META_BYTES,
   NODE_FLAGS_AT,
   NODE_HEADER_BYTES,
   NodeFlag,
   OFFSETS_BYTES_AT,
+  PAGE_BYTES_AT,
   PAGE_FLAGS_AT,
   PAGE_HEADER_BYTES,
   PageFlag,
+  TRANSACTION_AT,
   TREE_BYTES,
   TREE_DEPTH_AT,
   TREE_ROOT_AT,
@@ -46,7 +52,8 @@ const FULL_CHECK_BYTES_MAX = 1024 * 1024 * 1024;
 const READ_PAGES_MAX = 256;
 
 const META_PAGES = 2;
-const META_BYTES = 168;
+/** Free pages at the end may never have been written, but a transaction has far fewer of them than this. */
+const UNWRITTEN_PAGES_MAX = 2 ** 24;
 const MAGIC = 0xbeefc0de;
 const DATA_VERSION = 2;
 /** The four kinds of page that are written, and two more that only tables with duplicates have. */
@@ -142,19 +149,20 @@ class FileCheck {
     if (view.getUint32(24, true) !== MAGIC) this.#fail(page, 'not an lmdb file');
     const version = view.getUint32(28, true);
     if (version !== DATA_VERSION) this.#fail(page, `lmdb data version ${version}, expected ${DATA_VERSION}`);
-    const pageBytes = view.getUint32(48, true);
+    const pageBytes = view.getUint32(PAGE_BYTES_AT, true);
     if (pageBytes < 256 || pageBytes > 65536 || (pageBytes & (pageBytes - 1)) !== 0) {
       this.#fail(page, `impossible page size ${pageBytes}`);
     }
-    const lastPage = this.#number(view, 144, page);
-    if (lastPage < META_PAGES - 1 || lastPage > 2 ** 40) this.#fail(page, `impossible last page ${lastPage}`);
-    const free = this.#readTree(view, 48, 'free list', page);
+    const lastPage = this.#number(view, LAST_PAGE_AT, page);
+    if (lastPage < META_PAGES - 1 || lastPage > this.#fileBytes / pageBytes + UNWRITTEN_PAGES_MAX)
+      this.#fail(page, `impossible last page ${lastPage}`);
+    const free = this.#readTree(view, FREE_TREE_AT, 'free list', page);
     return {
       pageBytes,
       free,
-      main: this.#readTree(view, 96, 'main', page),
+      main: this.#readTree(view, MAIN_TREE_AT, 'main', page),
       lastPage,
-      transaction: view.getBigUint64(152, true),
+      transaction: view.getBigUint64(TRANSACTION_AT, true),
     };
   }
 

@@ -28,6 +28,7 @@ import { withRoomForAnyKey } from './key-buffer.js';
 import { LastKeys } from './last-keys.js';
 import { TREE_BYTES } from './layout.js';
 import { commitParts, FinishedReader, removeUnfinished } from './parts.js';
+import { RootPages } from './root-pages.js';
 import { type HeldTransaction, LmdbSnapshot } from './snapshot.js';
 import { LmdbTrees, treeAt } from './trees.js';
 
@@ -119,6 +120,7 @@ export class LmdbEnvironment {
   readonly #snapshots = new Set<LmdbSnapshot>();
   readonly #recorder = new Recorder();
   readonly #lastKeys: LastKeys;
+  readonly #rootPages: RootPages;
   #lastCommit: Promise<void> = Promise.resolve();
   /** The number of transactions that are being written, are waiting, or have failed. */
   #uncommitted = 0;
@@ -145,6 +147,8 @@ export class LmdbEnvironment {
     this.#root = root;
     this.#stores = stores;
     this.#lastKeys = new LastKeys(stores);
+    this.#rootPages = new RootPages(fd, this.#pageBytes);
+    this.#rootPages.remember(path);
   }
 
   /**
@@ -235,7 +239,9 @@ export class LmdbEnvironment {
   }
 
   async #commitRecorded(): Promise<void> {
+    this.#rootPages.verify(this.path);
     await this.#write(this.#recorder)?.catch((error: unknown) => commitFailure(error, this.path));
+    this.#rootPages.remember(this.path);
     this.#uncommitted--;
   }
 
@@ -271,6 +277,7 @@ export class LmdbEnvironment {
 
   snapshot(): BackendSnapshot {
     assert(!this.#closed, 'snapshot of a closed backend');
+    if (this.#uncommitted === 0) this.#rootPages.verify(this.path);
     // The shared read transaction may have begun earlier in this event-loop iteration, before the last
     // commit.
     this.#root.resetReadTxn();
@@ -344,8 +351,8 @@ export class LmdbEnvironment {
     if (this.#closed) return;
     assert(this.#snapshots.size === 0, 'snapshots are closed before their backend');
     this.#closed = true;
-    closeSync(this.#fd);
     await this.#lastCommit.catch(() => undefined);
+    closeSync(this.#fd);
     await this.#root.close();
   }
 }

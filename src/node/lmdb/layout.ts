@@ -20,3 +20,11 @@ export const NodeFlag = { BIG: 1, TREE: 2, DUPLICATES: 4 } as const;
 export const TREE_BYTES = 48;
 export const TREE_DEPTH_AT = 6;
 export const TREE_ROOT_AT = 40;
+
+/** Positions within a meta page. */
+export const PAGE_BYTES_AT = 48;
+export const FREE_TREE_AT = 48;
+export const MAIN_TREE_AT = 96;
+export const LAST_PAGE_AT = 144;
+export const TRANSACTION_AT = 152;
+export const META_BYTES = 168;

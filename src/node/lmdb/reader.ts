@@ -3,14 +3,9 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { BackendReader, Table } from '../../mvcc/index.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';
 import { checkLmdbFile } from './check.js';
+import { MAIN_TREE_AT, META_BYTES, PAGE_BYTES_AT, TRANSACTION_AT } from './layout.js';
 import { FinishedReader } from './parts.js';
 import { type LmdbTree, LmdbTrees, treeAt } from './trees.js';
-
-/** Offsets within a meta page. */
-const MAIN_TREE_AT = 96;
-const TRANSACTION_AT = 152;
-const PAGE_BYTES_AT = 48;
-const META_BYTES = 168;
 
 const NO_TREE: LmdbTree = { root: 0, depth: 0 };
 
