@@ -19,22 +19,23 @@ export async function prune(
     count++;
   };
   const bases = await archive.bases(own.id);
-  const kept = bases.findLast(({ time }) => time <= cutoff) ?? bases[0];
-  if (kept === undefined) return 0;
+  if (bases.length === 0) return 0;
+  // Until a base is that old, nothing has expired, and another member may still be uploading an earlier one.
+  const keptIndex = bases.findLast(({ time }) => time <= cutoff)?.index ?? 0;
   // Manifests go first, so that no reader finds a base whose parts or log are gone.
-  for (const { name, index } of bases) if (index < kept.index) await remove(name);
+  for (const { name, index } of bases) if (index < keptIndex) await remove(name);
   for (const part of await collect(archive.store.list(`${own.id}/parts/`))) {
     const base = baseOfPart(part);
     if (base === undefined) continue;
     const isOrphan = !bases.some(({ name }) => name === base.name) && base.index < bases.at(-1)!.index;
-    if (base.index < kept.index || (isOrphan && base.time < now - ORPHAN_AGE_MS)) await remove(part);
+    if (base.index < keptIndex || (isOrphan && base.time < now - ORPHAN_AGE_MS)) await remove(part);
   }
   for await (const { name, index } of archive.segments(own.id, 0)) {
-    if (index >= kept.index) break;
+    if (index >= keptIndex) break;
     await remove(name);
   }
   const small = [...(await archive.listed(`${own.id}/hashes/`, parseHash)), ...(await archive.gaps(own.id))];
-  for (const { name, index } of small) if (index < kept.index) await remove(name);
+  for (const { name, index } of small) if (index < keptIndex) await remove(name);
   for (const timeline of relativesOf(await archive.timelines(), own.clusterId)) {
     if (timeline.id === own.id || timeline.createdAt > cutoff) continue;
     const [summary] = await summarize(archive, [timeline]);
