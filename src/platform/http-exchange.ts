@@ -46,8 +46,8 @@ export interface BodyFlow {
 
 /** Where a body is written to, piece by piece. */
 export interface BodyWriter {
-  /** Returns false when the client reads too slowly: wait for `onDrain`. */
-  write(text: string): boolean;
+  /** Returns false when the client reads too slowly: wait for `onDrain`. Bytes must not change while any are buffered. */
+  write(content: string | Uint8Array): boolean;
   end(): void;
   /** Bytes that the client has not taken yet. */
   readonly bufferedBytes: number;

@@ -1,5 +1,12 @@
 export { AssertionError, assert, must, unreachable } from './assert.js';
-export { badBase64At, decodeBase64, decodeRawBase64, encodeBase64, encodeRawBase64 } from './base64.js';
+export {
+  badBase64At,
+  decodeBase64,
+  decodeRawBase64,
+  encodeBase64,
+  encodeRawBase64,
+  writeBase64,
+} from './base64.js';
 export { BLOCK_BYTES, dropFreeBlocks, giveBlockBack, takeBlock } from './block-pool.js';
 export { BucketHistogram, exponentialBounds } from './bucket-histogram.js';
 export { ByteReader, MalformedError } from './byte-reader.js';
@@ -38,6 +45,7 @@ export {
 } from './key-span.js';
 export { decodeLossless, encodeLossless } from './lossless-text.js';
 export { mergeSorted } from './merge-sort.js';
+export { PieceReader } from './piece-reader.js';
 export { joinPieces, lengthOfPieces, type Piece, PieceWriter } from './piece-writer.js';
 export { Prng } from './prng.js';
 export { RecentMap } from './recent-map.js';

@@ -53,10 +53,27 @@ function decodeAt(bytes: Uint8Array, i: number, end: number): number {
   return c * 8 + length;
 }
 
+/** The shortest run of ASCII that is worth converting at once, and the longest that fits the arguments of a call. */
+const RUN_MIN = 16;
+const RUN_MAX = 4096;
+
+function asciiLength(bytes: Uint8Array, start: number, end: number): number {
+  const limit = Math.min(end, start + RUN_MAX);
+  let i = start;
+  while (i < limit && bytes[i]! < 0x80) i++;
+  return i - start;
+}
+
 /** Decodes `bytes[start, end)`; each malformed byte becomes U+FFFD. */
 export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string {
   let out = '';
-  for (let i = start; i < end; ) {
+  let i = start;
+  // Appending single characters costs some 30 bytes each until the string is used.
+  for (let length = asciiLength(bytes, i, end); length >= RUN_MIN; length = asciiLength(bytes, i, end)) {
+    out += String.fromCharCode.apply(null, bytes.subarray(i, i + length) as unknown as number[]);
+    i += length;
+  }
+  while (i < end) {
     const r = decodeAt(bytes, i, end);
     if (r < 0) {
       out += '\ufffd';

@@ -1,5 +1,6 @@
 /** The JSON gateway of a running member: conversations, slow readers, WebSockets, noise, and the flags around it. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { Agent } from 'node:http';
 import { after, before, describe, test } from 'node:test';
 import { WebSocket } from 'ws';
@@ -145,6 +146,22 @@ describe('the JSON gateway', () => {
     await waitUntil(() => revisions.length >= expected.length, 30_000);
     assert.deepEqual(revisions, expected);
     socket.terminate();
+  });
+
+  test('a long response comes whole, over HTTP and as one message of a WebSocket', async () => {
+    const values = Array.from({ length: 30 }, (_, i) => String(i % 10).repeat(100_000 + i));
+    for (const [i, value] of values.entries()) await put(`long/${10 + i}`, value);
+    const range = { key: base64('long/'), range_end: base64('long0') };
+    const response = await postJson(url, '/v3/kv/range', range);
+    assert.deepEqual(
+      (response['kvs'] as { value: string }[]).map(({ value }) => value),
+      values.map(base64),
+    );
+    const socket = new WebSocket(`${url.replace('http', 'ws')}/v3/kv/range`);
+    await once(socket, 'open');
+    socket.send(JSON.stringify(range));
+    const [message, isBinary] = await once(socket, 'message');
+    assert.deepEqual([JSON.parse(String(message)), isBinary], [response, false]);
   });
 
   test('a snapshot comes whole', async () => {

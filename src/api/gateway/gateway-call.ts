@@ -1,6 +1,6 @@
 /** An RPC without a gRPC connection, which services see like any other call. Its requests and responses are JSON. */
 import type { Clock, Timer } from '../../platform/index.js';
-import { joinPieces, MalformedError, type Piece } from '../../stdx/index.js';
+import { lengthOfPieces, MalformedError, type Piece } from '../../stdx/index.js';
 import { type MethodCounters, type MethodHandler, Status, type StreamCall } from '../../transport/index.js';
 import type { Caller } from './caller.js';
 
@@ -10,6 +10,8 @@ export interface CallAnswer {
   readonly bufferedBytes: number;
   /** Sends one message, whose bytes are valid only during the call. Returns whether there is room for more. */
   message(bytes: Uint8Array, start: number, end: number): boolean;
+  /** Like {@link message}, for pieces that do not change any more. */
+  pieces(pieces: readonly Piece[]): boolean;
   /** The call has ended with a status (0 is OK). */
   end(code: number, message: string): void;
 }
@@ -77,14 +79,13 @@ export class GatewayCall implements StreamCall {
   }
 
   reply(message: Uint8Array, start: number, end: number): void {
-    if (this.finished) return;
-    if (!this.#isWritten(end - start, () => this.#parts.answer.message(message, start, end))) return;
+    this.send(message, start, end);
     this.finish(Status.OK, '');
   }
 
   replyPieces(pieces: readonly Piece[]): void {
-    const message = joinPieces(pieces);
-    this.reply(message, 0, message.length);
+    this.sendPieces(pieces);
+    this.finish(Status.OK, '');
   }
 
   whenRoom(next: () => void): void {
@@ -93,16 +94,14 @@ export class GatewayCall implements StreamCall {
 
   send(message: Uint8Array, start: number, end: number): boolean {
     if (this.finished) return true;
-    let hasRoom = true;
-    this.#isWritten(end - start, () => {
-      hasRoom = this.#parts.answer.message(message, start, end);
-    });
-    return hasRoom;
+    this.#countSent(end - start);
+    return this.#parts.answer.message(message, start, end);
   }
 
   sendPieces(pieces: readonly Piece[]): boolean {
-    const message = joinPieces(pieces);
-    return this.send(message, 0, message.length);
+    if (this.finished) return true;
+    this.#countSent(lengthOfPieces(pieces));
+    return this.#parts.answer.pieces(pieces);
   }
 
   finish(code: number, message: string): void {
@@ -172,18 +171,9 @@ export class GatewayCall implements StreamCall {
     counters.handlingSeconds?.observe(seconds);
   }
 
-  /** Returns false and ends the call if the response is longer than a string can be. */
-  #isWritten(bytes: number, write: () => void): boolean {
-    try {
-      write();
-      this.#parts.counters.sent++;
-      this.#parts.counters.sentBytes += bytes;
-      return true;
-    } catch (error) {
-      if (!(error instanceof RangeError)) throw error;
-      this.fail(Status.RESOURCE_EXHAUSTED, 'grpc: trying to send message larger than max');
-      return false;
-    }
+  #countSent(bytes: number): void {
+    this.#parts.counters.sent++;
+    this.#parts.counters.sentBytes += bytes;
   }
 
   #guarded(run: () => void): void {

@@ -1,131 +1,10 @@
 /** The gateway over services that the tests play: what HTTP sees of calls, and what calls see of HTTP. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type {
-  BodyReader,
-  BodyWriter,
-  Clock,
-  HttpRequest,
-  HttpResponse,
-  Timer,
-} from '../../platform/index.js';
-import { encodeUtf8, MalformedError } from '../../stdx/index.js';
-import {
-  CallCounters,
-  type Intake,
-  type MethodHandler,
-  type ServerCall,
-  type StreamCall,
-} from '../../transport/index.js';
+import { Exchange, roomyIntake } from '../../../tests/support/api/gateway-exchange.js';
+import { MalformedError } from '../../stdx/index.js';
+import type { MethodHandler, ServerCall, StreamCall } from '../../transport/index.js';
 import { PutRequest, PutResponse, WatchRequest, WatchResponse } from '../../wire/index.js';
-import { gatewayEndpoints } from './gateway.js';
-
-class FakeClock implements Clock {
-  readonly timers: { ms: number; fn: () => void; live: boolean }[] = [];
-  now = (): number => 0;
-  wallTime = (): number => 0;
-  defer = (fn: () => void): void => fn();
-
-  setTimer(ms: number, fn: () => void): Timer {
-    const timer = { ms, fn, live: true };
-    this.timers.push(timer);
-    return { cancel: () => void (timer.live = false) };
-  }
-
-  fire(): void {
-    for (const timer of this.timers) if (timer.live) timer.fn();
-  }
-}
-
-function roomyIntake(): Intake {
-  return { heldBytes: 0, bytesMax: 10_000, refusal: { code: 2, message: 'too many' } };
-}
-
-/** One request, and all that becomes of it. */
-class Exchange implements BodyWriter {
-  readonly answers: HttpResponse[] = [];
-  readonly lines: string[] = [];
-  readonly clock = new FakeClock();
-  readonly errors: unknown[] = [];
-  readonly counters = new CallCounters();
-  readonly intake: Intake;
-  isEnded = false;
-  isPaused = false;
-  hasRoom = true;
-  onDrain: (() => void) | undefined;
-  bufferedBytes = 7;
-  request!: HttpRequest & { onGone: (() => void) | undefined };
-  #reader: BodyReader | undefined;
-
-  constructor(
-    handlers: Record<string, MethodHandler>,
-    path: string,
-    {
-      method = 'POST',
-      headers = {} as Record<string, string>,
-      certificateName = '',
-      auth = true,
-      intake = roomyIntake(),
-    } = {},
-  ) {
-    this.intake = intake;
-    const endpoints = gatewayEndpoints({
-      intake,
-      services: new Map(Object.entries(handlers)),
-      clock: this.clock,
-      counters: this.counters,
-      maxRecvMessageBytes: 1000,
-      isAuthEnabled: () => auth,
-      onHandlerError: (error) => void this.errors.push(error),
-    });
-    const lower = new Map(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
-    this.request = {
-      method,
-      path,
-      query: new URLSearchParams(),
-      header: (name) => lower.get(name),
-      headers: Object.entries(headers),
-      remoteAddress: '10.0.0.1:5',
-      isSecure: false,
-      certificateName,
-      readBody: (reader) => {
-        this.#reader = reader;
-        return { pause: () => void (this.isPaused = true), resume: () => void (this.isPaused = false) };
-      },
-      onGone: undefined,
-    };
-    const endpoint = endpoints.find(([root]) => path.startsWith(root));
-    endpoint![1](this.request, (answer) => {
-      this.answers.push(answer);
-      if (typeof answer.body === 'function') answer.body(this);
-    });
-  }
-
-  write(text: string): boolean {
-    this.lines.push(text);
-    return this.hasRoom;
-  }
-
-  end(): void {
-    this.isEnded = true;
-  }
-
-  send(text: string): this {
-    this.#reader?.onChunk(encodeUtf8(text));
-    return this;
-  }
-
-  close(): this {
-    this.#reader?.onEnd();
-    return this;
-  }
-
-  get answer(): [number, unknown] {
-    assert.equal(this.answers.length, 1);
-    const { status, body } = this.answers[0]!;
-    return [status, JSON.parse(body as string)];
-  }
-}
 
 const PUT = '/etcdserverpb.KV/Put';
 const WATCH = '/etcdserverpb.Watch/Watch';
@@ -452,6 +331,41 @@ describe('streams', () => {
     ]);
     assert.deepEqual(log.slice(2), ['cancelled']);
   });
+});
+
+test('a long message is converted as the client reads, and later messages and the end follow it', () => {
+  let call!: StreamCall;
+  const exchange = new Exchange(
+    { [WATCH]: { kind: 'stream', handle: (each) => void (call = each) } },
+    '/v3/watch',
+  );
+  const events = Array.from({ length: 100 }, (_, i) => ({ kv: { value: new Uint8Array(10_000).fill(i) } }));
+  const long = WatchResponse.toBytes({ events } as never);
+  let drains = 0;
+  call.onDrain = () => void drains++;
+  exchange.hasRoom = false;
+  assert.equal(call.send(long, 0, long.length), false);
+  long.fill(0);
+  assert.equal(call.send(Uint8Array.of(0x18, 1), 0, 2), false);
+  exchange.clock.settle();
+  assert.equal(exchange.lines.length, 1);
+  assert.ok(call.bufferedBytes > 700_000);
+  call.finish(14, 'stopped');
+  assert.equal(exchange.isEnded, false);
+  exchange.hasRoom = true;
+  exchange.onDrain!();
+  exchange.clock.settle();
+  const [first, second, last] = exchange.lines
+    .join('')
+    .trimEnd()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  assert.deepEqual(
+    first.result.events,
+    events.map(({ kv }) => ({ kv: { value: Buffer.from(kv.value).toString('base64') } })),
+  );
+  assert.deepEqual([second, last.error.message], [{ result: { created: true } }, 'stopped']);
+  assert.deepEqual([exchange.isEnded, drains], [true, 0]);
 });
 
 test('bodies on their way in share what all connections may hold', () => {

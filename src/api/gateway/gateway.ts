@@ -97,8 +97,8 @@ function begin(
   const { clock, maxRecvMessageBytes, onHandlerError } = options;
   const isUnary = method.kind === 'unary';
   const answer = isUnary
-    ? new UnaryAnswer(method.response, respond)
-    : new StreamAnswer(method.response, respond);
+    ? new UnaryAnswer(method.response, respond, clock)
+    : new StreamAnswer(method.response, respond, clock);
   const { path } = method;
   const call = new GatewayCall({ path, handler, caller, counters, clock, answer, onHandlerError });
   if (answer instanceof StreamAnswer) answer.onDrain = () => call.drained();

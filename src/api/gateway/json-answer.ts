@@ -2,12 +2,17 @@
  * Sends call responses over HTTP. A unary response is one JSON object, and a stream has one line per message. Nothing
  * is sent before the first message, so an error until then still determines the HTTP status.
  */
-import type { BodyWriter, Respond } from '../../platform/index.js';
+import type { Clock, Respond } from '../../platform/index.js';
+import { copyOf, EMPTY_BYTES, type Piece } from '../../stdx/index.js';
 import { Status } from '../../transport/index.js';
 import type { MessageType } from '../../wire/index.js';
 import type { CallAnswer } from './gateway-call.js';
-import { writeJson } from './json-writer.js';
+import { type Envelope, JsonBody, shortJson } from './json-body.js';
+import { JSON_AT_ONCE_BYTES_MAX } from './limits.js';
 import { httpStatusOf, statusJson } from './status-mapping.js';
+
+const BARE: Envelope = ['', ''];
+const LINE: Envelope = ['{"result":', '}\n'];
 
 const JSON_HEADERS = { 'Content-Type': 'application/json' };
 
@@ -19,25 +24,51 @@ export function respondStatus(respond: Respond, code: number, message: string): 
   respond({ status: httpStatusOf(code), headers: JSON_HEADERS, body: statusJson(code, message) });
 }
 
+function copied(bytes: Uint8Array, start: number, end: number): Piece[] {
+  return [{ bytes: copyOf(bytes, start, end), block: undefined }];
+}
+
 export class UnaryAnswer implements CallAnswer {
   readonly bufferedBytes = 0;
   readonly #type: MessageType<unknown>;
   readonly #respond: Respond;
-  #body = '';
+  readonly #clock: Clock;
+  /** The JSON of a short response, or the pieces of a long one. */
+  #response: Uint8Array | readonly Piece[] = EMPTY_BYTES;
 
-  constructor(type: MessageType<unknown>, respond: Respond) {
+  constructor(type: MessageType<unknown>, respond: Respond, clock: Clock) {
     this.#type = type;
     this.#respond = respond;
+    this.#clock = clock;
   }
 
   message(bytes: Uint8Array, start: number, end: number): boolean {
-    this.#body = writeJson(this.#type, this.#type.decode(bytes, start, end));
+    if (end - start > JSON_AT_ONCE_BYTES_MAX) return this.pieces(copied(bytes, start, end));
+    this.#response = shortJson(this.#type, bytes.subarray(start, end), BARE);
+    return true;
+  }
+
+  pieces(pieces: readonly Piece[]): boolean {
+    this.#response = pieces;
     return true;
   }
 
   end(code: number, message: string): void {
-    if (code === Status.OK) this.#respond({ status: 200, headers: ANSWER_HEADERS, body: this.#body });
-    else respondStatus(this.#respond, code, message);
+    const response = this.#response;
+    // The request keeps this object for as long as the response is sent.
+    this.#response = EMPTY_BYTES;
+    if (code !== Status.OK) return respondStatus(this.#respond, code, message);
+    if (response instanceof Uint8Array)
+      return this.#respond({ status: 200, headers: ANSWER_HEADERS, body: response });
+    this.#respond({
+      status: 200,
+      headers: ANSWER_HEADERS,
+      body: (writer) => {
+        const body = new JsonBody(this.#type, BARE, writer, this.#clock);
+        body.sendLong(response);
+        body.end('');
+      },
+    });
   }
 }
 
@@ -45,40 +76,48 @@ export class StreamAnswer implements CallAnswer {
   onDrain: (() => void) | undefined;
   readonly #type: MessageType<unknown>;
   readonly #respond: Respond;
-  #writer: BodyWriter | undefined;
+  readonly #clock: Clock;
+  #body: JsonBody | undefined;
 
-  constructor(type: MessageType<unknown>, respond: Respond) {
+  constructor(type: MessageType<unknown>, respond: Respond, clock: Clock) {
     this.#type = type;
     this.#respond = respond;
+    this.#clock = clock;
   }
 
   get bufferedBytes(): number {
-    return this.#writer?.bufferedBytes ?? 0;
+    return this.#body?.bufferedBytes ?? 0;
   }
 
   message(bytes: Uint8Array, start: number, end: number): boolean {
-    const line = `{"result":${writeJson(this.#type, this.#type.decode(bytes, start, end))}}\n`;
-    if (this.#writer === undefined) this.#begin(200, ANSWER_HEADERS);
-    return this.#writer?.write(line) ?? true;
+    const body = this.#open(200, ANSWER_HEADERS);
+    if (body === undefined) return true;
+    if (body.isIdle && end - start <= JSON_AT_ONCE_BYTES_MAX)
+      return body.sendShort(bytes.subarray(start, end));
+    return body.sendLong(copied(bytes, start, end));
+  }
+
+  pieces(pieces: readonly Piece[]): boolean {
+    return this.#open(200, ANSWER_HEADERS)?.sendLong(pieces) ?? true;
   }
 
   end(code: number, message: string): void {
-    if (this.#writer === undefined) {
-      // A stream without messages has no content type either.
-      this.#begin(httpStatusOf(code), code === Status.OK ? {} : JSON_HEADERS);
-    }
-    if (code !== Status.OK) this.#writer?.write(`{"error":${statusJson(code, message)}}\n`);
-    this.#writer?.end();
+    // A stream without messages has no content type either.
+    const body = this.#open(httpStatusOf(code), code === Status.OK ? {} : JSON_HEADERS);
+    body?.end(code === Status.OK ? '' : `{"error":${statusJson(code, message)}}\n`);
   }
 
-  #begin(status: number, headers: Readonly<Record<string, string>>): void {
+  /** Sends the head unless that has been done. Returns undefined if the client is gone. */
+  #open(status: number, headers: Readonly<Record<string, string>>): JsonBody | undefined {
+    if (this.#body !== undefined) return this.#body;
     this.#respond({
       status,
       headers,
       body: (writer) => {
-        this.#writer = writer;
-        writer.onDrain = () => this.onDrain?.();
+        this.#body = new JsonBody(this.#type, LINE, writer, this.#clock);
+        this.#body.onDrain = () => this.onDrain?.();
       },
     });
+    return this.#body;
   }
 }

@@ -4,7 +4,7 @@ import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { loadSync, type MessageTypeDefinition } from '@grpc/proto-loader';
 import { randomRecord } from '../../../tests/harness/clients/random-record.js';
-import { encodeUtf8, Prng } from '../../stdx/index.js';
+import { ByteWriter, encodeUtf8, Prng } from '../../stdx/index.js';
 import {
   AuthUserAddRequest,
   Kind,
@@ -16,7 +16,7 @@ import {
 } from '../../wire/index.js';
 import { readJson } from './json-reader.js';
 import { JsonError } from './json-tokens.js';
-import { writeJson } from './json-writer.js';
+import { JsonWriter, writeJson } from './json-writer.js';
 
 type Rec = Record<string, unknown>;
 type AnyType = MessageType<unknown>;
@@ -90,6 +90,17 @@ function restyled(type: AnyType, json: Rec): Rec {
   return out;
 }
 
+/** Converts a message that is cut at random places, a few bytes at a time. */
+function writeInSteps(type: AnyType, message: Uint8Array, prng: Prng): string {
+  const pieces = [];
+  for (let at = 0; at < message.length; )
+    pieces.push({ bytes: message.slice(at, (at += prng.below(24))), block: undefined });
+  const writer = new JsonWriter(type, pieces);
+  const out = new ByteWriter();
+  while (!writer.write(out, out.len + 1));
+  return Buffer.from(out.view()).toString();
+}
+
 describe('every message of the gateway, both ways', () => {
   const prng = new Prng(SEED);
   for (const type of gatewayTypes()) {
@@ -98,6 +109,7 @@ describe('every message of the gateway, both ways', () => {
       for (let round = 0; round < ROUNDS; round++) {
         const original = type.decode(type.toBytes(randomRecord(prng, type, 0)));
         const json = writeJson(type, original);
+        assert.equal(writeInSteps(type, type.toBytes(original), prng), json);
         const parsed = JSON.parse(json) as Rec;
         assert.deepEqual(plain(read(type, json)), plain(original), json);
         assert.deepEqual(plain(read(type, JSON.stringify(restyled(type, parsed)))), plain(original), json);

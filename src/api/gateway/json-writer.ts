@@ -1,83 +1,153 @@
 /**
- * Messages to JSON, driven by the tables of `wire`: proto3's JSON mapping as etcd's gateway writes it. Names are the
- * protocol's, 64-bit numbers are strings, byte strings base64, and what has its default is left out.
+ * Converts an encoded message to JSON, driven by the tables of `wire`: proto3's JSON mapping as etcd's gateway writes it.
+ * Names are the protocol's, 64-bit numbers are strings, byte strings base64, and what has its default is left out.
+ *
+ * It builds no objects, and can stop after any field. The message must be one that we encoded: no field is unknown, and
+ * the elements of a repeated field are adjacent.
  */
-import { encodeBase64 } from '../../stdx/index.js';
 import {
-  type EnumType,
-  Kind,
-  type MessageCodec,
-  type MessageField,
-  type MessageType,
-} from '../../wire/index.js';
+  ByteWriter,
+  decodeUtf8,
+  encodeUtf8,
+  must,
+  type Piece,
+  PieceReader,
+  writeBase64,
+} from '../../stdx/index.js';
+import { type EnumType, Kind, type MessageField, type MessageType } from '../../wire/index.js';
 
-type Rec = Record<string, unknown>;
+const WIRE_LENGTH = 2;
 
-const INT64_MAX = 2n ** 63n - 1n;
-const UINT64_MAX = 2n ** 64n - 1n;
+/** An open object. */
+interface Level {
+  readonly fields: readonly MessageField[];
+  /** Its end in the encoded message. */
+  readonly endsAt: number;
+  /** The field that was written last. */
+  last: MessageField | undefined;
+}
 
+export class JsonWriter {
+  readonly #input: PieceReader;
+  readonly #levels: Level[];
+  #hasBegun = false;
+
+  constructor(type: MessageType<unknown>, pieces: readonly Piece[]) {
+    this.#input = new PieceReader(pieces);
+    this.#levels = [{ fields: type.fields, endsAt: this.#input.length, last: undefined }];
+  }
+
+  /** The bytes of the message that have not been converted yet. */
+  get restBytes(): number {
+    return this.#input.length - this.#input.position;
+  }
+
+  /** Appends fields until `out` has `bytesMax` bytes. Returns true if the message is complete. */
+  write(out: ByteWriter, bytesMax: number): boolean {
+    const levels = this.#levels;
+    if (!this.#hasBegun) writeAscii(out, '{');
+    this.#hasBegun = true;
+    while (levels.length > 0 && out.len < bytesMax) {
+      const level = levels[levels.length - 1]!;
+      if (this.#input.position < level.endsAt) {
+        this.#writeField(out, level);
+      } else {
+        writeAscii(out, level.last?.repeated ? ']}' : '}');
+        levels.pop();
+      }
+    }
+    return levels.length === 0;
+  }
+
+  #writeField(out: ByteWriter, level: Level): void {
+    const input = this.#input;
+    const key = input.atVarint().uvarint();
+    const field = fieldOf(level, key >>> 3);
+    if ((key & 7) !== WIRE_LENGTH) return this.#writeNumber(out, level, field);
+    const length = input.atVarint().uvarint();
+    const endsAt = input.position + length;
+    if (field.kind <= Kind.ENUM) {
+      while (input.position < endsAt) this.#writeNumber(out, level, field);
+    } else if (field.kind === Kind.MESSAGE) {
+      writeName(out, level, field);
+      writeAscii(out, '{');
+      this.#levels.push({
+        fields: (field.message!() as MessageType<unknown>).fields,
+        endsAt,
+        last: undefined,
+      });
+    } else if (length > 0 || keepsDefault(field)) {
+      writeName(out, level, field);
+      this.#writeText(out, field, length);
+    }
+  }
+
+  #writeText(out: ByteWriter, { kind }: MessageField, length: number): void {
+    const reader = this.#input.atBytes(length);
+    const start = reader.pos;
+    reader.pos += length;
+    if (kind === Kind.STRING)
+      return out.raw(encodeUtf8(JSON.stringify(decodeUtf8(reader.buf, start, reader.pos))));
+    writeAscii(out, '"');
+    writeBase64(out, reader.buf, start, reader.pos);
+    writeAscii(out, '"');
+  }
+
+  #writeNumber(out: ByteWriter, level: Level, field: MessageField): void {
+    const reader = this.#input.atVarint();
+    const start = reader.pos;
+    let value: number | bigint = reader.uvarint();
+    if (value === 0 && !keepsDefault(field)) return;
+    if (value > Number.MAX_SAFE_INTEGER) {
+      reader.pos = start;
+      value =
+        field.kind === Kind.UINT64 || field.kind === Kind.UINT64_ID ? reader.uvarint64() : reader.varint64();
+    }
+    writeName(out, level, field);
+    if (field.kind === Kind.BOOL) writeAscii(out, value === 0 ? 'false' : 'true');
+    else if (field.kind === Kind.ENUM) writeAscii(out, enumJson(field.enumType!, Number(value)));
+    else writeAscii(out, field.kind === Kind.UINT32 ? String(value) : `"${value}"`);
+  }
+}
+
+/** Returns a whole record as JSON. */
 export function writeJson(type: MessageType<unknown>, record: unknown): string {
-  return messageJson(type, record as Rec);
+  const out = new ByteWriter(256);
+  new JsonWriter(type, [{ bytes: type.toBytes(record), block: undefined }]).write(
+    out,
+    Number.POSITIVE_INFINITY,
+  );
+  return decodeUtf8(out.buf, 0, out.len);
 }
 
-function messageJson(codec: MessageCodec, record: Rec): string {
-  let out = '{';
-  for (const field of (codec as MessageType<unknown>).fields) {
-    const value = record[field.property];
-    if (value === undefined) continue;
-    let text: string | undefined;
-    if (field.repeated) text = elementsJson(field, value as readonly unknown[]);
-    else if (field.oneof !== undefined || !isDefault(field.kind, value)) text = valueJson(field, value);
-    if (text === undefined) continue;
-    out += `${out === '{' ? '' : ','}"${field.protoName}":${text}`;
-  }
-  return `${out}}`;
+export function writeAscii(out: ByteWriter, text: string): void {
+  out.reserve(text.length);
+  const { buf, len } = out;
+  for (let i = 0; i < text.length; i++) buf[len + i] = text.charCodeAt(i);
+  out.len = len + text.length;
 }
 
-function elementsJson(field: MessageField, elements: readonly unknown[]): string | undefined {
-  if (elements.length === 0) return undefined;
-  return `[${elements.map((element) => valueJson(field, element)).join(',')}]`;
+function fieldOf({ fields }: Level, number: number): MessageField {
+  const field = fields[number - 1];
+  if (field?.number === number) return field;
+  return must(
+    fields.find((each) => each.number === number),
+    'a response has only the fields of its table',
+  );
 }
 
-function isDefault(kind: Kind, value: unknown): boolean {
-  switch (kind) {
-    case Kind.MESSAGE:
-      return false;
-    case Kind.BYTES:
-      return (value as Uint8Array).length === 0;
-    default:
-      return value === 0 || value === 0n || value === false || value === '';
-  }
+function keepsDefault({ repeated, oneof }: MessageField): boolean {
+  return repeated || oneof !== undefined;
 }
 
-function valueJson(field: MessageField, value: unknown): string {
-  switch (field.kind) {
-    case Kind.BOOL:
-    case Kind.UINT32:
-      return String(value);
-    case Kind.INT64:
-      return `"${integerText(value as number, INT64_MAX)}"`;
-    case Kind.UINT64:
-      return `"${integerText(value as number, UINT64_MAX)}"`;
-    case Kind.INT64_ID:
-    case Kind.UINT64_ID:
-      return `"${value as bigint}"`;
-    case Kind.ENUM:
-      return enumJson(field.enumType!, value as number);
-    case Kind.BYTES:
-      return `"${encodeBase64(value as Uint8Array)}"`;
-    case Kind.STRING:
-      return JSON.stringify(value);
-    default:
-      return messageJson(field.message!(), value as Rec);
-  }
-}
-
-/** The greatest numbers were rounded up when they were read, and JavaScript would write them with an exponent. */
-function integerText(value: number, greatest: bigint): string {
-  if (Number.isSafeInteger(value)) return String(value);
-  const exact = BigInt(value);
-  return String(exact > greatest ? greatest : exact);
+/** Writes what precedes a value: the separator, and the name unless the value continues an array. */
+function writeName(out: ByteWriter, level: Level, field: MessageField): void {
+  const { last } = level;
+  level.last = field;
+  if (field === last && field.repeated) return writeAscii(out, ',');
+  writeAscii(out, last === undefined ? '"' : last.repeated ? '],"' : ',"');
+  writeAscii(out, field.protoName);
+  writeAscii(out, field.repeated ? '":[' : '":');
 }
 
 function enumJson(type: EnumType, value: number): string {

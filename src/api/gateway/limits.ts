@@ -23,3 +23,7 @@ export const SOCKET_BYTES_HIGH = 131_072;
 
 /** A timeout below a microsecond has expired by the time the request is read, as over gRPC. */
 export const TIMEOUT_MS_MIN = 0.001;
+
+/** A longer message is converted to JSON in chunks of the size below, each of which takes about half a millisecond. */
+export const JSON_AT_ONCE_BYTES_MAX = 64 * 1024;
+export const JSON_CHUNK_BYTES = 256 * 1024;

@@ -1,6 +1,6 @@
 /** Calls a unary method from within the member, for a user whom the caller has already authenticated. */
 import type { Clock } from '../../platform/index.js';
-import { copyOf, must } from '../../stdx/index.js';
+import { copyOf, joinPieces, must } from '../../stdx/index.js';
 import { CallCounters, type ServiceTable } from '../../transport/index.js';
 import { GatewayCall } from './gateway-call.js';
 
@@ -52,6 +52,10 @@ export class LocalCalls {
         bufferedBytes: 0,
         message(bytes, start, end) {
           response = copyOf(bytes, start, end);
+          return true;
+        },
+        pieces(pieces) {
+          response = joinPieces(pieces);
           return true;
         },
         end: (code, text) => done({ code, message: text, response }),

@@ -9,7 +9,8 @@ import { SOCKET_BYTES_HIGH } from './limits.js';
 
 /** An open WebSocket. */
 export interface WebSocketPort {
-  send(text: string): void;
+  /** Sends a text message, or a part of one that later calls continue. */
+  send(text: string | Uint8Array, isLast?: boolean): void;
   /** Closes the socket after the buffered data is sent. */
   close(): void;
   pause(): void;
@@ -103,6 +104,7 @@ function answer(socket: WebSocketPort, { body }: HttpResponse): void {
   const writer = new FrameWriter(socket);
   if (typeof body === 'function') return body(writer);
   if (typeof body === 'string') writer.write(body);
+  else socket.send(body);
   writer.end();
 }
 
@@ -111,6 +113,8 @@ class FrameWriter implements BodyWriter {
   readonly #socket: WebSocketPort;
   /** A writer waits for room. */
   #isAwaited = false;
+  /** A message has been begun and not ended. */
+  #isMidLine = false;
 
   constructor(socket: WebSocketPort) {
     this.#socket = socket;
@@ -125,13 +129,20 @@ class FrameWriter implements BodyWriter {
     return this.#socket.bufferedBytes;
   }
 
-  write(text: string): boolean {
-    for (const line of text.split('\n')) if (line !== '') this.#socket.send(line);
+  /** Text consists of whole lines. Bytes are a part of one line. */
+  write(content: string | Uint8Array): boolean {
+    if (typeof content === 'string') {
+      for (const line of content.split('\n')) if (line !== '') this.#socket.send(line);
+    } else {
+      this.#isMidLine = content.at(-1) !== NEWLINE[0];
+      this.#socket.send(this.#isMidLine ? content : content.subarray(0, -1), !this.#isMidLine);
+    }
     this.#isAwaited = this.bufferedBytes >= SOCKET_BYTES_HIGH;
     return !this.#isAwaited;
   }
 
   end(): void {
+    if (this.#isMidLine) this.#socket.send('');
     this.#socket.close();
   }
 }

@@ -73,8 +73,8 @@ class CallWriter implements BodyWriter {
     return this.#call.bufferedBytes;
   }
 
-  write(text: string): boolean {
-    return this.#call.write(Buffer.from(text, 'utf8'));
+  write(content: string | Uint8Array): boolean {
+    return this.#call.write(typeof content === 'string' ? Buffer.from(content, 'utf8') : content);
   }
 
   end(): void {

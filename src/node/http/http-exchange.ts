@@ -97,8 +97,8 @@ class ResponseWriter implements HttpBodyWriter {
     return this.#response.writableLength;
   }
 
-  write(text: string): boolean {
-    return this.#response.destroyed || this.#response.write(text);
+  write(content: string | Uint8Array): boolean {
+    return this.#response.destroyed || this.#response.write(content);
   }
 
   writeAll(pieces: readonly Uint8Array[]): boolean {

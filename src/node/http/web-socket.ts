@@ -31,8 +31,8 @@ export class NodeWebSocket {
     return this.#socket.bufferedAmount;
   }
 
-  send(text: string): void {
-    this.#socket.send(text, () => {
+  send(text: string | Uint8Array, isLast = true): void {
+    this.#socket.send(text, { binary: false, fin: isLast }, () => {
       if (this.#socket.bufferedAmount <= DRAINED_BYTES) this.onDrain?.();
     });
   }

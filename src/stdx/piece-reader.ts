@@ -1,0 +1,66 @@
+/** Reads a message that lies in pieces, and releases each piece when it has been read. */
+import { assert } from './assert.js';
+import { giveBlockBack } from './block-pool.js';
+import { ByteReader } from './byte-reader.js';
+import { lengthOfPieces, type Piece } from './piece-writer.js';
+
+const VARINT_BYTES_MAX = 10;
+
+export class PieceReader {
+  readonly length: number;
+  /** The pieces that have not been opened, last first. */
+  readonly #rest: Piece[];
+  readonly #reader = new ByteReader();
+  #block: Uint8Array | undefined;
+  /** The position in the message at which the open piece begins. */
+  #base = 0;
+
+  constructor(pieces: readonly Piece[]) {
+    this.length = lengthOfPieces(pieces);
+    this.#rest = pieces.toReversed();
+  }
+
+  get position(): number {
+    return this.#base + this.#reader.pos;
+  }
+
+  /** Returns a reader that has the whole of the next varint. Reading from it advances the position. */
+  atVarint(): ByteReader {
+    const reader = this.#reader;
+    if (reader.end - reader.pos >= VARINT_BYTES_MAX) return reader;
+    for (let count = 1; ; count++) {
+      const { buf, pos } = this.atBytes(count);
+      if (buf[pos + count - 1]! < 128) return reader;
+    }
+  }
+
+  /** Returns a reader that has at least the next `count` bytes. They are copied together if they span pieces. */
+  atBytes(count: number): ByteReader {
+    const reader = this.#reader;
+    while (reader.pos === reader.end && count > 0) this.#openNext();
+    if (reader.end - reader.pos >= count) return reader;
+    const { position } = this;
+    const joined = new Uint8Array(count);
+    for (let at = 0; at < count; ) {
+      if (reader.pos === reader.end) this.#openNext();
+      const part = reader.buf.subarray(reader.pos, Math.min(reader.end, reader.pos + count - at));
+      joined.set(part, at);
+      at += part.length;
+      reader.pos += part.length;
+    }
+    this.#rest.push({ bytes: reader.buf.subarray(reader.pos, reader.end), block: this.#block });
+    this.#block = undefined;
+    this.#base = position;
+    reader.reset(joined);
+    return reader;
+  }
+
+  #openNext(): void {
+    const piece = this.#rest.pop();
+    assert(piece !== undefined, 'a message has as many bytes as its fields claim');
+    if (this.#block !== undefined) giveBlockBack(this.#block);
+    this.#block = piece.block;
+    this.#base += this.#reader.end;
+    this.#reader.reset(piece.bytes);
+  }
+}
