@@ -41,7 +41,14 @@ export class Selection {
   readonly #valueBufs = new Column();
   readonly #valueStarts = new Column();
   readonly #valueEnds = new Column();
+  readonly #isDescending: boolean;
+  readonly #isByKey: boolean;
   #order: Uint32Array | undefined;
+
+  constructor(isDescending: boolean, isByKey: boolean) {
+    this.#isDescending = isDescending;
+    this.#isByKey = isByKey;
+  }
 
   get count(): number {
     return this.#seqs.count;
@@ -64,8 +71,8 @@ export class Selection {
   }
 
   /** Sorts by the values added with the records. Sorting by key needs at most a reversal. It yields between slices. */
-  *sort(isDescending: boolean, isByKey: boolean): Generator<void, void> {
-    const { count } = this;
+  *sort(): Generator<void, void> {
+    const [count, isDescending, isByKey] = [this.count, this.#isDescending, this.#isByKey];
     const order = new Uint32Array(count);
     for (let i = 0; i < count; i++) order[i] = isByKey && isDescending ? count - 1 - i : i;
     this.#order = order;

@@ -11,6 +11,7 @@ import { Interval } from '../interval.js';
 import type { KeyIndex } from '../key-index/key-index.js';
 import { NO_PAGE } from '../key-index/page-pool.js';
 import type { KeyValueFields } from '../records/key-value.js';
+import { BestRecords } from './best-records.js';
 import type { RangePage } from './range-page.js';
 import {
   hasFilter,
@@ -30,12 +31,15 @@ import { Selection } from './selection.js';
 /** Fetching a record that is not adjacent to the previous one costs as much as visiting this many keys. */
 const FETCH_VISITS = 4;
 
+/** Up to this limit only the first records of the order are kept. Each is an object, so more would save no memory. */
+const BEST_RECORDS_MAX = 10_000;
+
 export class SortedRange {
   readonly #records: RangeRecords;
   readonly #query: RangeQuery;
   /** The limits of the current step. */
   #bounds: RangePage | undefined;
-  readonly #selection = new Selection();
+  readonly #selection: Selection | BestRecords;
   /** Undefined once the selection is complete and sorted. */
   #preparation: Generator<void, void> | undefined;
   #appended = 0;
@@ -45,6 +49,11 @@ export class SortedRange {
   constructor(index: KeyIndex, records: RangeRecords, query: RangeQuery) {
     this.#records = records;
     this.#query = query;
+    const [isDescending, isByKey] = [query.sortOrder === SORT_DESCEND, query.sortTarget === SORT_BY_KEY];
+    this.#selection =
+      query.limit > 0 && query.limit <= BEST_RECORDS_MAX
+        ? new BestRecords(query.limit, isDescending, isByKey)
+        : new Selection(isDescending, isByKey);
     this.#preparation = this.#prepare(new Collector(index, records, query, this.#selection));
   }
 
@@ -68,7 +77,7 @@ export class SortedRange {
   *#prepare(collector: Collector): Generator<void, void> {
     const query = this.#query;
     while (!collector.collect(this.#bounds!)) yield;
-    yield* this.#selection.sort(query.sortOrder === SORT_DESCEND, query.sortTarget === SORT_BY_KEY);
+    yield* this.#selection.sort();
     const { count } = this.#selection;
     this.#take = query.limit > 0 ? Math.min(count, query.limit) : count;
     query.count = collector.count;
@@ -78,7 +87,7 @@ export class SortedRange {
 
 class Collector {
   count = 0;
-  readonly #selection: Selection;
+  readonly #selection: Selection | BestRecords;
   readonly #index: KeyIndex;
   readonly #records: RangeRecords;
   readonly #query: RangeQuery;
@@ -90,7 +99,7 @@ class Collector {
   /** Where the next step begins. */
   readonly #nextKey = new ByteWriter(64);
 
-  constructor(index: KeyIndex, records: RangeRecords, query: RangeQuery, selection: Selection) {
+  constructor(index: KeyIndex, records: RangeRecords, query: RangeQuery, selection: Selection | BestRecords) {
     this.#selection = selection;
     this.#index = index;
     this.#records = records;
