@@ -5,7 +5,7 @@ import { Store, WatchableStore } from '../mvcc/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemClock } from '../node/clock.js';
 import { openJwtSigner } from '../node/jwt.js';
-import { cacheBytes, requestBytesMax } from '../node/memory-limit.js';
+import { cacheBytes, requestBytesMax, responseLimits } from '../node/memory-limit.js';
 import { resolveHost } from '../node/net/host-resolver.js';
 import { NodeServiceResolver } from '../node/net/service-resolver.js';
 import { hashPasswordSync } from '../node/password-hash-sync.js';
@@ -234,6 +234,7 @@ export async function openMember(
     },
   );
   running = member;
+  member.machine.limitResponses(responseLimits().txnBytesMax);
   // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
   backend.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const watchable = openWatchable(member, store);

@@ -23,7 +23,7 @@ import { newSha256 } from '../node/background-sha256.js';
 import { systemClock } from '../node/clock.js';
 import { gunzip } from '../node/gunzip.js';
 import { createHttpServer } from '../node/http/http-server.js';
-import { requestBytesMax } from '../node/memory-limit.js';
+import { requestBytesMax, responseLimits } from '../node/memory-limit.js';
 import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
 import { fileDescriptorLimit } from '../node/runtime-metrics.js';
@@ -151,7 +151,7 @@ function openApi(config: ServerConfig, log: LogSink, open: OpenMember, setup: In
     member: open.member,
     machine: open.member.machine,
     logins: open.logins,
-    options: { maxTxnOps: config.maxTxnOps, version: API_VERSION },
+    options: { maxTxnOps: config.maxTxnOps, version: API_VERSION, ...responseLimits() },
     log,
     scratch: new ByteWriter(SCRATCH_BYTES),
   };

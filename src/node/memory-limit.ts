@@ -10,6 +10,11 @@ const REQUEST_SHARE = 1 / 16;
 /** Enough for a few requests of the default maximum size. */
 const REQUEST_BYTES_MIN = 8 * 1024 * 1024;
 const CACHE_SHARE = 1 / 8;
+/** A range is held once until it is sent. The response to a transaction may be copied three times. */
+const RANGE_SHARE = 1 / 2;
+const TXN_SHARE = 1 / 8;
+/** gRPC's libraries accept no longer message. */
+const RESPONSE_BYTES_MAX = 2 ** 31 - 1;
 
 /** The machine's memory, or the limit of the process's control group. */
 export function memoryBytes(): number {
@@ -25,4 +30,10 @@ export function requestBytesMax(memory = memoryBytes()): number {
 /** The size of a cache or buffer that has `bytesMax` if there is plenty of memory. */
 export function cacheBytes(bytesMax: number, memory = memoryBytes()): number {
   return Math.min(bytesMax, Math.floor(memory * CACHE_SHARE));
+}
+
+/** The largest response to a range, and to a transaction or a delete. */
+export function responseLimits(memory = memoryBytes()): { rangeBytesMax: number; txnBytesMax: number } {
+  const share = (part: number): number => Math.min(RESPONSE_BYTES_MAX, Math.floor(memory * part));
+  return { rangeBytesMax: share(RANGE_SHARE), txnBytesMax: share(TXN_SHARE) };
 }

@@ -22,9 +22,19 @@ export class Answer {
   readonly out: ByteWriter;
   readonly #insertions: Insertion[] = [];
   #insertedBytes = 0;
+  /** A response that has exceeded this is incomplete, and must not be sent. */
+  bytesMax: number;
+  #isTooLong = false;
 
-  constructor(out: ByteWriter) {
+  constructor(out: ByteWriter, bytesMax = Number.POSITIVE_INFINITY) {
     this.out = out;
+    this.bytesMax = bytesMax;
+  }
+
+  /** Returns false if `moreBytes` would exceed the limit, and from then on. */
+  fits(moreBytes = 0): boolean {
+    this.#isTooLong ||= this.bytes + moreBytes > this.bytesMax;
+    return !this.#isTooLong;
   }
 
   /** Empties the response and frees memory beyond `capacityMax`. */
@@ -32,6 +42,7 @@ export class Answer {
     this.out.resetWithin(capacityMax);
     this.#insertions.length = 0;
     this.#insertedBytes = 0;
+    this.#isTooLong = false;
   }
 
   get bytes(): number {
@@ -46,6 +57,7 @@ export class Answer {
   /** Appends another response, which must not be used afterwards. */
   append(other: Answer): void {
     const { out } = other;
+    this.#isTooLong ||= other.#isTooLong;
     let from = 0;
     for (const { at, pieces } of other.#insertions) {
       this.out.raw(out.buf, from, at);

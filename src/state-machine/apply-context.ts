@@ -1,7 +1,7 @@
 /** What the functions that apply an entry share: the state, buffers for the response, and the rest of a sliced entry. */
 import type { Lessor } from '../lease/index.js';
 import type { Store } from '../mvcc/index.js';
-import { assert, ByteWriter } from '../stdx/index.js';
+import { assert, ByteWriter, Status } from '../stdx/index.js';
 import type { Refusal } from '../wire/index.js';
 import { Answer, type LongOutcome } from './answer.js';
 import type { Slices } from './apply-kv.js';
@@ -41,6 +41,12 @@ export class ApplyContext {
     return this.#scratch;
   }
 
+  /** The error for a request whose response is too long. Its code does not imply that nothing was changed. */
+  get responseDropped(): Refusal {
+    const message = `etcdserver: the request was applied, but its response is larger than ${this.body.bytesMax} bytes`;
+    return { code: Status.UNKNOWN, message };
+  }
+
   /** True while an entry has slices left. */
   get isBusy(): boolean {
     return this.#rest !== undefined;
@@ -49,9 +55,15 @@ export class ApplyContext {
   /** Runs the first slice. If more remain, it returns undefined and {@link resume} delivers the outcome. */
   run(slices: Slices<Refusal | undefined>, out: ByteWriter | undefined): Refusal | undefined {
     this.body.resetWithin(SCRATCH_BYTES_KEPT);
+    const lengthBefore = out?.len ?? 0;
     const step = slices.next();
     if (step.done === true) {
-      if (out !== undefined) this.body.writeTo(out);
+      if (out === undefined) return step.value;
+      if (!this.body.fits()) {
+        out.len = lengthBefore;
+        return this.responseDropped;
+      }
+      this.body.writeTo(out);
       return step.value;
     }
     this.#rest = slices;
@@ -69,6 +81,10 @@ export class ApplyContext {
       return undefined;
     }
     this.#rest = undefined;
+    if (!this.body.fits()) {
+      this.body.resetWithin(SCRATCH_BYTES_KEPT);
+      return { refusal: this.responseDropped, pieces: [] };
+    }
     return { refusal: step.value, pieces: out === undefined ? [] : this.body.finish(out) };
   }
 

@@ -124,11 +124,14 @@ export function* executeDeleteRange(
   const first =
     prev === undefined
       ? undefined
-      : (kv: KeyValueCursor): void => prev.out.bytesFieldAlways(3, kv.buf, kv.start, kv.end);
+      : (kv: KeyValueCursor): void => {
+          if (prev.fits()) prev.out.bytesFieldAlways(3, kv.buf, kv.start, kv.end);
+        };
   let deleted = store.deleteRange(buf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd, first);
   if (!store.isDeleting) return deleted;
   const pieces = new PieceWriter();
   const rest = (kv: KeyValueCursor): void => {
+    if (!prev!.fits(pieces.bytes)) return;
     pieces.makeRoom(kv.end - kv.start + FIELD_HEAD_BYTES);
     pieces.out.bytesFieldAlways(3, kv.buf, kv.start, kv.end);
   };
@@ -154,6 +157,7 @@ export function* executeQuery(store: Store, range: RangeQuery, answer: Answer): 
   const pieces = new PieceWriter();
   let isOver = false;
   while (!isOver) {
+    if (!answer.fits(pieces.bytes)) return undefined;
     if (store.slice.isOver) yield;
     const bytesBefore = pieces.bytes;
     nextPage.visits = 0;

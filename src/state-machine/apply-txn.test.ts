@@ -22,6 +22,7 @@ import {
   CompareResult,
   CompareTarget,
   RequestKind,
+  type RequestOp,
   type ResponseOp,
   TxnRequest,
   TxnResponse,
@@ -409,4 +410,26 @@ test('beside members of etcd up to 3.6 a transaction changes keys though its ran
   shared.applyBytes(RequestKind.CLUSTER_VERSION, body);
   assert.equal(shared.txn(wanted('k')), Reason.FUTURE_REVISION.message);
   assert.equal(shared.store.revision, 2, 'from 3.7 on all members look at all ranges');
+});
+
+describe('a response that is too long', () => {
+  const all = { key: 'a', rangeEnd: 'z' };
+  const repeated = (op: RequestOp): RequestOp[] => Array.from({ length: 20 }, () => op);
+  const shapes: Record<string, RequestOp[]> = {
+    'single keys': repeated(rangeOp({ key: 'a' })),
+    ranges: repeated(rangeOp(all)),
+    'a nested transaction': [txnOp({ success: [...repeated(rangeOp(all)), putOp({ key: 'inner' })] })],
+    'previous values': [removeOp({ key: 'b', rangeEnd: 'd', prevKv: true })],
+  };
+  for (const [name, ops] of Object.entries(shapes)) {
+    test(`with ${name} is dropped, and the changes equal those on other members`, () => {
+      const [limited, other] = [filled(), filled()];
+      limited.machine.limitResponses(30);
+      const request = { success: [putOp({ key: '1' }), ...ops, putOp({ key: '2' })] };
+      assert.match(limited.txn(request) as string, /was applied, but its response is larger than 30 bytes/);
+      accepted(other.txn(request));
+      assert.deepEqual(limited.all(), other.all());
+      accepted(limited.txn({ success: [rangeOp({ key: 'x', rangeEnd: 'y' })] }));
+    });
+  }
 });

@@ -36,9 +36,10 @@ export function applyTxn(
   const body = context.emptyScratch();
   store.begin();
   if (out === undefined) changeByPlainPath(store, path);
-  else executePlainPath(newest, path, body);
+  const fits = out === undefined || executePlainPath(newest, path, body, context.body.bytesMax);
   store.end();
   if (out === undefined) return undefined;
+  if (!fits) return context.responseDropped;
   context.writeHeader(out);
   out.raw(body.buf, 0, body.len);
   return undefined;

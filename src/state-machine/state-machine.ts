@@ -116,6 +116,11 @@ export class StateMachine {
     store.listenToLeases({ onLeaseChange: (keyId, from, to) => lessor.move(keyId, from, to) });
   }
 
+  /** Limits the responses to entries. It may differ between members, because it does not affect the state. */
+  limitResponses(bytesMax: number): void {
+    this.#context.body.bytesMax = bytesMax;
+  }
+
   /** Registers the single listener for committed logins. */
   listenToLogins(listener: LoginListener): void {
     assert(this.#logins === NO_LOGINS, 'there is only one login listener');

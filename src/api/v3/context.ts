@@ -8,6 +8,9 @@ import { Reason, type Refusal } from '../../wire/index.js';
 
 export interface ApiOptions {
   readonly maxTxnOps: number;
+  /** The largest responses to a range and to a transaction. The default is the most that gRPC allows. */
+  readonly rangeBytesMax?: number;
+  readonly txnBytesMax?: number;
   /** `X.Y.Z`: what Status and /version report. */
   readonly version: string;
 }
@@ -47,6 +50,12 @@ export const ANSWER_TOO_LONG: Refusal = {
   code: Status.RESOURCE_EXHAUSTED,
   message: 'grpc: trying to send message larger than max',
 };
+
+/** Returns the error for a response above `bytesMax`, a share of the member's memory. */
+export function tooLongFor(bytesMax: number): Refusal {
+  const reason = `this member has memory for a response of ${bytesMax} bytes; set a limit, or read fewer keys at once`;
+  return { ...ANSWER_TOO_LONG, message: `${ANSWER_TOO_LONG.message} (${reason})` };
+}
 
 /** V8's errors for a response that no buffer can hold. The client asked for too much, and the member is healthy. */
 const ANSWER_TOO_LARGE = /Array buffer allocation failed|Invalid typed array length/;

@@ -15,15 +15,22 @@ import type { TxnPath, TxnView } from './choose-path.js';
 
 const getQuery = new RangeQuery();
 
-/** Executes a path that `choosePlainPath` returned, and appends fields 2 and 3 of the TxnResponse. */
-export function executePlainPath(view: TxnView, path: TxnPath, out: ByteWriter): void {
+/**
+ * Executes a path that `choosePlainPath` returned, and appends fields 2 and 3 of the TxnResponse. Returns false if they
+ * would exceed `bytesMax`. All changes are made in either case.
+ */
+export function executePlainPath(view: TxnView, path: TxnPath, out: ByteWriter, bytesMax: number): boolean {
   out.boolField(2, path.succeeded);
-  for (const op of path.ops) {
+  for (let i = 0; i < path.ops.length; i++) {
     out.byte(0x1a);
     const start = beginLength(out);
-    executeKeyOp(view, op, out);
+    executeKeyOp(view, path.ops[i]!, out);
     endLength(out, start);
+    if (out.len <= bytesMax) continue;
+    changeByPlainPath(view.store, { ...path, ops: path.ops.slice(i + 1) });
+    return false;
   }
+  return true;
 }
 
 /** Makes only the changes of such a path, on a member where no caller waits for the response. */

@@ -17,7 +17,8 @@ import { executeKeyOp, putFields } from './single-key.js';
 
 /**
  * Runs a checked path, within the store's open write transaction unless it is read-only, and appends fields 2 and 3 of
- * the TxnResponse. Only a read-only path can fail, when a range's revision becomes unavailable between slices.
+ * the TxnResponse. Only a read-only path can fail, when a range's revision becomes unavailable between slices. If
+ * the response grows too long, all changes are still made.
  */
 export function* executeTxnPath(view: TxnView, path: TxnPath, answer: Answer): Slices<Refusal | undefined> {
   const { store } = view;
@@ -25,6 +26,7 @@ export function* executeTxnPath(view: TxnView, path: TxnPath, answer: Answer): S
   out.boolField(2, path.succeeded);
   for (let i = 0; i < path.ops.length; i++) {
     if (store.slice.isOver) yield;
+    if (!answer.fits()) return yield* changeByTxnPath(store, path, i);
     out.byte(0x1a);
     const mark = answer.begin();
     const op = path.ops[i]!;
@@ -50,8 +52,8 @@ export function* executeTxnPath(view: TxnView, path: TxnPath, answer: Answer): S
  * Makes the changes of a checked path within the store's open write transaction, on a member where no caller waits. It
  * skips the reads that only the response needs.
  */
-export function* changeByTxnPath(store: Store, path: TxnPath): Slices<void> {
-  for (let i = 0; i < path.ops.length; i++) {
+export function* changeByTxnPath(store: Store, path: TxnPath, first = 0): Slices<undefined> {
+  for (let i = first; i < path.ops.length; i++) {
     if (store.slice.isOver) yield;
     const { requestPut, requestDeleteRange } = path.ops[i]!;
     const nested = path.nested[i];
@@ -60,6 +62,7 @@ export function* changeByTxnPath(store: Store, path: TxnPath): Slices<void> {
       yield* executeDeleteRange(store, intervalOf(requestDeleteRange), undefined);
     else if (nested !== undefined) yield* changeByTxnPath(store, nested);
   }
+  return undefined;
 }
 
 function intervalOf({ key, rangeEnd }: DeleteRangeRequest): KeyInterval {
@@ -93,7 +96,7 @@ function* executeOpDelete(store: Store, request: DeleteRangeRequest, answer: Ans
   const { out } = answer;
   out.byte(0x1a);
   const mark = answer.begin();
-  const prev = request.prevKv ? new Answer(new ByteWriter(256)) : undefined;
+  const prev = request.prevKv ? new Answer(new ByteWriter(256), answer.bytesMax - answer.bytes) : undefined;
   const deleted = yield* executeDeleteRange(store, intervalOf(request), prev);
   writeInnerHeader(out, store.writeRevision);
   out.intField(2, deleted);

@@ -2,8 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeCall, ServiceFixture } from '../../../../tests/support/api/service-fixture.js';
 import { ManualClock } from '../../../../tests/support/manual-clock.js';
-import { accepted, range, shown } from '../../../../tests/support/state-machine/state-machine-fixture.js';
-import { RangeRequest, RangeResponse, SortOrder, SortTarget } from '../../../wire/index.js';
+import {
+  accepted,
+  range,
+  rangeOp,
+  shown,
+} from '../../../../tests/support/state-machine/state-machine-fixture.js';
+import { RangeRequest, RangeResponse, SortOrder, SortTarget, TxnRequest } from '../../../wire/index.js';
 import { RANGE_SLICED_ATTEMPTS } from '../limits.js';
 import { kvService } from './kv.js';
 
@@ -43,6 +48,18 @@ class Fixture extends ServiceFixture {
     return turns;
   }
 }
+
+test('a range or a transaction that the member has no memory for is refused, and names the limit', () => {
+  const fixture = new Fixture(1000);
+  Object.assign(fixture.context.options, { rangeBytesMax: 500_000, txnBytesMax: 100_000 });
+  const [whole, part, txn] = [fixture.range({}), fixture.range({ limit: 400 }), new FakeCall()];
+  const success = [rangeOp({ key: 'k', rangeEnd: 'l', limit: 400, serializable: true })];
+  fixture.callWith(txn, '/etcdserverpb.KV/Txn', TxnRequest, TxnRequest.create({ success }));
+  for (const call of [whole, part, txn]) fixture.turnsOf(call);
+  assert.match(JSON.stringify(whole.status), /larger than max .* 500000 bytes/);
+  assert.match(JSON.stringify(txn.status), /larger than max .* 100000 bytes/);
+  assert.equal(part.answer(RangeResponse).kvs.length, 400);
+});
 
 test('a long range takes several turns, and shows nothing that was written since it began', () => {
   const fixture = new Fixture(5000);

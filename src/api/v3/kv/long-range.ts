@@ -4,7 +4,7 @@ import { endRange } from '../../../state-machine/index.js';
 import { PieceWriter } from '../../../stdx/index.js';
 import type { ServerCall } from '../../../transport/index.js';
 import { Reason } from '../../../wire/index.js';
-import { ANSWER_TOO_LONG, type ReadContext, refuse } from '../context.js';
+import { type ReadContext, refuse, tooLongFor } from '../context.js';
 import { ANSWER_BYTES_MAX, RANGE_SLICE_BYTES, RANGE_SLICE_VISITS } from '../limits.js';
 import type { LongRead, ReadQueue } from './read-queue.js';
 
@@ -54,8 +54,9 @@ export class LongRange implements LongRead {
       return false;
     }
     const isOver = run.step(slice, this.#pieces.out, this.#pieces);
-    if (this.#pieces.bytes > ANSWER_BYTES_MAX) {
-      refuse(call, ANSWER_TOO_LONG);
+    const { rangeBytesMax = ANSWER_BYTES_MAX } = context.options;
+    if (this.#pieces.bytes > rangeBytesMax) {
+      refuse(call, tooLongFor(rangeBytesMax));
       return false;
     }
     if (isOver) this.#end();

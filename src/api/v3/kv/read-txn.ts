@@ -5,7 +5,7 @@ import { Answer, atOnce, OVERTAKEN, type Slices } from '../../../state-machine/i
 import { ByteWriter } from '../../../stdx/index.js';
 import type { ServerCall } from '../../../transport/index.js';
 import { Reason, type Refusal, type TxnRequest } from '../../../wire/index.js';
-import { ANSWER_TOO_LONG, emptyScratch, type ReadContext, refuse } from '../context.js';
+import { emptyScratch, type ReadContext, refuse, tooLongFor } from '../context.js';
 import { ANSWER_BYTES_MAX, RANGE_SLICED_ATTEMPTS } from '../limits.js';
 import type { LongRead, ReadQueue } from './read-queue.js';
 
@@ -38,10 +38,15 @@ export function answerReadTxn(
     return;
   }
   const scratch = emptyScratch(context);
-  const refusal = atOnce(context.machine.readTxn(request, new Answer(scratch)));
+  const answer = newAnswer(context, scratch);
+  const refusal = atOnce(context.machine.readTxn(request, answer));
   queue.spend(scratch.len);
-  if (refusal !== undefined) refuse(call, refusal);
+  if (refusal !== undefined || !answer.fits()) refuse(call, refusal ?? tooLongFor(answer.bytesMax));
   else call.reply(scratch.buf, 0, scratch.len);
+}
+
+function newAnswer({ options }: ReadContext, out = new ByteWriter(OWN_BYTES)): Answer {
+  return new Answer(out, options.txnBytesMax ?? ANSWER_BYTES_MAX);
 }
 
 class LongTxn implements LongRead {
@@ -50,7 +55,7 @@ class LongTxn implements LongRead {
   readonly #request: TxnRequest;
   readonly #authRevision: number;
   #attempts = 0;
-  #answer = new Answer(new ByteWriter(OWN_BYTES));
+  #answer: Answer;
   #work: Slices<Refusal | undefined>;
   #compactedRevision: number;
 
@@ -59,6 +64,7 @@ class LongTxn implements LongRead {
     this.#call = call;
     this.#request = request;
     this.#authRevision = authRevisionOf(context);
+    this.#answer = newAnswer(context);
     this.#work = context.machine.readTxn(request, this.#answer);
     this.#compactedRevision = context.machine.store.compactedRevision;
   }
@@ -79,7 +85,7 @@ class LongTxn implements LongRead {
     if (store.compactedRevision !== this.#compactedRevision) return this.#beginAgain();
     store.slice.begin();
     const step = this.#work.next();
-    if (step.done !== true) return this.#isWithinBounds();
+    if (step.done !== true) return true;
     if (step.value === OVERTAKEN) return this.#beginAgain();
     this.#end(step.value);
     return false;
@@ -87,7 +93,7 @@ class LongTxn implements LongRead {
 
   #beginAgain(): boolean {
     const { machine } = this.#context;
-    this.#answer = new Answer(new ByteWriter(OWN_BYTES));
+    this.#answer = newAnswer(this.#context);
     this.#compactedRevision = machine.store.compactedRevision;
     this.#work = machine.readTxn(this.#request, this.#answer);
     // Continuous compactions must not keep the transaction from finishing.
@@ -96,15 +102,10 @@ class LongTxn implements LongRead {
     return false;
   }
 
-  #isWithinBounds(): boolean {
-    if (this.#answer.bytes <= ANSWER_BYTES_MAX) return true;
-    refuse(this.#call, ANSWER_TOO_LONG);
-    return false;
-  }
-
   #end(refusal: Refusal | undefined): void {
-    if (refusal !== undefined) refuse(this.#call, refusal);
-    else if (this.#isWithinBounds()) this.#call.replyPieces(this.#answer.finish());
+    const answer = this.#answer;
+    if (refusal !== undefined || !answer.fits()) refuse(this.#call, refusal ?? tooLongFor(answer.bytesMax));
+    else this.#call.replyPieces(answer.finish());
   }
 }
 
