@@ -24,9 +24,9 @@ export const GOAWAY_GRACE_MS = 1000;
 /** Calls a client connection holds back while the server's stream limit is reached. */
 export const WAITING_CALLS_MAX = 100_000;
 
-/** Slow calls are logged up to the first number per second, and then one in every `SLOW_CALL_LINES_EACH`. */
-export const SLOW_CALL_LINES_MAX = 100;
-export const SLOW_CALL_LINES_EACH = 100;
+/** The most slow calls that are logged in one period. The metrics count all of them. */
+export const SLOW_CALL_LINES_MAX = 10;
+export const SLOW_CALL_PERIOD_MS = 10_000;
 
 /** Maximum number of distinct client version strings that are counted separately. */
 export const CLIENT_VERSIONS_MAX = 64;

@@ -6,9 +6,7 @@
  */
 import { type Clock, durationText, type LogSink } from '../../platform/index.js';
 import type { CallTimes, OutcomeTimes } from './call-times.js';
-import { SLOW_CALL_LINES_EACH, SLOW_CALL_LINES_MAX } from './limits.js';
-
-const SECOND_MS = 1000;
+import { SLOW_CALL_LINES_MAX, SLOW_CALL_PERIOD_MS } from './limits.js';
 
 /** A call that has ended. */
 export interface SlowCall {
@@ -33,8 +31,8 @@ export class SlowCalls {
   /** The range with the largest response among those that began and ended in this iteration. */
   #longestRange: SlowCall | undefined;
   #longestBytes = 0;
-  #secondBegan = Number.NEGATIVE_INFINITY;
-  #linesInSecond = 0;
+  #periodBegan = Number.NEGATIVE_INFINITY;
+  #linesInPeriod = 0;
   readonly #endTurn = (): void => {
     const began = this.#turnBegan!;
     const now = this.#clock.now();
@@ -132,15 +130,14 @@ export class SlowCalls {
     });
   }
 
-  /**
-   * Logging must not worsen an overload, so after the first lines of each second it is sampled, as in zap.
-   */
+  /** Logging must not worsen an overload. The lines that were left out are counted before the next one. */
   #mayLog(now: number): boolean {
-    if (now - this.#secondBegan >= SECOND_MS) {
-      this.#secondBegan = now;
-      this.#linesInSecond = 0;
+    if (now - this.#periodBegan >= SLOW_CALL_PERIOD_MS) {
+      const count = this.#linesInPeriod - SLOW_CALL_LINES_MAX;
+      if (count > 0) this.#sink.log('warn', 'further slow requests were not logged', { count });
+      this.#periodBegan = now;
+      this.#linesInPeriod = 0;
     }
-    const line = this.#linesInSecond++;
-    return line < SLOW_CALL_LINES_MAX || line % SLOW_CALL_LINES_EACH === 0;
+    return this.#linesInPeriod++ < SLOW_CALL_LINES_MAX;
   }
 }
