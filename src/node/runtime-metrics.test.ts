@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RuntimeMetrics } from './runtime-metrics.js';
+import { RuntimeMetrics, withUsualLag } from './runtime-metrics.js';
 
 test('process and runtime are told under the names that Prometheus knows, each once', async () => {
   const text = await new RuntimeMetrics().text();
@@ -17,4 +17,14 @@ test('process and runtime are told under the names that Prometheus knows, each o
   assert.match(text, /^nodejs_version_info\{version="v\d+/m);
   assert.ok(value('process_network_receive_bytes_total') >= 0);
   assert.ok(text.endsWith('\n') && !text.includes('\n\n# HELP process_network_transmit'));
+});
+
+test('the lag of the event loop does not include the long sampling interval', () => {
+  const lines = withUsualLag(
+    'nodejs_eventloop_lag_p99_seconds 0.59\nnodejs_eventloop_lag_mean_seconds Nan\nnodejs_eventloop_lag_seconds 0.5',
+  );
+  assert.deepEqual(
+    lines.split('\n').map((line) => Number(line.split(' ')[1])),
+    [0.5, 0, 0.5],
+  );
 });

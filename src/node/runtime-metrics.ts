@@ -6,6 +6,20 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 
+/** The library samples the event loop every 10 ms by default, which would be most of an idle member's CPU time. */
+const LAG_SAMPLE_MS = 100;
+const USUAL_LAG_SAMPLE_MS = 10;
+const LAG_LINE = /^(nodejs_eventloop_lag_(?:min|max|mean|p\d+)_seconds) (\S+)$/gm;
+
+/** The figures include the sampling interval. Dashboards expect the usual one. */
+export function withUsualLag(text: string): string {
+  const extraSeconds = (LAG_SAMPLE_MS - USUAL_LAG_SAMPLE_MS) / 1000;
+  return text.replace(
+    LAG_LINE,
+    (_, name, value) => `${name} ${Math.max(0, Number(value) - extraSeconds) || 0}`,
+  );
+}
+
 /** A file of `/proc`, or nothing on systems without. */
 function readProc(path: string): string {
   try {
@@ -53,7 +67,7 @@ export class RuntimeMetrics {
   readonly #registry = new Registry();
 
   constructor() {
-    collectDefaultMetrics({ register: this.#registry });
+    collectDefaultMetrics({ register: this.#registry, eventLoopMonitoringPrecision: LAG_SAMPLE_MS });
     this.#gauge('os_fd_limit', 'Maximum number of open file descriptors.', fileDescriptorLimit);
     this.#gauge('os_fd_used', 'Number of open file descriptors.', fileDescriptorsInUse);
     this.#gauge('process_virtual_memory_max_bytes', 'Maximum amount of virtual memory.', addressSpaceLimit);
@@ -61,7 +75,7 @@ export class RuntimeMetrics {
 
   /** Returns these metrics in the Prometheus text format. */
   async text(): Promise<string> {
-    return `${await this.#registry.metrics()}\n${networkText()}`;
+    return `${withUsualLag(await this.#registry.metrics())}\n${networkText()}`;
   }
 
   #gauge(name: string, help: string, read: () => number): void {
