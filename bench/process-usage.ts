@@ -1,5 +1,5 @@
 /** Resources of processes, from Linux's /proc (proc(5)). */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 /** USER_HZ: what Linux counts ticks in towards programs, on every architecture that Node.js runs on. */
 const TICKS_PER_SECOND = 100;
@@ -9,6 +9,14 @@ export function cpuSeconds(pids: readonly number[]): number {
   let ticks = 0;
   for (const pid of pids) ticks += parseCpuTicks(readFileSync(`/proc/${pid}/stat`, 'utf8'));
   return ticks / TICKS_PER_SECOND;
+}
+
+/** The CPU time of the live threads of the processes. It is exact, unlike {@link cpuSeconds}. */
+export function runningMs(pids: readonly number[]): number {
+  const paths = pids.flatMap((pid) =>
+    readdirSync(`/proc/${pid}/task`).map((id) => `/proc/${pid}/task/${id}/schedstat`),
+  );
+  return paths.reduce((sum, path) => sum + Number.parseInt(readFileSync(path, 'utf8'), 10) / 1e6, 0);
 }
 
 /** utime + stime of a `stat` line. The second field is a name in parentheses and may hold anything. */
@@ -33,6 +41,16 @@ export function memoryOf(pids: readonly number[]): Memory {
     anonymousBytes += kibibytes(status, 'RssAnon');
   }
   return { residentBytes, anonymousBytes };
+}
+
+/** Returns the largest resident size since the last call, or since the start. */
+export function peakBytesSinceLastCall(pids: readonly number[]): number {
+  let bytes = 0;
+  for (const pid of pids) {
+    bytes += kibibytes(readFileSync(`/proc/${pid}/status`, 'utf8'), 'VmHWM');
+    writeFileSync(`/proc/${pid}/clear_refs`, '5');
+  }
+  return bytes;
 }
 
 function kibibytes(status: string, field: string): number {
