@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { EtcdError, type Rpcs, rangeOfPrefix } from '../../../src/client/index.js';
 import type { Prng } from '../../../src/stdx/index.js';
 import { type Event, EventType, type HashKVResponse } from '../../../src/wire/index.js';
-import { sleep } from '../../harness/index.js';
+import { eventually, sleep } from '../../harness/index.js';
 import { ALL_KEYS, bytes, lineOf, text } from '../support.js';
 
 const CALL = { timeoutMs: 1500 };
@@ -35,10 +35,7 @@ export class Load {
   async stop(): Promise<number> {
     this.#isRunning = false;
     await this.#writer;
-    for (;;) {
-      const revision = await this.#finish().catch(ignoreEtcdError);
-      if (revision !== undefined) return revision;
-    }
+    return eventually(() => this.#finish(), 60_000);
   }
 
   abandon(): void {
@@ -74,7 +71,11 @@ export class Load {
     const stream = this.#rpc.watch({ signal: AbortSignal.timeout(3000) });
     stream.send({ createRequest: { ...ALL_KEYS, startRevision: this.#revision + 1 } });
     for await (const { events, canceled } of stream) {
-      if (canceled) throw new EtcdError(14, 'the watch was cancelled');
+      if (canceled) {
+        // A member that has restarted does not know the token, and only a unary call makes the client log in again.
+        for (let i = 0; i < 4; i++) await this.#rpc.kv.range({ key: bytes('last') }, CALL);
+        throw new EtcdError(14, 'the watch was cancelled');
+      }
       const fresh = events.filter(({ kv }) => kv!.modRevision > this.#revision);
       this.#events.push(...fresh);
       this.#revision = fresh.at(-1)?.kv?.modRevision ?? this.#revision;
