@@ -1,14 +1,18 @@
 /**
  * Makes the requests of an open console that searches all values, while its parent says so. It is a process of its own,
- * so that its work does not delay the parent's measurements, and it has no browser to compete for the cores.
+ * at idle priority, because it stands for a browser on another machine.
  */
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { yieldProcessor } from './yield-processor.js';
 
 const POLL_MS = 500;
-const PANE_MS = 700;
+/** The page allows this wait during a search, at the benchmark's rate of puts. */
+const WAIT_MS = 5000;
+/** The pane notices a new revision within 100 ms. */
+const PANE_MS = 50;
 const [origin, token] = process.argv.slice(2) as [string, string];
 
 async function call(name: string, body: object): Promise<{ next: string; revision: number }> {
@@ -19,18 +23,22 @@ async function call(name: string, body: object): Promise<{ next: string; revisio
   return JSON.parse(await text(response));
 }
 
+yieldProcessor();
+
 let isOn = false;
 let running: Promise<unknown> | undefined;
 
+/** After each overview with a new revision, the pane beside the search asks for the number of keys and the latest changes. */
 async function poll(): Promise<void> {
-  for (; isOn; await sleep(POLL_MS)) await call('overview', { sinceMs: Date.now() });
-}
-
-/** The pane beside the search follows the number of keys and the latest changes. */
-async function followPane(): Promise<void> {
-  for (let after = 0; isOn; await sleep(PANE_MS)) {
-    await call('children', { prefix: '', separator: '', start: '', limit: 1 });
-    after = (await call('history', { key: '', isPrefix: true, isBrief: true, before: 0, after })).revision;
+  for (let after = 0; isOn; ) {
+    await call('overview', { sinceMs: Date.now(), waitMs: WAIT_MS });
+    await sleep(PANE_MS);
+    const [, history] = await Promise.all([
+      call('children', { prefix: '', separator: '', start: '', limit: 1 }),
+      call('history', { key: '', isPrefix: true, isBrief: true, before: 0, after }),
+      sleep(POLL_MS - PANE_MS),
+    ]);
+    after = history.revision;
   }
 }
 
@@ -41,7 +49,7 @@ async function search(): Promise<void> {
 
 process.on('message', async (wanted: boolean) => {
   isOn = wanted;
-  if (isOn) running = Promise.all([poll(), followPane(), search()]);
-  else await running;
+  if (isOn) running ??= Promise.all([poll(), search()]);
+  else running = await running?.then(() => undefined);
   process.send!(isOn);
 });

@@ -2,7 +2,7 @@
  * The console on a member with many keys and watchers: the size of its first screen, how soon the tree and a search
  * respond in Chromium, whether scrolling drops frames, and what a running search costs the member's clients.
  *
- * usage: npm run bench:console -- [--keys 1000000] [--watchers 10000] [--rounds 8]
+ * usage: npm run bench:console -- [--keys 1000000] [--watchers 10000] [--rounds 12]
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -24,7 +24,7 @@ const { values: flags } = parseArgs({
   options: {
     keys: { type: 'string', default: '1000000' },
     watchers: { type: 'string', default: '10000' },
-    rounds: { type: 'string', default: '8' },
+    rounds: { type: 'string', default: '12' },
   },
 });
 const [KEYS, WATCHERS, ROUNDS] = [Number(flags.keys), Number(flags.watchers), Number(flags.rounds)];
@@ -32,7 +32,8 @@ const [KEYS, WATCHERS, ROUNDS] = [Number(flags.keys), Number(flags.watchers), Nu
 const TXN_PUTS = 128;
 const WRITERS = 16;
 const PUTS_PER_SECOND = 1000;
-const ROUND_MS = 3000;
+/** Just under one cycle of the page's requests. */
+const ROUND_MS = 5450;
 const SCROLL_FRAMES = 240;
 const PATIENCE_MS = 30_000;
 const KINDS = ['pods', 'events', 'leases', 'configmaps'];
@@ -156,22 +157,23 @@ async function putFor(client: Client, durationMs: number): Promise<number[]> {
   return Promise.all(puts);
 }
 
+/** The disk's delays come in bursts, so the percentile is taken over all rounds together. */
 async function measureCost(client: Client, origin: string, token: string): Promise<string[][]> {
-  const p99 = { without: [] as number[], with: [] as number[] };
+  const latencies = { without: [] as number[], with: [] as number[] };
   const visitor = fork(new URL('./console-visitor.js', import.meta.url), [origin, token]);
   const switchVisitor = (isOn: boolean) => visitor.send(isOn) && once(visitor, 'message');
   // One round warms up both processes.
   await switchVisitor(true);
   await putFor(client, ROUND_MS);
-  await switchVisitor(false);
   for (let round = 0; round < ROUNDS; round++) {
-    p99.without.push(quantile(await putFor(client, ROUND_MS), 0.99));
-    await switchVisitor(true);
-    p99.with.push(quantile(await putFor(client, ROUND_MS), 0.99));
-    await switchVisitor(false);
+    for (const isOn of round % 2 === 0 ? [false, true] : [true, false]) {
+      await switchVisitor(isOn);
+      latencies[isOn ? 'with' : 'without'].push(...(await putFor(client, ROUND_MS)));
+    }
   }
+  await switchVisitor(false);
   visitor.kill();
-  const [before, after] = [quantile(p99.without, 0.5), quantile(p99.with, 0.5)];
+  const [before, after] = [quantile(latencies.without, 0.99), quantile(latencies.with, 0.99)];
   const rise = `${after >= before ? '+' : ''}${Math.round(100 * (after / before - 1))}%`;
   return [
     [

@@ -7,7 +7,7 @@ import type { Context, PlannedUndo, Workspace } from './context.js';
 import { ConsoleError } from './failure.js';
 import type { Fields } from './fields.js';
 import { KEY_CALLS } from './key-calls.js';
-import { OBSERVATION_IDLE_MS } from './limits.js';
+import { OBSERVATION_IDLE_MS, OVERVIEW_WAIT_MS_MAX } from './limits.js';
 import { Masks } from './masks.js';
 import { Monitor } from './monitor.js';
 import { backupOf, type Picture, revisionOf, rowOf } from './picture.js';
@@ -74,7 +74,15 @@ export class Console {
     if (name === 'login') return { token: await this.#logIn(source, request, visitor) };
     const session = this.sessions.find(visitor.token, source.users);
     if (name === 'logout') return this.sessions.end(visitor.token) ?? {};
-    if (name === 'overview') return this.#overview(source, session, request.count('sinceMs'));
+    if (name === 'overview') {
+      await this.#monitor.whileUnchanged(source, Math.min(request.count('waitMs', 0), OVERVIEW_WAIT_MS_MAX));
+      // The session may have ended meanwhile.
+      return this.#overview(
+        source,
+        this.sessions.find(visitor.token, source.users),
+        request.count('sinceMs'),
+      );
+    }
     const handler = READS.get(name) ?? WRITES.get(name);
     if (handler === undefined) throw new ConsoleError('invalid', 'there is no such call');
     if (session.isOverviewOnly)

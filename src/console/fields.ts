@@ -22,8 +22,8 @@ export class Fields {
     return encodeLossless(this.text(name));
   }
 
-  count(name: string): number {
-    const value = this.#record[name];
+  count(name: string, absent?: number): number {
+    const value = this.#record[name] ?? absent;
     if (Number.isSafeInteger(value) && (value as number) >= 0) return value as number;
     throw new ConsoleError('invalid', `${name} must be a whole number`);
   }

@@ -1,7 +1,14 @@
 /** Observes the cluster, and remembers fifteen minutes of figures and events in memory. */
-import { setImmediate } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type MemberFacts, type Metrics, nameOf, recentActions } from '../doctor/index.js';
-import { EVENTS_MAX, OBSERVATION_FRESH_MS, SAMPLE_MS_MIN, TIMELINE_MS } from './limits.js';
+import {
+  EVENTS_MAX,
+  GLANCE_MS,
+  OBSERVATION_FRESH_MS,
+  OBSERVATION_REST_MS,
+  SAMPLE_MS_MIN,
+  TIMELINE_MS,
+} from './limits.js';
 import { memberStateOf, type Picture, pictureOf } from './picture.js';
 import type { ClusterEvent, Sample } from './protocol.js';
 import type { Source } from './source.js';
@@ -15,6 +22,8 @@ export class Monitor {
   readonly #lastSeenMs = new Map<bigint, number>();
   #picture: Picture | undefined;
   #takenAt = 0;
+  /** The source's glance at the start of the last observation. */
+  #glance: string | undefined;
   /** The picture at the last sample. */
   #sampled: Picture | undefined;
   #pending: Promise<Picture> | undefined;
@@ -22,15 +31,26 @@ export class Monitor {
   /** Returns a picture that is at most `ageMsMax` old. */
   async picture(source: Source, ageMsMax = OBSERVATION_FRESH_MS): Promise<Picture> {
     if (this.#picture !== undefined && performance.now() - this.#takenAt < ageMsMax) return this.#picture;
-    this.#pending ??= source
-      .observe()
-      // In a member, the clients' requests get a turn between the observation and its diagnosis.
-      .then((observation) => setImmediate(observation))
-      .then((observation) => this.#record(pictureOf(observation)))
-      .finally(() => {
-        this.#pending = undefined;
-      });
+    this.#pending ??= this.#observe(source).finally(() => {
+      this.#pending = undefined;
+    });
     return this.#pending;
+  }
+
+  /** Waits for up to `waitMs`, but not if the cluster's state has changed since the last picture. */
+  async whileUnchanged({ glance }: Source, waitMs: number): Promise<void> {
+    const seen = this.#glance;
+    for (let restMs = waitMs; restMs > 0 && glance !== undefined && glance() === seen; restMs -= GLANCE_MS)
+      await sleep(GLANCE_MS);
+  }
+
+  async #observe(source: Source): Promise<Picture> {
+    const glance = source.glance?.();
+    const observation = await source.observe();
+    await sleep(OBSERVATION_REST_MS);
+    const picture = this.#record(pictureOf(observation));
+    this.#glance = glance;
+    return sleep(OBSERVATION_REST_MS, picture);
   }
 
   samplesSince(atMs: number): Sample[] {

@@ -8,7 +8,8 @@ export interface Calls {
   hello: [Empty, { login: LoginKind }];
   login: [{ code: string } | { name: string; password: string }, { token: string }];
   logout: [Empty, Empty];
-  overview: [{ sinceMs: number }, Overview];
+  /** A member may delay the response by up to `waitMs` while the state of the cluster stays the same. */
+  overview: [{ sinceMs: number; waitMs: number }, Overview];
 
   children: [{ prefix: string; separator: string; start: string; limit: number }, ChildrenPage];
   search: [{ pattern: string; inValues: boolean; start: string; revision: number }, SearchPage];

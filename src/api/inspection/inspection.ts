@@ -140,7 +140,8 @@ class Inspection {
       if (revision > store.revision) return refuse(call, Reason.FUTURE_REVISION);
       if (revision < store.compactedRevision) return refuse(call, Reason.COMPACTED);
       const [survey, began, stamp] = [store.survey, member.clock.now(), this.#stamp()];
-      const run = read(new Scan(survey, spans, revision, () => member.clock.now() - began), request);
+      const pace = { elapsedMs: () => member.clock.now() - began, isBusy: () => this.#pacer.isBusy };
+      const run = read(new Scan(survey, spans, revision, pace), request);
       this.#run(call, () => {
         if (store.survey === survey && stamp === this.#stamp())
           return this.#advance(call, response, run, { restricted });

@@ -9,6 +9,8 @@ export const PAGE_BYTES_MAX = 1024 * 1024;
 /** A page that reports progress ends after this time, and sooner if it has results to show. */
 export const PAGE_MS_MAX = 250;
 export const PAGE_WITH_RESULTS_MS_MAX = 15;
+/** Each page delays the clients' requests a little, so pages without results are rarer while clients are active. */
+export const BUSY_PAGE_MS_MAX = 2000;
 
 export const PATTERN_BYTES_MAX = 256;
 /** A separator is compared at every position of a key. */
@@ -33,7 +35,7 @@ export const STEP_LEAVES = 512;
 export const IDLE_SLICE_MS = 2;
 /** While clients are active, slices are shorter than most requests, and the member rests after each. */
 export const BUSY_SLICE_MS = 0.1;
-export const BUSY_REST_MS = 1;
+export const BUSY_REST_MS = 4;
 /** Clients count as active for this long after a read or a write. */
 export const BUSY_FOR_MS = 30;
 

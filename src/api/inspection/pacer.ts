@@ -13,6 +13,8 @@ export class Pacer {
   #seenActivity = 0;
   #seenAt = Number.NEGATIVE_INFINITY;
   #busyUntil = 0;
+  /** True if clients were active when the last slice began. */
+  isBusy = false;
 
   /** `activity` returns a number that changes whenever a client reads or writes. */
   constructor(clock: Clock, activity: () => number) {
@@ -34,6 +36,7 @@ export class Pacer {
   readonly #slice = (): void => {
     const began = this.#clock.now();
     const isBusy = this.#isBusy(began);
+    this.isBusy = isBusy;
     const endsAt = began + (isBusy ? BUSY_SLICE_MS : IDLE_SLICE_MS);
     const step = this.#queue.shift()!;
     let hasMore = step();

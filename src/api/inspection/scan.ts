@@ -2,6 +2,7 @@
 import type { Survey } from '../../mvcc/index.js';
 import { clipSpans, type KeySpan } from '../../stdx/index.js';
 import {
+  BUSY_PAGE_MS_MAX,
   PAGE_ITEMS_MAX,
   PAGE_MS_MAX,
   PAGE_WITH_RESULTS_MS_MAX,
@@ -15,20 +16,26 @@ export type Sliced<T> = Generator<void, T>;
 /** A response without the fields that the service fills in. */
 export type Page<T> = Omit<T, 'header' | 'restricted'>;
 
+export interface Pace {
+  elapsedMs(): number;
+  /** True while clients are active. */
+  isBusy(): boolean;
+}
+
 export class Scan {
   readonly survey: Survey;
   /** The parts of the requested range that the caller may read, in order. Nothing else is ever visited. */
   readonly spans: readonly KeySpan[];
   /** The revision to read. */
   readonly revision: number;
-  readonly #elapsedMs: () => number;
+  readonly #pace: Pace;
   #workBytes = 0;
 
-  constructor(survey: Survey, spans: readonly KeySpan[], revision: number, elapsedMs: () => number) {
+  constructor(survey: Survey, spans: readonly KeySpan[], revision: number, pace: Pace) {
     this.survey = survey;
     this.spans = spans;
     this.revision = revision;
-    this.#elapsedMs = elapsedMs;
+    this.#pace = pace;
   }
 
   /** Accounts for one visit and the bytes that it examined. Returns true when it is time to yield. */
@@ -41,7 +48,8 @@ export class Scan {
 
   /** True if the page should end, so that the caller sees progress. */
   isDue(hasResults: boolean): boolean {
-    return this.#elapsedMs() >= (hasResults ? PAGE_WITH_RESULTS_MS_MAX : PAGE_MS_MAX);
+    const emptyMsMax = this.#pace.isBusy() ? BUSY_PAGE_MS_MAX : PAGE_MS_MAX;
+    return this.#pace.elapsedMs() >= (hasResults ? PAGE_WITH_RESULTS_MS_MAX : emptyMsMax);
   }
 
   /** Returns the first readable span from `key` on, if there is one. */

@@ -33,6 +33,12 @@ export function memberSource(parts: MemberSourceParts): Source {
     async observe() {
       return { facts: factsOfViews(await parts.members(), machine.auth.enabled), electionMs, self: memberId };
     },
+    glance() {
+      const peers = machine.cluster
+        .list()
+        .map(({ id, isLearner }) => [id, isLearner, member.connectedSince(id)]);
+      return [member.isStopped, member.leader, member.term, machine.alarms.isAnyRaised, peers].join();
+    },
     rpcsOf(user) {
       const service = <T extends object>(methods: T): Service<T> => {
         const functions = Object.entries(methods).map(([name, method]) => [

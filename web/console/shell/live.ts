@@ -5,6 +5,11 @@ import type { Overview, Sample } from '../../../src/console/protocol.js';
 import { call, sleep } from './api.js';
 
 const POLL_MS = 500;
+/** A healthy cluster with this many requests per second is asked less often, unless its state changes. */
+const BUSY_REQUESTS_MIN = 200;
+const BUSY_WAIT_MS = 1200;
+/** A search takes its own share of the member, so everything else is refreshed even less often meanwhile. */
+const SEARCH_WAIT_MS = 5000;
 /** The server observes the cluster within a second, or two election timeouts. Without a response by then it is gone. */
 const PATIENCE_MS_MIN = 1500;
 export const TIMELINE_MS = 15 * 60_000;
@@ -13,6 +18,7 @@ const [store, setStore] = createStore<{ overview?: Overview }>({});
 export const [samples, setSamples] = createSignal<readonly Sample[]>([]);
 /** When the last picture arrived, by this machine's clock, while the server does not respond. */
 export const [goneSince, setGoneSince] = createSignal<number>();
+export const [isSearching, setSearching] = createSignal(false);
 /** This machine's clock, once a second. */
 export const [now, setNow] = createSignal(Date.now());
 setInterval(() => setNow(Date.now()), 1000);
@@ -32,10 +38,14 @@ export function followCluster(): void {
   let arrivedAt = Date.now();
   const poll = async (): Promise<void> => {
     const patienceMs = Math.max(PATIENCE_MS_MIN, 1.5 * (store.overview?.electionMs ?? 0));
-    const late = setTimeout(() => setGoneSince(arrivedAt), patienceMs);
+    const isBusy = (samples().at(-1)?.requestsPerSecond ?? 0) >= BUSY_REQUESTS_MIN;
+    const isWell =
+      goneSince() === undefined && ['healthy', 'attention'].includes(store.overview?.state ?? '');
+    const waitMs = isBusy && isWell ? (isSearching() ? SEARCH_WAIT_MS : BUSY_WAIT_MS) : 0;
+    const late = setTimeout(() => setGoneSince(arrivedAt), waitMs + patienceMs);
     try {
       const sinceMs = samples().at(-1)?.atMs ?? 0;
-      const overview = await call('overview', { sinceMs }, AbortSignal.timeout(10 * patienceMs));
+      const overview = await call('overview', { sinceMs, waitMs }, AbortSignal.timeout(10 * patienceMs));
       if (!isOn) return;
       const oldestMs = overview.nowMs - TIMELINE_MS;
       if (overview.samples.length > 0)
