@@ -257,3 +257,8 @@ test('messages nested without end cost neither the stack nor the process', () =>
   const bytes = TxnRequest.toBytes(read(TxnRequest as AnyType, json) as never);
   assert.throws(() => TxnRequest.decode(bytes), /exceeded maximum recursion depth/);
 });
+
+test('unknown fields are left out', () => {
+  const message = Uint8Array.of(0xf8, 1, 5, 0x18, 7, 0xfa, 1, 2, 0x18, 9);
+  assert.equal(writeInSteps(RangeRequest as AnyType, message, new Prng(SEED)), '{"limit":"7"}');
+});

@@ -2,14 +2,13 @@
  * Converts an encoded message to JSON, driven by the tables of `wire`: proto3's JSON mapping as etcd's gateway writes it.
  * Names are the protocol's, 64-bit numbers are strings, byte strings base64, and what has its default is left out.
  *
- * It builds no objects, and can stop after any field. The message must be one that we encoded: no field is unknown, and
- * the elements of a repeated field are adjacent.
+ * It builds no objects, and can stop after any field. The message must be one that we encoded: it has only varints and
+ * fields with a length, and the elements of a repeated field are adjacent.
  */
 import {
   ByteWriter,
   decodeUtf8,
   encodeUtf8,
-  must,
   type Piece,
   PieceReader,
   writeBase64,
@@ -63,6 +62,7 @@ export class JsonWriter {
     const input = this.#input;
     const key = input.atVarint().uvarint();
     const field = fieldOf(level, key >>> 3);
+    if (field === undefined) return this.#skip(key);
     if ((key & 7) !== WIRE_LENGTH) return this.#writeNumber(out, level, field);
     const length = input.atVarint().uvarint();
     const endsAt = input.position + length;
@@ -80,6 +80,12 @@ export class JsonWriter {
       writeName(out, level, field);
       this.#writeText(out, field, length);
     }
+  }
+
+  /** A record that etcd has stored may have a field that is newer than our tables. */
+  #skip(key: number): void {
+    const value = this.#input.atVarint().uvarint();
+    if ((key & 7) === WIRE_LENGTH) this.#input.atBytes(value).pos += value;
   }
 
   #writeText(out: ByteWriter, { kind }: MessageField, length: number): void {
@@ -127,13 +133,9 @@ export function writeAscii(out: ByteWriter, text: string): void {
   out.len = len + text.length;
 }
 
-function fieldOf({ fields }: Level, number: number): MessageField {
+function fieldOf({ fields }: Level, number: number): MessageField | undefined {
   const field = fields[number - 1];
-  if (field?.number === number) return field;
-  return must(
-    fields.find((each) => each.number === number),
-    'a response has only the fields of its table',
-  );
+  return field?.number === number ? field : fields.find((each) => each.number === number);
 }
 
 function keepsDefault({ repeated, oneof }: MessageField): boolean {
