@@ -1,5 +1,6 @@
 /** The rules of repair, one by one, on real processes. */
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
@@ -180,13 +181,23 @@ describe('repair', { concurrency: 2 }, () => {
   test(
     'a crash without damage restarts the member once',
     { skip: process.platform !== 'linux' && 'the signal is caught only on Linux' },
-    async (t) => {
-      const [member] = (await launch(t, 1)).members as [MemberProcess];
-      process.kill(member.pid, 'SIGSEGV');
-      await logged(member, /has crashed, and restarts/);
-      assert.equal(await read(member, 'k1'), 'AMOUNT=1000');
-      process.kill(member.pid, 'SIGSEGV');
-      await eventually(async () => assert.equal(member.exited?.signal, 'SIGSEGV'));
+    async () => {
+      const backendPath = join(tempDir('crash'), 'db');
+      await (await openDatabase(backendPath)).close();
+      const program = `
+        import { writeSync } from 'node:fs';
+        import { restartOnDatabaseFault } from '${new URL('../../src/embed/database-fault.js', import.meta.url)}';
+        const log = { log: (_, message) => writeSync(1, message + ';') };
+        restartOnDatabaseFault(${JSON.stringify({ backendPath })}, log, () => false);
+        process.kill(process.pid, 'SIGSEGV');`;
+      const { stdout, signal } = spawnSync(process.execPath, ['--input-type=module', '-e', program], {
+        encoding: 'utf8',
+        timeout: 60_000,
+      });
+      assert.deepEqual(
+        [stdout, signal],
+        ['the member has crashed, and restarts;the member has crashed;', 'SIGSEGV'],
+      );
     },
   );
 

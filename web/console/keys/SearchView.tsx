@@ -1,9 +1,9 @@
 /** The hits of a search, as they are found. It says "none" only when it has searched everything. */
-import { createEffect, createMemo, createSignal, For, type JSX, onCleanup, Show } from 'solid-js';
+import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
 import type { SearchPage } from '../../../src/console/protocol.js';
 import { Meter, Problem, Restricted } from '../parts/small.js';
 import { call, sleep } from '../shell/api.js';
-import { setSearching } from '../shell/live.js';
+import { noteSearch } from '../shell/live.js';
 import { load } from '../shell/load.js';
 import { parameter } from '../shell/route.js';
 import { count, percent, safe } from '../texts/format.js';
@@ -39,8 +39,7 @@ export function SearchView(props: { readonly pattern: string; readonly inValues:
   const hits = () => search.value()?.hits ?? [];
   const isDone = () => search.value()?.next === '';
   const isPaused = () => hits().length >= hitsMax();
-  createEffect(() => setSearching(!isDone() && !isPaused() && search.failure() === undefined));
-  onCleanup(() => setSearching(false));
+  noteSearch(() => !isDone() && !isPaused() && search.failure() === undefined);
   const part = () => Math.min(0.99, (search.value()?.scanned ?? 0) / (search.value()?.total || 1));
   const status = (): string => {
     if (!isDone()) return t('search.so-far', { n: count(hits().length), part: percent(part()) });

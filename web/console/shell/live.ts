@@ -1,5 +1,5 @@
 /** The picture of the cluster, which is polled while the tab is visible. */
-import { createSignal, onCleanup } from 'solid-js';
+import { createEffect, createSignal, onCleanup } from 'solid-js';
 import { createStore, reconcile } from 'solid-js/store';
 import type { Overview, Sample } from '../../../src/console/protocol.js';
 import { call, sleep } from './api.js';
@@ -18,7 +18,7 @@ const [store, setStore] = createStore<{ overview?: Overview }>({});
 export const [samples, setSamples] = createSignal<readonly Sample[]>([]);
 /** When the last picture arrived, by this machine's clock, while the server does not respond. */
 export const [goneSince, setGoneSince] = createSignal<number>();
-export const [isSearching, setSearching] = createSignal(false);
+const [isSearching, setSearching] = createSignal(false);
 /** This machine's clock, once a second. */
 export const [now, setNow] = createSignal(Date.now());
 setInterval(() => setNow(Date.now()), 1000);
@@ -32,6 +32,12 @@ export const mayWrite = (): boolean => cluster().session.mayWrite && hasLeader()
 /** Changes whenever a read that has failed, or has been stale, is worth repeating. */
 export const situation = (): string =>
   `${cluster().state} ${cluster().staleFrom?.name} ${goneSince() === undefined} ${cluster().session.isOverviewOnly}`;
+
+/** Tells the polling when a component's search is running. */
+export function noteSearch(isRunning: () => boolean): void {
+  createEffect(() => setSearching(isRunning()));
+  onCleanup(() => setSearching(false));
+}
 
 export function followCluster(): void {
   let isOn = true;
