@@ -71,6 +71,7 @@ const MISTAKES: readonly (readonly [values: string, error: RegExp])[] = [
   ['auth.client.existingSecret=a', /need auth.client.secureTransport=true/],
   ['auth.peer.useAutoTLS=true', /enableAuthentication=false/],
   ['auth.peer.existingSecret=a,auth.peer.certManager.issuerRef.name=b', /only one of existingSecret/],
+  ['metrics.prometheusRule.file=rules.yaml', /--set-file/],
   ['image.repository=bitnamilegacy/etcd', /needs Quoin's image/],
   ['disasterRecovery.enabled=true', /continuous backup/],
   [`fullnameOverride=${'a'.repeat(53)}`, /at most 52 characters/],

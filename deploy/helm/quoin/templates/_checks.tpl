@@ -28,6 +28,11 @@
     {{- fail "Set only one of restore.toTime and restore.toRevision." }}
   {{- end }}
 {{- end }}
+{{- with $values.metrics.prometheusRule.file }}
+  {{- if not (fromYaml .).groups }}
+    {{- fail "metrics.prometheusRule.file must be the contents of a rule file. Pass the file's path with --set-file." }}
+  {{- end }}
+{{- end }}
 {{- with $values.auth.token }}
   {{- if and (include "quoin.tokenSecret" $) (not .privateKey.existingSecret) (not (regexMatch "^[RP]S" .signMethod)) }}
     {{- fail (printf "auth.token.signMethod=%s needs auth.token.privateKey.existingSecret, because the chart generates RSA keys." .signMethod) }}
