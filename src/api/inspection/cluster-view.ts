@@ -35,6 +35,8 @@ interface Contact {
   outcome: Outcome;
   endedAt: number;
   answeredAt: number | undefined;
+  /** The state of the peer's connection when it was last asked. */
+  connectedSince?: number | undefined;
   /** The request in flight. */
   pending: { readonly since: number; readonly waiting: Set<() => void> } | undefined;
   /** Counts the failures, to try a member's peer URLs in turn. */
@@ -95,7 +97,7 @@ export class ClusterView {
   /** Resolves when the peer has responded or has had enough time. A late response serves the next view. */
   async #refresh(id: bigint, urls: readonly string[]): Promise<Contact> {
     const { clock } = this.#parts.member;
-    const contact = this.#contacts.get(id) ?? {
+    const contact: Contact = this.#contacts.get(id) ?? {
       outcome: { problem: '' },
       endedAt: Number.NEGATIVE_INFINITY,
       answeredAt: undefined,
@@ -103,7 +105,11 @@ export class ClusterView {
       failures: 0,
     };
     this.#contacts.set(id, contact);
-    if (contact.pending === undefined && clock.now() - contact.endedAt >= REPORT_FRESH_MS) {
+    const connectedSince = this.#parts.member.connectedSince(id);
+    const isFresh =
+      clock.now() - contact.endedAt < REPORT_FRESH_MS && connectedSince === contact.connectedSince;
+    if (contact.pending === undefined && !isFresh) {
+      contact.connectedSince = connectedSince;
       this.#ask(id, urls[contact.failures % urls.length] ?? '', contact);
     }
     const { pending } = contact;

@@ -5,10 +5,10 @@ import { after, before, describe, test } from 'node:test';
 import { connect } from '../../../src/exports/client.js';
 import { type RunningServer, type ServerOptions, startServer } from '../../../src/exports/server.js';
 import { AlarmAction, AlarmType } from '../../../src/wire/index.js';
-import { freePort, TcpRelay, TestAuthority } from '../../harness/index.js';
+import { eventually, freePort, TcpRelay, TestAuthority } from '../../harness/index.js';
 import { ClosedPort } from '../closed-port.js';
 import { until } from '../until.js';
-import { codesOf, doctor, run, untilFound } from './diagnosis.js';
+import { codesOf, type Diagnosis, doctor, run, untilFound } from './diagnosis.js';
 
 const MEMORY: ServerOptions = { memory: true };
 
@@ -41,6 +41,14 @@ describe('a cluster of three', () => {
   });
   after(() => Promise.all(servers.map((server) => server.close())));
 
+  /** The other members learn of a change a moment after the one that made it. */
+  const settled = (code: number, codes: string[], ...flags: string[]): Promise<Diagnosis> =>
+    eventually(async () => {
+      const found = await doctor(endpoints, ...flags);
+      assert.deepEqual([found.code, codesOf(found)], [code, codes]);
+      return found;
+    });
+
   test('is well, whichever members are named', async () => {
     for (const named of [endpoints, endpoints.slice(0, 1)]) {
       const found = await doctor(named);
@@ -63,7 +71,7 @@ describe('a cluster of three', () => {
       assert.deepEqual([found.code, codesOf(found)], [2, [code]]);
       await alarms.alarm({ action: AlarmAction.DEACTIVATE, memberId, alarm });
     }
-    assert.deepEqual(codesOf(await doctor(endpoints)), []);
+    await settled(0, []);
   });
 
   test('has a learner that was never started, then one with another quota that was never promoted', async () => {
@@ -72,29 +80,26 @@ describe('a cluster of three', () => {
     // Members must have been connected for some seconds before a newcomer is taken.
     const added = client.rpc.cluster.memberAdd.bind(undefined, { peerUrls: [peer], isLearner: true });
     await until(() => added().then(Boolean, () => false), 'the learner to be taken');
-    assert.deepEqual(codesOf(await doctor(endpoints)), ['member-unstarted']);
+    await settled(1, ['member-unstarted']);
     const { members } = await client.rpc.cluster.memberList({ linearizable: true });
     const cluster = members.map(({ name, peerUrls }) => `${name || 'd'}=${peerUrls[0]}`).join(',');
     const flags = { 'initial-cluster-state': 'existing', 'quota-backend-bytes': 2 ** 30 };
     const learner = await startServer(memberOf('d', peer, cluster, flags));
-    const found = await doctor(endpoints);
-    assert.deepEqual([found.code, codesOf(found)], [1, ['learner-not-promoted', 'quotas-differ']]);
+    await settled(1, ['learner-not-promoted', 'quotas-differ']);
     const { id } = members.find(({ isLearner }) => isLearner)!;
     await client.rpc.cluster.memberPromote({ id });
-    assert.deepEqual(codesOf(await doctor(endpoints)), ['even-voters', 'quotas-differ']);
+    await settled(1, ['even-voters', 'quotas-differ']);
     await client.rpc.cluster.memberRemove({ id });
     await learner.ended;
-    assert.deepEqual(codesOf(await doctor(endpoints)), []);
+    await settled(0, []);
   });
 
   test('loses one member, then its majority', async () => {
     await servers[2]!.close();
-    const atRisk = await doctor(endpoints);
-    assert.deepEqual([atRisk.code, codesOf(atRisk)], [2, ['member-closed', 'quorum-at-risk']]);
+    const atRisk = await settled(2, ['member-closed', 'quorum-at-risk']);
     assert.deepEqual(atRisk.findings[1]!.subjects, ['c']);
     await servers[1]!.close();
-    const lost = await doctor(endpoints, '--command-timeout=1s');
-    assert.deepEqual([lost.code, codesOf(lost)], [2, ['member-closed', 'member-closed', 'quorum-lost']]);
+    await settled(2, ['member-closed', 'member-closed', 'quorum-lost'], '--command-timeout=1s');
   });
 });
 
