@@ -1,7 +1,18 @@
 /** The rules of repair, one by one, on real processes. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  cpSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { openDatabase } from '../../src/embed/database.js';
@@ -56,8 +67,11 @@ function fileOf({ dataDir }: { dataDir: string }, part: 'db' | 'wal'): string {
 function flip(path: string, text: string): void {
   const bytes = readFileSync(path);
   assert.ok(bytes.includes(text), `${text} is not in ${path}`);
-  for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1)) bytes[at + 3]! ^= 1;
-  writeFileSync(path, bytes, { flag: 'r+' });
+  const fd = openSync(path, 'r+');
+  // Only these bytes are written, because a running member may be changing others.
+  for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1))
+    writeSync(fd, Uint8Array.of(bytes[at + 3]! ^ 1), 0, 1, at + 3);
+  closeSync(fd);
 }
 
 const logged = (member: MemberProcess, pattern: RegExp): Promise<void> =>
@@ -169,6 +183,8 @@ describe('repair', { concurrency: 2 }, () => {
       const cluster = await launch(t, 1, ['--snapshot-count=10000']);
       const [member] = cluster.members as [MemberProcess];
       await member.stop();
+      // A commit would notice the damage before the read meets it.
+      member.addFlags('--backend-batch-interval=1m');
       await member.start();
       await read(member, 'k0');
       truncateSync(fileOf(member, 'db'), 8192);
