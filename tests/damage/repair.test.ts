@@ -5,6 +5,7 @@ import {
   closeSync,
   cpSync,
   existsSync,
+  mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
@@ -82,7 +83,7 @@ const lastError = ({ log }: MemberProcess): string => JSON.parse(log.trimEnd().s
 
 describe('repair', { concurrency: 2 }, () => {
   test('a member whose last write is damaged waits for the member that has it, and stops when told to', async (t) => {
-    const cluster = await launch(t, 3, ['--backend-batch-interval=1m']);
+    const cluster = await launch(t, 3, ['--backend-batch-interval=5s']);
     const leader = await cluster.leader();
     const [follower, away] = (await cluster.followers()) as [MemberProcess, MemberProcess];
     await away.kill9();
@@ -121,13 +122,32 @@ describe('repair', { concurrency: 2 }, () => {
     flip(fileOf(member, 'db'), 'AMOUNT=2000');
     for (let ms = 0; !/automatic action|ready to serve/.test(member.log) || ms === 0; ms = 2 * ms + 15) {
       member.spawn();
-      while (!/stops serving to repair|ready to serve/.test(member.log))
+      while (!/stops serving to repair|ready to serve/.test(member.log)) {
+        assert.ok(member.isRunning, member.log);
         await new Promise((done) => setTimeout(done, 2));
+      }
       await new Promise((done) => setTimeout(done, ms));
       await member.kill9();
     }
     await member.start();
     await cluster.agree();
+  });
+
+  test('a repair that is killed between the old log and the new one is repeated', async (t) => {
+    const cluster = await launch(t, 3);
+    const [member] = (await cluster.followers()) as [MemberProcess];
+    await member.stop();
+    flip(fileOf(member, 'wal'), 'AMOUNT=1000');
+    writeFileSync(fileOf(member, 'db'), 'not a database');
+    // The new log cannot be created while a folder has the name of its temporary file.
+    const obstacle = join(member.dataDir, 'member', 'wal', 'prepare.tmp');
+    rmSync(obstacle, { force: true });
+    mkdirSync(obstacle);
+    await assert.rejects(member.start(), /exit code 1/);
+    assert.ok(!readdirSync(dirname(obstacle)).some((name) => name.endsWith('.wal')));
+    rmSync(obstacle, { recursive: true });
+    await member.start();
+    assert.equal(await read(member, 'k1'), 'AMOUNT=1000');
   });
 
   test('a damaged leader hands over without an election timeout, and returns', async (t) => {

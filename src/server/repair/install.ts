@@ -1,7 +1,9 @@
 /** Makes a received snapshot the state of a member that is being repaired. A crash at any point repeats the repair. */
+import { Cluster } from '../../membership/index.js';
+import type { ReplaceableBackend } from '../../mvcc/index.js';
 import type { Disk } from '../../platform/index.js';
 import { type HardState, NOBODY } from '../../raft/index.js';
-import type { Identity } from '../../state-machine/index.js';
+import { holdsState, type Identity, Persisted } from '../../state-machine/index.js';
 import { setLogAside, Wal, type WalCreateOptions } from '../../storage/index.js';
 import type { ReceivedState } from './repair-intake.js';
 
@@ -23,6 +25,17 @@ export async function installBesideLog({ snapshot, staged }: ReceivedState, plac
     await wal.close();
   }
   staged.promote();
+}
+
+/**
+ * Gives an empty database the member's identity. Without it, a crash between the old log and the new one would leave a
+ * directory that looks like that of a member without data.
+ */
+export async function keepIdentity(backend: ReplaceableBackend, identity: Identity): Promise<void> {
+  if (holdsState(backend)) return;
+  const persisted = new Persisted(new Cluster());
+  persisted.identity = identity;
+  await backend.commit((tx) => persisted.write(tx, 0, 0));
 }
 
 /** The member takes the leader's term. It counts as having voted for that leader, so it cannot vote twice in the term. */

@@ -19,7 +19,7 @@ import { DivergedError } from '../maintenance/peer-comparison.js';
 import type { OpenSpool } from '../snapshot/spool.js';
 import { type Choice, chooseDonors, type Donor, type Statuses } from './choose-donor.js';
 import { clearDamageMark } from './damage-mark.js';
-import { installBesideLog, installWithNewLog } from './install.js';
+import { installBesideLog, installWithNewLog, keepIdentity } from './install.js';
 import { RepairImpossibleError } from './remedy.js';
 import { type ReceivedState, RepairIntake } from './repair-intake.js';
 import type { RepairNetwork, RepairSnapshotMessage } from './repair-network.js';
@@ -187,7 +187,7 @@ export class Repair {
   }
 
   /** The database is set aside only now that a peer can replace it. */
-  async #openIntake(identity: Identity, { isDatabaseUsable }: Survey): Promise<void> {
+  async #openIntake(identity: Identity, { isDatabaseUsable, log }: Survey): Promise<void> {
     if (this.#intake !== undefined) return;
     if (!isDatabaseUsable) await this.#ports.setBackendAside();
     this.#backend = await this.#ports.openBackend().catch(async (error: unknown) => {
@@ -196,6 +196,7 @@ export class Repair {
       await this.#ports.setBackendAside();
       return this.#ports.openBackend();
     });
+    if (log === undefined) await keepIdentity(this.#backend, identity);
     const onEnd = (): void => {
       if (this.#intake?.received !== undefined) this.#pauses.wake();
     };
