@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { API_VERSION, QUOIN_VERSION } from '../../src/wire/version.js';
 import { type Layer, layerOf, type RunConfig } from './oci.js';
 import { filesBelow, INSTALLED_AT, type Payload, PROGRAMS, useDirectLaunchers } from './payload.js';
-import { isNative, type Libraries, librariesOf, libraryFolders } from './runtime.js';
+import { foldersOfLibraries, isNative, type Libraries, librariesOf } from './runtime.js';
 import { copyFile, link, ReleaseError, run, writeFile } from './tools.js';
 
 /** Bitnami's image had this user, so its volumes stay usable. */
@@ -70,7 +70,7 @@ function systemLibrariesOf({ folder, runtime }: Payload): Libraries {
   const modules = filesBelow(folder).filter((name) => name.endsWith('.node'));
   const { found, missing } = librariesOf(
     [runtime.path, ...modules.map((name) => join(folder, name))],
-    [join(folder, 'node/lib'), ...libraryFolders(architecture, prefix)],
+    [join(folder, 'node/lib'), ...foldersOfLibraries(architecture, prefix)],
   );
   if (missing.length > 0) {
     const packages = ['libc6', 'libstdc++6', 'libatomic1'].map((name) => `${name}-${architecture}-cross`);

@@ -52,7 +52,7 @@ export function isNative(architecture: Architecture): boolean {
 }
 
 /** Where the libraries of an architecture are: beside a program below `prefix`, on this system, or in Debian's cross packages. */
-export function libraryFolders(architecture: Architecture, prefix: string): string[] {
+export function foldersOfLibraries(architecture: Architecture, prefix: string): string[] {
   const { triplet } = ARCHITECTURES[architecture];
   const native = isNative(architecture) ? ['/usr/lib64', '/usr/lib'] : [];
   return [
@@ -97,7 +97,7 @@ export function inspectRuntime(given: string): Runtime {
   // A folder with the loader belongs to a whole system.
   const isOwn = existsSync(beside) && !readdirSync(beside).some((name) => name.startsWith('ld-linux'));
   const own = searchesBesideItself && isOwn ? [beside] : [];
-  const { found } = librariesOf([path], [...own, ...libraryFolders(architecture, prefix)]);
+  const { found } = librariesOf([path], [...own, ...foldersOfLibraries(architecture, prefix)]);
   const core = [...found].find(([name]) => name.startsWith('libnode.'))?.[1] ?? path;
   // A program for another architecture cannot be asked. This is how its inspector names it.
   const text = readFileSync(core, 'latin1');

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { addLibraries, VARIANTS } from '../../scripts/release/image.js';
 import { layerOf, writeImage } from '../../scripts/release/oci.js';
-import { librariesOf, libraryFolders } from '../../scripts/release/runtime.js';
+import { foldersOfLibraries, librariesOf } from '../../scripts/release/runtime.js';
 import { copyFile } from '../../scripts/release/tools.js';
 import { findInPath } from '../harness/index.js';
 import { run } from './commands.js';
@@ -23,7 +23,7 @@ function imageOf(folder: string, name: string, program: string, command: readonl
   const architecture = process.arch === 'arm64' ? 'arm64' : 'amd64';
   const root = join(folder, `image-${command[0]}`);
   copyFile(program, join(root, 'usr/local/bin', command[0]), 0o755);
-  addLibraries(root, librariesOf([program], libraryFolders(architecture, '/usr')).found);
+  addLibraries(root, librariesOf([program], foldersOfLibraries(architecture, '/usr')).found);
   const config = { User: '0', Env: ['PATH=/usr/local/bin'], Cmd: command };
   writeImage(`${root}.oci.tar`, name, [{ architecture, layers: [layerOf(root)], config }], folder);
   return `${root}.oci.tar`;
