@@ -24,6 +24,7 @@ import {
 } from '../tests/harness/index.js';
 import { GrowingPuts, type PutFigures } from './growing-puts.js';
 import { memoryOf } from './process-usage.js';
+import { Pulse } from './pulse.js';
 import { formatColumns } from './samples.js';
 import { type Latencies, SteadyPuts } from './steady-puts.js';
 
@@ -64,6 +65,8 @@ interface Step {
   readonly seconds: number;
   /** Of the steady puts meanwhile. */
   readonly puts: Latencies;
+  /** The longest wait of a serializable get, which only the event loop can delay. */
+  readonly stallMs: number;
 }
 
 interface Figures {
@@ -197,6 +200,7 @@ class Growth {
 
   async #beside(name: string, work: (connection: LoadConnection) => Promise<void>): Promise<Step> {
     const connection = await connectForLoad(parseEndpoint(this.#member.endpoint)!);
+    const pulse = await Pulse.of(this.#member.endpoint);
     let seconds = 0;
     const puts = await this.#steadyPuts(async () => {
       const beganMs = performance.now();
@@ -204,8 +208,10 @@ class Growth {
       seconds = secondsSince(beganMs);
     });
     connection.close();
+    const stallMs = await pulse.takeLongestMs();
+    await pulse.stop();
     this.#say(`${name} in ${seconds.toFixed(1)} s; meanwhile at ${STEADY_RATE}/s ${latenciesText(puts)}`);
-    return { seconds, puts };
+    return { seconds, puts, stallMs };
   }
 
   /** As a learner first: a second voter would stop all puts until it has caught up. */
@@ -301,9 +307,11 @@ function rowsOf(results: Readonly<Record<string, Figures>>): string[][] {
     row('start, s', ({ restartSeconds }) => restartSeconds.toFixed(1)),
     row('start after kill -9, s', ({ restartAfterKillSeconds }) => restartAfterKillSeconds.toFixed(1)),
     row(`compaction, s (p99 at ${STEADY_RATE} puts/s, ms)`, ({ compaction }) => step(compaction)),
+    row('  longest wait of a get, ms', ({ compaction }) => compaction.stallMs.toFixed(0)),
     row('puts/s after it', ({ afterCompaction }) => afterCompaction.perSecond.toFixed(0)),
     row('  their p99, ms', ({ afterCompaction }) => afterCompaction.p99Ms.toFixed(1)),
     row(`a member joins, s (p99 at ${STEADY_RATE} puts/s, ms)`, ({ join }) => step(join)),
+    row('  longest wait of a get, ms', ({ join }) => join.stallMs.toFixed(0)),
   ];
 }
 

@@ -22,19 +22,27 @@ export interface PairOptions {
   readonly members: number;
 }
 
-/** Starts both, hands them to `use` and stops them. Says so and does nothing if one is missing. */
+/** Returns the paths of both programs. Says so and returns undefined if one is missing. */
+export function findPrograms(
+  options: Omit<PairOptions, 'members'>,
+): { etcd: string; quoin: string } | undefined {
+  const { etcd: given } = options;
+  const isFolder = given !== undefined && statSync(given).isDirectory();
+  const etcd = isFolder ? join(given, 'etcd') : (given ?? findEtcdProgram('etcd'));
+  const quoin = options.quoin ?? findServer('quoin');
+  if (etcd !== undefined && quoin !== undefined) return { etcd, quoin };
+  console.log('skipped: there is no etcd (give --etcd PATH or set QUOIN_ETCD) or no bin/quoin here');
+  return undefined;
+}
+
+/** Starts both, hands them to `use` and stops them. Does nothing if one is missing. */
 export async function withPair(
   options: PairOptions,
   use: (pair: readonly Contender[]) => Promise<void>,
 ): Promise<void> {
-  const { etcd: given, members } = options;
-  const isFolder = given !== undefined && statSync(given).isDirectory();
-  const etcd = isFolder ? join(given, 'etcd') : (given ?? findEtcdProgram('etcd'));
-  const quoin = options.quoin ?? findServer('quoin');
-  if (etcd === undefined || quoin === undefined) {
-    console.log('skipped: there is no etcd (give --etcd PATH or set QUOIN_ETCD) or no bin/quoin here');
-    return;
-  }
+  const programs = findPrograms(options);
+  if (programs === undefined) return;
+  const [{ etcd, quoin }, { members }] = [programs, options];
   const pair = [await Contender.launch('etcd', etcd, members)];
   try {
     pair.push(await Contender.launch('quoin', quoin, members));
@@ -44,28 +52,33 @@ export async function withPair(
   }
 }
 
-/** A first round warms up and is not counted. */
+/** By default a first round warms up and is not counted. */
 export async function measure(
   pair: readonly Contender[],
   loads: readonly Load[],
   rounds: number,
+  warmsUp = true,
 ): Promise<Samples> {
   const samples: Samples = new Map();
-  for (let round = 0; round <= rounds; round++) {
+  for (let round = warmsUp ? 0 : 1; round <= rounds; round++) {
     for (const load of loads) {
       for (const [side, contender] of pair.entries()) {
         const figures = await load.run(contender);
-        if (round === 0) continue;
-        for (const [figure, value] of Object.entries(figures)) {
-          const name = `${load.name}: ${figure}`;
-          const both = samples.get(name) ?? [[], []];
-          both[side]!.push(value);
-          samples.set(name, both);
-        }
+        if (round > 0) addFigures(samples, load.name, side, figures);
       }
     }
   }
   return samples;
+}
+
+/** `side` is 0 for etcd and 1 for Quoin. */
+export function addFigures(samples: Samples, load: string, side: number, figures: Figures): void {
+  for (const [figure, value] of Object.entries(figures)) {
+    const name = `${load}: ${figure}`;
+    const both = samples.get(name) ?? [[], []];
+    both[side]!.push(value);
+    samples.set(name, both);
+  }
 }
 
 /** Prints the medians, and writes all samples to `json` if it is given. */

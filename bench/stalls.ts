@@ -234,6 +234,11 @@ const SCENES: Readonly<Record<string, readonly Kind[]>> = {
     range('range, keys only', { keysOnly: true }),
     range('count', { countOnly: true }),
     range('range by value, descending', { sortOrder: SortOrder.DESCEND, sortTarget: SortTarget.VALUE }),
+    range('range by value, limit 1', {
+      sortOrder: SortOrder.DESCEND,
+      sortTarget: SortTarget.VALUE,
+      limit: 1,
+    }),
     range('range by mod revision, keys only', {
       sortOrder: SortOrder.DESCEND,
       sortTarget: SortTarget.MOD,

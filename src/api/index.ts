@@ -1,3 +1,5 @@
+export type { RateLimits } from './fairness/rate-limits.js';
+export { Traffic } from './fairness/traffic.js';
 export { type GatewayOptions, gatewayEndpoints } from './gateway/gateway.js';
 export { JSON_BYTES_PER_MESSAGE_BYTE } from './gateway/limits.js';
 export { LocalCalls } from './gateway/local-call.js';
@@ -26,6 +28,7 @@ export { electionService } from './v3/concurrency/election.js';
 export { lockService } from './v3/concurrency/lock.js';
 export type { ApiContext } from './v3/context.js';
 export { kvService } from './v3/kv/kv.js';
+export { rateLimited } from './v3/kv/rate-limited.js';
 export { LeaderMonitor } from './v3/leader-monitor.js';
 export { leaseService } from './v3/lease/lease.js';
 export { healthService } from './v3/maintenance/health.js';

@@ -5,7 +5,9 @@ import type { ServerConfig } from '../embed/config/server-config.js';
 import { restartOnDatabaseFault } from '../embed/database-fault.js';
 import { Server } from '../embed/server.js';
 import { JsonLog, LogOutputError } from '../node/json-log.js';
+import { guardMemory } from '../node/memory-guard.js';
 import { widenOldGeneration } from '../node/old-generation.js';
+import { postponeOptimizer } from '../node/optimizer.js';
 import { notifyServiceManager } from '../node/service-manager.js';
 import { returnSpareMemory } from '../node/spare-memory.js';
 import { boundYoungGeneration } from '../node/young-generation.js';
@@ -43,6 +45,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
   boundYoungGeneration();
   widenOldGeneration();
   returnSpareMemory();
+  const guarding = guardMemory();
   const server = new Server({
     config,
     log,
@@ -63,6 +66,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
     await log.close();
   });
   try {
+    await guarding;
     await server.start();
   } catch (error) {
     log.log('fatal', 'failed to start', { error: (error as Error).message });
@@ -73,6 +77,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
     if (end.kind === 'removed') process.exit(0);
   });
   if (!server.isServing) return;
+  postponeOptimizer();
   await notifyServiceManager('READY=1', log);
   // Until now the check of the file at startup has protected lmdb.
   restartOnDatabaseFault(

@@ -15,7 +15,7 @@ export const LOGIN_BODY_BYTES_MAX = 4096;
 export const OBSERVATION_FRESH_MS = 300;
 /** A page may let its request for the overview wait this long. Meanwhile the member checks for changes at this interval. */
 export const OVERVIEW_WAIT_MS_MAX = 5000;
-export const GLANCE_MS = 200;
+export const FINGERPRINT_MS = 200;
 /** The pause between the steps of an observation, in which a member serves its clients. */
 export const OBSERVATION_REST_MS = 2;
 /** How often the cluster is observed while no page asks, and the least time between two points of the charts. */

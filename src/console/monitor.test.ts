@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GLANCE_MS } from './limits.js';
+import { FINGERPRINT_MS } from './limits.js';
 import { Monitor } from './monitor.js';
 import type { Source } from './source.js';
 import { factsOfViews } from './view-facts.js';
@@ -9,14 +9,14 @@ test('a request for the overview waits only while the state of the cluster is th
   const states = ['a', 'a', 'a', 'a', 'b', 'b', 'unread'];
   const source = {
     observe: async () => ({ facts: factsOfViews([], false), electionMs: 1000 }),
-    glance: () => states.shift()!,
+    fingerprint: () => states.shift()!,
   } as Source;
   const monitor = new Monitor();
   await monitor.picture(source);
-  await monitor.whileUnchanged(source, 2 * GLANCE_MS);
+  await monitor.whileUnchanged(source, 2 * FINGERPRINT_MS);
   assert.deepEqual(states, ['a', 'b', 'b', 'unread'], 'the wait ends when its time is over');
-  await monitor.whileUnchanged(source, 10 * GLANCE_MS);
+  await monitor.whileUnchanged(source, 10 * FINGERPRINT_MS);
   assert.deepEqual(states, ['b', 'unread'], 'it ends at a change');
-  await monitor.whileUnchanged(source, 10 * GLANCE_MS);
+  await monitor.whileUnchanged(source, 10 * FINGERPRINT_MS);
   assert.deepEqual(states, ['unread'], 'it does not begin after a change that has not been observed');
 });

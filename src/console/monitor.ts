@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type MemberFacts, type Metrics, nameOf, recentActions } from '../doctor/index.js';
 import {
   EVENTS_MAX,
-  GLANCE_MS,
+  FINGERPRINT_MS,
   OBSERVATION_FRESH_MS,
   OBSERVATION_REST_MS,
   SAMPLE_MS_MIN,
@@ -22,8 +22,8 @@ export class Monitor {
   readonly #lastSeenMs = new Map<bigint, number>();
   #picture: Picture | undefined;
   #takenAt = 0;
-  /** The source's glance at the start of the last observation. */
-  #glance: string | undefined;
+  /** The source's fingerprint at the start of the last observation. */
+  #fingerprint: string | undefined;
   /** The picture at the last sample. */
   #sampled: Picture | undefined;
   #pending: Promise<Picture> | undefined;
@@ -38,18 +38,22 @@ export class Monitor {
   }
 
   /** Waits for up to `waitMs`, but not if the cluster's state has changed since the last picture. */
-  async whileUnchanged({ glance }: Source, waitMs: number): Promise<void> {
-    const seen = this.#glance;
-    for (let restMs = waitMs; restMs > 0 && glance !== undefined && glance() === seen; restMs -= GLANCE_MS)
-      await sleep(GLANCE_MS);
+  async whileUnchanged({ fingerprint }: Source, waitMs: number): Promise<void> {
+    const seen = this.#fingerprint;
+    for (
+      let restMs = waitMs;
+      restMs > 0 && fingerprint !== undefined && fingerprint() === seen;
+      restMs -= FINGERPRINT_MS
+    )
+      await sleep(FINGERPRINT_MS);
   }
 
   async #observe(source: Source): Promise<Picture> {
-    const glance = source.glance?.();
+    const fingerprint = source.fingerprint?.();
     const observation = await source.observe();
     await sleep(OBSERVATION_REST_MS);
     const picture = this.#record(pictureOf(observation));
-    this.#glance = glance;
+    this.#fingerprint = fingerprint;
     return sleep(OBSERVATION_REST_MS, picture);
   }
 

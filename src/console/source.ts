@@ -18,7 +18,7 @@ export interface Source {
   /** Resolves within about a second, whatever the state of the cluster. */
   observe(): Promise<Observation>;
   /** Returns a text that changes with the leader, the members, their connections and the alarms. It costs almost nothing. */
-  readonly glance?: () => string;
+  readonly fingerprint?: () => string;
   /** The calls of a user. The cluster checks the permissions. */
   rpcsOf(user: string | undefined): ConsoleRpcs;
   /** Returns the options that send a request to this member, or undefined if that is not possible. */

@@ -49,6 +49,7 @@ export function openMonitoring(
     network,
     calls: new CallMetrics(calls, services.keys()),
     health,
+    traffic: context.traffic,
     watchTimes,
     version: API_VERSION,
     featureGates,

@@ -1,11 +1,12 @@
 /** Opens a member with its storage and its peer network, up to the point where it can be started. */
 import { createHash } from 'node:crypto';
+import type { Traffic } from '../api/index.js';
 import { LEGACY_PROTOCOL } from '../legacy/index.js';
 import { Store, WatchableStore } from '../mvcc/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemClock } from '../node/clock.js';
 import { openJwtSigner } from '../node/jwt.js';
-import { cacheBytes, requestBytesMax, responseLimits } from '../node/memory-limit.js';
+import { cacheBytes, requestBytesMax } from '../node/memory-limit.js';
 import { resolveHost } from '../node/net/host-resolver.js';
 import { NodeServiceResolver } from '../node/net/service-resolver.js';
 import { hashPasswordSync } from '../node/password-hash-sync.js';
@@ -39,9 +40,12 @@ import { passwordHasher } from './password-hasher.js';
 import { openNetworkOf, type ServedPeerNetwork } from './peer-network.js';
 import { raftLog } from './raft-log.js';
 import type { MemberStorage, ServedBackend } from './storage.js';
+import { newTraffic } from './traffic.js';
 
 /** Records kept in memory beside the backend's pages, which the system caches too. */
 const RING_BYTES = 64 * 1024 * 1024;
+/** Events kept for watchers that lag slightly. */
+const EVENT_LOG_BYTES = 16 * 1024 * 1024;
 
 function sha1(bytes: Uint8Array): Uint8Array {
   return createHash('sha1').update(bytes).digest();
@@ -54,6 +58,7 @@ export interface OpenMember {
   readonly network: ServedPeerNetwork;
   readonly wal: Wal;
   readonly logins: Logins;
+  readonly traffic: Traffic;
   /** Set by the server if `--backup-url` is. */
   backup?: MemberBackup | undefined;
   /** The etcd version that the member reports. */
@@ -138,7 +143,7 @@ async function restoreStore(
 ): Promise<Store> {
   const began = systemClock.now();
   const store = new Store(backend, {
-    ringBytes: cacheBytes(RING_BYTES),
+    ringBytes: cacheBytes(RING_BYTES, 2),
     hashSeed: Math.floor(systemRandom.float() * 2 ** 32),
   });
   const builder = store.builder();
@@ -175,8 +180,23 @@ function openWatchable(member: Member, store: Store): WatchableStore {
   const background = backgroundOf(member);
   return new WatchableStore(store, {
     defer: (fn) => systemClock.defer(fn),
+    logBytes: cacheBytes(EVENT_LOG_BYTES, 1 / 2),
     background: (slice, isUrgent) => background.run(slice, isUrgent),
   });
+}
+
+/** The member's options that are not simply those of the configuration. */
+function optionsOf(config: ServerConfig, { folders, segments }: MemberStorage, log: LogSink) {
+  return {
+    walDir: folders.walDir,
+    clientUrls: config.advertiseClientUrls,
+    raft: { trace: raftLog(log, config.logLevel === 'debug') },
+    proposalBytesMax: requestBytesMax(),
+    bufferBytesMax: cacheBytes(Number.POSITIVE_INFINITY),
+    hashPassword: (password: Parameters<typeof hashPasswordSync>[0]) =>
+      hashPasswordSync(password, config.bcryptCost),
+    ...(segments !== undefined && { segments }),
+  };
 }
 
 /** Opens or creates the member's data. Resources are added to `closing`. */
@@ -190,7 +210,7 @@ export async function openMember(
 ): Promise<OpenMember> {
   // Unreadable keys are reported before anything is opened.
   const signer = config.jwt === undefined ? undefined : openJwtSigner(config.jwt);
-  const { disk, folders, segments } = storage;
+  const { disk, folders } = storage;
   // Until the member exists, damage simply fails the start.
   let running: Member | undefined;
   const backend = await openBackend(storage, config.defragmentAboveBytes, log, closing, (error) =>
@@ -200,16 +220,7 @@ export async function openMember(
   const initial = await initialClusterOf(config, folders, disk, log);
   let peers: Pick<OpenMember, 'network' | 'etcdVersion'> | undefined;
   const { member, wal } = await bootstrapMember(
-    {
-      ...config,
-      ...initial,
-      walDir: folders.walDir,
-      clientUrls: config.advertiseClientUrls,
-      raft: { trace: raftLog(log, config.logLevel === 'debug') },
-      proposalBytesMax: requestBytesMax(),
-      hashPassword: (password) => hashPasswordSync(password, config.bcryptCost),
-      ...(segments !== undefined && { segments }),
-    },
+    { ...config, ...initial, ...optionsOf(config, storage, log) },
     {
       disk,
       backend,
@@ -234,7 +245,8 @@ export async function openMember(
     },
   );
   running = member;
-  member.machine.limitResponses(responseLimits().txnBytesMax);
+  const traffic = newTraffic(member);
+  member.machine.limitResponses(traffic.txnBytesMax);
   // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
   backend.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const watchable = openWatchable(member, store);
@@ -247,5 +259,13 @@ export async function openMember(
   });
   closing.add(() => logins.stop());
   if (storage.image !== undefined) keepImage(member, storage.image, log, closing);
-  return { member, backend, watchable, logins, wal, ...must(peers, 'a member is made with its network') };
+  return {
+    member,
+    backend,
+    watchable,
+    logins,
+    traffic,
+    wal,
+    ...must(peers, 'a member is made with its network'),
+  };
 }

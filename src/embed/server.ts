@@ -15,6 +15,7 @@ import {
   lockService,
   maintenanceService,
   OpenEndedCalls,
+  rateLimited,
   snapshotService,
   WatchTimes,
   watchService,
@@ -23,7 +24,6 @@ import { newSha256 } from '../node/background-sha256.js';
 import { systemClock } from '../node/clock.js';
 import { gunzip } from '../node/gunzip.js';
 import { createHttpServer } from '../node/http/http-server.js';
-import { requestBytesMax, responseLimits } from '../node/memory-limit.js';
 import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
 import { fileDescriptorLimit } from '../node/runtime-metrics.js';
@@ -39,7 +39,7 @@ import {
 import { ByteWriter, DamageError } from '../stdx/index.js';
 import { type DataDir, Wal } from '../storage/index.js';
 import { type ServiceTable, SlowCalls } from '../transport/index.js';
-import { API_VERSION, Reason } from '../wire/index.js';
+import { API_VERSION } from '../wire/index.js';
 import { Steering } from './autopilot/steering.js';
 import { backupOf, standBy, startPortsOf } from './backup/hooks.js';
 import { Closing } from './closing.js';
@@ -62,6 +62,7 @@ import { requireRootPassword } from './root-user.js';
 import { closingFields, noteServing, noteStart } from './start-note.js';
 import { startPatiently } from './start-patiently.js';
 import { type MemberStorage, type OpenStorage, openOnDisk } from './storage.js';
+import { newIntake } from './traffic.js';
 
 /** grpc-go's receive limit is the largest request plus this much for its envelope. */
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
@@ -79,7 +80,7 @@ function servicesOf(
   times: WatchTimes,
 ): ServiceTable {
   return new Map([
-    ...kvService(context),
+    ...rateLimited(context, kvService(context), config.rateLimits),
     ...leaseService(context),
     ...watchService(context, open.watchable, { clock: systemClock, random: systemRandom, config, times }),
     ...clusterService(context),
@@ -151,7 +152,8 @@ function openApi(config: ServerConfig, log: LogSink, open: OpenMember, setup: In
     member: open.member,
     machine: open.member.machine,
     logins: open.logins,
-    options: { maxTxnOps: config.maxTxnOps, version: API_VERSION, ...responseLimits() },
+    options: { maxTxnOps: config.maxTxnOps, version: API_VERSION },
+    traffic: open.traffic,
     log,
     scratch: new ByteWriter(SCRATCH_BYTES),
   };
@@ -185,13 +187,20 @@ function serveClients(
   const shared = {
     services,
     maxRecvMessageBytes: config.maxRequestBytes + RECEIVE_OVERHEAD_BYTES,
-    intake: { heldBytes: 0, bytesMax: requestBytesMax(), refusal: Reason.TOO_MANY_REQUESTS },
+    intake: newIntake(),
+    unsent: context.traffic.unsent,
     // An exception in a handler is a bug, and the member must not continue from an unknown state.
     onHandlerError: (error: unknown) => fatal(error as Error),
   };
   const isAuthEnabled = (): boolean => context.machine.auth.enabled;
   const http = clientHttp(config, {
-    gateway: { ...shared, counters: monitoring.calls, clock: systemClock, isAuthEnabled },
+    gateway: {
+      ...shared,
+      counters: monitoring.calls,
+      clock: systemClock,
+      isAuthEnabled,
+      txnItemsMax: context.traffic.txnItemsMax,
+    },
     clusterVersion: () => context.machine.version.orOf(API_VERSION),
     monitoring: [...monitoring.endpoints, ...monitoring.debugEndpoints],
     ...pages,
@@ -204,6 +213,7 @@ function serveClients(
       gunzip,
     },
     http: http.server,
+    handleShort: http.handleShort,
     onHttpCall: http.onHttpCall,
   });
 }

@@ -69,6 +69,13 @@ export abstract class ReadableStore {
     return id < 0 ? undefined : this.#show(id, revision);
   }
 
+  /** Returns the size of the key's newest KeyValue without reading it, or 0 if the key is not live. */
+  lengthOf(keyBuf: Uint8Array, keyStart: number, keyEnd: number): number {
+    const { index } = this.#state;
+    const id = index.find(keyBuf, keyStart, keyEnd);
+    return id < 0 || index.table.version(id) === 0 ? 0 : index.table.kvLength(id);
+  }
+
   #show(id: number, revision: number): KeyValueCursor | undefined {
     const state = this.#state;
     if (state.isNewest(revision))

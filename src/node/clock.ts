@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers';
 import type { Clock, Timer } from '../platform/index.js';
 import { untilDamage } from '../stdx/index.js';
+import { noteActivity } from './activity.js';
 
 /**
  * Captured at load time, because fake timers in a program's tests would otherwise block every socket write.
@@ -27,9 +28,17 @@ export const systemClock: Clock = {
     return { cancel: () => clearTimeout(handle) };
   },
   defer(fn: () => void): void {
-    realImmediate(untilDamage, fn);
+    realImmediate(runDeferred, fn);
   },
 };
+
+/** What a slice of a long read allocates. */
+const DEFERRED_BYTES = 256 * 1024;
+
+function runDeferred(fn: () => void): void {
+  noteActivity(DEFERRED_BYTES);
+  untilDamage(fn);
+}
 
 /** Splits a long wait into intervals that fit a Node.js timer. */
 class LongTimer implements Timer {

@@ -9,7 +9,9 @@ const INVITED = /(^|\s)--inspect(-brk|-wait)?(=|\s|$)/;
 
 /** Another thread handles the signal, so the debugger may open up to this long after it arrives. */
 const WATCHED_MS = 10_000;
-const LOOK_MS = 50;
+/** A later opening is ever less likely, so the checks become rarer. */
+const FIRST_LOOK_MS = 50;
+const LOOK_GROWTH = 1.2;
 
 /** Closes a debugger that no flag asked for, now and while one may still open. */
 export async function closeUninvitedDebugger(): Promise<void> {
@@ -21,6 +23,6 @@ export async function closeUninvitedDebugger(): Promise<void> {
     if (inspector.url() !== undefined) inspector.close();
   };
   close();
-  const looking = setInterval(close, LOOK_MS).unref();
-  setTimeout(() => clearInterval(looking), WATCHED_MS).unref();
+  for (let ms = FIRST_LOOK_MS; ms < WATCHED_MS * LOOK_GROWTH; ms *= LOOK_GROWTH)
+    setTimeout(close, ms).unref();
 }

@@ -6,9 +6,11 @@
  */
 import { PerformanceObserver } from 'node:perf_hooks';
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { memoryBytes } from './memory-limit.js';
 import { nodeOptions } from './node-options.js';
 
 export const YOUNG_HALF_BYTES = 8 * 1024 * 1024;
+const MEMORY_SHARE_MAX = 1 / 128;
 
 const GROW = '--semi-space-growth-factor=2';
 const STAY = '--semi-space-growth-factor=1';
@@ -25,7 +27,9 @@ export function youngHalfBytes(): number {
  * Lets each half grow to `bytes`, and further only within one event-loop iteration. A size given at startup
  * is left alone.
  */
-export function boundYoungGeneration(bytes = YOUNG_HALF_BYTES): void {
+export function boundYoungGeneration(
+  bytes = Math.min(YOUNG_HALF_BYTES, memoryBytes() * MEMORY_SHARE_MAX),
+): void {
   setFlagsFromString(GROW);
   if (/semi[-_]space/.test(nodeOptions())) return;
   let mayGrow = true;

@@ -15,6 +15,8 @@ export interface HttpRequest {
   /** All headers as they came, names as they were spelled. */
   readonly headers: readonly (readonly [string, string])[];
   readonly remoteAddress: string;
+  /** The same object for all requests of a connection. */
+  readonly connection?: object | undefined;
   /** True if it came by TLS. */
   readonly isSecure: boolean;
   /** The common name of the client's certificate, if it identifies the user; otherwise ''. */
@@ -36,6 +38,8 @@ export interface QueryLike {
 export interface BodyReader {
   onChunk(bytes: Uint8Array): void;
   onEnd(): void;
+  /** The connection holds this many bytes that are not in a chunk yet. */
+  onPending?(bytes: number): void;
 }
 
 /** Holds the sender of a body back. */
@@ -49,6 +53,8 @@ export interface BodyWriter {
   /** Returns false when the client reads too slowly: wait for `onDrain`. Bytes must not change while any are buffered. */
   write(content: string | Uint8Array): boolean;
   end(): void;
+  /** Ends the response at once, if need be with its connection. What is buffered is lost. */
+  destroy?(): void;
   /** Bytes that the client has not taken yet. */
   readonly bufferedBytes: number;
   onDrain: (() => void) | undefined;

@@ -14,6 +14,7 @@ export type {
   QueryLike,
   Respond,
 } from './http-exchange.js';
+export { SlowRequestLines } from './log-limit.js';
 export type { LogLevel, LogSink, Progress } from './log-sink.js';
 export { bytesText, databaseSizeFields, defragmentationFields, durationText } from './log-text.js';
 export type { PasswordHasher } from './password-hasher.js';

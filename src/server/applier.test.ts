@@ -52,6 +52,8 @@ test('a batch that takes longer than expected is counted and logged, its entries
   const [puts] = [...counters.applies.all()];
   assert.deepEqual([puts!.kind, puts!.success, puts!.seconds.count], [RequestKind.PUT, true, 4]);
   assert.ok(Math.abs(puts!.seconds.sum - 0.202) < 1e-9);
+  for (let i = 0; i < 30; i++) applier.apply(entries);
+  assert.deepEqual([counters.slowApplies, lines.length], [31, 10], 'the lines are limited');
 });
 
 /** Applies `count` awaited entries of the given size and duration. Returns the responses per event-loop iteration. */

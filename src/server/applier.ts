@@ -2,7 +2,7 @@
  * Applies committed entries in order and responds to the local callers that wait for them. A long entry is applied in
  * slices, with a yield to the event loop after each. Later entries wait until it is done.
  */
-import { type Clock, durationText, type LogSink } from '../platform/index.js';
+import { type Clock, durationText, type LogSink, SlowRequestLines } from '../platform/index.js';
 import { type Entry, EntryKind, type RaftNode } from '../raft/index.js';
 import type { StateMachine } from '../state-machine/index.js';
 import { assert, ByteWriter, joinPieces } from '../stdx/index.js';
@@ -47,6 +47,7 @@ export class Applier {
   readonly #machine: StateMachine;
   readonly #clock: Clock;
   readonly #sink: LogSink;
+  readonly #slowLines: SlowRequestLines;
   readonly #counters: MemberCounters;
   observer: MemberObserver | undefined;
   readonly #appliedLog: AppliedLog;
@@ -82,6 +83,7 @@ export class Applier {
     this.#machine = parts.machine;
     this.#clock = parts.clock;
     this.#sink = parts.sink;
+    this.#slowLines = new SlowRequestLines(parts.sink);
     this.#counters = parts.counters;
     this.#entries = parts.entries;
     this.observer = parts.observer;
@@ -190,6 +192,7 @@ export class Applier {
     this.#counters.applies.endBatch(tookMs / 1000);
     if (tookMs <= this.#warningMs) return;
     this.#counters.slowApplies++;
+    if (!this.#slowLines.mayLog(this.#clock.now())) return;
     this.#sink.log('warn', 'apply request took too long', {
       took: durationText(tookMs),
       'expected-duration': durationText(this.#warningMs),

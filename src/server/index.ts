@@ -7,7 +7,12 @@ export { SpaceKeeper } from './autopilot/space-keeper.js';
 export type { TransferContinuation } from './leadership.js';
 export type { LeaseForwarder, LeaseResponder, LeaseTimeToLive } from './lease/lease-forwarder.js';
 export { LeaseKeeper, leaseTtlMin } from './lease/lease-keeper.js';
-export { ASK_TO_JOIN_MS, SNAPSHOT_CHUNK_BYTES, SNAPSHOT_SLICE_RECORDS } from './limits.js';
+export {
+  ASK_TO_JOIN_MS,
+  SMALL_COMMIT_INTERVAL_MS,
+  SNAPSHOT_CHUNK_BYTES,
+  SNAPSHOT_SLICE_RECORDS,
+} from './limits.js';
 export { StorageGuard } from './log/storage-guard.js';
 export { type LoginOptions, Logins } from './logins.js';
 export { type AutoCompaction, AutoCompactor } from './maintenance/auto-compactor.js';

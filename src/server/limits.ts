@@ -6,6 +6,9 @@ export const REQUEST_TIMEOUT_BASE_MS = 5000;
 /** An upper bound on what etcd's entry format adds to a request, given a user name of ordinary length. */
 export const REQUEST_ENVELOPE_BYTES = 512;
 
+/** A member without peers may tick this rarely. It is the interval at which etcd looks for expired leases. */
+export const SOLE_TICK_MS_MAX = 500;
+
 /** An unanswered read index request is retried after this time, as in etcd. */
 export const READ_RETRY_MS = 500;
 
@@ -35,6 +38,14 @@ export const BACKEND_COMMITS_MAX = 2;
  * The backend commits early after this many bytes of changes. Pending values are referenced, so they are held twice.
  */
 export const BACKEND_PENDING_BYTES = 4 * 1024 * 1024;
+
+/**
+ * A commit below both of these sizes is small. After a number of small commits in a row, further ones are spaced out.
+ */
+export const SMALL_COMMIT_CHANGES = 128;
+export const SMALL_COMMIT_BYTES = 256 * 1024;
+export const SMALL_COMMITS_IN_A_ROW = 8;
+export const SMALL_COMMIT_INTERVAL_MS = 3000;
 
 /** Proposals wait once the backend lags by this many bytes of changes. */
 export const BACKEND_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
@@ -133,6 +144,8 @@ export const FOLLOWER_LOG_BYTES_MAX = 256 * 1024 * 1024;
 
 /** For a large database the limit grows to this share of its size, because its snapshot takes longer to send. */
 export const FOLLOWER_LOG_SHARE_MAX = 1 / 16;
+/** In any case it is limited to this many times `bufferBytesMax`, which is less than a quarter of the memory. */
+export const FOLLOWER_LOG_BUFFERS = 4;
 
 /** The most leases and attached keys that one expiry entry removes, so that applying it does not delay requests. */
 export const EXPIRY_LEASES_MAX = 500;

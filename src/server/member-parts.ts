@@ -23,6 +23,8 @@ export interface MemberOptions extends ReconfigurationOptions {
    */
   readonly retention?: RetentionOptions;
   readonly backendBatchMs: number;
+  /** The time between backend commits while few changes arrive. The default is `backendBatchMs`. */
+  readonly backendTrickleMs?: number | undefined;
   readonly backendBatchLimit: number;
   readonly compactionBatchLimit: number;
   readonly compactionSleepMs: number;
@@ -30,6 +32,11 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly quotaBackendBytes?: number;
   /** The most bytes of requests that may wait for the log. The default is {@link PROPOSAL_BYTES_MAX}. */
   readonly proposalBytesMax?: number;
+  /**
+   * Lowers the limits on the log in memory and on the backend's backlog, if memory is short. The log for a follower that
+   * catches up may take four times as much.
+   */
+  readonly bufferBytesMax?: number | undefined;
   /** A batch of entries that takes longer to apply is logged and counted. The default is etcd's. */
   readonly warningApplyMs?: number;
   /** An additional pause between the slices of a long entry. By default the applier only yields to the event loop. */

@@ -19,7 +19,7 @@ import { Reason, type Refusal } from '../wire/index.js';
 import { Applier } from './applier.js';
 import { Leadership, type TransferContinuation } from './leadership.js';
 import { LeaseKeeper } from './lease/lease-keeper.js';
-import { READ_RETRY_MS, REQUEST_TIMEOUT_BASE_MS } from './limits.js';
+import { READ_RETRY_MS, REQUEST_TIMEOUT_BASE_MS, SOLE_TICK_MS_MAX } from './limits.js';
 import { LogWriter, type WriteOrder } from './log/log-writer.js';
 import { StorageGuard } from './log/storage-guard.js';
 import { StateMaintenance } from './maintenance/state-maintenance.js';
@@ -404,7 +404,11 @@ export class Member {
   }
 
   #armTick(): void {
-    this.#tickTimer = this.clock.setTimer(this.options.heartbeatMs, () => {
+    const { heartbeatMs, electionMs } = this.options;
+    // A member without peers sends no heartbeats. During a trickle of writes it need not seal its log either.
+    const mayRest = this.maintenance.isTrickle && this.machine.cluster.list().length === 1;
+    const restMs = mayRest ? Math.min(SOLE_TICK_MS_MAX, electionMs / 2) : 0;
+    this.#tickTimer = this.clock.setTimer(Math.max(heartbeatMs, restMs), () => {
       if (this.#stopped) return;
       this.#armTick();
       this.#guard(() => this.#tick());

@@ -145,11 +145,16 @@ test('what was proposed is not forgotten with its waiter', () => {
 test('what nobody waits for any more is not proposed, and makes room', () => {
   const proposals = new Proposals(0, etcdEntries());
   const body = putOf('k', 90 * 1024 * 1024);
-  const calls = Array.from({ length: 3 }, () => ({ reply() {}, finish() {}, finished: false }));
+  let ended = 0;
+  const calls = Array.from({ length: 3 }, () => ({
+    reply() {},
+    finish: () => void ended++,
+    finished: false,
+  }));
   for (const call of calls) proposals.add(RequestKind.PUT, body, 0, body.length, call);
   calls[1]!.finished = true;
   proposals.expire(100, 1000, () => Reason.TIMEOUT);
-  assert.deepEqual([proposals.queuedCount, proposals.waitingCount], [2, 2]);
+  assert.deepEqual([proposals.queuedCount, proposals.waitingCount, ended], [2, 2, 1]);
   const taken = new RecordingWaiter();
   add(proposals, 'x', taken);
   assert.deepEqual(taken.outcomes, []);

@@ -209,10 +209,12 @@ export class Proposals {
     const kept: QueuedProposal[] = [];
     for (let at = this.#queueHead; at < this.#queue.length; at++) {
       const entry = this.#queue[at]!;
-      const hasGone = this.#waiting.get(entry.requestId)?.finished === true;
+      const waiter = this.#waiting.get(entry.requestId);
+      const hasGone = waiter?.finished === true;
       if (hasGone) {
         this.#waiting.delete(entry.requestId);
         this.#counters.failedProposals++;
+        waiter.finish(Reason.DEADLINE_EXCEEDED.code, Reason.DEADLINE_EXCEEDED.message);
       }
       const isExpired = entry.expiresAt !== undefined && entry.expiresAt <= now;
       if (hasGone || isExpired || entry.requestId <= old) this.#queuedBytes -= entry.data.length;

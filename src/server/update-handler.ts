@@ -89,8 +89,9 @@ export class UpdateHandler {
 
   #send(message: Message): void {
     assert(message.to !== this.#options.memberId, 'a member sends no message to itself');
-    if (message.kind === 'snapshot') this.#parts.snapshots.send(message);
-    else this.#parts.network.send(message);
+    if (message.kind !== 'snapshot') return this.#parts.network.send(message);
+    this.#parts.snapshots.send(message);
+    this.#parts.maintenance.noteSnapshotWanted();
   }
 
   /** Sends the responses addressed to peers. Raft handles the one addressed to this member. */

@@ -9,6 +9,6 @@ export interface Waiter {
   /** Like {@link reply}, for a long response in immutable pieces. If this method is absent, the pieces are joined. */
   replyPieces?(pieces: readonly Piece[]): void;
   finish(code: number, message: string): void;
-  /** True if the caller is gone, so a request that has not started may be skipped. */
+  /** True if the caller is gone, so a request that has not started may be skipped. `finish` is still called. */
   readonly finished?: boolean;
 }

@@ -9,6 +9,7 @@ import {
   leaseService,
   lockService,
   maintenanceService,
+  Traffic,
   watchService,
 } from '../api/index.js';
 import type { Sha1 } from '../membership/index.js';
@@ -172,6 +173,7 @@ function servicesOf(
       random,
     }),
     options: { maxTxnOps: MAX_TXN_OPS, version: API_VERSION },
+    traffic: new Traffic(member),
     log: { log: () => {} },
     scratch: new ByteWriter(SCRATCH_BYTES),
   };

@@ -25,6 +25,8 @@ export class Answer {
   /** A response that has exceeded this is incomplete, and must not be sent. */
   bytesMax: number;
   #isTooLong = false;
+  /** The largest size that {@link fits} has been asked about. */
+  peakBytes = 0;
 
   constructor(out: ByteWriter, bytesMax = Number.POSITIVE_INFINITY) {
     this.out = out;
@@ -33,6 +35,7 @@ export class Answer {
 
   /** Returns false if `moreBytes` would exceed the limit, and from then on. */
   fits(moreBytes = 0): boolean {
+    this.peakBytes = Math.max(this.peakBytes, this.bytes + moreBytes);
     this.#isTooLong ||= this.bytes + moreBytes > this.bytesMax;
     return !this.#isTooLong;
   }
@@ -42,6 +45,7 @@ export class Answer {
     this.out.resetWithin(capacityMax);
     this.#insertions.length = 0;
     this.#insertedBytes = 0;
+    this.peakBytes = 0;
     this.#isTooLong = false;
   }
 

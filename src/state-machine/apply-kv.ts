@@ -52,7 +52,7 @@ const kept = new ByteWriter(4096);
 const firstPage = new RangePage(60 * 1024, 1000);
 const nextPage = new RangePage(512 * 1024, 1024);
 /** Copying this many bytes takes about as long as visiting a key. */
-const BYTES_PER_VISIT = 512;
+export const BYTES_PER_VISIT = 512;
 /** An upper bound on the size of a field's tag and length. */
 const FIELD_HEAD_BYTES = 16;
 
@@ -157,7 +157,7 @@ export function* executeQuery(store: Store, range: RangeQuery, answer: Answer): 
   const pieces = new PieceWriter();
   let isOver = false;
   while (!isOver) {
-    if (!answer.fits(pieces.bytes)) return undefined;
+    if (!answer.fits(pieces.bytes + run.heldBytes)) return undefined;
     if (store.slice.isOver) yield;
     const bytesBefore = pieces.bytes;
     nextPage.visits = 0;

@@ -7,7 +7,7 @@ export {
   encodeRawBase64,
   writeBase64,
 } from './base64.js';
-export { BLOCK_BYTES, dropFreeBlocks, giveBlockBack, takeBlock } from './block-pool.js';
+export { BLOCK_BYTES, dropFreeBlocks, giveBlockBack, limitFreeBlocks, takeBlock } from './block-pool.js';
 export { BucketHistogram, exponentialBounds } from './bucket-histogram.js';
 export { ByteReader, MalformedError } from './byte-reader.js';
 export { ByteWriter, varintLength } from './byte-writer.js';

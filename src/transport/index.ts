@@ -1,5 +1,6 @@
 export { Status } from '../stdx/index.js';
 export type {
+  CallSource,
   MethodHandler,
   ServerCall,
   ServiceTable,
@@ -16,10 +17,12 @@ export type { HttpCall, HttpCallHandler } from './grpc/http-call.js';
 export { RECV_MESSAGE_BYTES_DEFAULT } from './grpc/limits.js';
 export type { Metadata } from './grpc/metadata.js';
 export { ServerConnection } from './grpc/server-connection.js';
-export type { Intake, ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.js';
+export type { ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.js';
 export { SlowCalls } from './grpc/slow-calls.js';
 export { TIMEOUT_UNIT_MS } from './grpc/timeout.js';
 export { type AnswerHandlers, AnswerReader } from './http1/answer-reader.js';
 export { refusalFrames } from './http2/control-frames.js';
 export { type Flushable, FlushQueue } from './http2/flush-queue.js';
 export type { KeepaliveOptions } from './http2/keepalive.js';
+export { type Intake, mayHold } from './intake.js';
+export { type Outlet, UnsentBytes } from './unsent-bytes.js';

@@ -8,7 +8,7 @@ export { HeaderEncoder } from './hot/header-encoder.js';
 export { PutRequestView } from './hot/put-request.js';
 export { RangeRequestView } from './hot/range-request.js';
 export { TxnKey } from './hot/txn-keys.js';
-export { decodeTxnRequest } from './hot/txn-request.js';
+export { decodeTxnRequest, decodeTxnRequestWithin } from './hot/txn-request.js';
 export { Event, EventType, KeyValue } from './kv.js';
 export { decodeTimeToLive, encodeLeaseKeys, LEASE_KEY_FIELD } from './lease-keys.js';
 export { LeaseExpiry, LeaseRecord, LeaseRenewals, LeaseRenewalTtls, LeaseTimes } from './lease-messages.js';
@@ -109,6 +109,9 @@ export {
   Child,
   ChildrenRequest,
   ChildrenResponse,
+  ClientLoad,
+  ClientsRequest,
+  ClientsResponse,
   ClusterRequest,
   ClusterResponse,
   FollowerProgress,
@@ -201,4 +204,5 @@ export {
   WatchRequest,
   WatchResponse,
 } from './rpc-watch.js';
+export { WIRE_LENGTH } from './tag.js';
 export { API_VERSION, QUOIN_VERSION } from './version.js';

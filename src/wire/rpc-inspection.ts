@@ -417,3 +417,36 @@ export const LeaseSummary: MessageType<LeaseSummary> = new MessageType('quoinpb.
   keys: int64(3),
   key: bytes(4),
 });
+
+export type ClientsRequest = Empty;
+export const ClientsRequest: MessageType<ClientsRequest> = new MessageType('quoinpb.ClientsRequest', {});
+
+export interface ClientsResponse {
+  readonly header: ResponseHeader | undefined;
+  /** At most 2,000. */
+  readonly clients: readonly ClientLoad[];
+}
+export const ClientsResponse: MessageType<ClientsResponse> = new MessageType('quoinpb.ClientsResponse', {
+  header: message(1, () => ResponseHeader),
+  clients: repeated(message(2, () => ClientLoad)),
+});
+
+/** The totals of one user on one connection. */
+export interface ClientLoad {
+  readonly address: string;
+  /** Empty without authentication. */
+  readonly user: string;
+  readonly requests: number;
+  /** An estimate of the member's time. */
+  readonly costMicroseconds: number;
+  readonly delayed: number;
+  readonly refused: number;
+}
+export const ClientLoad: MessageType<ClientLoad> = new MessageType('quoinpb.ClientLoad', {
+  address: string(1),
+  user: string(2),
+  requests: int64(3),
+  costMicroseconds: int64(4, 'cost_microseconds'),
+  delayed: int64(5),
+  refused: int64(6),
+});

@@ -2,14 +2,12 @@
 import { spawnSync } from 'node:child_process';
 import {
   closeSync,
-  existsSync,
   mkdirSync,
   openSync,
   rmdirSync,
   rmSync,
   statSync,
   truncateSync,
-  writeFileSync,
   writeSync,
 } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -17,6 +15,7 @@ import { join } from 'node:path';
 import type { Prng } from '../../src/stdx/index.js';
 import { AuthUserAddRequest, AuthUserChangePasswordRequest } from '../../src/wire/index.js';
 import { encode, type MemberProcess, RawClient, runCommand, tempDir } from '../harness/index.js';
+import { makeMemoryGroup } from '../harness/memory-group.js';
 
 export interface Scarcity {
   readonly flags: readonly string[];
@@ -155,35 +154,15 @@ function fill(path: string): void {
 }
 
 const MEMORY_MIB = 320;
-/** Version 1 and version 2: where groups are made, and the file that has the limit. */
-const MEMORY_GROUPS = [
-  ['/sys/fs/cgroup/memory', 'memory.limit_in_bytes'],
-  ['/sys/fs/cgroup', 'memory.max'],
-] as const;
 const LARGE_PUTS = 200;
 const LARGE_CLIENTS = 10;
 
-/** A control group with little memory. Throws if there can be none. */
-function makeMemoryGroup(name: string): string {
-  for (const [root, limit] of MEMORY_GROUPS) {
-    const group = join(root, name);
-    if (!existsSync(join(root, 'cgroup.procs'))) continue;
-    mkdirSync(group);
-    if (existsSync(join(group, limit))) {
-      writeFileSync(join(group, limit), `${MEMORY_MIB}M`);
-      return group;
-    }
-    rmdirSync(group);
-  }
-  throw new Error('there are no control groups for memory');
-}
-
 /** A container with little memory, and clients that send large requests all at once. */
 function memory(): Scarcity {
-  const group = makeMemoryGroup(`quoin-exhaustion-${process.pid}`);
+  const { path: group, launcher } = makeMemoryGroup(`quoin-exhaustion-${process.pid}`, MEMORY_MIB);
   return {
     flags: [],
-    launcher: after(`echo $$ > ${group}/cgroup.procs`),
+    launcher,
     dataDir: tempDir('memory'),
     fatal: undefined,
     refusal: / etcdserver: too many requests$/,
@@ -213,7 +192,7 @@ export function whyNot(resource: Resource): string | undefined {
   }
   if (resource !== 'memory') return undefined;
   try {
-    rmdirSync(makeMemoryGroup(`quoin-exhaustion-probe-${process.pid}`));
+    rmdirSync(makeMemoryGroup(`quoin-exhaustion-probe-${process.pid}`, MEMORY_MIB).path);
     return undefined;
   } catch (error) {
     return `no memory can be limited: ${(error as Error).message}`;

@@ -39,6 +39,7 @@ const TEXT_VALUE = /^[\x20-\x7e]*$/;
 
 export interface Caller {
   readonly remoteAddress: string;
+  readonly source?: object | undefined;
   /** Infinity without a deadline, and zero or less if it has passed. */
   readonly timeoutMs: number;
   metadata(name: string): string | undefined;
@@ -58,6 +59,7 @@ export function callerOf(request: HttpRequest): Caller | string {
   }
   return {
     remoteAddress: request.remoteAddress,
+    source: request.connection,
     timeoutMs,
     metadata: (name) => metadataOf(request, name),
   };

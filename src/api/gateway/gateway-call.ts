@@ -1,7 +1,13 @@
 /** An RPC without a gRPC connection, which services see like any other call. Its requests and responses are JSON. */
 import type { Clock, Timer } from '../../platform/index.js';
 import { lengthOfPieces, MalformedError, type Piece } from '../../stdx/index.js';
-import { type MethodCounters, type MethodHandler, Status, type StreamCall } from '../../transport/index.js';
+import {
+  type CallSource,
+  type MethodCounters,
+  type MethodHandler,
+  Status,
+  type StreamCall,
+} from '../../transport/index.js';
 import type { Caller } from './caller.js';
 
 /** Receives a call's response. */
@@ -68,6 +74,10 @@ export class GatewayCall implements StreamCall {
 
   get remoteAddress(): string {
     return this.#parts.caller.remoteAddress;
+  }
+
+  get source(): CallSource | undefined {
+    return this.#parts.caller.source;
   }
 
   get bufferedBytes(): number {

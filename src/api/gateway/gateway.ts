@@ -5,28 +5,26 @@
 import type { Clock, HttpRequest, Respond } from '../../platform/index.js';
 import {
   type CallCounters,
-  type Intake,
   type MethodCounters,
   type MethodHandler,
   type ServiceTable,
   Status,
+  type UnsentBytes,
 } from '../../transport/index.js';
 import { RPC_METHODS, type RpcMethod } from '../../wire/index.js';
 import { type Endpoint, TEXT_HEADERS } from '../http/endpoint.js';
 import { type Caller, callerOf } from './caller.js';
 import { GatewayCall } from './gateway-call.js';
 import { respondStatus, StreamAnswer, UnaryAnswer } from './json-answer.js';
-import { JsonRequests } from './json-requests.js';
+import { JsonRequests, type RequestLimits } from './json-requests.js';
 import { TIMEOUT_MS_MIN } from './limits.js';
 
-export interface GatewayOptions {
+export interface GatewayOptions extends RequestLimits {
   readonly services: ServiceTable;
   readonly clock: Clock;
   readonly counters: CallCounters;
-  /** Largest request message, as over gRPC. */
-  readonly maxRecvMessageBytes: number;
-  /** Accounts for all incoming requests, including gRPC's. By default each request is limited separately. */
-  readonly intake?: Intake;
+  /** Is told about long responses. */
+  readonly unsent?: UnsentBytes;
   readonly isAuthEnabled: () => boolean;
   readonly onHandlerError: (error: unknown, path: string) => void;
 }
@@ -72,7 +70,7 @@ export function gatewayEndpoints(options: GatewayOptions): Endpoint[] {
     if (request.certificateName !== '' && options.isAuthEnabled()) {
       return respond({ status: 400, headers: TEXT_HEADERS, body: NAME_IGNORED });
     }
-    const route = routes.get(meantPath(request.path));
+    const route = routes.get(request.path) ?? routes.get(meantPath(request.path));
     if (route === undefined) return respondStatus(respond, Status.NOT_FOUND, 'Not Found');
     if (request.method !== 'POST') {
       return respondStatus(respond, Status.UNIMPLEMENTED, 'Method Not Allowed');
@@ -94,15 +92,18 @@ function begin(
   request: HttpRequest,
   respond: Respond,
 ): void {
-  const { clock, maxRecvMessageBytes, onHandlerError } = options;
+  const { clock, onHandlerError } = options;
   const isUnary = method.kind === 'unary';
   const answer = isUnary
-    ? new UnaryAnswer(method.response, respond, clock)
-    : new StreamAnswer(method.response, respond, clock);
+    ? new UnaryAnswer(method.response, respond, options)
+    : new StreamAnswer(method.response, respond, options);
   const { path } = method;
   const call = new GatewayCall({ path, handler, caller, counters, clock, answer, onHandlerError });
   if (answer instanceof StreamAnswer) answer.onDrain = () => call.drained();
-  request.onGone = () => call.cancel();
+  request.onGone = () => {
+    call.cancel();
+    answer.abandon();
+  };
   if (caller.timeoutMs < TIMEOUT_MS_MIN)
     return call.fail(Status.DEADLINE_EXCEEDED, 'context deadline exceeded');
   call.open();
@@ -111,5 +112,5 @@ function begin(
     call.cancel();
     respondStatus(respond, code, message);
   };
-  new JsonRequests(call, method, maxRecvMessageBytes, refuse, options.intake).begin(request);
+  new JsonRequests(call, method, options, refuse).begin(request);
 }

@@ -2,12 +2,12 @@
  * Sends call responses over HTTP. A unary response is one JSON object, and a stream has one line per message. Nothing
  * is sent before the first message, so an error until then still determines the HTTP status.
  */
-import type { Clock, Respond } from '../../platform/index.js';
+import type { Respond } from '../../platform/index.js';
 import { copyOf, EMPTY_BYTES, type Piece } from '../../stdx/index.js';
 import { Status } from '../../transport/index.js';
 import type { MessageType } from '../../wire/index.js';
 import type { CallAnswer } from './gateway-call.js';
-import { type Envelope, JsonBody, shortJson } from './json-body.js';
+import { type BodyParts, type Envelope, JsonBody, shortJson } from './json-body.js';
 import { JSON_AT_ONCE_BYTES_MAX } from './limits.js';
 import { httpStatusOf, statusJson } from './status-mapping.js';
 
@@ -32,20 +32,25 @@ export class UnaryAnswer implements CallAnswer {
   readonly bufferedBytes = 0;
   readonly #type: MessageType<unknown>;
   readonly #respond: Respond;
-  readonly #clock: Clock;
+  readonly #parts: BodyParts;
   /** The JSON of a short response, or the pieces of a long one. */
   #response: Uint8Array | readonly Piece[] = EMPTY_BYTES;
+  #body: JsonBody | undefined;
 
-  constructor(type: MessageType<unknown>, respond: Respond, clock: Clock) {
+  constructor(type: MessageType<unknown>, respond: Respond, parts: BodyParts) {
     this.#type = type;
     this.#respond = respond;
-    this.#clock = clock;
+    this.#parts = parts;
   }
 
   message(bytes: Uint8Array, start: number, end: number): boolean {
     if (end - start > JSON_AT_ONCE_BYTES_MAX) return this.pieces(copied(bytes, start, end));
     this.#response = shortJson(this.#type, bytes.subarray(start, end), BARE);
     return true;
+  }
+
+  abandon(): void {
+    this.#body?.abandon();
   }
 
   pieces(pieces: readonly Piece[]): boolean {
@@ -64,9 +69,9 @@ export class UnaryAnswer implements CallAnswer {
       status: 200,
       headers: ANSWER_HEADERS,
       body: (writer) => {
-        const body = new JsonBody(this.#type, BARE, writer, this.#clock);
-        body.sendLong(response);
-        body.end('');
+        this.#body = new JsonBody(this.#type, BARE, writer, this.#parts);
+        this.#body.sendLong(response);
+        this.#body.end('');
       },
     });
   }
@@ -76,13 +81,13 @@ export class StreamAnswer implements CallAnswer {
   onDrain: (() => void) | undefined;
   readonly #type: MessageType<unknown>;
   readonly #respond: Respond;
-  readonly #clock: Clock;
+  readonly #parts: BodyParts;
   #body: JsonBody | undefined;
 
-  constructor(type: MessageType<unknown>, respond: Respond, clock: Clock) {
+  constructor(type: MessageType<unknown>, respond: Respond, parts: BodyParts) {
     this.#type = type;
     this.#respond = respond;
-    this.#clock = clock;
+    this.#parts = parts;
   }
 
   get bufferedBytes(): number {
@@ -95,6 +100,10 @@ export class StreamAnswer implements CallAnswer {
     if (body.isIdle && end - start <= JSON_AT_ONCE_BYTES_MAX)
       return body.sendShort(bytes.subarray(start, end));
     return body.sendLong(copied(bytes, start, end));
+  }
+
+  abandon(): void {
+    this.#body?.abandon();
   }
 
   pieces(pieces: readonly Piece[]): boolean {
@@ -114,7 +123,7 @@ export class StreamAnswer implements CallAnswer {
       status,
       headers,
       body: (writer) => {
-        this.#body = new JsonBody(this.#type, LINE, writer, this.#clock);
+        this.#body = new JsonBody(this.#type, LINE, writer, this.#parts);
         this.#body.onDrain = () => this.onDrain?.();
       },
     });

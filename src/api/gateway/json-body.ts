@@ -1,6 +1,7 @@
 /** Sends messages as JSON in a response's body. A long one is converted one chunk at a time, as the client reads it. */
 import type { BodyWriter, Clock } from '../../platform/index.js';
-import { ByteWriter, copyOf, type Piece } from '../../stdx/index.js';
+import { ByteWriter, copyOf, lengthOfPieces, type Piece } from '../../stdx/index.js';
+import type { Outlet, UnsentBytes } from '../../transport/index.js';
 import type { MessageType } from '../../wire/index.js';
 import { JsonWriter, writeAscii } from './json-writer.js';
 import { JSON_CHUNK_BYTES } from './limits.js';
@@ -19,13 +20,19 @@ export function shortJson(type: MessageType<unknown>, bytes: Uint8Array, envelop
   return copyOf(scratch.buf, 0, scratch.len);
 }
 
-export class JsonBody {
+export interface BodyParts {
+  readonly clock: Clock;
+  readonly unsent?: UnsentBytes | undefined;
+}
+
+export class JsonBody implements Outlet {
   /** Called when there is room again after a method has returned false. */
   onDrain: (() => void) | undefined;
   readonly #type: MessageType<unknown>;
   readonly #envelope: Envelope;
   readonly #writer: BodyWriter;
   readonly #clock: Clock;
+  readonly #unsent: UnsentBytes | undefined;
   readonly #queue: JsonWriter[] = [];
   #isFirstChunk = true;
   #isScheduled = false;
@@ -33,7 +40,13 @@ export class JsonBody {
   /** The text to end the body with, once it is known. */
   #last: string | undefined;
 
-  constructor(type: MessageType<unknown>, envelope: Envelope, writer: BodyWriter, clock: Clock) {
+  constructor(
+    type: MessageType<unknown>,
+    envelope: Envelope,
+    writer: BodyWriter,
+    { clock, unsent }: BodyParts,
+  ) {
+    this.#unsent = unsent;
     this.#type = type;
     this.#envelope = envelope;
     this.#writer = writer;
@@ -50,6 +63,22 @@ export class JsonBody {
     return this.#queue.reduce((sum, { restBytes }) => sum + restBytes, this.#writer.bufferedBytes);
   }
 
+  get unsentBytes(): number {
+    return this.bufferedBytes + (this.#out?.buf.length ?? 0);
+  }
+
+  evict(): void {
+    this.abandon();
+    this.#writer.destroy?.();
+  }
+
+  /** Frees the messages, because the client is gone. */
+  abandon(): void {
+    this.#queue.length = 0;
+    this.#out = undefined;
+    this.#unsent?.forget(this);
+  }
+
   /** Sends a short message while the body is idle. Returns whether there is room for more. */
   sendShort(bytes: Uint8Array): boolean {
     return this.#writer.write(shortJson(this.#type, bytes, this.#envelope));
@@ -59,6 +88,7 @@ export class JsonBody {
   sendLong(pieces: readonly Piece[]): false {
     if (this.isIdle) this.#schedule();
     this.#queue.push(new JsonWriter(this.#type, pieces));
+    this.#unsent?.add(this, lengthOfPieces(pieces));
     return false;
   }
 
@@ -78,6 +108,7 @@ export class JsonBody {
 
   readonly #sendChunk = (): void => {
     this.#isScheduled = false;
+    if (this.isIdle) return;
     // The last chunk's memory is free once the client has taken it.
     if (this.#out === undefined || this.#writer.bufferedBytes > 0)
       this.#out = new ByteWriter(2 * JSON_CHUNK_BYTES);

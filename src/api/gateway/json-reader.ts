@@ -60,8 +60,18 @@ function namesOf(codec: MessageCodec): ReadonlyMap<string, NamedField> {
   return names;
 }
 
-/** Reads one JSON value as a message. @throws JsonError */
-export function readJson(type: MessageType<unknown>, json: Uint8Array): Rec {
+/** The lists of a message have more elements in all than the caller has memory for. Only transactions have lists of messages. */
+export class TooManyElements extends Error {}
+
+let elementsLeft = 0;
+
+/** Reads one JSON value as a message. @throws JsonError, TooManyElements */
+export function readJson(
+  type: MessageType<unknown>,
+  json: Uint8Array,
+  elementsMax = Number.POSITIVE_INFINITY,
+): Rec {
+  elementsLeft = elementsMax;
   const record = type.blank() as Rec;
   const tokens = new JsonTokens(json);
   readMessage(tokens, type, record, 0);
@@ -120,6 +130,7 @@ function readElements(tokens: JsonTokens, field: NamedField, depth: number): rea
   if (tokens.next() !== Token.ARRAY) throw tokens.unexpected();
   const elements: unknown[] = [];
   while (tokens.peek() !== Token.ARRAY_END) {
+    if (field.kind === Kind.MESSAGE && --elementsLeft < 0) throw new TooManyElements();
     const value = field.kind === Kind.MESSAGE ? readNested(tokens, field, depth) : readScalar(tokens, field);
     if (value !== IGNORED) elements.push(value);
   }

@@ -5,18 +5,28 @@
  */
 import type { BodyFlow, BodyReader, HttpRequest } from '../../platform/index.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';
-import { type Intake, Status } from '../../transport/index.js';
-import type { RpcMethod } from '../../wire/index.js';
+import { type Intake, mayHold, Status } from '../../transport/index.js';
+import { Reason, type RpcMethod } from '../../wire/index.js';
 import type { GatewayCall } from './gateway-call.js';
-import { readJson } from './json-reader.js';
+import { readJson, TooManyElements } from './json-reader.js';
 import { JsonSplitter, Split } from './json-splitter.js';
 import { JsonError } from './json-tokens.js';
 import { JSON_BYTES_PER_MESSAGE_BYTE } from './limits.js';
+
+export interface RequestLimits {
+  /** Largest request message, as over gRPC. */
+  readonly maxRecvMessageBytes: number;
+  /** Accounts for all incoming requests, including gRPC's. By default each request is limited separately. */
+  readonly intake?: Intake;
+  /** The most compares and operations of a transaction. */
+  readonly txnItemsMax?: number;
+}
 
 export class JsonRequests implements BodyReader {
   readonly #call: GatewayCall;
   readonly #method: RpcMethod;
   readonly #messageBytesMax: number;
+  readonly #itemsMax: number | undefined;
   readonly #splitter: JsonSplitter;
   readonly #refuse: (code: number, message: string) => void;
   readonly #intake: Intake | undefined;
@@ -30,10 +40,10 @@ export class JsonRequests implements BodyReader {
   constructor(
     call: GatewayCall,
     method: RpcMethod,
-    messageBytesMax: number,
+    { maxRecvMessageBytes: messageBytesMax, intake, txnItemsMax }: RequestLimits,
     refuse: (code: number, message: string) => void,
-    intake?: Intake,
   ) {
+    this.#itemsMax = txnItemsMax;
     this.#intake = intake;
     this.#call = call;
     this.#method = method;
@@ -41,7 +51,7 @@ export class JsonRequests implements BodyReader {
     this.#splitter = new JsonSplitter(messageBytesMax * JSON_BYTES_PER_MESSAGE_BYTE);
     this.#refuse = refuse;
     call.onResume = () => this.#resume();
-    call.onOver = () => this.#hold(0);
+    call.onOver = () => this.#drop(0);
   }
 
   begin(request: HttpRequest): void {
@@ -52,8 +62,12 @@ export class JsonRequests implements BodyReader {
     if (this.#isOver) return;
     this.#splitter.feed(bytes);
     this.#pump();
-    this.#hold(this.#isOver ? 0 : this.#splitter.heldBytes);
+    this.onPending(0);
     if (this.#call.paused && !this.#isOver) this.#flow?.pause();
+  }
+
+  onPending(bytes: number): void {
+    if (!this.#isOver) this.#hold(this.#splitter.heldBytes + bytes);
   }
 
   onEnd(): void {
@@ -68,8 +82,14 @@ export class JsonRequests implements BodyReader {
     if (intake === undefined) return;
     intake.heldBytes += bytes - this.#heldBytes;
     this.#heldBytes = bytes;
-    if (bytes === 0 || intake.heldBytes <= intake.bytesMax) return;
+    if (bytes === 0 || this.#isDone || mayHold(intake, bytes, bytes)) return;
     this.#call.fail(intake.refusal.code, intake.refusal.message);
+  }
+
+  /** Forgets the input. The HTTP request keeps this object for as long as its response is sent. */
+  #drop(keptBytes: number): void {
+    this.#splitter.clear();
+    this.#hold(keptBytes);
   }
 
   get #isOver(): boolean {
@@ -112,8 +132,10 @@ export class JsonRequests implements BodyReader {
   #take(json: Uint8Array): void {
     let message: Uint8Array;
     try {
-      message = this.#method.request.toBytes(readJson(this.#method.request, json));
+      message = this.#method.request.toBytes(readJson(this.#method.request, json, this.#itemsMax));
     } catch (error) {
+      if (error instanceof TooManyElements)
+        return this.#call.fail(Reason.TOO_MANY_OPS.code, Reason.TOO_MANY_OPS.message);
       if (!(error instanceof JsonError)) throw error;
       return this.#malformed(error.message);
     }
@@ -122,6 +144,8 @@ export class JsonRequests implements BodyReader {
       return this.#tooLarge(message.length);
     }
     if (this.#method.kind !== 'bidiStream') this.#isDone = true;
+    // A unary request stays in memory until it is answered.
+    if (this.#isDone) this.#drop(this.#method.kind === 'unary' ? message.length : 0);
     this.#deliver(message);
   }
 
@@ -133,6 +157,7 @@ export class JsonRequests implements BodyReader {
   /** A method that takes one message treats an empty body as an empty message. */
   #ended(): void {
     this.#isDone = true;
+    this.#hold(0);
     if (this.#method.kind === 'bidiStream') this.#call.halfClose();
     else this.#deliver(EMPTY_BYTES);
   }
@@ -142,6 +167,7 @@ export class JsonRequests implements BodyReader {
    */
   #malformed(text: string): void {
     this.#isDone = true;
+    this.#drop(0);
     if (this.#method.kind === 'bidiStream') this.#call.halfClose();
     else this.#refuse(Status.INVALID_ARGUMENT, text);
   }

@@ -33,6 +33,13 @@ export class JsonSplitter {
     if (chunk.length > 0) this.#chunks.push(chunk);
   }
 
+  /** Frees what is buffered. Nothing may be read afterwards. */
+  clear(): void {
+    this.value = EMPTY_BYTES;
+    this.#chunks.length = 0;
+    this.#begun = undefined;
+  }
+
   /** Ends the input. */
   end(): void {
     this.#isEnded = true;

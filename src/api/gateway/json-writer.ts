@@ -13,9 +13,7 @@ import {
   PieceReader,
   writeBase64,
 } from '../../stdx/index.js';
-import { type EnumType, Kind, type MessageField, type MessageType } from '../../wire/index.js';
-
-const WIRE_LENGTH = 2;
+import { type EnumType, Kind, type MessageField, type MessageType, WIRE_LENGTH } from '../../wire/index.js';
 
 /** An open object. */
 interface Level {

@@ -13,11 +13,15 @@ export interface WebSocketPort {
   send(text: string | Uint8Array, isLast?: boolean): void;
   /** Closes the socket after the buffered data is sent. */
   close(): void;
+  /** Closes the socket at once. */
+  destroy?(): void;
   pause(): void;
   resume(): void;
   /** Bytes that the client has not taken yet. */
   readonly bufferedBytes: number;
   onMessage: ((bytes: Uint8Array) => void) | undefined;
+  /** Called with the bytes of a message that is still arriving. */
+  onPending?: ((bytes: number) => void) | undefined;
   /** The connection is gone. */
   onClose: (() => void) | undefined;
   /** Called when the send buffer is nearly empty. */
@@ -64,6 +68,7 @@ class BridgedRequest implements HttpRequest {
   readonly query: HttpRequest['query'];
   readonly headers: readonly (readonly [string, string])[];
   readonly remoteAddress: string;
+  readonly connection: object;
   readonly isSecure: boolean;
   readonly certificateName: string;
   onGone: (() => void) | undefined;
@@ -76,6 +81,7 @@ class BridgedRequest implements HttpRequest {
     this.isSecure = upgrade.isSecure;
     this.certificateName = upgrade.certificateName;
     this.#socket = socket;
+    this.connection = socket;
     const headers: [string, string][] = [];
     for (const name of FORWARDED) {
       const value = upgrade.header(name);
@@ -96,6 +102,7 @@ class BridgedRequest implements HttpRequest {
       reader.onChunk(bytes);
       reader.onChunk(NEWLINE);
     };
+    this.#socket.onPending = (bytes) => reader.onPending?.(bytes);
     return { pause: () => this.#socket.pause(), resume: () => this.#socket.resume() };
   }
 }
@@ -139,6 +146,10 @@ class FrameWriter implements BodyWriter {
     }
     this.#isAwaited = this.bufferedBytes >= SOCKET_BYTES_HIGH;
     return !this.#isAwaited;
+  }
+
+  destroy(): void {
+    this.#socket.destroy?.();
   }
 
   end(): void {

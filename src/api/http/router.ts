@@ -43,7 +43,7 @@ export class HttpRouter {
     if (!this.answersFor(request)) return respond(misdirected(request.header('host') ?? ''));
     const cors = corsHeaders(options, request.header('origin'));
     const send = ({ status, headers, body }: HttpResponse): void =>
-      respond({ status, headers: { ...cors, ...headers }, body });
+      respond({ status, headers: Object.assign({}, cors, headers), body });
     if (request.method === 'OPTIONS') return send({ status: 200, headers: {}, body: '' });
     this.#answer(request, send);
   }

@@ -7,6 +7,8 @@ import { type MethodHandler, type ServerCall, Status } from '../../transport/ind
 import {
   ChildrenRequest,
   ChildrenResponse,
+  ClientsRequest,
+  ClientsResponse,
   ClusterRequest,
   ClusterResponse,
   HistoryRequest,
@@ -32,7 +34,7 @@ import { whenReadable } from '../v3/when-readable.js';
 import { listChildren } from './children.js';
 import { readHistory } from './history.js';
 import { PATTERN_BYTES_MAX, SEPARATOR_BYTES_MAX } from './limits.js';
-import { listLeases, listWatches } from './listings.js';
+import { listClients, listLeases, listWatches } from './listings.js';
 import { withoutPrivateParts } from './member-report.js';
 import { Pacer } from './pacer.js';
 import type { RevisionTimes } from './revision-times.js';
@@ -198,6 +200,12 @@ export function inspectionService(context: ApiContext, parts: InspectionParts): 
       compactRevision: Math.max(0, machine.store.compactedRevision),
       timeOf: (revision) => parts.times.timeOf(revision, member.clock.wallTime()),
     });
+  // This must be answered promptly under load, so it does not wait for the pacer.
+  const clients = (call: ServerCall): void =>
+    replyWith(context, call, ClientsResponse, {
+      header: headerOf(context),
+      clients: listClients(context.traffic.shares),
+    });
   return [
     ['/quoinpb.Inspection/Cluster', service.cluster()],
     ['/quoinpb.Inspection/Children', service.reading(ChildrenRequest, ChildrenResponse, listChildren)],
@@ -209,5 +217,9 @@ export function inspectionService(context: ApiContext, parts: InspectionParts): 
       service.listing(WatchesRequest, WatchesResponse, () => listWatches(parts.watchable)),
     ],
     ['/quoinpb.Inspection/Leases', service.listing(LeasesRequest, LeasesResponse, () => listLeases(machine))],
+    [
+      '/quoinpb.Inspection/Clients',
+      unaryMethod(context, ClientsRequest, clients, { servesLearner: true, needs: 'root' }),
+    ],
   ];
 }

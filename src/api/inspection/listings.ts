@@ -1,8 +1,15 @@
-/** Bounded lists of a member's watchers and of the leases. */
+/** Bounded lists of a member's watchers and clients, and of the leases. */
 import type { WatchableStore } from '../../mvcc/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { decodeLatin1, EMPTY_BYTES } from '../../stdx/index.js';
-import type { LeaseSummary, LeasesResponse, WatchedRange, WatchesResponse } from '../../wire/index.js';
+import type {
+  ClientLoad,
+  LeaseSummary,
+  LeasesResponse,
+  WatchedRange,
+  WatchesResponse,
+} from '../../wire/index.js';
+import type { Shares } from '../fairness/shares.js';
 import { LISTED_MAX } from './limits.js';
 import type { Page, Sliced } from './scan.js';
 
@@ -56,4 +63,15 @@ export function* listLeases({ lessor, store }: StateMachine): Sliced<Page<Leases
     return { ...lease, key: item === undefined ? EMPTY_BYTES : store.copyKey(item) };
   });
   return { leases, total };
+}
+
+export function listClients({ listed }: Shares): ClientLoad[] {
+  return listed.map(({ address, user, requests, cost, delayed, refused }) => ({
+    address,
+    user,
+    requests,
+    costMicroseconds: Math.round(cost),
+    delayed,
+    refused,
+  }));
 }

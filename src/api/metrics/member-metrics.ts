@@ -1,5 +1,6 @@
 /** All metrics that a member exports on `/metrics`, under etcd's names. */
 import type { AutomaticActions, Member } from '../../server/index.js';
+import type { Traffic } from '../fairness/traffic.js';
 import type { HealthCounters } from '../http/health-counters.js';
 import type { WatchTimes } from '../v3/watch/watch-times.js';
 import { writeAbsentMetrics } from './absent-metrics.js';
@@ -19,6 +20,7 @@ import {
   writeWatchMetrics,
   writeWatchTimes,
 } from './storage-metrics.js';
+import { writeTrafficMetrics } from './traffic-metrics.js';
 
 export interface MeasuredMember {
   readonly member: Member;
@@ -27,6 +29,7 @@ export interface MeasuredMember {
   readonly network: MeasuredNetwork;
   readonly calls: CallMetrics;
   readonly health: HealthCounters;
+  readonly traffic: Traffic;
   readonly watchTimes: WatchTimes;
   /** `X.Y.Z`. */
   readonly version: string;
@@ -51,5 +54,6 @@ export function writeMemberMetrics(out: Exposition, measured: MeasuredMember): v
   );
   calls.write(out);
   writeActionMetrics(out, measured.actions);
+  writeTrafficMetrics(out, measured.traffic);
   if (out.wants('etcd_grpc_proxy_cache_hits_total')) writeAbsentMetrics(out);
 }

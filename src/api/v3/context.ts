@@ -5,12 +5,10 @@ import type { StateMachine } from '../../state-machine/index.js';
 import { type ByteWriter, MalformedError } from '../../stdx/index.js';
 import { type ServerCall, Status } from '../../transport/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
+import type { Traffic } from '../fairness/traffic.js';
 
 export interface ApiOptions {
   readonly maxTxnOps: number;
-  /** The largest responses to a range and to a transaction. The default is the most that gRPC allows. */
-  readonly rangeBytesMax?: number;
-  readonly txnBytesMax?: number;
   /** `X.Y.Z`: what Status and /version report. */
   readonly version: string;
 }
@@ -24,6 +22,7 @@ export interface ReadContext {
   readonly machine: StateMachine;
   readonly logins: Logins;
   readonly options: ApiOptions;
+  readonly traffic: Traffic;
   readonly log: LogSink;
   /** Responses are built here and copied out immediately. Nothing keeps it across event-loop iterations. */
   readonly scratch: ByteWriter;
@@ -42,6 +41,11 @@ export function emptyScratch(context: ReadContext): ByteWriter {
   return context.scratch;
 }
 
+/** A read in several steps fails if this changes, which includes that auth is enabled. */
+export function authRevisionOf({ machine: { auth } }: ReadContext): number {
+  return auth.enabled ? auth.revision : -1;
+}
+
 export function refuse(call: ServerCall, refusal: Refusal): void {
   call.finish(refusal.code, refusal.message);
 }
@@ -52,8 +56,8 @@ export const ANSWER_TOO_LONG: Refusal = {
 };
 
 /** Returns the error for a response above `bytesMax`, a share of the member's memory. */
-export function tooLongFor(bytesMax: number): Refusal {
-  const reason = `this member has memory for a response of ${bytesMax} bytes; set a limit, or read fewer keys at once`;
+export function tooLongFor(bytesMax: number, advice = 'set a limit, or read fewer keys at once'): Refusal {
+  const reason = `this member has memory for a response of ${bytesMax} bytes; ${advice}`;
   return { ...ANSWER_TOO_LONG, message: `${ANSWER_TOO_LONG.message} (${reason})` };
 }
 

@@ -19,8 +19,9 @@ export const SNAPSHOT_STALL_MS = 60_000;
 /** How far the hash of a snapshot may fall behind: half a millisecond of its work. */
 export const SNAPSHOT_UNHASHED_BYTES_MAX = 768 * 1024;
 
-/** Snapshots sent at the same time: each holds a view. */
+/** Snapshots sent at the same time. Each holds a view and up to 10 MiB, so there are fewer if responses have little memory. */
 export const SNAPSHOT_STREAMS_MAX = 8;
+export const RESPONSE_BYTES_PER_SNAPSHOT = 48 * 1024 * 1024;
 
 /** The interval for polling the backend's committed index. A commit takes two syncs. */
 export const SNAPSHOT_VIEW_POLL_MS = 2;
@@ -31,20 +32,14 @@ export const SESSION_TTL_SECONDS = 60;
 /** The bytes in one piece of a range stream, and the keys visited for it, between two yields. */
 export const RANGE_STREAM_PIECE_BYTES = 64 * 1024;
 export const RANGE_STREAM_PIECE_VISITS = 4096;
+/** The memory that must be free for a piece, which may end with a value of the largest size. */
+export const RANGE_STREAM_CLAIM_BYTES = 2 * 1024 * 1024;
 
 /**
  * A watch stream with this many unsent bytes lets its watchers fall behind. It is small, because missed events stay in
  * the shared event log and arrive in larger responses, but it tolerates a briefly slow client.
  */
 export const WATCH_QUEUE_BYTES_HIGH = 4 * 1024;
-
-/**
- * The read budget of one event-loop iteration, in response bytes, which is about a millisecond. Visiting a key costs as
- * much as copying the number of bytes below. Reads that cost less than a few kilobytes are not counted.
- */
-export const TURN_COST_MAX = 1024 * 1024;
-export const KEY_VISIT_COST = 128;
-export const READ_COST_COUNTED = 4096;
 
 /** The first piece of every range, which completes most of them. With a record of a few kilobytes it fits a block. */
 export const RANGE_START_BYTES = 60 * 1024;
@@ -57,8 +52,12 @@ export const RANGE_START_VISITS = 1000;
 export const RANGE_SLICE_BYTES = 192 * 1024;
 export const RANGE_SLICE_VISITS = 512;
 
-/** After so many slices a long read lets others pass: about eight megabytes. */
-export const SLICES_IN_A_ROW = 48;
+/** The memory that a long transaction claims at first, and that each compare and operation takes in all its decoded forms. */
+export const TXN_START_BYTES = 64 * 1024;
+export const TXN_ITEM_BYTES = 1024;
+
+/** A watch stream gives up memory that it has claimed if no response follows within this time. */
+export const WATCH_CLAIM_MS = 500;
 
 /** How often compactions may restart a sliced range before it is read in one step. */
 export const RANGE_SLICED_ATTEMPTS = 3;

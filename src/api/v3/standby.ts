@@ -8,17 +8,18 @@ import { type MethodHandler, type ServerCall, type ServiceTable, Status } from '
 import {
   AuthenticateRequest,
   AuthenticateResponse,
-  decodeTxnRequest,
+  Reason,
   type Refusal,
   type ResponseHeader,
   StatusRequest,
   StatusResponse,
   TokenIssue,
 } from '../../wire/index.js';
+import type { Traffic } from '../fairness/traffic.js';
 import { type ApiOptions, type ReadContext, refuse, refuseMalformed } from './context.js';
-import { readTxn } from './kv/kv.js';
+import { decodeTxn } from './kv/kv.js';
 import { RangeMethod } from './kv/range.js';
-import { ReadQueue } from './kv/read-queue.js';
+import { readTxn } from './kv/read-txn.js';
 import { replyWith, unaryMethod } from './unary.js';
 
 const READ_ONLY: Refusal = {
@@ -50,6 +51,7 @@ export interface StandbyParts {
   readonly clock: Clock;
   readonly log: LogSink;
   readonly options: ApiOptions;
+  readonly traffic: Traffic;
   readonly loginOptions: LoginOptions;
 }
 
@@ -87,7 +89,7 @@ export class StandbyServices {
 }
 
 function contextOf(
-  { clock, log, options, loginOptions }: StandbyParts,
+  { clock, log, options, traffic, loginOptions }: StandbyParts,
   { machine, header }: StandbyCopy,
 ): ReadContext {
   const readBarrier: Member['readBarrier'] = (read) => read(READ_ONLY);
@@ -110,24 +112,24 @@ function contextOf(
     header,
     clock,
   };
-  return { member, machine, logins, options, log, scratch: new ByteWriter() };
+  return { member, machine, logins, options, traffic, log, scratch: new ByteWriter() };
 }
 
 function handlersOf(context: ReadContext, { clusterId, backend }: StandbyCopy): [string, Handler][] {
   const { machine, options } = context;
-  const queue = new ReadQueue(context.member.clock);
-  const range = new RangeMethod(context, queue);
+  const range = new RangeMethod(context);
   const header = (): ResponseHeader => ({
     clusterId,
     memberId: 0n,
     revision: machine.store.revision,
     raftTerm: machine.appliedTerm,
   });
-  const txn: Handler = (call, ...bytes) => {
-    const request = decodeTxnRequest(...bytes);
+  const txn: Handler = (call, buf, start, end) => {
+    const request = decodeTxn(context, buf, start, end);
+    if (request === undefined) return refuse(call, Reason.TOO_MANY_OPS);
     const refusal = checkTxn(request, options.maxTxnOps) ?? (isReadOnlyTxn(request) ? undefined : READ_ONLY);
     if (refusal !== undefined) refuse(call, refusal);
-    else readTxn(context, queue, call, request);
+    else readTxn(context, call, request, end - start);
   };
   const authenticate = unaryMethod(context, AuthenticateRequest, (call, { name, password }) => {
     void context.logins.logIn(name, password, (outcome) => {

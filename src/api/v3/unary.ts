@@ -1,6 +1,7 @@
 /** Unary methods whose messages go through the table-driven codec: everything that is not hot. */
 import type { MethodHandler, ServerCall } from '../../transport/index.js';
-import type { MessageType } from '../../wire/index.js';
+import { type MessageType, Reason } from '../../wire/index.js';
+import { SMALL_RESPONSE_BYTES } from '../fairness/limits.js';
 import { identify, type Needed, refusalOf } from './auth/credentials.js';
 import { admit, emptyScratch, type ReadContext, refuse, refuseMalformed } from './context.js';
 
@@ -8,7 +9,10 @@ import { admit, emptyScratch, type ReadContext, refuse, refuseMalformed } from '
 export function replyWith<T>(context: ReadContext, call: ServerCall, type: MessageType<T>, answer: T): void {
   const scratch = emptyScratch(context);
   type.encode(scratch, answer);
-  call.reply(scratch.buf, 0, scratch.len);
+  // Only lists are that long, and a client can ask for them again.
+  if (scratch.len > SMALL_RESPONSE_BYTES && !context.traffic.room.hasRoomFor(scratch.len))
+    refuse(call, Reason.TOO_MANY_REQUESTS);
+  else call.reply(scratch.buf, 0, scratch.len);
 }
 
 export interface MethodAccess {

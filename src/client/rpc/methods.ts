@@ -40,6 +40,8 @@ import {
   CampaignResponse,
   ChildrenRequest,
   ChildrenResponse,
+  ClientsRequest,
+  ClientsResponse,
   ClusterRequest,
   ClusterResponse,
   CompactionRequest,
@@ -241,6 +243,7 @@ export const INSPECTION_METHODS = {
   history: repeatable('/quoinpb.Inspection/History', HistoryRequest, HistoryResponse),
   watches: local('/quoinpb.Inspection/Watches', WatchesRequest, WatchesResponse),
   leases: local('/quoinpb.Inspection/Leases', LeasesRequest, LeasesResponse),
+  clients: local('/quoinpb.Inspection/Clients', ClientsRequest, ClientsResponse),
 } as const;
 
 export const RANGE_STREAM = waiting('/etcdserverpb.KV/RangeStream', RangeRequest, RangeStreamResponse);

@@ -18,7 +18,7 @@ import { isEtcdError } from '../failures.js';
 /** A status that takes longer is raced by a new connection, which fails at once if the member is gone. */
 const STATUS_EXPECTED_MS = 150;
 /** An observation waits this long for anything that failed the last time, or that it can do without. */
-const GLANCE_MS = 100;
+const BRIEF_WAIT_MS = 100;
 const METRICS_MS = 1900;
 const AUTH_STATUS_MS = 30_000;
 const ELECTION_MS_DEFAULT = 1000;
@@ -81,18 +81,18 @@ export class Observer {
     const best = answering.find(({ status }) => status!.leader !== 0n && !status!.isLearner) ?? answering[0];
     const isFirst = this.#list.value === undefined;
     const [listed = [], views] = await Promise.all([
-      this.#list.refresh(() => this.#members(best), isFirst ? undefined : GLANCE_MS),
+      this.#list.refresh(() => this.#members(best), isFirst ? undefined : BRIEF_WAIT_MS),
       this.#views.refresh(
         async () => best && this.#probe.views(best.endpoint),
-        isFirst ? undefined : GLANCE_MS,
+        isFirst ? undefined : BRIEF_WAIT_MS,
       ),
       // etcd writes this request to its log.
       best?.status?.leader &&
-        this.#auth.refresh(() => this.#probe.isAuthEnabled(), GLANCE_MS, AUTH_STATUS_MS),
+        this.#auth.refresh(() => this.#probe.isAuthEnabled(), BRIEF_WAIT_MS, AUTH_STATUS_MS),
     ]);
     // Some servers tell only root whether authentication is enabled.
     if (this.#auth.value !== false && best?.status?.leader)
-      await this.#rootCheck.refresh(this.#lacksRoot, GLANCE_MS, AUTH_STATUS_MS);
+      await this.#rootCheck.refresh(this.#lacksRoot, BRIEF_WAIT_MS, AUTH_STATUS_MS);
     if (isFirst) await Promise.all(listed.map((member) => this.#lookAside(member)));
     const committed = Math.max(0, ...answering.map(({ status }) => status!.raftIndex));
     const members = await Promise.all(listed.map((member) => this.#factsOf(member, committed, views)));
@@ -134,7 +134,7 @@ export class Observer {
         last?.status && (await Promise.race([this.#probe.status(endpoint), sleep(STATUS_EXPECTED_MS)]));
       return status ? { ...last!, status } : this.#probe.look(endpoint);
     };
-    return (await polled.refresh(read, last === undefined || last.status ? undefined : GLANCE_MS))!;
+    return (await polled.refresh(read, last === undefined || last.status ? undefined : BRIEF_WAIT_MS))!;
   }
 
   /** Keeps the last list while no member gives one. */
@@ -164,7 +164,7 @@ export class Observer {
       return latest && ([latest, polled.value?.[0]] as const);
     };
     const scraped =
-      status && report === undefined ? await polled.refresh(scrape, GLANCE_MS, METRICS_MS) : undefined;
+      status && report === undefined ? await polled.refresh(scrape, BRIEF_WAIT_MS, METRICS_MS) : undefined;
     const [metrics, earlierMetrics] = report ? [new Metrics(report.metrics)] : (scraped ?? []);
     return {
       ...{ ...member, status, earlierMetrics, ...reportedFacts(report) },

@@ -14,7 +14,7 @@ import {
 import type { RpcClient } from '../../node/client/rpc-client.js';
 import { readTlsFile } from '../../node/tls/reloading-files.js';
 import type { HttpClient } from '../../platform/index.js';
-import type { MemberListResponse, MemberView, StatusResponse } from '../../wire/index.js';
+import type { ClientLoad, MemberListResponse, MemberView, StatusResponse } from '../../wire/index.js';
 import { isEtcdError } from '../failures.js';
 import { factsOf, reach } from './reach.js';
 
@@ -71,6 +71,12 @@ export class Probe {
   async views(endpoint: string): Promise<readonly MemberView[] | undefined> {
     return (await orUndefined(this.#options.client.rpc.inspection.cluster({}, this.#only(endpoint))))
       ?.members;
+  }
+
+  /** Undefined if the member lacks the inspection service, or the user is not root. */
+  async clients(endpoint: string): Promise<readonly ClientLoad[] | undefined> {
+    return (await orUndefined(this.#options.client.rpc.inspection.clients({}, this.#only(endpoint))))
+      ?.clients;
   }
 
   /** Hashes all keys up to a revision that every member has reached. */

@@ -6,6 +6,19 @@ export interface Rates {
   readonly members: readonly MemberRates[];
   /** All members together, the busiest first. */
   readonly requests: readonly RequestRates[];
+  /** The heaviest first. */
+  readonly clients: readonly ClientRates[];
+}
+
+export interface ClientRates {
+  readonly address: string;
+  readonly user: string;
+  readonly member: string;
+  /** The estimated share of the member's time. */
+  readonly loadPart: number;
+  readonly perSecond: number;
+  readonly delayedPerSecond: number;
+  readonly refusedPerSecond: number;
 }
 
 export interface MemberRates {
@@ -29,6 +42,7 @@ export interface RequestRates {
   readonly slowestSeconds: number | undefined;
 }
 
+const CLIENTS_MAX = 5;
 const HANDLED = 'grpc_server_handled_total';
 /** One in a hundred takes longer. */
 const SLOW_PART = 0.99;
@@ -44,7 +58,35 @@ export function ratesBetween(before: Sample, after: Sample): Rates {
     if (pair !== undefined) pairs.push(pair);
     return memberRates(sample, pair, seconds);
   });
-  return { members, requests: requestRates(pairs, seconds) };
+  const clients = after.members
+    .flatMap((sample) =>
+      clientRates(
+        before.members.find(({ id }) => id === sample.id),
+        sample,
+        seconds,
+      ),
+    )
+    .sort((a, b) => b.loadPart - a.loadPart)
+    .slice(0, CLIENTS_MAX);
+  return { members, requests: requestRates(pairs, seconds), clients };
+}
+
+function clientRates(before: MemberSample | undefined, after: MemberSample, seconds: number): ClientRates[] {
+  if (before?.clients === undefined) return [];
+  const earlier = new Map(before.clients.map((client) => [`${client.address} ${client.user}`, client]));
+  return (after.clients ?? []).flatMap((client) => {
+    const { address, user } = client;
+    const known = earlier.get(`${address} ${user}`);
+    const rate = (field: 'costMicroseconds' | 'requests' | 'delayed' | 'refused'): number =>
+      Math.max(0, client[field] - (known?.[field] ?? 0)) / seconds;
+    const loadPart = rate('costMicroseconds') / 1e6;
+    const rates = {
+      perSecond: rate('requests'),
+      delayedPerSecond: rate('delayed'),
+      refusedPerSecond: rate('refused'),
+    };
+    return loadPart === 0 ? [] : [{ address, user, member: after.name, loadPart, ...rates }];
+  });
 }
 
 /** A member that restarted between the samples has reset its counters, so it is treated as new. */
@@ -74,6 +116,7 @@ function memberRates(sample: MemberSample, pair: Pair | undefined, seconds: numb
 /** This command's own requests between two samples: the first of each member, the others of one. */
 const OWN_REQUESTS: Readonly<Record<string, (members: number) => number>> = {
   Status: (members) => members,
+  Clients: (members) => members,
   MemberList: () => 1,
   Watch: () => 1,
 };

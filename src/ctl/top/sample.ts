@@ -1,7 +1,7 @@
 /** The state and counters of all members at one moment. */
 
 import type { Metrics } from '../../doctor/index.js';
-import type { StatusResponse } from '../../wire/index.js';
+import type { ClientLoad, StatusResponse } from '../../wire/index.js';
 import type { Probe } from '../doctor/probe.js';
 import { isEtcdError } from '../failures.js';
 
@@ -18,6 +18,7 @@ export interface MemberSample {
   readonly isLearner?: boolean;
   readonly status: StatusResponse | undefined;
   readonly metrics: Metrics | undefined;
+  readonly clients?: readonly ClientLoad[] | undefined;
   /** The round-trip time of the status request. */
   readonly answerMs: number;
 }
@@ -86,10 +87,15 @@ export class Sampler {
     const startMs = performance.now();
     const status = await this.#probe.status(endpoint);
     const answerMs = performance.now() - startMs;
+    if (status === undefined) return { status, answerMs, metrics: undefined };
+    const metrics = await this.#probe.metrics(endpoint);
+    // A call that etcd does not know would appear in its log and its counters.
+    const hasClients = metrics?.sum('quoin_requests_delayed_total') !== undefined;
     return {
       status,
       answerMs,
-      metrics: status === undefined ? undefined : await this.#probe.metrics(endpoint),
+      metrics,
+      clients: hasClients ? await this.#probe.clients(endpoint) : undefined,
     };
   }
 }

@@ -1,8 +1,9 @@
-/** The cluster at a glance, as lines of text. */
+/** The state of the cluster, as lines of text. */
+import { printable } from '../../stdx/index.js';
 import { humanBytes } from '../../tool/size.js';
 import type { Busy, BusyPrefix } from './busy-prefixes.js';
 import { type Column, cut, tableLines, wrapped } from './layout.js';
-import type { MemberRates, Rates, RequestRates } from './rates.js';
+import type { ClientRates, MemberRates, Rates, RequestRates } from './rates.js';
 import type { Sample } from './sample.js';
 
 export interface Frame {
@@ -42,6 +43,16 @@ const REQUEST_COLUMNS: readonly Column<RequestRates>[] = [
   { title: 'P99', cell: ({ slowestSeconds }) => secondsText(slowestSeconds) },
 ];
 
+const CLIENT_COLUMNS: readonly Column<ClientRates>[] = [
+  { title: 'CLIENT', isText: true, cell: ({ address }) => address || UNKNOWN },
+  { title: 'USER', isText: true, cell: ({ user }) => printable(user) || UNKNOWN },
+  { title: 'LOAD', cell: ({ loadPart }) => partText(loadPart) },
+  { title: 'REQ/S', cell: ({ perSecond }) => rateText(perSecond) },
+  { title: 'DELAYED/S', cell: ({ delayedPerSecond }) => rateText(delayedPerSecond) },
+  { title: 'REFUSED/S', cell: ({ refusedPerSecond }) => rateText(refusedPerSecond) },
+  { title: 'MEMBER', isText: true, cell: ({ member }) => member },
+];
+
 /** Kept free beside a prefix, however long that is. */
 const RATE_WIDTH = 10;
 
@@ -51,7 +62,7 @@ const PREFIX_COLUMNS: readonly Column<BusyPrefix>[] = [
 ];
 
 const LEGEND =
-  "REQ/S, REQUEST: from the members' metrics. ANSWER: response time measured from here. SYNC, COMMIT, P99: 99th percentile. WRITES BELOW: estimated from a sample of the changes.";
+  "REQ/S, REQUEST: from the members' metrics. ANSWER: response time measured from here. SYNC, COMMIT, P99: 99th percentile. LOAD: estimated share of the member's time. WRITES BELOW: estimated from a sample of the changes.";
 
 export function frameLines({ sample, rates, busy, time }: Frame, width: number): string[] {
   const clock = time.toTimeString().slice(0, 8);
@@ -60,6 +71,7 @@ export function frameLines({ sample, rates, busy, time }: Frame, width: number):
     [headLine(sample, clock), ...quorumLines(sample), ...alarmLines(sample)],
     tableLines(MEMBER_COLUMNS, rates.members, width),
     rates.requests.length === 0 ? [] : tableLines(REQUEST_COLUMNS, rates.requests, width),
+    rates.clients.length === 0 ? [] : tableLines(CLIENT_COLUMNS, rates.clients, width),
     busyLines(busy, width),
     wrapped(LEGEND, width),
   ];
@@ -149,5 +161,10 @@ export function frameJson({ sample, rates, busy, time }: Frame): string {
   }));
   const { problem } = sample;
   const result = { time: time.toISOString(), problem: problem || undefined, members };
-  return JSON.stringify({ ...result, requests: rates.requests, writes: busy?.prefixes });
+  return JSON.stringify({
+    ...result,
+    requests: rates.requests,
+    clients: rates.clients,
+    writes: busy?.prefixes,
+  });
 }

@@ -33,7 +33,7 @@ export async function openBackup(
   const stopping = new AbortController();
   const uploader = new Uploader({
     archive,
-    source: new Source(member, local.progress, cacheBytes(BUFFER_BYTES_MAX)),
+    source: new Source(member, local.progress, cacheBytes(BUFFER_BYTES_MAX, 2)),
     local,
     log,
     random: systemRandom,

@@ -24,6 +24,7 @@ import { answerHttp2 } from '../listeners/http2-exchange.js';
 import { MetricsListeners } from '../listeners/metrics-listeners.js';
 import { openTls } from '../listeners/tls-files.js';
 import { passwordHasher } from '../password-hasher.js';
+import { newIntake, newTraffic } from '../traffic.js';
 
 export interface StandbyServerParts {
   readonly config: ServerConfig;
@@ -37,6 +38,7 @@ export interface StandbyServerParts {
 export class StandbyServer {
   readonly #parts: StandbyServerParts;
   readonly #services: StandbyServices;
+  readonly #traffic = newTraffic({ clock: systemClock, hasLeader: true });
   #listeners: HeldListeners[] = [];
   #copy: Followed | undefined;
 
@@ -46,6 +48,7 @@ export class StandbyServer {
     this.#services = new StandbyServices({
       clock: systemClock,
       log,
+      traffic: this.#traffic,
       options: { maxTxnOps: config.maxTxnOps, version: API_VERSION },
       loginOptions: {
         hasher: passwordHasher(config.bcryptCost),
@@ -72,6 +75,8 @@ export class StandbyServer {
       options: {
         services: this.#services.table,
         maxRecvMessageBytes: config.maxRequestBytes,
+        intake: newIntake(),
+        unsent: this.#traffic.unsent,
         gunzip,
         onHandlerError: (error) => onFatal(error as Error),
       },

@@ -2,11 +2,12 @@
  * From command line and environment, or a file, to a checked configuration; the first rule that is broken is reported.
  */
 import { readFileSync } from 'node:fs';
+import type { RateLimits } from '../../api/index.js';
 import { FlagError, type ParsedFlags, parseFlags } from '../../flags/go-flags.js';
 import { flagSuggestion, similarNames } from '../../flags/suggestions.js';
 import type { JwtOptions } from '../../node/jwt.js';
 import { decodeText, TextError } from '../../node/text.js';
-import type { AutoCompaction } from '../../server/index.js';
+import { type AutoCompaction, SMALL_COMMIT_INTERVAL_MS } from '../../server/index.js';
 import type { ProtocolName } from '../../storage/index.js';
 import { KNOWN_FLAGS } from '../flags/flag-aliases.js';
 import { AuthTokenError, parseAuthToken } from './auth-token.js';
@@ -20,6 +21,7 @@ import { type Discovery, readDiscovery } from './discovery.js';
 import { checkClientsFindIt, type Endpoints, readEndpoints } from './endpoints.js';
 import { type FeatureGates, readFeatureGates } from './feature-gates.js';
 import { type Logging, readLogging } from './logging.js';
+import { readRateLimits } from './rate-limits.js';
 import {
   type ConfigNote,
   configFileOf,
@@ -53,6 +55,7 @@ export interface ServerConfig extends BackupConfig, Endpoints, TlsConfig, Loggin
   readonly snapshotCount: number;
   readonly snapshotCatchupEntries: number;
   readonly backendBatchMs: number;
+  readonly backendTrickleMs: number | undefined;
   readonly backendBatchLimit: number;
   /** 0: the default; negative: no quota. */
   readonly quotaBackendBytes: number;
@@ -93,6 +96,7 @@ export interface ServerConfig extends BackupConfig, Endpoints, TlsConfig, Loggin
   /** Serves the Raft Lab. */
   readonly enableLab: boolean;
   readonly console: ConsoleConfig;
+  readonly rateLimits: RateLimits;
   readonly cors: readonly string[];
   readonly hostWhitelist: readonly string[];
   /** Times calls, too. */
@@ -217,6 +221,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     snapshotCount: positiveOr(10_000, 'snapshot-count'),
     snapshotCatchupEntries: number('snapshot-catchup-entries'),
     backendBatchMs: positiveOr(100, 'backend-batch-interval'),
+    backendTrickleMs: number('backend-batch-interval') > 0 ? undefined : SMALL_COMMIT_INTERVAL_MS,
     backendBatchLimit: positiveOr(8000, 'backend-batch-limit'),
     quotaBackendBytes: number('quota-backend-bytes'),
     warningUnaryMs: positiveOr(300, 'warning-unary-request-duration'),
@@ -241,6 +246,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     ...protocolOf(text('peer-protocol')),
     ...peerVersionOf(text('peer-version'), number('max-learners')),
     enableLab: flags.value('enable-lab') as boolean,
+    rateLimits: readRateLimits(flags),
     console: readConsole(flags, tls.clientTls),
     cors: list('cors'),
     hostWhitelist: list('host-whitelist'),

@@ -33,7 +33,7 @@ export function memberSource(parts: MemberSourceParts): Source {
     async observe() {
       return { facts: factsOfViews(await parts.members(), machine.auth.enabled), electionMs, self: memberId };
     },
-    glance() {
+    fingerprint() {
       const peers = machine.cluster
         .list()
         .map(({ id, isLearner }) => [id, isLearner, member.connectedSince(id)]);

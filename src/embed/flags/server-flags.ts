@@ -41,7 +41,7 @@ const ROWS: readonly Row[] = [
     'duration',
     '0',
     'works',
-    'Maximum time before the backend commits; 0 means 100ms.',
+    'Maximum time before the backend commits; 0 means 100ms, or 3s while few changes arrive.',
   ],
   [
     'backend-batch-limit',
@@ -399,6 +399,20 @@ const ROWS: readonly Row[] = [
     'Prefixes whose values the console hides until they are revealed. Quoin only.',
   ],
   ['console-hosts', 'list', '', 'works', 'Host names under which a proxy serves the console. Quoin only.'],
+  [
+    'user-rate-limits',
+    'list',
+    '',
+    'works',
+    'Requests per second by user, as USER=RATE; * is any user. Quoin only.',
+  ],
+  [
+    'prefix-rate-limits',
+    'list',
+    '',
+    'works',
+    'Requests per second by key prefix, as PREFIX=RATE. Quoin only.',
+  ],
   ['enable-lab', 'bool', 'true', 'works', 'Serve the Raft Lab at /lab/ on the client port. Quoin only.'],
   [
     'feature-gates',

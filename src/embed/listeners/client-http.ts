@@ -39,6 +39,7 @@ export async function readLab(config: ServerConfig): Promise<LabFiles> {
 export interface ClientHttp {
   /** Answers HTTP/1.1. */
   readonly server: Server;
+  readonly handleShort: ((request: HttpRequest, respond: Respond) => void) | undefined;
   /** Answers the same by HTTP/2. */
   readonly onHttpCall: HttpCallHandler;
 }
@@ -66,5 +67,9 @@ export function clientHttp(config: ServerConfig, parts: ClientHttpParts): Client
     handle,
     config.enableGrpcGateway ? { upgrade: { handler: openSocket, messageBytesMax } } : {},
   );
-  return { server, onHttpCall: answerHttp2(handle) };
+  return {
+    server,
+    handleShort: config.enableGrpcGateway ? handle : undefined,
+    onHttpCall: answerHttp2(handle),
+  };
 }

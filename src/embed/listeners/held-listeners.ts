@@ -6,6 +6,7 @@ import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
 import { systemClock } from '../../node/clock.js';
 import type { ConnectionHandlers } from '../../node/http/protocol-choice.js';
+import { ShortRequests, type ShortRequestsOwner } from '../../node/http/short-requests.js';
 import { type Listener, listenClient } from '../../node/net/listener.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { Rejection, TlsAcceptorOptions } from '../../node/tls/acceptor.js';
@@ -62,6 +63,8 @@ export interface Serving {
     | 'maxConcurrentStreams'
   >;
   readonly http: Server;
+  /** The handler of `http`, if it has a gateway. It gets the gateway's short requests directly. */
+  readonly handleShort?: ShortRequestsOwner['handle'] | undefined;
   /** Serves non-gRPC requests over HTTP/2 with TLS. As in etcd, plaintext HTTP/2 is always gRPC. */
   readonly onHttpCall?: HttpCallHandler;
 }
@@ -278,7 +281,17 @@ export class HeldListeners {
       this.#hold({ begin: () => this.#onHttp1(socket), drop: () => socket.destroy() });
       return;
     }
-    server.emit('connection', socket);
-    socket.resume();
+    const handOver = (): void => {
+      server.emit('connection', socket);
+      socket.resume();
+    };
+    const handle = this.#serving?.handleShort;
+    if (handle === undefined) handOver();
+    else
+      new ShortRequests(socket, {
+        handle,
+        handOver,
+        onBusy: (isBusy) => this.#answers.noteBusy(socket, isBusy),
+      });
   }
 }

@@ -44,6 +44,10 @@ class Http2Exchange implements HttpRequest {
     return this.#call.remoteAddress;
   }
 
+  get connection(): object {
+    return this.#call.source;
+  }
+
   get certificateName(): string {
     return this.#call.certifiedName ?? '';
   }
@@ -79,6 +83,10 @@ class CallWriter implements BodyWriter {
 
   end(): void {
     this.#call.end();
+  }
+
+  destroy(): void {
+    this.#call.source.evict();
   }
 }
 

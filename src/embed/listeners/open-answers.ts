@@ -13,6 +13,8 @@ function isOwed(response: ServerResponse): boolean {
 export class OpenAnswers {
   /** The socket of each response. A pipelined response does not reference its socket yet. */
   readonly #sockets = new Map<ServerResponse, Socket>();
+  /** The connections that serve a request without `node:http`. */
+  readonly #busy = new Set<Socket>();
   #onSettled: (() => void) | undefined;
 
   /** Tracks the requests of a server whose own handler runs first. */
@@ -27,6 +29,12 @@ export class OpenAnswers {
     });
   }
 
+  noteBusy(socket: Socket, isBusy: boolean): void {
+    if (isBusy) return void this.#busy.add(socket);
+    this.#busy.delete(socket);
+    if (this.#onSettled !== undefined) this.#settle([socket]);
+  }
+
   /** Closes each connection once it has no pending response. Resolves when none is pending. */
   settled(sockets: Iterable<Socket>): Promise<void> {
     return new Promise((resolve) => {
@@ -36,7 +44,7 @@ export class OpenAnswers {
   }
 
   #settle(sockets: Iterable<Socket>): void {
-    const owed = new Set<Socket>();
+    const owed = new Set(this.#busy);
     for (const [response, socket] of this.#sockets) if (isOwed(response)) owed.add(socket);
     for (const socket of sockets) if (!owed.has(socket)) socket.destroySoon();
     if (owed.size === 0) this.#onSettled?.();

@@ -2,6 +2,7 @@ import { compareBytes, compareSlices, copyOf, EMPTY_BYTES } from '../../stdx/ind
 
 /** The records taken from the heap between two yields. */
 const SLICE_RECORDS = 1024;
+const CANDIDATE_BYTES = 128;
 
 interface Candidate {
   seq: number;
@@ -15,6 +16,7 @@ interface Candidate {
 export class BestRecords {
   /** All records that were added, kept or not. */
   count = 0;
+  heldBytes = 0;
   readonly #limit: number;
   readonly #sign: number;
   readonly #isByKey: boolean;
@@ -54,6 +56,7 @@ export class BestRecords {
   #keep(seq: number, number: number, value: Uint8Array): void {
     const heap = this.#heap;
     const candidate = { seq, place: this.count, number, value };
+    this.heldBytes += value.length + (heap.length === this.#limit ? -heap[0]!.value.length : CANDIDATE_BYTES);
     if (heap.length === this.#limit) {
       heap[0] = candidate;
       return this.#sink(heap.length);

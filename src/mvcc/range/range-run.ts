@@ -38,6 +38,11 @@ export class RangeRun {
     this.#remaining = query.keysMax;
   }
 
+  /** The memory that it holds for sorting. */
+  get heldBytes(): number {
+    return this.#sorted?.heldBytes ?? 0;
+  }
+
   /**
    * Appends as many KeyValues to `out` as `page` allows. With `pieces`, `out` must be its buffer. Returns true when the
    * run is over.

@@ -3,6 +3,8 @@ import { compareSlices, mergeSorted, PieceWriter } from '../../stdx/index.js';
 const CHUNK_BITS = 14;
 const CHUNK_MASK = 2 ** CHUNK_BITS - 1;
 const FIRST_LENGTH = 16;
+/** A record's columns, and its place in the two arrays of the sort. */
+const RECORD_BYTES = 40;
 
 /** Stores numbers in chunks, because growing an array of a million elements copies it in one long pause. */
 class Column {
@@ -52,6 +54,10 @@ export class Selection {
 
   get count(): number {
     return this.#seqs.count;
+  }
+
+  get heldBytes(): number {
+    return this.count * RECORD_BYTES + this.#values.bytes;
   }
 
   addNumber(seq: number, sortKey: number): void {

@@ -30,6 +30,7 @@ import { Selection } from './selection.js';
 
 /** Fetching a record that is not adjacent to the previous one costs as much as visiting this many keys. */
 const FETCH_VISITS = 4;
+const VALUE_BYTES_PER_VISIT = 1024;
 
 /** Up to this limit only the first records of the order are kept. Each is an object, so more would save no memory. */
 const BEST_RECORDS_MAX = 10_000;
@@ -55,6 +56,10 @@ export class SortedRange {
         ? new BestRecords(query.limit, isDescending, isByKey)
         : new Selection(isDescending, isByKey);
     this.#preparation = this.#prepare(new Collector(index, records, query, this.#selection));
+  }
+
+  get heldBytes(): number {
+    return this.#selection.heldBytes;
   }
 
   /** Returns true when the range is over, with the outcome in the query. Bytes appended by earlier steps are final. */
@@ -133,7 +138,9 @@ class Collector {
         if (this.#needsNumbers) records.loadNumbers(ref);
         if (this.#filters && !passesFilter(this.#query, records.fields)) continue;
         this.#select(ref);
-        if (this.#query.sortTarget === SORT_BY_VALUE) visits += FETCH_VISITS - 1;
+        if (this.#query.sortTarget !== SORT_BY_VALUE) continue;
+        const { valueStart, valueEnd } = records.fields;
+        visits += FETCH_VISITS - 1 + Math.floor((valueEnd - valueStart) / VALUE_BYTES_PER_VISIT);
       }
     }
     bounds.visits += visits;

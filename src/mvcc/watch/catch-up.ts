@@ -16,6 +16,7 @@ import { EVENT_DELETE, EVENT_PUT, EventSegment } from './event-segment.js';
 import type { WatchHistory } from './history.js';
 import {
   ASSIGNMENTS_PER_STEP_MAX,
+  BYTES_AT_ONCE_MAX,
   DELIVERIES_PER_STEP_MAX,
   DELIVERY_BYTES_PER_STEP_MAX,
   DISMISSALS_PER_STEP_MAX,
@@ -337,6 +338,7 @@ export class CatchUp {
         return;
       }
       bytes += this.#serveOne(watcher);
+      if (this.#long !== undefined) return;
       readers.add(sink.reader);
       deliveries++;
     }
@@ -346,7 +348,7 @@ export class CatchUp {
   /** Delivers a watcher's share and moves its cursor. Returns the bytes delivered. */
   #serveOne(watcher: Watcher): number {
     const bytes = watcher.pendingCount === 0 ? 0 : this.#deliver(watcher);
-    this.#moveOn(watcher);
+    if (this.#long === undefined) this.#moveOn(watcher);
     return bytes;
   }
 
@@ -400,6 +402,7 @@ export class CatchUp {
       const size = segment.starts[place + 1]! - segment.starts[place]!;
       const isFull = pieces.bytes >= RESPONSE_BYTES_TARGET || pieces.bytes + size > bytesMax;
       if (isFull && i > sent && revision !== last) {
+        if (reader.admits?.(pieces.bytes) === false) return bytes;
         bytes += pieces.bytes;
         watcher.next = revision;
         this.deliveredEventCount += i - sent;
@@ -413,7 +416,12 @@ export class CatchUp {
       last = revision;
       if (watcher.spec.prevKv) this.#previous.push(pieces, segment, place);
       else pieces.push(segment.buf, segment.starts[place]!, segment.starts[place + 1]!);
+      if (pieces.bytes > BYTES_AT_ONCE_MAX && watcher.sink.deliverLong !== undefined) {
+        this.#long = new LongDelivery(watcher, this.#segment, this.#history, this.#previous, sent);
+        return bytes;
+      }
     }
+    if (reader.admits?.(pieces.bytes) === false) return bytes;
     watcher.clearPending();
     bytes += pieces.bytes;
     this.deliveredEventCount += count - sent;

@@ -37,15 +37,13 @@ export const RESPONSE_BYTES_MIN = 4 * 1024;
 /** An upper bound on the size of a response without its events. */
 export const RESPONSE_ENVELOPE_BYTES = 256;
 
-/** A response with more events than this is assembled in slices. */
+/** A response with more events or bytes than this is assembled in slices. */
 export const EVENTS_AT_ONCE_MAX = 4096;
+export const BYTES_AT_ONCE_MAX = 2 * 1024 * 1024;
 
 /** Such a slice takes well under a millisecond. An uncached previous value takes a few microseconds. */
 export const LONG_EVENTS_PER_STEP_MAX = 4096;
 export const PREVIOUS_VALUES_PER_STEP_MAX = 256;
-
-/** gRPC libraries accept no longer message, so a longer response is not built and its reader gets an error. */
-export const RESPONSE_BYTES_MAX = 2 ** 31 - 1;
 
 /** The watchers removed from the catch-up per slice. Each takes a few microseconds. */
 export const DISMISSALS_PER_STEP_MAX = 128;

@@ -10,7 +10,6 @@ import type { WatchHistory } from './history.js';
 import {
   LONG_EVENTS_PER_STEP_MAX,
   PREVIOUS_VALUES_PER_STEP_MAX,
-  RESPONSE_BYTES_MAX,
   RESPONSE_BYTES_TARGET,
   SCAN_BYTES_PER_STEP_MAX,
 } from './limits.js';
@@ -34,8 +33,16 @@ export class LongDelivery {
   #writer = new PieceWriter();
   #from = 0;
 
-  /** `segment` has the first of the pending events, or one before it. */
-  constructor(watcher: Watcher, segment: EventSegment, history: WatchHistory, previous: PreviousValues) {
+  /** `segment` has the first of the pending events, or one before it. The first `sent` of them have been delivered. */
+  constructor(
+    watcher: Watcher,
+    segment: EventSegment,
+    history: WatchHistory,
+    previous: PreviousValues,
+    sent = 0,
+  ) {
+    this.#at = sent;
+    this.#from = sent;
     this.watcher = watcher;
     this.#segment = segment;
     this.#history = history;
@@ -64,6 +71,7 @@ export class LongDelivery {
       if (revision !== this.#revision) {
         if (this.#bytes + pieces.bytes >= RESPONSE_BYTES_TARGET) {
           this.#append(pieces);
+          if (!this.#isAdmitted) return true;
           watcher.next = revision;
           if (!this.#deliver()) return true;
           pieces.clear();
@@ -75,10 +83,15 @@ export class LongDelivery {
       this.#at++;
     }
     this.#append(pieces);
-    if (this.#at < watcher.pendingCount && this.#writer.bytes <= RESPONSE_BYTES_MAX) return false;
+    if (!this.#isAdmitted) return true;
+    if (this.#at < watcher.pendingCount) return false;
     watcher.clearPending();
     this.#deliver();
     return true;
+  }
+
+  get #isAdmitted(): boolean {
+    return this.watcher.sink.reader.admits?.(this.#bytes) !== false;
   }
 
   /** The size of the current response. */

@@ -29,7 +29,12 @@ export class PreviousValues {
 
   /** Starts the events of one revision. Encodings made for the same revision are reused. */
   beginRevision(segment: EventSegment, revision: number): void {
-    if (segment === this.#segment && revision === this.#revision) return;
+    if (
+      segment === this.#segment &&
+      revision === this.#revision &&
+      this.#scratch.len <= SCRATCH_BYTES_KEPT_MAX / 2
+    )
+      return;
     this.beginResponse();
     this.#segment = segment;
     this.#revision = revision;

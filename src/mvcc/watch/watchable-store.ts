@@ -19,6 +19,7 @@ import { EventPieces } from './event-pieces.js';
 import type { EventSegment } from './event-segment.js';
 import type { WatchHistory } from './history.js';
 import {
+  BYTES_AT_ONCE_MAX,
   DELIVERIES_PER_STEP_MAX,
   DELIVERY_BYTES_PER_STEP_MAX,
   LOG_BYTES_AT_THE_FRONT,
@@ -371,13 +372,8 @@ export class WatchableStore implements CommitListener {
     const revision = this.#nextLive - 1;
     const count = watcher.pendingCount;
     if (watcher.state !== WatcherState.SYNCED) return 0;
-    if (!watcher.sink.reader.ready) {
-      watcher.clearPending();
-      watcher.next = revision;
-      this.#synced.remove(watcher);
-      this.#park(watcher);
-      return 0;
-    }
+    const { sink } = watcher;
+    if (!sink.reader.ready) return this.#holdBack(watcher, revision);
     const segment = this.#liveSegment!;
     const pieces = this.#pieces;
     pieces.clear();
@@ -386,10 +382,25 @@ export class WatchableStore implements CommitListener {
       const index = watcher.pendingAt(i);
       if (watcher.spec.prevKv) this.#previous.push(pieces, segment, index);
       else pieces.push(segment.buf, segment.starts[index]!, segment.starts[index + 1]!);
+      if (pieces.bytes > BYTES_AT_ONCE_MAX && sink.deliverLong !== undefined)
+        return pieces.bytes + this.#holdBack(watcher, revision);
     }
+    if (sink.reader.admits?.(pieces.bytes) === false) return this.#holdBack(watcher, revision);
     watcher.clearPending();
     this.#liveEventCount += count;
-    watcher.sink.deliver(revision, pieces);
+    sink.deliver(revision, pieces);
     return pieces.bytes;
+  }
+
+  /** Leaves `revision` to the catch-up, once the reader is ready. Returns the bytes delivered, which are none. */
+  #holdBack(watcher: Watcher, revision: number): 0 {
+    watcher.clearPending();
+    if (watcher.state !== WatcherState.SYNCED) return 0;
+    watcher.next = revision;
+    this.#synced.remove(watcher);
+    if (watcher.sink.reader.ready) this.#catchUp.add(watcher);
+    else this.#park(watcher);
+    this.#scheduleCatchUp();
+    return 0;
   }
 }

@@ -22,6 +22,11 @@ export interface WatchReader {
   /** How many bytes can be sent without buffering, or undefined if that is unknown. */
   readonly roomBytes?: number;
   readonly remoteAddress?: string;
+  /**
+   * Asks for the memory of a response, or of the part that has been assembled. After false the reader is not ready, and
+   * it has cancelled its watchers if there can never be that much.
+   */
+  admits?(bytes: number): boolean;
 }
 
 /** Events of one response, encoded in pieces that do not change any more. */

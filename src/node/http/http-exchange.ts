@@ -9,6 +9,7 @@ import type {
   HttpRequest,
   HttpResponse,
 } from '../../platform/index.js';
+import { noteActivity } from '../activity.js';
 import { certifiedNameOf } from '../net/certified-socket.js';
 import { addressOf } from '../net/socket-address.js';
 import { SocketWriter } from '../net/socket-writer.js';
@@ -54,6 +55,10 @@ export class HttpExchange implements HttpRequest {
     return pairs;
   }
 
+  get connection(): object {
+    return this.#request.socket;
+  }
+
   get certificateName(): string {
     return certifiedNameOf(this.#request.socket) ?? '';
   }
@@ -67,6 +72,7 @@ export class HttpExchange implements HttpRequest {
     this.#isTaken = true;
     const request = this.#request;
     request.on('data', (chunk: Buffer) => {
+      noteActivity(chunk.length);
       reader.onChunk(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));
     });
     request.on('end', () => reader.onEnd());

@@ -17,7 +17,7 @@ export interface HttpServerOptions {
 export type HttpHandler = (request: HttpRequest, respond: (answer: HttpAnswer) => void) => void;
 
 /** A request's head must have arrived after this long (etcd's ReadHeaderTimeout). */
-const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
+export const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
 
 /** Maximum total size of a request's headers, the same as for HTTP/2. */
 const HEADER_BYTES_MAX = 65_536;

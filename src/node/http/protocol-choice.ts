@@ -80,6 +80,8 @@ export function chooseProtocol(
       // Left paused: its new owner resumes it.
       handlers.onHttp1(socket);
     }
+    // The listener that stays would keep the first chunk for the life of the connection.
+    head = Buffer.alloc(0);
   };
   socket.setTimeout(FIRST_BYTES_TIMEOUT_MS, giveUp);
   // This listener is never removed, because an unhandled socket error would crash the process.

@@ -2,22 +2,43 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
+import { noteActivity } from '../activity.js';
 
 /** Waiting writers resume when fewer bytes than this are unsent. */
 const DRAINED_BYTES = 32_768;
+
+/** A message of less than this is not reported while it arrives. It is more than one read returns. */
+const PENDING_BYTES_MIN = 65_536;
+const CONTROL_HEADER_BYTES = 6;
 
 /** The sub-protocol by which browsers send a token. */
 const BEARER = 'Bearer';
 
 export class NodeWebSocket {
   onMessage: ((bytes: Uint8Array) => void) | undefined;
+  onPending: ((bytes: number) => void) | undefined;
   onClose: (() => void) | undefined;
   onDrain: (() => void) | undefined;
   readonly #socket: WebSocket;
+  /** The bytes that have arrived since the last message. The library holds them. */
+  #pendingBytes = 0;
 
-  constructor(socket: WebSocket) {
+  constructor(socket: WebSocket, raw: Socket) {
     this.#socket = socket;
+    // The library's listener has run before this one.
+    raw.on('data', ({ length }: Buffer) => {
+      noteActivity(length);
+      this.#pendingBytes += length;
+      if (this.#pendingBytes <= PENDING_BYTES_MIN) return;
+      if (socket.readyState === socket.OPEN) this.onPending?.(this.#pendingBytes);
+      else socket.terminate();
+    });
+    for (const control of ['ping', 'pong'])
+      socket.on(control, ({ length }: Buffer) => {
+        this.#pendingBytes -= length + CONTROL_HEADER_BYTES;
+      });
     socket.on('message', (message: RawData) => {
+      this.#pendingBytes = 0;
       // The default binary type, `nodebuffer`, delivers a Buffer.
       const bytes = message as Buffer;
       this.onMessage?.(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
@@ -39,6 +60,10 @@ export class NodeWebSocket {
 
   close(): void {
     this.#socket.close(1000);
+  }
+
+  destroy(): void {
+    this.#socket.terminate();
   }
 
   pause(): void {
@@ -66,6 +91,6 @@ export class WebSocketAcceptor {
   }
 
   accept(request: IncomingMessage, socket: Socket, head: Buffer, use: (socket: NodeWebSocket) => void): void {
-    this.#server.handleUpgrade(request, socket, head, (opened) => use(new NodeWebSocket(opened)));
+    this.#server.handleUpgrade(request, socket, head, (opened) => use(new NodeWebSocket(opened, socket)));
   }
 }

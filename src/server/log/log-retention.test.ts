@@ -20,7 +20,7 @@ function entries(from: number, to: number, bytes = 10): Entry[] {
   }));
 }
 
-function setUp(last: number) {
+function setUp(last: number, bufferBytesMax?: number) {
   const log = new MemoryStorage();
   log.append(entries(1, last));
   const calls: string[] = [];
@@ -43,6 +43,7 @@ function setUp(last: number) {
     () => followers.have,
     () => {},
     () => followers.stateBytes,
+    bufferBytesMax,
   );
   const durable = (index: number, confState = ALONE): void =>
     retention.noteDurable({ index, term: 1, confState });
@@ -204,4 +205,12 @@ test('once a snapshot is on its way into the log, markers of the old state are o
   assert.deepEqual(calls, []);
   retention.noteReplaced(1000);
   assert.deepEqual(calls, ['release 1000']);
+});
+
+test('with little memory, less is kept for a follower however large the state is', () => {
+  const { log, retention, durable, followers } = setUp(500, 1_000_000);
+  Object.assign(followers, { have: 20, stateBytes: 2 ** 40 });
+  for (const entry of entries(1, 90, 100_000)) retention.noteApplied([entry]);
+  durable(90, THREE);
+  assert.equal(log.firstIndex(), 51);
 });

@@ -6,7 +6,12 @@
 import type { Entry, MemoryStorage } from '../../raft/index.js';
 import { assert } from '../../stdx/index.js';
 import type { SnapshotMarker, Wal } from '../../storage/index.js';
-import { FOLLOWER_LOG_BYTES_MAX, FOLLOWER_LOG_SHARE_MAX, LOG_BYTES_MAX } from '../limits.js';
+import {
+  FOLLOWER_LOG_BUFFERS,
+  FOLLOWER_LOG_BYTES_MAX,
+  FOLLOWER_LOG_SHARE_MAX,
+  LOG_BYTES_MAX,
+} from '../limits.js';
 
 /** The bytes between two milestones, which is the precision of the memory accounting. */
 const MILE_BYTES = 64 * 1024;
@@ -21,6 +26,8 @@ export class LogRetention {
   readonly #wal: Pick<Wal, 'saveSnapshotMarker' | 'releaseTo'>;
   readonly #options: RetentionOptions;
   readonly #followersHave: () => number;
+  readonly #bytesMax: number;
+  readonly #followerBytesMax: number;
   readonly #stateBytes: () => number;
   readonly #onCut: (index: number, compactIndex: number) => void;
   /** The bytes of entries applied since the log was last compacted. */
@@ -39,7 +46,7 @@ export class LogRetention {
   /**
    * `followersHave` returns the index up to which every reachable follower has the log, or Infinity without followers.
    * `onCut` reports that a restart needs no entry up to `index` and that memory holds none up to `compactIndex`.
-   * `stateBytes` returns the size of a snapshot.
+   * `stateBytes` returns the size of a snapshot. For `bufferBytesMax` see `MemberOptions`.
    */
   constructor(
     log: MemoryStorage,
@@ -48,7 +55,10 @@ export class LogRetention {
     followersHave: () => number,
     onCut: (index: number, compactIndex: number) => void = () => {},
     stateBytes: () => number = () => 0,
+    bufferBytesMax = Number.POSITIVE_INFINITY,
   ) {
+    this.#bytesMax = Math.min(LOG_BYTES_MAX, bufferBytesMax);
+    this.#followerBytesMax = bufferBytesMax * FOLLOWER_LOG_BUFFERS;
     this.#stateBytes = stateBytes;
     this.#onCut = onCut;
     this.#log = log;
@@ -83,7 +93,7 @@ export class LogRetention {
   /** The backend is durable up to this index. */
   noteDurable(marker: SnapshotMarker): void {
     const { index, confState } = marker;
-    const large = this.#bytes > LOG_BYTES_MAX;
+    const large = this.#bytes > this.#bytesMax;
     if (index <= this.#markedIndex) return;
     if (index - this.#markedIndex < this.#options.snapshotCount && !large && !this.#isMarkerLost) return;
     this.#markedIndex = index;
@@ -135,9 +145,10 @@ export class LogRetention {
    */
   #cutFor(index: number): number {
     const wanted = index - this.#options.snapshotCatchupEntries;
-    const cut = Math.min(index, Math.max(wanted, this.#firstCutWithin(LOG_BYTES_MAX)));
+    const cut = Math.min(index, Math.max(wanted, this.#firstCutWithin(this.#bytesMax)));
     const lacking = this.#followersHave();
-    const followerBytes = Math.max(FOLLOWER_LOG_BYTES_MAX, this.#stateBytes() * FOLLOWER_LOG_SHARE_MAX);
+    const wantedBytes = Math.max(FOLLOWER_LOG_BYTES_MAX, this.#stateBytes() * FOLLOWER_LOG_SHARE_MAX);
+    const followerBytes = Math.min(wantedBytes, this.#followerBytesMax);
     return lacking < cut ? Math.min(cut, Math.max(lacking, this.#firstCutWithin(followerBytes))) : cut;
   }
 

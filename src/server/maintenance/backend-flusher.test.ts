@@ -4,7 +4,7 @@ import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { EMPTY_CONF_STATE } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { BACKEND_BACKLOG_BYTES_MAX, BACKEND_PENDING_BYTES } from '../limits.js';
-import { BackendFlusher } from './backend-flusher.js';
+import { BackendFlusher, type FlushOptions } from './backend-flusher.js';
 
 /** A state machine with a store whose commits end when the test says so. */
 class FakeMachine {
@@ -32,7 +32,7 @@ class FakeMachine {
   }
 }
 
-function setUp() {
+function setUp(options: Partial<FlushOptions> = {}) {
   const machine = new FakeMachine();
   const clock = new ManualClock();
   const durable: number[] = [];
@@ -40,7 +40,7 @@ function setUp() {
   const flusher = new BackendFlusher(
     machine as unknown as StateMachine,
     clock,
-    { batchLimit: 10, batchMs: 100 },
+    { batchLimit: 10, batchMs: 100, ...options },
     ({ index }) => void durable.push(index),
     (error) => void failures.push(error.message),
   );
@@ -194,4 +194,33 @@ test('what is abandoned commits nothing and tells nobody', async () => {
   await turn();
   await flusher.stop();
   assert.deepEqual([machine.commits.length, durable, failures], [1, [], []]);
+});
+
+test('a lasting trickle is committed less often, but a burst or a waiting snapshot at once', async () => {
+  const { machine, clock, flusher, apply } = setUp({ batchLimit: 1000, trickleMs: 3000 });
+  const commitsIn = async (ms: number): Promise<number> => {
+    const before = machine.commits.length;
+    for (let passed = 0; passed < ms; passed += 50) {
+      apply(1);
+      clock.advance(50);
+      machine.commits.at(-1)?.done();
+      await turn();
+    }
+    return machine.commits.length - before;
+  };
+  assert.deepEqual([await commitsIn(900), await commitsIn(30_000)], [9, 10]);
+  for (const hasten of [() => apply(200), () => flusher.hurry()]) {
+    await commitsIn(100);
+    assert.equal(flusher.isTrickle, true);
+    hasten();
+    assert.equal(machine.commits.at(-1)!.index, machine.appliedIndex);
+  }
+});
+
+test('with little memory, proposals wait for a smaller backlog', () => {
+  const { flusher, apply } = setUp({ backlogBytesMax: 1000 });
+  apply(1, 1000);
+  assert.equal(flusher.isBehind, false);
+  apply(1, 1);
+  assert.equal(flusher.isBehind, true);
 });

@@ -1,19 +1,31 @@
 /**
  * Decides when the backend commits: after a number of changes or bytes, when a compaction waits, or a fixed time after
  * the first change. The write-ahead log makes requests durable. A backend commit only limits how much of the log a
- * restart replays, and releases segments.
+ * restart replays, and releases segments. It costs as much CPU time as two requests, so a lasting trickle of changes is
+ * committed less often.
  */
 
 import type { Clock, Timer } from '../../platform/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { assert } from '../../stdx/index.js';
 import type { SnapshotMarker } from '../../storage/index.js';
-import { BACKEND_BACKLOG_BYTES_MAX, BACKEND_COMMITS_MAX, BACKEND_PENDING_BYTES } from '../limits.js';
+import {
+  BACKEND_BACKLOG_BYTES_MAX,
+  BACKEND_COMMITS_MAX,
+  BACKEND_PENDING_BYTES,
+  SMALL_COMMIT_BYTES,
+  SMALL_COMMIT_CHANGES,
+  SMALL_COMMITS_IN_A_ROW,
+} from '../limits.js';
 import { MemberCounters } from '../member-counters.js';
 
 export interface FlushOptions {
   readonly batchLimit: number;
   readonly batchMs: number;
+  /** The average time between small commits, if that may be longer than `batchMs`. */
+  readonly trickleMs?: number | undefined;
+  /** Lowers {@link BACKEND_BACKLOG_BYTES_MAX}. */
+  readonly backlogBytesMax?: number | undefined;
 }
 
 export class BackendFlusher {
@@ -23,6 +35,10 @@ export class BackendFlusher {
   readonly #onDurable: (marker: SnapshotMarker) => void;
   readonly #onFailure: (error: Error) => void;
   #timer: Timer | undefined;
+  /** True if the timer waits for longer than `batchMs`. */
+  #isTrickle = false;
+  /** Each small commit moves this on by `trickleMs`. The next one waits while it is far ahead of the clock. */
+  #paidUntil = Number.NEGATIVE_INFINITY;
   #outstanding = 0;
   #outstandingBytes = 0;
   /** The applied index in the latest transaction. */
@@ -53,7 +69,12 @@ export class BackendFlusher {
 
   /** True if the backend lags so far that proposals should wait. */
   get isBehind(): boolean {
-    return this.#outstandingBytes + this.#machine.store.pendingBytes > BACKEND_BACKLOG_BYTES_MAX;
+    const bytes = this.#outstandingBytes + this.#machine.store.pendingBytes;
+    return bytes > BACKEND_BACKLOG_BYTES_MAX || bytes > (this.#options.backlogBytesMax ?? bytes);
+  }
+
+  get isTrickle(): boolean {
+    return this.#isTrickle;
   }
 
   /** Called after entries were applied or a compaction slice has run. */
@@ -61,14 +82,29 @@ export class BackendFlusher {
     const store = this.#machine.store;
     const isFull =
       store.pendingCount >= this.#options.batchLimit || store.pendingBytes >= BACKEND_PENDING_BYTES;
-    if (isFull || store.needsFlush) {
+    if (isFull || store.needsFlush || (this.#isTrickle && !this.#isSmall)) this.flush();
+    else if (this.#timer === undefined && !this.#stopped && this.#isDirty()) this.#arm();
+  }
+
+  /** Commits now if the changes would otherwise wait for longer than the batch interval. */
+  hurry(): void {
+    if (this.#isTrickle) this.flush();
+  }
+
+  get #isSmall(): boolean {
+    const { pendingCount, pendingBytes } = this.#machine.store;
+    return pendingCount < SMALL_COMMIT_CHANGES && pendingBytes < SMALL_COMMIT_BYTES;
+  }
+
+  #arm(): void {
+    const { batchMs, trickleMs = 0 } = this.#options;
+    const waitMs = this.#paidUntil - SMALL_COMMITS_IN_A_ROW * trickleMs - this.#clock.now();
+    this.#isTrickle = waitMs > batchMs && this.#isSmall;
+    this.#timer = this.#clock.setTimer(this.#isTrickle ? waitMs : batchMs, () => {
+      this.#timer = undefined;
+      if (this.#isSmall) this.#paidUntil = Math.max(this.#paidUntil, this.#clock.now()) + trickleMs;
       this.flush();
-    } else if (this.#timer === undefined && !this.#stopped && this.#isDirty()) {
-      this.#timer = this.#clock.setTimer(this.#options.batchMs, () => {
-        this.#timer = undefined;
-        this.flush();
-      });
-    }
+    });
   }
 
   /**
@@ -122,6 +158,7 @@ export class BackendFlusher {
     if (this.#outstanding >= BACKEND_COMMITS_MAX || !this.#isDirty()) return;
     this.#timer?.cancel();
     this.#timer = undefined;
+    this.#isTrickle = false;
     void this.#commit();
   }
 

@@ -16,7 +16,9 @@ import { MaintenanceLog, type MaintenanceLogParts } from './maintenance-log.js';
 
 export interface StateMaintenanceOptions extends RetentionOptions, CompactorOptions {
   readonly backendBatchMs: number;
+  readonly backendTrickleMs?: number | undefined;
   readonly backendBatchLimit: number;
+  readonly bufferBytesMax?: number | undefined;
   readonly retention?: RetentionOptions;
 }
 
@@ -66,8 +68,14 @@ export class StateMaintenance {
       () => owner.followersHave(),
       (index, compactIndex) => maintenanceLog.logCut(index, compactIndex),
       () => machine.store.sizeBytes,
+      options.bufferBytesMax,
     );
-    const flush = { batchLimit: options.backendBatchLimit, batchMs: options.backendBatchMs };
+    const flush = {
+      batchLimit: options.backendBatchLimit,
+      batchMs: options.backendBatchMs,
+      trickleMs: options.backendTrickleMs,
+      backlogBytesMax: options.bufferBytesMax,
+    };
     this.#flusher = new BackendFlusher(
       machine,
       clock,
@@ -116,6 +124,11 @@ export class StateMaintenance {
     return this.#flusher.isBehind;
   }
 
+  /** True while few changes arrive, but steadily. */
+  get isTrickle(): boolean {
+    return this.#flusher.isTrickle;
+  }
+
   /** Bytes of applied entries in memory. */
   get keptLogBytes(): number {
     return this.#retention.keptBytes;
@@ -152,6 +165,11 @@ export class StateMaintenance {
   /** Commits the backend without waiting for the batch interval. */
   commitBackend(): void {
     this.#flusher.flush();
+  }
+
+  /** A snapshot waits for the next commit of the backend. */
+  noteSnapshotWanted(): void {
+    this.#flusher.hurry();
   }
 
   /** Stops starting new work. */

@@ -1,7 +1,7 @@
 /** Sends and receives a member's snapshots. */
 import type { RaftEvent, Snapshot, SnapshotMessage } from '../../raft/index.js';
 import type { MemberCounters } from '../member-counters.js';
-import type { MemberParts } from '../member-parts.js';
+import type { MemberOptions, MemberParts } from '../member-parts.js';
 import { isWithinReach, type PeerNetwork, type SnapshotWriter } from '../peer-network.js';
 import type { SnapshotFormat } from '../protocol.js';
 import { SnapshotReceiver } from './snapshot-receiver.js';
@@ -27,16 +27,17 @@ export class SnapshotExchange {
 
   /** `step` passes an event to Raft and processes the resulting updates immediately. */
   constructor(
-    identity: { readonly clusterId: bigint; readonly memberId: bigint },
+    options: Pick<MemberOptions, 'clusterId' | 'memberId' | 'bufferBytesMax'>,
     parts: ExchangeParts,
     step: (event: RaftEvent) => void,
   ) {
-    const { clusterId, memberId } = identity;
+    const { clusterId, memberId, bufferBytesMax } = options;
     this.#parts = parts;
     this.#memberId = memberId;
     this.#sender = new SnapshotSender({
       ...parts,
       clusterId,
+      bufferBytesMax,
       pendingProposals: () => parts.counters.pendingProposals(),
       // The report is deferred because Raft may still be emitting this very message.
       report: (peer, ok) => parts.clock.defer(() => step({ kind: 'report-snapshot', peer, ok })),

@@ -5,12 +5,13 @@ import { SnapshotPace } from './snapshot-pace.js';
 
 const CHUNK = SNAPSHOT_BYTES_PER_MS * 4;
 
-function setUp(stateBytes = 0) {
+function setUp(stateBytes = 0, bufferBytesMax?: number) {
   const now = { ms: 1000, pending: 0, logBytes: 0 };
   const clock = { now: () => now.ms, wallTime: () => 0, setTimer: () => assert.fail(), defer: () => {} };
   const pace = new SnapshotPace(
     {
       clock,
+      bufferBytesMax,
       pendingProposals: () => now.pending,
       keptLogBytes: () => now.logBytes,
     },
@@ -72,4 +73,13 @@ test('a state of eight gibibytes goes eight times as fast', () => {
   setup.now.pending = 1;
   const took = timeFor(8000, 0, setup);
   assert.ok(took > 3950 && took < 4050, `${took} ms`);
+});
+
+test('a member with little memory stops pacing before the log for the receiver reaches its lower limit', () => {
+  const times = [2_000_000, 2_000_001].map((logBytes) => {
+    const world = setUp(0, 1_000_000);
+    Object.assign(world.now, { pending: 1, logBytes });
+    return timeFor(100, 0, world) > 0;
+  });
+  assert.deepEqual(times, [true, false]);
 });

@@ -5,6 +5,7 @@
  */
 import type { Clock } from '../../platform/index.js';
 import {
+  FOLLOWER_LOG_BUFFERS,
   FOLLOWER_LOG_BYTES_MAX,
   SNAPSHOT_BURST_MS,
   SNAPSHOT_BYTES_PER_MS,
@@ -18,6 +19,8 @@ export interface SnapshotPaceParts {
   pendingProposals(): number;
   /** Bytes of the log in memory. */
   keptLogBytes(): number;
+  /** See `MemberOptions`. */
+  readonly bufferBytesMax?: number | undefined;
 }
 
 export class SnapshotPace {
@@ -34,10 +37,11 @@ export class SnapshotPace {
 
   /** Counts `bytes` that were just read. Returns how many milliseconds to wait before reading more, which may be 0. */
   pauseAfter(bytes: number): number {
-    const { clock, pendingProposals, keptLogBytes } = this.#parts;
+    const { clock, pendingProposals, keptLogBytes, bufferBytesMax = Number.POSITIVE_INFINITY } = this.#parts;
+    const keptBytesMax = Math.min(FOLLOWER_LOG_BYTES_MAX, bufferBytesMax * FOLLOWER_LOG_BUFFERS);
     const now = clock.now();
     if (pendingProposals() > 0) this.#busyUntil = now + SNAPSHOT_CALM_MS;
-    if (now >= this.#busyUntil || keptLogBytes() > FOLLOWER_LOG_BYTES_MAX / 2) {
+    if (now >= this.#busyUntil || keptLogBytes() > keptBytesMax / 2) {
       this.#dueAt = now;
       return 0;
     }

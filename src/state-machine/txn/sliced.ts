@@ -4,6 +4,7 @@ import { ByteWriter } from '../../stdx/index.js';
 import type { DeleteRangeRequest, RangeRequest, Refusal } from '../../wire/index.js';
 import { Answer } from '../answer.js';
 import {
+  BYTES_PER_VISIT,
   executeDeleteRange,
   executePut,
   executeQuery,
@@ -32,6 +33,7 @@ export function* executeTxnPath(view: TxnView, path: TxnPath, answer: Answer): S
     const op = path.ops[i]!;
     const nested = path.nested[i];
     if (executeKeyOp(view, op, out)) {
+      store.slice.spend(Math.floor((out.len - mark) / BYTES_PER_VISIT));
       answer.end(mark);
       continue;
     }

@@ -1,5 +1,13 @@
 import type { Piece } from '../../stdx/index.js';
 
+/** The connection of a call. Its calls have the same object. */
+export interface CallSource {
+  /** The response bytes that the peer has not read yet. */
+  readonly unsentBytes?: number;
+  /** Lets the peer send that much less, or with a negative count that much more again. */
+  withhold?(bytes: number): void;
+}
+
 /**
  * One RPC as a service sees it on the server side.
  *
@@ -14,6 +22,8 @@ export interface ServerCall {
   readonly timeoutMs: number;
   /** Where the caller is, for logs. */
   readonly remoteAddress: string;
+  /** Undefined for a call from within the process. */
+  readonly source?: CallSource | undefined;
   /**
    * The common name in the certificate of the caller's connection, '' if it has none; undefined if no certificate was
    * asked for.

@@ -3,6 +3,8 @@
  * HTTP/2 for any kind of request. The request and response bodies have no gRPC message prefix.
  */
 import type { HeaderField } from '../http2/hpack-table.js';
+import type { Outlet } from '../unsent-bytes.js';
+import type { CallSource } from './call.js';
 import type { RequestHead } from './request-head.js';
 import { GrpcServerCall, type ServerCallOwner } from './server-call.js';
 
@@ -12,6 +14,7 @@ export interface HttpCall {
   readonly fields: readonly HeaderField[];
   readonly remoteAddress: string;
   readonly certifiedName: string | undefined;
+  readonly source: CallSource & Outlet;
   /** A piece of the body; the receiver may keep the memory. */
   onMessage: ((bytes: Uint8Array, start: number, end: number) => void) | undefined;
   /** Called when the body is complete. */

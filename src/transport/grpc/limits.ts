@@ -24,10 +24,6 @@ export const GOAWAY_GRACE_MS = 1000;
 /** Calls a client connection holds back while the server's stream limit is reached. */
 export const WAITING_CALLS_MAX = 100_000;
 
-/** The most slow calls that are logged in one period. The metrics count all of them. */
-export const SLOW_CALL_LINES_MAX = 10;
-export const SLOW_CALL_PERIOD_MS = 10_000;
-
 /** Maximum number of distinct client version strings that are counted separately. */
 export const CLIENT_VERSIONS_MAX = 64;
 

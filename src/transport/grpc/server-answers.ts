@@ -5,11 +5,12 @@
  * ended its side by then, the stream is reset, but only just before the next flush, because END_STREAM often
  * arrives in the same event-loop iteration.
  */
-import { copyBytes, type Piece, Status } from '../../stdx/index.js';
+import { copyBytes, lengthOfPieces, type Piece, Status } from '../../stdx/index.js';
 import type { Http2Connection } from '../http2/connection.js';
 import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from '../http2/frame.js';
 import { QueueContent } from '../http2/send-queue.js';
 import { MESSAGE_PREFIX_BYTES, putMessage, type Sender } from '../http2/sender.js';
+import type { ConnectionSource } from './connection-source.js';
 import { PLAIN_CONTENT_TYPE, type RequestHead } from './request-head.js';
 import { ResponseBlocks } from './response-blocks.js';
 import type { GrpcServerCall } from './server-call.js';
@@ -19,13 +20,19 @@ const WHOLE_ANSWER_FRAMES_BYTES = 3 * FRAME_HEADER_BYTES + MESSAGE_PREFIX_BYTES;
 export class ServerAnswers {
   readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
   readonly #sender: Sender;
+  readonly #source: ConnectionSource;
   readonly #blocks: ResponseBlocks;
   readonly #onIdle: () => void;
   /** Answered calls whose caller has not ended its side. */
   #lateEnds: GrpcServerCall[] = [];
 
   /** `onIdle` is called when the last stream is gone. */
-  constructor(connection: Http2Connection<GrpcServerCall, RequestHead>, onIdle: () => void) {
+  constructor(
+    connection: Http2Connection<GrpcServerCall, RequestHead>,
+    source: ConnectionSource,
+    onIdle: () => void,
+  ) {
+    this.#source = source;
     this.#connection = connection;
     this.#sender = connection.sender;
     this.#blocks = new ResponseBlocks(connection.encoder);
@@ -35,6 +42,7 @@ export class ServerAnswers {
 
   close(): void {
     this.#lateEnds = [];
+    this.#source.close();
   }
 
   reply(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void {
@@ -43,6 +51,7 @@ export class ServerAnswers {
     if (call.headersSent || call.head.contentType !== PLAIN_CONTENT_TYPE || !sender.fits(call, count)) {
       this.#sendHead(call);
       sender.message(call, message, start, end, false);
+      this.#source.noteSent(call, count);
       if (call.queuedBytes > 0) call.endPending = true;
       else this.trailers(call);
       return;
@@ -69,6 +78,7 @@ export class ServerAnswers {
   replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void {
     this.#sendHead(call);
     this.#sender.pieces(call, pieces, QueueContent.LONG_ANSWER);
+    this.#source.noteSent(call, lengthOfPieces(pieces));
     if (call.queuedBytes > 0) call.endPending = true;
     else this.trailers(call);
   }
@@ -77,6 +87,7 @@ export class ServerAnswers {
     this.#sendHead(call);
     const sender = this.#sender;
     sender.message(call, message, start, end, false);
+    this.#source.noteSent(call, end - start);
     return !sender.shouldWait(call);
   }
 
@@ -84,6 +95,7 @@ export class ServerAnswers {
   sendPieces(call: GrpcServerCall, pieces: readonly Piece[]): boolean {
     this.#sendHead(call);
     this.#sender.pieces(call, pieces, QueueContent.LONG_MESSAGE);
+    this.#source.noteSent(call, lengthOfPieces(pieces));
     return !this.#sender.shouldWait(call);
   }
 
@@ -113,6 +125,7 @@ export class ServerAnswers {
   data(call: GrpcServerCall, bytes: Uint8Array): boolean {
     if (call.gone || bytes.length === 0) return true;
     this.#sender.data(call, bytes);
+    this.#source.noteSent(call, bytes.length);
     return !this.#sender.shouldWait(call);
   }
 

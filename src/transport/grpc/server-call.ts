@@ -1,7 +1,8 @@
 /** One RPC on the server: the stream and its call in one object, as nearly every stream is a short call. */
 import type { Piece } from '../../stdx/index.js';
 import { Http2Stream } from '../http2/stream.js';
-import type { StreamCall } from './call.js';
+import type { Outlet } from '../unsent-bytes.js';
+import type { CallSource, StreamCall } from './call.js';
 import type { MessageAssembler } from './message-assembler.js';
 import { findMetadata } from './metadata.js';
 import type { RequestHead } from './request-head.js';
@@ -10,6 +11,7 @@ import type { RequestHead } from './request-head.js';
 export interface ServerCallOwner {
   readonly remoteAddress: string;
   readonly certifiedName: string | undefined;
+  readonly source: CallSource & Outlet;
   reply(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void;
   readonly hasRoom: boolean;
   replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void;
@@ -73,6 +75,10 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
 
   get certifiedName(): string | undefined {
     return this.owner.certifiedName;
+  }
+
+  get source(): CallSource & Outlet {
+    return this.owner.source;
   }
 
   get bufferedBytes(): number {

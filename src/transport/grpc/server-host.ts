@@ -15,15 +15,17 @@ import { UNSENT_BYTES_MAX } from '../http2/limits.js';
 import { MESSAGE_PREFIX_BYTES } from '../http2/sender.js';
 import type { StreamHandler, UnaryHandler } from './call.js';
 import { CallCounters } from './call-counters.js';
+import { ConnectionSource } from './connection-source.js';
 import { Deadlines } from './deadlines.js';
 import { HeldCalls } from './held-calls.js';
+import { HeldRequests } from './held-requests.js';
 import { HttpServerCall } from './http-call.js';
 import { Assembly, MessageAssembler } from './message-assembler.js';
 import { inflateMessage, isOneMessage, refuseFlag } from './message-encoding.js';
 import { parseRequestHead, type RequestHead } from './request-head.js';
 import { ServerAnswers } from './server-answers.js';
 import { GrpcServerCall, type ServerCallOwner } from './server-call.js';
-import { assemblyBytesMaxOf, type ServerOptions } from './server-options.js';
+import type { ServerOptions } from './server-options.js';
 import type { SlowCalls } from './slow-calls.js';
 
 export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, ServerCallOwner {
@@ -36,12 +38,14 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   #connection!: Http2Connection<GrpcServerCall, RequestHead>;
   #answers!: ServerAnswers;
   #held!: HeldCalls;
-  #heldBytes = 0;
+  readonly #requests: HeldRequests;
+  source!: ConnectionSource;
 
   constructor(options: ServerOptions, onPong: (payload: number) => void, onIdle: () => void) {
     this.#options = options;
     this.#counters = options.counters ?? new CallCounters();
     this.#slowCalls = options.slowCalls;
+    this.#requests = new HeldRequests(options);
     this.#onPong = onPong;
     this.#onIdle = onIdle;
     this.#deadlines = new Deadlines(
@@ -54,7 +58,8 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   /** The connection is constructed with its host, so it is attached afterwards, before any event. */
   attach(connection: Http2Connection<GrpcServerCall, RequestHead>): void {
     this.#connection = connection;
-    this.#answers = new ServerAnswers(connection, this.#onIdle);
+    this.source = new ConnectionSource(connection, this.#options.unsent);
+    this.#answers = new ServerAnswers(connection, this.source, this.#onIdle);
     this.#held = new HeldCalls(connection, (call, buf, start, end) => this.#handle(call, buf, start, end));
   }
 
@@ -233,7 +238,9 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       }
       this.#message(call, assembler);
     }
-    this.#hold(call, call.finished || call.gone ? 0 : assembler.heldBytes);
+    // A unary request stays in memory until it is answered.
+    const bytes = assembler.heldBytes + (call.dispatched ? assembler.end - assembler.start : 0);
+    this.#hold(call, call.finished || call.gone ? 0 : bytes);
   }
 
   #message(call: GrpcServerCall, assembler: MessageAssembler): void {
@@ -271,20 +278,13 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     }
   }
 
-  /**
-   * Accounts for the bytes held for a call. The call fails if it exceeds either the server-wide limit or the
-   * connection's own.
-   */
+  /** Accounts for the bytes held for a call, which fails if they exceed the server's limit or the connection's. */
   #hold(call: GrpcServerCall, bytes: number): void {
-    const { intake } = this.#options;
-    this.#heldBytes += bytes - call.heldBytes;
-    if (intake !== undefined) intake.heldBytes += bytes - call.heldBytes;
-    call.heldBytes = bytes;
-    if (bytes === 0) return;
-    if (intake !== undefined && intake.heldBytes > intake.bytesMax) {
-      return this.finish(call, intake.refusal.code, intake.refusal.message);
-    }
-    if (this.#heldBytes <= assemblyBytesMaxOf(this.#options)) return;
+    this.#requests.set(call, bytes);
+    if (bytes === 0 || call.dispatched) return;
+    const refusal = this.#requests.refusalOf(call);
+    if (refusal !== undefined) return this.finish(call, refusal.code, refusal.message);
+    if (!this.#requests.isExcessive) return;
     this.#connection.reset(call, ErrorCode.ENHANCE_YOUR_CALM);
     this.#cancel(call);
   }
@@ -348,6 +348,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   #replied(call: GrpcServerCall, bytes: number): void {
     call.finished = true;
     if (call.heldBytes > 0) this.#hold(call, 0);
+    call.assembler = undefined;
     this.#countSent(call, bytes);
     this.#countEnd(call, Status.OK);
     if (call.dispatchedAt !== 0) this.#slowCalls!.end(call, Status.OK, bytes);

@@ -2,6 +2,8 @@
 import type { Clock, LogSink } from '../../platform/index.js';
 import type { FlushQueue } from '../http2/flush-queue.js';
 import { ASSEMBLY_BYTES_MAX, FAR_STREAM_WINDOW_BYTES, STREAM_WINDOW_BYTES } from '../http2/limits.js';
+import type { Intake } from '../intake.js';
+import type { UnsentBytes } from '../unsent-bytes.js';
 import type { ServiceTable } from './call.js';
 import type { CallCounters } from './call-counters.js';
 import type { HttpCallHandler } from './http-call.js';
@@ -15,14 +17,6 @@ export interface ServerKeepaliveOptions {
   /** Silence after which we ping, and then wait `timeoutMs`; 0 for never. */
   readonly intervalMs: number;
   readonly timeoutMs: number;
-}
-
-/** Messages begun or waiting on all connections of a server. */
-export interface Intake {
-  heldBytes: number;
-  readonly bytesMax: number;
-  /** The status of a call that would exceed the limit. */
-  readonly refusal: { readonly code: number; readonly message: string };
 }
 
 export interface ServerOptions {
@@ -41,6 +35,8 @@ export interface ServerOptions {
   readonly certifiedName?: string | undefined;
   /** One for all connections of a server; without it each is bounded by itself. */
   readonly intake?: Intake;
+  /** One for all connections of a server. It is told about the responses that the peer has yet to read. */
+  readonly unsent?: UnsentBytes;
   /** One for all connections of a server; without it nothing is counted. */
   readonly counters?: CallCounters;
   /** Takes unary calls; without it they are not timed. */

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { MethodCounters } from './call-counters.js';
-import { SLOW_CALL_LINES_MAX, SLOW_CALL_PERIOD_MS } from './limits.js';
 import { SlowCalls } from './slow-calls.js';
 
 class World {
@@ -84,11 +83,11 @@ test('an overload does not fill the log', () => {
   const calls = Array.from({ length: 1000 }, () => world.begin());
   world.rest(500);
   for (const call of calls) world.slow.end(call, 0, 0);
-  assert.equal(world.lines.length, SLOW_CALL_LINES_MAX);
-  world.rest(SLOW_CALL_PERIOD_MS);
+  assert.equal(world.lines.length, 10);
+  world.rest(10_000);
   world.slow.end(calls[0]!, 0, 0);
-  const [summary, next] = world.lines.slice(SLOW_CALL_LINES_MAX);
-  assert.deepEqual([summary![1], next![0]], [{ count: 1000 - SLOW_CALL_LINES_MAX }, 'request stats']);
+  const [summary, next] = world.lines.slice(10);
+  assert.deepEqual([summary![1], next![0]], [{ count: 1000 - 10 }, 'request stats']);
 });
 
 test('calls are timed by the turn: what came before it by its age, what came in it by its share', () => {

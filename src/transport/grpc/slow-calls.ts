@@ -4,9 +4,8 @@
  * iteration takes no time by that clock, so a long iteration is logged as a whole. Call metrics use the same
  * clock.
  */
-import { type Clock, durationText, type LogSink } from '../../platform/index.js';
+import { type Clock, durationText, type LogSink, SlowRequestLines } from '../../platform/index.js';
 import type { CallTimes, OutcomeTimes } from './call-times.js';
-import { SLOW_CALL_LINES_MAX, SLOW_CALL_PERIOD_MS } from './limits.js';
 
 /** A call that has ended. */
 export interface SlowCall {
@@ -31,8 +30,7 @@ export class SlowCalls {
   /** The range with the largest response among those that began and ended in this iteration. */
   #longestRange: SlowCall | undefined;
   #longestBytes = 0;
-  #periodBegan = Number.NEGATIVE_INFINITY;
-  #linesInPeriod = 0;
+  readonly #lines: SlowRequestLines;
   readonly #endTurn = (): void => {
     const began = this.#turnBegan!;
     const now = this.#clock.now();
@@ -52,6 +50,7 @@ export class SlowCalls {
     this.#rangeThresholdMs = rangeThresholdMs;
     this.#clock = clock;
     this.#sink = sink;
+    this.#lines = new SlowRequestLines(sink);
     this.#thresholdMs = thresholdMs;
   }
 
@@ -97,7 +96,7 @@ export class SlowCalls {
 
   /** The field names are etcd's, spaces included. The start time follows from the line's own timestamp. */
   #noteCall(call: SlowCall, now: number, code: number, responseBytes: number): void {
-    if (!this.#mayLog(now)) return;
+    if (!this.#lines.mayLog(now)) return;
     const tookMs = now - call.dispatchedAt;
     this.#sink.log('warn', 'request stats', {
       'time spent': `${tookMs.toFixed(3)}ms`,
@@ -111,7 +110,7 @@ export class SlowCalls {
 
   /** etcd's line for slow reads. */
   #noteRange(call: SlowCall, now: number, tookMs: number, responseBytes: number): void {
-    if (!this.#mayLog(now)) return;
+    if (!this.#lines.mayLog(now)) return;
     this.#sink.log('warn', 'apply request took too long', {
       took: durationText(tookMs),
       'expected-duration': durationText(this.#rangeThresholdMs),
@@ -122,22 +121,11 @@ export class SlowCalls {
   }
 
   #noteTurn(began: number, now: number): void {
-    if (!this.#mayLog(now)) return;
+    if (!this.#lines.mayLog(now)) return;
     this.#sink.log('warn', 'requests were held up', {
       took: `${(now - began).toFixed(3)}ms`,
       'expected-duration': `${this.#thresholdMs}ms`,
       'request count': this.#turnCalls,
     });
-  }
-
-  /** Logging must not worsen an overload. The lines that were left out are counted before the next one. */
-  #mayLog(now: number): boolean {
-    if (now - this.#periodBegan >= SLOW_CALL_PERIOD_MS) {
-      const count = this.#linesInPeriod - SLOW_CALL_LINES_MAX;
-      if (count > 0) this.#sink.log('warn', 'further slow requests were not logged', { count });
-      this.#periodBegan = now;
-      this.#linesInPeriod = 0;
-    }
-    return this.#linesInPeriod++ < SLOW_CALL_LINES_MAX;
   }
 }

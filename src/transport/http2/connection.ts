@@ -13,7 +13,7 @@ import type { ByteStream, Clock } from '../../platform/index.js';
 import { equalBytes, readUint32BE } from '../../stdx/index.js';
 import { BlockCache } from './block-cache.js';
 import type { ConnectionHost } from './connection-host.js';
-import { writeGoAway, writePing, writeRaw, writeSettingsAck } from './control-frames.js';
+import { writeGoAway, writePing, writePingAck, writeRaw, writeSettingsAck } from './control-frames.js';
 import { FloodGuard } from './flood-guard.js';
 import type { FlushQueue } from './flush-queue.js';
 import { ErrorCode, Flag, FrameType, PREFACE, readUint31 } from './frame.js';
@@ -448,7 +448,7 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
       this.#host.onPong(high);
       return this.#idleFrame();
     }
-    writePing(this.sender.out, Flag.ACK, high, low);
+    writePingAck(this.sender.out, this.#role, high, low);
     const active = this.sender.active;
     this.sender.active = false;
     const accepted = this.#pingPolicy === undefined || this.#pingPolicy.accept(active, this.#streams.count);

@@ -1,6 +1,7 @@
 /** Frames that concern the connection as a whole, written to its output buffer. */
 import { encodeUtf8, putUint32BE } from '../../stdx/index.js';
 import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, PREFACE, putFrameHeader } from './frame.js';
+import { PROBE_BYTES } from './limits.js';
 import type { OutBuffer } from './out-buffer.js';
 import type { Side } from './settings.js';
 
@@ -41,6 +42,23 @@ export function writePing(out: OutBuffer, flags: number, high: number, low: numb
   let at = putFrameHeader(out.buf, out.len, PING_BYTES, FrameType.PING, flags, 0);
   at = putUint32BE(out.buf, at, high);
   out.len = putUint32BE(out.buf, at, low);
+}
+
+/** The payload with which grpc-go measures the bandwidth, in two halves. */
+const PROBE_HIGH = 0x02041010;
+const PROBE_LOW = 0x090e0707;
+const PROBE_ACK = new Uint8Array(FRAME_HEADER_BYTES + PING_BYTES);
+putFrameHeader(PROBE_ACK, 0, PING_BYTES, FrameType.PING, Flag.ACK, 0);
+putUint32BE(PROBE_ACK, putUint32BE(PROBE_ACK, FRAME_HEADER_BYTES, PROBE_HIGH), PROBE_LOW);
+
+/**
+ * grpc-go sends a probe after every response unless its last one is still unanswered, and never times it out. That
+ * doubles the reads and writes of a client that sends one request at a time. A server therefore answers a probe only
+ * when it has sent enough data for the result to matter.
+ */
+export function writePingAck(out: OutBuffer, role: Side, high: number, low: number): void {
+  if (role === 'server' && high === PROBE_HIGH && low === PROBE_LOW) out.sendAfter(PROBE_ACK, PROBE_BYTES);
+  else writePing(out, Flag.ACK, high, low);
 }
 
 export function writeSettingsAck(out: OutBuffer): void {

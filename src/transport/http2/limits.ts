@@ -63,6 +63,9 @@ export const SETTINGS_PER_SECOND = 10;
 export const PING_BURST = 1000;
 export const PINGS_PER_SECOND = 200;
 
+/** The bytes between two answers to grpc-go's bandwidth probes. It widens its windows only for samples above 43 kB. */
+export const PROBE_BYTES = 32_768;
+
 /** Frames that do nothing: empty DATA, PRIORITY, unknown types, frames for closed streams. */
 export const IDLE_FRAME_BURST = 10_000;
 export const IDLE_FRAMES_PER_SECOND = 1000;

@@ -53,6 +53,11 @@ export class OutBuffer implements Flushable {
   #blocks: Uint8Array[] = [];
   #blocksOnWay: Uint8Array[] = [];
 
+  /** See {@link sendAfter}. */
+  #late: Uint8Array | undefined;
+  #lateBytes = 0;
+  #bytesSinceLate = 0;
+
   /** `onNextTurn` is called when {@link isTurnOver} ends, unless the stream's drain event is still to come. */
   constructor(stream: ByteStream, queue: FlushQueue, onNextTurn: () => void) {
     this.#onNextTurn = onNextTurn;
@@ -95,8 +100,27 @@ export class OutBuffer implements Flushable {
     this.#blocks.push(block);
   }
 
+  /** Sends the frame once `bytes` have been written since the last such frame. One that still waits is sent now. */
+  sendAfter(frame: Uint8Array, bytes: number): void {
+    this.#appendLate();
+    this.#late = frame;
+    this.#lateBytes = bytes;
+    if (this.#bytesSinceLate >= bytes) this.#appendLate();
+  }
+
+  #appendLate(): void {
+    const frame = this.#late;
+    if (frame === undefined) return;
+    this.reserve(frame.length);
+    this.buf.set(frame, this.len);
+    this.len += frame.length;
+    this.#late = undefined;
+    this.#bytesSinceLate = -this.len - this.#referredBytes;
+  }
+
   flush(): void {
     this.beforeFlush?.();
+    if (this.#bytesSinceLate + this.len + this.#referredBytes >= this.#lateBytes) this.#appendLate();
     this.#scheduled = false;
     this.#write();
     const wasOver = this.isTurnOver;
@@ -154,6 +178,7 @@ export class OutBuffer implements Flushable {
     const sent = this.buf;
     const length = this.len;
     this.#lastBytes = length;
+    this.#bytesSinceLate += length + this.#referredBytes;
     this.len = 0;
     if (this.#referredBytes === 0) stream.write(sent.subarray(0, length));
     else stream.writeAll(this.#takePieces(sent, length));

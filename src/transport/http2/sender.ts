@@ -53,6 +53,11 @@ export class Sender {
     return this.queuedBytes + this.longBytes + this.out.backlogBytes;
   }
 
+  /** Like {@link unsentBytes}, and with the large messages of streams. */
+  get heldBytes(): number {
+    return this.unsentBytes + this.#queued[QueueContent.LONG_MESSAGE]!;
+  }
+
   /** True if `count` bytes of DATA can go as one frame at once. */
   fits(stream: Http2Stream, count: number): boolean {
     return (

@@ -17,6 +17,8 @@ export class GuardedPutView {
   revision = 0;
   /** Has a key, and none of the options but a lease. */
   readonly put = new PutRequestView();
+  /** Where the key begins that is read on failure. It ends with the request, and is empty if there is none. */
+  readStart = 0;
   readonly #reader = new ByteReader();
 
   /** Reads `buf[start, end)`; false if that is anything else, or malformed. */
@@ -24,7 +26,9 @@ export class GuardedPutView {
     const reader = this.#reader;
     reader.reset(buf, start, end);
     try {
-      return this.#readCompare() && this.#readPut() && (reader.done || this.#skipGet());
+      const isGuarded = this.#readCompare() && this.#readPut() && (reader.done || this.#skipGet());
+      this.readStart = reader.pos;
+      return isGuarded;
     } catch (error) {
       if (error instanceof MalformedError) return false;
       throw error;

@@ -31,6 +31,28 @@ export function decodeTxnRequest(buf: Uint8Array, start: number, end: number): T
   return readTxn(new ByteReader(buf, start, end), 0);
 }
 
+/** The compares and operations that may still be read. */
+let itemsLeft = Number.POSITIVE_INFINITY;
+const TOO_MANY_ITEMS = new RangeError('the transaction has too many compares and operations');
+
+/** Like {@link decodeTxnRequest}, but returns undefined if there are more than `itemsMax` compares and operations in all. */
+export function decodeTxnRequestWithin(
+  buf: Uint8Array,
+  start: number,
+  end: number,
+  itemsMax: number,
+): TxnRequest | undefined {
+  itemsLeft = itemsMax;
+  try {
+    return decodeTxnRequest(buf, start, end);
+  } catch (error) {
+    if (error === TOO_MANY_ITEMS) return undefined;
+    throw error;
+  } finally {
+    itemsLeft = Number.POSITIVE_INFINITY;
+  }
+}
+
 function readTxn(reader: ByteReader, depth: number): TxnRequest {
   // Its compares and operations lie one deeper: nothing may pass here that the table codec refuses.
   if (depth + (reader.done ? 0 : 1) > MESSAGE_DEPTH_MAX)
@@ -64,6 +86,7 @@ function readTxn(reader: ByteReader, depth: number): TxnRequest {
 
 /** Most lists have one item, and the first push to an empty array makes room for seventeen. */
 function appended<T>(list: T[] | undefined, item: T): T[] {
+  if (--itemsLeft < 0) throw TOO_MANY_ITEMS;
   if (list === undefined) return [item];
   list.push(item);
   return list;

@@ -3,6 +3,7 @@
  * the permission check of a single key, so any trace of an unreadable key in a response is a difference.
  */
 import assert from 'node:assert/strict';
+import { Traffic } from '../../../src/api/fairness/traffic.js';
 import { inspectionService } from '../../../src/api/inspection/inspection.js';
 import { RevisionTimes } from '../../../src/api/inspection/revision-times.js';
 import type { ApiContext } from '../../../src/api/v3/context.js';
@@ -44,7 +45,12 @@ class World {
       setTimer: (_ms: number, work: () => void) => defer(work),
     };
     const member = Object.assign(new FakeMember(), { clock });
-    const context = { member, machine: this.machine, scratch: new ByteWriter() } as unknown as ApiContext;
+    const context = {
+      member,
+      machine: this.machine,
+      scratch: new ByteWriter(),
+      traffic: new Traffic(member as never),
+    } as unknown as ApiContext;
     const parts = {
       watchable: undefined as never,
       times: new RevisionTimes(),

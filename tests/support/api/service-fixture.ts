@@ -1,5 +1,6 @@
 /** Services on a fake member and a real state machine, called without a connection. */
 import assert from 'node:assert/strict';
+import { Traffic, type TrafficLimits } from '../../../src/api/fairness/traffic.js';
 import type { ApiContext } from '../../../src/api/v3/context.js';
 import { MemberCounters, type ReadContinuation, type Waiter } from '../../../src/server/index.js';
 import { ByteWriter, joinPieces, type Piece } from '../../../src/stdx/index.js';
@@ -139,8 +140,10 @@ export class ServiceFixture {
   } as unknown as ApiContext;
   readonly #methods: ReadonlyMap<string, MethodHandler>;
 
-  constructor(service: (context: ApiContext) => [string, MethodHandler][]) {
+  constructor(service: (context: ApiContext) => readonly [string, MethodHandler][], limits?: TrafficLimits) {
     this.#methods = new Map(service(this.context));
+    // The service may have replaced the clock.
+    Object.assign(this.context, { traffic: new Traffic(this.context.member, limits) });
   }
 
   /** Calls a method with bytes that stand in the middle of a larger buffer. */

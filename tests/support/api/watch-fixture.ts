@@ -1,5 +1,6 @@
 /** A watch stream on a fake call, a fake clock and the naive history: what the tests of the service share. */
 import assert from 'node:assert/strict';
+import { Traffic } from '../../../src/api/fairness/traffic.js';
 import { LeaderMonitor } from '../../../src/api/v3/leader-monitor.js';
 import { WatchResponses } from '../../../src/api/v3/watch/watch-response.js';
 import { WatchStream, type WatchStreamParts } from '../../../src/api/v3/watch/watch-stream.js';
@@ -173,6 +174,8 @@ export class WatchFixture {
       store: this.store,
       responses: new WatchResponses((out, revision) => writeHeader(out, revision), FRAGMENT_BYTES),
       clock: this.clock,
+      traffic: new Traffic(this),
+      userOf: () => undefined,
       random: { float: () => 0.5, bytes: (length) => new Uint8Array(length) },
       leaderMonitor: this.leaderMonitor,
       progressNotifyMs: 1000,

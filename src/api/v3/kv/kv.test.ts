@@ -206,9 +206,6 @@ test('one large answer does not stay in memory', () => {
   const each = Array.from({ length: 6 }, (_, i) => rangeOp({ key: `l${i}`, serializable: true }));
   const { responses } = fixture.call(TXN, TxnRequest, { success: each }).answer(TxnResponse);
   assert.equal(responses[5]!.responseRange!.kvs[0]!.value.length, large.length);
-  assert.ok(fixture.context.scratch.buf.length > 6_000_000);
-  const one = fixture.call(RANGE, RangeRequest, range({ key: 'a', serializable: true }));
-  assert.deepEqual(kvsOf(one), ['a=1 2/2/1']);
   assert.ok(fixture.context.scratch.buf.length < 6_000_000);
 });
 

@@ -3,23 +3,19 @@
  * sent. As in etcd, static checks come first.
  */
 import type { Waiter } from '../../../server/index.js';
-import {
-  authReason,
-  checkTxn,
-  costOfPut,
-  costOfTxn,
-  isReadOnlyTxn,
-  isSerializableTxn,
-} from '../../../state-machine/index.js';
+import { authReason, checkTxn, costOfPut, costOfTxn, isReadOnlyTxn } from '../../../state-machine/index.js';
 import type { MethodHandler, ServerCall } from '../../../transport/index.js';
 import {
   CompactionRequest,
+  DeleteRangeRequest,
   DeleteRangeRequestView,
-  decodeTxnRequest,
+  decodeTxnRequestWithin,
   GuardedPutView,
+  PutRequest,
   PutRequestView,
   Reason,
   RequestKind,
+  RequestOp,
   type TxnRequest,
 } from '../../../wire/index.js';
 import { type ApiContext, admit, type ReadContext, refuse, refuseMalformed } from '../context.js';
@@ -27,9 +23,9 @@ import { propose } from '../propose.js';
 import { whenReadable } from '../when-readable.js';
 import { RangeMethod } from './range.js';
 import { rangeStreamService } from './range-stream.js';
-import { ReadQueue } from './read-queue.js';
-import { answerReadTxn } from './read-txn.js';
+import { readTxn } from './read-txn.js';
 import { withinQuota } from './within-quota.js';
+import { proposeSurveyed } from './write-txn.js';
 
 const putView = new PutRequestView();
 const guardedPutView = new GuardedPutView();
@@ -37,6 +33,10 @@ const deleteView = new DeleteRangeRequestView();
 
 function costOfView({ keyStart, keyEnd, valueStart, valueEnd }: PutRequestView): number {
   return costOfPut(keyEnd - keyStart, valueEnd - valueStart);
+}
+
+function txnOf(op: Partial<RequestOp>): TxnRequest {
+  return { compare: [], success: [RequestOp.create(op)], failure: [] };
 }
 
 function put(context: ApiContext, call: ServerCall, buf: Uint8Array, start: number, end: number): void {
@@ -47,7 +47,10 @@ function put(context: ApiContext, call: ServerCall, buf: Uint8Array, start: numb
   if (putView.ignoreValue && putView.valueEnd !== putView.valueStart)
     return refuse(call, Reason.VALUE_PROVIDED);
   if (putView.ignoreLease && putView.lease !== 0n) return refuse(call, Reason.LEASE_PROVIDED);
-  propose(context, call, RequestKind.PUT, buf, start, end);
+  if (!putView.prevKv && !putView.ignoreValue)
+    return propose(context, call, RequestKind.PUT, buf, start, end);
+  const body = buf.subarray(start, end);
+  proposeSurveyed(context, call, RequestKind.PUT, body, txnOf({ requestPut: PutRequest.decode(body) }));
 }
 
 function deleteRange(
@@ -60,40 +63,46 @@ function deleteRange(
   deleteView.decode(buf, start, end);
   if (!admit(context, call)) return;
   if (deleteView.keyEnd === deleteView.keyStart) return refuse(call, Reason.EMPTY_KEY);
-  propose(context, call, RequestKind.DELETE_RANGE, buf, start, end);
+  if (!deleteView.prevKv && deleteView.rangeEndEnd === deleteView.rangeEndStart)
+    return propose(context, call, RequestKind.DELETE_RANGE, buf, start, end);
+  const body = buf.subarray(start, end);
+  proposeSurveyed(
+    context,
+    call,
+    RequestKind.DELETE_RANGE,
+    body,
+    txnOf({ requestDeleteRange: DeleteRangeRequest.decode(body) }),
+  );
 }
 
-function txn(
-  context: ApiContext,
-  queue: ReadQueue,
-  call: ServerCall,
+/** Returns undefined if the transaction has so many compares and operations that they would not fit into memory. */
+export function decodeTxn(
+  { traffic }: ReadContext,
   buf: Uint8Array,
   start: number,
   end: number,
-): void {
-  if (context.options.maxTxnOps > 0 && guardedPutView.decode(buf, start, end)) {
+): TxnRequest | undefined {
+  return decodeTxnRequestWithin(buf, start, end, traffic.txnItemsMax);
+}
+
+function txn(context: ApiContext, call: ServerCall, buf: Uint8Array, start: number, end: number): void {
+  const guarded = guardedPutView;
+  if (context.options.maxTxnOps > 0 && guarded.decode(buf, start, end)) {
     // A transaction of this shape passes all static checks.
-    if (!admit(context, call) || !withinQuota(context, call, costOfView(guardedPutView.put))) return;
-    return propose(context, call, RequestKind.TXN, buf, start, end);
+    if (!admit(context, call) || !withinQuota(context, call, costOfView(guarded.put))) return;
+    const responseBytes =
+      guarded.readStart === end ? 0 : context.machine.store.lengthOf(buf, guarded.readStart, end);
+    return propose(context, call, RequestKind.TXN, buf, start, end, { cost: 0, responseBytes });
   }
-  const request = decodeTxnRequest(buf, start, end);
+  const request = decodeTxn(context, buf, start, end);
+  if (request === undefined) return refuse(call, Reason.TOO_MANY_OPS);
   if (!admit(context, call) || !withinQuota(context, call, costOfTxn(request))) return;
   const refusal = checkTxn(request, context.options.maxTxnOps);
   if (refusal !== undefined) return refuse(call, refusal);
-  if (isReadOnlyTxn(request)) return readTxn(context, queue, call, request);
-  if (context.machine.outlivesRanges(request))
-    return proposeWithRanges(context, call, request, buf.slice(start, end));
-  propose(context, call, RequestKind.TXN, buf, start, end);
-}
-
-export function readTxn(context: ReadContext, queue: ReadQueue, call: ServerCall, request: TxnRequest): void {
-  whenReadable(context, call, isSerializableTxn(request), (caller) => {
-    const { permissions } = context.machine;
-    const authRefusal = permissions.txn(caller, request) ?? permissions.upToDate(caller);
-    if (authRefusal !== undefined) refuse(call, authReason(authRefusal));
-    else if (!queue.isTurnOver) answerReadTxn(context, queue, call, request);
-    else queue.postpone(() => answerReadTxn(context, queue, call, request));
-  });
+  if (isReadOnlyTxn(request)) return readTxn(context, call, request, end - start);
+  const body = buf.subarray(start, end);
+  if (context.machine.outlivesRanges(request)) proposeWithRanges(context, call, request, body);
+  else proposeSurveyed(context, call, RequestKind.TXN, body, request);
 }
 
 /** Checks the ranges before proposing, because the other members would change the keys even if a range fails here. */
@@ -108,7 +117,7 @@ function proposeWithRanges(
     // Permissions are checked first, because the other error reveals the outcome of the compares.
     const refusal = authReason(machine.permissions.txn(caller, request)) ?? machine.checkTxn(request);
     if (refusal !== undefined) refuse(call, refusal);
-    else propose(context, call, RequestKind.TXN, body, 0, body.length);
+    else proposeSurveyed(context, call, RequestKind.TXN, body, request);
   });
 }
 
@@ -126,7 +135,7 @@ function compact(context: ApiContext, call: ServerCall, buf: Uint8Array, start: 
     },
     finish: (code, message) => call.finish(code, message),
   };
-  propose(context, call, RequestKind.COMPACTION, buf, start, end, waiter);
+  propose(context, call, RequestKind.COMPACTION, buf, start, end, { cost: 0, responseBytes: 0, waiter });
 }
 
 type Method = (context: ApiContext, call: ServerCall, buf: Uint8Array, start: number, end: number) => void;
@@ -145,13 +154,15 @@ function unary(context: ApiContext, method: Method): MethodHandler {
 }
 
 export function kvService(context: ApiContext): [string, MethodHandler][] {
-  const queue = new ReadQueue(context.member.clock);
-  const range = new RangeMethod(context, queue);
+  const range = new RangeMethod(context);
   return [
-    ['/etcdserverpb.KV/Range', unary(context, (_, ...request) => range.handle(...request))],
+    [
+      '/etcdserverpb.KV/Range',
+      unary(context, (_, call, buf, start, end) => range.handle(call, buf, start, end)),
+    ],
     ['/etcdserverpb.KV/Put', unary(context, put)],
     ['/etcdserverpb.KV/DeleteRange', unary(context, deleteRange)],
-    ['/etcdserverpb.KV/Txn', unary(context, (_, ...request) => txn(context, queue, ...request))],
+    ['/etcdserverpb.KV/Txn', unary(context, txn)],
     ['/etcdserverpb.KV/Compact', unary(context, compact)],
     ...rangeStreamService(context),
   ];

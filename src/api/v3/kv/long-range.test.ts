@@ -21,12 +21,15 @@ type Asked = Parameters<typeof range>[0];
 class Fixture extends ServiceFixture {
   readonly clock: ManualClock;
 
-  constructor(count: number) {
+  constructor(count: number, responseBytesMax?: number) {
     const clock = new ManualClock();
-    super((context) => {
-      Object.assign(context.member, { clock });
-      return kvService(context);
-    });
+    super(
+      (context) => {
+        Object.assign(context.member, { clock });
+        return kvService(context);
+      },
+      responseBytesMax === undefined ? {} : { responseBytesMax },
+    );
     this.clock = clock;
     this.member.readsAreLocal = true;
     for (let i = 0; i < count; i++) this.put(`k${String(i).padStart(5, '0')}`, 'v');
@@ -44,20 +47,22 @@ class Fixture extends ServiceFixture {
   /** Takes turns until the call is answered; returns how many. */
   turnsOf(call: FakeCall): number {
     let turns = 0;
-    for (; call.status === undefined; turns++) assert.ok(this.clock.runDeferred(), 'there is work left');
+    for (; call.status === undefined; turns++) {
+      assert.ok(turns < 10_000, 'the call is answered');
+      if (!this.clock.runDeferred()) this.clock.advance(2);
+    }
     return turns;
   }
 }
 
 test('a range or a transaction that the member has no memory for is refused, and names the limit', () => {
-  const fixture = new Fixture(1000);
-  Object.assign(fixture.context.options, { rangeBytesMax: 500_000, txnBytesMax: 100_000 });
+  const fixture = new Fixture(1000, 800_000);
   const [whole, part, txn] = [fixture.range({}), fixture.range({ limit: 400 }), new FakeCall()];
   const success = [rangeOp({ key: 'k', rangeEnd: 'l', limit: 400, serializable: true })];
   fixture.callWith(txn, '/etcdserverpb.KV/Txn', TxnRequest, TxnRequest.create({ success }));
   for (const call of [whole, part, txn]) fixture.turnsOf(call);
-  assert.match(JSON.stringify(whole.status), /larger than max .* 500000 bytes/);
-  assert.match(JSON.stringify(txn.status), /larger than max .* 100000 bytes/);
+  assert.match(JSON.stringify(whole.status), /larger than max .* 600000 bytes/);
+  assert.match(JSON.stringify(txn.status), /larger than max .* 200000 bytes/);
   assert.equal(part.answer(RangeResponse).kvs.length, 400);
 });
 

@@ -16,8 +16,18 @@ import {
   SortOrder,
   SortTarget,
 } from '../../../wire/index.js';
-import { type ApiContext, admit, emptyScratch, refuse, refuseMalformedMessage } from '../context.js';
-import { RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS } from '../limits.js';
+import { READ_BYTES_PER_COST, READ_COST, VISITS_PER_COST } from '../../fairness/limits.js';
+import type { Share } from '../../fairness/shares.js';
+import {
+  type ApiContext,
+  admit,
+  authRevisionOf,
+  emptyScratch,
+  refuse,
+  refuseMalformedMessage,
+  tooLongFor,
+} from '../context.js';
+import { RANGE_STREAM_CLAIM_BYTES, RANGE_STREAM_PIECE_BYTES, RANGE_STREAM_PIECE_VISITS } from '../limits.js';
 import { whenReadable } from '../when-readable.js';
 
 const CUSTOM_SORT: Refusal = {
@@ -28,9 +38,6 @@ const REVISION_FILTER: Refusal = {
   code: Status.UNIMPLEMENTED,
   message: 'RangeStream does not support revision filters',
 };
-
-/** Used instead of an auth revision. A read that began without auth fails once auth is enabled. */
-const WITHOUT_AUTH = -1;
 
 /** RangeStreamResponse.range_response. */
 const TAG_RANGE_RESPONSE = 0x0a;
@@ -60,21 +67,21 @@ class RangeStream {
   readonly #context: ApiContext;
   readonly #call: StreamCall;
   readonly #request: RangeRequest;
+  readonly #share: Share;
   /** The store's revision at the first piece, for the header. */
-  readonly #storeRevision: number;
+  #storeRevision = 0;
   /** The auth revision at which the permission was checked. */
   readonly #authRevision: number;
   /** Continues the range after the first piece. */
   #run: RangeRun | undefined;
   #isCongested = false;
 
-  constructor(context: ApiContext, call: StreamCall, request: RangeRequest) {
-    const { store, auth } = context.machine;
+  constructor(context: ApiContext, call: StreamCall, request: RangeRequest, share: Share) {
     this.#context = context;
     this.#call = call;
     this.#request = request;
-    this.#storeRevision = store.revision;
-    this.#authRevision = auth.enabled ? auth.revision : WITHOUT_AUTH;
+    this.#authRevision = authRevisionOf(context);
+    this.#share = share;
     call.onDrain = () => {
       if (!this.#isCongested) return;
       this.#isCongested = false;
@@ -86,13 +93,20 @@ class RangeStream {
   readonly work = (): void => {
     const call = this.#call;
     if (call.finished) return;
+    const { room, rangeBytesMax } = this.#context.traffic;
+    const heldBytes = this.#run?.heldBytes ?? 0;
+    const bytes = heldBytes + RANGE_STREAM_CLAIM_BYTES;
+    if (bytes > rangeBytesMax) return refuse(call, tooLongFor(rangeBytesMax));
+    if (!room.claim(call, bytes, heldBytes > 0))
+      return room.wait(this.#share, { call, bytes, mayGrow: heldBytes > 0, requestBytes: 0, run: this.work });
     const refusal = this.#sendPiece();
+    if (heldBytes === 0) room.release(call);
     if (refusal !== undefined) refuse(call, refusal);
     else if (!this.#isCongested && !call.finished) this.#schedule();
   };
 
   #schedule(): void {
-    this.#context.member.clock.defer(this.work);
+    this.#context.traffic.reads.continueLater(this.#call, this.#share, this.work);
   }
 
   #sendPiece(): Refusal | undefined {
@@ -110,6 +124,11 @@ class RangeStream {
       member.header.write(out, this.#storeRevision, machine.appliedTerm);
     }
     endLength(out, start);
+    this.#context.traffic.reads.spend(
+      this.#share,
+      READ_COST + out.len / READ_BYTES_PER_COST + page.visits / VISITS_PER_COST,
+    );
+    page.visits = 0;
     if (outcome !== undefined || !isEmpty) this.#isCongested = !this.#call.send(out.buf, 0, out.len);
     if (outcome !== undefined) this.#call.finish(Status.OK, '');
     return undefined;
@@ -120,6 +139,7 @@ class RangeStream {
     const run = this.#run;
     if (run === undefined) {
       fillQuery(query, this.#request);
+      this.#storeRevision = this.#context.machine.store.revision;
       this.#run = this.#context.machine.store.beginRange(query, page, out);
       return this.#run === undefined ? query : undefined;
     }
@@ -136,8 +156,12 @@ function begin(context: ApiContext, call: StreamCall, request: RangeRequest): vo
   whenReadable(context, call, request.serializable, (caller) => {
     const { auth, permissions } = context.machine;
     const authRefusal = auth.enabled ? authReason(permissions.range(caller, request)) : undefined;
-    if (authRefusal !== undefined) refuse(call, authRefusal);
-    else new RangeStream(context, call, request).work();
+    if (authRefusal !== undefined) return refuse(call, authRefusal);
+    const { shares, reads } = context.traffic;
+    const share = shares.of(call, caller?.user);
+    const stream = new RangeStream(context, call, request, share);
+    if (reads.admits(share, false)) stream.work();
+    else reads.postpone(call, share, request.key.length + request.rangeEnd.length, false, stream.work);
   });
 }
 

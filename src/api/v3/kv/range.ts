@@ -11,15 +11,19 @@ import {
   type SortTarget,
 } from '../../../mvcc/index.js';
 import { authReason, checkSort, endRange } from '../../../state-machine/index.js';
-import type { ByteWriter } from '../../../stdx/index.js';
+import { BLOCK_BYTES } from '../../../stdx/index.js';
 import type { ServerCall } from '../../../transport/index.js';
 import { RangeRequestView, Reason, type Refusal } from '../../../wire/index.js';
+import { READ_BYTES_PER_COST, READ_COST, VISITS_PER_COST } from '../../fairness/limits.js';
 import { knownCaller } from '../auth/credentials.js';
 import { admit, emptyScratch, type ReadContext, refuse } from '../context.js';
-import { KEY_VISIT_COST, RANGE_SLICED_ATTEMPTS, RANGE_START_BYTES, RANGE_START_VISITS } from '../limits.js';
+import { RANGE_SLICED_ATTEMPTS, RANGE_START_BYTES, RANGE_START_VISITS } from '../limits.js';
 import { whenReadable } from '../when-readable.js';
 import { LongRange } from './long-range.js';
-import type { ReadQueue } from './read-queue.js';
+import type { Reading } from './sliced-read.js';
+
+/** The revision and term in a response's header may be longer the next time. */
+const HEADER_GROWTH_BYTES = 16;
 
 const view = new RangeRequestView();
 const query = new RangeQuery();
@@ -56,13 +60,18 @@ function authRefusalOf(context: ReadContext, caller: Credentials | undefined): R
   return authReason(permissions.range(caller, { key, rangeEnd }));
 }
 
+/** A range that has been checked. */
+interface Asked extends Reading {
+  readonly buf: Uint8Array;
+  readonly from: number;
+  readonly caller: Credentials | undefined;
+}
+
 export class RangeMethod {
   readonly #context: ReadContext;
-  readonly #queue: ReadQueue;
 
-  constructor(context: ReadContext, queue: ReadQueue) {
+  constructor(context: ReadContext) {
     this.#context = context;
-    this.#queue = queue;
   }
 
   handle(call: ServerCall, buf: Uint8Array, from: number, end: number): void {
@@ -90,10 +99,7 @@ export class RangeMethod {
     });
   }
 
-  /**
-   * Serves the range in `view`, which `buf` holds. It is postponed if this iteration's budget is spent, unless it reads
-   * one key.
-   */
+  /** Serves the range in `view`, which `buf` holds. It is postponed if this iteration's budget is spent. */
   #answerInTurn(
     call: ServerCall,
     buf: Uint8Array,
@@ -101,64 +107,67 @@ export class RangeMethod {
     end: number,
     caller: Credentials | undefined,
   ): void {
-    if (view.rangeEndEnd === view.rangeEndStart || !this.#queue.isTurnOver) {
-      return this.#answer(call, buf, from, end, caller, 0);
-    }
-    this.#queue.postpone(this.#answerLater(call, buf, from, end, caller, 0));
+    const { shares, reads } = this.#context.traffic;
+    const share = shares.of(call, caller?.user);
+    const asked = { call, share, requestBytes: end - from, buf, from, caller };
+    const isOneKey = view.rangeEndEnd === view.rangeEndStart;
+    if (reads.admits(share, isOneKey)) this.#answer(asked, 0);
+    else reads.postpone(call, share, end - from, isOneKey, this.#answerLater(asked, 0));
   }
 
-  #answerLater(
-    call: ServerCall,
-    buf: Uint8Array,
-    from: number,
-    end: number,
-    caller: Credentials | undefined,
-    attempts: number,
-  ): () => void {
+  #answerLater(asked: Asked, attempts: number): () => void {
     return () => {
-      if (call.finished) return;
-      view.decode(buf, from, end);
-      this.#answer(call, buf, from, end, caller, attempts);
+      view.decode(asked.buf, asked.from, asked.from + asked.requestBytes);
+      this.#answer(asked, attempts);
     };
   }
 
-  /** `attempts` counts the earlier starts of this range. */
-  #answer(
-    call: ServerCall,
-    buf: Uint8Array,
-    from: number,
-    end: number,
-    caller: Credentials | undefined,
-    attempts: number,
-  ): void {
+  /** `attempts` counts the starts of this range that compactions have overtaken. */
+  #answer(asked: Asked, attempts: number): void {
     const context = this.#context;
-    const { machine } = context;
-    const authRefusal = machine.auth.enabled ? authRefusalOf(context, caller) : undefined;
+    const { machine, traffic } = context;
+    const { call, share } = asked;
+    const authRefusal = machine.auth.enabled ? authRefusalOf(context, asked.caller) : undefined;
     if (authRefusal !== undefined) return refuse(call, authRefusal);
     const scratch = emptyScratch(context);
     fillQuery();
     context.member.header.write(scratch, machine.store.revision, machine.appliedTerm);
-    const run = this.#begin(scratch, attempts);
-    if (run === undefined) {
-      const refusal = endRange(query, scratch);
-      if (refusal !== undefined) refuse(call, refusal);
-      else call.reply(scratch.buf, 0, scratch.len);
-      return;
-    }
-    const again = this.#answerLater(call, buf, from, end, caller, attempts + 1);
-    const parts = { context, queue: this.#queue, call, run, again };
-    this.#queue.add(new LongRange(parts, scratch.buf, scratch.len));
+    start.visits = 0;
+    const run = machine.store.beginRange(query, start, scratch);
+    traffic.reads.spend(
+      share,
+      READ_COST + scratch.len / READ_BYTES_PER_COST + start.visits / VISITS_PER_COST,
+    );
+    if (run !== undefined) return this.#continue(asked, attempts, run);
+    const refusal = endRange(query, scratch);
+    if (refusal !== undefined) refuse(call, refusal);
+    else if (traffic.room.maySend(call, scratch.len)) call.reply(scratch.buf, 0, scratch.len);
+    else this.#waitForMemory(asked, attempts, scratch.len, false);
   }
 
-  /** Appends the result of `query`, or its beginning. In that case it returns a run that continues the range. */
-  #begin(out: ByteWriter, attempts: number): RangeRun | undefined {
-    const { store } = this.#context.machine;
-    start.visits = 0;
-    let run: RangeRun | undefined;
-    // Continuous compactions must not keep a range from finishing.
-    if (attempts === RANGE_SLICED_ATTEMPTS) store.range(query, out);
-    else run = store.beginRange(query, start, out);
-    this.#queue.spend(out.len + start.visits * KEY_VISIT_COST);
-    return run;
+  /** The beginning of the response is in the scratch buffer. */
+  #continue(asked: Asked, attempts: number, run: RangeRun): void {
+    const { scratch, traffic } = this.#context;
+    const bytes = Math.max(BLOCK_BYTES, scratch.len + run.heldBytes);
+    if (!traffic.room.claim(asked.call, bytes, true))
+      return this.#waitForMemory(asked, attempts, bytes, true);
+    const range = new LongRange(this.#context, asked, scratch.view(), run, (isOvertaken) =>
+      this.#answerLater(asked, attempts + Number(isOvertaken)),
+    );
+    if (attempts >= RANGE_SLICED_ATTEMPTS) range.finishAtOnce();
+    else traffic.reads.add(range);
+  }
+
+  /** What has been read is dropped, and is read again when there is memory for it. */
+  #waitForMemory(asked: Asked, attempts: number, bytes: number, mayGrow: boolean): void {
+    const { call, share, requestBytes } = asked;
+    const run = this.#answerLater(asked, attempts);
+    this.#context.traffic.room.wait(share, {
+      call,
+      requestBytes,
+      bytes: bytes + HEADER_GROWTH_BYTES,
+      mayGrow,
+      run,
+    });
   }
 }

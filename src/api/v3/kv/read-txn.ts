@@ -1,115 +1,164 @@
 /**
  * Serves a read-only transaction. One that reads very many keys runs in slices, all at the revision at which it began.
  */
-import { Answer, atOnce, OVERTAKEN, type Slices } from '../../../state-machine/index.js';
+import type { Credentials } from '../../../auth/index.js';
+import {
+  Answer,
+  atOnce,
+  authReason,
+  isSerializableTxn,
+  OVERTAKEN,
+  type Slices,
+} from '../../../state-machine/index.js';
 import { ByteWriter } from '../../../stdx/index.js';
 import type { ServerCall } from '../../../transport/index.js';
-import { Reason, type Refusal, type TxnRequest } from '../../../wire/index.js';
+import type { Refusal, TxnRequest } from '../../../wire/index.js';
+import { READ_BYTES_PER_COST, READ_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.js';
+import { TXN_COPIES } from '../../fairness/traffic.js';
 import { emptyScratch, type ReadContext, refuse, tooLongFor } from '../context.js';
-import { ANSWER_BYTES_MAX, RANGE_SLICED_ATTEMPTS } from '../limits.js';
-import type { LongRead, ReadQueue } from './read-queue.js';
+import { RANGE_SLICED_ATTEMPTS, TXN_ITEM_BYTES, TXN_START_BYTES } from '../limits.js';
+import { whenReadable } from '../when-readable.js';
+import { type Reading, SlicedRead } from './sliced-read.js';
+import { surveyTxn } from './txn-survey.js';
 
 const OWN_BYTES = 4096;
 
-/** Used instead of an auth revision. A read that began without auth fails once auth is enabled. */
-const WITHOUT_AUTH = -1;
-
-/** True if it may look at more keys than it names. */
-function hasIntervals({ compare, success, failure }: TxnRequest): boolean {
-  return (
-    compare.some(({ rangeEnd }) => rangeEnd.length > 0) ||
-    success.some(({ requestRange }) => requestRange!.rangeEnd.length > 0) ||
-    failure.some(({ requestRange }) => requestRange!.rangeEnd.length > 0)
+export function readTxn(
+  context: ReadContext,
+  call: ServerCall,
+  request: TxnRequest,
+  requestBytes: number,
+): void {
+  whenReadable(context, call, isSerializableTxn(request), (caller) =>
+    readInTurn(context, call, caller, request, requestBytes, (answer) => call.replyPieces(answer.finish())),
   );
 }
 
-/** Serves the transaction or starts its first slice. The caller's permissions must have been checked. */
-export function answerReadTxn(
+/**
+ * Reads when the caller has its turn and there is memory. With `asWrite`, the permissions are those of that transaction,
+ * and the call goes on whatever the read's outcome is, unless the response is too large.
+ */
+export function readInTurn(
   context: ReadContext,
-  queue: ReadQueue,
   call: ServerCall,
+  caller: Credentials | undefined,
   request: TxnRequest,
+  requestBytes: number,
+  done: (answer: Answer, cost: number) => void,
+  asWrite?: TxnRequest,
 ): void {
-  if (call.finished) return;
-  if (hasIntervals(request)) {
-    const read = new LongTxn(context, call, request);
-    if (read.step()) queue.add(read);
-    queue.spend(read.firstBytes);
-    return;
-  }
+  const { traffic, machine } = context;
+  const share = traffic.shares.of(call, caller?.user);
+  const { items, hasIntervals } = surveyTxn(machine.store, request);
+  const reading = { call, share, requestBytes: requestBytes + items * TXN_ITEM_BYTES };
+  const begin = (): void => {
+    const { permissions } = machine;
+    const authRefusal =
+      permissions.txn(caller, asWrite ?? request) ?? (asWrite ? undefined : permissions.upToDate(caller));
+    if (authRefusal !== undefined && asWrite === undefined) return refuse(call, authReason(authRefusal));
+    // The size of a response must not be revealed to a caller who may not read it.
+    if (authRefusal !== undefined) return done(newAnswer(context), 0);
+    const { valueBytes } = surveyTxn(machine.store, request);
+    const isShort = !hasIntervals && asWrite === undefined && valueBytes <= SMALL_RESPONSE_BYTES;
+    const bytes = isShort
+      ? valueBytes
+      : Math.min(TXN_START_BYTES + reading.requestBytes, traffic.rangeBytesMax);
+    if (!(isShort ? traffic.room.maySend(call, bytes) : traffic.room.claim(call, bytes, true)))
+      return traffic.room.wait(share, {
+        call,
+        bytes,
+        mayGrow: !isShort,
+        requestBytes: reading.requestBytes,
+        run: begin,
+      });
+    if (isShort) return answerAtOnce(context, reading, request);
+    new LongTxn(context, reading, begin, request, done, asWrite !== undefined).begin();
+  };
+  if (traffic.reads.admits(share, !hasIntervals)) begin();
+  else traffic.reads.postpone(call, share, reading.requestBytes, !hasIntervals, begin);
+}
+
+function answerAtOnce(context: ReadContext, { call, share }: Reading, request: TxnRequest): void {
   const scratch = emptyScratch(context);
   const answer = newAnswer(context, scratch);
   const refusal = atOnce(context.machine.readTxn(request, answer));
-  queue.spend(scratch.len);
+  context.traffic.reads.spend(share, READ_COST + scratch.len / READ_BYTES_PER_COST);
   if (refusal !== undefined || !answer.fits()) refuse(call, refusal ?? tooLongFor(answer.bytesMax));
   else call.reply(scratch.buf, 0, scratch.len);
 }
 
-function newAnswer({ options }: ReadContext, out = new ByteWriter(OWN_BYTES)): Answer {
-  return new Answer(out, options.txnBytesMax ?? ANSWER_BYTES_MAX);
+function newAnswer({ traffic }: ReadContext, out = new ByteWriter(OWN_BYTES)): Answer {
+  return new Answer(out, traffic.txnBytesMax);
 }
 
-class LongTxn implements LongRead {
-  readonly #context: ReadContext;
-  readonly #call: ServerCall;
+class LongTxn extends SlicedRead {
   readonly #request: TxnRequest;
-  readonly #authRevision: number;
+  readonly #done: (answer: Answer, cost: number) => void;
+  readonly #isTrial: boolean;
   #attempts = 0;
-  #answer: Answer;
-  #work: Slices<Refusal | undefined>;
-  #compactedRevision: number;
+  #cost = 0;
+  #answer!: Answer;
+  #work!: Slices<Refusal | undefined>;
+  #compactedRevision = 0;
 
-  constructor(context: ReadContext, call: ServerCall, request: TxnRequest) {
-    this.#context = context;
-    this.#call = call;
+  constructor(
+    context: ReadContext,
+    reading: Reading,
+    restart: () => void,
+    request: TxnRequest,
+    done: (answer: Answer, cost: number) => void,
+    isTrial: boolean,
+  ) {
+    super(context, reading, restart);
     this.#request = request;
-    this.#authRevision = authRevisionOf(context);
-    this.#answer = newAnswer(context);
-    this.#work = context.machine.readTxn(request, this.#answer);
-    this.#compactedRevision = context.machine.store.compactedRevision;
+    this.#done = done;
+    this.#isTrial = isTrial;
+    this.#reset();
   }
 
-  /** Its cost so far. */
-  get firstBytes(): number {
-    return this.#answer.bytes;
+  /** Runs the first slice, which completes most transactions. */
+  begin(): void {
+    const { reads } = this.context.traffic;
+    if (this.step()) reads.add(this);
+    reads.spend(this.share, READ_COST + this.#cost);
   }
 
-  step(): boolean {
-    const call = this.#call;
-    if (call.finished) return false;
-    if (authRevisionOf(this.#context) !== this.#authRevision) {
-      refuse(call, Reason.AUTH_OLD_REVISION);
-      return false;
-    }
-    const { store } = this.#context.machine;
+  protected get heldBytes(): number {
+    return this.#answer.peakBytes * TXN_COPIES;
+  }
+
+  protected advance(): boolean {
+    const { store } = this.context.machine;
     if (store.compactedRevision !== this.#compactedRevision) return this.#beginAgain();
     store.slice.begin();
     const step = this.#work.next();
+    // A key of a slice takes about a microsecond.
+    this.#cost += store.slice.keys - store.slice.left;
+    if (!this.#answer.fits()) return this.refuse(tooLongFor(this.#answer.bytesMax));
     if (step.done !== true) return true;
     if (step.value === OVERTAKEN) return this.#beginAgain();
-    this.#end(step.value);
+    if (step.value !== undefined && !this.#isTrial) return this.refuse(step.value);
+    this.context.traffic.room.release(this.call);
+    this.#done(this.#answer, this.#cost);
+    return false;
+  }
+
+  /** A trial shows its caller nothing, and must not fail the write. */
+  protected override onAuthChanged(): false {
+    if (!this.#isTrial) return super.onAuthChanged();
+    this.restart();
     return false;
   }
 
   #beginAgain(): boolean {
-    const { machine } = this.#context;
-    this.#answer = newAnswer(this.#context);
-    this.#compactedRevision = machine.store.compactedRevision;
+    this.#reset();
+    return ++this.#attempts < RANGE_SLICED_ATTEMPTS || this.finishAtOnce();
+  }
+
+  #reset(): void {
+    const { machine } = this.context;
+    this.#answer = newAnswer(this.context);
     this.#work = machine.readTxn(this.#request, this.#answer);
-    // Continuous compactions must not keep the transaction from finishing.
-    if (++this.#attempts < RANGE_SLICED_ATTEMPTS) return true;
-    this.#end(atOnce(this.#work));
-    return false;
+    this.#compactedRevision = machine.store.compactedRevision;
   }
-
-  #end(refusal: Refusal | undefined): void {
-    const answer = this.#answer;
-    if (refusal !== undefined || !answer.fits()) refuse(this.#call, refusal ?? tooLongFor(answer.bytesMax));
-    else this.#call.replyPieces(answer.finish());
-  }
-}
-
-function authRevisionOf(context: ReadContext): number {
-  const { auth } = context.machine;
-  return auth.enabled ? auth.revision : WITHOUT_AUTH;
 }

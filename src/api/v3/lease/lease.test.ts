@@ -127,7 +127,8 @@ test('a grant is replicated with the id and time that the member chose, a revoca
 
 test('the time to live, of a lease and of none, or why it cannot be told', () => {
   const f = new LeaseFixture();
-  const ask = () => f.call('/etcdserverpb.Lease/LeaseTimeToLive', LeaseTimeToLiveRequest, { id: 5n });
+  const ask = () =>
+    f.call('/etcdserverpb.Lease/LeaseTimeToLive', LeaseTimeToLiveRequest, { id: 5n, keys: true });
   const calls = [ask(), ask(), ask()];
   f.leases.questions[0]!({
     ttl: 7,

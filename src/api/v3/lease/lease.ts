@@ -1,6 +1,8 @@
 /** etcdserverpb.Lease: keys that vanish unless someone keeps them alive. */
+
+import type { Credentials } from '../../../auth/index.js';
 import { authReason, LEASE_GRANT_COST } from '../../../state-machine/index.js';
-import { lengthOfPieces, type Piece } from '../../../stdx/index.js';
+import { lengthOfPieces } from '../../../stdx/index.js';
 import type { MethodHandler, ServerCall } from '../../../transport/index.js';
 import {
   LeaseGrantRequest,
@@ -12,11 +14,12 @@ import {
   RequestKind,
   type ResponseHeader,
 } from '../../../wire/index.js';
+import { READ_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.js';
 import { identify, refusalNow, whenTokenKnown } from '../auth/credentials.js';
-import { ANSWER_TOO_LONG, type ApiContext, admit, emptyScratch, refuse } from '../context.js';
+import { type ApiContext, admit, emptyScratch, refuse, tooLongFor } from '../context.js';
 import { withinQuota } from '../kv/within-quota.js';
 import { LeaderMonitor } from '../leader-monitor.js';
-import { ANSWER_BYTES_MAX } from '../limits.js';
+import { headerOf } from '../maintenance/maintenance.js';
 import { propose } from '../propose.js';
 import { replyWith, unaryMethod } from '../unary.js';
 import { KeepAliveStream } from './lease-keep-alive.js';
@@ -24,35 +27,50 @@ import { KeepAliveStream } from './lease-keep-alive.js';
 /** Keys up to this total size are copied into the response. */
 const COPIED_BYTES_MAX = 4096;
 
-/** Sends a response whose keys are already encoded. */
+/** The size that is assumed for a key until the keys have been collected. */
+const KEY_BYTES = 64;
+
+/** Answers with the keys of a lease, once there is memory for `bytes` of them. */
 function replyWithKeys(
   context: ApiContext,
   call: ServerCall,
-  answer: LeaseTimeToLiveResponse,
-  keys: readonly Piece[],
+  caller: Credentials | undefined,
+  id: bigint,
+  bytes: number,
 ): void {
-  const bytes = lengthOfPieces(keys);
-  const scratch = emptyScratch(context);
-  LeaseTimeToLiveResponse.encode(scratch, answer);
-  if (bytes <= COPIED_BYTES_MAX) {
+  const { room, shares, rangeBytesMax } = context.traffic;
+  const refusal = context.machine.permissions.readLeaseKeys(caller, id);
+  if (refusal !== undefined) return refuse(call, authReason(refusal));
+  const share = shares.of(call, caller?.user);
+  const waitFor = (needed: number): void =>
+    room.wait(share, {
+      call,
+      requestBytes: 0,
+      bytes: needed,
+      run: () => replyWithKeys(context, call, caller, id, needed),
+    });
+  if (bytes > SMALL_RESPONSE_BYTES && !room.claim(call, bytes)) return waitFor(bytes);
+  context.member.leases.timeToLive(id, true, (answer) => {
+    if (call.finished) return;
+    if ('message' in answer) return refuse(call, answer);
+    const { keys } = answer;
+    const keysBytes = lengthOfPieces(keys);
+    shares.charge(share, READ_COST + keysBytes / KEY_BYTES);
+    if (keysBytes > rangeBytesMax) return refuse(call, tooLongFor(rangeBytesMax, 'do without the keys'));
+    if (!room.maySend(call, keysBytes)) return waitFor(keysBytes);
+    const scratch = emptyScratch(context);
+    LeaseTimeToLiveResponse.encode(scratch, { header: headerOf(context), id, ...answer, keys: [] });
+    if (keysBytes > COPIED_BYTES_MAX)
+      return call.replyPieces([{ bytes: scratch.finish(), block: undefined }, ...keys]);
     for (const piece of keys) scratch.raw(piece.bytes);
     call.reply(scratch.buf, 0, scratch.len);
-  } else if (scratch.len + bytes > ANSWER_BYTES_MAX) {
-    refuse(call, ANSWER_TOO_LONG);
-  } else {
-    call.replyPieces([{ bytes: scratch.finish(), block: undefined }, ...keys]);
-  }
+  });
 }
 
 export function leaseService(context: ApiContext): [string, MethodHandler][] {
   const { member, machine } = context;
   const { permissions } = machine;
-  const header = (): ResponseHeader => ({
-    clusterId: member.options.clusterId,
-    memberId: member.options.memberId,
-    revision: machine.store.revision,
-    raftTerm: machine.appliedTerm,
-  });
+  const header = (): ResponseHeader => headerOf(context);
   const grant = unaryMethod(context, LeaseGrantRequest, (call, request) => {
     if (!withinQuota(context, call, LEASE_GRANT_COST)) return;
     const body = LeaseGrantRequest.toBytes(member.leases.prepareGrant(request));
@@ -69,12 +87,16 @@ export function leaseService(context: ApiContext): [string, MethodHandler][] {
   );
   const timeToLive = unaryMethod(context, LeaseTimeToLiveRequest, (call, { id, keys }) => {
     identify(context, call, (caller) => {
-      const refusal = keys ? permissions.readLeaseKeys(caller, id) : permissions.anyUser(caller);
+      if (keys) {
+        const { rangeBytesMax } = context.traffic;
+        const bytes = Math.min((machine.lessor.get(id)?.items.size ?? 0) * KEY_BYTES, rangeBytesMax);
+        return replyWithKeys(context, call, caller, id, bytes);
+      }
+      const refusal = permissions.anyUser(caller);
       if (refusal !== undefined) return refuse(call, authReason(refusal));
-      member.leases.timeToLive(id, keys, (answer) => {
-        if (call.finished) return;
+      member.leases.timeToLive(id, false, (answer) => {
         if ('message' in answer) refuse(call, answer);
-        else replyWithKeys(context, call, { header: header(), id, ...answer, keys: [] }, answer.keys);
+        else replyWith(context, call, LeaseTimeToLiveResponse, { header: header(), id, ...answer, keys: [] });
       });
     });
   });

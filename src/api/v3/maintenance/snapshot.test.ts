@@ -139,6 +139,7 @@ async function service(isRoot: boolean) {
   const maintenance = { commitBackend: mock.fn() };
   const context = {
     log: { log: () => {} },
+    traffic: { room: { bytesMax: Number.POSITIVE_INFINITY } },
     member: { clock, maintenance, counters: new MemberCounters(), hasLeader: true, isLearner: true },
     machine: {
       appliedIndex: 5,

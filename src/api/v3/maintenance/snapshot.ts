@@ -6,7 +6,7 @@ import type { MethodHandler, StreamCall } from '../../../transport/index.js';
 import { Reason, SnapshotRequest } from '../../../wire/index.js';
 import { identify, refusalOf } from '../auth/credentials.js';
 import { type ApiContext, admit, refuse, refuseMalformedMessage } from '../context.js';
-import { SNAPSHOT_STREAMS_MAX, SNAPSHOT_VIEW_POLL_MS } from '../limits.js';
+import { RESPONSE_BYTES_PER_SNAPSHOT, SNAPSHOT_STREAMS_MAX, SNAPSHOT_VIEW_POLL_MS } from '../limits.js';
 import { type Digest, SnapshotStream } from './snapshot-stream.js';
 
 export interface SnapshotServiceParts {
@@ -59,7 +59,11 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
       identify(context, call, (caller) => {
         const refusal = refusalOf(context, caller, 'root');
         if (refusal !== undefined) return refuse(call, refusal);
-        if (streams >= SNAPSHOT_STREAMS_MAX) return refuse(call, Reason.TOO_MANY_REQUESTS);
+        if (
+          streams >=
+          Math.min(SNAPSHOT_STREAMS_MAX, context.traffic.room.bytesMax / RESPONSE_BYTES_PER_SNAPSHOT)
+        )
+          return refuse(call, Reason.TOO_MANY_REQUESTS);
         streams++;
         context.member.maintenance.commitBackend();
         begin(call, context.machine.appliedIndex);

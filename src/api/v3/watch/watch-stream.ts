@@ -13,14 +13,16 @@ import type {
 } from '../../../mvcc/index.js';
 import { EVENT_DELETE, EVENT_PUT } from '../../../mvcc/index.js';
 import type { Clock, Random, Timer } from '../../../platform/index.js';
-import { compareBytes, copyOf, lengthOfPieces, MalformedError } from '../../../stdx/index.js';
+import { compareBytes, copyOf, MalformedError } from '../../../stdx/index.js';
 import type { StreamCall } from '../../../transport/index.js';
 import { Status } from '../../../transport/index.js';
 import type { WatchCreateRequest } from '../../../wire/index.js';
 import { FilterType } from '../../../wire/index.js';
-import { ANSWER_TOO_LONG, refuse } from '../context.js';
+import type { Traffic } from '../../fairness/traffic.js';
+import { refuse, tooLongFor } from '../context.js';
 import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.js';
-import { ANSWER_BYTES_MAX, WATCH_QUEUE_BYTES_HIGH } from '../limits.js';
+import { WATCH_QUEUE_BYTES_HIGH } from '../limits.js';
+import { WatchMemory } from './watch-memory.js';
 import { decodeWatchRequest } from './watch-request.js';
 import type { WatchResponses } from './watch-response.js';
 import { encodeWatchIdField } from './watch-response.js';
@@ -38,6 +40,8 @@ export interface WatchStreamParts {
   readonly store: WatchableStore;
   readonly responses: WatchResponses;
   readonly clock: Clock;
+  readonly traffic: Traffic;
+  readonly userOf: (call: StreamCall) => string | undefined;
   readonly random: Random;
   readonly leaderMonitor: LeaderMonitor;
   /** Between the progress responses of a stream; up to a tenth is added, so that streams do not all tick together. */
@@ -88,6 +92,7 @@ class StreamWatcher implements WatchSink {
 export class WatchStream implements WatchReader, LeaderDependent {
   readonly #call: StreamCall;
   readonly #parts: WatchStreamParts;
+  readonly #memory: WatchMemory;
   readonly #watchers = new Map<bigint, StreamWatcher>();
   #nextId = 0n;
   #ready = true;
@@ -101,6 +106,8 @@ export class WatchStream implements WatchReader, LeaderDependent {
   constructor(call: StreamCall, parts: WatchStreamParts) {
     this.#call = call;
     this.#parts = parts;
+    const share = parts.traffic.shares.of(call, parts.userOf(call));
+    this.#memory = new WatchMemory(call, share, parts, () => this.ready && parts.store.resume(this));
     this.#lastTickAt = parts.clock.now();
     this.#progressPeriodMs = parts.progressNotifyMs * (1 + parts.random.float() / 10);
     call.queueBytesHigh = WATCH_QUEUE_BYTES_HIGH;
@@ -113,7 +120,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
   }
 
   get ready(): boolean {
-    return this.#ready;
+    return this.#ready && !this.#memory.isWaiting;
   }
 
   get remoteAddress(): string {
@@ -136,6 +143,15 @@ export class WatchStream implements WatchReader, LeaderDependent {
   sendEvents(watcher: StreamWatcher, revision: number, events: EventPieces): void {
     const { responses } = this.#parts;
     this.#sent(responses.events(this.#call, watcher.idField, revision, events, watcher.mayFragment));
+    this.#memory.noteSent();
+  }
+
+  admits(bytes: number): boolean {
+    const { rangeBytesMax } = this.#parts.traffic;
+    if (bytes <= rangeBytesMax) return this.#memory.admits(bytes);
+    this.#end();
+    refuse(this.#call, tooLongFor(rangeBytesMax, 'watch fewer keys, or do without prev_kv'));
+    return false;
   }
 
   get partBytes(): number {
@@ -143,12 +159,8 @@ export class WatchStream implements WatchReader, LeaderDependent {
   }
 
   sendLongEvents(watcher: StreamWatcher, revision: number, events: LongEvents): void {
-    if (events.parts.some((part) => lengthOfPieces(part) > ANSWER_BYTES_MAX)) {
-      this.#end();
-      refuse(this.#call, ANSWER_TOO_LONG);
-      return;
-    }
     this.#sent(this.#parts.responses.longEvents(this.#call, watcher.idField, revision, events));
+    this.#memory.noteSent();
   }
 
   /** The watcher stays registered: until its client cancels it, it is one that has not caught up. */
@@ -274,7 +286,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
   #onDrain(): void {
     if (this.#ready || this.#ended) return;
     this.#ready = true;
-    this.#parts.store.resume(this);
+    if (this.ready) this.#parts.store.resume(this);
     this.#call.resume();
   }
 
@@ -283,6 +295,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     this.#ended = true;
     this.#ready = false;
     this.#progressTimer?.cancel();
+    this.#memory.release();
     this.#parts.leaderMonitor.remove(this);
     for (const watcher of this.#watchers.values()) this.#parts.store.cancel(watcher.watcher!);
     this.#watchers.clear();

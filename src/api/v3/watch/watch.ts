@@ -2,7 +2,7 @@
 import type { WatchableStore } from '../../../mvcc/index.js';
 import type { Clock, Random } from '../../../platform/index.js';
 import type { MethodHandler } from '../../../transport/index.js';
-import { watchRefusal, whenTokenKnown } from '../auth/credentials.js';
+import { knownCaller, watchRefusal, whenTokenKnown } from '../auth/credentials.js';
 import { type ApiContext, admit } from '../context.js';
 import { LeaderMonitor } from '../leader-monitor.js';
 import { WatchResponses } from './watch-response.js';
@@ -40,6 +40,8 @@ export function watchService(
       options.times,
     ),
     clock,
+    traffic: context.traffic,
+    userOf: (call) => (machine.auth.enabled ? knownCaller(context, call)?.user : undefined),
     random,
     leaderMonitor:
       options.leaderMonitor ?? new LeaderMonitor(clock, () => member.hasLeader, config.electionMs),

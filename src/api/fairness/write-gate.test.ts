@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type FakeClient, TrafficFixture } from '../../../tests/support/api/traffic-fixture.js';
+import type { Waiter } from '../../server/index.js';
+import { PROTECTED_WRITE_LOAD_MIN, WRITE_COST, WRITE_LOAD_MAX, WRITE_WAIT_MS_MAX } from './limits.js';
+
+const WIDE = WRITE_LOAD_MAX / WRITE_COST;
+
+function setUp() {
+  const fixture = new TrafficFixture();
+  const { writes } = fixture.traffic;
+  const proposed: Waiter[] = [];
+  const write = ({ share, call: newCall }: FakeClient, count = 1) =>
+    Array.from({ length: count }, () => {
+      const call = newCall();
+      const pass = (): void => void proposed.push(writes.pass(call, share, WRITE_COST));
+      if (writes.admits(share, WRITE_COST)) pass();
+      else writes.wait(call, share, 100, pass);
+      return call;
+    });
+  /** Answers all that are proposed after `ms`, and returns how many are proposed then. */
+  const answerAfter = (ms: number): number => {
+    fixture.clock.advance(ms);
+    for (const waiter of proposed.splice(0)) waiter.reply(new Uint8Array(0), 0, 0);
+    fixture.clock.runDeferred();
+    return proposed.length;
+  };
+  return { fixture, proposed, write, answerAfter };
+}
+
+test('a single client has thousands of writes in progress, and the rest follow', () => {
+  const { fixture, proposed, write, answerAfter } = setUp();
+  const calls = write(fixture.client(), WIDE + 5);
+  assert.deepEqual([proposed.length, answerAfter(1), answerAfter(1)], [WIDE, 5, 0]);
+  assert.ok(calls.every(({ status }) => status === '0'));
+});
+
+test('a light client passes the queue, and narrows the gate to what the latency needs', () => {
+  const { fixture, proposed, write, answerAfter } = setUp();
+  const [heavy, light] = [fixture.client(), fixture.client()];
+  for (let period = 0; period < 3; period++) fixture.load(heavy);
+  write(heavy, 2 * WIDE);
+  write(light);
+  assert.equal(proposed.length, WIDE + 1);
+  assert.equal(answerAfter(1), PROTECTED_WRITE_LOAD_MIN / WRITE_COST);
+  assert.deepEqual([40, 40, 40, 40, 40].map(answerAfter), [200, 400, 800, 1000, 1000]);
+  assert.equal(answerAfter(1), PROTECTED_WRITE_LOAD_MIN / WRITE_COST);
+});
+
+test('a slow disk narrows the gate for everybody', () => {
+  const { fixture, write, answerAfter } = setUp();
+  write(fixture.client(), 2 * WIDE);
+  assert.deepEqual([answerAfter(1000), answerAfter(1000)], [WIDE / 2, WIDE / 4]);
+});
+
+test('a write that waits too long is never proposed, and times out if there is no leader', () => {
+  for (const [hasLeader, status] of [
+    [true, '2 etcdserver: too many requests'],
+    [false, '14 etcdserver: request timed out'],
+  ] as const) {
+    const { fixture, write, answerAfter } = setUp();
+    fixture.hasLeader = hasLeader;
+    const last = write(fixture.client(), WIDE + 1).at(-1)!;
+    assert.deepEqual([answerAfter(WRITE_WAIT_MS_MAX + 500), last.status], [0, status]);
+  }
+});

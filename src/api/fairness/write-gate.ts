@@ -1,0 +1,146 @@
+/**
+ * Limits the cost of the writes between their proposal and their response, because each new write waits for all of them.
+ * The limit is wide while the clients are alike, and narrow while a light client is active beside heavy ones.
+ */
+import type { Clock } from '../../platform/index.js';
+import type { Waiter } from '../../server/index.js';
+import type { Piece } from '../../stdx/index.js';
+import type { ServerCall } from '../../transport/index.js';
+import { Reason } from '../../wire/index.js';
+import { FairQueue } from './fair-queue.js';
+import {
+  LIGHT_WRITE_LOAD_MAX,
+  PROTECTED_LATENCY_SHARE,
+  PROTECTED_WRITE_LOAD_MIN,
+  WRITE_LATENCY_MS_MAX,
+  WRITE_LOAD_MAX,
+  WRITE_WAIT_MS_MAX,
+  WRITTEN_BYTES_PER_COST,
+} from './limits.js';
+import type { ResponseRoom } from './response-room.js';
+import type { Share, Shares } from './shares.js';
+
+export interface WriteGateParts {
+  readonly clock: Clock;
+  readonly shares: Shares;
+  readonly room: ResponseRoom;
+  /** The most bytes of requests that may wait. Half as many may be in progress. */
+  readonly requestBytesMax: number;
+  readonly hasLeader: () => boolean;
+}
+
+/** A write that has passed the gate. */
+class Passed implements Waiter {
+  readonly #gate: WriteGate;
+  readonly call: ServerCall;
+  readonly share: Share;
+  readonly cost: number;
+
+  constructor(gate: WriteGate, call: ServerCall, share: Share, cost: number) {
+    this.#gate = gate;
+    this.call = call;
+    this.share = share;
+    this.cost = cost;
+  }
+
+  get finished(): boolean {
+    return this.call.finished;
+  }
+
+  reply(message: Uint8Array, start: number, end: number): void {
+    if (this.#gate.leave(this, end - start)) this.call.reply(message, start, end);
+  }
+
+  replyPieces(pieces: readonly Piece[]): void {
+    const bytes = pieces.reduce((sum, piece) => sum + piece.bytes.length, 0);
+    if (this.#gate.leave(this, bytes)) this.call.replyPieces(pieces);
+  }
+
+  finish(code: number, message: string): void {
+    this.#gate.leave(this, 0);
+    this.call.finish(code, message);
+  }
+}
+
+export class WriteGate {
+  readonly #parts: WriteGateParts;
+  readonly #queue: FairQueue;
+  readonly #loadMax: number;
+  /** The wide limit, which shrinks while writes are slow, and the narrow one. */
+  #wide: number;
+  #narrow = PROTECTED_WRITE_LOAD_MIN;
+  #load = 0;
+  /** The one write whose latency is being measured, and when it passed. */
+  #timed: Passed | undefined;
+  #timedAt = 0;
+  #isScheduled = false;
+
+  constructor(parts: WriteGateParts) {
+    const { clock, shares, requestBytesMax: bytesMax } = parts;
+    this.#parts = parts;
+    this.#loadMax = Math.min(WRITE_LOAD_MAX, bytesMax / 2 / WRITTEN_BYTES_PER_COST);
+    this.#wide = this.#loadMax;
+    // Without a leader another member may do better, and this error makes clients try one.
+    const lateRefusal = () => (parts.hasLeader() ? Reason.TOO_MANY_REQUESTS : Reason.TIMEOUT);
+    const waiting = { waitMsMax: WRITE_WAIT_MS_MAX, isPatient: false, lateRefusal };
+    this.#queue = new FairQueue({ clock, shares, bytesMax, ...waiting });
+  }
+
+  get waitingCount(): number {
+    return this.#queue.count;
+  }
+
+  /** Counts a write, and returns whether it may {@link pass} now. Otherwise it must {@link wait}. */
+  admits(share: Share, cost: number): boolean {
+    const isLight = this.#parts.shares.noteRequest(share);
+    if (this.#queue.count === 0 && this.#hasRoom()) return true;
+    return isLight && share.writeLoad + cost <= LIGHT_WRITE_LOAD_MAX && !this.#queue.has(share);
+  }
+
+  /** `cost` must be a whole number. Returns the waiter for the proposal. */
+  pass(call: ServerCall, share: Share, cost: number): Waiter {
+    const passed = new Passed(this, call, share, cost);
+    this.#load += cost;
+    share.writeLoad += cost;
+    this.#parts.shares.charge(share, cost);
+    if (this.#timed === undefined && this.#load >= PROTECTED_WRITE_LOAD_MIN) {
+      this.#timed = passed;
+      this.#timedAt = this.#parts.clock.now();
+    }
+    return passed;
+  }
+
+  /** Calls `run`, which must {@link pass}, when it is the write's turn. */
+  wait(call: ServerCall, share: Share, requestBytes: number, run: () => void): void {
+    this.#queue.add(share, { call, requestBytes, run });
+  }
+
+  /** Ends a write. Returns false if its response had to be dropped for lack of memory. */
+  leave(passed: Passed, responseBytes: number): boolean {
+    const { call, share, cost } = passed;
+    this.#load -= cost;
+    share.writeLoad -= cost;
+    if (passed === this.#timed) this.#noteLatency(this.#parts.clock.now() - this.#timedAt);
+    if (this.#queue.count > 0 && !this.#isScheduled) {
+      this.#isScheduled = true;
+      this.#parts.clock.defer(this.#serve);
+    }
+    return this.#parts.room.endWrite(call, responseBytes);
+  }
+
+  #noteLatency(ms: number): void {
+    this.#timed = undefined;
+    const wide = ms > WRITE_LATENCY_MS_MAX ? this.#wide / 2 : this.#wide * 1.25;
+    this.#wide = Math.min(this.#loadMax, Math.max(PROTECTED_WRITE_LOAD_MIN, wide));
+    const narrow = Math.min(ms * 1000 * PROTECTED_LATENCY_SHARE, 2 * this.#narrow, this.#wide);
+    this.#narrow = Math.max(PROTECTED_WRITE_LOAD_MIN, narrow);
+  }
+
+  readonly #hasRoom = (): boolean =>
+    this.#load < (this.#parts.shares.isProtecting ? this.#narrow : this.#wide);
+
+  readonly #serve = (): void => {
+    this.#isScheduled = false;
+    this.#queue.serve(this.#hasRoom);
+  };
+}

@@ -1,0 +1,77 @@
+/** Finds out what a transaction will read, before it is run. */
+import type { Store } from '../../../mvcc/index.js';
+import { compareBytes, type KeySpan, spanOfRange } from '../../../stdx/index.js';
+import { RangeRequest, RequestOp, type TxnRequest } from '../../../wire/index.js';
+
+export interface TxnSurvey {
+  /** Compares and operations, in all branches. */
+  items: number;
+  /** True if it may read more keys than it names, or old revisions. The bytes of those are not counted below. */
+  hasIntervals: boolean;
+  deletedRanges: number;
+  /** The current size of the KeyValues that it may return, in all branches. */
+  valueBytes: number;
+  /** The size of the values that it may write again without sending them. */
+  keptBytes: number;
+}
+
+export function surveyTxn(store: Store, request: TxnRequest): TxnSurvey {
+  const survey = { items: 0, hasIntervals: false, deletedRanges: 0, valueBytes: 0, keptBytes: 0 };
+  addTxn(store, request, survey);
+  return survey;
+}
+
+function addTxn(store: Store, { compare, success, failure }: TxnRequest, survey: TxnSurvey): void {
+  survey.items += compare.length + success.length + failure.length;
+  for (const { rangeEnd } of compare) survey.hasIntervals ||= rangeEnd.length > 0;
+  for (const op of success) addOp(store, op, survey);
+  for (const op of failure) addOp(store, op, survey);
+}
+
+function addOp(store: Store, op: RequestOp, survey: TxnSurvey): void {
+  const { requestRange: range, requestPut: put, requestDeleteRange: deletion, requestTxn } = op;
+  if (requestTxn !== undefined) return addTxn(store, requestTxn, survey);
+  if (deletion !== undefined && deletion.rangeEnd.length > 0) survey.deletedRanges++;
+  if (put?.ignoreValue === true) survey.keptBytes += store.lengthOf(put.key, 0, put.key.length);
+  const read = range ?? ((put ?? deletion)?.prevKv === true ? (put ?? deletion) : undefined);
+  if (read === undefined) return;
+  if (((range ?? deletion)?.rangeEnd.length ?? 0) > 0 || (range?.revision ?? 0) > 0)
+    survey.hasIntervals = true;
+  else survey.valueBytes += store.lengthOf(read.key, 0, read.key.length);
+}
+
+/** Returns a transaction that changes nothing, and whose response is about as large. */
+export function readsOf({ compare, success, failure }: TxnRequest): TxnRequest {
+  return { compare, success: readsOfBranch(success), failure: readsOfBranch(failure) };
+}
+
+/** Leaves out the ranges of keys that an earlier operation has deleted. */
+function readsOfBranch(ops: readonly RequestOp[]): RequestOp[] {
+  const deleted: KeySpan[] = [];
+  const isGone = ({ requestRange: range }: RequestOp): boolean => {
+    if (range === undefined || range.revision > 0) return false;
+    const span = spanOfRange(range.key, range.rangeEnd);
+    return deleted.some((outer) => covers(outer, span));
+  };
+  return ops.flatMap((op) => {
+    const reads = readOf(op).filter((read) => !isGone(read));
+    const { requestDeleteRange: deletion } = op;
+    if (deletion !== undefined) deleted.push(spanOfRange(deletion.key, deletion.rangeEnd));
+    return reads;
+  });
+}
+
+function covers({ start, end }: KeySpan, inner: KeySpan): boolean {
+  const endsInside = end === undefined || (inner.end !== undefined && compareBytes(inner.end, end) <= 0);
+  return endsInside && compareBytes(start, inner.start) <= 0;
+}
+
+function readOf(op: RequestOp): RequestOp[] {
+  const { requestPut: put, requestDeleteRange: deletion, requestTxn } = op;
+  if (requestTxn !== undefined) return [RequestOp.create({ requestTxn: readsOf(requestTxn) })];
+  const write = put ?? deletion;
+  if (write === undefined) return [op];
+  if (!write.prevKv) return [];
+  const range = RangeRequest.create({ key: write.key, ...(deletion && { rangeEnd: deletion.rangeEnd }) });
+  return [RequestOp.create({ requestRange: range })];
+}

@@ -1,0 +1,50 @@
+/**
+ * Proposes a transaction that writes. Once it is in the log it cannot be refused, so its cost and the size of its
+ * response are determined first. If it reads ranges, that takes a trial of its reads.
+ */
+import type { ServerCall } from '../../../transport/index.js';
+import type { RequestKind, TxnRequest } from '../../../wire/index.js';
+import { RANGE_DELETE_COST, WRITE_COST, WRITTEN_BYTES_PER_COST } from '../../fairness/limits.js';
+import { identify } from '../auth/credentials.js';
+import { type ApiContext, refuse, tooLongFor } from '../context.js';
+import { propose } from '../propose.js';
+import { readInTurn } from './read-txn.js';
+import { readsOf, surveyTxn } from './txn-survey.js';
+
+/** A value that is written again is also copied for the watchers, on every member. */
+const KEPT_VALUE_COPIES = 2;
+
+/** `body` is the request of that `kind`, and `request` is a transaction with the same effect. */
+export function proposeSurveyed(
+  context: ApiContext,
+  call: ServerCall,
+  kind: RequestKind,
+  body: Uint8Array,
+  request: TxnRequest,
+): void {
+  const { items, hasIntervals, deletedRanges, valueBytes, keptBytes } = surveyTxn(
+    context.machine.store,
+    request,
+  );
+  const cost =
+    (items * WRITE_COST) / 4 + deletedRanges * RANGE_DELETE_COST + keptBytes / WRITTEN_BYTES_PER_COST;
+  const { txnBytesMax } = context.traffic;
+  const go = (responseBytes: number, readCost: number): void =>
+    propose(context, call, kind, body, 0, body.length, { cost: cost + readCost, responseBytes });
+  // The sum over both branches may be too high, and the caller may lack the permission to learn it.
+  if (!hasIntervals && valueBytes + keptBytes * KEPT_VALUE_COPIES <= txnBytesMax) return go(valueBytes, 0);
+  identify(context, call, (caller) => {
+    const isAllowed = context.machine.permissions.txn(caller, request) === undefined;
+    if (!isAllowed) return go(0, 0);
+    if (keptBytes * KEPT_VALUE_COPIES > txnBytesMax) return refuse(call, tooLongFor(txnBytesMax));
+    readInTurn(
+      context,
+      call,
+      caller,
+      readsOf(request),
+      body.length,
+      (answer, readCost) => go(answer.bytes, readCost),
+      request,
+    );
+  });
+}

@@ -1,0 +1,14 @@
+/** Sizes the gates in front of the services by the memory that this process has. */
+import { Traffic } from '../api/index.js';
+import { requestBytesMax, responseBytesMax } from '../node/memory-limit.js';
+import type { Intake } from '../transport/index.js';
+import { Reason } from '../wire/index.js';
+
+export function newTraffic(member: ConstructorParameters<typeof Traffic>[0]): Traffic {
+  return new Traffic(member, { requestBytesMax: requestBytesMax(), responseBytesMax: responseBytesMax() });
+}
+
+/** A large request counts until it is answered, so this has room for those that arrive and for those that wait. */
+export function newIntake(): Intake {
+  return { heldBytes: 0, bytesMax: requestBytesMax() * 1.5, refusal: Reason.TOO_MANY_REQUESTS };
+}

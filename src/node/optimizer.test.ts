@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { test } from 'node:test';
+import { OptimizerNeed } from './optimizer.js';
+
+test('the optimizer is needed while the process is busy, and for good once it has worked long enough', () => {
+  const need = new OptimizerNeed(500, 0);
+  const states = [
+    [600, 100],
+    [900, 1000],
+    [1800, 2000],
+    [1900, 3000],
+    [10_500, 600_000],
+    [10_500, 700_000],
+  ].map(([cpuMs, atMs]) => {
+    need.note(cpuMs!, atMs!);
+    return need.isNeeded;
+  });
+  assert.deepEqual([states, need.isFinal], [[false, false, true, false, true, true], true]);
+});
+
+test('this V8 optimizes nothing after the call, and does again under load', () => {
+  const program = `
+    import { postponeOptimizer } from '${new URL('./optimizer.js', import.meta.url).href}';
+    // V8 14 has dropped a lower bit of the status.
+    const OPTIMIZED = parseInt(process.versions.v8) < 14 ? 16 : 8;
+    const becomesOptimized = (step) => {
+      let sum = 0;
+      for (let i = 0; i < 200_000; i++) sum = step(sum, i);
+      return (%GetOptimizationStatus(step) & OPTIMIZED) !== 0;
+    };
+    let cpuMs = 0;
+    process.cpuUsage = () => ({ user: cpuMs * 1000, system: 0 });
+    postponeOptimizer();
+    console.log(becomesOptimized((a, b) => (a + b) | 0));
+    cpuMs = 60_000;
+    await new Promise((resolve) => setTimeout(resolve, 600));
+    gc();
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    console.log(becomesOptimized((a, b) => a ^ b));`;
+  const flags = [
+    '--allow-natives-syntax',
+    '--no-concurrent-recompilation',
+    '--no-use-osr',
+    '--no-turbo-inlining',
+    '--no-maglev',
+    '--expose-gc',
+  ];
+  const { stdout, stderr } = spawnSync(
+    process.execPath,
+    [...flags, '--input-type=module', '--eval', program],
+    { encoding: 'utf8' },
+  );
+  assert.deepEqual([stdout, stderr], ['false\ntrue\n', '']);
+});

@@ -1,0 +1,39 @@
+/** A server connection as the services and the count of unsent bytes see it. */
+import type { Http2Connection } from '../http2/connection.js';
+import type { Outlet, UnsentBytes } from '../unsent-bytes.js';
+import type { CallSource } from './call.js';
+import type { RequestHead } from './request-head.js';
+import type { GrpcServerCall } from './server-call.js';
+
+/** Shorter responses that need not wait are not reported. The connection's own buffer limits them. */
+const REPORTED_BYTES_MIN = 16_384;
+
+export class ConnectionSource implements CallSource, Outlet {
+  readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
+  readonly #unsent: UnsentBytes | undefined;
+
+  constructor(connection: Http2Connection<GrpcServerCall, RequestHead>, unsent: UnsentBytes | undefined) {
+    this.#connection = connection;
+    this.#unsent = unsent;
+  }
+
+  get unsentBytes(): number {
+    return this.#connection.closed ? 0 : this.#connection.sender.heldBytes;
+  }
+
+  withhold(bytes: number): void {
+    if (!this.#connection.closed) this.#connection.withhold(bytes);
+  }
+
+  evict(): void {
+    this.#connection.destroy('the client does not read its responses, and memory is short');
+  }
+
+  noteSent(call: GrpcServerCall, bytes: number): void {
+    if (bytes >= REPORTED_BYTES_MIN || call.queue !== undefined) this.#unsent?.add(this, bytes);
+  }
+
+  close(): void {
+    this.#unsent?.forget(this);
+  }
+}
