@@ -1,7 +1,9 @@
 /**
- * The CPU time and memory of real etcd and of Quoin below a real kube-apiserver, with TLS. Each round starts both anew.
+ * The CPU time and memory of real etcd and of Quoin below a real kube-apiserver, with TLS. Each round starts both anew,
+ * each with its own API server. The requests alternate between the two, so both see the same machine.
  *
- * usage: npm run bench:api-server -- [--kube-apiserver PATH] [--etcd PATH] [--quoin PATH] [--rounds 3] [--seconds 20] [--json FILE]
+ * usage: npm run bench:api-server -- [--kube-apiserver PATH] [--etcd PATH] [--quoin PATH] [--rounds 3] [--seconds 60]
+ *        [--json FILE]
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -26,14 +28,14 @@ const { values: flags } = parseArgs({
     etcd: { type: 'string' },
     quoin: { type: 'string' },
     rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '20' },
+    seconds: { type: 'string', default: '60' },
     json: { type: 'string' },
   },
 });
 
 const CREATES = 2000;
-const CREATORS = 4;
 const OBJECT_BYTES = 1000;
+const CREATES_PER_TURN = 100;
 const NODES = 100;
 const HEARTBEATS_PER_SECOND = 10;
 const HEARTBEATS_PER_LIST = 20;
@@ -86,35 +88,43 @@ function startApiServer(program: string, port: number, store: MemberProcess): Ch
   return spawn(program, words, { stdio: 'ignore' });
 }
 
-/** Creates the objects, and returns the leases among them. */
-async function create(port: number): Promise<KubernetesObject[]> {
-  const leases: KubernetesObject[] = [];
-  const data = { text: 'x'.repeat(OBJECT_BYTES) };
-  let next = 0;
-  const creator = async (): Promise<void> => {
-    for (let n = next++; n < CREATES; n = next++) {
-      const metadata = { name: `object-${n}` };
-      if (n >= NODES) await send(port, 'POST', CONFIG_MAPS, { metadata, data });
-      else leases.push(JSON.parse(await send(port, 'POST', LEASES, { metadata })));
-    }
-  };
-  await Promise.all(Array.from({ length: CREATORS }, creator));
-  return leases;
+/** A store and its API server. */
+interface Side {
+  readonly store: MemberProcess;
+  readonly port: number;
+  /** The leases among the objects. */
+  readonly leases: KubernetesObject[];
 }
 
-/** Renews the leases in turn, as kubelets do, and now and then lists the other objects. */
-async function beat(port: number, leases: KubernetesObject[]): Promise<void> {
-  const renew = async (at: number): Promise<void> => {
-    const lease = { ...leases[at]!, spec: { renewTime: new Date().toISOString().replace('Z', '000Z') } };
-    leases[at] = JSON.parse(await send(port, 'PUT', `${LEASES}/${lease.metadata.name}`, lease));
-  };
-  for (let n = 0; n < Number(flags.seconds) * HEARTBEATS_PER_SECOND; n++) {
-    const list = n % HEARTBEATS_PER_LIST === 0 && send(port, 'GET', `${CONFIG_MAPS}?limit=500`);
-    await Promise.all([renew(n % NODES), list, sleep(1000 / HEARTBEATS_PER_SECOND)]);
+async function create(sides: readonly Side[]): Promise<void> {
+  const data = { text: 'x'.repeat(OBJECT_BYTES) };
+  for (let first = 0; first < CREATES; first += CREATES_PER_TURN) {
+    for (const { port, leases } of sides) {
+      for (let n = first; n < first + CREATES_PER_TURN; n++) {
+        const metadata = { name: `object-${n}` };
+        if (n >= NODES) await send(port, 'POST', CONFIG_MAPS, { metadata, data });
+        else leases.push(JSON.parse(await send(port, 'POST', LEASES, { metadata })));
+      }
+    }
   }
 }
 
-async function measureOne(label: 'etcd' | 'quoin', path: string, apiServer: string): Promise<Figures> {
+async function renew({ port, leases }: Side, at: number): Promise<void> {
+  const lease = { ...leases[at]!, spec: { renewTime: new Date().toISOString().replace('Z', '000Z') } };
+  leases[at] = JSON.parse(await send(port, 'PUT', `${LEASES}/${lease.metadata.name}`, lease));
+}
+
+/** Renews the leases in turn, as kubelets do, and now and then lists the other objects. */
+async function beat(sides: readonly Side[]): Promise<void> {
+  for (let n = 0; n < Number(flags.seconds) * HEARTBEATS_PER_SECOND; n++) {
+    for (const side of sides) {
+      const list = n % HEARTBEATS_PER_LIST === 0 && send(side.port, 'GET', `${CONFIG_MAPS}?limit=500`);
+      await Promise.all([renew(side, n % NODES), list, sleep(1000 / HEARTBEATS_PER_SECOND / sides.length)]);
+    }
+  }
+}
+
+async function startSide(label: 'etcd' | 'quoin', path: string): Promise<Side> {
   const store = await MemberProcess.launch(label, {
     path,
     tls: { clients: access },
@@ -127,27 +137,30 @@ async function measureOne(label: 'etcd' | 'quoin', path: string, apiServer: stri
       '--watch-progress-notify-interval=5s',
     ],
   });
-  const port = await freePort();
-  const marks = [runningMs([store.pid])];
-  const server = startApiServer(apiServer, port, store);
-  const exited = once(server, 'exit');
+  return { store, port: await freePort(), leases: [] };
+}
+
+async function measureRound(sides: readonly Side[], apiServer: string): Promise<Figures[]> {
+  const mark = (): number[] => sides.map(({ store }) => runningMs([store.pid]));
+  const launched = mark();
+  const servers = sides.map(({ port, store }) => startApiServer(apiServer, port, store));
+  const exits = servers.map((server) => once(server, 'exit'));
   try {
-    await eventually(() => send(port, 'GET', '/readyz'), READY_MS);
-    marks.push(runningMs([store.pid]));
-    const leases = await create(port);
-    marks.push(runningMs([store.pid]));
-    await beat(port, leases);
-    marks.push(runningMs([store.pid]));
-    return {
-      'CPU ms for its start': marks[1]! - marks[0]!,
-      'CPU ms for the creates': marks[2]! - marks[1]!,
-      'CPU ms for the heartbeats': marks[3]! - marks[2]!,
-      'CPU ms for creates and heartbeats': marks[3]! - marks[1]!,
-      'RSS afterwards, MiB': memoryOf([store.pid]).residentBytes / 2 ** 20,
-    };
+    for (const { port } of sides) await eventually(() => send(port, 'GET', '/readyz'), READY_MS);
+    const ready = mark();
+    await create(sides);
+    const created = mark();
+    await beat(sides);
+    return mark().map((endMs, side) => ({
+      'CPU ms for its start': ready[side]! - launched[side]!,
+      'CPU ms for the creates': created[side]! - ready[side]!,
+      'CPU ms for the heartbeats': endMs - created[side]!,
+      'CPU ms for creates and heartbeats': endMs - ready[side]!,
+      'RSS afterwards, MiB': memoryOf([sides[side]!.store.pid]).residentBytes / 2 ** 20,
+    }));
   } finally {
-    server.kill('SIGKILL');
-    await Promise.all([exited, store.kill9()]);
+    for (const server of servers) server.kill('SIGKILL');
+    await Promise.all([...exits, ...sides.map(({ store }) => store.kill9())]);
   }
 }
 
@@ -158,8 +171,9 @@ if (apiServer === undefined) {
 } else if (programs !== undefined) {
   const samples: Samples = new Map();
   for (let round = 0; round < Number(flags.rounds); round++) {
-    for (const [side, label] of (['etcd', 'quoin'] as const).entries())
-      addFigures(samples, 'kube-apiserver', side, await measureOne(label, programs[label], apiServer));
+    const sides = [await startSide('etcd', programs.etcd), await startSide('quoin', programs.quoin)];
+    for (const [side, figures] of (await measureRound(sides, apiServer)).entries())
+      addFigures(samples, 'kube-apiserver', side, figures);
   }
   report(samples, flags.json);
 }

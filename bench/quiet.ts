@@ -1,13 +1,15 @@
 /**
- * The CPU time of real etcd and of Quoin, in turn, while they are idle and at 20 puts of 1 kB per second.
+ * The CPU time of real etcd and of Quoin while they are idle, and at 20 puts of 1 kB per second. The puts alternate
+ * between the two, so both see the same machine. No round is left out as a warm-up.
  *
- * usage: npm run bench:quiet -- [--etcd PATH] [--quoin PATH] [--members 1] [--rounds 3] [--seconds 5] [--only WORD] [--json FILE]
+ * usage: npm run bench:quiet -- [--etcd PATH] [--quoin PATH] [--members 1] [--rounds 5] [--seconds 20] [--only WORD] [--json FILE]
  */
 import { parseArgs } from 'node:util';
 import { call, PUT } from '../src/bench/index.js';
 import { encodeUtf8 } from '../src/stdx/index.js';
 import { sleep } from '../tests/harness/index.js';
-import { type Load, measure, report, withPair } from './paired-loads.js';
+import type { Contender } from './contender.js';
+import { addFigures, report, type Samples, withPair } from './paired-loads.js';
 import { runningMs } from './process-usage.js';
 
 const { values: flags } = parseArgs({
@@ -15,8 +17,8 @@ const { values: flags } = parseArgs({
     etcd: { type: 'string' },
     quoin: { type: 'string' },
     members: { type: 'string', default: '1' },
-    rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '5' },
+    rounds: { type: 'string', default: '5' },
+    seconds: { type: 'string', default: '20' },
     only: { type: 'string', default: '' },
     json: { type: 'string' },
   },
@@ -24,34 +26,40 @@ const { values: flags } = parseArgs({
 
 const SECONDS = Number(flags.seconds);
 const PUTS_PER_SECOND = 20;
-/** Long enough for the last commit of the backend. */
-const SETTLE_MS = 300;
 
-const idle: Load = {
-  name: 'idle',
-  async run({ pids }) {
-    const before = runningMs(pids);
-    await sleep(SECONDS * 1000);
-    return { 'CPU ms per second and member': (runningMs(pids) - before) / SECONDS / pids.length };
-  },
-};
+/** Runs a load and records the CPU time of each side per unit. */
+async function record(
+  samples: Samples,
+  pair: readonly Contender[],
+  [load, figure]: readonly [string, string],
+  units: number,
+  run: () => Promise<unknown>,
+): Promise<void> {
+  if (!load.includes(flags.only)) return;
+  for (let round = 0; round < Number(flags.rounds); round++) {
+    const before = pair.map(({ pids }) => runningMs(pids));
+    await run();
+    for (const [side, { pids }] of pair.entries())
+      addFigures(samples, load, side, { [figure]: (runningMs(pids) - before[side]!) / units });
+  }
+}
 
-const fewPuts: Load = {
-  name: `${PUTS_PER_SECOND} puts/s of 1 kB`,
-  async run(contender) {
-    const connection = await contender.connect();
-    const [count, before] = [SECONDS * PUTS_PER_SECOND, runningMs(contender.pids)];
+const members = Number(flags.members);
+await withPair({ etcd: flags.etcd, quoin: flags.quoin, members }, async (pair) => {
+  const samples: Samples = new Map();
+  const idle = ['idle', 'CPU ms per second and member'] as const;
+  await record(samples, pair, idle, SECONDS * members, () => sleep(SECONDS * 1000));
+
+  const connections = await Promise.all(pair.map((contender) => contender.connect()));
+  const count = SECONDS * PUTS_PER_SECOND;
+  let key = 0;
+  await record(samples, pair, [`${PUTS_PER_SECOND} puts/s of 1 kB`, 'CPU ms per put'], count, async () => {
     for (let i = 0; i < count; i++) {
-      const request = { key: encodeUtf8(`quiet/${i}`), value: new Uint8Array(1000) };
-      await Promise.all([call(connection, PUT, request), sleep(1000 / PUTS_PER_SECOND)]);
+      const request = { key: encodeUtf8(`quiet/${key++}`), value: new Uint8Array(1000) };
+      for (const connection of connections)
+        await Promise.all([call(connection, PUT, request), sleep(1000 / PUTS_PER_SECOND / pair.length)]);
     }
-    await sleep(SETTLE_MS);
-    connection.close();
-    return { 'CPU ms per put': (runningMs(contender.pids) - before) / count };
-  },
-};
-
-await withPair({ etcd: flags.etcd, quoin: flags.quoin, members: Number(flags.members) }, async (pair) => {
-  const loads = [idle, fewPuts].filter(({ name }) => name.includes(flags.only));
-  report(await measure(pair, loads, Number(flags.rounds)), flags.json);
+  });
+  for (const connection of connections) connection.close();
+  report(samples, flags.json);
 });

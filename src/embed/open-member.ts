@@ -4,7 +4,7 @@ import type { Traffic } from '../api/index.js';
 import { LEGACY_PROTOCOL } from '../legacy/index.js';
 import { Store, WatchableStore } from '../mvcc/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
-import { systemClock } from '../node/clock.js';
+import { serverClock } from '../node/clock.js';
 import { openJwtSigner } from '../node/jwt.js';
 import { cacheBytes, requestBytesMax } from '../node/memory-limit.js';
 import { resolveHost } from '../node/net/host-resolver.js';
@@ -103,7 +103,7 @@ async function tidyUp(
     });
     return;
   }
-  const began = systemClock.now();
+  const began = serverClock.now();
   try {
     await backend.defragment();
   } catch (error) {
@@ -115,7 +115,7 @@ async function tidyUp(
   log.log('info', 'finished defragmenting directory', {
     path,
     ...defragmentationFields(before, backend.size()),
-    took: durationText(systemClock.now() - began),
+    took: durationText(serverClock.now() - began),
   });
 }
 
@@ -126,10 +126,10 @@ async function openBackend(
   closing: Closing,
   onDamage: (error: Error) => void,
 ): Promise<ServedBackend> {
-  const began = systemClock.now();
+  const began = serverClock.now();
   const backend = await open(onDamage);
   closing.add(() => backend.close());
-  const took = durationText(systemClock.now() - began);
+  const took = durationText(serverClock.now() - began);
   log.log('info', 'opened backend db', { path: folders.backendPath, took });
   if (defragmentAboveBytes > 0) await tidyUp(backend, folders.backendPath, defragmentAboveBytes, log);
   return backend;
@@ -141,7 +141,7 @@ async function restoreStore(
   image: IndexImageFile | undefined,
   log: LogSink,
 ): Promise<Store> {
-  const began = systemClock.now();
+  const began = serverClock.now();
   const store = new Store(backend, {
     ringBytes: cacheBytes(RING_BYTES, 2),
     hashSeed: Math.floor(systemRandom.float() * 2 ** 32),
@@ -159,19 +159,19 @@ async function restoreStore(
     log.log('info', 'the image of the index is of no use', { reason: (error as Error).message });
     store.restore();
   }
-  const took = durationText(systemClock.now() - began);
+  const took = durationText(serverClock.now() - began);
   log.log('info', 'kvstore restored', { 'current-rev': store.revision, took });
   return store;
 }
 
 function backgroundOf(member: Member): BackgroundWork {
-  return new BackgroundWork(systemClock, () => member.counters.pendingProposals());
+  return new BackgroundWork(serverClock, () => member.counters.pendingProposals());
 }
 
 function keepImage(member: Member, file: IndexImageFile, sink: LogSink, closing: Closing): void {
   const { store } = member.machine;
   const background = backgroundOf(member);
-  const keeper = new IndexImageKeeper({ store, file, clock: systemClock, sink, background });
+  const keeper = new IndexImageKeeper({ store, file, clock: serverClock, sink, background });
   closing.add(() => keeper.stop());
   keeper.start();
 }
@@ -179,7 +179,7 @@ function keepImage(member: Member, file: IndexImageFile, sink: LogSink, closing:
 function openWatchable(member: Member, store: Store): WatchableStore {
   const background = backgroundOf(member);
   return new WatchableStore(store, {
-    defer: (fn) => systemClock.defer(fn),
+    defer: (fn) => serverClock.defer(fn),
     logBytes: cacheBytes(EVENT_LOG_BYTES, 1 / 2),
     background: (slice, isUrgent) => background.run(slice, isUrgent),
   });
@@ -227,7 +227,7 @@ export async function openMember(
       store,
       checksum: NODE_CRC32,
       sha1,
-      clock: systemClock,
+      clock: serverClock,
       random: systemRandom,
       sink: log,
       ...ports,

@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import { ChangingPeerNetwork, GrpcPeerNetwork } from '../legacy/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
-import { systemClock } from '../node/clock.js';
+import { serverClock } from '../node/clock.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
 import type { HttpAnswer } from '../node/http/http-exchange.js';
 import { type ConnectTarget, connect, connectByTls } from '../node/net/connector.js';
@@ -99,7 +99,7 @@ export function openPeerNetwork(parts: PeerNetworkParts): GrpcPeerNetwork & Peer
     self: { clusterId, memberId, version: QUOIN_VERSION, peerUrls: config.advertisePeerUrls },
     remotes: parts.remotes,
     connect: (url) => connectTo(url, parts.tls),
-    clock: systemClock,
+    clock: serverClock,
     random: systemRandom,
     log: parts.log,
     checksum: NODE_CRC32,
@@ -121,7 +121,7 @@ export function openEtcdPeerNetwork(parts: EtcdPeerNetworkParts): EtcdPeerNetwor
     version: parts.version,
     remotes: parts.remotes,
     http: peerCaller(tls),
-    clock: systemClock,
+    clock: serverClock,
     random: systemRandom,
     log: parts.log,
     electionMs: config.electionMs,

@@ -21,7 +21,7 @@ import {
   watchService,
 } from '../api/index.js';
 import { newSha256 } from '../node/background-sha256.js';
-import { systemClock } from '../node/clock.js';
+import { serverClock } from '../node/clock.js';
 import { gunzip } from '../node/gunzip.js';
 import { createHttpServer } from '../node/http/http-server.js';
 import { OpenConnections } from '../node/net/open-connections.js';
@@ -82,7 +82,7 @@ function servicesOf(
   return new Map([
     ...rateLimited(context, kvService(context), config.rateLimits),
     ...leaseService(context),
-    ...watchService(context, open.watchable, { clock: systemClock, random: systemRandom, config, times }),
+    ...watchService(context, open.watchable, { clock: serverClock, random: systemRandom, config, times }),
     ...clusterService(context),
     ...authService(context),
     ...lockService(context, open.watchable),
@@ -95,13 +95,13 @@ function servicesOf(
 
 function startAutoCompaction(config: ServerConfig, member: Member, log: LogSink): AutoCompactor | undefined {
   if (config.autoCompaction === undefined) return undefined;
-  const compactor = new AutoCompactor(member, systemClock, log, config.autoCompaction);
+  const compactor = new AutoCompactor(member, serverClock, log, config.autoCompaction);
   compactor.start();
   return compactor;
 }
 
 function elapsed(ms: number): Promise<void> {
-  return new Promise((resolve) => void systemClock.setTimer(ms, resolve));
+  return new Promise((resolve) => void serverClock.setTimer(ms, resolve));
 }
 
 /** Starts serving peers. No leader can be elected without them, so this comes before the member is ready. */
@@ -158,7 +158,7 @@ function openApi(config: ServerConfig, log: LogSink, open: OpenMember, setup: In
     scratch: new ByteWriter(SCRATCH_BYTES),
   };
   const openEnded = new OpenEndedCalls();
-  const watchTimes = new WatchTimes(systemClock);
+  const watchTimes = new WatchTimes(serverClock);
   const services = openEnded.follow(servicesOf(config, context, open, watchTimes));
   const monitoring = openMonitoring(context, open, setup.actions, services, watchTimes, config);
   const inspection = openInspection(context, open, monitoring.writeMetrics, setup);
@@ -197,7 +197,7 @@ function serveClients(
     gateway: {
       ...shared,
       counters: monitoring.calls,
-      clock: systemClock,
+      clock: serverClock,
       isAuthEnabled,
       txnItemsMax: context.traffic.txnItemsMax,
     },
@@ -209,7 +209,7 @@ function serveClients(
     options: {
       ...shared,
       counters: monitoring.calls,
-      slowCalls: new SlowCalls(systemClock, log, config.warningUnaryMs, config.warningApplyMs),
+      slowCalls: new SlowCalls(serverClock, log, config.warningUnaryMs, config.warningApplyMs),
       gunzip,
     },
     http: http.server,
@@ -262,7 +262,7 @@ export class Server {
   constructor(parts: ServerParts) {
     this.#parts = parts;
     this.#config = parts.config;
-    this.actions = new AutomaticActions(systemClock, parts.log);
+    this.actions = new AutomaticActions(serverClock, parts.log);
     let end: (end: ServerEnd) => void;
     this.ended = new Promise((resolve) => {
       end = resolve;
@@ -338,7 +338,7 @@ export class Server {
     this.#reopensFor ??= cause;
     this.#isServing = false;
     // The work that has met the cause must unwind first. A start that is in progress opens the member again by itself.
-    systemClock.defer(() => {
+    serverClock.defer(() => {
       (wasServing ? this.#openUntilSettled() : closing.run()).catch((error: Error) => {
         this.#closing.run().catch(() => {});
         this.#fail(error);

@@ -21,6 +21,21 @@ test('members are listed by ascending id, also above 2^63', () => {
   );
 });
 
+test('the list follows every change', () => {
+  const cluster = new Cluster();
+  const changes: [() => void, string][] = [
+    [() => cluster.add(member(2n, 'b')), 'b'],
+    [() => cluster.add(member(1n, 'a')), 'a,b'],
+    [() => cluster.amend(1n, { name: 'c' }), 'c,b'],
+    [() => cluster.remove(1n), 'b'],
+    [() => cluster.clear(), ''],
+  ];
+  for (const [change, names] of changes) {
+    change();
+    assert.equal(String(cluster.list().map(({ name }) => name)), names);
+  }
+});
+
 test('what is known of a member is replaced as a whole', () => {
   const cluster = new Cluster();
   cluster.add(member(1n));

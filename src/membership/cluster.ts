@@ -8,12 +8,15 @@ import type { Member } from './member.js';
 export class Cluster {
   readonly #members = new Map<bigint, Member>();
   readonly #removed = new Set<bigint>();
+  /** The result of {@link list} until the next change. */
+  #sorted: readonly Member[] | undefined;
 
   /** Fails an assertion for an id that is in use or was: ids are never used twice. */
   add(member: Member): void {
     assert(!this.#members.has(member.id), 'a member id is added once');
     assert(!this.#removed.has(member.id), 'a removed member never comes back');
     this.#members.set(member.id, member);
+    this.#sorted = undefined;
   }
 
   copy(): Cluster {
@@ -27,12 +30,14 @@ export class Cluster {
   clear(): void {
     this.#members.clear();
     this.#removed.clear();
+    this.#sorted = undefined;
   }
 
   /** Replaces what is known of a member. */
   update(member: Member): void {
     assert(this.#members.has(member.id), 'only a member can be updated');
     this.#members.set(member.id, member);
+    this.#sorted = undefined;
   }
 
   /** Replaces some of what is known of a member. */
@@ -43,6 +48,7 @@ export class Cluster {
   remove(id: bigint): void {
     this.#members.delete(id);
     this.#removed.add(id);
+    this.#sorted = undefined;
   }
 
   get(id: bigint): Member | undefined {
@@ -59,8 +65,9 @@ export class Cluster {
   }
 
   /** By ascending id, as etcd lists them. */
-  list(): Member[] {
-    return [...this.#members.values()].sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));
+  list(): readonly Member[] {
+    this.#sorted ??= [...this.#members.values()].sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));
+    return this.#sorted;
   }
 
   /** Voters, by ascending id. */

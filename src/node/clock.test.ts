@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from './clock.js';
+import { serverClock, systemClock } from './clock.js';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 
@@ -39,4 +39,18 @@ test('a long timer waits in real time, too', async () => {
   await new Promise((resolve) => setTimeout(resolve, 20));
   timer.cancel();
   assert.equal(fired, false);
+});
+
+test('the server runs deferred work in order, and what that defers after the next poll', async () => {
+  const steps: string[] = [];
+  await new Promise<void>((resolve) => {
+    serverClock.defer(() => {
+      steps.push('first');
+      setImmediate(() => steps.push('poll'));
+      serverClock.defer(resolve);
+      serverClock.defer(() => steps.push('later'));
+    });
+    serverClock.defer(() => steps.push('second'));
+  });
+  assert.deepEqual(steps, ['first', 'second', 'poll', 'later']);
 });

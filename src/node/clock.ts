@@ -40,6 +40,25 @@ function runDeferred(fn: () => void): void {
   untilDamage(fn);
 }
 
+let gathered: (() => void)[] = [];
+
+function runGathered(): void {
+  const due = gathered;
+  gathered = [];
+  for (let i = 0; i < due.length; i++) runDeferred(due[i]!);
+}
+
+/**
+ * Runs all work that was deferred in one iteration from one immediate, which is cheaper. Promises do not settle between
+ * its parts, so it does not suit the client, which calls a program's code.
+ */
+export const serverClock: Clock = {
+  ...systemClock,
+  defer(fn: () => void): void {
+    if (gathered.push(fn) === 1) realImmediate(runGathered);
+  },
+};
+
 /** Splits a long wait into intervals that fit a Node.js timer. */
 class LongTimer implements Timer {
   readonly #fn: () => void;

@@ -21,7 +21,7 @@ test('process and runtime are told under the names that Prometheus knows, each o
 
 test('the lag of the event loop does not include the long sampling interval', () => {
   const lines = withUsualLag(
-    'nodejs_eventloop_lag_p99_seconds 0.59\nnodejs_eventloop_lag_mean_seconds Nan\nnodejs_eventloop_lag_seconds 0.5',
+    'nodejs_eventloop_lag_p99_seconds 0.99\nnodejs_eventloop_lag_mean_seconds Nan\nnodejs_eventloop_lag_seconds 0.5',
   );
   assert.deepEqual(
     lines.split('\n').map((line) => Number(line.split(' ')[1])),

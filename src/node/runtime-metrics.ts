@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client';
 
 /** The library samples the event loop every 10 ms by default, which would be most of an idle member's CPU time. */
-const LAG_SAMPLE_MS = 100;
+const LAG_SAMPLE_MS = 500;
 const USUAL_LAG_SAMPLE_MS = 10;
 const LAG_LINE = /^(nodejs_eventloop_lag_(?:min|max|mean|p\d+)_seconds) (\S+)$/gm;
 

@@ -13,3 +13,12 @@ export interface Clock {
 export interface Timer {
   cancel(): void;
 }
+
+/** Sets a timer for the next multiple of the interval, so that periodic tasks of one kind share a wake-up of the process. */
+export function setAlignedTimer(clock: Clock, intervalMs: number, fn: () => void): Timer {
+  const leftMs = intervalMs - (clock.now() % intervalMs);
+  // A timer may fire slightly early, and must not be set for the same multiple again.
+  return clock.setTimer(leftMs < EARLY_MS_MAX ? leftMs + intervalMs : leftMs, fn);
+}
+
+const EARLY_MS_MAX = 10;

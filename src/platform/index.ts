@@ -1,5 +1,5 @@
 export type { ByteStream, ByteStreamHandlers } from './byte-stream.js';
-export type { Clock, Timer } from './clock.js';
+export { type Clock, setAlignedTimer, type Timer } from './clock.js';
 export type { Disk, DiskErrorCode, DiskFile, DiskFileMode, DiskOperation } from './disk.js';
 export { DISK_ERROR_CODES, DiskError } from './disk.js';
 export type { HttpCall, HttpCaller, HttpCallHandlers, OutgoingRequest } from './http-caller.js';

@@ -6,8 +6,8 @@ export const REQUEST_TIMEOUT_BASE_MS = 5000;
 /** An upper bound on what etcd's entry format adds to a request, given a user name of ordinary length. */
 export const REQUEST_ENVELOPE_BYTES = 512;
 
-/** A member without peers may tick this rarely. It is the interval at which etcd looks for expired leases. */
-export const SOLE_TICK_MS_MAX = 500;
+/** A quiet member may tick this rarely. It is the interval at which etcd looks for expired leases. */
+export const TICK_MS_MAX = 500;
 
 /** An unanswered read index request is retried after this time, as in etcd. */
 export const READ_RETRY_MS = 500;
@@ -238,7 +238,7 @@ export const ASK_FOR_CURRENT_MS = 4000;
 export const SCRUB_FIRST_MS = 10_000;
 /** Later ones wait this many times as long as the last one worked, which limits scrubbing to 0.1 % of a core. */
 export const SCRUB_INTERVAL_FACTOR = 1000;
-export const SCRUB_INTERVAL_MS_MIN = 30_000;
+export const SCRUB_INTERVAL_MS_MIN = 300_000;
 export const SCRUB_INTERVAL_MS_MAX = 24 * 3_600_000;
 /** A slice of a scrub takes well under a millisecond unless the disk is slow. A rest of this many times that follows. */
 export const SCRUB_SLICE_BYTES = 128 * 1024;

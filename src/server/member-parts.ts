@@ -48,6 +48,8 @@ export interface MemberOptions extends ReconfigurationOptions {
    * Release 0.1 behaved this way, and its Raft Lab links must replay event by event.
    */
   readonly writesEachAcknowledgement?: boolean;
+  /** A follower takes every tick, and heartbeats wait for the end of the iteration. Links of the Raft Lab replay that. */
+  readonly savesNoWakeUps?: boolean;
 }
 
 /** Reports why a member has to stop. Each method is called at most once. */

@@ -3,7 +3,7 @@
  * thread. `request-batcher.ts` feeds Raft, and `update-handler.ts` carries out what Raft decides.
  */
 import type { Credentials } from '../auth/index.js';
-import type { Clock, LogSink, Timer } from '../platform/index.js';
+import type { Clock, LogSink } from '../platform/index.js';
 import {
   type Entry,
   type MemoryStorage,
@@ -19,7 +19,7 @@ import { Reason, type Refusal } from '../wire/index.js';
 import { Applier } from './applier.js';
 import { Leadership, type TransferContinuation } from './leadership.js';
 import { LeaseKeeper } from './lease/lease-keeper.js';
-import { READ_RETRY_MS, REQUEST_TIMEOUT_BASE_MS, SOLE_TICK_MS_MAX } from './limits.js';
+import { READ_RETRY_MS, REQUEST_TIMEOUT_BASE_MS } from './limits.js';
 import { LogWriter, type WriteOrder } from './log/log-writer.js';
 import { StorageGuard } from './log/storage-guard.js';
 import { StateMaintenance } from './maintenance/state-maintenance.js';
@@ -36,6 +36,7 @@ import { RequestBatcher } from './request-batcher.js';
 import { isTooLarge } from './request-limit.js';
 import { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import { holdsNewestState, isSoleVoter } from './sole-voter.js';
+import { Ticker } from './ticker.js';
 import { UpdateHandler } from './update-handler.js';
 import type { Waiter } from './waiter.js';
 
@@ -66,7 +67,7 @@ export class Member {
   readonly #intake: PeerIntake;
   readonly #updates: UpdateHandler;
   readonly #batcher: RequestBatcher;
-  #tickTimer: Timer | undefined;
+  readonly #ticker: Ticker;
   #stopped = false;
   #failed = false;
   #stopping: Promise<void> | undefined;
@@ -126,6 +127,7 @@ export class Member {
     this.#snapshots = new SnapshotExchange(options, { ...parts, keptLogBytes }, (event) =>
       this.#advance(() => void this.#node.step(event)),
     );
+    this.#ticker = this.#newTicker();
     this.#intake = this.#newIntake(parts);
     this.#updates = this.#newUpdateHandler(parts);
     this.#batcher = this.#newBatcher();
@@ -147,6 +149,8 @@ export class Member {
       guard: (work) => this.#guard(work),
       process: () => this.#process(),
       schedule: () => this.#schedule(),
+      ticker: this.#ticker,
+      flushIfIdle: () => this.#batcher.flushIfIdle(),
     });
   }
 
@@ -180,6 +184,16 @@ export class Member {
         if (!this.#stopped) this.#guard(work);
       },
       process: () => this.#process(),
+    });
+  }
+
+  #newTicker(): Ticker {
+    return new Ticker(this.options, {
+      clock: this.clock,
+      isQuietAndAlone: () => this.maintenance.isTrickle && this.machine.cluster.list().length === 1,
+      isQuietFollower: () =>
+        this.#node.role === 'follower' && this.#writer.isIdle && this.#reads.isIdle && this.#proposals.isIdle,
+      tick: (count) => this.#guard(() => this.#tick(count)),
     });
   }
 
@@ -250,7 +264,6 @@ export class Member {
 
   /** Starts the member. Resolves when it has published itself and serves clients. */
   start(): Promise<void> {
-    assert(this.#tickTimer === undefined, 'a member is started once');
     const ready = this.#publication.done();
     this.#network.start(this.#intake);
     this.#roster.update(this.machine.cluster);
@@ -260,7 +273,7 @@ export class Member {
       if (isSoleVoter(this.machine, this.options.memberId)) this.#node.step({ kind: 'campaign' });
       this.#process();
     });
-    this.#armTick();
+    if (!this.#stopped) this.#ticker.start();
     return ready;
   }
 
@@ -358,7 +371,7 @@ export class Member {
     this.guard.stop();
     this.#roster.stop();
     this.#readsAreLocal = false;
-    this.#tickTimer?.cancel();
+    this.#ticker.stop();
     this.maintenance.quiesce();
   }
 
@@ -403,20 +416,8 @@ export class Member {
     }
   }
 
-  #armTick(): void {
-    const { heartbeatMs, electionMs } = this.options;
-    // A member without peers sends no heartbeats. During a trickle of writes it need not seal its log either.
-    const mayRest = this.maintenance.isTrickle && this.machine.cluster.list().length === 1;
-    const restMs = mayRest ? Math.min(SOLE_TICK_MS_MAX, electionMs / 2) : 0;
-    this.#tickTimer = this.clock.setTimer(Math.max(heartbeatMs, restMs), () => {
-      if (this.#stopped) return;
-      this.#armTick();
-      this.#guard(() => this.#tick());
-    });
-  }
-
-  #tick(): void {
-    this.#node.step({ kind: 'tick' });
+  #tick(count: number): void {
+    for (let i = 0; i < count; i++) this.#node.step({ kind: 'tick' });
     const now = this.clock.now();
     this.#proposals.expire(now, this.requestTimeoutMs, (since) => this.#leadership.timeoutReason(since));
     this.#reads.expire(now, this.requestTimeoutMs);
@@ -455,6 +456,7 @@ export class Member {
 
   #noteLeader(leader: NodeId): void {
     const now = this.clock.now();
+    this.#ticker.endRest();
     // The leader that was asked for a read index may be gone.
     if (this.#leadership.note(leader, now)) this.#reads.reask(now);
     if (leader !== NOBODY && !this.isReady) {

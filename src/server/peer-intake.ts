@@ -5,6 +5,7 @@ import type { EtcdPeers, StateMachine } from '../state-machine/index.js';
 import { DamageError } from '../stdx/index.js';
 import type { LeaseResponder } from './lease/lease-forwarder.js';
 import type { PeerComparison } from './maintenance/peer-comparison.js';
+import type { MemberOptions } from './member-parts.js';
 import { PeerAnswers } from './membership/peer-answers.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Roster } from './membership/roster.js';
@@ -14,6 +15,7 @@ import type { ReadContinuation } from './read-barrier.js';
 import type { RepairAnswers } from './repair/repair-answers.js';
 import { RepairDonor } from './repair/repair-donor.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
+import type { Ticker } from './ticker.js';
 
 export interface PeerIntakeParts {
   readonly node: RaftNode;
@@ -23,6 +25,7 @@ export interface PeerIntakeParts {
   readonly reconfiguration: Reconfiguration;
   readonly snapshots: SnapshotExchange;
   readonly roster: Roster;
+  readonly ticker: Ticker;
   readonly leases: LeaseResponder;
   readonly comparison: PeerComparison;
   isStopped(): boolean;
@@ -31,6 +34,8 @@ export interface PeerIntakeParts {
   guard(work: () => void): void;
   /** Processes the resulting updates after the pending input. */
   schedule(): void;
+  /** Processes the resulting updates now, unless that is scheduled already. */
+  flushIfIdle(): void;
   /** Processes the resulting updates now. */
   process(): void;
 }
@@ -45,8 +50,9 @@ export class PeerIntake implements PeerReceiver {
   readonly #parts: PeerIntakeParts;
   /** How long a forwarded proposal is kept for relaying, which is about as long as a leader change takes. */
   readonly #adoptedMs: number;
+  readonly #savesWakeUps: boolean;
 
-  constructor({ electionMs }: { readonly electionMs: number }, parts: PeerIntakeParts) {
+  constructor(options: Pick<MemberOptions, 'electionMs' | 'savesNoWakeUps'>, parts: PeerIntakeParts) {
     this.leases = parts.leases;
     this.answers = new PeerAnswers(parts);
     this.repairs = new RepairDonor({
@@ -56,24 +62,35 @@ export class PeerIntake implements PeerReceiver {
     });
     this.etcdPeers = parts.machine.etcdPeers;
     this.#parts = parts;
-    this.#adoptedMs = 2 * electionMs;
+    this.#adoptedMs = 2 * options.electionMs;
+    this.#savesWakeUps = options.savesNoWakeUps !== true;
   }
 
   /** Steps all messages of an event-loop iteration first, and then processes their updates once. */
   receive(message: Message, usesEtcdFormat = false): void {
-    const { isStopped, guard, reconfiguration, node, schedule, process } = this.#parts;
+    const { isStopped, guard, reconfiguration, node, schedule, flushIfIdle, process } = this.#parts;
     if (isStopped()) return;
     this.#noteSender(message);
     guard(() => {
       if (message.kind === 'heartbeat' && message.commit > node.commitIndex) this.#checkLog(message);
       const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
       const result = node.step({ kind: 'receive', message: taken });
+      if (this.#savesWakeUps) this.#tellTicker(message);
       if (message.kind !== 'propose') return;
       if (result !== 'ok') this.#adopt(message, usesEtcdFormat);
       // A relayed proposal is encoded in the current entry format, which the next applied entry may change.
       else if (node.role !== 'leader') process();
     });
-    schedule();
+    if (!this.#savesWakeUps) return schedule();
+    // Heartbeats are all that an idle member handles, so they do without the deferred call.
+    if (message.kind === 'heartbeat') flushIfIdle();
+    else if (message.kind !== 'heartbeat-response' || node.hasUpdate()) schedule();
+  }
+
+  #tellTicker({ kind, from }: Message): void {
+    const { node, ticker } = this.#parts;
+    if (kind === 'heartbeat' && from === node.leader) ticker.noteHeartbeat();
+    else if (kind === 'append' && from === node.leader) ticker.endRest();
   }
 
   #noteSender({ kind, from }: Message): void {

@@ -65,6 +65,10 @@ export class Proposals {
     return this.#queue.length - this.#queueHead;
   }
 
+  get isIdle(): boolean {
+    return this.#waiting.size === 0 && this.queuedCount === 0;
+  }
+
   get waitingCount(): number {
     return this.#waiting.size;
   }

@@ -121,6 +121,7 @@ export class ReadBarrier {
    * read waits for, so that the next one can be sent.
    */
   expire(now: number, ageMs: number): void {
+    if (this.isIdle) return this.#forgetQuestion();
     const expired: WaitingRead[] = [];
     const young = (reads: WaitingRead[]): WaitingRead[] => {
       let cut = 0;

@@ -39,6 +39,11 @@ export class RequestBatcher {
     this.#parts.clock.defer(this.#run);
   }
 
+  /** Flushes now, unless a flush is scheduled already. */
+  flushIfIdle(): void {
+    if (!this.#isScheduled) this.#parts.guard(this.#flush);
+  }
+
   readonly #run = (): void => {
     this.#isScheduled = false;
     this.#parts.guard(this.#flush);

@@ -4,7 +4,7 @@
  */
 import type { Server } from 'node:http';
 import type { Socket } from 'node:net';
-import { systemClock } from '../../node/clock.js';
+import { serverClock } from '../../node/clock.js';
 import type { ConnectionHandlers } from '../../node/http/protocol-choice.js';
 import { ShortRequests, type ShortRequestsOwner } from '../../node/http/short-requests.js';
 import { type Listener, listenClient } from '../../node/net/listener.js';
@@ -97,7 +97,7 @@ export class HeldListeners {
   /** The HTTP/1.1 connections. A Node.js server that does not listen itself keeps no list of them. */
   readonly #sockets = new Set<Socket>();
   readonly #answers = new OpenAnswers();
-  readonly #flushQueue = new FlushQueue(systemClock);
+  readonly #flushQueue = new FlushQueue(serverClock);
   /** Oldest first. */
   #held: HeldConnection[] = [];
   #serving: Serving | undefined;
@@ -226,7 +226,7 @@ export class HeldListeners {
   /** Resolves when no call is open and no response is pending, or when the time is up. */
   #answered(graceMs: number): Promise<void> {
     return new Promise((resolve) => {
-      const late = systemClock.setTimer(graceMs, resolve);
+      const late = serverClock.setTimer(graceMs, resolve);
       const emptied = new Promise<void>((empty) => {
         this.#onEmpty = empty;
         if (this.#connections.size === 0) empty();
@@ -253,7 +253,7 @@ export class HeldListeners {
       ...this.#serving.options,
       certifiedName: stream.certifiedName,
       onHttpCall: answersHttp ? this.#serving.onHttpCall : undefined,
-      clock: systemClock,
+      clock: serverClock,
       flushQueue: this.#flushQueue,
       log: this.#options.log,
       maxConcurrentStreams: this.#options.maxConcurrentStreams,

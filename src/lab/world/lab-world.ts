@@ -39,6 +39,7 @@ function tuningOf(options: LabOptions): MemberTuning {
     watchLogBytes: 1 << 18,
     progressNotifyMs: 5000,
     writesEachAcknowledgement: legacyProtocol,
+    savesNoWakeUps: true,
   };
 }
 

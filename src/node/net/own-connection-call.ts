@@ -8,6 +8,7 @@ import { MalformedError } from '../../stdx/index.js';
 import { AnswerReader } from '../../transport/index.js';
 import { LAST_CHUNK, writeChunk } from '../write-chunk.js';
 import { SocketWriter } from './socket-writer.js';
+import { takeChunks } from './take-chunks.js';
 
 /** Visible characters, spaces, and what ISO-8859-1 has beyond ASCII. */
 const HEADER_VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
@@ -92,7 +93,7 @@ export class OwnConnectionCall implements HttpCall {
     }
     this.#socket = socket;
     this.#writer = new SocketWriter(socket);
-    socket.on('data', (chunk: Buffer) => this.#read(chunk));
+    takeChunks(socket, (chunk) => this.#read(chunk));
     socket.on('end', () =>
       this.#end(this.#answer.endsWithConnection ? undefined : 'the connection was closed'),
     );

@@ -8,6 +8,7 @@ import { noteActivity } from '../activity.js';
 import { connectionErrorText } from '../tls/go-errors.js';
 import { addressOf } from './socket-address.js';
 import { SocketWriter } from './socket-writer.js';
+import { takeChunks } from './take-chunks.js';
 
 /** Until the owner has set its handlers nothing is read, and an early end is kept for it. */
 const UNSET: ByteStreamHandlers = { onData: () => {}, onDrain: () => {}, onClose: () => {} };
@@ -86,18 +87,10 @@ export class SocketStream implements ByteStream {
 
   #listen(): void {
     const socket = this.#socket;
-    const take = (chunk: Buffer): void => {
+    takeChunks(socket, (chunk) => {
       noteActivity(chunk.length);
       this.#handlers.onData(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));
-    };
-    socket.on('data', take);
-    // A flowing stream would only pass the chunk on and schedule a needless read, for a twentieth of a lone request's cost.
-    const push = socket.push.bind(socket);
-    socket.push = (chunk: Buffer | null): boolean => {
-      if (chunk === null || socket.readableFlowing !== true || socket.readableLength > 0) return push(chunk);
-      take(chunk);
-      return true;
-    };
+    });
     socket.on('drain', () => this.#handlers.onDrain());
     socket.resume();
   }

@@ -1,5 +1,5 @@
 /** Periodically measures a peer's response time. */
-import type { Timer } from '../../platform/index.js';
+import { setAlignedTimer, type Timer } from '../../platform/index.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { PROBE_MS } from './limits.js';
@@ -22,7 +22,7 @@ export class Prober {
   }
 
   #wait(): Timer {
-    return this.#env.clock.setTimer(PROBE_MS, () => {
+    return setAlignedTimer(this.#env.clock, PROBE_MS, () => {
       this.#timer = this.#wait();
       const server = this.#urlOf();
       if (server !== undefined) this.#probe(server);

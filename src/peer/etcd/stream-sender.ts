@@ -1,5 +1,5 @@
 /** Writes a stream that a peer reads. The messages of one event-loop iteration are sent together. */
-import type { BytesWriter, Timer } from '../../platform/index.js';
+import { type BytesWriter, setAlignedTimer, type Timer } from '../../platform/index.js';
 import type { AppendMessage, Message } from '../../raft/index.js';
 import { PieceWriter } from '../../stdx/index.js';
 import type { Flushable } from '../../transport/index.js';
@@ -47,7 +47,7 @@ export class StreamSender implements Flushable {
     this.openSince = env.clock.now();
     this.#leftAt = this.openSince;
     this.#notifier = new CommitNotifier(env.clock, (message) => this.#writeAppend(message));
-    this.#timer = env.clock.setTimer(KEEPALIVE_INTERVAL_MS, () => this.#look());
+    this.#timer = setAlignedTimer(env.clock, KEEPALIVE_INTERVAL_MS, () => this.#look());
     this.#signOfLife();
   }
 
@@ -60,7 +60,10 @@ export class StreamSender implements Flushable {
       return true;
     }
     writeMessage(pieces, message, true);
-    this.#due();
+    // Heartbeats are all that an idle member sends, so they do without the deferred call.
+    const isHeartbeat = message.kind === 'heartbeat' || message.kind === 'heartbeat-response';
+    if (isHeartbeat && !this.#isDue) this.flush();
+    else this.#due();
     return true;
   }
 
@@ -130,6 +133,6 @@ export class StreamSender implements Flushable {
       return;
     }
     this.#signOfLife();
-    this.#timer = this.#env.clock.setTimer(KEEPALIVE_INTERVAL_MS, () => this.#look());
+    this.#timer = setAlignedTimer(this.#env.clock, KEEPALIVE_INTERVAL_MS, () => this.#look());
   }
 }

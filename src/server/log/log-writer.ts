@@ -61,6 +61,11 @@ export class LogWriter {
     return this.#busy || this.#waiting.length > 0;
   }
 
+  /** True if nothing was written since the last tick. */
+  get isIdle(): boolean {
+    return !this.#busy && !this.#wrote;
+  }
+
   /** Returns how long the current write has taken, including retries on a full disk, or 0 if there is none. */
   stalledMs(now: number): number {
     return this.#busy ? now - this.#since : 0;
@@ -98,7 +103,7 @@ export class LogWriter {
    * which the disk has dropped a sector looks like a torn write unless another frame follows it.
    */
   sealWhenIdle(): void {
-    const isIdle = !this.#busy && !this.#wrote && !this.#stopped;
+    const isIdle = this.isIdle && !this.#stopped;
     const lazy = this.#lazyHardState;
     if (isIdle && lazy !== undefined) {
       // `--force-new-cluster` keeps only the entries that this log records as committed. The write also protects the

@@ -25,8 +25,10 @@ function leader(versions: Record<string, string | undefined>) {
     options: { memberId: 1n },
     propose: (kind: RequestKind, body: Uint8Array) => void fixture.applyBytes(kind, body),
   } as unknown as Member;
+  const asked: bigint[] = [];
   const questions = {
     versions: (peer: bigint, done: (answer: { server: string; cluster: undefined } | undefined) => void) => {
+      asked.push(peer);
       const server = versions[String(peer)];
       done(server === undefined ? undefined : { server, cluster: undefined });
     },
@@ -42,7 +44,7 @@ function leader(versions: Record<string, string | undefined>) {
     clock.advance(4000);
     return fixture.machine.version.text;
   };
-  return { fixture, look };
+  return { fixture, look, asked };
 }
 
 test('a cluster rises to the lowest version of its members, once all have said theirs', () => {
@@ -78,4 +80,11 @@ test('a downgrade below 3.5 leaves the version as it is, so that it can be cance
   fixture.applyBytes(RequestKind.DOWNGRADE_TARGET, DowngradeTarget.toBytes(target));
   assert.equal(look(), '3.5.0');
   assert.equal(fixture.machine.downgrade.target.enabled, true);
+});
+
+test('a leader that has the cluster version itself does not ask the others', () => {
+  const { look, asked } = leader({ 1: '3.6.0', 2: '3.7.0', 3: '3.6.0' });
+  assert.equal(look(), '3.6.0');
+  look();
+  assert.deepEqual(asked, [2n, 3n]);
 });

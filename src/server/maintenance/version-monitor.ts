@@ -50,8 +50,10 @@ export class VersionMonitor {
 
   #ask(): void {
     const { machine, options } = this.#member;
-    const others = machine.cluster.list().filter(({ id }) => id !== options.memberId);
     const minors = [minorOf(this.#ownVersion())!];
+    // The cluster version cannot rise above this member's own.
+    if (!machine.downgrade.target.enabled && machine.version.minor >= minors[0]!) return;
+    const others = machine.cluster.list().filter(({ id }) => id !== options.memberId);
     let answers = 0;
     const decide = (): void => {
       // The lowest version is unknown until every member has reported its own.

@@ -102,6 +102,25 @@ export function parseRequestHead(
   };
 }
 
+/**
+ * Returns the head of a request that differs from a served one in its timeout alone, as those of Go clients do, or else
+ * undefined. Fields from the HPACK table are the same objects.
+ */
+export function withOtherTimeout(last: RequestHead, fields: readonly HeaderField[]): RequestHead | undefined {
+  if (last.handler === undefined || fields.length !== last.fields.length) return undefined;
+  let timeoutMs: number | string | undefined;
+  for (let i = 0; i < fields.length; i++) {
+    const field = fields[i]!;
+    const before = last.fields[i]!;
+    if (before.name !== 'grpc-timeout') {
+      if (field !== before) return undefined;
+    } else if (field.name === before.name) timeoutMs = parseTimeout(field.value);
+    else return undefined;
+  }
+  if (typeof timeoutMs !== 'number' || timeoutMs < TIMEOUT_MS_MIN) return undefined;
+  return { ...last, timeoutMs, fields, askedName: '', askedValue: undefined };
+}
+
 function collect(fields: readonly HeaderField[]): RequestFields {
   const found: RequestFields = {
     method: undefined,
@@ -118,7 +137,7 @@ function collect(fields: readonly HeaderField[]): RequestFields {
   let regular = false;
   for (const field of fields) {
     if (!field.valid) found.malformed = true;
-    if (field.name.startsWith(':')) {
+    if (field.name[0] === ':') {
       if (regular || !takePseudo(found, field)) found.malformed = true;
       found.hasPseudo = true;
     } else {
@@ -245,7 +264,7 @@ function hasService(services: ServiceTable, service: string): boolean {
 }
 
 function answerType(contentType: string): string {
-  if (!isGrpcContentType(contentType)) return PLAIN_CONTENT_TYPE;
+  if (contentType === PLAIN_CONTENT_TYPE || !isGrpcContentType(contentType)) return PLAIN_CONTENT_TYPE;
   const parameters = contentType.indexOf(';');
   return (parameters < 0 ? contentType : contentType.slice(0, parameters)).toLowerCase();
 }
@@ -253,6 +272,7 @@ function answerType(contentType: string): string {
 /** `application/grpc`, alone or with a subtype (`+proto`) or parameters. */
 export function isGrpcContentType(value: string): boolean {
   const type = PLAIN_CONTENT_TYPE;
-  if (!value.toLowerCase().startsWith(type)) return false;
+  if (value === type) return true;
+  if (value === '' || !value.toLowerCase().startsWith(type)) return false;
   return value.length === type.length || value[type.length] === '+' || value[type.length] === ';';
 }

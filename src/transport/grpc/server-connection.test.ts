@@ -241,6 +241,27 @@ test('deadlines: one timer, status 4, and the handler hears of it', () => {
   assert.equal(f.server.streamCount, 0);
 });
 
+test('calls that differ in little more than their timeout keep their own headers', () => {
+  const f = new ServerFixture().open();
+  const calls = ['1S a', '1S a', '2S a', '3S b', '4S b', '5S b'].map((call) => call.split(' '));
+  const send = (id: number, [timeout, token]: string[]): RawFrame[] =>
+    f.send(
+      f.peer.request(id, '/test.Echo/Later', [
+        ['grpc-timeout', timeout!],
+        ['token', token!],
+      ]),
+      f.peer.data(id, grpcMessage(HELLO)),
+    );
+  for (const [i, call] of calls.entries()) send(2 * i + 1, call);
+  assert.deepEqual(
+    f.log.later.map((call) => [`${call.timeoutMs / 1000}S`, call.metadata('token')]),
+    calls,
+  );
+  assert.deepEqual(lines(send(101, ['0n', 'b']), 101), failure(4, 'context deadline exceeded'));
+  send(103, ['1S', 'b']);
+  assert.match(lines(send(105, ['1x', 'b']), 105).join(), /malformed grpc-timeout/);
+});
+
 test('cancel by RST_STREAM and by loss of the connection', () => {
   const f = new ServerFixture().open();
   f.send(f.peer.call(1, HELLO, '/test.Echo/Later'), f.peer.call(3, HELLO, '/test.Echo/Later'));

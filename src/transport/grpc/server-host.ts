@@ -22,7 +22,7 @@ import { HeldRequests } from './held-requests.js';
 import { HttpServerCall } from './http-call.js';
 import { Assembly, MessageAssembler } from './message-assembler.js';
 import { inflateMessage, isOneMessage, refuseFlag } from './message-encoding.js';
-import { parseRequestHead, type RequestHead } from './request-head.js';
+import { parseRequestHead, type RequestHead, withOtherTimeout } from './request-head.js';
 import { ServerAnswers } from './server-answers.js';
 import { GrpcServerCall, type ServerCallOwner } from './server-call.js';
 import type { ServerOptions } from './server-options.js';
@@ -40,6 +40,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   #held!: HeldCalls;
   readonly #requests: HeldRequests;
   source!: ConnectionSource;
+  #lastHead: RequestHead | undefined;
 
   constructor(options: ServerOptions, onPong: (payload: number) => void, onIdle: () => void) {
     this.#options = options;
@@ -74,13 +75,11 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   // --- requests --------------------------------------------------------------------------------------------------
 
   parseHead(fields: readonly HeaderField[], overflowed: boolean): RequestHead {
-    return parseRequestHead(
-      fields,
-      overflowed,
-      this.#options.services,
-      this.#counters,
-      this.#options.onHttpCall !== undefined,
-    );
+    const similar = this.#lastHead && !overflowed ? withOtherTimeout(this.#lastHead, fields) : undefined;
+    if (similar !== undefined) return similar;
+    const { services, onHttpCall } = this.#options;
+    this.#lastHead = parseRequestHead(fields, overflowed, services, this.#counters, onHttpCall !== undefined);
+    return this.#lastHead;
   }
 
   onHead(id: number, known: GrpcServerCall | undefined, head: RequestHead, endStream: boolean): void {

@@ -28,3 +28,31 @@ test('a long answer takes several turns also where the peer takes everything at 
   while (clock.runDeferred());
   assert.ok(written > bytes.length, `${written} bytes in all`);
 });
+
+test('a buffer is used again only after the stream has sent it', () => {
+  const clock = new ManualClock();
+  const written: Uint8Array[] = [];
+  const peer = {
+    bufferedBytes: 0,
+    write(bytes: Uint8Array) {
+      written.push(bytes);
+      peer.bufferedBytes += bytes.length;
+    },
+  };
+  const out = new OutBuffer(peer as unknown as ByteStream, new FlushQueue(clock), () => {});
+  const send = (byte: number): void => {
+    out.reserve(1);
+    out.buf[out.len++] = byte;
+    clock.runDeferred();
+  };
+  for (let i = 0; i < 5; i++) send(i);
+  assert.deepEqual(
+    written.splice(0).map(([byte]) => byte),
+    [0, 1, 2, 3, 4],
+  );
+  for (let i = 0; i < 6; i++) {
+    peer.bufferedBytes = 0;
+    send(i);
+  }
+  assert.equal(new Set(written.map(({ buffer }) => buffer)).size, 2);
+});

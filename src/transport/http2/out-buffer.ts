@@ -35,6 +35,8 @@ export class OutBuffer implements Flushable {
   readonly #queue: FlushQueue;
   /** The buffer to go back to after a large write. */
   #own: Uint8Array;
+  /** The earlier own buffer. TLS never finishes a write at once, so two take turns. */
+  #spare: Uint8Array | undefined;
   /** True if `buf` is a shared buffer. */
   #isShared = false;
   /** Bytes of the last write: the next buffer is likely to need as many. */
@@ -177,6 +179,7 @@ export class OutBuffer implements Flushable {
     const stream = this.#stream;
     const sent = this.buf;
     const length = this.len;
+    if (this.#spare !== undefined && stream.bufferedBytes > 0) this.#spare = undefined;
     this.#lastBytes = length;
     this.#bytesSinceLate += length + this.#referredBytes;
     this.len = 0;
@@ -244,7 +247,10 @@ export class OutBuffer implements Flushable {
   /** Called after `sent` was written to the stream. `isFree` is true if the stream has also sent it. */
   #giveBack(sent: Uint8Array, isFree: boolean): void {
     if (sent === this.#own) {
-      if (!isFree) this.#own = new Uint8Array(OUT_BYTES_INITIAL);
+      if (!isFree) {
+        this.#own = this.#spare ?? new Uint8Array(OUT_BYTES_INITIAL);
+        this.#spare = sent.length === OUT_BYTES_INITIAL ? sent : undefined;
+      }
     } else if (this.#isShared) {
       if (isFree) sharedBuffers.push(sent);
       else sharedCount--;

@@ -239,8 +239,8 @@ test('progress notifications: on each tick, for quiet watchers that asked and ha
   f.create(call, { key: key('k') });
   f.create(call, { key: key('k'), progressNotify: true, startRevision: 100 });
   call.take();
-  // The period is 1050 ms, counted from the opening of the stream.
-  f.clock.advance(749);
+  // The period is 1050 ms, counted from the opening of the stream. Timers fire at multiples of 100 ms.
+  f.clock.advance(799);
   assert.deepEqual(call.take(), []);
   f.clock.advance(1);
   assert.deepEqual(call.take().map(brief), [{ rev: 1, id: 0 }]);

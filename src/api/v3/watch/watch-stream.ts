@@ -27,6 +27,8 @@ import { decodeWatchRequest } from './watch-request.js';
 import type { WatchResponses } from './watch-response.js';
 import { encodeWatchIdField } from './watch-response.js';
 
+const PROGRESS_STEP_MS_MAX = 500;
+
 /** An empty key stands for the first of all keys. */
 const FIRST_KEY = new Uint8Array(1);
 
@@ -256,7 +258,10 @@ export class WatchStream implements WatchReader, LeaderDependent {
     // From the last tick, not from now: a timer that fires a little early must not tick twice.
     const periods = Math.max(1, Math.floor((now - this.#lastTickAt) / this.#progressPeriodMs) + 1);
     this.#nextTickAt = this.#lastTickAt + periods * this.#progressPeriodMs;
-    this.#progressTimer = clock.setTimer(this.#nextTickAt - now, () => this.#tickProgress());
+    // Streams whose ticks are close share one wake-up. A Kubernetes API server has sixty of them.
+    const stepMs = Math.min(PROGRESS_STEP_MS_MAX, this.#parts.progressNotifyMs / 10);
+    const wakeAt = Math.ceil(this.#nextTickAt / stepMs) * stepMs;
+    this.#progressTimer = clock.setTimer(wakeAt - now, () => this.#tickProgress());
   }
 
   #tickProgress(): void {
