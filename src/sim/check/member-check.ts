@@ -45,10 +45,13 @@ export class MemberCheck {
     this.#revision = revision;
   }
 
-  #checkLeader(before: RaftStatus | undefined, { id, role, term, commit, lastIndex }: RaftStatus): void {
+  #checkLeader(before: RaftStatus | undefined, status: RaftStatus): void {
+    const { id, role, term, commit, lastIndex, confState } = status;
     this.#traffic.noteLeader(id, term);
     if (before?.role === role && before.term === term) {
-      if (commit > before.commit) this.#traffic.checkCommitted(id, term, commit);
+      // Entries are known from the messages, and a sole voter commits entries that it has not sent.
+      const isSole = confState.voters.length === 1 || before.confState.voters.length === 1;
+      if (commit > before.commit && !isSole) this.#traffic.checkCommitted(id, term, commit);
       return;
     }
     // An election may be over without a message that says so.
