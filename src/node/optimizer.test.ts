@@ -3,20 +3,13 @@ import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { OptimizerNeed } from './optimizer.js';
 
-test('the optimizer is needed while the process is busy, and for good once it has worked long enough', () => {
+test('the optimizer is due when the process is busy, or has worked long enough', () => {
   const need = new OptimizerNeed(500, 0);
-  const states = [
-    [600, 100],
-    [900, 1000],
-    [1800, 2000],
-    [1900, 3000],
-    [10_500, 600_000],
-    [10_500, 700_000],
-  ].map(([cpuMs, atMs]) => {
-    need.note(cpuMs!, atMs!);
-    return need.isNeeded;
-  });
-  assert.deepEqual([states, need.isFinal], [[false, false, true, false, true, true], true]);
+  assert.equal(need.isDue(600, 100), false, 'too short to tell');
+  assert.equal(need.isDue(900, 1000), false);
+  assert.equal(need.isDue(1800, 2000), true);
+  assert.equal(new OptimizerNeed(500, 0).isDue(10_400, 600_000), false);
+  assert.equal(new OptimizerNeed(500, 0).isDue(10_500, 600_000), true);
 });
 
 test('this V8 optimizes nothing after the call, and does again under load', () => {

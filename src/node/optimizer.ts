@@ -1,5 +1,5 @@
 /**
- * Keeps V8's optimizing compiler off while it does not pay. Compiling the paths of the common requests takes about a second of
+ * Keeps V8's optimizing compiler off until it pays. Compiling the paths of the common requests takes about a second of
  * CPU time and 20 MiB, and saves a lightly loaded member a third of a millisecond per request
  * (docs/decisions/0012-the-quiet-path.md).
  */
@@ -14,11 +14,8 @@ const BUSY_CORES = 0.7;
 /** After this much CPU time, optimized code would have saved several times its cost. */
 const PATIENCE_CPU_MS = 10_000;
 
-/** Decides from the process's cumulative CPU time whether the optimizer should run. */
+/** Decides from the process's cumulative CPU time when the optimizer should start. */
 export class OptimizerNeed {
-  isNeeded = false;
-  /** True once it is needed for good. */
-  isFinal = false;
   readonly #firstCpuMs: number;
   #cpuMs: number;
   #atMs: number;
@@ -29,12 +26,12 @@ export class OptimizerNeed {
     this.#atMs = atMs;
   }
 
-  note(cpuMs: number, atMs: number): void {
-    if (atMs - this.#atMs < MEASURED_MS_MIN) return;
-    this.isFinal = cpuMs - this.#firstCpuMs >= PATIENCE_CPU_MS;
-    this.isNeeded = this.isFinal || (cpuMs - this.#cpuMs) / (atMs - this.#atMs) >= BUSY_CORES;
+  isDue(cpuMs: number, atMs: number): boolean {
+    if (atMs - this.#atMs < MEASURED_MS_MIN) return false;
+    const cores = (cpuMs - this.#cpuMs) / (atMs - this.#atMs);
     this.#cpuMs = cpuMs;
     this.#atMs = atMs;
+    return cores >= BUSY_CORES || cpuMs - this.#firstCpuMs >= PATIENCE_CPU_MS;
   }
 }
 
@@ -48,10 +45,8 @@ export function postponeOptimizer(): void {
   if (/--(no-?)?(opt|turbofan|jitless)\b/.test(nodeOptions())) return;
   const need = new OptimizerNeed(cpuMsSoFar(), performance.now());
   const check = (): void => {
-    const { isNeeded } = need;
-    need.note(cpuMsSoFar(), performance.now());
-    if (need.isNeeded !== isNeeded) setFlagsFromString(need.isNeeded ? '--turbofan' : '--no-turbofan');
-    if (!need.isFinal) return;
+    if (!need.isDue(cpuMsSoFar(), performance.now())) return;
+    setFlagsFromString('--turbofan');
     collections.disconnect();
     clearInterval(timer);
   };
