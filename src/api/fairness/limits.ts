@@ -15,6 +15,8 @@ export const PERIOD_COST = 100_000;
 export const LIGHT_FACTOR = 4;
 /** The heavy clients are held back for so many periods after a request of a light one. */
 export const PROTECTED_PERIODS = 10;
+/** A new client's usage takes so many periods to catch up with that of others which do the same. */
+export const SETTLING_PERIODS = 2;
 /** The most clients whose usage is remembered. */
 export const SHARES_MAX = 2000;
 

@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type FakeClient, TrafficFixture } from '../../../tests/support/api/traffic-fixture.js';
-import { PROTECTED_TURN_COST_MAX, READ_COST, SLICES_IN_A_ROW, TURN_COST_MAX } from './limits.js';
+import {
+  PROTECTED_TURN_COST_MAX,
+  READ_COST,
+  SETTLING_PERIODS,
+  SLICES_IN_A_ROW,
+  TURN_COST_MAX,
+} from './limits.js';
 
 function setUp() {
   const fixture = new TrafficFixture();
@@ -43,7 +49,7 @@ test('a thousand small reads run at once, but beside a light client only a few, 
   };
   flood();
   assert.equal(turns().length, 1);
-  fixture.load(heavy);
+  for (let period = 0; period <= SETTLING_PERIODS; period++) fixture.load(heavy);
   read(light, 'l', READ_COST, true);
   flood();
   read(light, 'l', READ_COST, true);

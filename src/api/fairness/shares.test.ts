@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TrafficFixture } from '../../../tests/support/api/traffic-fixture.js';
-import { PROTECTED_PERIODS, SHARES_MAX } from './limits.js';
+import { PROTECTED_PERIODS, SETTLING_PERIODS, SHARES_MAX } from './limits.js';
 import { leadOf } from './shares.js';
 
 test('among equal clients none is light, and nobody is held back', () => {
@@ -21,7 +21,9 @@ test('a light client holds the heavy one back for a while, and a new one does no
   const [heavy, light] = [fixture.client(), fixture.client()];
   for (let i = 0; i < 500; i++) shares.charge(fixture.client().share, 1);
   fixture.load(heavy);
-  assert.deepEqual([shares.noteRequest(fixture.client().share), shares.isProtecting], [true, false]);
+  const late = fixture.client();
+  for (let period = 0; period < SETTLING_PERIODS; period++) fixture.load(heavy);
+  assert.deepEqual([shares.noteRequest(late.share), shares.isProtecting], [true, false]);
   assert.deepEqual([shares.noteRequest(heavy.share), shares.isProtecting], [false, false]);
   assert.deepEqual([shares.noteRequest(light.share), shares.isProtecting], [true, true]);
   for (let period = 0; period < PROTECTED_PERIODS; period++) fixture.load(heavy);

@@ -3,7 +3,7 @@
  * connections of a user count together, so that opening more of them gains nothing.
  */
 import type { ServerCall } from '../../transport/index.js';
-import { LIGHT_FACTOR, PERIOD_COST, PROTECTED_PERIODS, SHARES_MAX } from './limits.js';
+import { LIGHT_FACTOR, PERIOD_COST, PROTECTED_PERIODS, SETTLING_PERIODS, SHARES_MAX } from './limits.js';
 
 interface Usage {
   usage: number;
@@ -100,7 +100,7 @@ export class Shares {
       share.group.usage * LIGHT_FACTOR < this.#typicalGroup;
     if (!isLight) return false;
     // Every client begins light, so the others are held back only for as long as it has been there.
-    const periods = Math.min(this.#period - share.firstPeriod, PROTECTED_PERIODS);
+    const periods = Math.min(this.#period - share.firstPeriod - SETTLING_PERIODS, PROTECTED_PERIODS);
     this.#protectedUntil = Math.max(this.#protectedUntil, this.#period + periods);
     return true;
   }
