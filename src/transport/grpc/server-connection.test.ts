@@ -244,9 +244,9 @@ test('deadlines: one timer, status 4, and the handler hears of it', () => {
 test('calls that differ in little more than their timeout keep their own headers', () => {
   const f = new ServerFixture().open();
   const calls = ['1S a', '1S a', '2S a', '3S b', '4S b', '5S b'].map((call) => call.split(' '));
-  const send = (id: number, [timeout, token]: string[]): RawFrame[] =>
+  const send = (id: number, [timeout, token, method = 'Later']: string[]): RawFrame[] =>
     f.send(
-      f.peer.request(id, '/test.Echo/Later', [
+      f.peer.request(id, `/test.Echo/${method}`, [
         ['grpc-timeout', timeout!],
         ['token', token!],
       ]),
@@ -260,6 +260,8 @@ test('calls that differ in little more than their timeout keep their own headers
   assert.deepEqual(lines(send(101, ['0n', 'b']), 101), failure(4, 'context deadline exceeded'));
   send(103, ['1S', 'b']);
   assert.match(lines(send(105, ['1x', 'b']), 105).join(), /malformed grpc-timeout/);
+  send(107, ['1S', 'b']);
+  assert.match(lines(send(109, ['2S', 'b', 'Absent']), 109).join(), /unknown method Absent/);
 });
 
 test('cancel by RST_STREAM and by loss of the connection', () => {
