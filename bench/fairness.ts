@@ -74,7 +74,8 @@ async function politeFor(contender: Contender, seconds: number): Promise<PoliteC
   return polite;
 }
 
-function beside(name: string, seconds: number): Load {
+/** Adds every error and election to `incidents`, because a median would hide those of a single round. */
+function beside(name: string, seconds: number, incidents: string[]): Load {
   return {
     name,
     async run(contender) {
@@ -92,10 +93,13 @@ function beside(name: string, seconds: number): Load {
       const after = await call(connection, STATUS, {});
       await call(connection, COMPACT, { revision: after.header!.revision, physical: true }).catch(() => {});
       connection.close();
+      if (after.raftTerm > before.raftTerm) problems.push('there was an election');
+      incidents.push(...problems.map((problem) => `${contender.label}, ${name}: ${problem}`));
+      // A client that could not even start has waited for the whole time.
+      if (puts.count === 0) puts.record(seconds * 1000);
       return {
         'polite put p50 ms': puts.percentileMs(50),
         'polite put p99 ms': puts.percentileMs(99),
-        'errors and elections': problems.length + after.raftTerm - before.raftTerm,
         'greedy requests/s': perSecond as number,
       };
     },
@@ -135,8 +139,10 @@ async function main(): Promise<void> {
   const floods = Object.keys(FLOODS).filter((name) => name.includes(flags.only));
   await withPair({ etcd: flags.etcd, quoin: flags.quoin, members: Number(flags.members) }, async (pair) => {
     for (const contender of pair) await fill(contender);
-    const loads = [alone, ...floods.map((name) => beside(name, seconds))];
+    const incidents: string[] = [];
+    const loads = [alone, ...floods.map((name) => beside(name, seconds, incidents))];
     report(await measure(pair, loads, Number(flags.rounds), false), flags.json);
+    console.log([`errors and elections in all rounds: ${incidents.length}`, ...incidents].join('\n'));
   });
 }
 

@@ -30,6 +30,7 @@ const TIMEOUT_MS = 5000;
 export class PoliteClient {
   /** Everything that went wrong. */
   readonly problems: string[] = [];
+  /** The latencies of all puts, including those that failed. */
   readonly puts = new Histogram();
   readonly #connection: LoadConnection;
   #watchedRevision = 0;
@@ -59,9 +60,10 @@ export class PoliteClient {
   async #putAndRead(): Promise<number> {
     const value = encodeUtf8(String(this.puts.count));
     const began = performance.now();
-    const { header } = await call(this.#connection, PUT, { key: KEY, value });
+    const { header } = await call(this.#connection, PUT, { key: KEY, value }).finally(() =>
+      this.puts.record(performance.now() - began),
+    );
     const putAt = performance.now();
-    this.puts.record(putAt - began);
     const { kvs } = await call(this.#connection, RANGE, { key: KEY });
     if (Math.max(putAt - began, performance.now() - putAt) > TIMEOUT_MS)
       throw new Error('a request timed out');
