@@ -1,12 +1,6 @@
-import { setImmediate } from 'node:timers';
 import type { Clock, Timer } from '../platform/index.js';
 import { untilDamage } from '../stdx/index.js';
-import { noteActivity } from './activity.js';
-
-/**
- * Captured at load time, because fake timers in a program's tests would otherwise block every socket write.
- */
-const realImmediate = setImmediate;
+import { realImmediate, runDeferred, serverWork } from './deferred-work.js';
 
 /** The time of day, also while a program's tests fake `Date`. */
 export const realWallTime: () => number = Date.now;
@@ -32,32 +26,11 @@ export const systemClock: Clock = {
   },
 };
 
-/** What a slice of a long read allocates. */
-const DEFERRED_BYTES = 256 * 1024;
-
-function runDeferred(fn: () => void): void {
-  noteActivity(DEFERRED_BYTES);
-  untilDamage(fn);
-}
-
-let gathered: (() => void)[] = [];
-
-function runGathered(): void {
-  const due = gathered;
-  gathered = [];
-  for (let i = 0; i < due.length; i++) runDeferred(due[i]!);
-}
-
 /**
- * Runs all work that was deferred in one iteration from one immediate, which is cheaper. Promises do not settle between
- * its parts, so it does not suit the client, which calls a program's code.
+ * Runs deferred work in batches, which is cheaper. Promises do not settle between the parts of a batch, so it does not
+ * suit the client, which calls a program's code.
  */
-export const serverClock: Clock = {
-  ...systemClock,
-  defer(fn: () => void): void {
-    if (gathered.push(fn) === 1) realImmediate(runGathered);
-  },
-};
+export const serverClock: Clock = { ...systemClock, defer: serverWork.defer.bind(serverWork) };
 
 /** Splits a long wait into intervals that fit a Node.js timer. */
 class LongTimer implements Timer {

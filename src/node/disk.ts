@@ -8,6 +8,7 @@ import * as fs from 'node:fs';
 import { promisify } from 'node:util';
 import type { Disk, DiskErrorCode, DiskFile, DiskFileMode, DiskOperation } from '../platform/index.js';
 import { DISK_ERROR_CODES, DiskError } from '../platform/index.js';
+import { serverWork } from './deferred-work.js';
 import { makeFolder } from './make-folder.js';
 
 const openFd = promisify(fs.open);
@@ -91,10 +92,10 @@ class NodeDiskFile implements DiskFile {
       } else if (this.#syncAfterWrite) {
         fs.fdatasync(this.#fd, (failed) => {
           if (failed) done(toDiskError(failed, 'sync', this.path));
-          else done();
+          else serverWork.handleEvent(done, undefined);
         });
       } else {
-        done();
+        serverWork.handleEvent(done, undefined);
       }
     });
   }

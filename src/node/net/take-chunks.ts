@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { serverWork } from '../deferred-work.js';
 
 /**
  * Like `socket.on('data', take)`, for a socket without other readers. A flowing stream would only pass the chunk on and
@@ -9,7 +10,7 @@ export function takeChunks(socket: Socket, take: (chunk: Buffer) => void): void 
   const push = socket.push.bind(socket);
   socket.push = (chunk: Buffer | null): boolean => {
     if (chunk === null || socket.readableFlowing !== true || socket.readableLength > 0) return push(chunk);
-    take(chunk);
+    serverWork.handleEvent(take, chunk);
     return true;
   };
 }
