@@ -59,7 +59,8 @@ export const DEFAULT_RAFT_CONFIG = {
   readOnly: 'safe',
   bytesPerMessageMax: 512 * 1024,
   inflightMessagesMax: 512,
-  inflightBytesMax: 64 * 1024 * 1024,
+  // For a follower that catches up, the leader encodes all of this in one step. It allows 80 MB/s at a round trip of 100 ms.
+  inflightBytesMax: 8 * 1024 * 1024,
   uncommittedBytesMax: 256 * 1024 * 1024,
   applyingBytesMax: 64 * 1024 * 1024,
   asyncStorageWrites: true,

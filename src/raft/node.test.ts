@@ -322,3 +322,18 @@ test('a cluster may begin with committed conf changes instead of a snapshot', ()
   node.step({ kind: 'campaign' });
   assert.equal(node.role, 'pre-candidate');
 });
+
+test('a follower that is far behind gets a few megabytes per step, so that the leader does not stall', () => {
+  const data = new Uint8Array(1024 * 1024);
+  const log = Array.from({ length: 40 }, (_, i) => ({ ...entry(BASE + 1 + i, 2), data }));
+  const bench = new Bench({}, log).lead();
+  const answer = { kind: 'append-response', from: 2n, to: 1n, term: bench.node.term } as const;
+  bench.receive({ ...answer, index: BASE + 40, reject: true, hintIndex: BASE, hintTerm: BASE_TERM });
+  bench.take();
+  const megabytesAfter = (acknowledged: number): number => {
+    bench.ack(2n, acknowledged);
+    return bench.take().messages.flatMap((m) => (m.kind === 'append' ? m.entries : [])).length;
+  };
+  assert.equal(megabytesAfter(BASE + 1), 8);
+  assert.equal(megabytesAfter(BASE + 9), 8);
+});
