@@ -77,7 +77,7 @@ export async function runServer(config: ServerConfig, flags: ResolvedFlags): Pro
     if (end.kind === 'removed') process.exit(0);
   });
   if (!server.isServing) return;
-  postponeOptimizer();
+  postponeOptimizer(() => server.operationCount);
   await notifyServiceManager('READY=1', log);
   // Until now the check of the file at startup has protected lmdb.
   restartOnDatabaseFault(

@@ -258,6 +258,7 @@ export class Server {
   #clientUrls: readonly string[] = [];
   #isServing = false;
   #console: MemberConsole | undefined;
+  #context: ApiContext | undefined;
 
   constructor(parts: ServerParts) {
     this.#parts = parts;
@@ -283,6 +284,12 @@ export class Server {
   /** False while it starts or repairs its files, and if it was closed meanwhile. */
   get isServing(): boolean {
     return this.#isServing && !this.#closing.hasBegun;
+  }
+
+  /** Grows by one with each client request and each applied entry. It may fall after a repair. */
+  get operationCount(): number {
+    const context = this.#context;
+    return context === undefined ? 0 : context.traffic.shares.requestCount + context.machine.appliedIndex;
   }
 
   /** Resolves once the member serves, or when it was closed before. Rejects if it cannot start, with all closed again. */
@@ -440,6 +447,7 @@ export class Server {
     open.backup = await backupOf(config, member, storage, log, closing);
     const setup = { actions: this.actions, peerTls: tls.peers, consoleUrl, closing, fatal };
     const api = openApi(config, log, open, setup);
+    this.#context = api.context;
     servePeers(open, api, peerListeners, report, fatal);
     // Metrics are served early, so that monitoring sees that the member is waiting for its peers.
     serveMetrics(metricsListeners, api);

@@ -3,13 +3,21 @@ import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { OptimizerNeed } from './optimizer.js';
 
+const at = (atMs: number, cpuMs: number, operations = 0) => ({ atMs, cpuMs, operations });
+
 test('the optimizer is due when the process is busy, or has worked long enough', () => {
-  const need = new OptimizerNeed(500, 0);
-  assert.equal(need.isDue(600, 100), false, 'too short to tell');
-  assert.equal(need.isDue(900, 1000), false);
-  assert.equal(need.isDue(1800, 2000), true);
-  assert.equal(new OptimizerNeed(500, 0).isDue(10_400, 600_000), false);
-  assert.equal(new OptimizerNeed(500, 0).isDue(10_500, 600_000), true);
+  const need = new OptimizerNeed(at(0, 500));
+  assert.equal(need.isDue(at(100, 600)), false, 'too short to tell');
+  assert.equal(need.isDue(at(1000, 900)), false);
+  assert.equal(need.isDue(at(2000, 1800)), true);
+  assert.equal(new OptimizerNeed(at(0, 500)).isDue(at(600_000, 10_400)), false);
+  assert.equal(new OptimizerNeed(at(0, 500)).isDue(at(600_000, 10_500)), true);
+});
+
+test('the optimizer is due at a high request rate, however little CPU time the process gets', () => {
+  const need = new OptimizerNeed(at(0, 0, 70_000));
+  assert.equal(need.isDue(at(1000, 300, 71_000)), false);
+  assert.equal(need.isDue(at(2000, 600, 76_000)), true);
 });
 
 test('this V8 optimizes nothing after the call, and does again under load', () => {
@@ -24,7 +32,7 @@ test('this V8 optimizes nothing after the call, and does again under load', () =
     };
     let cpuMs = 0;
     process.cpuUsage = () => ({ user: cpuMs * 1000, system: 0 });
-    postponeOptimizer();
+    postponeOptimizer(() => 0);
     console.log(becomesOptimized((a, b) => (a + b) | 0));
     cpuMs = 60_000;
     await new Promise((resolve) => setTimeout(resolve, 600));

@@ -11,41 +11,51 @@ import { nodeOptions } from './node-options.js';
 const MEASURED_MS_MIN = 500;
 const CHECK_MS = 2000;
 const BUSY_CORES = 0.7;
+/** A member that shares its cores, or has a CPU limit, can be saturated with less. */
+const BUSY_OPERATIONS_PER_MS = 2;
 /** After this much CPU time, optimized code would have saved several times its cost. */
 const PATIENCE_CPU_MS = 10_000;
 
-/** Decides from the process's cumulative CPU time when the optimizer should start. */
-export class OptimizerNeed {
-  readonly #firstCpuMs: number;
-  #cpuMs: number;
-  #atMs: number;
-
-  constructor(cpuMs: number, atMs: number) {
-    this.#firstCpuMs = cpuMs;
-    this.#cpuMs = cpuMs;
-    this.#atMs = atMs;
-  }
-
-  isDue(cpuMs: number, atMs: number): boolean {
-    if (atMs - this.#atMs < MEASURED_MS_MIN) return false;
-    const cores = (cpuMs - this.#cpuMs) / (atMs - this.#atMs);
-    this.#cpuMs = cpuMs;
-    this.#atMs = atMs;
-    return cores >= BUSY_CORES || cpuMs - this.#firstCpuMs >= PATIENCE_CPU_MS;
-  }
+/** The totals of the process at one time. */
+export interface Usage {
+  readonly atMs: number;
+  readonly cpuMs: number;
+  readonly operations: number;
 }
 
-function cpuMsSoFar(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1000;
+/** Decides when the optimizer should start. */
+export class OptimizerNeed {
+  readonly #first: Usage;
+  #last: Usage;
+
+  constructor(first: Usage) {
+    this.#first = first;
+    this.#last = first;
+  }
+
+  isDue(now: Usage): boolean {
+    const last = this.#last;
+    const ms = now.atMs - last.atMs;
+    if (ms < MEASURED_MS_MIN) return false;
+    this.#last = now;
+    return (
+      now.cpuMs - last.cpuMs >= BUSY_CORES * ms ||
+      now.operations - last.operations >= BUSY_OPERATIONS_PER_MS * ms ||
+      now.cpuMs - this.#first.cpuMs >= PATIENCE_CPU_MS
+    );
+  }
 }
 
 /** Call this after the start, which needs optimized code to load a large store. Options given to Node.js are left alone. */
-export function postponeOptimizer(): void {
+export function postponeOptimizer(countOperations: () => number): void {
   if (/--(no-?)?(opt|turbofan|jitless)\b/.test(nodeOptions())) return;
-  const need = new OptimizerNeed(cpuMsSoFar(), performance.now());
+  const usage = (): Usage => {
+    const { user, system } = process.cpuUsage();
+    return { atMs: performance.now(), cpuMs: (user + system) / 1000, operations: countOperations() };
+  };
+  const need = new OptimizerNeed(usage());
   const check = (): void => {
-    if (!need.isDue(cpuMsSoFar(), performance.now())) return;
+    if (!need.isDue(usage())) return;
     setFlagsFromString('--turbofan');
     collections.disconnect();
     clearInterval(timer);

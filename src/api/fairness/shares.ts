@@ -51,6 +51,7 @@ function typicalOf(all: Iterable<Usage>): number {
 }
 
 export class Shares {
+  requestCount = 0;
   delayedCount = 0;
   refusedCount = 0;
   readonly #bySource = new WeakMap<object, Map<string, Share>>();
@@ -95,6 +96,7 @@ export class Shares {
   /** Counts a request, and returns whether its client is light. */
   noteRequest(share: Share): boolean {
     share.requests++;
+    this.requestCount++;
     const isLight =
       share.usage * LIGHT_FACTOR < this.#typicalShare ||
       share.group.usage * LIGHT_FACTOR < this.#typicalGroup;
