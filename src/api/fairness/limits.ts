@@ -22,8 +22,11 @@ export const SHARES_MAX = 2000;
 
 /** The cost of the writes in progress. This is enough to keep a disk or a long link busy. */
 export const WRITE_LOAD_MAX = 100_000;
-/** While light clients are active the load is limited to this share of a write's latency, but at least to the minimum. */
-export const PROTECTED_LATENCY_SHARE = 1 / 4;
+/**
+ * While light clients are active the load is limited to this share of a write's latency, but at least to the minimum. The
+ * load itself adds to the latency, and in a busy cluster a write takes up to six times its cost, so the share must be smaller.
+ */
+export const PROTECTED_LATENCY_SHARE = 1 / 8;
 export const PROTECTED_WRITE_LOAD_MIN = 1000;
 /** A light client passes the others with this much: a few dozen small writes, or 100 kB. */
 export const LIGHT_WRITE_LOAD_MAX = 500;

@@ -43,7 +43,7 @@ test('a light client passes the queue, and narrows the gate to what the latency 
   write(light);
   assert.equal(proposed.length, WIDE + 1);
   assert.equal(answerAfter(1), PROTECTED_WRITE_LOAD_MIN / WRITE_COST);
-  assert.deepEqual([40, 40, 40, 40, 40].map(answerAfter), [200, 400, 800, 1000, 1000]);
+  assert.deepEqual([40, 40, 40, 40, 40].map(answerAfter), [200, 400, 500, 500, 500]);
   assert.equal(answerAfter(1), PROTECTED_WRITE_LOAD_MIN / WRITE_COST);
 });
 
