@@ -23,11 +23,14 @@ import { sleep } from '../tests/harness/index.js';
 import { PoliteClient } from '../tests/overload/polite-client.js';
 import type { Contender } from './contender.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';
+import { runningMs } from './process-usage.js';
 
 const LISTED_KEYS = 20_000;
 const LISTED_VALUE_BYTES = 1000;
 const HEAD_START_MS = 500;
 const DRAIN_MS_MAX = 15_000;
+const IDLE_MS = 500;
+const IDLE_CORES = 0.1;
 
 const put = (bytes: number): Uint8Array => encodePut(encodeUtf8('greedy'), new Uint8Array(bytes));
 const range = (key: string, rangeEnd = ''): Uint8Array =>
@@ -74,7 +77,16 @@ async function politeFor(contender: Contender, seconds: number): Promise<PoliteC
   return polite;
 }
 
-/** Adds every error and election to `incidents`, because a median would hide those of a single round. */
+/** A server may work off a flood for many seconds, which would disturb the other one. */
+async function untilIdle({ pids }: Contender): Promise<void> {
+  for (let ms = 0; ms < DRAIN_MS_MAX; ms += IDLE_MS) {
+    const beforeMs = runningMs(pids);
+    await sleep(IDLE_MS);
+    if (runningMs(pids) - beforeMs < IDLE_MS * IDLE_CORES) return;
+  }
+}
+
+/** Adds each kind of error, and any election, to `incidents`, because a median would hide those of a single round. */
 function beside(name: string, seconds: number, incidents: string[]): Load {
   return {
     name,
@@ -93,8 +105,9 @@ function beside(name: string, seconds: number, incidents: string[]): Load {
       const after = await call(connection, STATUS, {});
       await call(connection, COMPACT, { revision: after.header!.revision, physical: true }).catch(() => {});
       connection.close();
+      await untilIdle(contender);
       if (after.raftTerm > before.raftTerm) problems.push('there was an election');
-      incidents.push(...problems.map((problem) => `${contender.label}, ${name}: ${problem}`));
+      for (const problem of new Set(problems)) incidents.push(`${contender.label}, ${name}: ${problem}`);
       // A client that could not even start has waited for the whole time.
       if (puts.count === 0) puts.record(seconds * 1000);
       return {
@@ -142,7 +155,7 @@ async function main(): Promise<void> {
     const incidents: string[] = [];
     const loads = [alone, ...floods.map((name) => beside(name, seconds, incidents))];
     report(await measure(pair, loads, Number(flags.rounds), false), flags.json);
-    console.log([`errors and elections in all rounds: ${incidents.length}`, ...incidents].join('\n'));
+    console.log(incidents.join('\n') || 'There were no errors and no elections.');
   });
 }
 
