@@ -3,6 +3,7 @@
  * free space between live buffers (docs/decisions/0006-memory-of-a-member.md).
  */
 import { Buffer } from 'node:buffer';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { dropFreeBlocks } from '../stdx/index.js';
 
 /** The interval between load checks. */
@@ -13,6 +14,8 @@ const LOAD_PROCESSORS_MIN = 0.05;
 const QUIET_LOOKS = 3;
 /** V8 begins to collect when 64 MiB have been allocated outside of its heap since the last time. */
 const PROMPTING_BYTES = 80 * 1024 * 1024;
+/** An empty member has 40 MiB in its heap and in buffers. With less than this, a collection would free little. */
+const COLLECTED_BYTES_MIN = 56 * 1024 * 1024;
 
 /** Decides from the process's cumulative CPU time when to return memory: once after each period of load. */
 export class LoadEnds {
@@ -66,12 +69,15 @@ export async function trimHeaps(): Promise<boolean> {
 
 /** Runs for the life of the process, without keeping it alive. */
 export function returnSpareMemory(): void {
+  // Node.js 20 would collect three times in a row when the load ends. The second and third time free nothing.
+  if (process.versions.v8.startsWith('11.')) setFlagsFromString('--memory-reducer-single-gc');
   const ends = new LoadEnds();
   const timer = setInterval(() => {
     const { user, system } = process.cpuUsage();
     if (!ends.look((user + system) / 1000)) return;
     dropFreeBlocks();
-    promptCollection();
+    const heap = getHeapStatistics();
+    if (heap.used_heap_size + heap.external_memory >= COLLECTED_BYTES_MIN) promptCollection();
     setTimeout(trimHeaps, LOOK_MS).unref();
   }, LOOK_MS);
   timer.unref();
