@@ -94,7 +94,15 @@ for (const path of skip === false ? findEtcdServers() : []) {
         root.close();
         writer.close();
         await Promise.allSettled(loads);
-        await (await compare(etcd, path, true)).stop();
+        const quoin = await compare(etcd, path, true).catch(async (error: Error) => {
+          // The kill can leave a request in the log that only etcd may apply. Quoin refuses that, with this advice.
+          if (!error.message.includes('start etcd once more, and stop it with SIGTERM')) throw error;
+          t.diagnostic(`round ${round} followed the advice to start etcd once more`);
+          await etcd.start();
+          await etcd.stop();
+          return compare(etcd, path, true);
+        });
+        await quoin.stop();
       }
     });
 
