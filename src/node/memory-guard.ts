@@ -5,8 +5,7 @@
 import { openSync, readSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { limitFreeBlocks } from '../stdx/index.js';
-import { listenToActivity } from './activity.js';
+import { limitFreeBlocks, listenToActivity } from '../stdx/index.js';
 import { cacheBytes, memoryBytes } from './memory-limit.js';
 
 const MIB = 1024 * 1024;

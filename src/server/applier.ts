@@ -227,7 +227,7 @@ export class Applier {
     }
     this.#answers++;
     const answer = this.#answer;
-    answer.resetWithin(ANSWER_BYTES_KEPT);
+    answer.reset();
     const refusal = machine.apply(entry, request, answer);
     if (machine.isBusy) {
       this.#proposals.wait(request.requestId, waiter);
@@ -236,6 +236,7 @@ export class Applier {
     this.#noteRequest(request, refusal);
     if (refusal !== undefined) waiter.finish(refusal.code, refusal.message);
     else waiter.reply(answer.buf, 0, answer.len);
+    answer.resetWithin(ANSWER_BYTES_KEPT);
     return true;
   }
 

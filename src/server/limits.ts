@@ -54,7 +54,7 @@ export const BACKEND_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
 export const LOG_BYTES_MAX = 16 * 1024 * 1024;
 
 /** How much memory the response buffer may keep after a large response. */
-export const ANSWER_BYTES_KEPT = 4 * 1024 * 1024;
+export const ANSWER_BYTES_KEPT = 2 * 1024 * 1024;
 
 /** How long the log waits before it retries a write to a full disk. */
 export const DISK_FULL_RETRY_MS = 1000;

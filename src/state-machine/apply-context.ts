@@ -9,7 +9,7 @@ import type { HeaderWriter } from './response.js';
 import type { TxnView } from './txn/choose-path.js';
 
 /** Memory that the scratch buffer may keep after a large response. */
-const SCRATCH_BYTES_KEPT = 4 * 1024 * 1024;
+const SCRATCH_BYTES_KEPT = 2 * 1024 * 1024;
 
 export class ApplyContext {
   readonly store: Store;
@@ -64,6 +64,7 @@ export class ApplyContext {
         return this.responseDropped;
       }
       this.body.writeTo(out);
+      this.body.resetWithin(SCRATCH_BYTES_KEPT);
       return step.value;
     }
     this.#rest = slices;
@@ -81,11 +82,10 @@ export class ApplyContext {
       return undefined;
     }
     this.#rest = undefined;
-    if (!this.body.fits()) {
-      this.body.resetWithin(SCRATCH_BYTES_KEPT);
-      return { refusal: this.responseDropped, pieces: [] };
-    }
-    return { refusal: step.value, pieces: out === undefined ? [] : this.body.finish(out) };
+    const fits = this.body.fits();
+    const pieces = fits && out !== undefined ? this.body.finish(out) : [];
+    this.body.resetWithin(SCRATCH_BYTES_KEPT);
+    return { refusal: fits ? step.value : this.responseDropped, pieces };
   }
 
   /** Drops the remaining slices, because a snapshot has replaced the state. */

@@ -42,6 +42,8 @@ export function applyTxn(
   if (!fits) return context.responseDropped;
   context.writeHeader(out);
   out.raw(body.buf, 0, body.len);
+  // A large buffer is dropped before the response is copied once more.
+  context.emptyScratch();
   return undefined;
 }
 

@@ -4,6 +4,7 @@
  * `buf` and `len` are public so that a hot encoder can `reserve` once and then store bytes itself. `buf` is replaced
  * when it grows: read it again after anything that may reserve.
  */
+import { allocateBytes } from './activity.js';
 import { copyBytes } from './bytes.js';
 import { encodeUtf8 } from './utf8.js';
 
@@ -31,7 +32,7 @@ export class ByteWriter {
     if (need <= this.buf.length) return;
     let capacity = this.buf.length * 2;
     while (capacity < need) capacity *= 2;
-    const grown = new Uint8Array(capacity);
+    const grown = allocateBytes(capacity);
     grown.set(this.buf.subarray(0, this.len));
     this.buf = grown;
   }

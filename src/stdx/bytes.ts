@@ -1,4 +1,5 @@
 /** Byte strings: plain `Uint8Array`, compared as unsigned bytes, shorter first on a common prefix. */
+import { allocateBytes } from './activity.js';
 
 export const EMPTY_BYTES: Uint8Array = new Uint8Array(0);
 
@@ -61,7 +62,7 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
 
 /** A copy of `src[start, end)` with a backing buffer of its own. */
 export function copyOf(src: Uint8Array, start = 0, end = src.length): Uint8Array {
-  const out = new Uint8Array(end - start);
+  const out = allocateBytes(end - start);
   copyBytes(out, 0, src, start, end);
   return out;
 }

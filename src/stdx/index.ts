@@ -1,3 +1,4 @@
+export { allocateBytes, listenToActivity, noteActivity } from './activity.js';
 export { AssertionError, assert, must, unreachable } from './assert.js';
 export {
   badBase64At,

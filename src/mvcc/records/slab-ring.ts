@@ -7,7 +7,7 @@
  * is reused, so views of the ring must not outlive the call that returned them, unless the slab was lent. A lent slab
  * is left to the garbage collector. Bytes never change while their slab is in the ring.
  */
-import { assert } from '../../stdx/index.js';
+import { allocateBytes, assert } from '../../stdx/index.js';
 import { SLAB_BYTES, SPARE_SLABS_MAX } from '../limits.js';
 
 export class SlabRing {
@@ -50,7 +50,7 @@ export class SlabRing {
     if (this.slab !== 0 && this.len + bytes <= this.buf.length) return;
     if (this.#slabs.length > 0) this.#ends[this.#ends.length - 1] = seq;
     const spare = bytes <= SLAB_BYTES ? this.#spares.pop() : undefined;
-    this.buf = spare ?? new Uint8Array(Math.max(bytes, SLAB_BYTES));
+    this.buf = spare ?? allocateBytes(Math.max(bytes, SLAB_BYTES));
     this.len = 0;
     this.#slabs.push(this.buf);
     this.#ends.push(Number.POSITIVE_INFINITY);

@@ -4,7 +4,7 @@
  * previous value get these very bytes; events that follow one another can be copied as one piece.
  */
 import type { ByteWriter } from '../../stdx/index.js';
-import { copyBytes, varintLength } from '../../stdx/index.js';
+import { allocateBytes, copyBytes, varintLength } from '../../stdx/index.js';
 import type { RevisionRecord } from '../commit-listener.js';
 
 /** `WatchResponse.events`, length-delimited. */
@@ -142,7 +142,7 @@ export class EventSegment {
     if (this.length + bytes > this.buf.length) {
       let capacity = this.buf.length * 2;
       while (capacity < this.length + bytes) capacity *= 2;
-      const grown = new Uint8Array(capacity);
+      const grown = allocateBytes(capacity);
       grown.set(this.buf.subarray(0, this.length));
       this.buf = grown;
     }

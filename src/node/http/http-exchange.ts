@@ -9,7 +9,7 @@ import type {
   HttpRequest,
   HttpResponse,
 } from '../../platform/index.js';
-import { noteActivity } from '../activity.js';
+import { noteActivity } from '../../stdx/index.js';
 import { certifiedNameOf } from '../net/certified-socket.js';
 import { addressOf } from '../net/socket-address.js';
 import { SocketWriter } from '../net/socket-writer.js';

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
-import { noteActivity } from '../activity.js';
+import { noteActivity } from '../../stdx/index.js';
 
 /** Waiting writers resume when fewer bytes than this are unsent. */
 const DRAINED_BYTES = 32_768;

@@ -4,7 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import type { ByteStream, ByteStreamHandlers } from '../../platform/index.js';
-import { noteActivity } from '../activity.js';
+import { noteActivity } from '../../stdx/index.js';
 import { connectionErrorText } from '../tls/go-errors.js';
 import { addressOf } from './socket-address.js';
 import { SocketWriter } from './socket-writer.js';

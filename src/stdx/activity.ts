@@ -12,3 +12,11 @@ export function noteActivity(bytes: number): void {
   bytesLeft -= bytes;
   if (bytesLeft < 0) bytesLeft = check();
 }
+
+const NOTED_BYTES_MIN = 64 * 1024;
+
+/** Allocates a buffer that may be large. One request can leave tens of megabytes of garbage, so the guard may collect first. */
+export function allocateBytes(length: number): Uint8Array {
+  if (length >= NOTED_BYTES_MIN) noteActivity(length);
+  return new Uint8Array(length);
+}
