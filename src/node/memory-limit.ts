@@ -10,8 +10,8 @@ const REQUEST_BYTES_MAX = 256 * MIB;
 const REQUEST_SHARE = 1 / 16;
 /** Enough for a few requests of the default maximum size. */
 const REQUEST_BYTES_MIN = 8 * MIB;
-/** Responses and caches share what is left beside the memory that any member needs. */
-const BASE_BYTES = 160 * MIB;
+/** The shares are of what exceeds this, which is for the program, its garbage, and the copies of the writes in progress. */
+const BASE_BYTES = 192 * MIB;
 const SPARE_BYTES_MIN = 64 * MIB;
 const RESPONSE_SHARE = 1 / 2;
 const CACHE_SHARE = 1 / 16;
@@ -28,7 +28,8 @@ function spareBytes(memory: number): number {
 }
 
 export function requestBytesMax(memory = memoryBytes()): number {
-  return Math.max(REQUEST_BYTES_MIN, Math.min(REQUEST_BYTES_MAX, Math.floor(memory * REQUEST_SHARE)));
+  const share = Math.floor(spareBytes(memory) * REQUEST_SHARE);
+  return Math.max(REQUEST_BYTES_MIN, Math.min(REQUEST_BYTES_MAX, share));
 }
 
 /** The memory of all responses together. */

@@ -16,7 +16,8 @@ import {
   WatchRequest,
 } from '../../src/wire/index.js';
 
-export const LARGE_KEYS = 24;
+/** This and the smaller counts in the requests below are the most that a member in 256 MiB serves. */
+export const LARGE_KEYS = 16;
 export const SMALL_KEYS = 50_000;
 export const LEASE_ID = 7n;
 const OPS_MAX = 128;
@@ -96,14 +97,14 @@ const MAKERS: Readonly<Record<string, Maker>> = {
     }),
   'range stream': (prng) => of('KV/RangeStream', '', RangeRequest, anyPrefix(prng)),
   'txn of gets': (prng) =>
-    txn({ success: times(prng.pick([8, OPS_MAX]), () => rangeOp({ key: anyLarge(prng) })) }),
+    txn({ success: times(prng.pick([5, OPS_MAX]), () => rangeOp({ key: anyLarge(prng) })) }),
   'txn of ranges': (prng) =>
-    txn({ success: times(prng.pick([2, OPS_MAX]), () => rangeOp(prefix('data/small'))) }),
+    txn({ success: times(prng.pick([1, OPS_MAX]), () => rangeOp(prefix('data/small'))) }),
   'writing txn of ranges': (prng) =>
-    txn({ success: [smallWrite, ...times(prng.pick([2, OPS_MAX - 1]), () => rangeOp(anyPrefix(prng)))] }),
+    txn({ success: [smallWrite, ...times(prng.pick([1, OPS_MAX - 1]), () => rangeOp(anyPrefix(prng)))] }),
   'writing txn of gets': (prng) =>
     txn({
-      success: [smallWrite, ...times(prng.pick([8, OPS_MAX - 1]), () => rangeOp({ key: anyLarge(prng) }))],
+      success: [smallWrite, ...times(prng.pick([5, OPS_MAX - 1]), () => rangeOp({ key: anyLarge(prng) }))],
     }),
   'txn of puts': () =>
     txn({
@@ -113,7 +114,7 @@ const MAKERS: Readonly<Record<string, Maker>> = {
     }),
   'txn that keeps values': (prng) =>
     txn({
-      success: times(prng.pick([4, LARGE_KEYS]), (n) => putOp({ key: largeKey(n), ignoreValue: true })),
+      success: times(prng.pick([2, LARGE_KEYS]), (n) => putOp({ key: largeKey(n), ignoreValue: true })),
     }),
   'failing update': (prng) => {
     const key = anyLarge(prng);
@@ -124,7 +125,7 @@ const MAKERS: Readonly<Record<string, Maker>> = {
     txn({
       success: nested(
         prng.pick([
-          [22, 22, 22],
+          [19, 19, 19],
           [42, 42, 42],
         ]),
       ),
