@@ -12,6 +12,7 @@ import {
 } from '../../src/wire/index.js';
 import {
   encode,
+  eventually,
   MemberProcess,
   put,
   RawClient,
@@ -98,10 +99,11 @@ test(
   },
 );
 
-test('idle connections at every port leave the log its descriptors', { skip: skip || hasProc }, async () => {
+test('idle connections at every port leave the log its descriptors', { skip: skip || hasProc }, async (t) => {
   const launcher = ['sh', '-c', 'ulimit -n 300 && exec "$0" "$@"'];
   const member = await MemberProcess.launch('quoin', { ...READY, launcher });
   const client = new RawClient(member.endpoint);
+  t.after(() => end(member, client));
   await put(client, 'a', '1');
   const idle: Socket[] = [];
   for (let i = 0; i < 600; i++) {
@@ -114,7 +116,7 @@ test('idle connections at every port leave the log its descriptors', { skip: ski
   assert.match(member.log, /too many open connections/);
   for (const socket of idle) socket.destroy();
   const another = new RawClient(member.endpoint);
-  await put(another, 'a', '2');
-  another.close();
-  await end(member, client);
+  t.after(() => another.close());
+  // The member refuses new connections until it has noticed that the idle ones are closed.
+  await eventually(() => put(another, 'a', '2'));
 });
