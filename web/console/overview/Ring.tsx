@@ -7,7 +7,8 @@ import { cluster } from '../shell/live.js';
 import { duration, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 
-const INSIDE_CHARACTERS_MAX = 6;
+const LARGE_CHARACTERS_MAX = 5;
+const INSIDE_CHARACTERS_MAX = 7;
 const BELOW_CHARACTERS_MAX = 18;
 
 export function stateText({ state, isLearner, lastSeenMs }: MemberRow): string {
@@ -71,7 +72,7 @@ function Member(props: { readonly member: MemberRow; readonly at: readonly [numb
       <Show when={state() === 'leader'}>
         <path class="crown" d={CROWN} transform={`translate(0 ${-MEMBER_RADIUS - 6}) scale(1.3)`} />
       </Show>
-      <text class="ring-name" y="5">
+      <text class="ring-name" classList={{ small: name().length > LARGE_CHARACTERS_MAX }} y="5">
         {tail(INSIDE_CHARACTERS_MAX)}
       </text>
       <text class="ring-note" y={MEMBER_RADIUS + 18}>
