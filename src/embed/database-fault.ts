@@ -1,10 +1,10 @@
 /** What the server does when lmdb crashes on its file. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { DAMAGE_MARK_NAME, damageMarkText } from '../lifecycle/index.js';
 import { CorruptBackendError, checkLmdbFile } from '../node/lmdb/check.js';
 import { catchMappedFileFaults } from '../node/mapped-file-fault.js';
 import type { LogSink } from '../platform/index.js';
-import { DAMAGE_MARK_NAME, damageMarkText } from '../server/index.js';
 import type { DataDir } from '../storage/index.js';
 
 /** Holds the time of the last restart for which no damage was found. It outlasts the restart. */

@@ -9,12 +9,12 @@ import {
   REVISION_TIME_MS,
   RevisionTimes,
 } from '../api/index.js';
+import type { Closing } from '../lifecycle/index.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import type { AutomaticActions } from '../server/index.js';
 import type { MethodHandler } from '../transport/index.js';
 import type { MemberView } from '../wire/index.js';
-import type { Closing } from './closing.js';
 import type { OpenMember } from './open-member.js';
 import { dialTo } from './peer-network.js';
 

@@ -2,6 +2,8 @@
 import { createHash } from 'node:crypto';
 import type { Traffic } from '../api/index.js';
 import { LEGACY_PROTOCOL } from '../legacy/index.js';
+import type { Closing } from '../lifecycle/index.js';
+import { type BootstrapPorts, bootstrapMember } from '../lifecycle/index.js';
 import { Store, WatchableStore } from '../mvcc/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { serverClock } from '../node/clock.js';
@@ -20,18 +22,10 @@ import {
   durationText,
   type LogSink,
 } from '../platform/index.js';
-import {
-  BackgroundWork,
-  type BootstrapPorts,
-  bootstrapMember,
-  IndexImageKeeper,
-  Logins,
-  type Member,
-} from '../server/index.js';
+import { BackgroundWork, IndexImageKeeper, Logins, type Member } from '../server/index.js';
 import { MalformedError, must } from '../stdx/index.js';
 import { type DataDir, type IndexImageFile, Wal } from '../storage/index.js';
 import type { MemberBackup } from './backup/member-backup.js';
-import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
 import { discoverByRegistry } from './discovery/discover-by-registry.js';
 import { discoverCluster } from './discovery/discover-cluster.js';

@@ -2,6 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { ChangingPeerNetwork, GrpcPeerNetwork } from '../legacy/index.js';
+import type { NetworkIdentity } from '../lifecycle/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { serverClock } from '../node/clock.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
@@ -13,7 +14,7 @@ import { secure } from '../node/tls/connector.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import { type ClusterView, EtcdPeerNetwork, type PeerCounterTable } from '../peer/index.js';
 import type { ByteStream, HttpRequest, LogSink } from '../platform/index.js';
-import type { NetworkIdentity, Peer, PeerNetwork } from '../server/index.js';
+import type { Peer, PeerNetwork } from '../server/index.js';
 import type { ProtocolName } from '../storage/index.js';
 import { refusalFrames, type ServiceTable } from '../transport/index.js';
 import { QUOIN_VERSION } from '../wire/index.js';

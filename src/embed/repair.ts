@@ -1,5 +1,13 @@
 /** Wires the repair of a damaged member. Meanwhile the client port is closed, so that clients move to other members. */
 import { join } from 'node:path';
+import type { Closing } from '../lifecycle/index.js';
+import {
+  clearDamageMark,
+  DAMAGE_MARK_NAME,
+  Repair,
+  RepairImpossibleError,
+  readDamageMark,
+} from '../lifecycle/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemClock } from '../node/clock.js';
 import { createHttpServer } from '../node/http/http-server.js';
@@ -8,16 +16,8 @@ import { systemRandom } from '../node/random.js';
 import { fileDescriptorLimit } from '../node/runtime-metrics.js';
 import { RepairPeerNetwork } from '../peer/index.js';
 import type { LogSink } from '../platform/index.js';
-import {
-  clearDamageMark,
-  DAMAGE_MARK_NAME,
-  Repair,
-  RepairImpossibleError,
-  readDamageMark,
-} from '../server/index.js';
 import { type DamageError, must } from '../stdx/index.js';
 import { DataDirError } from '../storage/index.js';
-import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
 import { folderFlagsOf } from './folder-flags.js';
 import { MetricsListeners } from './listeners/metrics-listeners.js';

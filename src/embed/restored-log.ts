@@ -1,8 +1,8 @@
+import type { FirstStart } from '../lifecycle/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { systemRandom } from '../node/random.js';
 import type { Disk } from '../platform/index.js';
 import { EMPTY_CONF_STATE, NOBODY } from '../raft/index.js';
-import type { FirstStart } from '../server/index.js';
 import { Wal } from '../storage/index.js';
 
 /** Creates the log of a restored member. It begins where the restored state ends: after one entry per founder. */

@@ -3,6 +3,7 @@
  * follows from the member's state, so several members can do this at once, and a kill at any point is harmless.
  */
 import { type AuthStore, ROOT } from '../auth/index.js';
+import type { Closing } from '../lifecycle/index.js';
 import { systemClock } from '../node/clock.js';
 import type { LogSink, PasswordHasher } from '../platform/index.js';
 import type { Member } from '../server/index.js';
@@ -17,7 +18,6 @@ import {
   type MessageType,
   RequestKind,
 } from '../wire/index.js';
-import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
 import { passwordHasher } from './password-hasher.js';
 

@@ -20,6 +20,7 @@ import {
   WatchTimes,
   watchService,
 } from '../api/index.js';
+import { AbandonedError, Closing, type OwnReport, writeDamageMark } from '../lifecycle/index.js';
 import { newSha256 } from '../node/background-sha256.js';
 import { serverClock } from '../node/clock.js';
 import { gunzip } from '../node/gunzip.js';
@@ -28,21 +29,13 @@ import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
 import { fileDescriptorLimit } from '../node/runtime-metrics.js';
 import type { LogSink } from '../platform/index.js';
-import {
-  AbandonedError,
-  AutoCompactor,
-  AutomaticActions,
-  type Member,
-  type OwnReport,
-  writeDamageMark,
-} from '../server/index.js';
+import { AutoCompactor, AutomaticActions, type Member } from '../server/index.js';
 import { ByteWriter, DamageError } from '../stdx/index.js';
 import { type DataDir, Wal } from '../storage/index.js';
 import { type ServiceTable, SlowCalls } from '../transport/index.js';
 import { API_VERSION } from '../wire/index.js';
 import { Steering } from './autopilot/steering.js';
 import { backupOf, standBy, startPortsOf } from './backup/hooks.js';
-import { Closing } from './closing.js';
 import { withAssignedPorts } from './config/assigned-ports.js';
 import type { ServerConfig } from './config/server-config.js';
 import type { MemberConsole } from './console/member-console.js';

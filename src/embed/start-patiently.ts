@@ -1,8 +1,9 @@
 /** Periodically logs that the member is not ready. A start waits for a quorum, however long that takes. */
+
+import type { Closing } from '../lifecycle/index.js';
 import { systemClock } from '../node/clock.js';
 import { durationText, type LogSink, type Timer } from '../platform/index.js';
 import type { Member } from '../server/index.js';
-import type { Closing } from './closing.js';
 
 /** Resolves when the member is ready, or when the server begins to close before. `comparesFirst`: see InitialCorruptCheck. */
 export async function startPatiently(

@@ -1,5 +1,6 @@
 /** Where a member keeps its data: in folders on a disk, or in memory for as long as it runs. */
 import { dirname, join, resolve } from 'node:path';
+import type { Closing } from '../lifecycle/index.js';
 import type { ReplaceableBackend } from '../mvcc/index.js';
 import { NodeHttpClient } from '../node/http/http-client.js';
 import type { Disk, LogSink } from '../platform/index.js';
@@ -7,7 +8,6 @@ import { type OpenSpool, oldPeerAmong } from '../server/index.js';
 import type { DamageError } from '../stdx/index.js';
 import { type DataDir, IndexImageFile, openDataDir } from '../storage/index.js';
 import { finishRetirement, hasRetiredData, retireData } from './autopilot/retirement.js';
-import type { Closing } from './closing.js';
 import type { ServerConfig } from './config/server-config.js';
 import { openPeerTls } from './listeners/tls-files.js';
 import { closingFields } from './start-note.js';

@@ -1,13 +1,10 @@
 export { type ApplyCount, ApplyCounters } from './apply-counters.js';
 export { type AutomaticAction, AutomaticActions } from './automatic-actions.js';
-export { Autopilot, type AutopilotParts } from './autopilot/autopilot.js';
-export { Enrolment, type ProposalTarget, type SendProposal } from './autopilot/enrolment.js';
-export { type AutopilotSettings, urlsOf, wantedOf } from './autopilot/settings.js';
-export { SpaceKeeper } from './autopilot/space-keeper.js';
 export type { TransferContinuation } from './leadership.js';
 export type { LeaseForwarder, LeaseResponder, LeaseTimeToLive } from './lease/lease-forwarder.js';
 export { LeaseKeeper, leaseTtlMin } from './lease/lease-keeper.js';
 export {
+  ASK_BEFORE_NEW_MS,
   ASK_TO_JOIN_MS,
   SMALL_COMMIT_INTERVAL_MS,
   SNAPSHOT_CHUNK_BYTES,
@@ -19,6 +16,7 @@ export { type AutoCompaction, AutoCompactor } from './maintenance/auto-compactor
 export { BackgroundWork } from './maintenance/background-work.js';
 export { FormatConverter } from './maintenance/format-converter.js';
 export { IndexImageKeeper } from './maintenance/index-image-keeper.js';
+export { Pauses } from './maintenance/pauses.js';
 export { DivergedError } from './maintenance/peer-comparison.js';
 export { Quota } from './maintenance/quota.js';
 export { Scrubber } from './maintenance/scrubber.js';
@@ -26,10 +24,12 @@ export { VersionMonitor } from './maintenance/version-monitor.js';
 export { Member, type MemberOptions } from './member.js';
 export { MemberCounters } from './member-counters.js';
 export type { MemberEvents, MemberObserver } from './member-parts.js';
+export { etcdVersionOf } from './membership/etcd-version.js';
 export type { HostResolver } from './membership/peer-urls.js';
+export { differenceOfUrls, type HostLookup } from './membership/peer-urls.js';
 export { promotionRefusal } from './membership/promotion-check.js';
-export { fetchRemoteCluster } from './membership/remote-members.js';
-export { oldPeerAmong } from './membership/remote-protocol.js';
+export { fetchRemoteCluster, parseRemoteCluster, type RemoteCluster } from './membership/remote-members.js';
+export { fetchVersions, oldPeerAmong } from './membership/remote-protocol.js';
 export {
   type MemberAnswers,
   type MemberQuestions,
@@ -53,33 +53,12 @@ export type {
   SnapshotSource,
 } from './protocol.js';
 export type { ReadContinuation } from './read-barrier.js';
-export {
-  clearDamageMark,
-  DAMAGE_MARK_NAME,
-  damageMarkText,
-  readDamageMark,
-  writeDamageMark,
-} from './repair/damage-mark.js';
-export { RepairImpossibleError } from './repair/remedy.js';
-export { Repair } from './repair/repair.js';
-export type { RepairAnswers, RepairRequest } from './repair/repair-answers.js';
+export type { RepairAnswers, RepairRequest, ServingStatus } from './repair/repair-answers.js';
 export type { PeerStatus, RepairNetwork, RepairSnapshotMessage } from './repair/repair-network.js';
 export { EtcdSnapshots } from './snapshot/etcd-snapshots.js';
 export { PacedChunks } from './snapshot/paced-chunks.js';
 export type { SnapshotPace } from './snapshot/snapshot-pace.js';
+export { recoverStaged } from './snapshot/snapshot-receiver.js';
 export { MemorySpool, type OpenSpool, type Spool } from './snapshot/spool.js';
 export { type SnapshotIntakeParts, type StagedState, StateStaging } from './snapshot/state-staging.js';
-export {
-  type BootstrapOptions,
-  type BootstrapPorts,
-  type Bootstrapped,
-  bootstrapMember,
-  type NetworkIdentity,
-  type RaftChoices,
-} from './start/bootstrap.js';
-export { BootstrapError } from './start/bootstrap-error.js';
-export { type FirstStart, firstStart, type Waiting } from './start/first-start.js';
-export { OwnReport } from './start/member-report.js';
-export { AbandonedError, Patience } from './start/patience.js';
-export { PeerSurvey } from './start/peer-survey.js';
 export type { Waiter } from './waiter.js';

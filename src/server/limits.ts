@@ -73,9 +73,6 @@ export const RECONFIGURATIONS_MAX = 64;
 /** A membership change that had no effect is proposed again after this time, like a read index request. */
 export const RECONFIGURATION_RETRY_MS = 500;
 
-/** How long a first start waits for the host names of peer URLs to resolve, as in etcd. */
-export const RESOLVE_HOSTS_MS = 30_000;
-
 /** The chunk size of a snapshot, as in etcd. It is large enough to make the cost per chunk negligible. */
 export const SNAPSHOT_CHUNK_BYTES = 64 * 1024;
 
@@ -224,16 +221,6 @@ export const ASK_ABOUT_RELEASE_MS = 2000;
 /** The automatic actions that a member remembers. Replacing a member takes three, and older ones are in the log. */
 export const RECENT_ACTIONS_MAX = 50;
 
-/** A member without data polls its peers quickly at first, so that a new cluster forms without delay, and then slower. */
-export const WAIT_PAUSE_MS_MIN = 25;
-export const WAIT_PAUSE_MS_MAX = 500;
-export const WAIT_PAUSE_SHARE = 0.05;
-/** How often it repeats in the log why it is waiting. */
-export const WAIT_LOG_MS = 10_000;
-
-/** How long a peer may take for a linearizable read, which may include an election. */
-export const ASK_FOR_CURRENT_MS = 4000;
-
 /** The first scrub comes soon after a start, which with an index image has read few records. */
 export const SCRUB_FIRST_MS = 10_000;
 /** Later ones wait this many times as long as the last one worked, which limits scrubbing to 0.1 % of a core. */
@@ -253,12 +240,3 @@ export const CONVERSION_REST_MS = 20;
 export const CONVERSION_POLL_MS = 2000;
 /** The conversion pauses while more than this share of the quota is in use, so that it never causes NOSPACE. */
 export const CONVERSION_QUOTA_SHARE = 0.9;
-
-/** A repair proceeds in rounds of half an election timeout. It asks another donor after so many without a snapshot. */
-export const REPAIR_DONOR_ROUNDS = 20;
-/** A member that knows no peers waits so many rounds for one to call. */
-export const REPAIR_CALLERS_ROUNDS = 10;
-/** A snapshot for a repair is given up after so many election timeouts without data. */
-export const REPAIR_SILENCE_ELECTIONS = 10;
-/** The interval at which a waiting repair logs its reason. */
-export const REPAIR_NOTE_MS = 10_000;

@@ -12,18 +12,11 @@ import {
   Traffic,
   watchService,
 } from '../api/index.js';
+import { type BootstrapPorts, bootstrapMember, type RaftChoices } from '../lifecycle/index.js';
 import type { Sha1 } from '../membership/index.js';
 import { type ReplaceableBackend, Store, WatchableStore } from '../mvcc/index.js';
 import type { Clock, Disk, HttpClient, LogSink, PasswordHasher, Random } from '../platform/index.js';
-import {
-  BackgroundWork,
-  type BootstrapPorts,
-  bootstrapMember,
-  type Member,
-  type MemberObserver,
-  MemorySpool,
-  type RaftChoices,
-} from '../server/index.js';
+import { BackgroundWork, type Member, type MemberObserver, MemorySpool } from '../server/index.js';
 import { ByteWriter, encodeUtf8, equalBytes } from '../stdx/index.js';
 import { CRC32C, openDataDir, VerifiedBackend, type Wal } from '../storage/index.js';
 import type { ServiceTable } from '../transport/index.js';

@@ -3,17 +3,12 @@
  * process starts from what the last one left there. Everything that a process has in flight dies with it:
  * timers, disk completions and calls.
  */
+
+import { BootstrapError, type NetworkIdentity, type RaftChoices } from '../lifecycle/index.js';
 import type { Sha1 } from '../membership/index.js';
 import type { LogLevel, LogSink, Random } from '../platform/index.js';
 import type { Entry, Message, TraceEvent } from '../raft/index.js';
-import {
-  BootstrapError,
-  type Member,
-  type NetworkIdentity,
-  type PeerNetwork,
-  type RaftChoices,
-  VersionMonitor,
-} from '../server/index.js';
+import { type Member, type PeerNetwork, VersionMonitor } from '../server/index.js';
 import { AssertionError, assert, DamageError, type Prng, untilDamage } from '../stdx/index.js';
 import { MemoryBackend, MemoryDisk } from '../storage/index.js';
 import type { PilotedParts, PilotedProcess } from './autopilot/piloted-process.js';

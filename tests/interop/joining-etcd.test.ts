@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { connect } from '../../src/exports/client.js';
+import { firstStart } from '../../src/lifecycle/index.js';
 import { systemClock } from '../../src/node/clock.js';
 import { NodeHttpClient } from '../../src/node/http/http-client.js';
-import { firstStart } from '../../src/server/index.js';
 import { freePort, MemberProcess, skipWithoutServer } from '../harness/index.js';
 import { sha1 } from '../support/server/member-fixture.js';
 

@@ -35,16 +35,16 @@ export const DAMAGE_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant(
     'a new log forgets the term',
-    'server/repair/install',
+    'lifecycle/repair/install',
     'covering({ term, vote: from,',
     'covering({ term: 0, vote: from,',
   ),
-  mutant('a new log allows a second vote', 'server/repair/install', 'vote: from,', 'vote: NOBODY,'),
+  mutant('a new log allows a second vote', 'lifecycle/repair/install', 'vote: from,', 'vote: NOBODY,'),
   mutant(
     'the repair of a database drops the log',
-    'server/repair/repair',
+    'lifecycle/repair/repair',
     'if (log === undefined)\n            await installWithNewLog',
     'if (true)\n            await installWithNewLog',
   ),
-  mutant('the mark of a repair stays', 'server/repair/repair', 'if (outcome !== undefined)', 'if (false)'),
+  mutant('the mark of a repair stays', 'lifecycle/repair/repair', 'if (outcome !== undefined)', 'if (false)'),
 ];

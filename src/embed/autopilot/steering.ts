@@ -1,6 +1,19 @@
 /** Wires what decides a member's place in its cluster: the wait of a member without data, and the autopilot. */
 import { createHash, randomUUID } from 'node:crypto';
 import { LEGACY_PROTOCOL } from '../../legacy/index.js';
+import type { Closing } from '../../lifecycle/index.js';
+import {
+  Autopilot,
+  type AutopilotSettings,
+  type BootstrapPorts,
+  Enrolment,
+  OwnReport,
+  Patience,
+  PeerSurvey,
+  SpaceKeeper,
+  urlsOf,
+  wantedOf,
+} from '../../lifecycle/index.js';
 import { systemClock } from '../../node/clock.js';
 import { NodeHttpClient } from '../../node/http/http-client.js';
 import { systemRandom } from '../../node/random.js';
@@ -8,22 +21,7 @@ import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import { asksForCertificate } from '../../node/tls/settings.js';
 import { OutsideClient } from '../../peer/index.js';
 import type { LogSink } from '../../platform/index.js';
-import {
-  type AutomaticActions,
-  Autopilot,
-  type AutopilotSettings,
-  type BootstrapPorts,
-  Enrolment,
-  type Member,
-  type MemberEvents,
-  OwnReport,
-  Patience,
-  PeerSurvey,
-  SpaceKeeper,
-  urlsOf,
-  wantedOf,
-} from '../../server/index.js';
-import type { Closing } from '../closing.js';
+import type { AutomaticActions, Member, MemberEvents } from '../../server/index.js';
 import type { ServerConfig } from '../config/server-config.js';
 import { isSecure } from '../config/urls.js';
 import { peerCaller } from '../peer-network.js';

@@ -16,15 +16,16 @@ import {
   type Summary,
   summarizeAll,
 } from '../../backup/index.js';
+import type { Closing } from '../../lifecycle/index.js';
+import { AbandonedError, type FirstStart, firstStart } from '../../lifecycle/index.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { NodeWorkspace } from '../../node/backup/workspace.js';
 import { systemClock } from '../../node/clock.js';
 import { resolveHost } from '../../node/net/host-resolver.js';
 import type { LogSink } from '../../platform/index.js';
-import { AbandonedError, type FirstStart, fetchRemoteCluster, firstStart } from '../../server/index.js';
+import { fetchRemoteCluster } from '../../server/index.js';
 import { must } from '../../stdx/index.js';
 import type { StartPorts, Steering } from '../autopilot/steering.js';
-import type { Closing } from '../closing.js';
 import type { RestoreConfig } from '../config/backup.js';
 import type { ServerConfig } from '../config/server-config.js';
 import type { MemberStorage } from '../storage.js';

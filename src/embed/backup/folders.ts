@@ -1,7 +1,7 @@
 /** The directories in which a restore and a standby build their database, on the disk where it will stay. */
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { BootstrapError } from '../../server/index.js';
+import { BootstrapError } from '../../lifecycle/index.js';
 import type { DataDir } from '../../storage/index.js';
 import type { RestoreConfig } from '../config/backup.js';
 

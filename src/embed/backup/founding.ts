@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
+import { type FirstStart, firstStart } from '../../lifecycle/index.js';
 import { systemClock } from '../../node/clock.js';
 import { resolveHost } from '../../node/net/host-resolver.js';
 import type { LogSink } from '../../platform/index.js';
-import { type FirstStart, firstStart } from '../../server/index.js';
 import { followSize } from '../autopilot/size-file.js';
 import type { ServerConfig } from '../config/server-config.js';
 import { type Origin, tokenFor } from './install.js';

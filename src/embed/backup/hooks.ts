@@ -1,10 +1,11 @@
 /** The points at which a server's start uses an archive. A server without these flags loads no other backup code. */
 import { existsSync } from 'node:fs';
+import type { Closing } from '../../lifecycle/index.js';
+import { BootstrapError } from '../../lifecycle/index.js';
 import type { LogSink } from '../../platform/index.js';
-import { BootstrapError, type Member } from '../../server/index.js';
+import type { Member } from '../../server/index.js';
 import { holdsState } from '../../state-machine/index.js';
 import type { StartPorts } from '../autopilot/steering.js';
-import type { Closing } from '../closing.js';
 import type { ServerConfig } from '../config/server-config.js';
 import type { MemberStorage } from '../storage.js';
 import type { FirstStartParts } from './first-start.js';

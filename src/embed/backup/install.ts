@@ -1,10 +1,10 @@
 /** Makes a replayed state the data of a member of a new cluster. */
 import { existsSync, renameSync } from 'node:fs';
 import { raiseRevision, writeAgreement, writeMembership } from '../../formats/index.js';
+import type { FirstStart } from '../../lifecycle/index.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
 import { syncDirOf } from '../../node/lmdb/environment.js';
 import type { Disk } from '../../platform/index.js';
-import type { FirstStart } from '../../server/index.js';
 import type { DataDir } from '../../storage/index.js';
 import { openDatabase } from '../database.js';
 import { createRestoredLog } from '../restored-log.js';

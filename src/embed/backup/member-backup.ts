@@ -1,13 +1,13 @@
 /** Wires a member's continuous backup. This file is loaded only if `--backup-url` is set. */
 import type { Exposition } from '../../api/index.js';
 import { type BackupStatus, BUFFER_BYTES_MAX, Source, Uploader } from '../../backup/index.js';
+import type { Closing } from '../../lifecycle/index.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { cacheBytes } from '../../node/memory-limit.js';
 import { systemRandom } from '../../node/random.js';
 import type { LogSink } from '../../platform/index.js';
 import type { Member } from '../../server/index.js';
-import type { Closing } from '../closing.js';
 import type { BackupConfig } from '../config/backup.js';
 import { verifyInProcess } from './verify-process.js';
 

@@ -14,13 +14,13 @@ import {
   summarizeAll,
   type Timeline,
 } from '../../backup/index.js';
+import type { Closing } from '../../lifecycle/index.js';
 import { readNote, writeNote } from '../../node/backup/local-state.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { NodeWorkspace } from '../../node/backup/workspace.js';
 import { systemClock } from '../../node/clock.js';
 import { makeFolder } from '../../node/make-folder.js';
 import type { LogSink } from '../../platform/index.js';
-import type { Closing } from '../closing.js';
 import type { RestoreConfig } from '../config/backup.js';
 import type { ServerConfig } from '../config/server-config.js';
 import type { MemberStorage } from '../storage.js';

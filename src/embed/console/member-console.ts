@@ -1,13 +1,13 @@
 /** The console of a member. Its sessions, charts and ports stay the same when the member is closed and opened again. */
 import { type ApiContext, LocalCalls } from '../../api/index.js';
 import { Console, consoleHandler } from '../../console/index.js';
+import type { Closing } from '../../lifecycle/index.js';
 import { readPage } from '../../node/http/asset-folder.js';
 import { createHttpServer } from '../../node/http/http-server.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
 import { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import type { LogSink } from '../../platform/index.js';
 import type { ServiceTable } from '../../transport/index.js';
-import type { Closing } from '../closing.js';
 import { isLoopbackUrl } from '../config/console.js';
 import type { ServerConfig } from '../config/server-config.js';
 import { isSecure, type MemberUrl, parseMemberUrl } from '../config/urls.js';

@@ -1,6 +1,7 @@
 /** Requests to peer ports that need no peer network, so that a process can make them before it is a member. */
+
+import type { SendProposal } from '../../lifecycle/index.js';
 import type { HttpClient, HttpClientAnswer, OutgoingRequest } from '../../platform/index.js';
-import type { SendProposal } from '../../server/index.js';
 import { concatBytes, decodeUtf8, EMPTY_BYTES, must, PieceWriter } from '../../stdx/index.js';
 import { MIN_CLUSTER_VERSION } from './admission.js';
 import { DIAL_MS } from './limits.js';

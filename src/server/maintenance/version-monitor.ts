@@ -5,8 +5,8 @@
 import type { Clock, LogSink, Timer } from '../../platform/index.js';
 import { ClusterVersion, DowngradeTarget, RequestKind } from '../../wire/index.js';
 import type { Member } from '../member.js';
+import { MINOR_MIN } from '../membership/etcd-version.js';
 import type { MemberQuestions } from '../peer-network.js';
-import { MINOR_MIN } from '../start/etcd-version.js';
 
 /** etcd polls at the same interval. */
 const INTERVAL_MS = 4000;

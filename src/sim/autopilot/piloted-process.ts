@@ -1,19 +1,18 @@
 /** The autopilot of one member process, wired as in the server program, on the simulated web. */
-import type { Sha1 } from '../../membership/index.js';
-import { type IncomingRequest, OutsideClient, type Respond } from '../../peer/index.js';
-import type { LogSink, Random } from '../../platform/index.js';
+
 import {
-  AutomaticActions,
   Autopilot,
   type AutopilotSettings,
   type BootstrapPorts,
   Enrolment,
-  type Member,
-  type MemberEvents,
   OwnReport,
   Patience,
   PeerSurvey,
-} from '../../server/index.js';
+} from '../../lifecycle/index.js';
+import type { Sha1 } from '../../membership/index.js';
+import { type IncomingRequest, OutsideClient, type Respond } from '../../peer/index.js';
+import type { LogSink, Random } from '../../platform/index.js';
+import { AutomaticActions, type Member, type MemberEvents } from '../../server/index.js';
 import type { Machine } from '../network/machine.js';
 import { toJson } from '../network/sim-http.js';
 import type { SimClock } from '../sim-clock.js';

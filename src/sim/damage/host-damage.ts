@@ -1,15 +1,10 @@
 /** The damage that one machine has suffered, and its scrub and repair, wired as in the server program. */
+
+import { Repair, RepairImpossibleError, readDamageMark, writeDamageMark } from '../../lifecycle/index.js';
 import { RepairPeerNetwork } from '../../peer/index.js';
 import type { LogSink, Random } from '../../platform/index.js';
 import type { RaftStatus } from '../../raft/index.js';
-import {
-  MemorySpool,
-  Repair,
-  RepairImpossibleError,
-  readDamageMark,
-  Scrubber,
-  writeDamageMark,
-} from '../../server/index.js';
+import { MemorySpool, Scrubber } from '../../server/index.js';
 import type { DamageError, Prng } from '../../stdx/index.js';
 import { CRC32C, VerifiedBackend, WalBrokenError } from '../../storage/index.js';
 import type { RaftTraffic } from '../check/raft-traffic.js';

@@ -1,4 +1,6 @@
 /** The server's real etcd peer network, running between simulated machines for one member process. */
+
+import type { NetworkIdentity } from '../../lifecycle/index.js';
 import {
   type ClusterView,
   EtcdPeerNetwork,
@@ -7,7 +9,7 @@ import {
   type Respond,
 } from '../../peer/index.js';
 import type { Message, SnapshotMessage } from '../../raft/index.js';
-import type { NetworkIdentity, PeerReceiver, SnapshotReader } from '../../server/index.js';
+import type { PeerReceiver, SnapshotReader } from '../../server/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import type { FaultCounts } from '../fault-counts.js';
 import type { Machine } from '../network/machine.js';

@@ -14,10 +14,10 @@ import {
   newEtcdSnapshot,
   type Promises,
 } from '../../formats/index.js';
+import { DAMAGE_MARK_NAME, readDamageMark } from '../../lifecycle/index.js';
 import type { Cluster, Member } from '../../membership/index.js';
 import { NodeDisk } from '../../node/disk.js';
 import { syncDirOf } from '../../node/lmdb/environment.js';
-import { DAMAGE_MARK_NAME, readDamageMark } from '../../server/index.js';
 import { syncAncestors } from '../../storage/ancestors.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';

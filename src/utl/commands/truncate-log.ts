@@ -1,9 +1,9 @@
 /** `truncate-log`: drops a stopped member's log from the damage on, so that the member can start without its peers. */
 import { writeLog } from '../../embed/takeover/convert.js';
+import { clearDamageMark } from '../../lifecycle/index.js';
 import { NODE_CRC32 } from '../../node/checksum.js';
 import { NodeDisk } from '../../node/disk.js';
 import { NOBODY } from '../../raft/index.js';
-import { clearDamageMark } from '../../server/index.js';
 import {
   CorruptWalError,
   DAMAGED_SUFFIX,

@@ -1,11 +1,11 @@
 /** A follower in a cluster of three whose leader is the test: it is sent what a leader would send. */
 import assert from 'node:assert/strict';
+import type { BootstrapOptions } from '../../../src/lifecycle/start/bootstrap.js';
 import { type Entry, EntryKind, type Message, type SnapshotMessage } from '../../../src/raft/index.js';
 import type { PeerNetwork, PeerReceiver, SnapshotReader } from '../../../src/server/peer-network.js';
 import type { EntryFormat, LegacyProtocol, SnapshotFormat } from '../../../src/server/protocol.js';
 import { EtcdSnapshots } from '../../../src/server/snapshot/etcd-snapshots.js';
 import { MemorySpool, type OpenSpool } from '../../../src/server/snapshot/spool.js';
-import type { BootstrapOptions } from '../../../src/server/start/bootstrap.js';
 import { readStatePoint } from '../../../src/state-machine/index.js';
 import { EMPTY_BYTES, encodeUtf8, type Prng } from '../../../src/stdx/index.js';
 import { CompactionRequest, DeleteRangeRequest, PutRequest, RequestKind } from '../../../src/wire/index.js';

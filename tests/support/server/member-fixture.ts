@@ -1,15 +1,15 @@
 /** A whole member on a disk, a backend and a clock in memory, moved step by step: what the tests of a member share. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { Store } from '../../../src/mvcc/index.js';
-import type { LogSink } from '../../../src/platform/index.js';
-import type { Member } from '../../../src/server/member.js';
-import { MemorySpool } from '../../../src/server/snapshot/spool.js';
 import {
   type BootstrapOptions,
   type BootstrapPorts,
   bootstrapMember,
-} from '../../../src/server/start/bootstrap.js';
+} from '../../../src/lifecycle/start/bootstrap.js';
+import { Store } from '../../../src/mvcc/index.js';
+import type { LogSink } from '../../../src/platform/index.js';
+import type { Member } from '../../../src/server/member.js';
+import { MemorySpool } from '../../../src/server/snapshot/spool.js';
 import type { Waiter } from '../../../src/server/waiter.js';
 import { decodeLatin1, encodeUtf8, type Prng } from '../../../src/stdx/index.js';
 import { CRC32C, MemoryBackend, MemoryDisk, type Wal } from '../../../src/storage/index.js';

@@ -17,6 +17,25 @@ import {
   type RaftConfig,
   RaftNode,
 } from '../../raft/index.js';
+import type {
+  ClusterProtocol,
+  EntryFormat,
+  LegacyProtocol,
+  MemberEvents,
+  MemberObserver,
+  MemberVersions,
+  OpenSpool,
+  Peer,
+  PeerNetwork,
+} from '../../server/index.js';
+import {
+  EtcdSnapshots,
+  etcdVersionOf,
+  leaseTtlMin,
+  Member,
+  type MemberOptions,
+  recoverStaged,
+} from '../../server/index.js';
 import { holdsState, type LogProtocol, StateMachine } from '../../state-machine/index.js';
 import { DamageError } from '../../stdx/index.js';
 import {
@@ -28,16 +47,7 @@ import {
   type WalOptions,
 } from '../../storage/index.js';
 import { HeaderEncoder, MemberChange } from '../../wire/index.js';
-import { leaseTtlMin } from '../lease/lease-keeper.js';
-import { Member, type MemberOptions } from '../member.js';
-import type { MemberEvents, MemberObserver } from '../member-parts.js';
-import type { MemberVersions, Peer, PeerNetwork } from '../peer-network.js';
-import type { ClusterProtocol, EntryFormat, LegacyProtocol } from '../protocol.js';
-import { EtcdSnapshots } from '../snapshot/etcd-snapshots.js';
-import { recoverStaged } from '../snapshot/snapshot-receiver.js';
-import type { OpenSpool } from '../snapshot/spool.js';
 import { BootstrapError } from './bootstrap-error.js';
-import { etcdVersionOf } from './etcd-version.js';
 import { type FirstStart, type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
 import { forceNewCluster } from './force-new-cluster.js';
 

@@ -10,8 +10,8 @@ import { EtcdEntries } from '../../formats/index.js';
 import type { Member as ClusterMember } from '../../membership/index.js';
 import type { Random } from '../../platform/index.js';
 import { type ConfChangeStep, EntryKind, type ProposedEntry } from '../../raft/index.js';
+import type { AutomaticActions } from '../../server/index.js';
 import { MemberChange } from '../../wire/index.js';
-import type { AutomaticActions } from '../automatic-actions.js';
 import { BootstrapError } from '../start/bootstrap-error.js';
 import {
   type FirstStart,

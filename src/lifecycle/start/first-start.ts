@@ -10,14 +10,20 @@ import {
   type Sha1,
 } from '../../membership/index.js';
 import type { Clock, HttpClient, LogSink } from '../../platform/index.js';
+import type { LegacyProtocol, MemberVersions } from '../../server/index.js';
+import {
+  ASK_BEFORE_NEW_MS,
+  ASK_TO_JOIN_MS,
+  differenceOfUrls,
+  fetchRemoteCluster,
+  fetchVersions,
+  type HostLookup,
+  type HostResolver,
+  type RemoteCluster,
+} from '../../server/index.js';
 import { assert } from '../../stdx/index.js';
 import type { WalMetadata } from '../../storage/index.js';
-import { ASK_BEFORE_NEW_MS, ASK_TO_JOIN_MS, RESOLVE_HOSTS_MS } from '../limits.js';
-import { differenceOfUrls, type HostLookup, type HostResolver } from '../membership/peer-urls.js';
-import { fetchRemoteCluster, type RemoteCluster } from '../membership/remote-members.js';
-import { fetchVersions } from '../membership/remote-protocol.js';
-import type { MemberVersions } from '../peer-network.js';
-import type { LegacyProtocol } from '../protocol.js';
+import { RESOLVE_HOSTS_MS } from '../limits.js';
 import { BootstrapError } from './bootstrap-error.js';
 import type { OwnReport } from './member-report.js';
 import { alreadyBootstrapped, confirmNeverRan } from './never-ran.js';

@@ -1,9 +1,8 @@
 /** Shrinks the database file when it is mostly free, and lifts NOSPACE when there is room again. It never compacts. */
 import type { Backend } from '../../mvcc/index.js';
 import { bytesText, type HttpClient, type LogSink, type Random } from '../../platform/index.js';
+import type { AutomaticActions, Member } from '../../server/index.js';
 import { AlarmAction, AlarmRequest, AlarmType, RequestKind } from '../../wire/index.js';
-import type { AutomaticActions } from '../automatic-actions.js';
-import type { Member } from '../member.js';
 import type { OwnReport } from '../start/member-report.js';
 import { AbandonedError, Patience } from '../start/patience.js';
 import { PeerSurvey } from '../start/peer-survey.js';

@@ -4,9 +4,8 @@
  */
 import type { Member as ClusterMember, Sha1 } from '../../membership/index.js';
 import type { HttpClient, LogSink } from '../../platform/index.js';
+import type { AutomaticActions, Member } from '../../server/index.js';
 import type { Refusal } from '../../wire/index.js';
-import type { AutomaticActions } from '../automatic-actions.js';
-import type { Member } from '../member.js';
 import type { OwnReport } from '../start/member-report.js';
 import { lists, runningIn } from '../start/never-ran.js';
 import { AbandonedError, Patience } from '../start/patience.js';

@@ -2,7 +2,8 @@
  * What a Quoin member says about itself in a header of its response to `GET /members`, even before it has started.
  * etcd members and older releases neither send nor read the header.
  */
-import type { Member } from '../member.js';
+import type { Member } from '../../server/index.js';
+import type { Condition } from '../condition.js';
 
 export const REPORT_HEADER = 'x-quoin-member';
 
@@ -25,6 +26,8 @@ export interface MemberReport {
   readonly admits?: readonly string[] | undefined;
   readonly isStopping?: boolean;
   readonly isDefragmenting?: boolean;
+  /** Release 0.3 does not report it. */
+  readonly condition?: Condition;
 }
 
 /** The report of this process. Its parts set the fields as the member goes from waiting to running. */
@@ -41,6 +44,23 @@ export class OwnReport {
 
   constructor(instance: string) {
     this.instance = instance;
+  }
+
+  condition(): Condition {
+    const { member } = this;
+    return {
+      name: member?.options.name ?? '',
+      phase: member?.isReady === true ? 'serving' : 'starting',
+      reason: '',
+      clusterId: member?.options.clusterId.toString(16),
+      memberId: member?.options.memberId.toString(16),
+      history: undefined,
+      wanted: undefined,
+      isForced: false,
+      conflicts: [],
+      copies: { count: 0, bytes: 0 },
+      recoveries: 0,
+    };
   }
 
   headers(): Record<string, string> {

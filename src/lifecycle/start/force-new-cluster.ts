@@ -7,10 +7,10 @@
 import { Cluster, type Member } from '../../membership/index.js';
 import type { LogSink } from '../../platform/index.js';
 import { type ConfChangeStep, type Entry, EntryKind, type HardState, NOBODY } from '../../raft/index.js';
+import type { EntryFormat } from '../../server/index.js';
 import { changeMembers, type StateMachine } from '../../state-machine/index.js';
 import type { RecoveredWal, Wal } from '../../storage/index.js';
 import { MemberChange } from '../../wire/index.js';
-import type { EntryFormat } from '../protocol.js';
 import { BootstrapError } from './bootstrap-error.js';
 
 /** Returns the membership at the last committed entry, including changes that the state machine has not applied. */

@@ -3,9 +3,9 @@
  * line is the kind of damage, and the rest describes it.
  */
 import type { Disk } from '../../platform/index.js';
+import { DivergedError } from '../../server/index.js';
 import { DamageError, decodeUtf8, encodeUtf8 } from '../../stdx/index.js';
 import { writeAll } from '../../storage/index.js';
-import { DivergedError } from '../maintenance/peer-comparison.js';
 
 export const DAMAGE_MARK_NAME = 'damaged';
 const TEXT_BYTES_MAX = 4096;

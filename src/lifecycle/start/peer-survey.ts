@@ -1,8 +1,13 @@
 /** Asks many peers at once for their member lists and reports, again and again. */
 import type { Member as ClusterMember } from '../../membership/index.js';
 import type { HttpClient } from '../../platform/index.js';
-import { ASK_BEFORE_NEW_MS, ASK_FOR_CURRENT_MS, ASK_TO_JOIN_MS } from '../limits.js';
-import { parseRemoteCluster, type RemoteCluster } from '../membership/remote-members.js';
+import {
+  ASK_BEFORE_NEW_MS,
+  ASK_TO_JOIN_MS,
+  parseRemoteCluster,
+  type RemoteCluster,
+} from '../../server/index.js';
+import { ASK_FOR_CURRENT_MS } from '../limits.js';
 import { type MemberReport, parseReport, REPORT_HEADER } from './member-report.js';
 import type { Patience } from './patience.js';
 

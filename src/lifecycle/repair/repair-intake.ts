@@ -1,13 +1,15 @@
 /** Stages the snapshots that arrive for one repair, until one is complete. */
 import { type ReplaceableBackend, Store } from '../../mvcc/index.js';
 import type { Clock, LogSink } from '../../platform/index.js';
+import type {
+  OpenSpool,
+  RepairSnapshotMessage,
+  SnapshotSink,
+  SnapshotWriter,
+  StagedState,
+} from '../../server/index.js';
+import { EtcdSnapshots } from '../../server/index.js';
 import type { Identity } from '../../state-machine/index.js';
-import type { SnapshotWriter } from '../peer-network.js';
-import type { SnapshotSink } from '../protocol.js';
-import { EtcdSnapshots } from '../snapshot/etcd-snapshots.js';
-import type { OpenSpool } from '../snapshot/spool.js';
-import type { StagedState } from '../snapshot/state-staging.js';
-import type { RepairSnapshotMessage } from './repair-network.js';
 
 export interface RepairIntakeParts {
   readonly identity: Identity;

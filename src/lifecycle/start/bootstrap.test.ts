@@ -6,9 +6,9 @@ import {
   type Outcome,
   VERSIONS,
 } from '../../../tests/support/server/member-fixture.js';
+import { NO_NETWORK, type Peer } from '../../server/peer-network.js';
 import { DamageError, Prng } from '../../stdx/index.js';
 import { CRC32C, MemoryBackend, Wal } from '../../storage/index.js';
-import { NO_NETWORK, type Peer } from '../peer-network.js';
 import type { BootstrapOptions, NetworkIdentity } from './bootstrap.js';
 import { BootstrapError } from './bootstrap-error.js';
 

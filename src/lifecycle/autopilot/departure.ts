@@ -6,8 +6,7 @@
  */
 import type { Member as ClusterMember } from '../../membership/index.js';
 import type { HttpClient, LogSink } from '../../platform/index.js';
-import type { AutomaticActions } from '../automatic-actions.js';
-import type { Member } from '../member.js';
+import type { AutomaticActions, Member } from '../../server/index.js';
 import type { OwnReport } from '../start/member-report.js';
 import { quorumOf, votersOf } from '../start/never-ran.js';
 import { Patience } from '../start/patience.js';

@@ -5,6 +5,8 @@
  */
 import type { ReplaceableBackend } from '../../mvcc/index.js';
 import type { Clock, LogSink, Random } from '../../platform/index.js';
+import type { OpenSpool, RepairNetwork, RepairSnapshotMessage } from '../../server/index.js';
+import { DivergedError, Pauses } from '../../server/index.js';
 import type { Identity } from '../../state-machine/index.js';
 import { DamageError, toHex } from '../../stdx/index.js';
 import type { DataDir, WalOptions } from '../../storage/index.js';
@@ -14,15 +16,11 @@ import {
   REPAIR_NOTE_MS,
   REPAIR_SILENCE_ELECTIONS,
 } from '../limits.js';
-import { Pauses } from '../maintenance/pauses.js';
-import { DivergedError } from '../maintenance/peer-comparison.js';
-import type { OpenSpool } from '../snapshot/spool.js';
 import { type Choice, chooseDonors, type Donor, type Statuses } from './choose-donor.js';
 import { clearDamageMark } from './damage-mark.js';
 import { installBesideLog, installWithNewLog, keepIdentity } from './install.js';
 import { RepairImpossibleError } from './remedy.js';
 import { type ReceivedState, RepairIntake } from './repair-intake.js';
-import type { RepairNetwork, RepairSnapshotMessage } from './repair-network.js';
 import { type Survey, type SurveyPorts, surveyDamage } from './survey.js';
 
 export interface RepairOptions {

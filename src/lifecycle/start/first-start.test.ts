@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { sha1, VERSIONS } from '../../../tests/support/server/member-fixture.js';
 import type { HttpClient, HttpClientAnswer } from '../../platform/index.js';
-import type { LegacyProtocol } from '../protocol.js';
+import type { LegacyProtocol } from '../../server/protocol.js';
 import { BootstrapError } from './bootstrap-error.js';
 import { type FirstStart, type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
 

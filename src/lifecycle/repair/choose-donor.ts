@@ -1,7 +1,6 @@
 /** Decides which peers may supply the data for a repair. */
 import { NOBODY } from '../../raft/index.js';
-import type { ServingStatus } from './repair-answers.js';
-import type { PeerStatus } from './repair-network.js';
+import type { PeerStatus, ServingStatus } from '../../server/index.js';
 
 /** The responses of one round, by peer URL. */
 export type Statuses = ReadonlyMap<string, PeerStatus>;

@@ -1,0 +1,34 @@
+/** What a process knows of its place in the cluster. The metrics and `doctor` read it, also while the member does not serve. */
+
+/** Another process with which this member must not work. IDs are in hexadecimal. */
+export interface Conflict {
+  /**
+   * `history`: it has the same cluster ID, but another history. `cluster`: a wanted address belongs to another cluster.
+   * `twin`: two processes use one member's ID or name.
+   */
+  readonly kind: 'history' | 'cluster' | 'twin';
+  /** A sentence that names the process. */
+  readonly text: string;
+}
+
+export interface Condition {
+  readonly name: string;
+  /** `starting` includes a member that has its data and waits for a quorum. */
+  readonly phase: 'starting' | 'waiting' | 'repairing' | 'serving';
+  /** Why the member waits or repairs, or what its autopilot cannot do, with the ways out. Empty if there is nothing to say. */
+  readonly reason: string;
+  readonly clusterId: string | undefined;
+  readonly memberId: string | undefined;
+  /** Undefined while the member has none. */
+  readonly history: string | undefined;
+  /** The members that the autopilot wants, as `NAME=URL`. Undefined without the autopilot. */
+  readonly wanted: readonly string[] | undefined;
+  /** True if this process was started with `--force-new-cluster`. */
+  readonly isForced: boolean;
+  /** The conflicts of the last minute. */
+  readonly conflicts: readonly Conflict[];
+  /** The copies in the data directory. */
+  readonly copies: { readonly count: number; readonly bytes: number };
+  /** How many repairs and new IDs the member has needed in short succession. Each makes the pause before the next longer. */
+  readonly recoveries: number;
+}
