@@ -1,13 +1,13 @@
 /** Where a member keeps its data: in folders on a disk, or in memory for as long as it runs. */
 import { dirname, join, resolve } from 'node:path';
-import type { Closing } from '../lifecycle/index.js';
+import type { Closing, CopyStore } from '../lifecycle/index.js';
 import type { ReplaceableBackend } from '../mvcc/index.js';
 import { NodeHttpClient } from '../node/http/http-client.js';
 import type { Disk, LogSink } from '../platform/index.js';
 import { type OpenSpool, oldPeerAmong } from '../server/index.js';
 import type { DamageError } from '../stdx/index.js';
-import { type DataDir, IndexImageFile, openDataDir } from '../storage/index.js';
-import { finishRetirement, hasRetiredData, retireData } from './autopilot/retirement.js';
+import { type DataDir, IndexImageFile, openDataDir, Wal } from '../storage/index.js';
+import { hasRetiredData, retireData } from './autopilot/retirement.js';
 import type { ServerConfig } from './config/server-config.js';
 import { openPeerTls } from './listeners/tls-files.js';
 import { closingFields } from './start-note.js';
@@ -36,6 +36,8 @@ export interface MemberStorage {
   readonly image?: IndexImageFile;
   /** Opens the buffer for an incoming snapshot. */
   readonly openSpool: OpenSpool;
+  /** The data that the member no longer uses. Undefined if the data does not outlast the member. */
+  readonly copies?: CopyStore;
   /** Moves the closed database away. Undefined if the data does not outlast the member, which then cannot be repaired. */
   readonly setBackendAside?: () => Promise<void>;
   /** Makes the next opening set this data aside. */
@@ -60,12 +62,14 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     { NodeDisk },
     { openDatabase, setDatabaseAside },
     { NODE_CRC32 },
+    { FileCopies },
   ] = await Promise.all([
     import('../node/data-dir-lock.js'),
     import('../node/data-dir-permission.js'),
     import('../node/disk.js'),
     import('./database.js'),
     import('../node/checksum.js'),
+    import('./copies/file-copies.js'),
   ]);
   const disk = new NodeDisk();
   const dataDir = resolve(config.dataDir);
@@ -79,22 +83,25 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
       return oldPeerAmong(others, new NodeHttpClient(tls));
     });
   }
-  const folders = await openDataDir(disk, dataDir, { ...walDir, log });
+  const found = await openDataDir(disk, dataDir, { ...walDir, log });
   const problem = dirPermissionProblem(dataDir);
   if (problem !== undefined) log.log('warn', 'check file permission', { error: problem });
   const lock = await DataDirLock.acquire(dataDir, {
-    walDir: folders.walDir,
+    walDir: found.walDir,
     patienceMs: LOCK_PATIENCE_MS,
     log,
   });
-  closing.add(() => log.log('info', 'closed etcd server', closingFields(config, folders)));
+  closing.add(() => log.log('info', 'closed etcd server', closingFields(config, found)));
   closing.add(() => lock.release());
-  finishRetirement(folders);
+  const copies = new FileCopies(found);
+  await copies.finish();
+  const folders = { ...found, hasWal: await Wal.exists(disk, found.walDir) };
   const image = new IndexImageFile(disk, dirname(folders.backendPath), NODE_CRC32);
   return {
     disk,
     folders,
     image,
+    copies,
     openBackend: (onDamage) => openDatabase(folders.backendPath, onDamage),
     setBackendAside: async () => {
       // The image of a database that has diverged could pass for one of its replacement.

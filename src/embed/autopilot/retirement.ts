@@ -3,17 +3,7 @@
  * and the next opening moves the files while it holds the lock. A kill in between therefore never leaves a part of the
  * data in use. Each file moves into a folder beside it, because the log and the database may be on different disks.
  */
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, existsSync, fsyncSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { DataDir } from '../../storage/index.js';
 
@@ -21,7 +11,6 @@ type Folders = Pick<DataDir, 'memberDir' | 'walDir' | 'backendPath'>;
 
 const MARK = 'retired';
 const SET_ASIDE = 'set-aside';
-const DATA_FILE = /^(?:(?:db|index|received)(?:[.-].*)?|damaged|.*\.wal(?:\.damaged)?)$/;
 
 function foldersOf({ memberDir, walDir, backendPath }: Folders): string[] {
   return [...new Set([walDir, dirname(backendPath), memberDir])];
@@ -44,22 +33,6 @@ export function retireData(folders: Folders, reason: string): void {
   for (const folder of foldersOf(folders)) rmSync(join(folder, SET_ASIDE), { recursive: true, force: true });
   writeFileSync(mark, `${reason}\n`, { mode: 0o600, flush: true });
   syncFolder(folders.memberDir);
-}
-
-/** Moves the files of marked data. Nothing may have them open. */
-export function finishRetirement(folders: Folders): void {
-  const { memberDir } = folders;
-  if (!existsSync(join(memberDir, MARK))) return;
-  for (const folder of foldersOf(folders)) {
-    mkdirSync(join(folder, SET_ASIDE), { recursive: true, mode: 0o700 });
-    for (const name of readdirSync(folder).filter((each) => DATA_FILE.test(each))) {
-      renameSync(join(folder, name), join(folder, SET_ASIDE, name));
-    }
-    syncFolder(join(folder, SET_ASIDE));
-    syncFolder(folder);
-  }
-  renameSync(join(memberDir, MARK), join(memberDir, SET_ASIDE, 'reason'));
-  syncFolder(memberDir);
 }
 
 /** Data that was set aside proves that the cluster is not new. */

@@ -1,0 +1,249 @@
+/**
+ * The copies of a member on real files. A copy is a folder `copies/NAME` beside the log, the database and the marks, because
+ * they may be on different disks and a rename needs no room. The note in the member's directory holds the copy's state, from
+ * which {@link FileCopies.finish} completes whatever a kill has interrupted. Every change needs the lock of the directories.
+ */
+import { randomBytes } from 'node:crypto';
+import { linkSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs';
+import { copyFile, open, rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import type { Copy, CopyNote, CopyStore } from '../../lifecycle/index.js';
+import { LOCK_SUFFIX } from '../../node/lmdb/files.js';
+import { DiskError } from '../../platform/index.js';
+import { DataDirError } from '../../storage/index.js';
+import { isPresent, namesIn } from '../takeover/layout.js';
+import {
+  bytesOf,
+  dataFilesOf,
+  type Folders,
+  filesIn,
+  foldersOf,
+  makeFolder,
+  moveAll,
+  moveFile,
+  SEGMENT_FILE,
+  syncFolder,
+  unusedPath,
+} from './files.js';
+import { type CopyState, NOTE_FILE, NOTE_NAMES, readNote } from './note.js';
+import {
+  finishOldSetAside,
+  listOldCopies,
+  OLD_DAMAGED,
+  OLD_SET_ASIDE,
+  oldDamagedFiles,
+  oldSetAsideFolders,
+} from './old-copies.js';
+
+const COPIES = 'copies';
+/** The number orders the copies without a clock. The random part keeps the name of a deleted copy from coming back. */
+const COPY_NAME = /^\d+-[0-9a-f]{8}$/;
+const UNFINISHED_DATABASE = 'unfinished-db';
+
+export class FileCopies implements CopyStore {
+  readonly #folders: Folders;
+
+  constructor(folders: Folders) {
+    this.#folders = folders;
+  }
+
+  async list(): Promise<readonly Copy[]> {
+    const names = this.#names().filter((name) => !this.#isAbandoned(name));
+    return [...listOldCopies(this.#folders), ...names.map((name) => this.#describe(name))];
+  }
+
+  setAside(note: CopyNote): Promise<string> {
+    return this.#needingRoom('set the data aside', () => {
+      const name = this.#begin(note, 'filling');
+      this.#fill(name);
+      return name;
+    });
+  }
+
+  create(note: CopyNote): Promise<string> {
+    return this.#needingRoom('create a copy', () => this.#begin(note, 'complete'));
+  }
+
+  moveDatabase(name: string): Promise<void> {
+    const { backendPath } = this.#folders;
+    return this.#needingRoom('move the database', () => {
+      const folder = dirname(backendPath);
+      // The image of a database that has diverged could pass for one of its replacement.
+      for (const file of [join(folder, 'index'), backendPath + LOCK_SUFFIX]) rmSync(file, { force: true });
+      syncFolder(folder);
+      if (!isPresent(backendPath)) return;
+      if (this.#hasLinkedDatabase(name)) rmSync(backendPath);
+      else moveFile({ from: backendPath, to: this.#placeFor(name, backendPath) });
+      syncFolder(folder);
+    });
+  }
+
+  keepDatabase(name: string): Promise<void> {
+    const { backendPath } = this.#folders;
+    return this.#needingRoom('keep the database', async () => {
+      if (!isPresent(backendPath) || this.#hasLinkedDatabase(name)) return;
+      const to = this.#placeFor(name, backendPath);
+      try {
+        linkSync(backendPath, to);
+      } catch {
+        await copyDurably(backendPath, to);
+      }
+      syncFolder(dirname(to));
+    });
+  }
+
+  moveLog(name: string): Promise<void> {
+    return this.#needingRoom('move the log', () => {
+      const segments = filesIn(this.#folders.walDir, SEGMENT_FILE);
+      moveAll(
+        segments.map((from) => ({ from, to: this.#placeFor(name, from) })),
+        () => {},
+      );
+    });
+  }
+
+  async remove(name: string): Promise<void> {
+    if (name === OLD_SET_ASIDE) return removeAll(oldSetAsideFolders(this.#folders));
+    if (name === OLD_DAMAGED) return removeAll(oldDamagedFiles(this.#folders));
+    if (!this.#names().includes(name)) return;
+    const state = this.#stateOf(name);
+    if (state !== undefined && state !== 'deleting') this.#change(name, state, 'deleting');
+    // The note with the state goes last.
+    await removeAll([...this.#filesOf(name), ...this.#partsOf(name)]);
+  }
+
+  async freeBytes(): Promise<number> {
+    const volumes = foldersOf(this.#folders).map((folder) => statfsSync(folder));
+    return Math.min(...volumes.map(({ bavail, bsize }) => bavail * bsize));
+  }
+
+  /** Completes what a kill has interrupted. Nothing may have the data open. */
+  finish(): Promise<void> {
+    return this.#needingRoom('finish setting the data aside', async () => {
+      finishOldSetAside(this.#folders);
+      for (const name of this.#names()) {
+        if (this.#stateOf(name) === 'filling') this.#fill(name);
+        else if (this.#isAbandoned(name)) await this.remove(name);
+      }
+    });
+  }
+
+  #names(): string[] {
+    const names = foldersOf(this.#folders).flatMap((folder) => namesIn(join(folder, COPIES)));
+    return [...new Set(names)]
+      .filter((name) => COPY_NAME.test(name))
+      .sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
+  }
+
+  #partsOf(name: string): string[] {
+    return foldersOf(this.#folders).map((folder) => join(folder, COPIES, name));
+  }
+
+  #filesOf(name: string): string[] {
+    const files = this.#partsOf(name).flatMap((part) => filesIn(part, /./));
+    return files.filter((file) => !NOTE_FILE.test(basename(file)));
+  }
+
+  #notePath(name: string, state: CopyState): string {
+    return join(this.#folders.memberDir, COPIES, name, NOTE_NAMES[state]);
+  }
+
+  /** Undefined if the disk of the member's directory was lost, and another has kept its part of the copy. */
+  #stateOf(name: string): CopyState | undefined {
+    return (Object.keys(NOTE_NAMES) as CopyState[]).find((state) => isPresent(this.#notePath(name, state)));
+  }
+
+  #change(name: string, from: CopyState, to: CopyState): void {
+    moveFile({ from: this.#notePath(name, from), to: this.#notePath(name, to) });
+  }
+
+  #isAbandoned(name: string): boolean {
+    const state = this.#stateOf(name) ?? 'draft';
+    return state === 'deleting' || (state === 'draft' && this.#filesOf(name).length === 0);
+  }
+
+  #describe(name: string): Copy {
+    const parts = this.#partsOf(name);
+    const notes = parts.flatMap((part) => filesIn(part, NOTE_FILE)).map(readNote);
+    const changed = parts.map((part) => statSync(part, { throwIfNoEntry: false })?.mtimeMs ?? 0);
+    const note = notes.findLast((each) => each !== undefined) ?? {
+      reason: 'its note is missing or damaged',
+      wallTime: Math.floor(Math.max(...changed)),
+      isKept: true,
+    };
+    return { ...note, name, bytes: bytesOf(this.#filesOf(name)) };
+  }
+
+  /** Takes all the room that the copy will need, before anything is decided. Each disk gets the note, since any may be lost. */
+  #begin(note: CopyNote, state: CopyState): string {
+    const number = Number.parseInt(this.#names().at(-1) ?? '0', 10) + 1;
+    const name = `${number}-${randomBytes(4).toString('hex')}`;
+    const parts = this.#partsOf(name);
+    try {
+      for (const part of parts) {
+        makeFolder(part);
+        const path = part === parts.at(-1) ? this.#notePath(name, 'draft') : join(part, NOTE_NAMES.complete);
+        writeFileSync(path, `${JSON.stringify(note, undefined, 2)}\n`, { mode: 0o600, flush: true });
+        syncFolder(part);
+      }
+      this.#change(name, 'draft', state);
+    } catch (error) {
+      for (const part of parts.filter(isPresent)) rmSync(part, { recursive: true });
+      throw error;
+    }
+    return name;
+  }
+
+  #fill(name: string): void {
+    const moves = dataFilesOf(this.#folders).map((from) => ({ from, to: this.#placeFor(name, from) }));
+    moveAll(moves, () => {
+      // What an earlier attempt has moved is still in the copy, so only completing it is safe then.
+      if (this.#filesOf(name).length === 0) this.#change(name, 'filling', 'draft');
+    });
+    this.#change(name, 'filling', 'complete');
+  }
+
+  #placeFor(name: string, file: string): string {
+    if (!this.#names().includes(name)) throw new DataDirError(`there is no copy named ${name}`);
+    const part = join(dirname(file), COPIES, name);
+    makeFolder(part);
+    return unusedPath(join(part, basename(file)));
+  }
+
+  #hasLinkedDatabase(name: string): boolean {
+    const { backendPath } = this.#folders;
+    const path = join(dirname(backendPath), COPIES, name, basename(backendPath));
+    const kept = statSync(path, { bigint: true, throwIfNoEntry: false });
+    return kept?.ino === statSync(backendPath, { bigint: true }).ino;
+  }
+
+  async #needingRoom<T>(task: string, work: () => T | Promise<T>): Promise<T> {
+    try {
+      return await work();
+    } catch (error) {
+      const { code, path = this.#folders.memberDir } = error as NodeJS.ErrnoException;
+      if (code !== 'ENOSPC' && code !== 'EDQUOT') throw error;
+      throw new DiskError('ENOSPC', 'write', path, `no room to ${task}; nothing was deleted`);
+    }
+  }
+}
+
+async function removeAll(paths: readonly string[]): Promise<void> {
+  for (const path of paths.filter(isPresent)) {
+    await rm(path, { recursive: true });
+    syncFolder(dirname(path));
+  }
+}
+
+/** For file systems without hard links. */
+async function copyDurably(from: string, to: string): Promise<void> {
+  const unfinished = join(dirname(to), UNFINISHED_DATABASE);
+  try {
+    await copyFile(from, unfinished);
+    const file = await open(unfinished, 'r+');
+    await file.sync().finally(() => file.close());
+    moveFile({ from: unfinished, to });
+  } finally {
+    await rm(unfinished, { force: true });
+  }
+}
