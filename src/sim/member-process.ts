@@ -22,6 +22,7 @@ import { CRC32C, openDataDir, VerifiedBackend, type Wal } from '../storage/index
 import type { ServiceTable } from '../transport/index.js';
 import { API_VERSION } from '../wire/index.js';
 import { KnownCallers } from './known-callers.js';
+import type { OldBehaviour } from './old-behaviour.js';
 import type { MemberTuning } from './options.js';
 import { legacyProtocolOf, type SimProtocol } from './protocol.js';
 import { WrappedNode } from './wrapped-node.js';
@@ -65,6 +66,7 @@ export interface ProcessSettings {
   /** Default: yes. */
   readonly preVote?: boolean;
   readonly raft?: RaftChoices;
+  readonly oldBehaviour?: OldBehaviour | undefined;
 }
 
 export interface MemberProcess {
@@ -80,7 +82,7 @@ export interface MemberProcess {
 
 /** Opens what the machine's disk holds. The member takes part after `member.start()`. */
 export async function openProcess(settings: ProcessSettings, ports: ProcessPorts): Promise<MemberProcess> {
-  const { name, tuning, hashSeed } = settings;
+  const { name, tuning, hashSeed, oldBehaviour: old } = settings;
   const { disk, clock, random, sink, sha1, http, openNetwork, protocol, events, observer } = ports;
   let running: Member | undefined;
   const onDamage = (error: Error): void => running?.fail(error);
@@ -100,8 +102,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
   const options = {
     ...tuning,
     retention,
-    // The Raft Lab replays the seeds without autopilot, so their disk operations must stay those of release 0.2.
-    segments: { ...tuning.segments, leavesUnmarked: ports.pilot === undefined },
+    ...(old && { ...old, segments: { ...tuning.segments, leavesUnmarked: old.leavesUnmarked } }),
     name,
     clientUrls: [`http://${name}:2379`],
     maxRequestBytes: MAX_REQUEST_BYTES,

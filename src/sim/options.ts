@@ -52,8 +52,6 @@ export interface MemberTuning {
   readonly ringBytes: number;
   readonly watchLogBytes: number;
   readonly progressNotifyMs: number;
-  readonly writesEachAcknowledgement?: boolean;
-  readonly savesNoWakeUps?: boolean;
   /** The keys per slice of a long request, and the pause after each slice. Default: as on a server. */
   readonly sliceKeys?: number;
   readonly applyPauseMs?: number;

@@ -23,6 +23,7 @@ import type { Machine } from './network/machine.js';
 import { SimPeerNetwork } from './network/peer-network.js';
 import { type ClusterNews, SimHttp } from './network/sim-http.js';
 import type { SimNetwork } from './network/sim-network.js';
+import type { OldBehaviour } from './old-behaviour.js';
 import type { SimulationOptions } from './options.js';
 import type { PortWrappers } from './port-wrappers.js';
 import type { SimProtocol } from './protocol.js';
@@ -49,6 +50,7 @@ export interface HostParts {
   readonly sha1: Sha1;
   readonly protocol: SimProtocol;
   readonly wrappers: PortWrappers;
+  readonly oldBehaviour: OldBehaviour | undefined;
   /** Default: yes. */
   readonly preVote?: boolean;
   readonly raft?: Omit<RaftChoices, 'trace'>;
@@ -265,6 +267,7 @@ export class SimHost implements Machine {
       name,
       tuning: options.member,
       ...firstStart,
+      oldBehaviour: this.#parts.oldBehaviour,
       hashSeed: prng.uint32(),
       isUnverified: wrappers.backend !== undefined,
       preVote: this.#parts.preVote ?? true,

@@ -6,6 +6,7 @@ import type { EventHash } from './event-hash.js';
 import type { EventQueue } from './event-queue.js';
 import type { FaultCounts } from './fault-counts.js';
 import type { SimNetwork } from './network/sim-network.js';
+import type { LinkVersion } from './old-behaviour.js';
 import type { PortWrappers } from './port-wrappers.js';
 import type { SimProtocol } from './protocol.js';
 import type { HostObserver, SimHost } from './sim-host.js';
@@ -34,6 +35,8 @@ export interface SimulationInput {
   readonly autopilot?: boolean;
   /** Runs few clients with small values, so that more seeds fit into the same time. */
   readonly light?: boolean;
+  /** The version of the Raft Lab link that is replayed. Default: the current one. */
+  readonly linkVersion?: LinkVersion;
   readonly observer?: SimulationObserver;
 }
 

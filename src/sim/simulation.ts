@@ -22,6 +22,7 @@ import { ClusterNemesis } from './nemesis/cluster-nemesis.js';
 import { HostNemesis } from './nemesis/host-nemesis.js';
 import type { ClusterNews } from './network/sim-http.js';
 import { SimNetwork } from './network/sim-network.js';
+import { LINK_VERSION, oldBehaviourOf } from './old-behaviour.js';
 import { drawOptions, lightened, type SimulationOptions, withSlices } from './options.js';
 import type { SimProtocol } from './protocol.js';
 import { settle } from './settle.js';
@@ -186,6 +187,7 @@ export class Simulation {
       sha1: this.#input.sha1,
       protocol: this.#protocol,
       wrappers: this.#input.wrappers ?? {},
+      oldBehaviour: oldBehaviourOf('sim', this.#input.linkVersion ?? LINK_VERSION),
       observer: this.#input.observer,
       fail: this.fail,
     };

@@ -87,8 +87,6 @@ const CLIENT_OPTIONS = new OptionRules({ members: MEMBERS, ...CLIENT_RULES }, [
 
 /** Below the 5 seconds after which Jest and Vitest give a test up. */
 const STALL_MS = 3000;
-/** A test writes little, and a log's files are filled with zeros when they are made. */
-const SMALL_SEGMENTS = { segmentBytesFirst: 64 * 1024, segmentBytesMax: 4 * 1024 * 1024 };
 /** Between a client and a member. */
 const CLIENT_MS = 0.5;
 const MEMBERS_MAX = 7;
@@ -128,7 +126,7 @@ export class SimulatedCluster implements AsyncDisposable {
     const tuning = { messageMs: 1, messageJitterMs: 1, diskMs: 1, ...given };
     const observer = { trace: () => {}, opened: () => {} };
     const script = labScript(seed, size, { ...DEFAULT_LAB_OPTIONS, ...tuning });
-    this.#world = new LabWorld(script, observer, (error) => this.#fail(error), { segments: SMALL_SEGMENTS });
+    this.#world = new LabWorld(script, observer, (error) => this.#fail(error));
     const { queue, touched, hosts } = this.#world;
     this.#time = new Time({ queue, touched, waits: this.#waits, settle: ports.settle, turn: ports.turn });
     this.#door = new FrontDoor(queue, CLIENT_MS, {

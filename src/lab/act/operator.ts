@@ -10,6 +10,7 @@ import {
   MemberRemoveRequest,
   MoveLeaderRequest,
 } from '../../wire/index.js';
+import { usesLegacyProtocol } from '../script/script.js';
 import type { LabWorld } from '../world/lab-world.js';
 
 const PATHS = {
@@ -89,7 +90,7 @@ export class Operator {
     const id = this.#idOf(host);
     const isPromotion = change === 'promote';
     const context = MemberChange.create({ id, isPromotion });
-    const { legacyProtocol } = this.#world.script.options;
+    const legacyProtocol = usesLegacyProtocol(this.#world.script.options);
     this.#propose({
       transition: stay ? 'explicit' : 'implicit',
       changes: [{ type: isPromotion ? 'add-voter' : 'remove', nodeId: id }],

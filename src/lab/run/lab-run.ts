@@ -10,7 +10,7 @@ import { LabClient } from '../client/lab-client.js';
 import { breakConsensus } from '../mutant/broken-consensus.js';
 import { Recorder } from '../record/recorder.js';
 import type { LabAction } from '../script/action.js';
-import type { LabScript, TimedAction } from '../script/script.js';
+import { type LabScript, type TimedAction, usesLegacyProtocol } from '../script/script.js';
 import { assertScript } from '../script/validate.js';
 import { LabWorld } from '../world/lab-world.js';
 import { describeAction } from './describe-action.js';
@@ -41,7 +41,7 @@ export class LabRun extends RecordedRun {
 
   private constructor(script: LabScript) {
     const { mutants } = script.options;
-    const recorder = new Recorder(script.options);
+    const recorder = new Recorder({ ...script.options, legacyProtocol: usesLegacyProtocol(script.options) });
     super(recorder);
     this.#script = script;
     this.#pending = [...script.actions];

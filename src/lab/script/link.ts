@@ -1,13 +1,13 @@
 /**
  * Scripts and simulator seeds as URL fragments.
  *
- * A script is `lab=2.CHECKSUM.PAYLOAD`. The payload is compact JSON in base64url: defaults are left out, and an action is an
- * array. Version 1 has the same layout and selects the legacy protocol.
+ * A script is `lab=3.CHECKSUM.PAYLOAD`. The payload is compact JSON in base64url: defaults are left out, and an action is an
+ * array. Versions 1 and 2 have the same layout and select the behaviour of older releases (`sim/old-behaviour.ts`).
  *
- * A seed is `sim=SEED,MINUTES,VERSION,LEASE_CLIENTS,GUESTS,etcd`. Without the last field it selects the legacy protocol, and
- * the two counts are optional.
+ * A seed is `sim=SEED,MINUTES,VERSION,LEASE_CLIENTS,GUESTS,PROTOCOL,3`, where VERSION names the sources. Version 2 of the link
+ * lacks the last field. Version 1 also lacks the protocol, which is the legacy one, and its two counts are optional.
  */
-import type { SimProtocol } from '../../sim/index.js';
+import { LINK_VERSION, type LinkVersion, type SimProtocol } from '../../sim/index.js';
 import { crc32c, decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../stdx/index.js';
 import { LINK_CHARS_MAX, TITLE_CHARS_MAX } from '../limits.js';
 import type { LabAction } from './action.js';
@@ -34,6 +34,7 @@ export type LabLink =
       readonly leaseClients: number;
       readonly guests: number;
       readonly protocol: LinkedProtocol;
+      readonly linkVersion: LinkVersion;
       /** The version of the sources that produced the run. */
       readonly version: string;
     };
@@ -45,8 +46,7 @@ export class LinkError extends Error {
 
 type LinkedProtocol = Exclude<SimProtocol, 'migrating'>;
 
-const VERSION = '2';
-const LEGACY_VERSION = '1';
+const VERSIONS: readonly LinkVersion[] = [1, 2, LINK_VERSION];
 const CHECKSUM_DIGITS = 8;
 const HASH = /^[0-9a-f]{16}$/;
 
@@ -99,7 +99,7 @@ function checksumOf(payload: string): string {
 export function encodeScript(script: LabScript, end?: RunEnd): string {
   assertScript(script);
   const { seed, size, options, actions } = script;
-  const changed = changedOptions({ ...options, legacyProtocol: false });
+  const changed = changedOptions({ ...options, linkVersion: LINK_VERSION });
   const packed: Packed = {
     s: seed,
     n: size,
@@ -111,7 +111,7 @@ export function encodeScript(script: LabScript, end?: RunEnd): string {
   };
   const base64 = encodeBase64(encodeUtf8(JSON.stringify(packed)));
   const payload = base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-  return `lab=${options.legacyProtocol ? LEGACY_VERSION : VERSION}.${checksumOf(payload)}.${payload}`;
+  return `lab=${options.linkVersion}.${checksumOf(payload)}.${payload}`;
 }
 
 /** The fragment that replays a seed of the simulator. */
@@ -121,9 +121,7 @@ export function encodeSimLink(
   version: string,
   { leaseClients = 0, guests = 0, protocol = 'etcd' }: SimLinkOptions = {},
 ): string {
-  if (protocol === 'etcd') return `sim=${seed},${minutes},${version},${leaseClients},${guests},etcd`;
-  const clients = leaseClients > 0 || guests > 0 ? `,${leaseClients},${guests}` : '';
-  return `sim=${seed},${minutes},${version}${clients}`;
+  return `sim=${seed},${minutes},${version},${leaseClients},${guests},${protocol},${LINK_VERSION}`;
 }
 
 export interface SimLinkOptions {
@@ -142,10 +140,10 @@ function parsePayload(payload: string): Packed {
   return packed as Packed;
 }
 
-function unpack(packed: Packed, legacyProtocol: boolean): LabLink {
+function unpack(packed: Packed, linkVersion: LinkVersion): LabLink {
   const { s: seed, n: size, o = {}, a = [], e, f: fromEvent, t: title } = packed;
   if (!Array.isArray(a) || !a.every(Array.isArray)) throw new LinkError('the link holds no list of actions');
-  const options = { ...DEFAULT_LAB_OPTIONS, ...o, legacyProtocol };
+  const options = { ...DEFAULT_LAB_OPTIONS, ...o, linkVersion };
   const script = {
     seed,
     size,
@@ -168,13 +166,17 @@ function unpack(packed: Packed, legacyProtocol: boolean): LabLink {
   return { kind: 'script', script, end: { event, hash, ...playback } };
 }
 
+function parseVersion(text: string | undefined): LinkVersion {
+  const version = VERSIONS.find((each) => `${each}` === text);
+  if (version !== undefined) return version;
+  throw new LinkError(
+    `the link is of version ${text || '(none)'}; this Lab reads versions 1 to ${LINK_VERSION}`,
+  );
+}
+
 function decodeScript(text: string): LabLink {
-  const [version, checksum, payload, ...rest] = text.split('.');
-  if (version !== VERSION && version !== LEGACY_VERSION) {
-    throw new LinkError(
-      `the link is of version ${version || '(none)'}; this Lab reads versions ${LEGACY_VERSION} and ${VERSION}`,
-    );
-  }
+  const [versionText, checksum, payload, ...rest] = text.split('.');
+  const version = parseVersion(versionText);
   if (checksum === undefined || payload === undefined || rest.length > 0) {
     throw new LinkError('the link is incomplete');
   }
@@ -182,7 +184,7 @@ function decodeScript(text: string): LabLink {
     throw new LinkError('the link is damaged: a part of it is missing or changed');
   }
   try {
-    return unpack(parsePayload(payload), version === LEGACY_VERSION);
+    return unpack(parsePayload(payload), version);
   } catch (error) {
     if (error instanceof LinkError) throw error;
     const reason = error instanceof ScriptError ? error.message : 'it cannot be read';
@@ -191,8 +193,9 @@ function decodeScript(text: string): LabLink {
 }
 
 function decodeSim(text: string): LabLink {
-  const [seedText, minutesText, version = '', leaseText = '0', guestText = '0', protocol = 'legacy'] =
-    text.split(',');
+  const fields = text.split(',');
+  const [seedText, minutesText, version = '', leaseText = '0', guestText = '0', protocol = 'legacy'] = fields;
+  const linkVersion = parseVersion(fields[6] ?? (protocol === 'legacy' ? '1' : '2'));
   const seed = Number(seedText);
   const minutes = Number(minutesText);
   if (!Number.isSafeInteger(seed) || seed < 0) throw new LinkError('the link names no seed of the simulator');
@@ -203,7 +206,7 @@ function decodeSim(text: string): LabLink {
     throw new LinkError('the link names no number of clients');
   }
   if (protocol !== 'etcd' && protocol !== 'legacy') throw new LinkError('the link names an unknown protocol');
-  return { kind: 'sim', seed, minutes, leaseClients, guests, protocol, version };
+  return { kind: 'sim', seed, minutes, leaseClients, guests, protocol, linkVersion, version };
 }
 
 /** Reads a fragment (with or without `#`). @throws LinkError */

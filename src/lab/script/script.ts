@@ -2,6 +2,7 @@
  * A run of the Lab as a value: seed, options and what was done when. Equal scripts give equal runs, on every platform,
  * so a script is all that a link carries.
  */
+import { LINK_VERSION, type LinkVersion } from '../../sim/index.js';
 import type { LabAction } from './action.js';
 import type { MutantName } from './mutant-name.js';
 
@@ -28,8 +29,8 @@ export interface LabOptions {
   readonly snapshotCount: number;
   /** The number of entries kept after a compaction, for followers that lag a little. */
   readonly keptEntries: number;
-  /** Uses the formats of release 0.1, with which all runs were recorded up to release 0.2. */
-  readonly legacyProtocol: boolean;
+  /** Older versions select the behaviour of older releases. Version 1 also uses the formats of release 0.1. */
+  readonly linkVersion: LinkVersion;
   readonly mutants: readonly MutantName[];
 }
 
@@ -63,9 +64,13 @@ export const DEFAULT_LAB_OPTIONS: LabOptions = {
   smallAppends: false,
   snapshotCount: 10_000,
   keptEntries: 5000,
-  legacyProtocol: false,
+  linkVersion: LINK_VERSION,
   mutants: [],
 };
+
+export function usesLegacyProtocol({ linkVersion }: LabOptions): boolean {
+  return linkVersion === 1;
+}
 
 /** A script without actions. */
 export function labScript(seed: number, size: number, options: Partial<LabOptions> = {}): LabScript {

@@ -1,4 +1,5 @@
 /** Validates a script: it may come out of a mistyped link. */
+import { LINK_VERSION } from '../../sim/index.js';
 import { ACTIONS_MAX, MEMBERS_MAX, SIZE_MAX, SIZE_MIN, TEXT_CHARS_MAX } from '../limits.js';
 import type { LabAction } from './action.js';
 import { ACTION_FIELDS, type FieldType } from './action-fields.js';
@@ -73,7 +74,7 @@ const OPTION_CHECKS: Readonly<Record<keyof LabOptions, OptionCheck>> = {
   smallAppends: CHECKS.boolean,
   snapshotCount: (value) => isInteger(value, 1, 1_000_000),
   keptEntries: (value) => isInteger(value, 0, 1_000_000),
-  legacyProtocol: CHECKS.boolean,
+  linkVersion: (value) => isInteger(value, 1, LINK_VERSION),
   mutants: (value) => Array.isArray(value) && value.every((name) => MUTANT_NAMES.includes(name)),
 };
 

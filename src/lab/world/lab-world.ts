@@ -5,9 +5,11 @@ import {
   EventQueue,
   type HostObserver,
   type HostParts,
+  LINK_VERSION,
   type MemberTuning,
   noFaults,
   type ObservedWorld,
+  oldBehaviourOf,
   RaftTraffic,
   SimHost,
   SimNetwork,
@@ -15,7 +17,7 @@ import {
 import { Prng } from '../../stdx/index.js';
 import { MEMBERS_MAX } from '../limits.js';
 import { wrappersOf } from '../mutant/wrappers.js';
-import type { LabOptions, LabScript } from '../script/script.js';
+import { type LabOptions, type LabScript, usesLegacyProtocol } from '../script/script.js';
 import { LinkCuts } from './link-cuts.js';
 import { sha1 } from './sha1.js';
 
@@ -23,9 +25,11 @@ import { sha1 } from './sha1.js';
 const TIE_BREAK_MS = 0.01;
 /** The relative variation in the duration of disk writes. */
 const DISK_SPREAD = 0.2;
+/** A log fills each new segment in advance, which takes long at a server's sizes. */
+const SMALL_SEGMENTS = { segmentBytesFirst: 64 * 1024, segmentBytesMax: 1024 * 1024 };
 
 function tuningOf(options: LabOptions): MemberTuning {
-  const { heartbeatMs, electionMs, snapshotCount, keptEntries, legacyProtocol } = options;
+  const { heartbeatMs, electionMs, snapshotCount, keptEntries } = options;
   return {
     heartbeatMs,
     electionMs,
@@ -38,8 +42,7 @@ function tuningOf(options: LabOptions): MemberTuning {
     ringBytes: 1 << 20,
     watchLogBytes: 1 << 18,
     progressNotifyMs: 5000,
-    writesEachAcknowledgement: legacyProtocol,
-    savesNoWakeUps: true,
+    ...(options.linkVersion === LINK_VERSION && { segments: SMALL_SEGMENTS }),
   };
 }
 
@@ -57,13 +60,7 @@ export class LabWorld implements ObservedWorld {
   readonly #hostParts: HostParts;
   readonly #lastIds = new Map<SimHost, bigint>();
 
-  /** `tuning`: what a script does not say; runs that links lead to have none. */
-  constructor(
-    script: LabScript,
-    observer: HostObserver,
-    fail: (error: Error) => void,
-    tuning: Partial<MemberTuning> = {},
-  ) {
+  constructor(script: LabScript, observer: HostObserver, fail: (error: Error) => void) {
     this.script = script;
     const { options, size, seed } = script;
     this.#prng = new Prng(seed);
@@ -102,10 +99,11 @@ export class LabWorld implements ObservedWorld {
       applied: this.applied,
       touched: this.touched,
       prng,
-      options: { member: { ...tuningOf(options), ...tuning }, writeMsMax: options.diskMs },
+      options: { member: tuningOf(options), writeMsMax: options.diskMs },
       counts,
       sha1,
-      protocol: options.legacyProtocol ? 'legacy' : 'etcd',
+      protocol: usesLegacyProtocol(options) ? 'legacy' : 'etcd',
+      oldBehaviour: oldBehaviourOf('script', options.linkVersion),
       wrappers: wrappersOf(options.mutants),
       preVote: options.preVote,
       raft: {

@@ -27,7 +27,7 @@ export function script(
   cues: readonly Cue[],
 ): LabScript {
   return {
-    ...labScript(seed, size, { ...options, legacyProtocol: true }),
+    ...labScript(seed, size, { ...options, linkVersion: 1 }),
     actions: cues.map(([atMs, action]) => ({ atMs, action })),
   };
 }

@@ -7,8 +7,8 @@ import { PARTITION } from './partition.js';
 import { LINEARIZABLE, SERIALIZABLE } from './reads.js';
 import { WRITE } from './write.js';
 
-/** Released `#lesson=` links open these runs event by event, so they keep the protocol they were recorded with. */
-const AS_RELEASED = { legacyProtocol: true };
+/** Released `#lesson=` links open these runs event by event, so they keep the behaviour that they were recorded with. */
+const AS_RELEASED = { linkVersion: 1 } as const;
 
 /**
  * Raft as the paper has it: without pre-vote each campaign is one round, and without check-quorum a leader that is cut off

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeFragment, LabRun } from '../../../src/lab/index.js';
+import { decodeFragment, LabRun, SimRun } from '../../../src/lab/index.js';
 import { REPOSITORY_ROOT } from '../../../tests/harness/index.js';
 import { test } from '../../../tests/support/unhooked-test.js';
 import { SCENARIOS } from '../gallery/scenarios.js';
@@ -27,12 +27,28 @@ function linkOf(name: string) {
 }
 
 test('every released link replays to the event and the fingerprint it names', async () => {
-  assert.ok(LINKS.size >= 48);
+  assert.ok(LINKS.size >= 54);
   for (const name of LINKS.keys()) {
     const { script, end } = linkOf(name);
     const run = await LabRun.create(script);
     await run.runUntil({ event: end.event });
     assert.deepEqual({ event: run.eventCount, hash: run.hash }, end, name);
+  }
+});
+
+test('#sim= replays a seed as the release that printed the link ran it', async () => {
+  for (const [fragment, hash] of [
+    ['sim=1,0.1,f4694fac,0,0,etcd', 'dcf90a8604e263be'],
+    ['sim=7,0.1,f4694fac,0,0,etcd', '29f922c8cd4941c0'],
+    ['sim=14,0.1,f4694fac,0,0,etcd', 'b4daa28fcde67bdd'],
+    ['sim=1,0.1,f4694fac', '3931d803ea6c895d'],
+    ['sim=10,0.1,f4694fac', '713285e1df8a3ee9'],
+  ] as const) {
+    const link = decodeFragment(fragment);
+    assert.ok(link.kind === 'sim');
+    const run = SimRun.create(link);
+    await run.runUntil({});
+    assert.equal(run.hash, hash, fragment);
   }
 });
 

@@ -1,0 +1,26 @@
+/**
+ * Released links of the Raft Lab must replay event by event, so their members behave as they did when the links were made. Only
+ * the version of a link selects this. Everything else simulates the member that ships.
+ */
+
+/** Links of versions 1 and 2 were made by releases up to 0.3. */
+export type LinkVersion = 1 | 2 | 3;
+export const LINK_VERSION = 3;
+
+/** A member with these switches also runs without the supervisor: it has no history, and does not wait for its peers to start. */
+export interface OldBehaviour {
+  readonly leavesUnmarked: true;
+  readonly savesNoWakeUps: boolean;
+  readonly writesEachAcknowledgement: boolean;
+}
+
+/** `kind` says whether the link holds a script of the Lab or a seed of the simulator. */
+export function oldBehaviourOf(kind: 'script' | 'sim', version: LinkVersion): OldBehaviour | undefined {
+  if (version === LINK_VERSION) return undefined;
+  const isScript = kind === 'script';
+  return {
+    leavesUnmarked: true,
+    savesNoWakeUps: isScript,
+    writesEachAcknowledgement: isScript && version === 1,
+  };
+}

@@ -1,0 +1,49 @@
+/** Only old links of the Raft Lab select the behaviour of older releases. */
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { simulate as simulateCluster } from '../../src/exports/testing.js';
+import { LabRun, labScript } from '../../src/lab/index.js';
+import type { BootstrapOptions } from '../../src/lifecycle/index.js';
+import { Member } from '../../src/server/index.js';
+import { simulate } from '../../src/sim/index.js';
+import { environment } from './environment.js';
+
+/** Returns the switches that any member was started with during `run`. */
+async function switchesDuring(t: TestContext, run: () => Promise<unknown>): Promise<string[]> {
+  const start = t.mock.method(Member.prototype, 'start');
+  await run();
+  const found = start.mock.calls.flatMap((call) => {
+    const { savesNoWakeUps, writesEachAcknowledgement, segments } = (call.this as Member)
+      .options as unknown as BootstrapOptions;
+    const switches = { leavesUnmarked: segments?.leavesUnmarked, savesNoWakeUps, writesEachAcknowledgement };
+    return Object.entries(switches).flatMap(([name, isOn]) => (isOn === true ? [name] : []));
+  });
+  assert.ok(start.mock.callCount() > 0);
+  start.mock.restore();
+  return [...new Set(found)];
+}
+
+const runLab = (options: Parameters<typeof labScript>[2]) => async () =>
+  (await LabRun.create(labScript(1, 3, options))).runUntil({ ms: 1500 });
+
+test('the simulator, simulate() and new links run the member that ships', async (t) => {
+  const input = { seed: 1, minutes: 0.01, light: true, ...environment };
+  for (const run of [
+    () => simulate(input),
+    () => simulate({ ...input, autopilot: true }),
+    () => simulate({ ...input, protocol: 'legacy' }),
+    async () => (await simulateCluster(3, { seed: 1 })).close(),
+    runLab({}),
+  ]) {
+    assert.deepEqual(await switchesDuring(t, run), []);
+  }
+});
+
+test('an old link runs the member of its release', async (t) => {
+  const second = ['leavesUnmarked', 'savesNoWakeUps'];
+  assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 2 })), second);
+  assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 1 })), [
+    ...second,
+    'writesEachAcknowledgement',
+  ]);
+});
