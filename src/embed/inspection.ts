@@ -9,7 +9,7 @@ import {
   REVISION_TIME_MS,
   RevisionTimes,
 } from '../api/index.js';
-import type { Closing } from '../lifecycle/index.js';
+import type { Closing, Condition } from '../lifecycle/index.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import type { AutomaticActions } from '../server/index.js';
@@ -23,6 +23,7 @@ export interface InspectionSetup {
   readonly peerTls: ReloadingFiles;
   readonly consoleUrl: string | undefined;
   readonly closing: Closing;
+  readonly condition: () => Condition;
   readonly fatal: (error: Error) => void;
 }
 

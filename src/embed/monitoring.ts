@@ -2,6 +2,7 @@
 import type { ApiContext, Endpoint } from '../api/index.js';
 import {
   CallMetrics,
+  conditionEndpoint,
   type DebugVariables,
   debugVarsEndpoint,
   type Exposition,
@@ -10,8 +11,10 @@ import {
   metricsEndpoint,
   raftVariables,
   type WatchTimes,
+  writeConditionMetrics,
   writeMemberMetrics,
 } from '../api/index.js';
+import type { Condition } from '../lifecycle/index.js';
 import { fileDescriptorLimit, RuntimeMetrics } from '../node/runtime-metrics.js';
 import type { AutomaticActions } from '../server/index.js';
 import { CallCounters, type ServiceTable } from '../transport/index.js';
@@ -34,7 +37,7 @@ export interface Monitoring {
 export function openMonitoring(
   context: ApiContext,
   open: OpenMember,
-  actions: AutomaticActions,
+  { actions, condition }: { readonly actions: AutomaticActions; readonly condition: () => Condition },
   services: ServiceTable,
   watchTimes: WatchTimes,
   { hasExtensiveMetrics, featureGates }: Pick<ServerConfig, 'hasExtensiveMetrics' | 'featureGates'>,
@@ -57,13 +60,14 @@ export function openMonitoring(
   const runtime = new RuntimeMetrics();
   const writeMetrics = (out: Exposition): void => {
     writeMemberMetrics(out, measured);
+    writeConditionMetrics(out, condition(), member);
     open.backup?.writeMetrics(out);
   };
   const metrics = metricsEndpoint(writeMetrics, () => runtime.text());
   return {
     calls,
     writeMetrics,
-    endpoints: [...healthEndpoints(context, health), metrics],
+    endpoints: [...healthEndpoints(context, health), metrics, conditionEndpoint(condition)],
     debugEndpoints: [debugVarsEndpoint(() => debugVariables(open))],
   };
 }

@@ -4,6 +4,7 @@ import type { Closing } from '../lifecycle/index.js';
 import {
   clearDamageMark,
   DAMAGE_MARK_NAME,
+  OwnReport,
   Repair,
   RepairImpossibleError,
   readDamageMark,
@@ -53,12 +54,12 @@ export async function repairMember(
   const tls = await openTls(config, folders.path, log);
   const connections = new OpenConnections(fileDescriptorLimit(), log);
   const peers = new PeerListeners(config, tls.peers, log, connections);
-  const metrics = new MetricsListeners(config, tls.clients, log, connections);
+  const condition = { ...new OwnReport('').condition(), phase: 'repairing', reason: damage.message } as const;
+  const metrics = new MetricsListeners(config, tls.clients, log, connections, () => condition);
   closing.add(async () => void (await Promise.all([peers.close(), metrics.close(0)])));
   await peers.bind();
   await metrics.bind();
   if (closing.hasBegun) return undefined;
-  metrics.answerWhileWaiting('the member is repairing its files');
   const options = {
     folders,
     listedUrls: [...(config.autopilot?.candidates ?? config.initialCluster)].flatMap(([name, urls]) =>

@@ -153,7 +153,7 @@ function openApi(config: ServerConfig, log: LogSink, open: OpenMember, setup: In
   const openEnded = new OpenEndedCalls();
   const watchTimes = new WatchTimes(serverClock);
   const services = openEnded.follow(servicesOf(config, context, open, watchTimes));
-  const monitoring = openMonitoring(context, open, setup.actions, services, watchTimes, config);
+  const monitoring = openMonitoring(context, open, setup, services, watchTimes, config);
   const inspection = openInspection(context, open, monitoring.writeMetrics, setup);
   return {
     context,
@@ -408,10 +408,11 @@ export class Server {
     const steering = new Steering({ config, storage, tls: tls.peers, log, actions: this.actions, closing });
     this.#steering = steering;
     await refuseMarked(config, storage);
-    const { report } = steering;
-    const clientListeners = new ClientListeners(config, tls.clients, log, connections);
-    const peerListeners = new PeerListeners(config, tls.peers, log, connections, () => report.headers());
-    const metricsListeners = new MetricsListeners(config, tls.clients, log, connections);
+    const condition = () => steering.report.condition();
+    const clientListeners = new ClientListeners(config, tls.clients, log, connections, condition);
+    const headers = () => steering.report.headers();
+    const peerListeners = new PeerListeners(config, tls.peers, log, connections, headers);
+    const metricsListeners = new MetricsListeners(config, tls.clients, log, connections, condition);
     const listeners = [clientListeners, peerListeners, metricsListeners];
     closing.add(async () => void (await Promise.all(listeners.map((each) => each.close(0)))));
     // Bind the ports first, so that a port in use is reported before a long recovery.
@@ -430,19 +431,18 @@ export class Server {
       this.#onFatal(error, storage);
     };
     const events = { onFatal: fatal, onRemoved: () => this.#onRemoved(folders.path) };
-    const onWait = (): void => metricsListeners.answerWhileWaiting();
-    const ports = { events, ...(await startPortsOf({ config, storage, log, closing, steering, onWait })) };
+    const starting = { config, storage, log, closing, steering, onWait() {} };
+    const ports = { events, ...(await startPortsOf(starting)) };
     const open: OpenMember = await openMember(this.#config, storage, log, closing, tls.peers, ports);
     const { member } = open;
     closing.add(() => peerListeners.close());
     closing.add(() => member.stop());
     steering.attach(member, open.backend, events);
     open.backup = await backupOf(config, member, storage, log, closing);
-    const setup = { actions: this.actions, peerTls: tls.peers, consoleUrl, closing, fatal };
+    const setup = { actions: this.actions, peerTls: tls.peers, consoleUrl, closing, fatal, condition };
     const api = openApi(config, log, open, setup);
     this.#context = api.context;
-    servePeers(open, api, peerListeners, report, fatal);
-    // Metrics are served early, so that monitoring sees that the member is waiting for its peers.
+    servePeers(open, api, peerListeners, steering.report, fatal);
     serveMetrics(metricsListeners, api);
     closing.add(() => metricsListeners.close(0));
     this.#console?.serve(api, fatal, closing);

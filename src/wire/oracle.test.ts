@@ -16,6 +16,7 @@ import * as kv from './kv.js';
 import { type MessageField, MessageType } from './message.js';
 import * as rpcAuth from './rpc-auth.js';
 import * as rpcCluster from './rpc-cluster.js';
+import * as rpcCondition from './rpc-condition.js';
 import * as rpcElection from './rpc-election.js';
 import * as rpcHealth from './rpc-health.js';
 import * as rpcInspection from './rpc-inspection.js';
@@ -39,6 +40,7 @@ const MODULES = [
   kv,
   rpcAuth,
   rpcCluster,
+  rpcCondition,
   rpcElection,
   rpcHealth,
   rpcInspection,

@@ -4,6 +4,7 @@ import { bool, bytes, int64, int64Id, message, repeated, string, uint64Id } from
 import { ResponseHeader } from './header.js';
 import { MessageType } from './message.js';
 import { Member } from './rpc-cluster.js';
+import { MemberCondition } from './rpc-condition.js';
 import { StatusResponse } from './rpc-maintenance.js';
 
 export type ClusterRequest = Empty;
@@ -31,6 +32,8 @@ export interface MemberView {
   readonly ageMs: number;
   /** Absent if it is not reachable, or runs etcd or an older Quoin. */
   readonly report: MemberReport | undefined;
+  /** Present also while it waits or repairs. Absent if it is down, or runs etcd or an older Quoin. */
+  readonly condition?: MemberCondition | undefined;
 }
 export const MemberView: MessageType<MemberView> = new MessageType('quoinpb.MemberView', {
   member: message(1, () => Member),
@@ -38,6 +41,7 @@ export const MemberView: MessageType<MemberView> = new MessageType('quoinpb.Memb
   problem: string(3),
   ageMs: int64(4, 'age_ms'),
   report: message(5, () => MemberReport),
+  condition: message(6, () => MemberCondition),
 });
 
 /** A member's own account of its state. */

@@ -63,8 +63,8 @@ export class StandbyServer {
     const { config, log, onFatal } = this.#parts;
     const tls = await openTls(config, dataDir, log);
     const connections = new OpenConnections(fileDescriptorLimit(), log);
-    const clients = new ClientListeners(config, tls.clients, log, connections);
-    const metrics = new MetricsListeners(config, tls.clients, log, connections);
+    const clients = new ClientListeners(config, tls.clients, log, connections, undefined);
+    const metrics = new MetricsListeners(config, tls.clients, log, connections, undefined);
     this.#listeners = [clients, metrics];
     await clients.bind();
     await metrics.bind();

@@ -2,11 +2,15 @@
  * The client ports. With `--listen-client-http-urls` those are for HTTP alone, and the others for gRPC alone, so that
  * neither need be recognized.
  */
+import { conditionEndpoint, HttpRouter } from '../../api/index.js';
+import type { Condition } from '../../lifecycle/index.js';
 import type { OpenConnections } from '../../node/net/open-connections.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import type { LogSink } from '../../platform/index.js';
+import { CONDITION_PATH } from '../../wire/index.js';
 import type { ServerConfig } from '../config/server-config.js';
 import { isSecure, type MemberUrl } from '../config/urls.js';
+import { closingServer } from './closing-server.js';
 import { HeldListeners, type Serving, type Traffic } from './held-listeners.js';
 
 function trafficOf(config: ServerConfig, url: MemberUrl): Traffic {
@@ -18,11 +22,13 @@ export class ClientListeners extends HeldListeners {
   readonly #config: ServerConfig;
   readonly #log: LogSink;
 
+  /** `condition` is served until the member is. A standby has none, because it serves as soon as it listens. */
   constructor(
     config: ServerConfig,
     tls: ReloadingFiles | undefined,
     log: LogSink,
     connections: OpenConnections,
+    condition: (() => Condition) | undefined,
   ) {
     super({
       urls: [...config.listenClientUrls, ...config.listenClientHttpUrls],
@@ -33,6 +39,10 @@ export class ClientListeners extends HeldListeners {
       answersAllByHttp2: true,
       side: 'client',
       connections,
+      unheld: condition && {
+        path: CONDITION_PATH,
+        http: closingServer(new HttpRouter(config, [conditionEndpoint(condition)])),
+      },
       note: 'listening for clients',
       maxConcurrentStreams: config.maxConcurrentStreams,
       keepalive: {

@@ -47,6 +47,8 @@ export interface ListenerOptions extends Pick<ServerOptions, 'keepalive' | 'maxC
   readonly side: 'client' | 'peer';
   /** The connection count that all ports share. By default there is no limit. */
   readonly connections?: OpenConnections | undefined;
+  /** The one request that is answered while all others are held. Its response must close the connection. */
+  readonly unheld?: { readonly path: string; readonly http: Server } | undefined;
 }
 
 /** The parts that only the running member has. */
@@ -89,6 +91,15 @@ function farewell(error: string, isHttp2: boolean): Uint8Array {
   return isHttp2 ? refusalFrames('server', error) : Buffer.from(`${error}\r\n\r\n`);
 }
 
+/** Looks at the bytes that have arrived, and leaves them in the socket. Clients write a request line in one piece. */
+function asksFor(socket: Socket, path: string): boolean {
+  const head = socket.read() as Buffer | null;
+  if (head === null) return false;
+  socket.unshift(head);
+  const line = `GET ${path} `;
+  return head.toString('latin1', 0, line.length) === line;
+}
+
 export class HeldListeners {
   readonly #options: ListenerOptions;
   readonly #listeners: Listener[] = [];
@@ -102,6 +113,7 @@ export class HeldListeners {
   #held: HeldConnection[] = [];
   #serving: Serving | undefined;
   #early: Server | undefined;
+  #turnsAway = false;
   #onEmpty: (() => void) | undefined;
 
   constructor(options: ListenerOptions) {
@@ -199,6 +211,12 @@ export class HeldListeners {
     for (const connection of this.#held.splice(0)) connection.begin();
   }
 
+  /** Closes the connections that would be held, until {@link serve}, so that their clients move on to other members. */
+  turnAway(): void {
+    this.#turnsAway = true;
+    for (const connection of this.#held.splice(0)) connection.drop();
+  }
+
   /** Starts serving, with the oldest connections first. */
   serve(serving: Serving): void {
     this.#serving = serving;
@@ -239,6 +257,7 @@ export class HeldListeners {
   }
 
   #hold(connection: HeldConnection): void {
+    if (this.#turnsAway) return connection.drop();
     this.#held.push(connection);
     if (this.#held.length > HELD_MAX) this.#held.shift()!.drop();
   }
@@ -275,7 +294,11 @@ export class HeldListeners {
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
     }
-    const server = this.#serving?.http ?? this.#early;
+    const { unheld } = this.#options;
+    const server =
+      this.#serving?.http ??
+      this.#early ??
+      (unheld && asksFor(socket, unheld.path) ? unheld.http : undefined);
     if (server === undefined) {
       socket.pause();
       this.#hold({ begin: () => this.#onHttp1(socket), drop: () => socket.destroy() });

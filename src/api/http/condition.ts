@@ -1,0 +1,50 @@
+/** The endpoints that need only a member's condition, and so work while it starts, waits or repairs. */
+import type { Condition } from '../../lifecycle/index.js';
+import type { HttpResponse } from '../../platform/index.js';
+import { CONDITION_PATH } from '../../wire/index.js';
+import { conditionMessage, publicCondition } from '../inspection/condition.js';
+import { writeConditionMetrics } from '../metrics/condition-metrics.js';
+import { EXPOSITION_CONTENT_TYPE, Exposition } from '../metrics/exposition.js';
+import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from './endpoint.js';
+
+const JSON_HEADERS = { 'Content-Type': 'application/json' };
+const ALIVE: HttpResponse = { status: 200, headers: TEXT_HEADERS, body: 'ok\n' };
+const NO_LEADER = '{"health":"false","reason":"RAFT NO LEADER"}';
+
+export function conditionEndpoint(condition: () => Condition): Endpoint {
+  return [
+    CONDITION_PATH,
+    ({ method }, respond) => {
+      if (method !== 'GET') return respond(METHOD_NOT_ALLOWED);
+      const body = `${JSON.stringify(publicCondition(conditionMessage(condition())))}\n`;
+      respond({ status: 200, headers: JSON_HEADERS, body });
+    },
+  ];
+}
+
+/** One line that says why the member is not ready. */
+export function phaseLine({ phase, reason }: Condition): string {
+  return `the member is ${phase}${reason === '' ? '' : `: ${reason}`}\n`;
+}
+
+function metricsText(condition: Condition): string {
+  const out = new Exposition();
+  out.gauge('etcd_server_has_leader', 'Whether or not a leader exists. 1 is existence, 0 is not.', 0);
+  writeConditionMetrics(out, condition, undefined);
+  return out.text();
+}
+
+/** Health and metrics. A member that waits or repairs is alive, so a liveness probe must not have it killed. */
+export function notServingEndpoints(condition: () => Condition): Endpoint[] {
+  const headers = { 'Content-Type': EXPOSITION_CONTENT_TYPE };
+  return [
+    conditionEndpoint(condition),
+    ['/livez', (_request, respond) => respond(ALIVE)],
+    ['/health', (_request, respond) => respond({ status: 503, headers: JSON_HEADERS, body: NO_LEADER })],
+    ['/metrics', (_request, respond) => respond({ status: 200, headers, body: metricsText(condition()) })],
+    [
+      '/',
+      (_request, respond) => respond({ status: 503, headers: TEXT_HEADERS, body: phaseLine(condition()) }),
+    ],
+  ];
+}

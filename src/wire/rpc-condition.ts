@@ -1,0 +1,61 @@
+/** The messages of quoinpb.Inspection that tell a member's place in its cluster. */
+import { bool, int64, message, repeated, string } from './field.js';
+import { MessageType } from './message.js';
+
+/** Where a member's client port serves its condition as JSON, without a login, even while the member does not serve. */
+export const CONDITION_PATH = '/quoin/condition';
+
+/** What a process knows of its place in the cluster. IDs are in hexadecimal, and empty if it has none. */
+export interface MemberCondition {
+  readonly name: string;
+  /** `starting`, `waiting`, `repairing` or `serving`. */
+  readonly phase: string;
+  /** Why it waits or repairs, or what its autopilot cannot do, with the ways out. */
+  readonly reason: string;
+  readonly clusterId: string;
+  readonly memberId: string;
+  readonly history: string;
+  /** How many members its autopilot wants. 0 without the autopilot. */
+  readonly wantedCount: number;
+  /** Equal for equal lists of wanted members. */
+  readonly wantedDigest: string;
+  /** The wanted members as `NAME=URL`. Empty unless the caller has the root role. */
+  readonly wanted: readonly string[];
+  /** True if it was started with `--force-new-cluster`. */
+  readonly forced: boolean;
+  /** Those of the last minute. */
+  readonly conflicts: readonly MemberConflict[];
+  /** The copies in its data directory. */
+  readonly copies: number;
+  readonly copyBytes: number;
+  /** How many repairs and new IDs it has needed in short succession. */
+  readonly recoveries: number;
+}
+export const MemberCondition: MessageType<MemberCondition> = new MessageType('quoinpb.MemberCondition', {
+  name: string(1),
+  phase: string(2),
+  reason: string(3),
+  clusterId: string(4, 'cluster_id'),
+  memberId: string(5, 'member_id'),
+  history: string(6),
+  wantedCount: int64(7, 'wanted_count'),
+  wantedDigest: string(8, 'wanted_digest'),
+  wanted: repeated(string(9)),
+  forced: bool(10),
+  conflicts: repeated(message(11, () => MemberConflict)),
+  copies: int64(12),
+  copyBytes: int64(13, 'copy_bytes'),
+  recoveries: int64(14),
+});
+
+/** Another process with which a member must not work. */
+export interface MemberConflict {
+  /** `history`, `cluster` or `twin`. */
+  readonly kind: string;
+  /** Empty unless the caller has the root role. */
+  readonly text: string;
+}
+export const MemberConflict: MessageType<MemberConflict> = new MessageType('quoinpb.MemberConflict', {
+  kind: string(1),
+  text: string(2),
+});
