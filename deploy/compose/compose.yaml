@@ -27,6 +27,8 @@ x-environment: &environment
   ETCD_AUTO_COMPACTION_RETENTION: 24h
   ETCD_DATA_DIR: /var/lib/quoin/data
   ETCD_INITIAL_CLUSTER: a=http://a:2380,b=http://b:2380,c=http://c:2380
+  # Once the cluster runs, set this to "existing", so that members without their volumes never start an empty cluster.
+  ETCD_INITIAL_CLUSTER_STATE: ${ETCD_INITIAL_CLUSTER_STATE:-new}
   ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
   ETCD_LISTEN_PEER_URLS: http://0.0.0.0:2380
   ETCD_LISTEN_METRICS_URLS: http://0.0.0.0:2381

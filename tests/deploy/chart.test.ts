@@ -67,6 +67,10 @@ const MISTAKES: readonly (readonly [values: string, error: RegExp])[] = [
   ['backup.url=/backups', /backup.url/],
   ['backup.url=s3://a,backup.existingClaim=b', /only one of backup.url/],
   ['restore.enabled=true', /needs restore.from/],
+  [
+    'restore.enabled=true,restore.from=s3://a,initialClusterState=existing',
+    /initialClusterState=existing forbids/,
+  ],
   ['restore.toRevision=4', /need restore.enabled=true/],
   ['auth.client.existingSecret=a', /need auth.client.secureTransport=true/],
   ['auth.peer.useAutoTLS=true', /enableAuthentication=false/],
@@ -103,6 +107,41 @@ describe('the chart', { skip: skipWithout('helm'), concurrency: 2 }, () => {
       [3, 5, '5'],
     );
     assert.deepEqual(setOf(five).template, setOf(three).template);
+  });
+
+  test('has a hook with few rights, whose pod is no member', async () => {
+    const jobOf = (objects: Objects) => Object.values(objects).find(({ kind }) => kind === 'Job');
+    // An upgrade that reuses the values of chart 0.3 has none for the hook.
+    const [three, one, none] = await Promise.all([
+      render(),
+      render('replicaCount=1,shrinkHook=null,initialClusterState=null'),
+      render('shrinkHook.enabled=false'),
+    ]);
+    const { metadata, spec } = jobOf(one);
+    assert.equal(metadata.annotations['helm.sh/hook'], 'pre-upgrade,pre-rollback');
+    assert.notEqual(metadata.name, jobOf(three).metadata.name, 'kubectl cannot change a Job');
+    assert.equal(jobOf(none), undefined);
+    const { args, env, securityContext } = spec.template.spec.containers[0];
+    assert.deepEqual(args, [readFileSync(join(CHART, 'files/shrink.mjs'), 'utf8')]);
+    assert.doesNotMatch(args[0], /\$[($]/, 'Kubernetes would expand this');
+    assert.equal(JSON.parse(env[0].value).size, 1);
+    assert.deepEqual(securityContext, setOf(one).template.spec.containers[0].securityContext);
+    const selector = Object.entries(setOf(one).selector.matchLabels);
+    assert.ok(selector.some(([name, value]) => spec.template.metadata.labels[name] !== value));
+    assert.deepEqual(
+      one['Role/db-quoin-shrink'].rules.map(
+        (rule: Record<string, string[]>) => `${rule['verbs']} ${rule['resourceNames']}`,
+      ),
+      ['get,patch db-quoin-cluster', 'get db-quoin'],
+    );
+  });
+
+  test('lets members start a cluster unless it is said to exist', async () => {
+    const rendered = await Promise.all([render(), render('initialClusterState=existing')]);
+    assert.deepEqual(
+      rendered.map((objects) => configOf(objects).initialClusterState),
+      ['new', 'existing'],
+    );
   });
 
   test('takes certificates from secrets and from cert-manager', async () => {

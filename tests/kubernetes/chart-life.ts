@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { httpGet, sleep } from '../harness/index.js';
+import { sleep } from '../harness/index.js';
 import { apply, CHART, field, helm, kubectl, run, secret, step, until } from './commands.js';
 import { ctr, QUOIN_IMAGE } from './images.js';
 import { Release } from './release.js';
@@ -13,6 +13,9 @@ import { Writer } from './writer.js';
 
 /** The archive is written every second. The rest allows for a busy machine. */
 const BACKUP_LOSS_MS_MAX = 5000;
+
+/** The node's kubelet updates a mounted ConfigMap every 15 to 23 seconds. */
+const KUBELET_SYNC_MS_MAX = 25_000;
 
 const BACKUP = ['--set=backup.existingClaim=archive', '--set=backup.keySecret=archive-key'];
 
@@ -52,17 +55,79 @@ async function corruptDatabase(): Promise<void> {
   writeSync(file, noise, 0, noise.length, 8192);
   closeSync(file);
   await until(async () => {
-    const { body } = await httpGet(`http://${release.hostOf(2)}:2381/metrics`);
-    assert.match(body, /^quoin_automatic_actions_total\{action="repair-/m);
+    assert.match(await release.page(2, 'metrics'), /^quoin_automatic_actions_total\{action="repair-/m);
   });
 }
 
-async function scale(size: number): Promise<void> {
+/** `resize` must not return before the surplus members have left. */
+async function scale(size: number, resize = () => upgrade(`--set=replicaCount=${size}`)): Promise<void> {
   const kept = (await release.podIds()).slice(0, size);
-  await upgrade(`--set=replicaCount=${size}`);
+  await resize();
+  assert.ok((await release.memberIds()).size <= size, 'pods were stopped before their members had left');
   await release.settle(size);
   assert.deepEqual((await release.podIds()).slice(0, kept.length), kept, 'scaling has restarted a pod');
 }
+
+/** A wanted member is down, so no member may leave. */
+async function failToShrink(): Promise<void> {
+  const members = await release.memberIds();
+  const running = async (): Promise<string[]> => (await release.podIds()).filter((_, number) => number !== 1);
+  const before = await running();
+  await kubectl('set', 'image', 'pod/quoin-1', 'quoin=localhost/absent:1');
+  await until(() => assert.rejects(release.page(1, 'livez')));
+  await assert.rejects(
+    upgrade('--set=replicaCount=3,shrinkHook.timeoutSeconds=20'),
+    /pre-upgrade hooks failed/,
+  );
+  const log = await kubectl('logs', '--selector=app.kubernetes.io/component=shrink-hook', '--tail=20');
+  assert.match(log, /The size is 5 again.*quoin-1 does not respond.*No pod was stopped/s);
+  assert.deepEqual(
+    [
+      await field('configmap/quoin-cluster', '.data.size'),
+      await field('statefulset/quoin', '.spec.replicas'),
+    ],
+    ['5', '5'],
+  );
+  assert.deepEqual(await running(), before);
+  await kubectl('delete', 'jobs', ALL, '--cascade=foreground');
+  // The smaller size may still be on its way to the members, and must be withdrawn before they can follow it.
+  await sleep(KUBELET_SYNC_MS_MAX);
+  for (const number of [0, 2, 3, 4])
+    await until(async () => assert.match(await release.page(number, 'metrics'), /^quoin_members_wanted 5$/m));
+  await kubectl('delete', 'pod/quoin-1');
+  await release.settle(5);
+  assert.deepEqual(await release.memberIds(), members);
+}
+
+/** Takes pods 1 and 2 away for longer than a stated size needs to count. They must return as the members that they were. */
+async function loseTwoPods(
+  takeAway: () => Promise<unknown>,
+  bringBack: () => Promise<unknown>,
+): Promise<void> {
+  const members = await release.memberIds();
+  await takeAway();
+  await until(async () => assert.match(await release.page(0, 'readyz'), /start quoin-1, quoin-2/));
+  for (let probe = 0; probe < 5; probe++) {
+    assert.equal(await release.page(0, 'livez'), 'ok\n');
+    assert.match(await release.page(0, 'metrics'), /^quoin_members_voting 3$/m);
+    await sleep(3000);
+  }
+  await bringBack();
+  await release.settle(3);
+  assert.deepEqual(await release.memberIds(), members);
+}
+
+const stopTwoPods = (): Promise<void> =>
+  loseTwoPods(
+    () => kubectl('cordon', 'node').then(() => kubectl('delete', 'pod/quoin-1', 'pod/quoin-2')),
+    () => kubectl('uncordon', 'node'),
+  );
+
+const scaleByKubectl = (): Promise<void> =>
+  loseTwoPods(
+    () => kubectl('scale', 'statefulset/quoin', '--replicas=1'),
+    () => kubectl('scale', 'statefulset/quoin', '--replicas=3'),
+  );
 
 async function upgradeImage(): Promise<void> {
   const spec = { accessModes: ['ReadWriteMany'], resources: { requests: { storage: '1Gi' } } };
@@ -80,7 +145,7 @@ async function upgradeImage(): Promise<void> {
     /cannot change in a running cluster/,
   );
   const before = await release.podIds();
-  await upgrade('--set=image.tag=next', ...BACKUP);
+  await upgrade('--set=image.tag=next,initialClusterState=existing', ...BACKUP);
   await release.settle(3);
   assert.deepEqual(
     (await release.podIds()).filter((id) => before.includes(id)),
@@ -109,20 +174,6 @@ async function rotateCertificates(): Promise<void> {
     });
   }
   assert.deepEqual(await release.podIds(), pods);
-}
-
-/** Two members cannot be scheduled for a while. */
-async function outlastLostQuorum(): Promise<void> {
-  await kubectl('cordon', 'node');
-  await kubectl('delete', 'pod/quoin-0', 'pod/quoin-2');
-  const statusOf = async (path: string) =>
-    (await httpGet(`http://${release.hostOf(1)}:2381/${path}`, 30_000)).status;
-  await until(async () => assert.equal(await statusOf('readyz'), 503));
-  for (let probe = 0; probe < 5; probe++) {
-    assert.equal(await statusOf('livez'), 200);
-    await sleep(3000);
-  }
-  await kubectl('uncordon', 'node');
 }
 
 /** The new release also requires TLS and certificates from its clients. */
@@ -169,12 +220,14 @@ export async function chartLife(): Promise<void> {
   await disturb('delete a volume', deleteVolume);
   await disturb('corrupt a database', corruptDatabase);
   await disturb('scale to 5', () => scale(5), 5);
-  await disturb('scale to 3', () => scale(3));
+  await disturb('a failing hook stops no pod', failToShrink, 5);
+  await disturb('roll back to 3', () => scale(3, () => helm('rollback', 'quoin', '1')));
   await disturb('scale to 1', () => scale(1), 1);
   await disturb('scale to 3, onto the old volumes', () => scale(3));
   await disturb('upgrade the image and turn the backup on', upgradeImage);
   await disturb('rotate the certificates', rotateCertificates);
-  await disturb('stay alive without a quorum', outlastLostQuorum);
+  await disturb('stop pods 1 and 2 together', stopTwoPods);
+  await disturb('kubectl scale to 1, and back to 3', scaleByKubectl);
   await disturb('delete all pods at once', () => kubectl('delete', 'pods', ALL));
   await step('delete everything and restore the backup', () => restore(writer));
   await helm('uninstall', 'quoin');

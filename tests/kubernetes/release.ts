@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type Client, type ClientOptions, connect } from '../../src/exports/client.js';
+import { httpGet } from '../harness/index.js';
 import { field, kubectl, until } from './commands.js';
 import { volumeFolder } from './node.js';
 
@@ -43,7 +44,12 @@ export class Release {
 
   async pods(): Promise<Pod[]> {
     const { items } = JSON.parse(await kubectl('get', 'pods', '-o', 'json')) as { items: Pod[] };
-    return items.filter(({ metadata }) => metadata.name.startsWith(`${this.name}-`));
+    return items.filter(({ metadata }) => new RegExp(`^${this.name}-\\d$`).test(metadata.name));
+  }
+
+  /** The body of a page on a member's metrics port. */
+  async page(number: number, path: string): Promise<string> {
+    return (await httpGet(`http://${this.hostOf(number)}:2381/${path}`, 30_000)).body;
   }
 
   async podIds(): Promise<string[]> {

@@ -3,6 +3,16 @@
 # The number of members: 1, 3 or 5. Change it with `helm upgrade`, because the members do not follow `kubectl scale`.
 replicaCount: 3
 
+# Before an upgrade or a rollback to fewer members, a Job states the size and waits until the surplus members have left. If it fails, no
+# pod stops.
+shrinkHook:
+  enabled: true
+  # Helm's --timeout, five minutes by default, must be a minute longer than this.
+  timeoutSeconds: 240
+  # For example to keep a service mesh from adding a container that never ends.
+  podLabels: {}
+  podAnnotations: {}
+
 image:
   registry: localhost
   repository: quoin
@@ -17,6 +27,8 @@ nameOverride: ""
 fullnameOverride: ""
 clusterDomain: cluster.local
 initialClusterToken: quoin
+# Set "existing" once the cluster runs. Members without data then only join it, and never start an empty one.
+initialClusterState: ""
 logLevel: info
 
 # How much history is kept. An empty retention keeps all of it, until the quota is reached.

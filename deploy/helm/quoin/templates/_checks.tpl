@@ -24,6 +24,9 @@
   {{- if and (not .enabled) (or .from .toTime .toRevision .timeline) }}
     {{- fail "The values under restore need restore.enabled=true." }}
   {{- end }}
+  {{- if and .enabled (eq ($values.initialClusterState | default "") "existing") }}
+    {{- fail "restore.enabled starts a new cluster, which initialClusterState=existing forbids. Set only one of them." }}
+  {{- end }}
   {{- if and .toTime .toRevision }}
     {{- fail "Set only one of restore.toTime and restore.toRevision." }}
   {{- end }}

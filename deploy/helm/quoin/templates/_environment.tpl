@@ -10,6 +10,7 @@ ETCD_AUTOPILOT: "true"
 ETCD_AUTOPILOT_DNS: {{ $domain }}
 ETCD_AUTOPILOT_SIZE_FILE: /etc/quoin/cluster/size
 ETCD_INITIAL_CLUSTER_TOKEN: {{ $values.initialClusterToken | quote }}
+ETCD_INITIAL_CLUSTER_STATE: {{ $values.initialClusterState | default "" | quote }}
 ETCD_LISTEN_METRICS_URLS: http://0.0.0.0:2381
 ETCD_LOG_LEVEL: {{ $values.logLevel }}
 ETCD_AUTO_COMPACTION_MODE: {{ $values.autoCompactionMode | quote }}

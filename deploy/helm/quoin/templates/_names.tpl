@@ -39,6 +39,15 @@ annotations: {{- toYaml . | nindent 2 }}
 {{- if $image.digest }}@{{ $image.digest }}{{ else }}:{{ $image.tag | default .Chart.AppVersion }}{{ end }}
 {{- end }}
 
+{{- define "quoin.pullSecrets" -}}
+{{- with concat .Values.image.pullSecrets ((.Values.global | default dict).imagePullSecrets | default list) -}}
+imagePullSecrets:
+  {{- range . }}
+  - {{ ternary (dict "name" .) . (kindIs "string" .) | toYaml }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "quoin.serviceAccount" -}}
 {{ .Values.serviceAccount.name | default (ternary (include "quoin.fullname" .) "default" .Values.serviceAccount.create) }}
 {{- end }}

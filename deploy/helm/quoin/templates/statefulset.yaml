@@ -40,14 +40,9 @@ spec:
       automountServiceAccountToken: false
       # A Service named etcd or quoin would add variables with the prefix of the server's own.
       enableServiceLinks: false
-      # When scaling down, a stopping member may need 20 seconds to leave a majority behind.
+      # A stopping member hands over its leadership, and finishes its requests and its backup.
       terminationGracePeriodSeconds: 45
-      {{- with concat .Values.image.pullSecrets ($global.imagePullSecrets | default list) }}
-      imagePullSecrets:
-        {{- range . }}
-        - {{ ternary (dict "name" .) . (kindIs "string" .) | toYaml }}
-        {{- end }}
-      {{- end }}
+      {{- include "quoin.pullSecrets" . | nindent 6 }}
       {{- if .Values.podSecurityContext.enabled }}
       securityContext: {{- omit .Values.podSecurityContext "enabled" | toYaml | nindent 8 }}
       {{- end }}
@@ -101,7 +96,7 @@ spec:
             - {name: peer, containerPort: 2380}
             - {name: metrics, containerPort: 2381}
           # /livez needs no quorum, and also responds while a member waits for its peers, restores or repairs its files.
-          # It does not respond while the member opens or takes over a database, which may take long.
+          # It does not succeed while the member opens or takes over a database, which may take long.
           startupProbe:
             httpGet: {path: /livez, port: metrics}
             periodSeconds: 2
