@@ -20,12 +20,12 @@ groups:
           summary: No member of {{ $labels.job }} can be scraped.
           runbook: docs/OPERATING.md#a-member-is-down-or-has-no-leader
       - alert: QuoinMemberDown
-        expr: count by (namespace, job, To) (etcd_network_active_peers == 0) > 0
+        expr: count by (namespace, job, Remote) (etcd_network_active_peers == 0) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: The member {{ $labels.To }} of {{ $labels.job }} is down or cut off.
+          summary: The member {{ $labels.Remote }} of {{ $labels.job }} is down or cut off.
           runbook: docs/OPERATING.md#a-member-is-down-or-has-no-leader
       - alert: QuoinLeaderChanges
         expr: max by (namespace, job) (increase(etcd_server_leader_changes_seen_total[15m])) > 4
@@ -97,6 +97,63 @@ groups:
         annotations:
           summary: The member {{ $labels.instance }} has repaired damaged files.
           runbook: docs/OPERATING.md#damaged-files
+  - name: quoin-membership
+    rules:
+      - alert: QuoinVotersMissing
+        expr: max by (namespace, job) (quoin_members_wanted) - max by (namespace, job) (quoin_members_voting) > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: The cluster {{ $labels.job }} lacks {{ $value }} of its wanted voters.
+          runbook: docs/OPERATING.md#the-members-are-not-the-wanted-ones
+      - alert: QuoinListsDiffer
+        expr: count by (namespace, job) (count by (namespace, job, wanted_digest) (quoin_member_info{wanted_digest!=""})) > 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The members of {{ $labels.job }} have {{ $value }} different lists of wanted members.
+          runbook: docs/OPERATING.md#the-members-are-not-the-wanted-ones
+      - alert: QuoinHistoriesDiffer
+        expr: count by (namespace, job) (count by (namespace, job, cluster_id, history) (quoin_member_info{history!=""})) > 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: The members of {{ $labels.job }} hold {{ $value }} different histories.
+          runbook: docs/OPERATING.md#members-disagree-about-their-cluster
+      - alert: QuoinConflict
+        expr: max_over_time(quoin_conflicts[2m]) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: The member {{ $labels.instance }} refuses another process (conflict {{ $labels.kind }}).
+          runbook: docs/OPERATING.md#members-disagree-about-their-cluster
+      - alert: QuoinForcedStart
+        expr: quoin_forced_start == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The member {{ $labels.instance }} still runs with --force-new-cluster.
+          runbook: docs/OPERATING.md#members-disagree-about-their-cluster
+      - alert: QuoinMemberStuck
+        expr: quoin_member_phase{phase=~"waiting|repairing"} == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The member {{ $labels.instance }} has been {{ $labels.phase }} for 15 minutes.
+          runbook: docs/OPERATING.md#a-member-waits-or-repairs
+      - alert: QuoinRepairsRepeat
+        expr: quoin_recoveries >= 3
+        labels:
+          severity: critical
+        annotations:
+          summary: The member {{ $labels.instance }} has needed {{ $value }} repairs in short succession. Its disk may be failing.
+          runbook: docs/OPERATING.md#a-member-waits-or-repairs
   - name: quoin-backup
     rules:
       - alert: QuoinBackupBehind

@@ -22,6 +22,7 @@ const PATIENCE_MS = 180_000;
 interface Rule {
   readonly alert: string;
   readonly expr: string;
+  readonly labels: object;
   readonly annotations: { readonly runbook: string };
 }
 
@@ -34,7 +35,7 @@ const rules: Rule[] = parse(readFileSync(RULES, 'utf8')).groups.flatMap(
 const CASES: Readonly<Record<string, Readonly<Record<string, readonly [good: string, bad: string]>>>> = {
   QuoinNoLeader: { etcd_server_has_leader: ['1x40', '0x40'] },
   QuoinClusterDown: { etcd_server_has_leader: ['1x40', '1x20 stale'] },
-  QuoinMemberDown: { etcd_network_active_peers: ['1x27 0x12', '1x20 0x19'] },
+  QuoinMemberDown: { 'etcd_network_active_peers,Local="1a",Remote="2b"': ['1x27 0x12', '1x20 0x19'] },
   QuoinLeaderChanges: { etcd_server_leader_changes_seen_total: ['0x20 3x19', '0+1x40'] },
   QuoinProposalsFail: { etcd_server_proposals_failed_total: ['0x20 100x19', '0+1x40'] },
   QuoinSlowDisk: {
@@ -53,7 +54,7 @@ const CASES: Readonly<Record<string, Readonly<Record<string, readonly [good: str
     process_max_fds: ['10x40', '10x40'],
     etcd_server_has_leader: ['_', '1x40'],
   },
-  QuoinAlarmRaised: { etcd_debugging_server_alarms: ['1x20 stale', '1x40'] },
+  QuoinAlarmRaised: { 'etcd_debugging_server_alarms,alarm_type="NOSPACE"': ['1x20 stale', '1x40'] },
   QuoinQuotaNearlyUsed: {
     etcd_mvcc_db_total_size_in_use_in_bytes: ['90x40', '90x40'],
     etcd_server_quota_backend_bytes: ['0x40', '100x40'],
@@ -61,6 +62,24 @@ const CASES: Readonly<Record<string, Readonly<Record<string, readonly [good: str
   QuoinFilesRepaired: {
     'quoin_automatic_action_last_timestamp_seconds,action="repair-log"': ['-4000x40', '600x40'],
   },
+  QuoinVotersMissing: { quoin_members_wanted: ['3x40', '3x40'], quoin_members_voting: ['3x25 2x14', '1x40'] },
+  QuoinListsDiffer: {
+    'quoin_member_info,wanted_digest="aa"': ['1x40', '1x40'],
+    'quoin_member_info,wanted_digest=""': ['1x40', '1x40'],
+    'quoin_member_info,wanted_digest="bb"': ['_x25 1x14', '1x40'],
+  },
+  QuoinHistoriesDiffer: {
+    'quoin_member_info,cluster_id="c",history="aa"': ['1x40', '1x40'],
+    'quoin_member_info,cluster_id="c",history=""': ['1x40', '1x40'],
+    'quoin_member_info,cluster_id="c",history="bb"': ['1x20 stale', '1x40'],
+  },
+  QuoinConflict: { 'quoin_conflicts,kind="twin"': ['0x28 1 0x10', '1x40'] },
+  QuoinForcedStart: { quoin_forced_start: ['0x20 1x19', '1x40'] },
+  QuoinMemberStuck: {
+    'quoin_member_phase,phase="serving"': ['1x20 0x19', '0x40'],
+    'quoin_member_phase,phase="waiting"': ['0x20 1x19', '1x40'],
+  },
+  QuoinRepairsRepeat: { quoin_recoveries: ['2x40', '4x40'] },
   QuoinBackupBehind: {
     quoin_backup_lag_seconds: ['200x40', '200x40'],
     quoin_backup_interval_seconds: ['300x40', '1x40'],
@@ -69,6 +88,32 @@ const CASES: Readonly<Record<string, Readonly<Record<string, readonly [good: str
   QuoinBackupDamaged: { quoin_backup_damaged: ['0x40', '1x40'] },
   QuoinStandbyBehind: { quoin_standby_lag_seconds: ['60x40', '600x40'] },
 };
+
+/** The labels and the text of the alerts that name more than a job or an instance. */
+const TEXTS: Readonly<Record<string, readonly [labels: object, summary: string]>> = {
+  QuoinMemberDown: [{ Remote: '2b' }, 'The member 2b of quoin is down or cut off.'],
+  QuoinAlarmRaised: [{ alarm_type: 'NOSPACE' }, 'The alarm NOSPACE stops the writes to quoin.'],
+  QuoinVotersMissing: [{}, 'The cluster quoin lacks 2 of its wanted voters.'],
+  QuoinListsDiffer: [{}, 'The members of quoin have 2 different lists of wanted members.'],
+  QuoinHistoriesDiffer: [{}, 'The members of quoin hold 2 different histories.'],
+  QuoinConflict: [{ instance: 'a', kind: 'twin' }, 'The member a refuses another process (conflict twin).'],
+  QuoinForcedStart: [{ instance: 'a' }, 'The member a still runs with --force-new-cluster.'],
+  QuoinMemberStuck: [{ instance: 'a', phase: 'waiting' }, 'The member a has been waiting for 15 minutes.'],
+  QuoinRepairsRepeat: [
+    { instance: 'a' },
+    'The member a has needed 4 repairs in short succession. Its disk may be failing.',
+  ],
+};
+
+function textTests({ alert, labels, annotations }: Rule): object[] {
+  if (!(alert in TEXTS)) return [];
+  const [more, summary] = TEXTS[alert];
+  const expected = {
+    exp_labels: { job: 'quoin', ...labels, ...more },
+    exp_annotations: { ...annotations, summary },
+  };
+  return [{ alertname: alert, eval_time: '30m', exp_alerts: [expected] }];
+}
 
 test('each alert names a section of the manual', () => {
   const headings = [...read('docs/OPERATING.md').matchAll(/^#+ (.*)/gm)];
@@ -82,11 +127,12 @@ test('each alert names a section of the manual', () => {
 });
 
 test('each alert fires when it should, and only then', { skip: skipWithout('promtool') }, async () => {
-  const tests = rules.flatMap(({ alert }) =>
+  const tests = rules.flatMap((rule) =>
     [0, 1].map((firing) => ({
-      name: `${alert} ${firing}`,
+      name: `${rule.alert} ${firing}`,
+      alert_rule_test: firing === 1 ? textTests(rule) : [],
       interval: '1m',
-      input_series: Object.entries(CASES[alert]).map(([series, values]) => {
+      input_series: Object.entries(CASES[rule.alert]).map(([series, values]) => {
         const [name, ...labels] = series.split(',');
         return {
           series: `${name}{${['job="quoin"', 'instance="a"', ...labels].join()}}`,
@@ -95,7 +141,7 @@ test('each alert fires when it should, and only then', { skip: skipWithout('prom
       }),
       promql_expr_test: [
         {
-          expr: `count(ALERTS{alertname="${alert}", alertstate="firing"}) or vector(0)`,
+          expr: `count(ALERTS{alertname="${rule.alert}", alertstate="firing"}) or vector(0)`,
           eval_time: '30m',
           exp_samples: [{ labels: '{}', value: firing }],
         },
@@ -177,5 +223,6 @@ test('the dashboard and the rules match a live scrape', { skip: skipWithout('pro
     await hasResult(`last_over_time(${name}[10m])`);
   }
   await Promise.all([second.kill9(), third.kill9()]);
-  for (const alert of ['QuoinMemberDown', 'QuoinNoLeader']) await hasResult(`ALERTS{alertname="${alert}"}`);
+  await hasResult('ALERTS{alertname="QuoinMemberDown", Remote!=""}');
+  await hasResult('ALERTS{alertname="QuoinNoLeader"}');
 });
