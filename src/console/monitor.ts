@@ -100,7 +100,7 @@ export class Monitor {
 }
 
 function isUp(picture: Picture, member: MemberFacts): boolean {
-  return !['down', 'unstarted'].includes(memberStateOf(picture, member));
+  return !['down', 'unstarted', 'waiting', 'repairing'].includes(memberStateOf(picture, member));
 }
 
 function eventsBetween(before: Picture, after: Picture): Omit<ClusterEvent, 'atMs'>[] {

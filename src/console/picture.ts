@@ -5,6 +5,7 @@ import {
   diagnose,
   type Facts,
   type Finding,
+  idlePhaseOf,
   isAlive,
   isQuoin,
   leaderOf,
@@ -66,7 +67,8 @@ function stateOf(
   findings: readonly Finding[],
   { aliveVoters, leader, alarms }: Pick<Picture, 'aliveVoters' | 'leader' | 'alarms'>,
 ): ClusterState {
-  if (!facts.members.some((member) => isAlive(facts, member))) return 'unreachable';
+  if (!facts.members.some((member) => isAlive(facts, member) || idlePhaseOf(member) !== undefined))
+    return 'unreachable';
   if (aliveVoters < quorumOf(facts)) return 'stopped';
   if (leader === undefined) return 'electing';
   if (alarms.length > 0) return 'alarm';
@@ -75,7 +77,8 @@ function stateOf(
 }
 
 export function memberStateOf({ facts, leader }: Picture, member: MemberFacts): MemberRow['state'] {
-  if (member.seenByPeer === 'starting') return 'starting';
+  const phase = idlePhaseOf(member);
+  if (phase !== undefined) return phase;
   if (!isAlive(facts, member)) return member.name === '' ? 'unstarted' : 'down';
   if (member === leader) return 'leader';
   return leader === undefined || member.status?.leader === 0n ? 'no-leader' : 'follower';

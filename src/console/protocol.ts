@@ -120,7 +120,15 @@ export interface Overview {
 export interface MemberRow {
   readonly id: string;
   readonly name: string;
-  readonly state: 'leader' | 'follower' | 'no-leader' | 'starting' | 'unstarted' | 'down';
+  readonly state:
+    | 'leader'
+    | 'follower'
+    | 'no-leader'
+    | 'starting'
+    | 'waiting'
+    | 'repairing'
+    | 'unstarted'
+    | 'down';
   readonly isLearner: boolean;
   readonly program?: 'quoin' | 'etcd' | undefined;
   readonly version?: string | undefined;

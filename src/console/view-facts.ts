@@ -5,7 +5,7 @@ import type { MemberView } from '../wire/index.js';
 export function factsOfViews(views: readonly MemberView[], isAuthEnabled: boolean): Facts {
   const nowMs = Date.now();
   const progress = views.flatMap(({ report }) => report?.followers ?? []);
-  const members = views.map(({ member, reachable, problem, ageMs, report }): MemberFacts => {
+  const members = views.map(({ member, reachable, problem, ageMs, report, condition }): MemberFacts => {
     const { id, name, isLearner, peerUrls, clientUrls } = member!;
     const status = report?.serving ? report.status : undefined;
     const state: EndpointFacts['state'] = reachable
@@ -23,7 +23,7 @@ export function factsOfViews(views: readonly MemberView[], isAuthEnabled: boolea
       flags: undefined,
       hash: undefined,
       ...(reachable && { seenByPeer: 'running' }),
-      ...reportedFacts(report),
+      ...reportedFacts(report, condition),
     };
   });
   members.sort((a, b) => (a.name < b.name ? -1 : 1));

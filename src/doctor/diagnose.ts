@@ -1,4 +1,5 @@
 /** All checks, errors first. */
+import { checkAutopilot } from './checks/autopilot.js';
 import { checkBackup } from './checks/backup.js';
 import { checkCertificates } from './checks/certificates.js';
 import { checkClocks } from './checks/clocks.js';
@@ -6,10 +7,12 @@ import { checkClusters } from './checks/clusters.js';
 import { checkDisks } from './checks/disks.js';
 import { checkExposure } from './checks/exposure.js';
 import { checkCorruption, checkHashes } from './checks/hashes.js';
+import { checkHistories, isSplit } from './checks/histories.js';
 import { checkLimits } from './checks/limits.js';
 import { checkEndpoints, checkMembers } from './checks/members.js';
 import { checkProgress } from './checks/progress.js';
 import { checkQuorum } from './checks/quorum.js';
+import { checkRecoveries } from './checks/recoveries.js';
 import { checkSettings } from './checks/settings.js';
 import { checkSpace } from './checks/space.js';
 import { checkStability } from './checks/stability.js';
@@ -18,12 +21,15 @@ import { type Facts, hasQuorum, leaderOf } from './facts.js';
 import type { Check, Finding } from './finding.js';
 
 const CHECKS: readonly Check[] = [
+  checkHistories,
   checkClusters,
   checkQuorum,
   checkCorruption,
   checkSpace,
   checkEndpoints,
   checkMembers,
+  checkAutopilot,
+  checkRecoveries,
   checkHashes,
   checkBackup,
   checkCertificates,
@@ -41,15 +47,18 @@ const CHECKS: readonly Check[] = [
 const CHANGE = /^(member (add|remove|promote)|compaction|alarm|user|auth|downgrade) /;
 
 export function diagnose(facts: Facts): Finding[] {
-  const canChange = hasQuorum(facts) && leaderOf(facts) !== undefined;
-  const findings = CHECKS.flatMap((check) => check(facts)).map((finding) =>
-    canChange || !finding.commands.some((command) => CHANGE.test(command)) ? finding : postponed(finding),
-  );
+  const obstacle = obstacleOf(facts);
+  const findings = CHECKS.flatMap((check) => check(facts)).map((finding): Finding => {
+    if (obstacle === undefined || !finding.commands.some((command) => CHANGE.test(command))) return finding;
+    return { ...finding, variant: 'later', remedy: obstacle, commands: [] };
+  });
   const rank = ({ severity }: Finding): number => (severity === 'error' ? 0 : 1);
   return findings.sort((a, b) => rank(a) - rank(b));
 }
 
-function postponed(finding: Finding): Finding {
-  const remedy = 'This cannot be changed without a leader. Run doctor again when the cluster has one.';
-  return { ...finding, variant: 'later', remedy, commands: [] };
+/** Why no change can be advised now. */
+function obstacleOf(facts: Facts): string | undefined {
+  if (isSplit(facts)) return 'Change nothing while the histories differ. Run doctor again when one is left.';
+  if (hasQuorum(facts) && leaderOf(facts) !== undefined) return undefined;
+  return 'This cannot be changed without a leader. Run doctor again when the cluster has one.';
 }

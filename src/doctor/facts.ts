@@ -1,5 +1,5 @@
 /** The facts about a cluster. The checks are functions of them. */
-import type { MemberReport, StatusResponse } from '../wire/index.js';
+import type { MemberCondition, MemberReport, StatusResponse } from '../wire/index.js';
 import type { Metrics } from './metrics/metrics.js';
 
 export interface Facts {
@@ -20,15 +20,18 @@ export interface EndpointFacts {
   /**
    * `closed`: nothing listens, or the address is unreachable. `refused`: something listens, but the
    * connection fails. `silent`: it accepts connections but does not respond. `denied`: it requires a login.
-   * `leaderless`: it requires a login, which it cannot grant without a leader.
+   * `leaderless`: it requires a login, which it cannot grant without a leader. `not-serving`: its condition says
+   * that it starts, waits or repairs.
    */
-  readonly state: 'answers' | 'closed' | 'refused' | 'silent' | 'denied' | 'leaderless';
+  readonly state: 'answers' | 'closed' | 'refused' | 'silent' | 'denied' | 'leaderless' | 'not-serving';
   /** Why there is no status. */
   readonly problem: string;
   readonly certificate: CertificateFacts | undefined;
   readonly status: StatusResponse | undefined;
   /** Read only from a leaderless endpoint, because metrics need no login. */
   readonly metrics?: Metrics | undefined;
+  /** What the process says without a login. */
+  readonly condition?: MemberCondition | undefined;
 }
 
 export interface MemberFacts {
@@ -53,6 +56,8 @@ export interface MemberFacts {
   readonly actions?: readonly { readonly action: string; readonly atMs: number; readonly message: string }[];
   /** Set if it responds to another member. While it is `starting`, it serves no clients. */
   readonly seenByPeer?: 'starting' | 'running';
+  /** As the inspection service has it from the peer port. {@link conditionOf} also looks at its endpoints. */
+  readonly condition?: MemberCondition | undefined;
   /** The flags on its command line; undefined if it does not report them. */
   readonly flags: ReadonlyMap<string, string> | undefined;
   readonly hash: HashFacts | undefined;
@@ -72,15 +77,36 @@ export interface CertificateFacts {
   readonly untilMs: number;
 }
 
-/** The facts that only a member's report to the inspection service has. */
-export function reportedFacts(report: MemberReport | undefined): Pick<MemberFacts, 'actions' | 'seenByPeer'> {
-  if (report === undefined) return {};
+/** The facts that only the inspection service has. `relayed` is the condition of a member that gives no report. */
+export function reportedFacts(
+  report: MemberReport | undefined,
+  relayed: MemberCondition | undefined,
+): Pick<MemberFacts, 'actions' | 'seenByPeer' | 'condition'> {
+  if (report === undefined) return relayed === undefined ? {} : { condition: relayed };
   const actions = report.actions.map(({ action, reason, wallTimeMs }) => ({
     action,
     atMs: wallTimeMs,
     message: reason,
   }));
-  return { actions, seenByPeer: report.serving ? 'running' : 'starting' };
+  return { actions, seenByPeer: report.serving ? 'running' : 'starting', condition: report.condition };
+}
+
+/** Undefined for etcd, for an older Quoin, and for a member that is down. Another process may have taken its address. */
+export function conditionOf(member: MemberFacts): MemberCondition | undefined {
+  const candidates = [member.condition, ...member.endpoints.map(({ condition }) => condition)];
+  return candidates.find(
+    (each) =>
+      each !== undefined &&
+      (each.memberId === member.id.toString(16) ||
+        (each.phase !== 'serving' && [each.name, ''].includes(member.name))),
+  );
+}
+
+/** Undefined unless the member is known to run without serving clients. */
+export function idlePhaseOf(member: MemberFacts): 'starting' | 'waiting' | 'repairing' | undefined {
+  const phase = member.status === undefined ? conditionOf(member)?.phase : undefined;
+  if (phase === 'starting' || phase === 'waiting' || phase === 'repairing') return phase;
+  return member.seenByPeer === 'starting' ? 'starting' : undefined;
 }
 
 /** The name, or for a member without one its id. */
@@ -116,9 +142,12 @@ export function alarmed({ members }: Facts, kind: 'NOSPACE' | 'CORRUPT'): bigint
 
 /**
  * True if the member responds, or is unreachable from here but connected to other members. A hung member keeps its
- * connections for a while, so they prove nothing about a silent one.
+ * connections for a while, so they prove nothing about a silent one. A member that waits or repairs has no vote.
  */
-export function isAlive({ members }: Facts, { id, status, endpoints, seenByPeer }: MemberFacts): boolean {
+export function isAlive({ members }: Facts, member: MemberFacts): boolean {
+  const { id, status, endpoints, seenByPeer } = member;
+  const phase = idlePhaseOf(member);
+  if (phase !== undefined) return phase === 'starting';
   if (
     status !== undefined ||
     seenByPeer !== undefined ||

@@ -3,6 +3,7 @@ export { recentSyncSeconds } from './checks/disks.js';
 export { checkHashes } from './checks/hashes.js';
 export { countedBytes, quotaOf } from './checks/space.js';
 export { answeringAt } from './commands.js';
+export { voicesOf } from './conditions.js';
 export { diagnose } from './diagnose.js';
 export {
   alarmed,
@@ -10,6 +11,7 @@ export {
   type EndpointFacts,
   type Facts,
   type HashFacts,
+  idlePhaseOf,
   isAlive,
   isQuoin,
   leaderOf,

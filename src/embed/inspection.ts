@@ -40,14 +40,15 @@ export function openInspection(
   context: ApiContext,
   { member, backend, network, watchable }: OpenMember,
   writeMetrics: (out: Exposition) => void,
-  { actions, peerTls, consoleUrl, closing, fatal }: InspectionSetup,
+  { actions, peerTls, consoleUrl, closing, fatal, condition }: InspectionSetup,
 ): OpenInspection {
   const http = new NodeHttpCaller((url, signal, onAccepted) => dialTo(url, peerTls, signal, onAccepted));
   closing.add(() => http.close());
   const startSeconds = Math.round(Date.now() / 1000 - process.uptime());
   const consoleMetric = consoleUrl === undefined ? '' : `quoin_console_info{url="${consoleUrl}"} 1\n`;
   const processMetrics = `process_start_time_seconds ${startSeconds}\nnodejs_version_info 1\n${consoleMetric}`;
-  const ownReport = () => memberReport({ context, backend, actions, writeMetrics, processMetrics });
+  const ownReport = () =>
+    memberReport({ context, backend, actions, condition, writeMetrics, processMetrics });
   const view = new ClusterView({ member, network, http, ownReport });
   const members = () => view.members();
   const times = new RevisionTimes();

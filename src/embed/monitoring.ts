@@ -11,6 +11,7 @@ import {
   metricsEndpoint,
   raftVariables,
   type WatchTimes,
+  whyNotReady,
   writeConditionMetrics,
   writeMemberMetrics,
 } from '../api/index.js';
@@ -67,7 +68,11 @@ export function openMonitoring(
   return {
     calls,
     writeMetrics,
-    endpoints: [...healthEndpoints(context, health), metrics, conditionEndpoint(condition)],
+    endpoints: [
+      ...healthEndpoints(context, health, () => whyNotReady(condition(), member)),
+      metrics,
+      conditionEndpoint(condition),
+    ],
     debugEndpoints: [debugVarsEndpoint(() => debugVariables(open))],
   };
 }

@@ -24,6 +24,6 @@ export {
 } from './start/bootstrap.js';
 export { BootstrapError } from './start/bootstrap-error.js';
 export { type FirstStart, firstStart, type Waiting } from './start/first-start.js';
-export { OwnReport } from './start/member-report.js';
+export { OwnReport, parseReport, REPORT_HEADER } from './start/member-report.js';
 export { AbandonedError, Patience } from './start/patience.js';
 export { PeerSurvey } from './start/peer-survey.js';

@@ -85,7 +85,7 @@ export {
   MemberUpdateRequest,
   MemberUpdateResponse,
 } from './rpc-cluster.js';
-export { CONDITION_PATH, MemberCondition, MemberConflict } from './rpc-condition.js';
+export { asCondition, CONDITION_PATH, MemberCondition, MemberConflict } from './rpc-condition.js';
 export {
   CampaignRequest,
   CampaignResponse,

@@ -59,3 +59,19 @@ export const MemberConflict: MessageType<MemberConflict> = new MessageType('quoi
   kind: string(1),
   text: string(2),
 });
+
+/** Checks a value that came as JSON from another process. Returns undefined if it is no condition. */
+export function asCondition(value: unknown): MemberCondition | undefined {
+  const isLike = (model: object, given: unknown): boolean =>
+    Object.entries(model).every(([key, zero]) => {
+      const field = (given as Record<string, unknown> | null | undefined)?.[key];
+      if (typeof zero === 'number') return Number.isSafeInteger(field);
+      return Array.isArray(zero) ? Array.isArray(field) : typeof field === typeof zero;
+    });
+  if (!isLike(MemberCondition.create({}), value)) return undefined;
+  const condition = value as MemberCondition;
+  const isValid =
+    condition.wanted.every((each) => typeof each === 'string') &&
+    condition.conflicts.every((each) => isLike(MemberConflict.create({}), each));
+  return isValid ? condition : undefined;
+}

@@ -32,7 +32,7 @@ export interface MemberView {
   readonly ageMs: number;
   /** Absent if it is not reachable, or runs etcd or an older Quoin. */
   readonly report: MemberReport | undefined;
-  /** Present also while it waits or repairs. Absent if it is down, or runs etcd or an older Quoin. */
+  /** What a process says that gives no report, because it starts, waits or repairs. */
   readonly condition?: MemberCondition | undefined;
 }
 export const MemberView: MessageType<MemberView> = new MessageType('quoinpb.MemberView', {
@@ -57,6 +57,8 @@ export interface MemberReport {
   readonly actions: readonly AutomaticAction[];
   /** Empty unless it leads. */
   readonly followers: readonly FollowerProgress[];
+  /** Absent for an older Quoin. */
+  readonly condition?: MemberCondition | undefined;
 }
 export const MemberReport: MessageType<MemberReport> = new MessageType('quoinpb.MemberReport', {
   status: message(1, () => StatusResponse),
@@ -66,6 +68,7 @@ export const MemberReport: MessageType<MemberReport> = new MessageType('quoinpb.
   metrics: string(5),
   actions: repeated(message(6, () => AutomaticAction)),
   followers: repeated(message(7, () => FollowerProgress)),
+  condition: message(8, () => MemberCondition),
 });
 
 export interface AutomaticAction {

@@ -1,6 +1,7 @@
 /** The endpoints that need only a member's condition, and so work while it starts, waits or repairs. */
 import type { Condition } from '../../lifecycle/index.js';
 import type { HttpResponse } from '../../platform/index.js';
+import type { Member } from '../../server/index.js';
 import { CONDITION_PATH } from '../../wire/index.js';
 import { conditionMessage, publicCondition } from '../inspection/condition.js';
 import { writeConditionMetrics } from '../metrics/condition-metrics.js';
@@ -22,9 +23,20 @@ export function conditionEndpoint(condition: () => Condition): Endpoint {
   ];
 }
 
-/** One line that says why the member is not ready. */
-export function phaseLine({ phase, reason }: Condition): string {
+function phaseLine({ phase, reason }: Condition): string {
   return `the member is ${phase}${reason === '' ? '' : `: ${reason}`}\n`;
+}
+
+/** A line that says why a running member is not ready. It is empty if etcd's lines say all that is known. */
+export function whyNotReady(condition: Condition, member: Member): string {
+  if (condition.reason !== '') return phaseLine(condition);
+  if (condition.wanted === undefined || member.hasLeader) return '';
+  const voters = member.machine.cluster.list().filter(({ isLearner }) => !isLearner);
+  const missing = voters
+    .filter(({ id }) => id !== member.options.memberId && member.connectedSince(id) === undefined)
+    .map(({ id, name }) => name || id.toString(16));
+  if (2 * missing.length < voters.length || missing.length === 0) return '';
+  return `the member is waiting for a majority of the ${voters.length} voters: start ${missing.sort().join(', ')}\n`;
 }
 
 function metricsText(condition: Condition): string {
@@ -34,17 +46,19 @@ function metricsText(condition: Condition): string {
   return out.text();
 }
 
-/** Health and metrics. A member that waits or repairs is alive, so a liveness probe must not have it killed. */
+/**
+ * Health and metrics. A member that waits or repairs is alive, so a liveness probe must not have it killed. One that opens
+ * its database may block for minutes, so a startup probe must not succeed before that is over.
+ */
 export function notServingEndpoints(condition: () => Condition): Endpoint[] {
   const headers = { 'Content-Type': EXPOSITION_CONTENT_TYPE };
+  const notReady = (): HttpResponse => ({ status: 503, headers: TEXT_HEADERS, body: phaseLine(condition()) });
+  const isOpening = ({ phase, reason }: Condition): boolean => phase === 'starting' && reason === '';
   return [
     conditionEndpoint(condition),
-    ['/livez', (_request, respond) => respond(ALIVE)],
+    ['/livez', (_request, respond) => respond(isOpening(condition()) ? notReady() : ALIVE)],
     ['/health', (_request, respond) => respond({ status: 503, headers: JSON_HEADERS, body: NO_LEADER })],
     ['/metrics', (_request, respond) => respond({ status: 200, headers, body: metricsText(condition()) })],
-    [
-      '/',
-      (_request, respond) => respond({ status: 503, headers: TEXT_HEADERS, body: phaseLine(condition()) }),
-    ],
+    ['/', (_request, respond) => respond(notReady())],
   ];
 }

@@ -67,11 +67,13 @@ interface CheckSet {
   readonly type: string;
   readonly names: readonly string[];
   readonly counters: HealthCounters;
+  /** Lines to add if a check fails. */
+  readonly explain?: (() => string) | undefined;
 }
 
 function answerChecks(
   context: ApiContext,
-  { type, names, counters }: CheckSet,
+  { type, names, counters, explain }: CheckSet,
   request: HttpRequest,
   respond: Respond,
 ): void {
@@ -92,7 +94,7 @@ function answerChecks(
       return;
     }
     const details = lines.join('');
-    if (failed) respond({ status: 503, headers: TEXT_HEADERS, body: details });
+    if (failed) respond({ status: 503, headers: TEXT_HEADERS, body: details + (explain?.() ?? '') });
     else
       respond({
         status: 200,
@@ -122,10 +124,11 @@ function checkEndpoints(context: ApiContext, set: CheckSet): Endpoint[] {
 export function healthEndpoints(
   context: ApiContext,
   counters: HealthCounters = new HealthCounters(),
+  whyNotReady?: () => string,
 ): Endpoint[] {
   return [
     ['/health', (request, respond) => answerHealth(context, counters, request, respond)],
     ...checkEndpoints(context, { type: 'livez', names: LIVEZ, counters }),
-    ...checkEndpoints(context, { type: 'readyz', names: READYZ, counters }),
+    ...checkEndpoints(context, { type: 'readyz', names: READYZ, counters, explain: whyNotReady }),
   ];
 }

@@ -2,11 +2,13 @@
  * Every member as this one sees it. Quoin peers are asked for their reports on the peer port, and etcd peers only for
  * their version. Nothing here needs a leader.
  */
+import { REPORT_HEADER } from '../../lifecycle/index.js';
 import type { HttpCaller } from '../../platform/index.js';
 import type { Member, PeerNetwork } from '../../server/index.js';
 import { concatBytes, MalformedError } from '../../stdx/index.js';
-import { MemberReport, type MemberView } from '../../wire/index.js';
+import { type MemberCondition, MemberReport, type MemberView } from '../../wire/index.js';
 import { type Endpoint, METHOD_NOT_ALLOWED, TEXT_HEADERS } from '../http/endpoint.js';
+import { conditionInHeader } from './condition.js';
 import {
   REPORT_BYTES_MAX,
   REPORT_FRESH_MS,
@@ -29,6 +31,7 @@ interface Outcome {
   /** Empty if the peer responded. */
   readonly problem: string;
   readonly report?: MemberReport;
+  readonly condition?: MemberCondition | undefined;
 }
 
 interface Contact {
@@ -88,9 +91,9 @@ export class ClusterView {
       }
       if (contact === undefined)
         return { member: each, reachable: true, problem: '', ageMs: 0, report: ownReport() };
-      const { problem, report } = contact.outcome;
+      const { problem, report, condition } = contact.outcome;
       const ageMs = contact.answeredAt === undefined ? -1 : Math.round(now - contact.answeredAt);
-      return { member: each, reachable: problem === '', problem, ageMs, report };
+      return { member: each, reachable: problem === '', problem, ageMs, report, condition };
     });
   }
 
@@ -155,11 +158,13 @@ export class ClusterView {
     const path = isQuoin ? REPORT_PATH : '/version';
     const chunks: Uint8Array[] = [];
     let [status, bytes] = [0, 0];
+    let condition: MemberCondition | undefined;
     const call = http.call(
       { method: 'GET', server, path, headers, body: new Uint8Array(0), sharesConnection: true },
       {
-        onHead: (code) => {
+        onHead: (code, header) => {
           status = code;
+          condition = conditionInHeader(header(REPORT_HEADER));
         },
         onData: (chunk) => {
           chunks.push(chunk);
@@ -168,7 +173,8 @@ export class ClusterView {
         },
         onEnd: (problem) => {
           if (problem !== undefined) end({ problem });
-          else if (status === 503) end({ problem: 'it is starting or stopping' });
+          else if (status === 503)
+            end({ problem: `it is ${condition?.phase ?? 'starting or stopping'}`, condition });
           else if (status === 412) end({ problem: 'a member of another cluster responds at its peer URL' });
           else end(isQuoin && status === 200 ? outcomeOf(id, concatBytes(chunks)) : { problem: '' });
         },

@@ -1,7 +1,7 @@
 /** A member's condition in the form that clients get. */
-import type { Condition } from '../../lifecycle/index.js';
+import { type Condition, parseReport } from '../../lifecycle/index.js';
 import { crc32c, encodeUtf8 } from '../../stdx/index.js';
-import type { MemberCondition } from '../../wire/index.js';
+import { asCondition, type MemberCondition } from '../../wire/index.js';
 
 export function conditionMessage(condition: Condition): MemberCondition {
   const { name, phase, reason, clusterId = '', memberId = '', history = '', copies } = condition;
@@ -24,6 +24,17 @@ export function conditionMessage(condition: Condition): MemberCondition {
     copyBytes: copies.bytes,
     recoveries: condition.recoveries,
   };
+}
+
+/** The condition in the header that a peer sends while it does not run. Undefined if there is none, or it is malformed. */
+export function conditionInHeader(header: string | undefined): MemberCondition | undefined {
+  const condition = parseReport(header)?.condition;
+  try {
+    return condition && asCondition(conditionMessage(condition));
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+    return undefined;
+  }
 }
 
 /** What everyone may know: what the metrics tell, and the reason. */

@@ -94,10 +94,7 @@ class Inspection {
     const context = this.#context;
     const answer = (call: ServerCall, caller: Credentials | undefined, views: MemberView[]): void => {
       const isRoot = refusalOf(context, caller, 'root') === undefined;
-      const members = views.map(({ report, ...view }) => ({
-        ...view,
-        report: isRoot || report === undefined ? report : withoutPrivateParts(report),
-      }));
+      const members = isRoot ? views : views.map(withoutPrivateParts);
       const authEnabled = context.machine.auth.enabled;
       replyWith(context, call, ClusterResponse, { header: headerOf(context), members, authEnabled });
     };

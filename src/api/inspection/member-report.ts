@@ -1,9 +1,11 @@
 /** A member's account of its own state, for its peers and for the inspection service. */
+import type { Condition } from '../../lifecycle/index.js';
 import type { AutomaticActions } from '../../server/index.js';
-import type { MemberReport } from '../../wire/index.js';
+import type { MemberReport, MemberView } from '../../wire/index.js';
 import { Exposition } from '../metrics/exposition.js';
 import type { ApiContext } from '../v3/context.js';
 import { type MaintainedBackend, statusOf } from '../v3/maintenance/maintenance.js';
+import { conditionMessage, publicCondition } from './condition.js';
 
 /** What `doctor` and the console need. The number of keys is left out, because not every user may know it. */
 const REPORTED = new Set([
@@ -22,6 +24,7 @@ export interface ReportParts {
   readonly context: ApiContext;
   readonly backend: MaintainedBackend;
   readonly actions: AutomaticActions;
+  readonly condition: () => Condition;
   readonly writeMetrics: (out: Exposition) => void;
   /** Further metrics, as text. */
   readonly processMetrics: string;
@@ -31,6 +34,7 @@ export function memberReport({
   context,
   backend,
   actions,
+  condition,
   writeMetrics,
   processMetrics,
 }: ReportParts): MemberReport {
@@ -50,14 +54,20 @@ export function memberReport({
       wallTimeMs: Math.round(wallTime),
     })),
     followers: progress.map(({ id, match }) => ({ id, behind: Math.max(0, commit - match) })),
+    condition: conditionMessage(condition()),
   };
 }
 
-/** The reasons for actions and the state of backups may name files and addresses, which only root may see. */
-export function withoutPrivateParts(report: MemberReport): MemberReport {
+/** The reasons for actions, conflicts and the state of backups may name files and addresses, which only root may see. */
+export function withoutPrivateParts({ report, condition, ...view }: MemberView): MemberView {
   return {
-    ...report,
-    metrics: report.metrics.replace(/^quoin_backup_.*\n/gm, ''),
-    actions: report.actions.map((action) => ({ ...action, reason: '' })),
+    ...view,
+    condition: condition && publicCondition(condition),
+    report: report && {
+      ...report,
+      metrics: report.metrics.replace(/^quoin_backup_.*\n/gm, ''),
+      actions: report.actions.map((action) => ({ ...action, reason: '' })),
+      condition: report.condition && publicCondition(report.condition),
+    },
   };
 }

@@ -132,7 +132,8 @@ export class Observer {
     const read = async (): Promise<EndpointFacts> => {
       const status =
         last?.status && (await Promise.race([this.#probe.status(endpoint), sleep(STATUS_EXPECTED_MS)]));
-      return status ? { ...last!, status } : this.#probe.look(endpoint);
+      if (!status) return this.#probe.look(endpoint);
+      return { ...last!, status, condition: last!.condition && (await this.#probe.condition(endpoint)) };
     };
     return (await polled.refresh(read, last === undefined || last.status ? undefined : BRIEF_WAIT_MS))!;
   }
@@ -155,9 +156,9 @@ export class Observer {
     const endpoint = this.#endpointOf(member);
     const look = endpoint === undefined ? undefined : this.#looks.get(endpoint)?.value;
     const status = look?.status?.header?.memberId === member.id ? look.status : undefined;
-    const view = views?.find((each) => each.member?.id === member.id)?.report;
+    const view = views?.find((each) => each.member?.id === member.id);
     // A view may be older than the failure of the member.
-    const report = status !== undefined || view?.serving === false ? view : undefined;
+    const report = status !== undefined || view?.report?.serving === false ? view?.report : undefined;
     const polled = polledIn(this.#metrics, endpoint ?? '');
     const scrape = async () => {
       const latest = await this.#probe.metrics(endpoint!);
@@ -167,7 +168,12 @@ export class Observer {
       status && report === undefined ? await polled.refresh(scrape, BRIEF_WAIT_MS, METRICS_MS) : undefined;
     const [metrics, earlierMetrics] = report ? [new Metrics(report.metrics)] : (scraped ?? []);
     return {
-      ...{ ...member, status, earlierMetrics, ...reportedFacts(report) },
+      ...{
+        ...member,
+        status,
+        earlierMetrics,
+        ...reportedFacts(report, status === undefined ? view?.condition : undefined),
+      },
       // These metrics are a moment old, and would show a member that has just died as connected.
       metrics: metrics?.without('etcd_network_active_peers'),
       endpoints: look === undefined ? [] : [look],

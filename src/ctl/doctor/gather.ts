@@ -36,10 +36,10 @@ export async function gather(probe: Probe, { endpoints, hashes, disks }: GatherO
     (voters.length === 0 ? [] : (await firstList(probe, voters)).members);
   const inOrder = [...listed].sort((a, b) => (a.name < b.name ? -1 : 1));
   const found = await Promise.all(
-    inOrder.map(async (member) => ({
-      ...(await lookFor(probe, member, given)),
-      ...reportedFacts(views?.find((view) => view.member?.id === member.id)?.report),
-    })),
+    inOrder.map(async (member) => {
+      const view = views?.find((each) => each.member?.id === member.id);
+      return { ...(await lookFor(probe, member, given)), ...reportedFacts(view?.report, view?.condition) };
+    }),
   );
   const leaderIndex = Math.max(0, ...found.map(({ status }) => status?.raftIndex ?? 0));
   const revision = Math.min(...found.flatMap(({ status }) => status?.header?.revision ?? []));

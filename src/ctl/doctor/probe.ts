@@ -14,7 +14,15 @@ import {
 import type { RpcClient } from '../../node/client/rpc-client.js';
 import { readTlsFile } from '../../node/tls/reloading-files.js';
 import type { HttpClient } from '../../platform/index.js';
-import type { ClientLoad, MemberListResponse, MemberView, StatusResponse } from '../../wire/index.js';
+import {
+  asCondition,
+  type ClientLoad,
+  CONDITION_PATH,
+  type MemberCondition,
+  type MemberListResponse,
+  type MemberView,
+  type StatusResponse,
+} from '../../wire/index.js';
 import { isEtcdError } from '../failures.js';
 import { factsOf, reach } from './reach.js';
 
@@ -37,8 +45,25 @@ export class Probe {
     this.#options = options;
   }
 
-  /** Its certificate and its status, or why there is none. */
+  /** Its certificate, its condition and its status, or why there is none. */
   async look(endpoint: string): Promise<EndpointFacts> {
+    const [found, condition] = await Promise.all([this.#look(endpoint), this.condition(endpoint)]);
+    if (found.status !== undefined || condition === undefined || condition.phase === 'serving')
+      return { ...found, condition };
+    return { ...found, condition, state: 'not-serving', problem: `${condition.name} is ${condition.phase}` };
+  }
+
+  /** A member gives it even while it serves no clients. Undefined for etcd and an older Quoin. */
+  async condition(endpoint: string): Promise<MemberCondition | undefined> {
+    const page = await this.#page(endpoint, CONDITION_PATH);
+    try {
+      return asCondition(JSON.parse(page ?? 'null'));
+    } catch {
+      return undefined;
+    }
+  }
+
+  async #look(endpoint: string): Promise<EndpointFacts> {
     const { addressOf, timeoutMs } = this.#options;
     const reached = await reach(parseEndpoint(addressOf(endpoint)), timeoutMs);
     if (reached.state !== 'answers') return { endpoint, ...reached, status: undefined };

@@ -3,11 +3,13 @@
 import {
   type Facts,
   type Finding,
+  idlePhaseOf,
   leaderOf,
   type MemberFacts,
   nameOf,
   quotaOf,
   recentActions,
+  voicesOf,
 } from '../../doctor/index.js';
 import { printable } from '../../stdx/index.js';
 import type { Output } from '../../tool/output.js';
@@ -52,8 +54,18 @@ function writeReport(out: Output, { facts, findings, gaps, lineOf }: Report): vo
       `${new Date(atMs).toISOString().slice(0, 19)}Z  ${member}: ${action}${message === '' ? '' : ` (${message})`}`,
   );
   writeSection(out, 'Recent automatic actions', actions);
+  const copies = copiesOf(facts).map(
+    ({ member, count, bytes }) => `${member}: ${count} (${humanBytes(bytes)})`,
+  );
+  writeSection(out, 'Copies of data that was set aside (see "quoinutl copies list")', copies);
   writeSection(out, 'Not checked', gaps);
   out.line(`\n${summaryOf(findings)}`);
+}
+
+function copiesOf(facts: Facts): { member: string; count: number; bytes: number }[] {
+  return voicesOf(facts)
+    .map(({ label, condition }) => ({ member: label, count: condition.copies, bytes: condition.copyBytes }))
+    .filter(({ count }) => count > 0);
 }
 
 function writeSection(out: Output, title: string, lines: readonly string[]): void {
@@ -90,7 +102,8 @@ function rowOf(facts: Facts, member: MemberFacts): string[] {
 }
 
 function roleOf(facts: Facts, member: MemberFacts): string {
-  if (member.status === undefined) return member.name === '' ? 'unstarted' : 'no answer';
+  if (member.status === undefined)
+    return idlePhaseOf(member) ?? (member.name === '' ? 'unstarted' : 'no answer');
   if (member.isLearner) return 'learner';
   return leaderOf(facts) === member ? 'leader' : 'follower';
 }
@@ -114,7 +127,7 @@ function reportJson({ facts, findings, gaps, lineOf }: Report): string {
     time: new Date(atMs).toISOString(),
     ...rest,
   }));
-  return JSON.stringify({ members, findings: shown, gaps, actions });
+  return JSON.stringify({ members, findings: shown, gaps, actions, copies: copiesOf(facts) });
 }
 
 /** The facts that the checks lacked. */

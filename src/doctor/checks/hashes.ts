@@ -1,7 +1,8 @@
 /** Members whose keys differ at the same revision, and the alarm CORRUPT. */
 import { replacement, saveSnapshot, throughSoundMembers } from '../commands.js';
-import { alarmed, type Facts, isQuoin, type MemberFacts, nameOf, quorumOf } from '../facts.js';
+import { alarmed, conditionOf, type Facts, isQuoin, type MemberFacts, nameOf, quorumOf } from '../facts.js';
 import type { Finding } from '../finding.js';
+import { groupsOf } from '../groups.js';
 
 type Advice = Pick<Finding, 'remedy' | 'commands' | 'variant'>;
 
@@ -15,25 +16,12 @@ interface Comparison {
 function compare(facts: Facts): Comparison {
   // The alarm stops all writes, so members that have applied everything must then also have the same revision.
   const isStill = alarmed(facts, 'CORRUPT').length > 0 && facts.members.every(({ lag }) => !lag);
-  const sets = grouped(facts.members, ({ hash }) => hash && `${hash.revision} ${hash.compactRevision}`).map(
-    (set) => grouped(set, ({ hash, status }) => `${hash!.hash} ${isStill ? status?.header?.revision : ''}`),
+  const sets = groupsOf(facts.members, ({ hash }) => hash && `${hash.revision} ${hash.compactRevision}`).map(
+    (set) => groupsOf(set, ({ hash, status }) => `${hash!.hash} ${isStill ? status?.header?.revision : ''}`),
   );
   const groups = sets.find((set) => set.length > 1) ?? sets[0] ?? [];
   const right = groups.find((group) => group.filter(({ isLearner }) => !isLearner).length >= quorumOf(facts));
   return { groups, right };
-}
-
-/** Returns the largest group first. */
-function grouped(
-  members: readonly MemberFacts[],
-  keyOf: (member: MemberFacts) => string | undefined,
-): MemberFacts[][] {
-  const groups = new Map<string, MemberFacts[]>();
-  for (const member of members) {
-    const key = keyOf(member);
-    if (key !== undefined) groups.set(key, [...(groups.get(key) ?? []), member]);
-  }
-  return [...groups.values()].sort((a, b) => b.length - a.length);
 }
 
 /** The members that differ from a majority, and those that the alarm names and that cannot be compared with it. */
@@ -109,8 +97,11 @@ function adviceFor(facts: Facts): Advice {
   const disarm = named.length === 0 ? [] : [`alarm disarm${throughSoundMembers(facts, damaged)}`];
   if (damaged.length > 0) {
     const healsItself = named.length === 0 && [...damaged, ...right!].every(isQuoin);
+    const keep = damaged.every((member) => conditionOf(member) !== undefined)
+      ? 'run "quoinutl copies set-aside --data-dir DIR"'
+      : 'move its data directory aside';
     return {
-      remedy: `${healsItself ? 'A Quoin member repairs itself from its peers after the next comparison (--corrupt-check-time). If you cannot wait, save' : 'Save'} a snapshot from a member with correct data, and replace the damaged member. Start it with an empty data directory and the settings that "member add" prints:`,
+      remedy: `${healsItself ? 'A Quoin member repairs itself from its peers after the next comparison (--corrupt-check-time). If you cannot wait, save' : 'Save'} a snapshot from a member with correct data, and replace the damaged member. Stop it, ${keep}, and start it with the settings that "member add" prints:`,
       commands: [saveSnapshot(facts, right![0]), ...replacement(facts, damaged), ...disarm],
     };
   }

@@ -2,15 +2,16 @@
 import { shellWord } from '../../stdx/index.js';
 import { addition, replacement, throughSoundMembers } from '../commands.js';
 import type { EndpointFacts, Facts, MemberFacts } from '../facts.js';
-import { hasQuorum, isAlive, isQuoin, leaderOf, nameOf } from '../facts.js';
+import { conditionOf, hasQuorum, idlePhaseOf, isAlive, isQuoin, leaderOf, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { addressKey, hostOf, isLoopback } from '../hosts.js';
 import { damagedMembers } from './hashes.js';
+import { notServing } from './recoveries.js';
 
 export function checkMembers(facts: Facts): Finding[] {
   return facts.members.flatMap((member) => {
+    if (idlePhaseOf(member) !== undefined) return [notServing(nameOf(member), conditionOf(member))];
     if (member.name === '' && member.clientUrls.length === 0) return [unstarted(facts, member)];
-    if (member.seenByPeer === 'starting') return [starting(member)];
     // The finding about the quorum or the leader covers a member that cannot grant a login.
     if (member.endpoints.some(({ state }) => state === 'leaderless')) return [];
     const isRefused =
@@ -26,9 +27,23 @@ export function checkEndpoints(facts: Facts): Finding[] {
   const lost = facts.endpoints.filter((each) => each.status === undefined && !known.has(each));
   const findings = lost
     .filter(({ state }) => state !== 'leaderless')
-    .map((each) => (each.state === 'denied' ? denied(each) : unreachable(facts, each)));
+    .flatMap((each) => {
+      if (each.state === 'not-serving') return idleEndpoint(facts, each);
+      return each.state === 'denied' ? denied(each) : unreachable(facts, each);
+    });
   const learner = facts.endpoints.find(({ status }) => status?.isLearner);
   return facts.members.length === 0 && learner !== undefined ? [onlyLearner(learner), ...findings] : findings;
+}
+
+/** A member that is known by its peers has its own finding. */
+function idleEndpoint({ members, endpoints }: Facts, { endpoint, condition }: EndpointFacts): Finding[] {
+  if (members.some((member) => member.name === condition!.name && idlePhaseOf(member) !== undefined))
+    return [];
+  const finding = notServing(
+    condition!.name === '' ? endpoint : `${condition!.name} at ${endpoint}`,
+    condition,
+  );
+  return [endpoints.some(({ status }) => status !== undefined) ? finding : { ...finding, severity: 'error' }];
 }
 
 function onlyLearner({ endpoint, status }: EndpointFacts): Finding {
@@ -94,18 +109,6 @@ function unstarted(facts: Facts, member: MemberFacts): Finding {
       : 'It counts towards the size of the quorum, but cannot vote.',
     remedy: 'Start it with the settings that "member add" printed, or remove it:',
     commands: [`member remove ${member.id.toString(16)}${throughSoundMembers(facts)}`],
-  };
-}
-
-function starting(member: MemberFacts): Finding {
-  return {
-    severity: 'warning',
-    code: 'member-starting',
-    subjects: [nameOf(member)],
-    problem: 'is running, but does not serve clients yet',
-    reason: 'It is waiting for a majority, catching up with the leader, or repairing its data.',
-    remedy: 'Wait, and do not restart it. Its log shows its progress.',
-    commands: [],
   };
 }
 

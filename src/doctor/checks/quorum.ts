@@ -3,6 +3,7 @@ import { saveSnapshot, throughSoundMembers } from '../commands.js';
 import {
   type EndpointFacts,
   type Facts,
+  idlePhaseOf,
   isAlive,
   leaderOf,
   nameOf,
@@ -11,6 +12,7 @@ import {
   votersOf,
 } from '../facts.js';
 import type { Finding } from '../finding.js';
+import { wantsMoreVoters } from './autopilot.js';
 import { damagedMembers } from './hashes.js';
 
 export function checkQuorum(facts: Facts): Finding[] {
@@ -20,13 +22,20 @@ export function checkQuorum(facts: Facts): Finding[] {
   const missing = voters.filter((member) => !alive.includes(member)).map(nameOf);
   const quorum = quorumOf(facts);
   const count = `${alive.length} of ${voters.length} voting members`;
-  if (alive.length < quorum) return [quorumLost(count, quorum, missing, bestSurvivor(facts))];
+  if (alive.length < quorum) {
+    const finding = quorumLost(count, quorum, missing, bestSurvivor(facts));
+    const isIdle = voters.some((member) => !alive.includes(member) && idlePhaseOf(member) !== undefined);
+    const first =
+      'Members that wait or repair keep their data, which may be the newest, so read their reasons first.';
+    return [isIdle ? { ...finding, remedy: `${first} ${finding.remedy}` } : finding];
+  }
   if (leaderOf(facts) === undefined) return [noLeader()];
   const findings = membersWithoutLeader(facts);
   if (alive.length === quorum && missing.length > 0) findings.push(quorumAtRisk(facts, count, missing));
   // A member that is missing, damaged or waiting for its promotion has a finding that changes the count anyway.
   const isSettled = alive.length === facts.members.length && damagedMembers(facts).length === 0;
-  if (isSettled && voters.length % 2 === 0) findings.push(evenVoters(voters.length));
+  if (isSettled && voters.length % 2 === 0 && !wantsMoreVoters(facts))
+    findings.push(evenVoters(voters.length));
   return findings;
 }
 
@@ -63,7 +72,7 @@ function quorumLost(count: string, quorum: number, missing: readonly string[], s
     subjects: missing,
     problem: `${count} respond; ${quorum} are needed`,
     reason: 'The cluster cannot serve writes or linearizable reads.',
-    remedy: `Start the missing members. Only if their disks are permanently lost, start ${survivor} once with --force-new-cluster, or restore a snapshot. Both can lose the latest writes.`,
+    remedy: `Start the missing members, or scale up again. Only if their disks are permanently lost, start ${survivor} once with --force-new-cluster and then remove that flag, or restore a snapshot. Both can lose the latest writes.`,
     commands: [],
   };
 }
@@ -75,7 +84,7 @@ function quorumAtRisk(facts: Facts, count: string, missing: readonly string[]): 
     subjects: missing,
     problem: `only ${count} respond`,
     reason: 'If one more member fails, the cluster loses its quorum.',
-    remedy: 'Restart or replace the missing members before you change anything else. Save a snapshot now:',
+    remedy: 'Bring the missing members back before you change anything else. Save a snapshot now:',
     commands: [saveSnapshot(facts)],
   };
 }

@@ -1,6 +1,7 @@
 /** Leaders that change often, and members that come and go. */
 import { type Facts, nameOf, uptimeOf } from '../facts.js';
 import type { Finding } from '../finding.js';
+import { keepsRecovering } from './recoveries.js';
 
 const HOUR_SECONDS = 3600;
 /** A start, an upgrade and one incident are not a pattern. */
@@ -40,6 +41,7 @@ function leaderChanges(facts: Facts): Finding[] {
 
 function flapping(facts: Facts): Finding[] {
   return facts.members.flatMap((member) => {
+    if (keepsRecovering(member)) return [];
     const remote = { Remote: member.id.toString(16) };
     const losses = facts.members.flatMap((other) => {
       const lost = other.metrics?.sum('etcd_network_disconnected_peers_total', remote) ?? 0;

@@ -116,7 +116,9 @@ function MemberLine(props: { readonly member: MemberRow }): JSX.Element {
   return (
     <tr data-testid={`member-${props.member.name}`} data-state={props.member.state}>
       <th scope="row">{safe(props.member.name)}</th>
-      <td classList={{ 'bad-text': ['down', 'no-leader'].includes(props.member.state) }}>
+      <td
+        classList={{ 'bad-text': ['down', 'no-leader', 'waiting', 'repairing'].includes(props.member.state) }}
+      >
         {stateText(props.member)}
       </td>
       <td class="number">{props.member.behind === undefined ? '–' : count(props.member.behind)}</td>

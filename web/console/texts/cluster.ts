@@ -30,6 +30,8 @@ export const CLUSTER_TEXTS = {
   'member.learner': ['learner', '学习者'],
   'member.no-leader': ['has no leader', '没有领导者'],
   'member.starting': ['starting', '启动中'],
+  'member.waiting': ['waiting', '等待中'],
+  'member.repairing': ['repairing', '修复中'],
   'member.unstarted': ['never started', '从未启动'],
   'member.down': ['no response', '无响应'],
   'member.down-for': ['silent for {age}', '已 {age}无响应'],

@@ -2,16 +2,17 @@
 import type { FindingRow } from '../../../src/console/protocol.js';
 
 const LATER = '请先解决上面的问题，之后这里会给出处理步骤。';
+const SET_ASIDE = 'quoinutl copies set-aside --data-dir DIR';
 const DISK = '每次写入都要等待磁盘。请把数据移到更快的或专用的磁盘上。';
 
 export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: string]>> = {
   'quorum-lost': [
     '集群失去了多数派',
-    '请启动缺失的成员。只有在它们的磁盘永久丢失时，才用 --force-new-cluster 启动一个幸存成员，或从快照恢复；两者都可能丢失最近的写入。',
+    '请启动缺失的成员或重新扩容；如有成员在等待或修复，请先查看其原因。只有在它们的磁盘永久丢失时，才用 --force-new-cluster 启动一个幸存成员并随后去掉该参数，或从快照恢复；两者都可能丢失最近的写入。',
   ],
   'quorum-at-risk': [
     '再有一个成员故障，集群就会失去多数派',
-    '在做其他变更之前，请先重启或替换缺失的成员，并立即保存快照：',
+    '在做其他变更之前，请先恢复缺失的成员，并立即保存快照：',
   ],
   'no-leader': ['没有成员拥有领导者', '多数成员正在运行，它们很可能无法互相连通。请检查对等 URL 和防火墙。'],
   'member-without-leader': [
@@ -30,7 +31,49 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   'member-refused': ['正在监听，但握手失败', '请检查 TLS 设置：--cacert、--cert 和 --key。'],
   'member-starting': [
     '正在运行，但尚未提供服务',
-    '它正在等待多数派、追赶领导者或修复数据。请等待，不要重启它。',
+    '它正在打开数据、等待多数派或追赶领导者。请启动已停止的其他成员，不要重启它。',
+  ],
+  'member-waiting': [
+    '正在运行，但在等待',
+    '原因消除后它会自行继续，否则请选择它给出的一种处理办法。重启没有帮助；它的数据可能是唯一的副本，请不要删除任何文件。',
+  ],
+  'member-repairing': [
+    '正在修复文件',
+    '修复需要一个健康的成员和足够的磁盘空间。两者都具备时请等待，不要重启它；否则请选择它给出的一种处理办法。',
+  ],
+  'member-twin': [
+    '两个进程在充当同一个成员',
+    `请停止不在成员列表中对等 URL 上的那个进程。要让它成为独立的成员，请给它另一个名字，并对它运行 ${SET_ASIDE}。`,
+  ],
+  'histories-differ': [
+    '同一个集群 ID 下存在不同的历史',
+    `请不要删除任何文件，先为仍在服务的每一方保存快照，再决定保留哪一份历史；成员最多的一方未必正确。然后停止其他历史的每个成员，对它运行 ${SET_ASIDE}，再启动它。`,
+  ],
+  'list-spans-clusters': [
+    '期望的成员属于不同的集群',
+    `如果列表中的地址有误，请更正。如果它们应属于同一个集群，请决定保留谁的数据，然后停止其他成员，对它们运行 ${SET_ASIDE}，再启动它们。`,
+  ],
+  'lists-differ': ['各成员期望的成员列表不同', '请让所有成员使用相同的 --initial-cluster 和相同的规模。'],
+  'voters-missing': [
+    '投票成员少于期望的数量',
+    '请启动缺失的成员，它们会自行加入。如果集群本应更小，请调低规模或缩短列表。',
+  ],
+  'autopilot-blocked': ['正在服务，但自动管理无法继续', '请按该成员报告的原因处理。原因消除后它会自行继续。'],
+  'force-new-cluster-set': [
+    '启动时带有 --force-new-cluster',
+    `每次带此参数启动都会把该成员分离成独立的集群。请去掉该参数并重启它。如果其他成员仍在服务，运行 ${SET_ASIDE} 之后它可以重新加入。`,
+  ],
+  'repairs-repeat': [
+    '短时间内多次修复',
+    '如果日志报告损坏或 I/O 错误，请更换磁盘；如果报告空间不足，请扩容；如果报告被移除，请查明是谁移除了它。',
+  ],
+  'action-repeats': [
+    '同一个自动操作反复发生',
+    '请在它的日志中搜索 "automatic action"，并消除其中给出的原因。如果是修复，请更换磁盘。',
+  ],
+  'copies-take-room': [
+    '搁置的数据副本占用了空间',
+    '请用 quoinutl copies list 查看。其他历史的副本可能是某些写入的唯一记录；确定不再需要后，再用 quoinutl copies delete 删除。',
   ],
   'member-unstarted': ['已添加但从未启动', '请用添加时给出的参数启动它，或将它移除：'],
   'member-lags': ['落后于领导者', '它返回的数据可能已过时。请检查它的磁盘、CPU 和网络。'],

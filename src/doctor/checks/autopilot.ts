@@ -1,0 +1,104 @@
+/** Compares the cluster with what its members' settings ask for. */
+import { type Voice, voicesOf } from '../conditions.js';
+import { type Facts, votersOf } from '../facts.js';
+import type { Finding } from '../finding.js';
+import { groupsOf } from '../groups.js';
+
+export function checkAutopilot(facts: Facts): Finding[] {
+  const voices = voicesOf(facts);
+  return [
+    ...missingVoters(facts, voices),
+    ...lists(voices),
+    ...voices.flatMap(blocked),
+    ...voices.flatMap((voice) => forced(facts, voice)),
+  ];
+}
+
+/** True if an autopilot is to add voters, so that nobody else should. */
+export function wantsMoreVoters(facts: Facts): boolean {
+  return missingVoters(facts, voicesOf(facts)).length > 0;
+}
+
+function missingVoters(facts: Facts, voices: readonly Voice[]): Finding[] {
+  const voters = votersOf(facts);
+  const [most] = voices
+    .filter(({ member }) => member !== undefined)
+    .sort((a, b) => b.condition.wantedCount - a.condition.wantedCount);
+  if (most === undefined || most.condition.wantedCount <= voters.length) return [];
+  const isVoter = (entry: string): boolean =>
+    voters.some(
+      ({ name, peerUrls }) =>
+        entry.startsWith(`${name}=`) || peerUrls.some((url) => entry.endsWith(`=${url}`)),
+    );
+  const absent = most.condition.wanted
+    .filter((entry) => !isVoter(entry))
+    .map((entry) => entry.split('=')[0]!);
+  return [
+    {
+      severity: 'error',
+      code: 'voters-missing',
+      subjects: [...new Set(absent)],
+      problem: `${most.label} wants ${most.condition.wantedCount} members, but the cluster has ${voters.length === 1 ? '1 voter' : `${voters.length} voters`}`,
+      reason:
+        'Writes are acknowledged with fewer copies than intended, and the cluster tolerates fewer failures.',
+      remedy:
+        'Start the missing members, and they join by themselves. If one runs and does not join, add it to --endpoints to see its reason. If the cluster is meant to be smaller, lower its size or shorten the list.',
+      commands: [],
+    },
+  ];
+}
+
+function lists(voices: readonly Voice[]): Finding[] {
+  const groups = groupsOf(voices, ({ condition }) => condition.wantedDigest);
+  if (groups.length < 2) return [];
+  const shown = groups.map((group) => {
+    const { wanted, wantedCount, wantedDigest } =
+      group.find(({ condition }) => condition.wanted.length > 0)?.condition ?? group[0]!.condition;
+    return `${group.map(({ label }) => label).join(', ')}: ${wanted.join() || `list ${wantedDigest} of ${wantedCount}`}`;
+  });
+  return [
+    {
+      severity: 'warning',
+      code: 'lists-differ',
+      subjects: groups.flat().map(({ label }) => label),
+      problem: `the lists of wanted members differ (${shown.join('; ')})`,
+      reason:
+        'The autopilot removes no lost member until they agree. This is normal while a change is rolled out.',
+      remedy: 'Give every member the same --initial-cluster and the same size.',
+      commands: [],
+    },
+  ];
+}
+
+function blocked({ label, condition, endpoint, member }: Voice): Finding[] {
+  const isServing = endpoint !== undefined || member?.status !== undefined;
+  if (!isServing || condition.reason === '') return [];
+  return [
+    {
+      severity: 'warning',
+      code: 'autopilot-blocked',
+      subjects: [label],
+      problem: `serves, but reports: ${condition.reason}`,
+      reason: 'The autopilot makes no change that it cannot prove to be safe.',
+      remedy: 'Do what the member reports. It goes on by itself once the cause is gone.',
+      commands: [],
+    },
+  ];
+}
+
+function forced(facts: Facts, { label, condition, member }: Voice): Finding[] {
+  if (!condition.forced) return [];
+  const isAlone = member !== undefined && facts.members.length === 1 && condition.wantedCount <= 1;
+  return [
+    {
+      severity: isAlone ? 'warning' : 'error',
+      code: 'force-new-cluster-set',
+      subjects: [label],
+      problem: 'was started with --force-new-cluster',
+      reason: 'Each start with this flag splits the member off as a cluster of its own, with a new history.',
+      remedy:
+        'Remove --force-new-cluster or ETCD_FORCE_NEW_CLUSTER from its settings, and restart it. If the other members still serve without it, it can rejoin them after "quoinutl copies set-aside --data-dir DIR".',
+      commands: [],
+    },
+  ];
+}

@@ -1,0 +1,34 @@
+/** The conditions of real members, from their own client ports and through their peers. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { loseDisk, prepare } from '../../e2e/autopilot-support.js';
+import { eventually, freePort, httpGet, skipWithoutServer } from '../../harness/index.js';
+import { codesOf, doctor, run, untilFound } from './diagnosis.js';
+
+const skip = skipWithoutServer('quoin');
+
+test('a member that waits gives its reason, directly and through its peers', { skip }, async (t) => {
+  const cluster = await prepare(t, { flags: ['--autopilot'] });
+  const [first, second, third] = cluster.members;
+  const metricsUrl = `http://127.0.0.1:${await freePort()}`;
+  first.addFlags(`--listen-metrics-urls=${metricsUrl}`);
+  await cluster.start();
+  assert.deepEqual(codesOf(await doctor([first.endpoint])), []);
+  const { body } = await httpGet(`${metricsUrl}/metrics`);
+  assert.match(body, /^quoin_members_voting 3\n.*^quoin_members_wanted 3$/ms);
+
+  await Promise.all([second.kill9(), loseDisk(third)]);
+  await eventually(async () => {
+    const page = await httpGet(`${metricsUrl}/readyz`, 30_000);
+    assert.match(page.body, new RegExp(`waiting for a majority of the 3 voters: start ${second.name}`));
+  }, 60_000);
+  // It no longer listens at the URL that the cluster lists.
+  const moved = `127.0.0.1:${await freePort()}`;
+  third.addFlags(`--listen-client-urls=http://${moved}`);
+  third.spawn();
+  const quick = '--command-timeout=2s';
+  assert.deepEqual(await untilFound([first.endpoint], 'member-waiting', quick), [third.name]);
+  const { code, output } = await run('doctor', `--endpoints=${moved}`, quick);
+  assert.equal(code, 2);
+  assert.match(output, /ERROR .* is running, but waits: \w/);
+});
