@@ -1,11 +1,7 @@
-/** The database file as every program opens it: lmdb, with packs and checksums above it. */
-import { existsSync, renameSync, rmSync } from 'node:fs';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { LmdbBackend } from '../node/lmdb/backend.js';
-import { syncDirOf } from '../node/lmdb/environment.js';
-import { LOCK_SUFFIX } from '../node/lmdb/files.js';
 import { DamageError } from '../stdx/index.js';
-import { DAMAGED_SUFFIX, VerifiedBackend } from '../storage/index.js';
+import { VerifiedBackend } from '../storage/index.js';
 
 type OnDamage = ((error: DamageError) => void) | undefined;
 
@@ -57,11 +53,4 @@ export async function openDatabase(path: string, onDamage?: OnDamage): Promise<D
     await file.close();
     throw error;
   }
-}
-
-/** Renames a closed database. It replaces the one that was set aside before. */
-export function setDatabaseAside(path: string): void {
-  if (existsSync(path)) renameSync(path, path + DAMAGED_SUFFIX);
-  rmSync(path + LOCK_SUFFIX, { force: true });
-  syncDirOf(path);
 }

@@ -200,7 +200,7 @@ export async function openMember(
   log: LogSink,
   closing: Closing,
   peerTls: ReloadingFiles,
-  ports: Pick<BootstrapPorts, 'events' | 'http' | 'waiting' | 'enrol' | 'listedUrls'>,
+  ports: Pick<BootstrapPorts, 'events' | 'http' | 'waiting' | 'enrol' | 'listedUrls' | 'history'>,
 ): Promise<OpenMember> {
   // Unreadable keys are reported before anything is opened.
   const signer = config.jwt === undefined ? undefined : openJwtSigner(config.jwt);

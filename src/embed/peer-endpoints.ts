@@ -23,6 +23,8 @@ export interface PeerEndpointsSource extends Pick<ClusterView, 'judgeAdmin'> {
   members(): readonly Member[];
   /** The headers with this member's report. */
   reportHeaders?(): Readonly<Record<string, string>>;
+  /** Connects to another process for a peer. Undefined if the path is not that of such a request. */
+  reach?(path: string): Promise<string> | undefined;
   /** `major.minor.patch` that the members have agreed upon; empty if they have not. */
   clusterVersion(): string;
   /** Yields true if a downgrade is in progress, or undefined if that cannot be determined. */
@@ -77,6 +79,9 @@ export function peerEndpoints(source: PeerEndpointsSource): HttpHandler {
     judgeAdmin: (token, done) => source.judgeAdmin(token, done),
   };
   return (request, respond) => {
-    if (network.serve?.(request, respond, view) !== true) router.handle(request, respond);
+    if (network.serve?.(request, respond, view) === true) return;
+    const reaching = request.method === 'GET' ? source.reach?.(request.path) : undefined;
+    if (reaching === undefined) router.handle(request, respond);
+    else void reaching.then((body) => respond({ status: 200, headers: TEXT_HEADERS, body }));
   };
 }

@@ -112,6 +112,7 @@ export function openPeerNetwork(parts: PeerNetworkParts): GrpcPeerNetwork & Peer
 export interface EtcdPeerNetworkParts extends PeerNetworkParts {
   /** The etcd version that this member reports, as `major.minor.patch`. */
   readonly version: () => string;
+  readonly history?: NetworkIdentity['history'];
 }
 
 /** The network of a cluster that speaks etcd's protocol. */
@@ -120,6 +121,7 @@ export function openEtcdPeerNetwork(parts: EtcdPeerNetworkParts): EtcdPeerNetwor
   return new EtcdPeerNetwork({
     self: { clusterId, memberId, peerUrls: config.advertisePeerUrls },
     version: parts.version,
+    history: parts.history,
     remotes: parts.remotes,
     http: peerCaller(tls),
     clock: serverClock,

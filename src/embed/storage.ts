@@ -7,7 +7,6 @@ import type { Disk, LogSink } from '../platform/index.js';
 import { type OpenSpool, oldPeerAmong } from '../server/index.js';
 import type { DamageError } from '../stdx/index.js';
 import { type DataDir, IndexImageFile, openDataDir, Wal } from '../storage/index.js';
-import { hasRetiredData, retireData } from './autopilot/retirement.js';
 import type { ServerConfig } from './config/server-config.js';
 import { openPeerTls } from './listeners/tls-files.js';
 import { closingFields } from './start-note.js';
@@ -38,11 +37,6 @@ export interface MemberStorage {
   readonly openSpool: OpenSpool;
   /** The data that the member no longer uses. Undefined if the data does not outlast the member. */
   readonly copies?: CopyStore;
-  /** Moves the closed database away. Undefined if the data does not outlast the member, which then cannot be repaired. */
-  readonly setBackendAside?: () => Promise<void>;
-  /** Makes the next opening set this data aside. */
-  retire?(reason: string): void;
-  readonly hasRetiredData?: boolean;
 }
 
 /** Resources are added to `closing`. */
@@ -60,7 +54,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     { DataDirLock },
     { dirPermissionProblem },
     { NodeDisk },
-    { openDatabase, setDatabaseAside },
+    { openDatabase },
     { NODE_CRC32 },
     { FileCopies },
   ] = await Promise.all([
@@ -103,13 +97,6 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     image,
     copies,
     openBackend: (onDamage) => openDatabase(folders.backendPath, onDamage),
-    setBackendAside: async () => {
-      // The image of a database that has diverged could pass for one of its replacement.
-      await image.remove();
-      setDatabaseAside(folders.backendPath);
-    },
-    retire: (reason) => retireData(folders, reason),
-    hasRetiredData: hasRetiredData(folders),
     openSpool: async () => {
       const { FileSpool } = await import('../node/file-spool.js');
       return FileSpool.open(join(dirname(folders.backendPath), SPOOL_NAME));

@@ -11,9 +11,12 @@ export class Closing {
     return this.#running !== undefined;
   }
 
-  /** `close` runs before what was added earlier. */
-  add(close: () => void | Promise<void>): void {
+  /** `close` runs before what was added earlier. Returns a function that takes it back. */
+  add(close: () => void | Promise<void>): () => void {
     this.#steps.push(close);
+    return () => {
+      if (this.#steps.includes(close)) this.#steps.splice(this.#steps.indexOf(close), 1);
+    };
   }
 
   /** Closes everything, one after the other. */

@@ -17,7 +17,37 @@ export const ASK_FOR_CURRENT_MS = 4000;
 export const REPAIR_DONOR_ROUNDS = 20;
 /** A member that knows no peers waits so many rounds for one to call. */
 export const REPAIR_CALLERS_ROUNDS = 10;
+/** With the autopilot, a repair that a working cluster cannot complete ends in a new ID after so long. */
+export const REPAIR_PATIENCE_MS = 15_000;
 /** A snapshot for a repair is given up after so many election timeouts without data. */
 export const REPAIR_SILENCE_ELECTIONS = 10;
-/** The interval at which a waiting repair logs its reason. */
-export const REPAIR_NOTE_MS = 10_000;
+
+/** A repair or a new ID counts as a repetition if it follows the last one within this time. */
+export const REPETITION_MS = 10 * 60_000;
+/** The pause before a repeated repair or new ID begins at one election timeout, and doubles up to this. */
+export const RECOVERY_PAUSE_MS_MAX = 5 * 60_000;
+/** A member that waits for a person or for its peers looks again at least this often, so that it soon notices a remedy. */
+export const RETRY_PAUSE_MS_MAX = 15_000;
+/** If the member does not start after so many repairs, another one will not help. */
+export const REPAIRS_IN_A_ROW_MAX = 3;
+
+/** A member without a history asks its peers for theirs after this pause, which doubles. Beside etcd it may never get one. */
+export const HISTORY_PAUSE_MS_MIN = 50;
+export const HISTORY_PAUSE_MS_MAX = 5000;
+/** A history remembers so many members that forced starts have split off, which is more than two clusters have. */
+export const SPLIT_OFF_MAX = 32;
+
+/** A conflict is reported for this long after it was last seen, and logged once in this time. */
+export const CONFLICT_MS = 60_000;
+/** The report travels in a header, which peers limit to 16 KiB. */
+export const CONFLICTS_MAX = 4;
+export const CONFLICT_CHARACTERS_MAX = 250;
+export const REASON_CHARACTERS_MAX = 1500;
+
+/** A snapshot is spooled and then staged, and the staged database is a little larger than the data. */
+export const SNAPSHOT_ROOM_FACTOR = 2.5;
+/** The room for the log, which is two of its largest segments. */
+export const LOG_ROOM_BYTES = 128 * 1024 * 1024;
+/** How often a member that has copies looks at its free space, and after how many looks it lists them again. */
+export const ROOM_CHECK_MS = 2000;
+export const ROOM_CHECKS_PER_LIST = 15;

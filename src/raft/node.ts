@@ -110,6 +110,16 @@ export class RaftNode {
     return this.#raft.log.lastIndex();
   }
 
+  /** The first index that the log still has. */
+  get firstIndex(): number {
+    return this.#raft.log.firstIndex();
+  }
+
+  /** The term of an entry, or of the one before the first. Null for any other index. */
+  termAt(index: number): number | null {
+    return this.#raft.log.term(index);
+  }
+
   /** The entries after the last applied one, committed or not. */
   unapplied(): readonly Entry[] {
     const { log } = this.#raft;

@@ -6,8 +6,9 @@ import { type Clock, durationText, type LogSink, SlowRequestLines } from '../pla
 import { type Entry, EntryKind, type RaftNode } from '../raft/index.js';
 import type { StateMachine } from '../state-machine/index.js';
 import { assert, ByteWriter, joinPieces } from '../stdx/index.js';
-import { type Refusal, ReplicatedRequestView } from '../wire/index.js';
+import { type Refusal, ReplicatedRequestView, RequestKind } from '../wire/index.js';
 import { AppliedLog } from './applied-log.js';
+import type { MemberHistory } from './history/member-history.js';
 import {
   ANSWER_BYTES_KEPT,
   SLICE_ANSWERS,
@@ -29,6 +30,7 @@ export interface ApplierParts {
   readonly counters: MemberCounters;
   readonly entries: EntryFormat;
   readonly observer?: MemberObserver | undefined;
+  readonly history?: MemberHistory | undefined;
 }
 
 export interface ApplierOptions {
@@ -50,6 +52,7 @@ export class Applier {
   readonly #slowLines: SlowRequestLines;
   readonly #counters: MemberCounters;
   observer: MemberObserver | undefined;
+  readonly #history: MemberHistory | undefined;
   readonly #appliedLog: AppliedLog;
   readonly #warningMs: number;
   readonly #pauseMs: number;
@@ -87,6 +90,7 @@ export class Applier {
     this.#counters = parts.counters;
     this.#entries = parts.entries;
     this.observer = parts.observer;
+    this.#history = parts.history;
     this.#appliedLog = new AppliedLog(parts.machine, parts.sink);
     this.#warningMs = options.warningApplyMs ?? WARNING_APPLY_MS_DEFAULT;
     this.#pauseMs = options.applyPauseMs ?? 0;
@@ -218,6 +222,7 @@ export class Applier {
       machine.applyEmpty(entry);
       return true;
     }
+    if (request.kind === RequestKind.MEMBER_ATTRIBUTES) this.#notePublication(entry);
     const waiter = this.#proposals.take(request.requestId);
     if (waiter === undefined) {
       const refusal = machine.apply(entry, request, undefined);
@@ -238,6 +243,16 @@ export class Applier {
     else waiter.reply(answer.buf, 0, answer.len);
     answer.resetWithin(ANSWER_BYTES_KEPT);
     return true;
+  }
+
+  /** Every founder agrees on the first publication, because that follows from the replicated member list alone. */
+  #notePublication(entry: Entry): void {
+    const { cluster } = this.#machine;
+    const isFirst =
+      cluster.get(this.#node.id) !== undefined &&
+      [...cluster.removedIds()].length === 0 &&
+      cluster.list().every(({ clientUrls }) => clientUrls.length === 0);
+    this.#history?.notePublication(entry, isFirst);
   }
 
   #beginLong(isAwaited: boolean): false {

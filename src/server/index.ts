@@ -1,5 +1,7 @@
 export { type ApplyCount, ApplyCounters } from './apply-counters.js';
 export { type AutomaticAction, AutomaticActions } from './automatic-actions.js';
+export { compareWithOutline, isLogOutline, type LogOutline, type LogPoint } from './history/log-outline.js';
+export { ContradictionError, type MemberHistory } from './history/member-history.js';
 export type { TransferContinuation } from './leadership.js';
 export type { LeaseForwarder, LeaseResponder, LeaseTimeToLive } from './lease/lease-forwarder.js';
 export { LeaseKeeper, leaseTtlMin } from './lease/lease-keeper.js';

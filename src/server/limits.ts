@@ -118,6 +118,8 @@ export const SNAPSHOT_LOAD_SLICE_MS = 1;
 
 /** After a snapshot could not be received (a full disk, another version), new ones are rejected for this long. */
 export const SNAPSHOT_REST_MS = 1000;
+/** The rest doubles with each further failure, because every attempt costs the leader a copy of its database. */
+export const SNAPSHOT_REST_MS_MAX = 60_000;
 
 /** The delay before a failed snapshot is resent. Without it, every message from the peer would trigger a retry. */
 export const SNAPSHOT_RETRY_MS = 500;
@@ -240,3 +242,6 @@ export const CONVERSION_REST_MS = 20;
 export const CONVERSION_POLL_MS = 2000;
 /** The conversion pauses while more than this share of the quota is in use, so that it never causes NOSPACE. */
 export const CONVERSION_QUOTA_SHARE = 0.9;
+
+/** A log outline has the latest so many terms. It travels in a header, and older terms are usually compacted. */
+export const OUTLINE_TERMS_MAX = 8;

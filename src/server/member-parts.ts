@@ -5,6 +5,7 @@ import type { Clock, LogSink, Random } from '../platform/index.js';
 import type { Entry, MemoryStorage, RaftNode } from '../raft/index.js';
 import type { HeaderWriter, StateMachine } from '../state-machine/index.js';
 import type { Wal } from '../storage/index.js';
+import type { MemberHistory } from './history/member-history.js';
 import type { RetentionOptions } from './log/log-retention.js';
 import type { ReconfigurationOptions } from './membership/reconfiguration.js';
 import type { PeerNetwork } from './peer-network.js';
@@ -50,14 +51,18 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly writesEachAcknowledgement?: boolean;
   /** A follower takes every tick, and heartbeats wait for the end of the iteration. Links of the Raft Lab replay that. */
   readonly savesNoWakeUps?: boolean;
+  /** Limits the growth of the pause after a failed snapshot. Links of the Raft Lab replay a pause that does not grow. */
+  readonly snapshotRestMsMax?: number;
 }
 
-/** Reports why a member has to stop. Each method is called at most once. */
+/** Reports why a member has to stop. */
 export interface MemberEvents {
   /** The member hit a fatal error, such as a disk failure or a bug. */
   onFatal(error: Error): void;
   /** The member was removed from the cluster and should be stopped. */
   onRemoved(): void;
+  /** A peer says that the member was removed. Returns true if the member keeps running until that is proved. */
+  doubtsRemoval?(): boolean;
 }
 
 /** Lets a simulator or a backup observe a member without changing it. */
@@ -83,4 +88,6 @@ export interface MemberParts {
   readonly events: MemberEvents;
   readonly protocol: ClusterProtocol;
   readonly observer?: MemberObserver | undefined;
+  /** Without it the member follows any leader, as releases up to 0.3 did. */
+  readonly history?: MemberHistory | undefined;
 }

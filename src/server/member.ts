@@ -17,6 +17,8 @@ import { assert, DamageError, encodeLossless } from '../stdx/index.js';
 import type { RequestKind } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { Applier } from './applier.js';
+import { type LogOutline, outlineOf } from './history/log-outline.js';
+import { ContradictionError } from './history/member-history.js';
 import { Leadership, type TransferContinuation } from './leadership.js';
 import { LeaseKeeper } from './lease/lease-keeper.js';
 import { READ_RETRY_MS, REQUEST_TIMEOUT_BASE_MS } from './limits.js';
@@ -133,11 +135,10 @@ export class Member {
     this.#batcher = this.#newBatcher();
   }
 
-  #newIntake({ node, clock, machine }: MemberParts): PeerIntake {
+  #newIntake(parts: MemberParts): PeerIntake {
     return new PeerIntake(this.options, {
-      node,
-      clock,
-      machine,
+      ...parts,
+      network: this.#network,
       comparison: this.guard.comparison,
       proposals: this.#proposals,
       reconfiguration: this.reconfiguration,
@@ -252,6 +253,10 @@ export class Member {
 
   raftStatus(): RaftStatus {
     return this.#node.status();
+  }
+
+  logOutline(): LogOutline {
+    return outlineOf(this.#node);
   }
 
   /** Registers the single observer of applied entries, and returns the applied entries that the log still has. */
@@ -393,9 +398,8 @@ export class Member {
     void this.#snapshots.stop();
     void this.#writer.stop();
     this.#giveUp(Reason.STOPPED);
-    this.#sink.log(error instanceof DamageError ? 'error' : 'fatal', 'member stopped', {
-      error: error.message,
-    });
+    const isRecoverable = error instanceof DamageError || error instanceof ContradictionError;
+    this.#sink.log(isRecoverable ? 'error' : 'fatal', 'member stopped', { error: error.message });
     this.#events.onFatal(error);
   }
 

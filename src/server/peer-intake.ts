@@ -2,14 +2,14 @@
 import type { Clock } from '../platform/index.js';
 import type { Message, ProposeMessage, RaftNode, SnapshotMessage } from '../raft/index.js';
 import type { EtcdPeers, StateMachine } from '../state-machine/index.js';
-import { DamageError } from '../stdx/index.js';
+import { LeaderCheck } from './history/leader-check.js';
 import type { LeaseResponder } from './lease/lease-forwarder.js';
 import type { PeerComparison } from './maintenance/peer-comparison.js';
-import type { MemberOptions } from './member-parts.js';
+import type { MemberOptions, MemberParts } from './member-parts.js';
 import { PeerAnswers } from './membership/peer-answers.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Roster } from './membership/roster.js';
-import type { MemberAnswers, PeerReceiver, SnapshotWriter } from './peer-network.js';
+import type { MemberAnswers, PeerNetwork, PeerReceiver, SnapshotWriter } from './peer-network.js';
 import type { Proposals } from './proposals.js';
 import type { ReadContinuation } from './read-barrier.js';
 import type { RepairAnswers } from './repair/repair-answers.js';
@@ -17,7 +17,8 @@ import { RepairDonor } from './repair/repair-donor.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import type { Ticker } from './ticker.js';
 
-export interface PeerIntakeParts {
+export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' | 'history'> {
+  readonly network: PeerNetwork;
   readonly node: RaftNode;
   readonly clock: Clock;
   readonly machine: StateMachine;
@@ -48,6 +49,7 @@ export class PeerIntake implements PeerReceiver {
   /** The members that have sent this process a vote, an entry or an acknowledgement, and so have a log. */
   readonly heardFrom = new Set<bigint>();
   readonly #parts: PeerIntakeParts;
+  readonly #check: LeaderCheck;
   /** How long a forwarded proposal is kept for relaying, which is about as long as a leader change takes. */
   readonly #adoptedMs: number;
   readonly #savesWakeUps: boolean;
@@ -62,6 +64,7 @@ export class PeerIntake implements PeerReceiver {
     });
     this.etcdPeers = parts.machine.etcdPeers;
     this.#parts = parts;
+    this.#check = new LeaderCheck(parts);
     this.#adoptedMs = 2 * options.electionMs;
     this.#savesWakeUps = options.savesNoWakeUps !== true;
   }
@@ -72,7 +75,9 @@ export class PeerIntake implements PeerReceiver {
     if (isStopped()) return;
     this.#noteSender(message);
     guard(() => {
-      if (message.kind === 'heartbeat' && message.commit > node.commitIndex) this.#checkLog(message);
+      if (message.kind === 'append') this.#check.append(message);
+      else if (message.kind === 'heartbeat' && message.commit > node.commitIndex)
+        this.#check.heartbeat(message);
       const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
       const result = node.step({ kind: 'receive', message: taken });
       if (this.#savesWakeUps) this.#tellTicker(message);
@@ -99,16 +104,6 @@ export class PeerIntake implements PeerReceiver {
     if (!this.heardFrom.has(from) && this.#parts.machine.cluster.knows(from)) this.heardFrom.add(from);
   }
 
-  /** A heartbeat names only entries that its receiver has acknowledged, so it reveals writes that the disk has dropped. */
-  #checkLog({ term, commit }: { readonly term: number; readonly commit: number }): void {
-    const { node } = this.#parts;
-    if (term < node.term || commit <= node.lastIndex) return;
-    throw new DamageError(
-      'log',
-      `the write-ahead log ends at index ${node.lastIndex}, but this member has acknowledged index ${commit}: the disk has lost writes, or the data directory is an older copy`,
-    );
-  }
-
   /**
    * Peers keep forwarding proposals to a member that is transferring leadership or has lost it. They never resend them,
    * so this member relays them to the next leader. Otherwise their callers would time out.
@@ -119,7 +114,9 @@ export class PeerIntake implements PeerReceiver {
   }
 
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined {
-    return this.#parts.snapshots.begin(message);
+    const { isStopped, guard, snapshots } = this.#parts;
+    if (!isStopped()) guard(() => this.#check.snapshot(message));
+    return snapshots.begin(message);
   }
 
   unreachable(peer: bigint): void {
@@ -128,6 +125,7 @@ export class PeerIntake implements PeerReceiver {
   }
 
   removed(): void {
-    this.#parts.roster.noteRemoved();
+    const { machine, node, events, roster } = this.#parts;
+    if (machine.cluster.isRemoved(node.id) || events.doubtsRemoval?.() !== true) roster.noteRemoved();
   }
 }

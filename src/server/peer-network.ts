@@ -40,6 +40,8 @@ export interface PeerNetwork {
    * Returns what the peer ran when it last connected, if it has. Without this method all peers count as Quoin members.
    */
   programOf?(peer: bigint): 'quoin' | 'etcd' | undefined;
+  /** Returns the history that the peer reported when it last connected, if any. */
+  historyOf?(peer: bigint): string | undefined;
   /** Forwards lease requests to the leader. Without it a follower cannot serve them. */
   readonly leases?: LeaseForwarder;
   /** The other peer requests of etcd's protocol. Undefined if the log carries their results instead. */

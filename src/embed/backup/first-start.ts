@@ -16,16 +16,16 @@ import {
   type Summary,
   summarizeAll,
 } from '../../backup/index.js';
-import type { Closing } from '../../lifecycle/index.js';
+import type { Closing, Opening, PeerClient, StartPorts } from '../../lifecycle/index.js';
 import { AbandonedError, type FirstStart, firstStart } from '../../lifecycle/index.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { NodeWorkspace } from '../../node/backup/workspace.js';
 import { systemClock } from '../../node/clock.js';
 import { resolveHost } from '../../node/net/host-resolver.js';
-import type { LogSink } from '../../platform/index.js';
+import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
+import type { HttpClient, LogSink } from '../../platform/index.js';
 import { fetchRemoteCluster } from '../../server/index.js';
 import { must } from '../../stdx/index.js';
-import type { StartPorts, Steering } from '../autopilot/steering.js';
 import type { RestoreConfig } from '../config/backup.js';
 import type { ServerConfig } from '../config/server-config.js';
 import type { MemberStorage } from '../storage.js';
@@ -44,10 +44,14 @@ export interface FirstStartParts {
   readonly storage: MemberStorage;
   readonly log: LogSink;
   readonly closing: Closing;
-  readonly steering: Steering;
-  /** Called whenever the start has to wait. */
-  readonly onWait: () => void;
+  readonly opening: Opening;
+  readonly peerClient: PeerClient;
+  readonly peerTls: ReloadingFiles;
 }
+
+export type OpeningPorts = StartPorts & { readonly http: HttpClient };
+
+type PortsWith = (findToken: () => Promise<string>) => OpeningPorts;
 
 interface Found {
   readonly summary: Summary;
@@ -56,11 +60,15 @@ interface Found {
 }
 
 /** Resolves with the ports for opening the member, whose data has been restored if it is a founder. */
-export async function startFromArchive(parts: FirstStartParts, restore: RestoreConfig): Promise<StartPorts> {
+export async function startFromArchive(
+  parts: FirstStartParts,
+  restore: RestoreConfig,
+  portsWith: PortsWith,
+): Promise<OpeningPorts> {
   const archive = await openArchive(restore.location, restore.keyFile);
   parts.closing.add(() => archive.store.close());
   try {
-    return await new ArchiveStart(parts, restore, archive).run();
+    return await new ArchiveStart(parts, restore, archive).run(portsWith);
   } catch (error) {
     throw parts.closing.hasBegun ? new AbandonedError() : error;
   } finally {
@@ -81,16 +89,15 @@ class ArchiveStart {
     this.#archive = archive;
   }
 
-  async run(): Promise<StartPorts> {
-    const { steering, onWait, storage, closing } = this.#parts;
+  async run(portsWith: PortsWith): Promise<OpeningPorts> {
+    const { opening, storage, closing } = this.#parts;
     // An interrupted restore may have left its database.
     for (const path of [storage.folders.backendPath, restoreFolder(storage.folders)])
       rmSync(path, { recursive: true, force: true });
-    const ports = steering.startPorts(onWait, () => this.#token());
+    const ports = portsWith(() => this.#token());
     const start = await (ports.enrol?.() ?? this.#withoutAutopilot(ports));
     if (start.founders.length === 0) return { ...ports, enrol: async () => start };
-    // A restore can take longer than a liveness probe waits.
-    onWait();
+    opening.noteWaiting('the member is restoring its data from the archive');
     const installed = this.#install(start);
     closing.add(async () => {
       this.#archive.store.close();
@@ -105,7 +112,7 @@ class ArchiveStart {
     this.#warned.add(message);
   };
 
-  async #withoutAutopilot({ http, waiting }: StartPorts): Promise<FirstStart> {
+  async #withoutAutopilot({ http, waiting }: OpeningPorts): Promise<FirstStart> {
     const { config, log: sink } = this.#parts;
     const ports = { sha1, clock: systemClock, sink, http, waiting, resolveHost };
     const others = [...config.initialCluster].flatMap(([name, urls]) => (name === config.name ? [] : urls));

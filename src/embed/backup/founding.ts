@@ -3,8 +3,8 @@ import { type FirstStart, firstStart } from '../../lifecycle/index.js';
 import { systemClock } from '../../node/clock.js';
 import { resolveHost } from '../../node/net/host-resolver.js';
 import type { LogSink } from '../../platform/index.js';
-import { followSize } from '../autopilot/size-file.js';
 import type { ServerConfig } from '../config/server-config.js';
+import { followSize } from '../size-file.js';
 import { type Origin, tokenFor } from './install.js';
 
 export const sha1 = (bytes: Uint8Array): Uint8Array => createHash('sha1').update(bytes).digest();

@@ -1,14 +1,14 @@
 /** The points at which a server's start uses an archive. A server without these flags loads no other backup code. */
 import { existsSync } from 'node:fs';
-import type { Closing } from '../../lifecycle/index.js';
+import type { Closing, Opening } from '../../lifecycle/index.js';
 import { BootstrapError } from '../../lifecycle/index.js';
+import { NodeHttpClient } from '../../node/http/http-client.js';
 import type { LogSink } from '../../platform/index.js';
 import type { Member } from '../../server/index.js';
 import { holdsState } from '../../state-machine/index.js';
-import type { StartPorts } from '../autopilot/steering.js';
 import type { ServerConfig } from '../config/server-config.js';
 import type { MemberStorage } from '../storage.js';
-import type { FirstStartParts } from './first-start.js';
+import type { FirstStartParts, OpeningPorts } from './first-start.js';
 import { refuseUnfinishedRestore, removeRestoreFolders, restoreFolder } from './folders.js';
 import type { MemberBackup } from './member-backup.js';
 
@@ -54,12 +54,22 @@ export async function backupOf(
 }
 
 /** Returns the ports for opening the member. A founder without data restores it first, if it is told to. */
-export async function startPortsOf(parts: FirstStartParts): Promise<StartPorts> {
-  const { restore } = parts.config;
+export async function startPortsOf(parts: FirstStartParts): Promise<OpeningPorts> {
+  const { restore, backup } = parts.config;
   const { folders } = parts.storage;
   const isTold = restore !== undefined && !restore.isStandby && !folders.hasWal;
-  if (!isTold || (await hasLostLog(parts.storage))) return parts.steering.startPorts(parts.onWait);
-  return (await import('./first-start.js')).startFromArchive(parts, restore);
+  const portsWith = (archive: Parameters<Opening['startPorts']>[1]): OpeningPorts => ({
+    http: new NodeHttpClient(parts.peerTls),
+    ...parts.opening.startPorts(parts.peerClient, archive),
+  });
+  if (isTold && !(await hasLostLog(parts.storage))) {
+    return (await import('./first-start.js')).startFromArchive(parts, restore, (findToken) =>
+      portsWith({ findToken }),
+    );
+  }
+  const findBackup =
+    backup && (async () => (await import('./existing-backup.js')).findBackup(backup, parts.closing));
+  return portsWith({ findBackup });
 }
 
 /** A start that only waited for its peers leaves an empty database. Any other is the member's own, and is kept. */

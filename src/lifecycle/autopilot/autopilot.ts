@@ -3,108 +3,147 @@
  * itself, updates its address, or leaves. It removes another member only if that one is gone and nobody wants it.
  */
 import type { Member as ClusterMember, Sha1 } from '../../membership/index.js';
-import type { HttpClient, LogSink } from '../../platform/index.js';
-import type { AutomaticActions, Member } from '../../server/index.js';
+import type { LogSink } from '../../platform/index.js';
+import type { AutomaticActions, Member, MemberHistory } from '../../server/index.js';
 import type { Refusal } from '../../wire/index.js';
+import { Brake } from '../brake.js';
+import { RECOVERY_PAUSE_MS_MAX, WAIT_LOG_MS } from '../limits.js';
 import type { OwnReport } from '../start/member-report.js';
-import { lists, runningIn } from '../start/never-ran.js';
-import { AbandonedError, Patience } from '../start/patience.js';
-import { answerAt, answerOf, type PeerAnswers, PeerSurvey } from '../start/peer-survey.js';
-import { leaveMajorityBehind } from './departure.js';
-import { Durations } from './durations.js';
-import { GONE_ELECTIONS, LEADERLESS_ELECTIONS } from './limits.js';
-import { isMarked } from './member-id.js';
+import { runningIn } from '../start/never-ran.js';
+import type { Patience } from '../start/patience.js';
 import {
-  type AutopilotSettings,
-  hasUrlIn,
-  isWanted,
-  labelOf,
-  type MemberList,
-  urlsOf,
-  wantedOf,
-} from './settings.js';
+  answerAt,
+  answerOf,
+  isRunning,
+  type PeerAnswers,
+  type PeerSurvey,
+  withoutForeign,
+} from '../start/peer-survey.js';
+import { lackOfConsent } from './consent.js';
+import { Durations } from './durations.js';
+import { isSilent } from './evidence.js';
+import type { Intention } from './intention.js';
+import {
+  CHANGE_PAUSE_ELECTIONS_MAX,
+  GONE_ELECTIONS,
+  LEADERLESS_ELECTIONS,
+  MISSING_ELECTIONS,
+} from './limits.js';
+import { isMarked } from './member-id.js';
+import { type AutopilotSettings, hasUrlIn, isWanted, labelOf, type MemberList, urlsOf } from './settings.js';
 
 export interface AutopilotParts {
   readonly member: Member;
-  readonly http: HttpClient;
+  readonly history: MemberHistory;
+  readonly survey: PeerSurvey;
+  readonly patience: Patience;
   readonly report: OwnReport;
   readonly actions: AutomaticActions;
   readonly sink: LogSink;
   readonly sha1: Sha1;
-  /** Called if the cluster turns out to have removed this member without its knowledge. */
+  /** Called if the cluster is proved to have removed this member without its knowledge. */
   onRemoved(): void;
-  onFatal(error: Error): void;
 }
 
+/** What the autopilot cannot do in this round, if anything. */
+type Obstacle = string | undefined;
+
 export class Autopilot {
+  readonly #intention: Intention;
   readonly #settings: AutopilotSettings;
   readonly #parts: AutopilotParts;
-  readonly #patience: Patience;
-  readonly #survey: PeerSurvey;
-  readonly #silent: Durations;
+  readonly #gone: Durations;
+  readonly #brakes = new Map<string, Brake>();
   #leaderSeenAt: number;
+  #missingAskedAt = Number.NEGATIVE_INFINITY;
+  #loggedAt = Number.NEGATIVE_INFINITY;
+  #isSaidRemoved = false;
   #isLeaving = false;
 
-  constructor(settings: AutopilotSettings, parts: AutopilotParts) {
+  constructor(intention: Intention, parts: AutopilotParts) {
     const { clock } = parts.member;
-    this.#settings = settings;
+    this.#intention = intention;
+    this.#settings = intention.settings;
     this.#parts = parts;
-    this.#patience = new Patience(clock, parts.sink);
-    this.#survey = new PeerSurvey(parts.http, this.#patience);
-    this.#silent = new Durations(clock);
+    this.#gone = new Durations(clock);
     this.#leaderSeenAt = clock.now();
-    parts.report.wanted = () => urlsOf(wantedOf(settings));
   }
 
-  start(): void {
-    this.#run().catch((error: unknown) => {
-      if (!(error instanceof AbandonedError)) this.#parts.onFatal(error as Error);
-    });
-  }
-
-  stop(): void {
-    this.#patience.stop();
-  }
-
-  /** Runs before a graceful stop, which may be part of scaling down. */
-  async depart(): Promise<void> {
-    this.stop();
-    if (this.#settings.size !== undefined) await leaveMajorityBehind(this.#settings, this.#parts);
-  }
-
-  async #run(): Promise<void> {
+  /** Runs until the member is closed. */
+  async run(): Promise<void> {
+    const { member, patience, report, sink } = this.#parts;
     for (;;) {
-      await this.#patience.within(this.#settings.electionMs / 2);
-      await this.#round();
+      await patience.within(this.#settings.electionMs / 2);
+      const reason = (await this.#round()) ?? '';
+      report.obstacle = reason;
+      if (reason === '' || member.clock.now() - this.#loggedAt < WAIT_LOG_MS) continue;
+      this.#loggedAt = member.clock.now();
+      sink.log('warn', 'the autopilot is waiting', { reason });
     }
   }
 
-  async #round(): Promise<void> {
+  /** A peer says that this member was removed. The next round looks for proof. */
+  noteSaidRemoved(): void {
+    this.#isSaidRemoved = true;
+  }
+
+  async #round(): Promise<Obstacle> {
     const { member, sha1 } = this.#parts;
     const { cluster, protocol } = member.machine;
-    const wanted = wantedOf(this.#settings);
+    const { wanted, isSteady } = this.#intention;
     if (!protocol.usesEtcdFormat) return;
-    if (!member.hasLeader) return this.#checkMembership(wanted);
-    this.#leaderSeenAt = member.clock.now();
+    if (member.hasLeader) this.#leaderSeenAt = member.clock.now();
+    if (!member.hasLeader || this.#isSaidRemoved) return this.#checkMembership(wanted);
     const self = cluster.get(member.options.memberId);
     if (!member.isReady || self === undefined || (self.isLearner && !isMarked(sha1, self.id))) return;
-    if (self.isLearner) return wanted.has(this.#settings.name) ? this.#promote(self) : this.#leave(self);
+    // A typo in the name or in the URL does not take a member off the list.
+    const isSurplus = !isWanted(wanted, { ...self, ...this.#settings });
+    if (self.isLearner) {
+      if (!isSurplus) await this.#promote(self);
+      else if (isSteady) await this.#leave(self);
+      return;
+    }
     // A list of one is the default, and says nothing about a larger cluster or about this member's address in it.
     const isDefault = this.#settings.candidates.size === 1 && cluster.voters().length > 1;
     if (!isDefault && self.peerUrls.join() !== this.#settings.peerUrls.join()) return this.#move(self);
-    return this.#shrink(wanted, self);
+    await this.#askMissing(wanted);
+    return this.#shrink(wanted, self, isSurplus);
   }
 
-  /** A learner that was removed before it had received the member list has no peer that could tell it. */
-  async #checkMembership(wanted: MemberList): Promise<void> {
-    const { member, onRemoved } = this.#parts;
-    const { clusterId, memberId } = member.options;
-    if (member.clock.now() - this.#leaderSeenAt < LEADERLESS_ELECTIONS * this.#settings.electionMs) return;
-    const running = runningIn(await this.#survey.ask(urlsOf(wanted)), clusterId);
-    const view = await this.#survey.current(running.filter((answer) => !lists(answer, memberId)));
-    if (view === undefined || lists(view, memberId)) return;
-    this.stop();
-    onRemoved();
+  /** A learner that was removed before it had received the member list has no peer that could tell it, so every member asks. */
+  async #checkMembership(wanted: MemberList): Promise<Obstacle> {
+    const { member, history, survey, report, onRemoved } = this.#parts;
+    const { cluster, appliedIndex: index, appliedTerm: term } = member.machine;
+    const isSaidRemoved = this.#isSaidRemoved;
+    this.#isSaidRemoved = false;
+    const isLeaderless =
+      member.clock.now() - this.#leaderSeenAt >= LEADERLESS_ELECTIONS * this.#settings.electionMs;
+    if (!isSaidRemoved && !isLeaderless) return;
+    const isJoining = !cluster.knows(member.options.memberId);
+    const standing = {
+      identity: member.options,
+      history,
+      members: cluster.list(),
+      isJoining,
+      committed: { index, term },
+    };
+    const lack = await lackOfConsent(standing, {
+      survey,
+      wanted,
+      token: report.settings.token,
+      needsRemoval: true,
+    });
+    if (lack === undefined) return void onRemoved();
+    if (member.hasLeader) return;
+    if (isSaidRemoved) return `a peer says that this member was removed, but ${lack}. ${report.choice}`;
+    const silent = cluster
+      .voters()
+      .filter(({ id }) => id !== member.options.memberId && member.connectedSince(id) === undefined);
+    if (silent.length === 0) return;
+    return (
+      `there is no leader, and these voters are not connected: ${silent.map(labelOf).join(', ')}. Start them again, or scale up ` +
+      'again if they were taken away. Only if their data is lost for good, start one member once with --force-new-cluster'
+    );
   }
 
   /** A learner has caught up if it completes a linearizable read within an election timeout. */
@@ -112,20 +151,70 @@ export class Autopilot {
     const { member } = this.#parts;
     // A voter must be reachable at its own address, too.
     if (member.connectedSince(member.leader) === undefined || !(await this.#isCurrent())) return;
-    await this.#change('promote-learner', `promoted ${labelOf(self)}, because it has caught up`, (done) =>
-      member.reconfiguration.promoteSelf(done),
+    await this.#change(
+      'promote-learner',
+      self,
+      `promoted ${labelOf(self)}, because it has caught up`,
+      (done) => member.reconfiguration.promoteSelf(done),
     );
   }
 
-  #move(self: ClusterMember): Promise<void> {
+  /** Connections to the old address outlive a wrong new one, which would show only when all members have restarted. */
+  async #move(self: ClusterMember): Promise<Obstacle> {
+    const { member, survey, report } = this.#parts;
     const { peerUrls } = this.#settings;
-    const text = `changed the peer URLs of ${labelOf(self)} from ${self.peerUrls.join()} to ${peerUrls.join()}`;
-    return this.#change('update-member', text, (done) =>
-      this.#parts.member.reconfiguration.update(self.id, peerUrls, done),
+    const change = `from ${self.peerUrls.join()} to ${peerUrls.join()}`;
+    const running = runningIn(await this.#askMembers(), member.options.clusterId);
+    const peers = running.filter((answer) => answer.report?.instance !== report.instance);
+    if (peers.some((answer) => answer.report?.memberId === self.id.toString(16))) {
+      const text = `another process uses this member's ID at ${self.peerUrls.join()}`;
+      report.settings.conflicts.note('twin', text);
+      return text;
+    }
+    const isAlone = member.machine.cluster.list().length === 1;
+    const isReached = isAlone || (await survey.isReached(peers, peerUrls, report.instance));
+    if (isReached === false) {
+      return `the peer URLs are not changed ${change}, because the peers do not reach this member there: correct its flags`;
+    }
+    if (isReached === undefined) {
+      return `no peer can check the change of the peer URLs ${change}; if it is right, run "quoinctl member update ${self.id.toString(16)} --peer-urls=${peerUrls.join()}"`;
+    }
+    await this.#change('update-member', self, `changed the peer URLs of ${labelOf(self)} ${change}`, (done) =>
+      member.reconfiguration.update(self.id, peerUrls, done),
     );
+    return undefined;
   }
 
-  async #shrink(wanted: MemberList, self: ClusterMember): Promise<void> {
+  /** Members that each began alone share a list, but never connect to each other. */
+  async #askMissing(wanted: MemberList): Promise<void> {
+    const { member, history, survey, report } = this.#parts;
+    const members = member.machine.cluster.list();
+    const missing = urlsOf(wanted).filter((url) => !members.some((each) => hasUrlIn(each, [url])));
+    const now = member.clock.now();
+    if (missing.length === 0 || now - this.#missingAskedAt < MISSING_ELECTIONS * this.#settings.electionMs)
+      return;
+    this.#missingAskedAt = now;
+    for (const { cluster, report: theirs } of [...(await survey.ask(missing)).values()].filter(isRunning)) {
+      if (cluster.clusterId === member.options.clusterId && !history.differsFrom(theirs?.history?.id))
+        continue;
+      report.settings.conflicts.note(
+        'cluster',
+        `the wanted member at ${cluster.peerUrl} runs in another cluster`,
+      );
+    }
+  }
+
+  /** Asks the members at their stored URLs, and at those in the list. */
+  async #askMembers(): Promise<PeerAnswers> {
+    const { member, history, survey } = this.#parts;
+    const { candidates } = this.#settings;
+    const urls = member.machine.cluster
+      .list()
+      .flatMap(({ name, peerUrls }) => [...peerUrls, ...(candidates.get(name) ?? [])]);
+    return withoutForeign(await survey.ask(urls), history);
+  }
+
+  async #shrink(wanted: MemberList, self: ClusterMember, isSurplus: boolean): Promise<Obstacle> {
     const { member, sha1 } = this.#parts;
     const { cluster } = member.machine;
     // An operator has added the other learners and the voters without a name, and may still start them.
@@ -135,21 +224,32 @@ export class Autopilot {
       .list()
       .filter((each) => each.id !== self.id && isOurs(each) && !isWanted(wanted, each))
       .filter(({ id }) => member.connectedSince(id) === undefined);
-    const isSurplus = !wanted.has(this.#settings.name);
-    if (absent.length === 0 && !isSurplus) return this.#silent.observe([]);
-    const others = cluster.list().filter(({ id }) => id !== self.id);
-    const answers = await this.#survey.ask(others.flatMap(({ peerUrls }) => peerUrls));
+    if (absent.length === 0 && !isSurplus) return void this.#gone.observe([]);
+    const answers = await this.#askMembers();
     const { clusterId } = member.options;
-    this.#silent.observe(absent.filter((each) => answerOf(answers, clusterId, each) === undefined));
-    if (!(await this.#isCurrent()) || !this.#areAllPresent(wanted, answers)) return;
-    const gone = absent.find(({ id }) => this.#silent.msOf(id) >= GONE_ELECTIONS * this.#settings.electionMs);
-    if (gone !== undefined && this.#isUnanimous(wanted, answers)) {
-      const text = `removed member ${labelOf(gone)}, because it is silent and no member's settings list it`;
-      return this.#change('remove-member', text, (done) => member.reconfiguration.remove(gone.id, done));
+    const own = {
+      cluster: { peerUrl: '', clusterId, members: cluster.list() },
+      report: this.#parts.report.current(),
+    };
+    const seen = new Map([...answers, ...self.peerUrls.map((url) => [url, own] as const)]);
+    this.#gone.observe(
+      this.#isUnanimous(wanted, seen) ? absent.filter((each) => isSilent(seen, own, each)) : [],
+    );
+    if (!this.#intention.isSteady || !(await this.#isCurrent())) return;
+    if (!this.#areAllPresent(wanted, seen)) {
+      return 'members are no longer wanted, but none is removed until every wanted member is a running voter';
     }
-    // If all voters are running, any number of them can leave at the same time.
-    if (isSurplus && cluster.voters().every((voter) => this.#responds(answers, voter)))
+    // The size may have changed while the peers were asked.
+    if (!this.#intention.isSteady) return;
+    const gone = absent.find(({ id }) => this.#gone.msOf(id) >= GONE_ELECTIONS * this.#settings.electionMs);
+    if (gone !== undefined) {
+      const text = `removed member ${labelOf(gone)}, because it is silent and no member's settings list it`;
+      await this.#change('remove-member', gone, text, (done) => member.reconfiguration.remove(gone.id, done));
+    } else if (isSurplus && cluster.voters().every((voter) => this.#responds(seen, voter))) {
+      // If all voters are running, any number of them can leave at the same time.
       await this.#leave(self);
+    }
+    return undefined;
   }
 
   #responds(answers: PeerAnswers, voter: ClusterMember): boolean {
@@ -186,22 +286,34 @@ export class Autopilot {
     if (!this.#isLeaving)
       actions.record('leave-cluster', `${labelOf(self)} is leaving, because its settings do not list it`);
     this.#isLeaving = true;
-    await this.#outcomeOf(member.requestTimeoutMs, (done) => member.reconfiguration.remove(self.id, done));
+    await this.#attempt('leave-cluster', self, (done) => member.reconfiguration.remove(self.id, done));
   }
 
   #isCurrent(): Promise<boolean> {
-    return this.#outcomeOf(this.#settings.electionMs, (done) => this.#parts.member.readBarrier(done));
+    const { member, patience } = this.#parts;
+    return patience.succeeds(this.#settings.electionMs, (done) => member.readBarrier(done));
   }
 
-  async #change(action: string, text: string, begin: Request): Promise<void> {
-    const { member, actions } = this.#parts;
-    if (await this.#outcomeOf(2 * member.requestTimeoutMs, begin)) actions.record(action, text);
+  async #change(action: string, subject: ClusterMember, text: string, begin: Request): Promise<void> {
+    if (await this.#attempt(action, subject, begin)) this.#parts.actions.record(action, text);
   }
 
-  /** Resolves with whether the request succeeded in time. The next round tries again if it did not. */
-  async #outcomeOf(ms: number, begin: Request): Promise<boolean> {
-    const request = new Promise<boolean>((resolve) => begin((refusal) => resolve(refusal === undefined)));
-    return (await this.#patience.within(ms, request)) === true;
+  /** Resolves with whether the request succeeded in time. A later round tries again if it did not. */
+  async #attempt(action: string, { id }: ClusterMember, begin: Request): Promise<boolean> {
+    const { member, patience } = this.#parts;
+    const { electionMs } = this.#settings;
+    const key = `${action} ${id}`;
+    const brake =
+      this.#brakes.get(key) ??
+      new Brake(
+        member.clock,
+        electionMs / 2,
+        Math.min(CHANGE_PAUSE_ELECTIONS_MAX * electionMs, RECOVERY_PAUSE_MS_MAX),
+      );
+    this.#brakes.set(key, brake);
+    if (!brake.isDue) return false;
+    brake.note();
+    return patience.succeeds(2 * member.requestTimeoutMs, begin);
   }
 }
 

@@ -12,30 +12,26 @@ import type { Random } from '../../platform/index.js';
 import { type ConfChangeStep, EntryKind, type ProposedEntry } from '../../raft/index.js';
 import type { AutomaticActions } from '../../server/index.js';
 import { MemberChange } from '../../wire/index.js';
+import type { Room } from '../room.js';
 import { BootstrapError } from '../start/bootstrap-error.js';
-import {
-  type FirstStart,
-  type FirstStartPorts,
-  foundingOf,
-  joiningOf,
-  unlistedName,
-  type Waiting,
-} from '../start/first-start.js';
-import {
-  hasHistory,
-  type Identity,
-  judgeId,
-  quorumOf,
-  unconfirmed,
-  type Verdict,
-  votersOf,
-  waitingForFounders,
-} from '../start/never-ran.js';
+import { type FirstStart, joiningOf, unlistedName } from '../start/first-start.js';
+import { hasHistory, type Identity, judgeId, quorumOf, type Verdict, votersOf } from '../start/never-ran.js';
 import { answerAt, answerOf, isRunning, type PeerAnswers, type RunningAnswer } from '../start/peer-survey.js';
+import { chooseCluster } from './choose-cluster.js';
 import { Durations } from './durations.js';
-import { GONE_ELECTIONS, LEARNER_ATTEMPTS_MAX, LEARNER_TURN_MS, PROPOSAL_RETRY_MS } from './limits.js';
+import { isSilent, mayBeHeard } from './evidence.js';
+import { Founding, type FoundingParts } from './founding.js';
+import type { Intention } from './intention.js';
+import {
+  CHANGE_PAUSE_ELECTIONS_MAX,
+  EVIDENCE_MS,
+  GONE_ELECTIONS,
+  LEARNER_ATTEMPTS_MAX,
+  LEARNER_TURN_MS,
+  PROPOSAL_RETRY_MS,
+} from './limits.js';
 import { isMarked, newMemberId } from './member-id.js';
-import { type AutopilotSettings, hasUrlIn, labelOf, type MemberList, urlsOf, wantedOf } from './settings.js';
+import { type AutopilotSettings, hasUrlIn, labelOf, type MemberList, urlsOf } from './settings.js';
 
 export interface ProposalTarget extends Identity {
   readonly url: string;
@@ -48,13 +44,11 @@ export type SendProposal = (
   entry: ProposedEntry,
 ) => Promise<string | undefined>;
 
-export interface EnrolmentParts extends FirstStartPorts {
-  readonly waiting: Waiting;
+export interface EnrolmentParts extends FoundingParts {
   readonly random: Random;
   readonly actions: AutomaticActions;
   readonly sendProposal: SendProposal;
-  /** Replaces the token of the settings. It is called only while no cluster is running, and its result may change. */
-  readonly findToken?: (() => Promise<string>) | undefined;
+  readonly room?: Room | undefined;
 }
 
 /** Either the member can start, or it waits for this reason. */
@@ -70,10 +64,12 @@ interface Situation {
 }
 
 const NO_MAJORITY =
-  'the cluster has no working majority; if a majority is lost for good, restore a snapshot or use --force-new-cluster';
+  'the cluster has no working majority; start the members that have data, or if a majority is lost for good, start one that has it once with --force-new-cluster, or restore a snapshot';
 
 export class Enrolment {
+  readonly #intention: Intention;
   readonly #settings: AutopilotSettings;
+  readonly #founding: Founding;
   readonly #parts: EnrolmentParts;
   readonly #silent: Durations;
   readonly #learning: Durations;
@@ -83,13 +79,13 @@ export class Enrolment {
   #proposed = { what: '', at: 0, attempts: 0 };
   /** The member that last had this member's peer URL. */
   #former: ClusterMember | undefined;
-  /** The token of the cluster that this member would create, once it is known. */
-  #token: string | undefined;
+  #reached: { readonly at: number; readonly isReached: boolean | undefined } | undefined;
 
-  constructor(settings: AutopilotSettings, parts: EnrolmentParts) {
-    this.#settings = settings;
+  constructor(intention: Intention, parts: EnrolmentParts) {
+    this.#intention = intention;
+    this.#settings = intention.settings;
+    this.#founding = new Founding(intention.settings, parts);
     this.#parts = parts;
-    if (parts.findToken === undefined) this.#token = settings.token;
     this.#silent = new Durations(parts.clock);
     this.#learning = new Durations(parts.clock);
   }
@@ -104,60 +100,38 @@ export class Enrolment {
   }
 
   async #round(emptyLog: Identity | undefined): Promise<Outcome> {
-    const { name, peerUrls, mayFound } = this.#settings;
-    const token = this.#token;
+    const { name, peerUrls } = this.#settings;
     const { survey, report } = this.#parts.waiting;
-    const wanted = wantedOf(this.#settings);
+    const { wanted } = this.#intention;
     if (!this.#settings.candidates.has(name)) throw unlistedName(name);
     if (!wanted.has(name)) {
       report.founds = undefined;
       return `${name} is not among the wanted members ${[...wanted.keys()].join(', ')}`;
     }
-    const founding = foundingOf(
-      { name, initialCluster: wanted, initialClusterToken: token ?? '' },
-      this.#parts.sha1,
-    );
-    report.founds = mayFound && token !== undefined ? founding.metadata.clusterId : undefined;
-    const answers = await survey.explore(urlsOf(wanted));
-    const own = answerAt(answers, peerUrls);
+    const founding = this.#founding.offer(wanted);
+    const all = await survey.explore(urlsOf(wanted));
+    const own = answerAt(all, peerUrls);
     if ((own?.report ?? own?.cluster) !== undefined && own?.report?.instance !== report.instance) {
-      return `another process responds at this member's peer URL ${peerUrls.join()}`;
+      return this.#twin(`another process responds at this member's peer URL ${peerUrls.join()}`);
     }
-    const running = [...answers.values()].filter(isRunning).filter(hasHistory);
-    if (running.length === 0) {
-      if (mayFound) this.#token = (await this.#parts.findToken?.()) ?? token;
-      return this.#token === token
-        ? this.#found(founding, answers)
-        : 'the founders must agree on the state to restore';
-    }
-    const clusterIds = new Set(running.map(({ cluster }) => cluster.clusterId.toString(16)));
-    if (clusterIds.size > 1) return `the peers belong to different clusters: ${[...clusterIds].join(', ')}`;
-    if (emptyLog !== undefined) return this.#take(emptyLog.memberId, running[0]!, answers);
+    if (![...all.values()].filter(isRunning).some(hasHistory)) return this.#founding.attempt(founding, all);
     // The others may have elected a leader in the moment since this process confirmed that the cluster is new.
     const isCofounder = ({ cluster, report: theirs }: RunningAnswer): boolean =>
       cluster.clusterId === founding.metadata.clusterId &&
       theirs?.foundedWith?.includes(report.instance) === true;
-    if (running.some(isCofounder)) return founding;
+    if (emptyLog === undefined && [...all.values()].filter(isRunning).some(isCofounder)) return founding;
+    const answers = chooseCluster(all, wanted, report.settings);
+    if (typeof answers === 'string') return answers;
+    const running = [...answers.values()].filter(isRunning).filter(hasHistory);
+    if (running.length === 0) return NO_MAJORITY;
+    if (emptyLog !== undefined) return this.#take(emptyLog.memberId, running[0]!, answers);
     const view = await survey.current(running);
     return view === undefined ? this.#withoutLeader(running, answers) : this.#enter(wanted, answers, view);
   }
 
-  /** A majority is not enough here. The silent member may be the only one that still has its data. */
-  #found(founding: FirstStart, answers: PeerAnswers): Outcome {
-    if (!this.#settings.mayFound) {
-      return 'no member of the cluster is running, and this member creates no new cluster, because it has set data aside or --initial-cluster-state is "existing"';
-    }
-    const { metadata, founders } = founding;
-    const missing = unconfirmed(founders, answers, metadata, this.#parts.waiting.report.instance);
-    if (missing.length > 0) {
-      return waitingForFounders(this.#parts.waiting.survey, answers, metadata, founders.length, missing);
-    }
-    const reports = [...answers.values()].flatMap(({ report }) => report ?? []);
-    if (reports.some(({ heardFrom }) => heardFrom?.includes(metadata.memberId.toString(16)))) {
-      return 'this member has run before, and the others have no leader yet';
-    }
-    this.#parts.waiting.report.foundedWith = reports.map(({ instance }) => instance);
-    return founding;
+  #twin(text: string): string {
+    this.#parts.waiting.report.settings.conflicts.note('twin', text);
+    return text;
   }
 
   /**
@@ -192,7 +166,12 @@ export class Enrolment {
     const namesake = members.find((member) => member.name === name && member !== seat);
     if (namesake !== undefined) {
       if (!this.#isGone(namesake)) {
-        return `another member is named ${name}, and is replaced only if it stays silent at ${namesake.peerUrls.join()}`;
+        const text = `another member is named ${name}, and is replaced only if it stays silent at ${namesake.peerUrls.join()}`;
+        if (isSilent(answers, view, namesake)) return text;
+        // The peer that reaches this process learns of the conflict.
+        this.#twin(text);
+        await this.#isReached(situation);
+        return text;
       }
       return this.#remove(
         situation,
@@ -206,13 +185,15 @@ export class Enrolment {
     }
     const verdict = await this.#judge(seat, view, answers);
     if (verdict === 'never-ran') return this.#take(seat.id, view, answers);
-    return verdict === 'ran'
-      ? this.#remove(situation, seat, 'it has started without data')
-      : verdict.waitsFor;
+    if (verdict !== 'ran') return verdict.waitsFor;
+    if (mayBeHeard(answers, view, seat))
+      return `the cluster is still in touch with member ${labelOf(seat)}, which has this member's peer URL`;
+    return this.#remove(situation, seat, 'it has started without data');
   }
 
-  #observe(answers: PeerAnswers, { cluster: { clusterId, members } }: RunningAnswer): void {
-    this.#silent.observe(members.filter((member) => answerOf(answers, clusterId, member) === undefined));
+  #observe(answers: PeerAnswers, view: RunningAnswer): void {
+    const { members } = view.cluster;
+    this.#silent.observe(members.filter((member) => isSilent(answers, view, member)));
     this.#learning.observe(members.filter(({ isLearner }) => isLearner));
     for (const [removed, text] of this.#removals) {
       if (members.some(({ id }) => id === removed)) continue;
@@ -225,20 +206,48 @@ export class Enrolment {
     return this.#silent.msOf(id) >= GONE_ELECTIONS * this.#settings.electionMs;
   }
 
-  /** Returns why this member may change nothing, if so. */
-  #obstacle({ answers, view, live }: Situation): string | undefined {
+  async #isReached({ answers }: Situation): Promise<boolean | undefined> {
+    const { clock, waiting } = this.#parts;
+    if (
+      this.#reached === undefined ||
+      clock.now() - this.#reached.at >= (this.#reached.isReached === false ? PROPOSAL_RETRY_MS : EVIDENCE_MS)
+    ) {
+      const peers = [...answers.values()].filter(isRunning);
+      const isReached = await waiting.survey.isReached(
+        peers,
+        this.#settings.peerUrls,
+        waiting.report.instance,
+      );
+      this.#reached = { at: clock.now(), isReached };
+    }
+    return this.#reached.isReached;
+  }
+
+  /** Resolves with why this member may change nothing, if so. */
+  async #obstacle(situation: Situation): Promise<string | undefined> {
+    const { view, live } = situation;
     if (live.length < quorumOf(votersOf(view).length)) return NO_MAJORITY;
+    if (!this.#isAdmitted(situation)) {
+      return 'authentication is on and peers need no certificate, so the settings of a running member must list this member';
+    }
+    // Where no peer can check the address, this member still cannot be promoted before the leader has reached it.
+    if ((await this.#isReached(situation)) === false) {
+      return `the cluster does not reach this member at ${this.#settings.peerUrls.join()}`;
+    }
+    return this.#parts.room?.prepareFor({ ...view.report, history: view.report?.history?.id });
+  }
+
+  #isAdmitted({ answers, live }: Situation): boolean {
     const limits = live.flatMap((voter) => {
       const admits = answerAt(answers, voter.peerUrls)?.report?.admits;
       return admits === undefined ? [] : [admits];
     });
     const isAdmitted = limits.some((urls) => this.#settings.peerUrls.every((url) => urls.includes(url)));
-    if (limits.length === 0 || isAdmitted || this.#former !== undefined) return undefined;
-    return 'authentication is on and peers need no certificate, so the settings of a running member must list this member';
+    return limits.length === 0 || isAdmitted || this.#former !== undefined;
   }
 
   async #remove(situation: Situation, member: ClusterMember, reason: string): Promise<string> {
-    const obstacle = this.#obstacle(situation);
+    const obstacle = await this.#obstacle(situation);
     if (obstacle !== undefined) return obstacle;
     this.#removals.set(member.id, `removed member ${labelOf(member)}, because ${reason}`);
     return this.#propose(situation, `removing member ${labelOf(member)}`, () => ({
@@ -258,7 +267,7 @@ export class Enrolment {
       this.#proposed.attempts = 0;
       return `learner ${labelOf(ahead)} joins first`;
     }
-    const obstacle = this.#obstacle(situation);
+    const obstacle = await this.#obstacle(situation);
     if (obstacle !== undefined) return obstacle;
     const staysLearner = this.#former?.isLearner === true && !isMarked(sha1, this.#former.id);
     const isRefused = learners.length > 0 && this.#proposed.attempts >= LEARNER_ATTEMPTS_MAX;
@@ -278,7 +287,11 @@ export class Enrolment {
   async #propose({ view, live }: Situation, what: string, stepOf: () => ConfChangeStep): Promise<string> {
     const { clock, sha1, random, sendProposal, waiting } = this.#parts;
     const last = this.#proposed;
-    if (what === last.what && clock.now() - last.at < PROPOSAL_RETRY_MS) return what;
+    const pauseMs = Math.min(
+      PROPOSAL_RETRY_MS * 1.5 ** (last.attempts - 1),
+      CHANGE_PAUSE_ELECTIONS_MAX * this.#settings.electionMs,
+    );
+    if (what === last.what && clock.now() - last.at < pauseMs) return what;
     const attempts = what === last.what ? last.attempts + 1 : 1;
     this.#proposed = { what, at: clock.now(), attempts };
     const step = stepOf();
@@ -301,7 +314,7 @@ export class Enrolment {
     return `${what} failed at ${target.url}: ${problem}; a cluster of release 0.1 needs --peer-protocol=etcd first`;
   }
 
-  async #take(memberId: bigint, { cluster }: RunningAnswer, answers: PeerAnswers): Promise<Outcome> {
+  async #take(memberId: bigint, { cluster, report }: RunningAnswer, answers: PeerAnswers): Promise<Outcome> {
     const asked = cluster.members.filter(
       (member) => answerOf(answers, cluster.clusterId, member) !== undefined,
     );
@@ -318,6 +331,7 @@ export class Enrolment {
         `added ${this.#settings.name} (${memberId.toString(16)}) as ${role}`,
       );
     }
+    if (typeof outcome === 'object') return { ...outcome, history: report?.history };
     return outcome ?? 'the peers do not report their versions';
   }
 }

@@ -9,17 +9,26 @@ export const LEARNER_TURN_MS = 15 * 60_000;
 /** A member without a leader for this many election timeouts asks whether it is still a member. */
 export const LEADERLESS_ELECTIONS = 3;
 
-/** A proposal from outside has no response, so it is repeated if it shows no effect in this time. */
+/** A proposal from outside has no response, so it is repeated if it shows no effect in this time, which grows by half each time. */
 export const PROPOSAL_RETRY_MS = 500;
 
 /** After this many proposals without effect, the cluster evidently allows no further learner. */
 export const LEARNER_ATTEMPTS_MAX = 5;
 
-/** A stopping member waits this long, so that members that were stopped together learn of each other. */
-export const STOP_NOTICE_MS = 1000;
+/** A size or a list changes the membership once it has held for this many election timeouts, which a half-made change does not. */
+export const HOLD_ELECTIONS = 10;
 
-/** How long a stopping member tries to leave a majority behind. Kubernetes kills a pod after 30 s by default. */
-export const DEPARTURE_MS_MAX = 20_000;
+/** The pause before a membership change that has had no effect doubles up to this many election timeouts. */
+export const CHANGE_PAUSE_ELECTIONS_MAX = 16;
+
+/** While a wanted member is missing, its address is asked after this many election timeouts whether another cluster runs there. */
+export const MISSING_ELECTIONS = 5;
+
+/** The result of asking the archive, or of asking peers to reach this process, counts for this long. */
+export const EVIDENCE_MS = 3000;
+
+/** NOSPACE that comes back is lifted after a pause that doubles up to this. */
+export const DISARM_PAUSE_MS_MAX = 5 * 60_000;
 
 /** The interval of the checks for free space, each of which reads a few counters of the backend. */
 export const SPACE_CHECK_MS = 2000;

@@ -13,14 +13,10 @@ export interface AutopilotSettings {
   /** How many of the candidates are wanted, which may change at any time. Without it, all of them are. */
   readonly size?: (() => number) | undefined;
   readonly token: string;
-  /** False if the cluster must exist already. */
+  /** False if the settings say that the cluster exists already. */
   readonly mayFound: boolean;
   readonly maxLearners: number;
   readonly electionMs: number;
-}
-
-export function wantedOf({ candidates, size }: AutopilotSettings): MemberList {
-  return size === undefined ? candidates : new Map([...candidates].slice(0, size()));
 }
 
 export function urlsOf(list: MemberList): string[] {

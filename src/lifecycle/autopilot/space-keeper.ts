@@ -1,57 +1,60 @@
 /** Shrinks the database file when it is mostly free, and lifts NOSPACE when there is room again. It never compacts. */
 import type { Backend } from '../../mvcc/index.js';
-import { bytesText, type HttpClient, type LogSink, type Random } from '../../platform/index.js';
+import { bytesText, type LogSink, type Random } from '../../platform/index.js';
 import type { AutomaticActions, Member } from '../../server/index.js';
 import { AlarmAction, AlarmRequest, AlarmType, RequestKind } from '../../wire/index.js';
+import { Brake } from '../brake.js';
+import { LOG_ROOM_BYTES } from '../limits.js';
 import type { OwnReport } from '../start/member-report.js';
-import { AbandonedError, Patience } from '../start/patience.js';
-import { PeerSurvey } from '../start/peer-survey.js';
-import { DEFRAGMENT_REST_MS, FREE_BYTES_MIN, FREE_SHARE_MIN, ROOM_SHARE, SPACE_CHECK_MS } from './limits.js';
+import type { Patience } from '../start/patience.js';
+import type { PeerSurvey } from '../start/peer-survey.js';
+import {
+  DEFRAGMENT_REST_MS,
+  DISARM_PAUSE_MS_MAX,
+  FREE_BYTES_MIN,
+  FREE_SHARE_MIN,
+  ROOM_SHARE,
+  SPACE_CHECK_MS,
+} from './limits.js';
 
 export interface SpaceKeeperParts {
   readonly member: Member;
   readonly backend: Pick<Backend, 'size'> & { defragment(): Promise<boolean> };
-  readonly http: HttpClient;
+  readonly survey: PeerSurvey;
+  readonly patience: Patience;
   readonly report: OwnReport;
   readonly actions: AutomaticActions;
   readonly random: Random;
   readonly sink: LogSink;
-  onFatal(error: Error): void;
+  freeBytes(): Promise<number>;
 }
 
 export class SpaceKeeper {
   readonly #parts: SpaceKeeperParts;
   readonly #patience: Patience;
   readonly #survey: PeerSurvey;
+  readonly #disarming: Brake;
   #restsUntil = Number.NEGATIVE_INFINITY;
 
   constructor(parts: SpaceKeeperParts) {
     this.#parts = parts;
-    this.#patience = new Patience(parts.member.clock, parts.sink);
-    this.#survey = new PeerSurvey(parts.http, this.#patience);
+    this.#patience = parts.patience;
+    this.#survey = parts.survey;
+    this.#disarming = new Brake(parts.member.clock, SPACE_CHECK_MS, DISARM_PAUSE_MS_MAX);
   }
 
-  start(): void {
-    this.#repeat(() => this.#liftAlarms());
-    this.#repeat(() => this.#shrink());
+  /** Runs until the member is closed. */
+  async run(): Promise<void> {
+    await Promise.all([this.#repeat(() => this.#liftAlarms()), this.#repeat(() => this.#shrink())]);
   }
 
-  stop(): void {
-    this.#patience.stop();
-  }
-
-  #repeat(check: () => Promise<void>): void {
-    const { member, random, onFatal } = this.#parts;
-    const run = async (): Promise<void> => {
-      for (;;) {
-        // Random intervals keep the members from claiming their turn at the same moment again and again.
-        await this.#patience.within(SPACE_CHECK_MS * (0.5 + random.float()));
-        if (member.isReady && member.hasLeader) await check();
-      }
-    };
-    run().catch((error: unknown) => {
-      if (!(error instanceof AbandonedError)) onFatal(error as Error);
-    });
+  async #repeat(check: () => Promise<void>): Promise<void> {
+    const { member, random } = this.#parts;
+    for (;;) {
+      // Random intervals keep the members from claiming their turn at the same moment again and again.
+      await this.#patience.within(SPACE_CHECK_MS * (0.5 + random.float()));
+      if (member.isReady && member.hasLeader) await check();
+    }
   }
 
   /** Only a member knows its own quota and size. An alarm of a removed member would otherwise stay for ever. */
@@ -64,7 +67,7 @@ export class SpaceKeeper {
         ({ memberId }) =>
           memberId === member.options.memberId || (member.isLeader && cluster.isRemoved(memberId)),
       );
-    if (alarm === undefined) return;
+    if (alarm === undefined || !this.#disarming.isDue) return;
     const quotaBytes = member.guard.quota.bytes;
     const { inUseBytes } = backend.size();
     if (quotaBytes >= 0 && inUseBytes >= quotaBytes * ROOM_SHARE) return;
@@ -74,6 +77,7 @@ export class SpaceKeeper {
       member.propose(RequestKind.ALARM, body, 0, body.length, waiter);
     });
     if ((await this.#patience.within(member.requestTimeoutMs, request)) !== true) return;
+    this.#disarming.note();
     const quota = quotaBytes < 0 ? 'there is no quota' : `the quota is ${bytesText(quotaBytes)}`;
     actions.record(
       'disarm-nospace',
@@ -89,6 +93,12 @@ export class SpaceKeeper {
     if (store.finishedCompactRevision < store.compactedRevision) return;
     const { allocatedBytes, inUseBytes } = backend.size();
     if (allocatedBytes - inUseBytes <= Math.max(FREE_BYTES_MIN, allocatedBytes * FREE_SHARE_MIN)) return;
+    if ((await this.#parts.freeBytes()) < inUseBytes + Math.min(inUseBytes, LOG_ROOM_BYTES)) {
+      this.#restsUntil = member.clock.now() + DEFRAGMENT_REST_MS;
+      return this.#parts.sink.log('warn', 'failed to defragment', {
+        error: 'the volume has no room for a second copy of the data',
+      });
+    }
     report.claimsDefragmentation = true;
     try {
       const others = cluster.list().filter(({ id }) => id !== member.options.memberId);

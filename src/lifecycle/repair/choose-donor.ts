@@ -1,6 +1,7 @@
 /** Decides which peers may supply the data for a repair. */
 import { NOBODY } from '../../raft/index.js';
 import type { PeerStatus, ServingStatus } from '../../server/index.js';
+import { compareWithOutline, type LogPoint } from '../../server/index.js';
 
 /** The responses of one round, by peer URL. */
 export type Statuses = ReadonlyMap<string, PeerStatus>;
@@ -19,15 +20,37 @@ export type Choice =
 /** With up to four voters, a majority without the damaged member consists of all the others. */
 const VOTERS_ALL_IN_QUORUM = 4;
 
-export function chooseDonors(self: bigint, hasLostLog: boolean, statuses: Statuses): Choice {
-  const serving = [...statuses].flatMap(([url, status]) =>
+/** `committed` is the last entry that the member's files show to be committed. */
+export function chooseDonors(
+  self: bigint,
+  hasLostLog: boolean,
+  statuses: Statuses,
+  committed?: LogPoint,
+): Choice {
+  const running = [...statuses].flatMap(([url, status]) =>
     status.kind === 'serving' ? [{ url, status }] : [],
   );
-  if (serving.some(({ status }) => status.removed.includes(self))) {
+  const listing = running.filter(({ status }) => !status.removed.includes(self));
+  // One peer's word does not count against a leader that still has this member.
+  if (listing.length < running.length && listing.every(({ status }) => status.leader === NOBODY)) {
     return { kind: 'impossible', reason: 'the member has been removed from the cluster' };
+  }
+  const serving = listing.filter(
+    ({ status: { outline } }) =>
+      !(outline && committed) || compareWithOutline(outline, committed) !== 'contradicts',
+  );
+  if (serving.length < listing.length && serving.length === 0) {
+    return {
+      kind: 'wait',
+      reason: `its peers lack the entry ${committed!.index}, which this member has committed`,
+      hasLeader: false,
+    };
   }
   if (serving.length === 0) {
     const all = [...statuses.values()];
+    if (all.some(({ kind }) => kind === 'foreign')) {
+      return { kind: 'wait', reason: 'the peers that respond have another history', hasLeader: false };
+    }
     if (all.length > 0 && all.every(({ kind }) => kind === 'unable')) {
       return { kind: 'impossible', reason: 'its peers are etcd or an older release, and cannot repair it' };
     }
@@ -64,7 +87,7 @@ function chooseLeader(self: bigint, serving: readonly Donor[], statuses: Statuse
   if (others.some((id) => statusOf(id) === 'unable')) {
     return { kind: 'impossible', reason: 'a voter is etcd or an older release, and cannot report its term' };
   }
-  const silent = others.find((id) => statusOf(id) === 'silent');
+  const silent = others.find((id) => ['silent', 'foreign'].includes(statusOf(id)));
   if (silent === undefined) return { kind: 'ask', donors: [leader] };
   const reason = `member ${silent.toString(16)} does not respond, and may hold a vote of this member; start it or remove it`;
   return { kind: 'wait', reason, hasLeader: true };

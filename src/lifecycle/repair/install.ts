@@ -4,7 +4,7 @@ import type { ReplaceableBackend } from '../../mvcc/index.js';
 import type { Disk } from '../../platform/index.js';
 import { type HardState, NOBODY } from '../../raft/index.js';
 import { holdsState, type Identity, Persisted } from '../../state-machine/index.js';
-import { setLogAside, Wal, type WalCreateOptions } from '../../storage/index.js';
+import { Wal, type WalCreateOptions } from '../../storage/index.js';
 import type { ReceivedState } from './repair-intake.js';
 
 export interface LogPlace {
@@ -38,13 +38,12 @@ export async function keepIdentity(backend: ReplaceableBackend, identity: Identi
   await backend.commit((tx) => persisted.write(tx, 0, 0));
 }
 
-/** The member takes the leader's term. It counts as having voted for that leader, so it cannot vote twice in the term. */
+/** The old log must have been moved away. The member takes the leader's term. It counts as having voted for that leader, so it cannot vote twice in the term. */
 export async function installWithNewLog(
   { snapshot, staged, from, term }: ReceivedState,
   { clusterId, memberId }: Identity,
   { disk, walDir, options }: LogPlace,
 ): Promise<void> {
-  await setLogAside(disk, walDir);
   const hardState = covering({ term, vote: from, commit: 0 }, snapshot);
   const metadata = { clusterId, memberId, protocol: 'etcd' } as const;
   const wal = await Wal.create(disk, walDir, metadata, { ...options, marker: snapshot, hardState });

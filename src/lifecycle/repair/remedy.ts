@@ -1,4 +1,5 @@
 import type { DamageError } from '../../stdx/index.js';
+import { salvageText } from '../ways-out.js';
 import type { Survey } from './survey.js';
 
 /** The member cannot repair itself. */
@@ -23,13 +24,13 @@ export class RepairImpossibleError extends Error {
   remedy(folderFlags: string): string {
     const { identity, isDatabaseUsable } = this.#survey;
     const member = identity === undefined ? 'this member' : `member ${identity.memberId.toString(16)}`;
-    const replace = `remove ${member} from the cluster, and add it again with an empty data directory`;
+    const replace = `remove ${member} from the cluster, and add it again with an empty data directory, which "quoinutl copies set-aside ${folderFlags}" makes`;
     if (this.#hasMetPeers) return replace;
     const restore = 'restore the newest snapshot or backup';
     const alone =
       this.hasLostLog && isDatabaseUsable
         ? `${restore}, or accept the loss of the log from the damage on, which may include acknowledged writes: quoinutl truncate-log ${folderFlags}`
-        : restore;
+        : `${restore}, or ${salvageText(folderFlags)}`;
     return this.mayHavePeers ? `in a cluster, ${replace}; for a single member, ${alone}` : alone;
   }
 }

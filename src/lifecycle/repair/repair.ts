@@ -5,17 +5,20 @@
  */
 import type { ReplaceableBackend } from '../../mvcc/index.js';
 import type { Clock, LogSink, Random } from '../../platform/index.js';
-import type { OpenSpool, RepairNetwork, RepairSnapshotMessage } from '../../server/index.js';
+import type { OpenSpool, PeerStatus, RepairNetwork, RepairSnapshotMessage } from '../../server/index.js';
 import { DivergedError, Pauses } from '../../server/index.js';
-import type { Identity } from '../../state-machine/index.js';
-import { DamageError, toHex } from '../../stdx/index.js';
-import type { DataDir, WalOptions } from '../../storage/index.js';
+import { type Identity, readStatePoint } from '../../state-machine/index.js';
+import { assert, DamageError, toHex } from '../../stdx/index.js';
+import { type DataDir, Wal, type WalOptions } from '../../storage/index.js';
+import { Brake } from '../brake.js';
+import type { CopyNote, CopyStore } from '../copies.js';
 import {
+  RECOVERY_PAUSE_MS_MAX,
   REPAIR_CALLERS_ROUNDS,
   REPAIR_DONOR_ROUNDS,
-  REPAIR_NOTE_MS,
   REPAIR_SILENCE_ELECTIONS,
 } from '../limits.js';
+import type { Room } from '../room.js';
 import { type Choice, chooseDonors, type Donor, type Statuses } from './choose-donor.js';
 import { clearDamageMark } from './damage-mark.js';
 import { installBesideLog, installWithNewLog, keepIdentity } from './install.js';
@@ -40,8 +43,13 @@ export interface RepairPorts extends SurveyPorts {
   readonly random: Random;
   readonly sink: LogSink;
   readonly openSpool: OpenSpool;
-  /** Moves the closed database away, so that the next one that is opened is empty. */
-  setBackendAside(): Promise<void>;
+  readonly copies: CopyStore;
+  readonly room: Pick<Room, 'prepareFor'>;
+  /** Describes the files that the repair replaces. */
+  noteOf(survey: Survey): CopyNote;
+  /** Called with the reason whenever the repair cannot go on. */
+  onWait(reason: string): void;
+  onTwin(text: string): void;
   openNetwork(self: Identity): RepairNetwork;
 }
 
@@ -52,17 +60,24 @@ export class Repair {
   readonly #pauses: Pauses;
   readonly #ticket: string;
   readonly #urls = new Set<string>();
+  /** This member's own URLs, as its peers know them. */
+  readonly #registeredUrls = new Set<string>();
   /** The leaders that were found fit to replace the log, by term. */
   readonly #leaders = new Map<number, bigint>();
   #backend: ReplaceableBackend | undefined;
   #intake: RepairIntake | undefined;
-  #notedAt = Number.NEGATIVE_INFINITY;
+  /** Each transfer costs a peer a copy of its database. */
+  readonly #transfers: Brake;
+  #copy: string | undefined;
+  /** Set while another process runs under this member's ID. It would get the snapshot. */
+  #twin: string | undefined;
 
   constructor(damage: DamageError, options: RepairOptions, ports: RepairPorts) {
     this.#damage = damage;
     this.#options = options;
     this.#ports = ports;
     this.#pauses = new Pauses(ports.clock);
+    this.#transfers = new Brake(ports.clock, options.electionMs, RECOVERY_PAUSE_MS_MAX);
     this.#ticket = toHex(ports.random.bytes(8));
   }
 
@@ -75,7 +90,7 @@ export class Repair {
     const survey = await surveyDamage(this.#damage, walDir, this.#ports);
     // Replaying the log would only repeat a divergence.
     const isLogEnough = survey.log?.marker.index === 0 && !(this.#damage instanceof DivergedError);
-    const outcome = isLogEnough ? await this.#fromLog() : await this.#fromPeers(survey);
+    const outcome = isLogEnough ? await this.#fromLog(survey) : await this.#fromPeers(survey);
     if (outcome !== undefined) await clearDamageMark(this.#ports.disk, memberDir);
     return outcome;
   }
@@ -85,8 +100,24 @@ export class Repair {
     this.#pauses.stop();
   }
 
-  async #fromLog(): Promise<string> {
-    await this.#ports.setBackendAside();
+  /** Returns the copy that takes the replaced files. */
+  async #copyFor(survey: Survey): Promise<string> {
+    this.#copy ??= await this.#ports.copies.create(this.#ports.noteOf(survey));
+    return this.#copy;
+  }
+
+  /** A repair that was interrupted has left an empty database, which is not worth keeping. */
+  async #moveDatabase(survey: Survey): Promise<void> {
+    const { copies } = this.#ports;
+    const name = await this.#copyFor(survey);
+    await copies.moveDatabase(name);
+    if (!survey.isDatabaseEmpty) return;
+    this.#copy = undefined;
+    await copies.remove(name);
+  }
+
+  async #fromLog(survey: Survey): Promise<string> {
+    await this.#moveDatabase(survey);
     return "the database is rebuilt from this member's log";
   }
 
@@ -130,14 +161,20 @@ export class Repair {
     const began = clock.now();
     for (let round = 0; !this.#pauses.isStopped && this.#intake?.received === undefined; round++) {
       this.#intake?.abortIfSilentFor(REPAIR_SILENCE_ELECTIONS * electionMs);
-      if (this.#intake?.isBusy !== true) {
+      if (this.#intake?.isBusy !== true && this.#transfers.isDue) {
         const statuses = await this.#askAll(network, identity.memberId);
         if (statuses.size === 0 && round >= REPAIR_CALLERS_ROUNDS)
           throw new RepairImpossibleError(this.#damage, survey);
-        const choice: Choice = chooseDonors(identity.memberId, survey.log === undefined, statuses);
+        const choice: Choice = chooseDonors(
+          identity.memberId,
+          survey.log === undefined,
+          statuses,
+          survey.committed,
+        );
         const isOverdue = choice.kind === 'wait' && choice.hasLeader && clock.now() - began > patienceMs;
-        if (choice.kind === 'ask') await this.#ask(network, choice.donors, round, identity, survey);
-        else if (choice.kind === 'wait' && !isOverdue) this.#noteWaiting(choice.reason);
+        if (this.#twin !== undefined) this.#ports.onWait(this.#twin);
+        else if (choice.kind === 'ask') await this.#ask(network, choice.donors, round, identity, survey);
+        else if (choice.kind === 'wait' && !isOverdue) this.#ports.onWait(choice.reason);
         else throw new RepairImpossibleError(this.#damage, survey, choice.reason);
       }
       if (this.#intake?.received === undefined) await this.#pauses.wait(electionMs / 2);
@@ -146,14 +183,19 @@ export class Repair {
   }
 
   async #askAll(network: RepairNetwork, self: bigint): Promise<Statuses> {
-    const urls = [...new Set([...this.#urls, ...network.callers])];
+    const urls = [...new Set([...this.#urls, ...this.#registeredUrls, ...network.callers])];
     const statuses = await Promise.all(urls.map(async (url) => [url, await network.status(url)] as const));
     for (const [, status] of statuses) {
       if (status.kind !== 'serving') continue;
       for (const { id, peerUrls } of status.members)
-        for (const url of id === self ? [] : peerUrls) this.#urls.add(url);
+        for (const url of peerUrls) (id === self ? this.#registeredUrls : this.#urls).add(url);
     }
-    return new Map(statuses.filter(([, status]) => !('id' in status && status.id === self)));
+    const twin = statuses.find(([, status]) => status.kind === 'serving' && status.id === self);
+    this.#twin = twin && `another process uses this member's ID at ${twin[0]}`;
+    if (this.#twin !== undefined) this.#ports.onTwin(this.#twin);
+    const isOther = (url: string, status: PeerStatus): boolean =>
+      'id' in status ? status.id !== self : this.#urls.has(url) || !this.#registeredUrls.has(url);
+    return new Map(statuses.filter(([url, status]) => isOther(url, status)));
   }
 
   /** A donor may take a while to begin, so the same one is asked for several rounds unless it refuses. */
@@ -169,6 +211,8 @@ export class Repair {
     const refusals: string[] = [];
     for (let i = 0; i < donors.length && !this.#pauses.isStopped; i++) {
       const { url, status } = donors[(first + i) % donors.length]!;
+      const lack = await this.#ports.room.prepareFor(status);
+      if (lack !== undefined) return this.#ports.onWait(lack);
       const leaderTerm = survey.log === undefined ? status.term : undefined;
       if (leaderTerm !== undefined) this.#leaders.set(leaderTerm, status.id);
       const request = {
@@ -181,40 +225,38 @@ export class Repair {
       if (refusal === undefined) return;
       refusals.push(`${url} cannot help: ${refusal}`);
     }
-    this.#noteWaiting(refusals.join('; '));
+    this.#ports.onWait(refusals.join('; '));
   }
 
   /** The database is set aside only now that a peer can replace it. */
-  async #openIntake(identity: Identity, { isDatabaseUsable, log }: Survey): Promise<void> {
+  async #openIntake(identity: Identity, survey: Survey): Promise<void> {
     if (this.#intake !== undefined) return;
-    if (!isDatabaseUsable) await this.#ports.setBackendAside();
+    if (!survey.isDatabaseUsable) await this.#moveDatabase(survey);
     this.#backend = await this.#ports.openBackend().catch(async (error: unknown) => {
       // The database may have been damaged since the survey.
       if (!(error instanceof DamageError)) throw error;
-      await this.#ports.setBackendAside();
+      await this.#moveDatabase(survey);
       return this.#ports.openBackend();
     });
-    if (log === undefined) await keepIdentity(this.#backend, identity);
+    if (survey.log === undefined) await keepIdentity(this.#backend, identity);
     const onEnd = (): void => {
-      if (this.#intake?.received !== undefined) this.#pauses.wake();
+      if (this.#intake?.received !== undefined) return this.#pauses.wake();
+      this.#transfers.note();
+      this.#ports.onWait(
+        `${this.#transfers.count} snapshots have not arrived whole; see the log, and check the disk and its free space`,
+      );
     };
     this.#intake = new RepairIntake({ ...this.#ports, identity, backend: this.#backend, onEnd });
   }
 
-  #noteWaiting(reason: string): void {
-    const { clock, sink } = this.#ports;
-    if (clock.now() < this.#notedAt + REPAIR_NOTE_MS) return;
-    this.#notedAt = clock.now();
-    sink.log('warn', 'the repair is waiting for other members', {
-      error: this.#damage.message,
-      reason,
-      remedy:
-        'start the other members; if a majority is lost for good, see "Damaged files" in docs/OPERATING.md',
-    });
-  }
-
-  async #install(received: ReceivedState, identity: Identity, { log }: Survey): Promise<string> {
-    const { disk, checksum, random, sink } = this.#ports;
+  async #install(received: ReceivedState, identity: Identity, survey: Survey): Promise<string> {
+    const { disk, checksum, random, sink, copies } = this.#ports;
+    const { log } = survey;
+    assert(received.snapshot.index >= this.#indexMin(survey), 'a snapshot leaves no gap before the log');
+    if ((readStatePoint(this.#backend!)?.index ?? 0) > 0)
+      await copies.keepDatabase(await this.#copyFor(survey));
+    if (log === undefined && (await Wal.exists(disk, this.#options.folders.walDir)))
+      await copies.moveLog(await this.#copyFor(survey));
     const options = { checksum, random, log: sink, ...this.#options.segments };
     const place = { disk, walDir: this.#options.folders.walDir, options };
     if (log === undefined) await installWithNewLog(received, identity, place);

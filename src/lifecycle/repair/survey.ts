@@ -1,8 +1,9 @@
 /** Finds out what is still intact in the files of a damaged member. It changes nothing. */
-import { Cluster } from '../../membership/index.js';
+import { Cluster, type Member as ClusterMember } from '../../membership/index.js';
 import type { ReplaceableBackend } from '../../mvcc/index.js';
 import type { Disk } from '../../platform/index.js';
 import { EntryKind } from '../../raft/index.js';
+import type { LogPoint } from '../../server/index.js';
 import { type Identity, Persisted } from '../../state-machine/index.js';
 import { DamageError, MalformedError } from '../../stdx/index.js';
 import { type Checksum, CorruptWalError, type Replay, recoverWal, Wal } from '../../storage/index.js';
@@ -22,22 +23,48 @@ export interface Survey {
   readonly isDatabaseUsable: boolean;
   /** The peer URLs of the other members; undefined if the files do not tell. */
   readonly peerUrls: readonly string[] | undefined;
+  /** The members in the database; undefined if it cannot tell. */
+  readonly members: readonly ClusterMember[] | undefined;
+  /** True if intact files end before the entry that added this member. */
+  readonly isJoining: boolean;
+  /** True if the database opens, and no entry has been applied to it. */
+  readonly isDatabaseEmpty: boolean;
+  /** The last entry that the files show to be committed. */
+  readonly committed: LogPoint | undefined;
 }
 
-export async function surveyDamage(damage: DamageError, walDir: string, ports: SurveyPorts): Promise<Survey> {
+/** `damage` is undefined if the files are thought to be intact. */
+export async function surveyDamage(
+  damage: DamageError | undefined,
+  walDir: string,
+  ports: SurveyPorts,
+): Promise<Survey> {
   const { replay, isIntact } = await readLog(walDir, ports);
   const database = await readDatabase(ports);
   const identity = replay?.metadata ?? database?.persisted.identity;
   const isWhole = isIntact && (database?.persisted.appliedIndex ?? 0) <= replay!.lastIndex;
-  const log = isWhole && damage.part !== 'log' ? replay : undefined;
+  const log = isWhole && damage?.part !== 'log' ? replay : undefined;
   const members = database?.cluster.list() ?? [];
   const others = members.flatMap(({ id, peerUrls }) => (id === identity?.memberId ? [] : peerUrls));
   return {
     identity,
     log,
-    isDatabaseUsable: database !== undefined && damage.part !== 'database',
+    isDatabaseUsable: database !== undefined && damage?.part !== 'database',
     peerUrls: members.length > 0 || (log !== undefined && isAloneIn(log)) ? others : undefined,
+    members: members.length > 0 ? members : undefined,
+    isJoining:
+      damage === undefined && identity !== undefined && database?.cluster.knows(identity.memberId) === false,
+    isDatabaseEmpty: database?.persisted.appliedIndex === 0,
+    committed: lastCommitted(replay, database?.persisted),
   };
+}
+
+function lastCommitted(replay: Replay | undefined, persisted: Persisted | undefined): LogPoint | undefined {
+  const commit = replay?.hardState.commit ?? 0;
+  const logged = replay?.entries.findLast(({ index }) => index <= commit) ?? replay?.marker;
+  const applied = persisted && { index: persisted.appliedIndex, term: persisted.appliedTerm };
+  const last = (applied?.index ?? 0) > (logged?.index ?? 0) ? applied : (logged ?? applied);
+  return last && { index: last.index, term: last.term };
 }
 
 function isAloneIn({ marker, entries }: Replay): boolean {

@@ -47,6 +47,7 @@ import {
   type WalOptions,
 } from '../../storage/index.js';
 import { HeaderEncoder, MemberChange } from '../../wire/index.js';
+import type { History, SharedHistory } from '../history/history.js';
 import { BootstrapError } from './bootstrap-error.js';
 import { type FirstStart, type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
 import { forceNewCluster } from './force-new-cluster.js';
@@ -88,6 +89,7 @@ export interface NetworkIdentity {
    * membership, because old entries may name other members.
    */
   readonly remotes: readonly Peer[];
+  readonly history?: History | undefined;
 }
 
 export interface BootstrapPorts extends FirstStartPorts {
@@ -101,6 +103,8 @@ export interface BootstrapPorts extends FirstStartPorts {
   readonly openSpool: OpenSpool;
   readonly events: MemberEvents;
   readonly observer?: MemberObserver | undefined;
+  /** Without it the member follows any leader, as releases up to 0.3 did. */
+  readonly history?: History | undefined;
   /** Replaces {@link firstStart}. `emptyLog` has the ids of a log that was created but never written. */
   readonly enrol?: ((emptyLog?: WalMetadata) => Promise<FirstStart>) | undefined;
   /** Peer URLs by member name, to be tried when a member does not respond at the URLs that the cluster has stored. */
@@ -119,6 +123,7 @@ interface Recovery {
   readonly remotes: readonly Peer[];
   /** The versions of an etcd cluster that this member has just joined, which its own state does not record yet. */
   readonly versions?: MemberVersions | undefined;
+  readonly history?: SharedHistory | undefined;
 }
 
 export interface Bootstrapped {
@@ -151,11 +156,14 @@ export async function bootstrapMember(
   const machine = new StateMachine(ports.store, new Cluster(), header, protocol);
   machine.restore(ports.backend);
   claimBackend(machine, recovered, options.walDir);
+  const { backend, clock, random, sha1, sink, events, observer, history } = ports;
+  history?.bind(recovered.metadata, Math.max(recovered.hardState.commit, machine.appliedIndex));
+  if (opened.history !== undefined && history?.id === undefined) history?.adopt(opened.history);
   if (isRestart && options.forceNewCluster === true) {
     const etcd = etcdEntries(options, memberId, () => machine.version.minor);
     const formatOf = (committed: readonly Entry[]): EntryFormat =>
       protocol === 'etcd' ? etcd : legacyOf(ports).formatOf(committed, machine, etcd);
-    recovered = await forceNewCluster(wal, recovered, machine, formatOf, ports.sink);
+    recovered = await forceNewCluster(wal, recovered, machine, formatOf, ports);
   }
   const log = rebuildLog(recovered, machine, options.walDir);
   const node = nodeOf(options, ports, memberId, machine, log);
@@ -171,13 +179,14 @@ export async function bootstrapMember(
     log,
     wal,
     machine,
-    backend: ports.backend,
     header,
-    clock: ports.clock,
-    random: ports.random,
-    sha1: ports.sha1,
-    sink: ports.sink,
-    events: ports.events,
+    backend,
+    clock,
+    random,
+    sha1,
+    sink,
+    events,
+    observer,
     network: ports.openNetwork?.({
       clusterId,
       memberId,
@@ -185,9 +194,10 @@ export async function bootstrapMember(
       logProtocol: machine.protocol,
       remotes: [...remotes, ...movedPeers(machine, memberId, ports)],
       etcdVersion,
+      history,
     }),
+    history,
     protocol: protocolOf(options, ports, protocol, machine, node),
-    observer: ports.observer,
   };
   return { member: new Member({ ...options, clusterId, memberId }, parts), node, wal };
 }
@@ -300,7 +310,7 @@ async function openLog(options: BootstrapOptions, ports: BootstrapPorts): Promis
   const isEmpty = entries.length === 0 && snapshotMarker.index === 0 && hardState.term === 0;
   if (!isEmpty) return { wal, recovered, remotes: [] };
   // The member was killed between creating the log and first writing to it, so the first start is repeated.
-  const { metadata, founders, remotes, versions } = await (ports.enrol?.(recovered.metadata) ??
+  const { metadata, founders, remotes, versions, history } = await (ports.enrol?.(recovered.metadata) ??
     firstStart(options, ports, true));
   if (
     metadata.clusterId !== recovered.metadata.clusterId ||
@@ -311,11 +321,13 @@ async function openLog(options: BootstrapOptions, ports: BootstrapPorts): Promis
     );
   }
   const begun = await writeFirstEntries(wal, recovered, founders, options, ports);
-  return { wal, recovered: begun, remotes, versions };
+  return { wal, recovered: begun, remotes, versions, history };
 }
 
 async function createLog(options: BootstrapOptions, ports: BootstrapPorts): Promise<Recovery> {
+  await ports.history?.forget();
   const {
+    history,
     metadata: ids,
     founders,
     remotes,
@@ -334,7 +346,7 @@ async function createLog(options: BootstrapOptions, ports: BootstrapPorts): Prom
     segments: 1,
   };
   const recovered = await writeFirstEntries(wal, empty, founders, options, ports);
-  return { wal, recovered, remotes, versions };
+  return { wal, recovered, remotes, versions, history };
 }
 
 /**

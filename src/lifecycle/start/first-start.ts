@@ -23,6 +23,7 @@ import {
 } from '../../server/index.js';
 import { assert } from '../../stdx/index.js';
 import type { WalMetadata } from '../../storage/index.js';
+import type { SharedHistory } from '../history/history.js';
 import { RESOLVE_HOSTS_MS } from '../limits.js';
 import { BootstrapError } from './bootstrap-error.js';
 import type { OwnReport } from './member-report.js';
@@ -73,6 +74,8 @@ export interface FirstStart {
   readonly remotes: readonly ClusterMember[];
   /** In a cluster that uses etcd's protocol, the lowest member version and the cluster version, if it is decided. */
   readonly versions?: MemberVersions;
+  /** The history that a joiner has learned of. */
+  readonly history?: SharedHistory | undefined;
 }
 
 /**

@@ -2,15 +2,16 @@
  * Implements `--force-new-cluster`: a member that has lost its quorum for good becomes the only member of its cluster
  * and keeps every entry it knows to be committed. Later entries are dropped. The removal of all other members is then
  * appended as committed entries, which are replayed like any membership change (etcd's restart as a standalone node).
- * The ids do not change. For a member that is already alone this does nothing.
+ * The ids do not change, but a new history begins. For a member that is already alone this does nothing.
  */
 import { Cluster, type Member } from '../../membership/index.js';
-import type { LogSink } from '../../platform/index.js';
+import type { LogSink, Random } from '../../platform/index.js';
 import { type ConfChangeStep, type Entry, EntryKind, type HardState, NOBODY } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
 import { changeMembers, type StateMachine } from '../../state-machine/index.js';
 import type { RecoveredWal, Wal } from '../../storage/index.js';
 import { MemberChange } from '../../wire/index.js';
+import type { History } from '../history/history.js';
 import { BootstrapError } from './bootstrap-error.js';
 
 /** Returns the membership at the last committed entry, including changes that the state machine has not applied. */
@@ -48,7 +49,7 @@ export async function forceNewCluster(
   recovered: RecoveredWal,
   machine: StateMachine,
   formatOf: (committed: readonly Entry[]) => EntryFormat,
-  sink: LogSink,
+  { sink, random, history }: { sink: LogSink; random: Random; history?: History | undefined },
 ): Promise<RecoveredWal> {
   const { memberId, clusterId } = recovered.metadata;
   const commit = Math.max(recovered.hardState.commit, machine.appliedIndex);
@@ -62,12 +63,14 @@ export async function forceNewCluster(
   }
   // A new term ensures that no other member ever has different entries with the same index and term.
   const term = recovered.hardState.term + 1;
+  // The request ID makes the first entry differ from that of any other forced start.
+  const requestId = 1 + Math.floor((random.float() * format.requestIds) / 2);
   const added = stepsTo(self, cluster.list()).map(
     ({ step, context }, i): Entry => ({
       index: commit + 1 + i,
       term,
       kind: EntryKind.CONF_CHANGE,
-      data: format.encodeChange(step, MemberChange.create(context)),
+      data: format.encodeChange(step, MemberChange.create({ ...context, requestId: requestId + i })),
     }),
   );
   if (added.length === 0) return recovered;
@@ -78,8 +81,11 @@ export async function forceNewCluster(
     'commit-index': commit,
   });
   const hardState: HardState = { term, vote: NOBODY, commit: commit + added.length };
-  await new Promise<void>((resolve, reject) => {
-    wal.append(hardState, added, (error) => (error === undefined ? resolve() : reject(error)));
-  });
+  const write = (): Promise<void> =>
+    new Promise((resolve, reject) => {
+      wal.append(hardState, added, (error) => (error === undefined ? resolve() : reject(error)));
+    });
+  const removed = cluster.list().flatMap(({ id }) => (id === memberId ? [] : [id]));
+  await (history === undefined ? write() : history.force(added[0]!, removed, write));
   return { ...recovered, hardState, entries: [...kept, ...added] };
 }

@@ -2,8 +2,11 @@
  * What a Quoin member says about itself in a header of its response to `GET /members`, even before it has started.
  * etcd members and older releases neither send nor read the header.
  */
-import type { Member } from '../../server/index.js';
+import { isLogOutline, type LogOutline, type Member } from '../../server/index.js';
 import type { Condition } from '../condition.js';
+import type { Conflicts } from '../history/conflicts.js';
+import type { History, SharedHistory } from '../history/history.js';
+import { REASON_CHARACTERS_MAX } from '../limits.js';
 
 export const REPORT_HEADER = 'x-quoin-member';
 
@@ -24,64 +27,133 @@ export interface MemberReport {
   readonly wanted?: readonly string[] | undefined;
   /** The only peer URLs that may add themselves to the cluster. Undefined if every peer may. */
   readonly admits?: readonly string[] | undefined;
-  readonly isStopping?: boolean;
   readonly isDefragmenting?: boolean;
-  /** Release 0.3 does not report it. */
+  /** Release 0.3 reports none of the following. */
   readonly condition?: Condition;
+  /** A hash of `--initial-cluster-token`. */
+  readonly token?: string;
+  readonly history?: SharedHistory | undefined;
+  /** True while this member asks whether it may give the cluster its first history. */
+  readonly claimsHistory?: boolean;
+  /** '0' if there is none. */
+  readonly leader?: string;
+  /** The members with which this one is in touch. */
+  readonly hears?: readonly string[];
+  readonly outline?: LogOutline;
+  readonly databaseBytes?: number;
 }
 
-/** The report of this process. Its parts set the fields as the member goes from waiting to running. */
-export class OwnReport {
+export interface ReportSettings {
   readonly instance: string;
+  readonly name: string;
+  readonly token: string;
+  readonly isForced: boolean;
+  readonly conflicts: Conflicts;
+  /** Peer URLs by name. Undefined without the autopilot. */
+  readonly wanted: () => ReadonlyMap<string, readonly string[]> | undefined;
+  /** The peers that the settings name, if peers need no certificate. With auth on, only these may add themselves. */
+  readonly trusted: () => readonly string[] | undefined;
+  readonly recoveries: () => number;
+}
+
+/** The report of this process. Its parts set the fields as the member goes from waiting to running, and back. */
+export class OwnReport {
+  readonly settings: ReportSettings;
   founds: bigint | undefined;
   foundedWith: readonly string[] = [];
   member: Member | undefined;
-  wanted: () => readonly string[] | undefined = () => undefined;
-  /** The peers that the settings name, if peers need no certificate. With auth on, only these may add themselves. */
-  trusted: () => readonly string[] | undefined = () => undefined;
-  isStopping = false;
+  history: History | undefined;
+  databaseBytes: () => number = () => 0;
+  copies: Condition['copies'] = { count: 0, bytes: 0 };
+  /** What the running member's autopilot cannot do. */
+  obstacle = '';
+  /** What a person can do about a member that has no leader because its peers have another history. */
+  choice = '';
   claimsDefragmentation = false;
+  claimsHistory = false;
+  #openings = 0;
+  #phase: Condition['phase'] = 'starting';
+  #reason = '';
 
-  constructor(instance: string) {
-    this.instance = instance;
+  constructor(settings: ReportSettings) {
+    this.settings = settings;
+  }
+
+  /** What a peer has confirmed to one opening of the member does not hold for the next. */
+  get instance(): string {
+    return `${this.settings.instance}-${this.#openings}`;
+  }
+
+  /** The member has been closed. */
+  reset(): void {
+    this.#openings++;
+    this.founds = undefined;
+    this.foundedWith = [];
+    this.member = undefined;
+    this.obstacle = '';
+    this.claimsDefragmentation = false;
+    this.claimsHistory = false;
+  }
+
+  note(phase: Condition['phase'], reason = ''): void {
+    this.#phase = phase;
+    this.#reason = reason;
   }
 
   condition(): Condition {
-    const { member } = this;
+    const { name, isForced, wanted, recoveries } = this.settings;
+    const { member, history, copies } = this;
+    const identity = member?.options ?? history?.identity;
+    const conflicts = this.settings.conflicts.recent();
+    const other = member?.hasLeader === false ? conflicts.find(({ kind }) => kind !== 'cluster') : undefined;
+    const reason = other === undefined ? this.#reason || this.obstacle : `${other.text}. ${this.choice}`;
+    const list = wanted();
     return {
-      name: member?.options.name ?? '',
-      phase: member?.isReady === true ? 'serving' : 'starting',
-      reason: '',
-      clusterId: member?.options.clusterId.toString(16),
-      memberId: member?.options.memberId.toString(16),
-      history: undefined,
-      wanted: undefined,
-      isForced: false,
-      conflicts: [],
-      copies: { count: 0, bytes: 0 },
-      recoveries: 0,
+      name,
+      phase: this.#phase === 'starting' && reason !== '' ? 'waiting' : this.#phase,
+      reason: reason.slice(0, REASON_CHARACTERS_MAX),
+      clusterId: identity?.clusterId.toString(16),
+      memberId: identity?.memberId.toString(16),
+      history: history?.id,
+      wanted: list && [...list].flatMap(([each, urls]) => urls.map((url) => `${each}=${url}`)),
+      isForced,
+      conflicts,
+      copies,
+      recoveries: recoveries(),
     };
   }
 
   headers(): Record<string, string> {
-    return { [REPORT_HEADER]: encodeURIComponent(JSON.stringify(this.#report())) };
+    // A cut text may end in half a character, which JSON escapes.
+    return { [REPORT_HEADER]: encodeURIComponent(JSON.stringify(this.current())) };
   }
 
-  #report(): MemberReport {
+  current(): MemberReport {
     const { instance, member } = this;
-    if (member === undefined) return { instance, founds: this.founds?.toString(16) };
-    const { appliedIndex, appliedTerm, store, auth } = member.machine;
+    const { token, wanted, trusted } = this.settings;
+    const always = { instance, token, condition: this.condition() };
+    if (member === undefined) return { ...always, founds: this.founds?.toString(16) };
+    const { appliedIndex, appliedTerm, store, auth, cluster } = member.machine;
+    const { lastIndex, progress } = member.raftStatus();
+    const isHeard = (id: bigint): boolean =>
+      member.connectedSince(id) !== undefined || progress.some((peer) => peer.id === id && peer.recentActive);
+    const list = wanted();
     return {
-      instance,
+      ...always,
       memberId: member.options.memberId.toString(16),
       // A restored snapshot has keys in the first term.
-      hasHistory: appliedTerm > 1 || member.raftStatus().lastIndex > appliedIndex || store.revision > 1,
+      hasHistory: appliedTerm > 1 || lastIndex > appliedIndex || store.revision > 1,
       heardFrom: [...member.heardFrom].map((id) => id.toString(16)),
       foundedWith: this.foundedWith,
-      wanted: this.wanted(),
-      admits: auth.enabled ? this.trusted() : undefined,
-      isStopping: this.isStopping,
+      wanted: list && [...list.values()].flat().sort(),
+      admits: auth.enabled ? trusted() : undefined,
       isDefragmenting: this.claimsDefragmentation || member.counters.defragmentsUnderWay > 0,
+      history: this.history?.shared,
+      claimsHistory: this.claimsHistory,
+      leader: member.leader.toString(16),
+      hears: cluster.list().flatMap(({ id }) => (isHeard(id) ? [id.toString(16)] : [])),
+      outline: member.logOutline(),
+      databaseBytes: member.isStopped ? 0 : this.databaseBytes(),
     };
   }
 }
@@ -90,9 +162,14 @@ export class OwnReport {
 export function parseReport(header: string | undefined): MemberReport | undefined {
   try {
     const report = JSON.parse(decodeURIComponent(header ?? '')) as MemberReport;
-    const lists = [report.heardFrom, report.foundedWith, report.wanted, report.admits];
-    const isValid = lists.every((list) => list === undefined || Array.isArray(list));
-    return isValid && typeof report.instance === 'string' ? report : undefined;
+    const { history, outline } = report;
+    const lists = [report.heardFrom, report.foundedWith, report.wanted, report.admits, report.hears];
+    const isValid =
+      typeof report.instance === 'string' &&
+      lists.every((list) => list === undefined || Array.isArray(list)) &&
+      (outline === undefined || isLogOutline(outline)) &&
+      (history === undefined || [history.id, ...history.splitOff].every((id) => /^[0-9a-f]{1,64}$/.test(id)));
+    return isValid ? report : undefined;
   } catch {
     return undefined;
   }

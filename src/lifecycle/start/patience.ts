@@ -11,13 +11,13 @@ export class Patience {
   readonly #clock: Clock;
   readonly #sink: LogSink;
   readonly #waits = new Set<() => void>();
-  readonly #onWait: (() => void) | undefined;
+  readonly #onWait: ((reason: string) => void) | undefined;
   #isStopped = false;
   #reason = '';
   #reasonSince = 0;
   #loggedAt = 0;
 
-  constructor(clock: Clock, sink: LogSink, onWait?: () => void) {
+  constructor(clock: Clock, sink: LogSink, onWait?: (reason: string) => void) {
     this.#onWait = onWait;
     this.#clock = clock;
     this.#sink = sink;
@@ -42,10 +42,16 @@ export class Patience {
     });
   }
 
+  /** Resolves with whether a request to the member has succeeded in time. */
+  async succeeds(ms: number, begin: (done: (refusal: unknown) => void) => void): Promise<boolean> {
+    const request = new Promise<boolean>((resolve) => begin((refusal) => resolve(refusal === undefined)));
+    return (await this.within(ms, request)) === true;
+  }
+
   /** Logs why a member without data cannot start yet, and pauses. The pauses grow while the reason stays the same. */
   async waitBecause(reason: string): Promise<void> {
     const now = this.#clock.now();
-    this.#onWait?.();
+    this.#onWait?.(reason);
     const isNew = reason !== this.#reason;
     if (isNew) [this.#reason, this.#reasonSince] = [reason, now];
     if (isNew || now - this.#loggedAt >= WAIT_LOG_MS) {

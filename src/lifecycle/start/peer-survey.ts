@@ -1,6 +1,7 @@
 /** Asks many peers at once for their member lists and reports, again and again. */
 import type { Member as ClusterMember } from '../../membership/index.js';
 import type { HttpClient } from '../../platform/index.js';
+import type { MemberHistory } from '../../server/index.js';
 import {
   ASK_BEFORE_NEW_MS,
   ASK_TO_JOIN_MS,
@@ -42,6 +43,17 @@ export function answerOf(
   return answer.report === undefined || answer.report.memberId === id.toString(16) ? answer : undefined;
 }
 
+/** Leaves out the responses of other histories, whose members may have the same IDs. */
+export function withoutForeign(
+  answers: PeerAnswers,
+  history: Pick<MemberHistory, 'differsFrom'>,
+): PeerAnswers {
+  return new Map([...answers].filter(([, { report }]) => !history.differsFrom(report?.history?.id)));
+}
+
+/** The URL to try follows, encoded. The response is the report of the process there, as its header has it. */
+export const REACH_PATH = '/quoin/reach/';
+
 const NOT_FOUND = 404;
 
 export class PeerSurvey {
@@ -57,8 +69,8 @@ export class PeerSurvey {
     this.#patience = patience;
   }
 
-  /** A URL that does not respond delays only the round in which its request began. */
-  async ask(urls: readonly string[]): Promise<PeerAnswers> {
+  /** A URL that does not respond delays only the round in which its request began. `fresh` leaves out late responses. */
+  async ask(urls: readonly string[], age: 'fresh' | 'any' = 'any'): Promise<PeerAnswers> {
     const prompt = new Map<string, PeerAnswer>();
     let isOver = false;
     const requests = [...new Set(urls)]
@@ -72,6 +84,7 @@ export class PeerSurvey {
       });
     await this.#patience.within(ASK_BEFORE_NEW_MS, Promise.all(requests));
     isOver = true;
+    if (age === 'fresh') return prompt;
     return new Map([...[...this.#late].filter(([url]) => urls.includes(url)), ...prompt]);
   }
 
@@ -99,6 +112,36 @@ export class PeerSurvey {
     return this.#patience.within(
       2 * ASK_FOR_CURRENT_MS,
       Promise.any(requests).catch(() => undefined),
+    );
+  }
+
+  /**
+   * Asks the peers to connect to this process at `urls`. Resolves with true if the leader, or without its word any peer, has reached
+   * `instance` at one of them, and with undefined if no peer can be asked, because they are etcd or an older release.
+   */
+  async isReached(
+    peers: readonly RunningAnswer[],
+    urls: readonly string[],
+    instance: string,
+  ): Promise<boolean | undefined> {
+    const able = peers.filter(({ report }) => report?.condition !== undefined);
+    if (able.length === 0) return undefined;
+    const leaders = able.filter(({ report }) => report!.leader === report!.memberId);
+    const requests = (leaders.length > 0 ? leaders : able).flatMap(({ cluster }) =>
+      urls.map(async (url) => {
+        const { body } = await this.#http.get(
+          cluster.peerUrl + REACH_PATH + encodeURIComponent(url),
+          ASK_TO_JOIN_MS,
+        );
+        if (parseReport(body)?.instance !== instance) throw new Error('another process or none responds');
+        return true;
+      }),
+    );
+    return (
+      (await this.#patience.within(
+        ASK_FOR_CURRENT_MS,
+        Promise.any(requests).catch(() => false),
+      )) === true
     );
   }
 

@@ -2,7 +2,8 @@
  * Admits peer requests: the headers that identify a member, and etcd's checks in etcd's order.
  *
  * An etcd member that gets status 410 for a stream or 403 for a message concludes that it was removed and shuts down
- * permanently. These two statuses are therefore sent only to removed members.
+ * permanently. These two statuses are therefore sent only to members that this history has removed. Any other
+ * mismatch gets 412.
  */
 import { assert } from '../../stdx/index.js';
 import { ANNOUNCED_URLS_MAX } from '../limits.js';
@@ -10,6 +11,10 @@ import type { EtcdPeerEnvironment } from './environment.js';
 import type { Answer, IncomingRequest } from './incoming-request.js';
 
 export const MIN_CLUSTER_VERSION = '3.0.0';
+/** etcd and releases up to 0.3 neither send nor read this header. */
+export const HISTORY_HEADER = 'x-quoin-history';
+export const HISTORY_MISMATCH = 'history mismatch';
+export const ID_IN_USE = 'member ID in use by another process';
 const TEXT = 'text/plain; charset=utf-8';
 
 /** What the checks need from the network. */
@@ -17,8 +22,10 @@ export interface Members {
   isRemoved(id: bigint): boolean;
   /** True if the cluster has named the other member to this one. */
   isMember(id: bigint): boolean;
-  /** Called when a sender announces its URLs. */
-  onHeardOf(id: bigint, peerUrls: readonly string[]): void;
+  /** True if the member is connected from its registered URLs, and the sender announces others. */
+  isTwin(id: bigint, peerUrls: readonly string[]): boolean;
+  /** Called when a sender announces its URLs and its history. */
+  onHeardOf(id: bigint, peerUrls: readonly string[], history: string | undefined): void;
 }
 
 function semantic(version: string): string {
@@ -29,8 +36,18 @@ function semantic(version: string): string {
   return version;
 }
 
-export function requestHeaders({ self, version }: EtcdPeerEnvironment): Record<string, string> {
+export function historyHeaders({ history }: Pick<EtcdPeerEnvironment, 'history'>): Record<string, string> {
+  return history?.id === undefined ? {} : { [HISTORY_HEADER]: history.id };
+}
+
+export function historyIn(header: (name: string) => string | undefined): string | undefined {
+  const text = header(HISTORY_HEADER);
+  return text !== undefined && /^[0-9a-f]{1,64}$/.test(text) ? text : undefined;
+}
+
+export function requestHeaders({ self, version, history }: EtcdPeerEnvironment): Record<string, string> {
   return {
+    ...historyHeaders({ history }),
     'X-Server-From': self.memberId.toString(16),
     'X-Server-Version': semantic(version()),
     'X-Min-Cluster-Version': MIN_CLUSTER_VERSION,
@@ -39,10 +56,14 @@ export function requestHeaders({ self, version }: EtcdPeerEnvironment): Record<s
   };
 }
 
-type Responder = Pick<EtcdPeerEnvironment, 'self' | 'version'>;
+type Responder = Pick<EtcdPeerEnvironment, 'self' | 'version' | 'history'>;
 
-export function answerHeaders({ self, version }: Responder): Record<string, string> {
-  return { 'X-Etcd-Cluster-ID': self.clusterId.toString(16), 'X-Server-Version': semantic(version()) };
+export function answerHeaders({ self, version, history }: Responder): Record<string, string> {
+  return {
+    ...historyHeaders({ history }),
+    'X-Etcd-Cluster-ID': self.clusterId.toString(16),
+    'X-Server-Version': semantic(version()),
+  };
 }
 
 export function refusal(env: Responder, status: number, text: string): Answer {
@@ -69,8 +90,49 @@ export function clusterRefusal(env: EtcdPeerEnvironment, request: IncomingReques
   const isTooOld = releaseOf(request.header('x-server-version')) < releaseOf(MIN_CLUSTER_VERSION);
   const isTooNew = releaseOf(request.header('x-min-cluster-version')) > releaseOf(env.version());
   if (isTooOld || isTooNew) return refusal(env, 412, 'incompatible version');
-  if (idOf(request.header('x-etcd-cluster-id')) === env.self.clusterId) return undefined;
+  if (idOf(request.header('x-etcd-cluster-id')) === env.self.clusterId) return historyRefusal(env, request);
   return refusal(env, 412, 'cluster ID mismatch');
+}
+
+/** Returns the error response if the sender has another history. */
+export function historyRefusal(env: Responder, request: IncomingRequest): Answer | undefined {
+  const theirs = historyIn((name) => request.header(name));
+  if (env.history?.differsFrom(theirs) !== true) return undefined;
+  const [url] = announcedUrls(request);
+  if (url !== undefined) env.history.noteConflict('history', otherHistoryText(url, theirs));
+  return refusal(env, 412, HISTORY_MISMATCH);
+}
+
+export function otherHistoryText(url: string, history: string | undefined): string {
+  return `the member at ${url} has the same cluster ID, but ${history === undefined ? 'another history' : `the history ${history}`}`;
+}
+
+/** Returns the error response if another process may not act as member `from`. Otherwise it notes the sender. */
+function senderRefusal(
+  env: EtcdPeerEnvironment,
+  members: Members,
+  request: IncomingRequest,
+  from: bigint,
+): Answer | undefined {
+  const urls = announcedUrls(request);
+  const { history } = env;
+  if (history?.hasSplitOff(from) === true) {
+    history.noteConflict('history', otherHistoryText(urls[0] ?? from.toString(16), undefined));
+    return refusal(env, 412, HISTORY_MISMATCH);
+  }
+  if (history !== undefined && members.isTwin(from, urls)) {
+    history.noteConflict(
+      'twin',
+      `a second process, at ${urls[0]}, uses the ID of member ${from.toString(16)}`,
+    );
+    return refusal(env, 412, ID_IN_USE);
+  }
+  members.onHeardOf(
+    from,
+    urls,
+    historyIn((name) => request.header(name)),
+  );
+  return undefined;
 }
 
 export function announcedUrls(request: IncomingRequest): readonly string[] {
@@ -86,8 +148,9 @@ export function streamRefusal(
   from: bigint | undefined,
 ): Answer | undefined {
   if (from === undefined || from === 0n) return refusal(env, 404, 'invalid from');
+  const denial = senderRefusal(env, members, request, from);
+  if (denial !== undefined) return denial;
   if (members.isRemoved(from)) return refusal(env, 410, 'removed member');
-  members.onHeardOf(from, announcedUrls(request));
   if (!members.isMember(from)) return refusal(env, 404, 'error sender not found');
   if (idOf(request.header('x-raft-to')) === env.self.memberId) return undefined;
   return refusal(env, 412, 'to field mismatch');
@@ -103,8 +166,7 @@ export function messageRefusal(
   if (mismatch !== undefined) return mismatch;
   const from = idOf(request.header('x-server-from'));
   if (from === undefined || from === 0n) return refusal(env, 400, 'invalid from');
-  if (members.isRemoved(from))
-    return refusal(env, 403, 'the member has been permanently removed from the cluster');
-  members.onHeardOf(from, announcedUrls(request));
-  return undefined;
+  const denial = senderRefusal(env, members, request, from);
+  if (denial !== undefined || !members.isRemoved(from)) return denial;
+  return refusal(env, 403, 'the member has been permanently removed from the cluster');
 }

@@ -11,7 +11,7 @@ import {
   ResponseHeader,
   type StateHash,
 } from '../../wire/index.js';
-import { answerHeaders, idOf, refusal, wrongMethod } from './admission.js';
+import { answerHeaders, historyRefusal, idOf, refusal, wrongMethod } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { hashAnswer, revisionAsked } from './hash-json.js';
 import { type Answer, type IncomingRequest, type Respond, readWhole } from './incoming-request.js';
@@ -70,6 +70,8 @@ export class Answers {
     answer: (body: Uint8Array) => void,
   ): void {
     if (request.method !== method) return respond(wrongMethod(this.#env, method));
+    const mismatch = historyRefusal(this.#env, request);
+    if (mismatch !== undefined) return respond(mismatch);
     readWhole(request, QUESTION_BYTES_MAX, (body) => {
       if (body === undefined) return respond(refusal(this.#env, 413, 'the request is too large'));
       try {

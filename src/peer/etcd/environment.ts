@@ -1,5 +1,6 @@
 /** The dependencies that all parts of the network share. */
 import type { Clock, HttpCaller, Random } from '../../platform/index.js';
+import type { MemberHistory } from '../../server/index.js';
 import type { FlushQueue } from '../../transport/index.js';
 import type { PeerCounterTable } from '../peer-counters.js';
 import type { PeerLog } from '../peer-log.js';
@@ -14,6 +15,7 @@ export interface EtcdSelf {
 
 export interface EtcdPeerEnvironment {
   readonly self: EtcdSelf;
+  readonly history?: MemberHistory | undefined;
   /** The etcd version that this member reports, as `major.minor.patch`. */
   readonly version: () => string;
   readonly http: HttpCaller;

@@ -3,6 +3,7 @@
  * the two that the peer opens. Until then, and for guests, each message is posted separately.
  */
 import type { Message, MessageKind } from '../../raft/index.js';
+import { historyIn } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { PostLane, type PostLaneOwner } from './post-lane.js';
 import { Prober } from './prober.js';
@@ -20,12 +21,18 @@ export interface LinkOwner {
   onConnected(peer: bigint, header: (name: string) => string | undefined, isRequest: boolean): void;
   onUnreachable(peer: bigint): void;
   onRemoved(): void;
+  /** The peer has turned out to have another history. */
+  onForeign(peer: bigint): void;
 }
 
 export class EtcdLink implements ListenerOwner, PostLaneOwner {
   readonly peer: bigint;
   /** The program that the peer ran when it last opened a stream. */
   program: 'quoin' | 'etcd' | undefined;
+  /** The history that the peer last reported. */
+  history: string | undefined;
+  /** The URLs that the peer announced when it last opened a stream. */
+  streamUrls: readonly string[] = [];
   readonly #env: EtcdPeerEnvironment;
   readonly #owner: LinkOwner;
   readonly #posts: PostLane;
@@ -111,12 +118,15 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
 
   /** Accepts a message from a sender other than the peer only if it is of a kind that may be forwarded. */
   onMessage(message: Message): void {
+    // This member may have had no history yet when the stream was opened.
+    if (this.#env.history?.differsFrom(this.history) === true) return this.#owner.onForeign(this.peer);
     if (message.kind === 'propose' || message.kind === 'read-index') this.#senders.msgapp?.hurry();
     if (message.from === this.peer || PASSED_ON.includes(message.kind)) this.#owner.onMessage(message);
   }
 
   onOpen(url: string, header: (name: string) => string | undefined): void {
     this.#owner.onConnected(this.peer, header, false);
+    this.history = historyIn(header);
     this.#url = url;
     this.wake();
     this.#noteActivity('');

@@ -60,6 +60,10 @@ export class EtcdLinks implements LinkOwner, Members {
     return this.#links.get(id)?.program;
   }
 
+  historyOf(id: bigint): string | undefined {
+    return this.#links.get(id)?.history;
+  }
+
   connectedSince(id: bigint): number | undefined {
     return this.#links.get(id)?.connectedSince;
   }
@@ -93,10 +97,20 @@ export class EtcdLinks implements LinkOwner, Members {
     return this.#book.urlsOf(peer);
   }
 
-  onHeardOf(id: bigint, peerUrls: readonly string[]): void {
+  isTwin(id: bigint, peerUrls: readonly string[]): boolean {
+    const link = this.#links.get(id);
+    if (link?.connectedSince === undefined || peerUrls.length === 0) return false;
+    const isRegistered = (url: string): boolean => this.#book.isVouchedFor(id, url);
+    return link.streamUrls.some(isRegistered) && !peerUrls.some(isRegistered);
+  }
+
+  onHeardOf(id: bigint, peerUrls: readonly string[], history: string | undefined): void {
     const forgotten = this.#book.announce(id, peerUrls);
     if (forgotten !== undefined && this.#book.urlsOf(forgotten).length === 0) this.disconnect(forgotten);
-    this.#links.get(id)?.wake();
+    const link = this.#links.get(id);
+    if (link === undefined) return;
+    link.history = history;
+    link.wake();
   }
 
   /** Drops messages for another member or from a removed one, and snapshot messages, which need their data. */
@@ -127,6 +141,12 @@ export class EtcdLinks implements LinkOwner, Members {
 
   onUnreachable(peer: bigint): void {
     this.#lost.add(peer);
+  }
+
+  /** The new streams are refused by one side or the other. */
+  onForeign(peer: bigint): void {
+    this.disconnect(peer);
+    this.connectMembers();
   }
 
   onRemoved(): void {

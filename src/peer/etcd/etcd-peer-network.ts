@@ -9,6 +9,7 @@ import type { Clock, HttpCaller, LogSink, Random } from '../../platform/index.js
 import type { Message, SnapshotMessage } from '../../raft/index.js';
 import type {
   LeaseForwarder,
+  MemberHistory,
   MemberQuestions,
   Peer,
   PeerReceiver,
@@ -31,6 +32,7 @@ import { SnapshotTransfers } from './snapshot-transfers.js';
 
 export interface EtcdPeerNetworkOptions {
   readonly self: EtcdSelf;
+  readonly history?: MemberHistory | undefined;
   /** The etcd version that this member reports. A version above the cluster's would cause a cluster upgrade. */
   readonly version: () => string;
   /** The peers that a joining member knows before it has a configuration. */
@@ -109,6 +111,10 @@ export class EtcdPeerNetwork {
 
   programOf(peer: bigint): 'quoin' | 'etcd' | undefined {
     return this.#links.programOf(peer);
+  }
+
+  historyOf(peer: bigint): string | undefined {
+    return this.#links.historyOf(peer);
   }
 
   connectedSince(peer: bigint): number | undefined {

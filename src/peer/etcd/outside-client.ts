@@ -1,7 +1,7 @@
 /** Requests to peer ports that need no peer network, so that a process can make them before it is a member. */
 
-import type { SendProposal } from '../../lifecycle/index.js';
-import type { HttpClient, HttpClientAnswer, OutgoingRequest } from '../../platform/index.js';
+import type { PeerClient, SendProposal } from '../../lifecycle/index.js';
+import type { HttpClientAnswer, OutgoingRequest } from '../../platform/index.js';
 import { concatBytes, decodeUtf8, EMPTY_BYTES, must, PieceWriter } from '../../stdx/index.js';
 import { MIN_CLUSTER_VERSION } from './admission.js';
 import { DIAL_MS } from './limits.js';
@@ -15,9 +15,9 @@ const SENDER_VERSION = '3.5.0';
 
 /** The URL of a Unix socket has a path of its own, so a request's path is recognized by its name. */
 const SERVER_AND_PATH =
-  /^(.*)(\/members|\/version|\/downgrade\/enabled|\/raft\/probing|\/quoin\/peer-protocol)$/s;
+  /^(.*)(\/members|\/version|\/downgrade\/enabled|\/raft\/probing|\/quoin\/peer-protocol|\/quoin\/reach\/[^/]+)$/s;
 
-export class OutsideClient implements HttpClient {
+export class OutsideClient implements PeerClient {
   readonly #requests: Requests;
   #isStopped = false;
 

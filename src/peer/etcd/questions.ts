@@ -16,6 +16,7 @@ import {
   type StateHash,
 } from '../../wire/index.js';
 import { CALL_TIMEOUT_FACTOR } from '../limits.js';
+import { historyHeaders } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { hashOf, hashRequest } from './hash-json.js';
 import { unwrapped, wrapped } from './lease-envelope.js';
@@ -136,7 +137,8 @@ export class Questions implements LeaseForwarder, MemberQuestions {
       this.#env.clock.defer(() => done(undefined));
       return;
     }
-    const { method, path, headers, body, timeoutMs } = question;
+    const { method, path, body, timeoutMs } = question;
+    const headers = { ...question.headers, ...historyHeaders(this.#env) };
     const request = { method, server, path, headers, body, sharesConnection: timeoutMs < PROMOTION_MS };
     this.#env.requests.send(request, timeoutMs, (answer) => {
       if (typeof answer !== 'string') return done(answer);

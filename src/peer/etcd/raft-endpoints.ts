@@ -1,6 +1,7 @@
 /** Serves the peer endpoints under `/raft`, which open streams and accept messages. */
 import { ByteReader, MalformedError } from '../../stdx/index.js';
 import {
+  announcedUrls,
   answerHeaders,
   clusterRefusal,
   idOf,
@@ -36,6 +37,7 @@ export function serveStream(
   const link = denial === undefined && from !== undefined ? links.linkTo(from) : undefined;
   if (link === undefined) return respond(denial ?? refusal(env, 404, 'error sender not found'));
   link.program = request.header('x-server-program') === 'quoin' ? 'quoin' : 'etcd';
+  link.streamUrls = announcedUrls(request);
   links.onConnected(link.peer, (name) => request.header(name), true);
   respond({
     status: 200,

@@ -1,5 +1,5 @@
 /** The paths and JSON bodies with which Quoin members repair one another. etcd responds to these paths with 404. */
-import type { PeerStatus, RepairRequest } from '../../server/index.js';
+import { isLogOutline, type PeerStatus, type RepairRequest } from '../../server/index.js';
 import { decodeUtf8, encodeUtf8, MalformedError } from '../../stdx/index.js';
 import { idOf } from './admission.js';
 
@@ -20,6 +20,7 @@ export function encodeRepairJson(value: PeerStatus | RepairRequest): Uint8Array 
 export function decodeStatus(body: Uint8Array): PeerStatus {
   const json = objectOf(parse(body));
   if (json['kind'] === 'repairing') return { kind: 'repairing', id: id(json['id']) };
+  const { history, outline, databaseBytes } = json;
   return {
     kind: 'serving',
     id: id(json['id']),
@@ -31,6 +32,9 @@ export function decodeStatus(body: Uint8Array): PeerStatus {
       return { id: id(member['id']), peerUrls: listOf(member['peerUrls']).map(String) };
     }),
     removed: listOf(json['removed']).map(id),
+    ...(typeof history === 'string' && { history }),
+    ...(isLogOutline(outline) && { outline }),
+    ...(databaseBytes !== undefined && { databaseBytes: count(databaseBytes) }),
   };
 }
 

@@ -1,6 +1,7 @@
 /** The peer port of a member that is being repaired. It takes snapshots for the repair, and no message of Raft. */
 import type { Clock, HttpCaller, LogSink } from '../../platform/index.js';
 import type {
+  MemberHistory,
   PeerStatus,
   RepairNetwork,
   RepairRequest,
@@ -11,7 +12,7 @@ import { decodeUtf8, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
 import { API_VERSION } from '../../wire/index.js';
 import { CALL_TIMEOUT_FACTOR } from '../limits.js';
 import { PeerLog } from '../peer-log.js';
-import { announcedUrls, idOf, refusal } from './admission.js';
+import { announcedUrls, historyHeaders, historyIn, idOf, otherHistoryText, refusal } from './admission.js';
 import type { EtcdSelf } from './environment.js';
 import type { IncomingRequest, Respond } from './incoming-request.js';
 import { IncomingSnapshot, type SnapshotEnvironment } from './incoming-snapshot.js';
@@ -26,6 +27,9 @@ import { Requests, type WholeAnswer } from './requests.js';
 
 export interface RepairPeerNetworkOptions {
   readonly self: Omit<EtcdSelf, 'peerUrls'>;
+  readonly history?: MemberHistory | undefined;
+  /** The headers with which a refusal says why the member does not run. */
+  readonly reportHeaders?: () => Readonly<Record<string, string>>;
   readonly http: HttpCaller;
   readonly clock: Clock;
   readonly log: LogSink;
@@ -58,6 +62,15 @@ export class RepairPeerNetwork implements RepairNetwork {
   async status(url: string): Promise<PeerStatus> {
     const answer = await this.#send('GET', url, STATUS_PATH, EMPTY_BYTES);
     if (typeof answer === 'string') return { kind: 'silent' };
+    const { history, self } = this.#options;
+    const theirs = historyIn(answer.header);
+    if (
+      history?.differsFrom(theirs) === true &&
+      idOf(answer.header('x-etcd-cluster-id')) === self.clusterId
+    ) {
+      history.noteConflict('history', otherHistoryText(url, theirs));
+      return { kind: 'foreign' };
+    }
     if (answer.status !== 200) return { kind: answer.status === 404 ? 'unable' : 'silent' };
     try {
       return decodeStatus(answer.body);
@@ -82,7 +95,7 @@ export class RepairPeerNetwork implements RepairNetwork {
     body: Uint8Array,
   ): Promise<WholeAnswer | string> {
     const { self, electionMs } = this.#options;
-    const headers = { 'X-Etcd-Cluster-ID': self.clusterId.toString(16) };
+    const headers = { 'X-Etcd-Cluster-ID': self.clusterId.toString(16), ...historyHeaders(this.#options) };
     const request = { method, server, path, headers, body, sharesConnection: true };
     return new Promise((resolve) => this.#requests.send(request, CALL_TIMEOUT_FACTOR * electionMs, resolve));
   }
@@ -92,8 +105,10 @@ export class RepairPeerNetwork implements RepairNetwork {
   }
 
   serve(request: IncomingRequest, respond: Respond): void {
-    const { self } = this.#options;
-    const isOwnCluster = idOf(request.header('x-etcd-cluster-id')) === self.clusterId;
+    const { self, history, reportHeaders } = this.#options;
+    const isOwnCluster =
+      idOf(request.header('x-etcd-cluster-id')) === self.clusterId &&
+      history?.differsFrom(historyIn((name) => request.header(name))) !== true;
     for (const url of isOwnCluster ? announcedUrls(request) : []) {
       if (this.callers.size < CALLERS_MAX) this.callers.add(url);
     }
@@ -102,7 +117,8 @@ export class RepairPeerNetwork implements RepairNetwork {
     } else if (isOwnCluster && request.path.startsWith(REPAIR_SNAPSHOT_PATH)) {
       this.#takeSnapshot(request, respond);
     } else {
-      respond(refusal(this.#env, 503, 'the member is being repaired'));
+      const answer = refusal(this.#env, 503, 'the member is being repaired');
+      respond({ ...answer, headers: { ...answer.headers, ...reportHeaders?.() } });
     }
   }
 

@@ -7,7 +7,14 @@ import type { Message } from '../../raft/index.js';
 import { MalformedError } from '../../stdx/index.js';
 import { BackOff } from '../back-off.js';
 import { REFUSED_RETRY_MS } from '../limits.js';
-import { idOf, requestHeaders } from './admission.js';
+import {
+  HISTORY_MISMATCH,
+  historyIn,
+  ID_IN_USE,
+  idOf,
+  otherHistoryText,
+  requestHeaders,
+} from './admission.js';
 import { AppendStreamReader } from './append-stream.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { DIAL_MS, DOUBT_MS, RESPONSE_MS, SILENCE_MS } from './limits.js';
@@ -85,7 +92,7 @@ export class StreamListener {
       this.#retryIn(REFUSED_RETRY_MS);
       return;
     }
-    const { self, http, electionMs } = this.#env;
+    const { self, http, history, electionMs } = this.#env;
     const stream = new StreamAnswer(this.#peer, self.memberId, this.#kind, (message) =>
       this.#owner.onMessage(message),
     );
@@ -106,9 +113,13 @@ export class StreamListener {
         onConnect: () => this.#expectResponse(call, electionMs + RESPONSE_MS),
         onHead: (status, header) => {
           stream.status = status;
+          stream.history = historyIn(header);
           if (status !== 200) return;
-          if (idOf(header('x-etcd-cluster-id')) === self.clusterId) this.#open(call, url, header);
-          else this.#lose(call, 'the response is from another cluster');
+          if (idOf(header('x-etcd-cluster-id')) !== self.clusterId)
+            this.#lose(call, 'the response is from another cluster');
+          else if (history?.differsFrom(stream.history) === true)
+            this.#loseForeign(call, url, stream.history);
+          else this.#open(call, url, header);
         },
         onData: (chunk) => this.#read(call, stream, chunk),
         onEnd: (problem) => this.#ended(call, url, stream, problem),
@@ -161,12 +172,23 @@ export class StreamListener {
     }
   }
 
-  #ended(call: HttpCall, url: string, { status, refusal }: StreamAnswer, problem: string | undefined): void {
+  #ended(call: HttpCall, url: string, stream: StreamAnswer, problem: string | undefined): void {
     if (this.#call !== call) return;
+    const { status, refusal } = stream;
+    const { history } = this.#env;
     if (status === 0 || status === 200) {
       this.#lose(call, problem ?? 'the peer closed the stream');
       return;
     }
+    if (refusal === HISTORY_MISMATCH || (status === GONE && history?.differsFrom(stream.history) === true)) {
+      this.#loseForeign(call, url, stream.history);
+      return;
+    }
+    if (refusal === ID_IN_USE)
+      history?.noteConflict(
+        'twin',
+        `the member at ${url} is connected to another process with this member's ID`,
+      );
     this.#env.log.warn(`${this.#peer} refuses: ${refusal}`, 'a peer refuses this member', {
       'local-member-id': this.#env.self.memberId,
       'remote-peer-id': this.#peer,
@@ -176,6 +198,11 @@ export class StreamListener {
     // A peer that has not started yet, or does not know this member yet, soon will.
     this.#lose(call, refusal, NOT_YET.includes(status) ? undefined : REFUSED_RETRY_MS);
     if (status === GONE) this.#owner.onRemoved(url);
+  }
+
+  #loseForeign(call: HttpCall, url: string, history: string | undefined): void {
+    this.#env.history?.noteConflict('history', otherHistoryText(url, history));
+    this.#lose(call, HISTORY_MISMATCH, REFUSED_RETRY_MS);
   }
 
   #lose(call: HttpCall, reason: string, retryMs?: number): void {
@@ -202,6 +229,7 @@ export class StreamListener {
 /** The response to one request, which is either a stream or an error. */
 class StreamAnswer {
   status = 0;
+  history: string | undefined;
   readonly #reader: { push(chunk: Uint8Array): void };
   readonly #refusal = new RefusalText();
 

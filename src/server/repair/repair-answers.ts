@@ -1,4 +1,5 @@
 /** What a member offers to a damaged peer. */
+import type { LogOutline } from '../history/log-outline.js';
 
 /** What a member that takes part in Raft says about itself and its cluster. */
 export interface ServingStatus {
@@ -9,6 +10,10 @@ export interface ServingStatus {
   readonly voters: readonly bigint[];
   readonly members: readonly { readonly id: bigint; readonly peerUrls: readonly string[] }[];
   readonly removed: readonly bigint[];
+  /** Release 0.3 reports none of these. */
+  readonly history?: string | undefined;
+  readonly outline?: LogOutline | undefined;
+  readonly databaseBytes?: number | undefined;
 }
 
 export interface RepairRequest {

@@ -2,11 +2,13 @@
 import { NOBODY, type RaftNode } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';
+import { outlineOf } from '../history/log-outline.js';
+import type { MemberParts } from '../member-parts.js';
 import type { ReadContinuation } from '../read-barrier.js';
 import type { RepairAnswers, RepairRequest, ServingStatus } from './repair-answers.js';
 import type { RepairSnapshotMessage } from './repair-network.js';
 
-export interface RepairDonorParts {
+export interface RepairDonorParts extends Pick<MemberParts, 'backend' | 'history'> {
   readonly node: RaftNode;
   readonly machine: StateMachine;
   /** True while this member has reason to doubt its own keys. */
@@ -24,7 +26,7 @@ export class RepairDonor implements RepairAnswers {
   }
 
   status(): ServingStatus {
-    const { node, machine } = this.#parts;
+    const { node, machine, backend, history } = this.#parts;
     return {
       kind: 'serving',
       id: node.id,
@@ -33,6 +35,9 @@ export class RepairDonor implements RepairAnswers {
       voters: machine.confState.voters,
       members: machine.cluster.list().map(({ id, peerUrls }) => ({ id, peerUrls })),
       removed: [...machine.cluster.removedIds()],
+      history: history?.id,
+      outline: outlineOf(node),
+      databaseBytes: backend.size().inUseBytes,
     };
   }
 

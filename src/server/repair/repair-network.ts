@@ -9,6 +9,8 @@ export type PeerStatus =
   | { readonly kind: 'repairing'; readonly id: bigint }
   /** The peer is etcd, or a release of Quoin that cannot help. */
   | { readonly kind: 'unable' }
+  /** The peer has the same cluster ID, but another history. */
+  | { readonly kind: 'foreign' }
   | { readonly kind: 'silent' };
 
 /** A snapshot that is sent for a repair. It never reaches Raft, so its sender need not be the leader. */

@@ -27,7 +27,7 @@ export class SnapshotExchange {
 
   /** `step` passes an event to Raft and processes the resulting updates immediately. */
   constructor(
-    options: Pick<MemberOptions, 'clusterId' | 'memberId' | 'bufferBytesMax'>,
+    options: Pick<MemberOptions, 'clusterId' | 'memberId' | 'bufferBytesMax' | 'snapshotRestMsMax'>,
     parts: ExchangeParts,
     step: (event: RaftEvent) => void,
   ) {
@@ -45,6 +45,7 @@ export class SnapshotExchange {
     this.#receiver = new SnapshotReceiver({
       ...parts,
       identity: { clusterId, memberId },
+      restMsMax: options.snapshotRestMsMax,
       commitIndex: () => parts.node.commitIndex,
       receive: (message) => step({ kind: 'receive', message }),
     });

@@ -10,7 +10,7 @@ import type { Snapshot, SnapshotMessage } from '../../raft/index.js';
 import { type Identity, readStatePoint, type StateMachine } from '../../state-machine/index.js';
 import { assert } from '../../stdx/index.js';
 import type { SnapshotMarker } from '../../storage/index.js';
-import { SNAPSHOT_REST_MS } from '../limits.js';
+import { SNAPSHOT_REST_MS, SNAPSHOT_REST_MS_MAX } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { SnapshotWriter } from '../peer-network.js';
 import type { SnapshotFormat, SnapshotSink } from '../protocol.js';
@@ -24,6 +24,8 @@ export interface SnapshotReceiverParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;
+  /** Default: {@link SNAPSHOT_REST_MS_MAX}. */
+  readonly restMsMax?: number | undefined;
   /** Raft's commit index. */
   commitIndex(): number;
   /** Steps the message and processes the updates immediately, which may call {@link SnapshotReceiver.accept}. */
@@ -37,6 +39,7 @@ export class SnapshotReceiver {
   #intakeTerm = 0;
   /** After a local failure, snapshots are rejected until this time. */
   #restUntil = Number.NEGATIVE_INFINITY;
+  #restMs = SNAPSHOT_REST_MS;
   /** The complete snapshot that was offered to Raft, until it is installed or discarded. */
   #state: StagedState | undefined;
   #isAccepted = false;
@@ -89,19 +92,26 @@ export class SnapshotReceiver {
         const took = durationText(tookMs);
         sink.log('info', 'received and saved database snapshot', { ...fields, records, bytes, took });
         this.#intake = undefined;
+        this.#restMs = SNAPSHOT_REST_MS;
         void this.#handOver(message, state).finally(ended);
       },
       onDropped: (error) => {
         const reason = error?.message ?? 'the sender aborted it';
         sink.log('warn', 'a snapshot was dropped', { ...fields, records: intake.recordCount, reason });
         this.#intake = undefined;
-        if (error !== undefined) this.#restUntil = clock.now() + SNAPSHOT_REST_MS;
+        if (error !== undefined) this.#rest();
         ended();
       },
     });
     this.#intake = intake;
     this.#intakeTerm = message.term;
     return intake;
+  }
+
+  #rest(): void {
+    const { clock, restMsMax = SNAPSHOT_REST_MS_MAX } = this.#parts;
+    this.#restUntil = clock.now() + this.#restMs;
+    this.#restMs = Math.min(2 * this.#restMs, restMsMax);
   }
 
   /** Records that Raft has accepted the announced snapshot. */

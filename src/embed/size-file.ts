@@ -1,7 +1,7 @@
 /** Follows the file that holds the wanted number of members. */
-import { systemClock } from '../../node/clock.js';
-import type { LogSink } from '../../platform/index.js';
-import { type AutopilotConfig, readSizeFile } from '../config/autopilot.js';
+import { systemClock } from '../node/clock.js';
+import type { LogSink } from '../platform/index.js';
+import { type AutopilotConfig, readSizeFile } from './config/autopilot.js';
 
 /** The size is asked for with every response to a peer, and the file is read at most this often. */
 const REREAD_MS = 250;

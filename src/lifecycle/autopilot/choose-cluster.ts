@@ -1,0 +1,41 @@
+/** Decides which of the responding members belong to the cluster that a member without data is meant to join. */
+import type { ReportSettings } from '../start/member-report.js';
+import { quorumOf } from '../start/never-ran.js';
+import type { PeerAnswer, PeerAnswers } from '../start/peer-survey.js';
+import { listedAmong } from './evidence.js';
+import type { MemberList } from './settings.js';
+
+const nameOf = ({ cluster, report }: PeerAnswer): string =>
+  `cluster ${cluster?.clusterId.toString(16)}${report?.history === undefined ? '' : ` with history ${report.history.id}`}`;
+
+function mayBeSame(a: PeerAnswer, b: PeerAnswer): boolean {
+  const [ours, theirs] = [a.report?.history?.id, b.report?.history?.id];
+  return (
+    a.cluster?.clusterId === b.cluster?.clusterId &&
+    (ours === undefined || theirs === undefined || ours === theirs)
+  );
+}
+
+/** Returns the responses of that cluster, or the reason to wait. A stray member does not outweigh a majority of the list. */
+export function chooseCluster(
+  answers: PeerAnswers,
+  wanted: MemberList,
+  { token, conflicts }: Pick<ReportSettings, 'token' | 'conflicts'>,
+): PeerAnswers | string {
+  const { known, strangers } = listedAmong(answers, wanted, token);
+  for (const text of strangers) conflicts.note('cluster', text);
+  if (known.length === 0) return `no running member is one that the settings name: ${strangers.join('; ')}`;
+  const [first] = known.filter(({ report }) => report?.history !== undefined);
+  const isOne = known.every((answer) => mayBeSame(answer, first ?? known[0]!));
+  const majority = known.find(
+    (answer) => known.filter((other) => nameOf(other) === nameOf(answer)).length >= quorumOf(wanted.size),
+  );
+  const chosen = isOne ? (first ?? known[0]!) : majority;
+  if (chosen === undefined) {
+    const each = known.map((answer) => `${answer.cluster.peerUrl} to ${nameOf(answer)}`).join(', ');
+    return `the peers belong to different clusters: ${each}; stop the members whose data is not the right one`;
+  }
+  return new Map(
+    [...answers].filter(([, answer]) => answer.cluster === undefined || mayBeSame(answer, chosen)),
+  );
+}

@@ -1,0 +1,86 @@
+/**
+ * The proof that a member needs before it gives up its ID and its data: the word of a member of its own history that has just
+ * completed a linearizable read, and so speaks for a leader with a quorum.
+ */
+import type { Member as ClusterMember } from '../../membership/index.js';
+import { compareWithOutline, type LogPoint, type MemberHistory } from '../../server/index.js';
+import type { Identity } from '../../state-machine/index.js';
+import { hasHistory, lists, quorumOf, runningIn } from '../start/never-ran.js';
+import {
+  answerOf,
+  type PeerAnswers,
+  type PeerSurvey,
+  type RunningAnswer,
+  withoutForeign,
+} from '../start/peer-survey.js';
+import { listedAmong } from './evidence.js';
+import { type MemberList, urlsOf } from './settings.js';
+
+/** What the member's data says about its cluster. */
+export interface Standing {
+  /** Undefined if all files that have it are damaged. */
+  readonly identity: Identity | undefined;
+  readonly history: Pick<MemberHistory, 'id' | 'differsFrom'>;
+  /** The members that it last knew. Undefined if its database cannot tell. */
+  readonly members: readonly ClusterMember[] | undefined;
+  /** True if it has not yet reached the entry that added it, and so holds only what the others have sent. */
+  readonly isJoining: boolean;
+  /** The last entry that it knows to be committed. */
+  readonly committed: LogPoint | undefined;
+}
+
+export interface ConsentRequest {
+  readonly survey: PeerSurvey;
+  readonly wanted: MemberList;
+  /** The hash of this member's token. */
+  readonly token: string;
+  /** True if the cluster must confirm that it has removed the member, and not merely that it works without it. */
+  readonly needsRemoval: boolean;
+}
+
+/** Resolves with undefined if the member may give up its data, and otherwise with the reason why not. */
+export async function lackOfConsent(
+  standing: Standing,
+  request: ConsentRequest,
+): Promise<string | undefined> {
+  const { identity, history, members = [], committed } = standing;
+  const { survey, wanted, token, needsRemoval } = request;
+  const urls = [...urlsOf(wanted), ...members.flatMap(({ peerUrls }) => peerUrls)];
+  const answers = withoutForeign(await survey.explore(urls), history);
+  const agrees = (answer: RunningAnswer): boolean =>
+    !history.differsFrom(answer.report?.history?.id) &&
+    !(needsRemoval && identity && lists(answer, identity.memberId));
+  const running =
+    identity === undefined
+      ? listedAmong(answers, wanted, token).known
+      : runningIn(answers, identity.clusterId);
+  const view = await survey.current(running.filter(hasHistory).filter(agrees));
+  if (view === undefined || !agrees(view)) return 'no leader of its own history confirms that with a quorum';
+  const isOwn = history.id !== undefined && view.report?.history?.id === history.id;
+  if (!isOwn && !standing.isJoining && !doesMajorityAgree(standing, wanted, answers, view)) {
+    return 'the history of the cluster is unknown, and no majority of the voters that this member last knew confirms that';
+  }
+  const outline = view.report?.outline;
+  if (outline === undefined || committed === undefined || compareWithOutline(outline, committed) === 'holds')
+    return undefined;
+  return `the cluster lacks the entry ${committed.index} of term ${committed.term}, which this member has committed`;
+}
+
+function doesMajorityAgree(
+  { members }: Standing,
+  wanted: MemberList,
+  answers: PeerAnswers,
+  view: RunningAnswer,
+): boolean {
+  const { clusterId } = view.cluster;
+  const idsOf = ({ cluster }: RunningAnswer): string => cluster.members.map(({ id }) => id).join();
+  const voters = members?.filter(({ isLearner }) => !isLearner);
+  const asked =
+    voters ?? view.cluster.members.filter(({ name, isLearner }) => !isLearner && wanted.has(name));
+  const agreeing = asked.filter(({ id }) => {
+    const current = view.cluster.members.find((member) => member.id === id);
+    const answer = current && answerOf(answers, clusterId, current);
+    return answer !== undefined && idsOf(answer) === idsOf(view);
+  });
+  return agreeing.length >= quorumOf(voters?.length ?? wanted.size);
+}

@@ -1,0 +1,61 @@
+/** What the responses of peers prove about who they are, and about who is silent. */
+import type { Member as ClusterMember } from '../../membership/index.js';
+import { answerOf, isRunning, type PeerAnswers, type RunningAnswer } from '../start/peer-survey.js';
+import type { MemberList } from './settings.js';
+
+function nameOf({ cluster, report }: RunningAnswer): string | undefined {
+  const isResponder = ({ id, peerUrls }: ClusterMember): boolean =>
+    report === undefined ? peerUrls.includes(cluster.peerUrl) : id.toString(16) === report.memberId;
+  return report?.condition?.name ?? cluster.members.find(isResponder)?.name;
+}
+
+export interface Listed {
+  /** The running members that have the name which the list gives to their address, and no other token. */
+  readonly known: readonly RunningAnswer[];
+  /** A sentence for each of the others. */
+  readonly strangers: readonly string[];
+}
+
+/** `token` is the hash of this member's. */
+export function listedAmong(answers: PeerAnswers, wanted: MemberList, token: string): Listed {
+  const known: RunningAnswer[] = [];
+  const strangers: string[] = [];
+  for (const [name, urls] of wanted) {
+    for (const answer of urls.map((url) => answers.get(url)).filter(isRunning)) {
+      const { peerUrl } = answer.cluster;
+      const theirs = nameOf(answer);
+      if (theirs !== name)
+        strangers.push(
+          `the member at ${peerUrl} is ${theirs ? `named ${theirs}` : 'unnamed'}, but the list says ${name}`,
+        );
+      else if ((answer.report?.token ?? token) !== token)
+        strangers.push(`the member at ${peerUrl} has another --initial-cluster-token`);
+      else known.push(answer);
+    }
+  }
+  return { known, strangers };
+}
+
+/**
+ * True unless the cluster is known to have lost touch with the member. The leader decides, because the asker may be the one that is
+ * cut off. If the leader is etcd or an older release, the other members' views remain.
+ */
+export function mayBeHeard(
+  answers: PeerAnswers,
+  { cluster, report }: RunningAnswer,
+  member: ClusterMember,
+): boolean {
+  const others = cluster.members.filter(({ id }) => id !== member.id);
+  const views = others.flatMap((other) => answerOf(answers, cluster.clusterId, other) ?? []);
+  if (views.some((view) => view.report?.hears?.includes(member.id.toString(16)))) return true;
+  if (report?.leader === undefined) return false;
+  const leader = others.find(({ id }) => id.toString(16) === report.leader);
+  return leader === undefined || answerOf(answers, cluster.clusterId, leader) === undefined;
+}
+
+/** True if the member neither responds at its URLs nor is in touch with the cluster. */
+export function isSilent(answers: PeerAnswers, view: RunningAnswer, member: ClusterMember): boolean {
+  return (
+    answerOf(answers, view.cluster.clusterId, member) === undefined && !mayBeHeard(answers, view, member)
+  );
+}

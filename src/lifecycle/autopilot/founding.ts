@@ -1,0 +1,92 @@
+/** Decides whether members without data may create a cluster. They may only if nothing shows that it exists already. */
+import { type FirstStart, type FirstStartPorts, foundingOf, type Waiting } from '../start/first-start.js';
+import { unconfirmed, waitingForFounders } from '../start/never-ran.js';
+import type { PeerAnswers } from '../start/peer-survey.js';
+import { EVIDENCE_MS } from './limits.js';
+import type { AutopilotSettings, MemberList } from './settings.js';
+
+export interface FoundingParts extends FirstStartPorts {
+  readonly waiting: Waiting;
+  /** The flags that name the member's directories in commands. */
+  readonly folderFlags: string;
+  /** Replaces the token of the settings. It is called only while no cluster is running, and its result may change. */
+  readonly findToken?: (() => Promise<string>) | undefined;
+  /** Resolves with a sentence if the member's archive holds a timeline, or cannot be read. */
+  readonly findBackup?: (() => Promise<string | undefined>) | undefined;
+}
+
+export class Founding {
+  readonly #settings: AutopilotSettings;
+  readonly #parts: FoundingParts;
+  /** The token of the cluster that this member would create. Undefined until it is known to be free to create one. */
+  #token: string | undefined;
+  #backup: { readonly at: number; readonly finding: string } | undefined;
+
+  constructor(settings: AutopilotSettings, parts: FoundingParts) {
+    this.#settings = settings;
+    this.#parts = parts;
+    if (parts.findToken === undefined && parts.findBackup === undefined) this.#token = settings.token;
+  }
+
+  /** Returns the cluster that this member would create, and tells its peers if it is willing to. */
+  offer(wanted: MemberList): FirstStart {
+    const options = {
+      name: this.#settings.name,
+      initialCluster: wanted,
+      initialClusterToken: this.#token ?? '',
+    };
+    const founding = foundingOf(options, this.#parts.sha1);
+    const isWilling = this.#refusal() === undefined && this.#token !== undefined;
+    this.#parts.waiting.report.founds = isWilling ? founding.metadata.clusterId : undefined;
+    return founding;
+  }
+
+  /** A majority is not enough here. The silent member may be the only one that still has its data. */
+  async attempt(founding: FirstStart, answers: PeerAnswers): Promise<FirstStart | string> {
+    const { survey, report } = this.#parts.waiting;
+    const refusal = this.#refusal() ?? (await this.#findToken());
+    if (refusal !== undefined) return refusal;
+    const { metadata, founders } = founding;
+    const missing = unconfirmed(founders, answers, metadata, report.instance);
+    if (missing.length > 0) {
+      const waiting = waitingForFounders(survey, answers, metadata, founders.length, missing);
+      return `${waiting}. If the cluster exists, start a member that has its data, or mount the volumes. To create it without them, start a majority once without --autopilot`;
+    }
+    const reports = [...answers.values()].flatMap((answer) => answer.report ?? []);
+    if (reports.some(({ heardFrom }) => heardFrom?.includes(metadata.memberId.toString(16)))) {
+      return 'this member has run before, and the others have no leader yet';
+    }
+    report.foundedWith = reports.map(({ instance }) => instance);
+    return founding;
+  }
+
+  #refusal(): string | undefined {
+    const { waiting, folderFlags } = this.#parts;
+    const start = 'no member of the cluster is running, and this member creates no new cluster, because';
+    if (!this.#settings.mayFound) {
+      return `${start} --initial-cluster-state is "existing". Start a member that has the data, mount the volumes, or restore a snapshot`;
+    }
+    // A restore is a stated intention, and leaves the copies alone.
+    if (waiting.report.copies.count === 0 || this.#parts.findToken !== undefined) return undefined;
+    return `${start} it has set data aside. Start a member that has the data, or stop this one and bring back a copy that "quoinutl copies list ${folderFlags}" shows. For an empty cluster, delete the copies`;
+  }
+
+  /** Resolves with undefined if the token that was offered is still the right one. */
+  async #findToken(): Promise<string | undefined> {
+    const { clock, findToken, findBackup } = this.#parts;
+    const offered = this.#token;
+    if (findToken !== undefined) {
+      this.#token = await findToken();
+      return this.#token === offered ? undefined : 'the founders must agree on the state to restore';
+    }
+    if (offered !== undefined) return undefined;
+    if (this.#backup === undefined || clock.now() - this.#backup.at >= EVIDENCE_MS) {
+      const finding = await findBackup?.();
+      this.#backup = finding === undefined ? undefined : { at: clock.now(), finding };
+    }
+    if (this.#backup === undefined) this.#token = this.#settings.token;
+    return (
+      this.#backup?.finding ?? 'the archive is empty, and the founders must confirm that the cluster is new'
+    );
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * Checks a leader's messages against this member's log before Raft sees them. Raft takes for granted that a leader has all
+ * committed entries, which is false once disks have been rolled back or two clusters have met.
+ */
+import type { AppendMessage, HeartbeatMessage, RaftNode, SnapshotMessage } from '../../raft/index.js';
+import type { StateMachine } from '../../state-machine/index.js';
+import { DamageError } from '../../stdx/index.js';
+import type { PeerNetwork } from '../peer-network.js';
+import { ContradictionError, type MemberHistory } from './member-history.js';
+
+export interface LeaderCheckParts {
+  readonly node: Pick<RaftNode, 'term' | 'commitIndex' | 'firstIndex' | 'lastIndex' | 'termAt'>;
+  readonly machine: Pick<StateMachine, 'store'>;
+  readonly network: Pick<PeerNetwork, 'historyOf'>;
+  readonly history?: MemberHistory | undefined;
+}
+
+/** Each method throws if the member must not follow the sender. */
+export class LeaderCheck {
+  readonly #parts: LeaderCheckParts;
+
+  constructor(parts: LeaderCheckParts) {
+    this.#parts = parts;
+  }
+
+  /** A heartbeat names only entries that its receiver has acknowledged, so it reveals writes that the disk has dropped. */
+  heartbeat({ from, term, commit }: HeartbeatMessage): void {
+    const { node, machine, network, history } = this.#parts;
+    if (term < node.term || commit <= node.lastIndex) return;
+    const finding = `the write-ahead log ends at index ${node.lastIndex}, but this member has acknowledged index ${commit}`;
+    const theirs = network.historyOf?.(from);
+    // A member of the leader's history would have learned its identity before it acknowledged much.
+    if (history?.id === undefined && theirs !== undefined && machine.store.revision > 1) {
+      throw new ContradictionError(
+        `${finding}, and its data is not known to belong to history ${theirs}`,
+        theirs,
+      );
+    }
+    throw new DamageError(
+      'log',
+      `${finding}: the disk has lost writes, or the data directory is an older copy`,
+    );
+  }
+
+  append({ from, term, prevIndex, prevTerm, entries }: AppendMessage): void {
+    const { node, history } = this.#parts;
+    if (history === undefined || term < node.term) return;
+    this.#entry(from, prevIndex, prevTerm);
+    const overlap = Math.min(entries.length, node.commitIndex - prevIndex);
+    for (let i = 0; i < overlap; i++) this.#entry(from, entries[i]!.index, entries[i]!.term);
+  }
+
+  snapshot({ from, term, snapshot }: SnapshotMessage): void {
+    const { node, network, history } = this.#parts;
+    if (history === undefined || term < node.term) return;
+    this.#entry(from, snapshot.index, snapshot.term);
+    const theirs = network.historyOf?.(from);
+    // The leader has compacted the entries that showed the contradiction.
+    if (snapshot.index > node.commitIndex && history.isContradictedBy(theirs)) {
+      const text = `a snapshot from leader ${from.toString(16)} would replace committed entries that the cluster was found to lack`;
+      throw new ContradictionError(text, theirs);
+    }
+  }
+
+  /** The leader's log has an entry of `term` at `index`. Terms never fall along a log. */
+  #entry(leader: bigint, index: number, term: number): void {
+    const { node, network } = this.#parts;
+    const nearest = Math.max(Math.min(index, node.commitIndex), node.firstIndex - 1);
+    const own = node.termAt(nearest)!;
+    if (term === own || term === 0 || (index > nearest && term > own) || (index < nearest && term < own))
+      return;
+    throw new ContradictionError(
+      `this member has committed index ${nearest} in term ${own}, but leader ${leader.toString(16)} has term ${term} at index ${index}`,
+      network.historyOf?.(leader),
+    );
+  }
+}
