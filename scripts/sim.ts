@@ -1,6 +1,7 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
- * N] [--guests N] [--slice-keys N] [--autopilot] [--light] [--twice] [--legacy] [--protocol-change] [--regressions]`.
+ * N] [--guests N] [--slice-keys N] [--autopilot] [--mistakes] [--light] [--twice] [--legacy] [--protocol-change]
+ * [--regressions]`.
  *
  * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
  * release 0.1, and with `--protocol-change` they migrate from it during the run. With `--slice-keys`, a
@@ -28,6 +29,7 @@ interface Job {
   readonly guests?: number;
   readonly sliceKeys?: number;
   readonly autopilot?: boolean;
+  readonly mistakes?: boolean;
   readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
@@ -42,6 +44,7 @@ function sourceVersion(): string {
 }
 
 function printReplay(job: Job): void {
+  if (job.mistakes) return console.log(`replay: npm run sim -- --seed ${job.seed} --mistakes`);
   const { seed, minutes, leaseClients = 0, guests = 0, sliceKeys = 0, protocol = 'etcd' } = job;
   const leases = leaseClients > 0 ? ` --lease-clients ${leaseClients}` : '';
   const users = guests > 0 ? ` --guests ${guests}` : '';
@@ -70,10 +73,13 @@ async function main(): Promise<number> {
   const started = Date.now();
   const options = parseSimOptions(process.argv, started);
   const { first, seeds, minutes, leaseClients, guests, sliceKeys, protocol } = options;
+  const kind = options.mistakes
+    ? 'with mistakes'
+    : `of ${options.regressions ? 'their' : minutes} simulated minutes`;
   if (options.workers > 1) {
     const totals = await runWorkers(fileURLToPath(import.meta.url), options);
     if (totals === undefined) return 1;
-    printTotals(totals, `${minutes}`, Date.now() - started);
+    printTotals(totals, kind, Date.now() - started);
     return 0;
   }
   const jobs: readonly Job[] = options.regressions
@@ -86,6 +92,7 @@ async function main(): Promise<number> {
         sliceKeys,
         protocol,
         autopilot: options.autopilot,
+        mistakes: options.mistakes,
         light: options.light,
       }));
   const totals = noTotals();
@@ -109,7 +116,7 @@ async function main(): Promise<number> {
     printReplay(job);
   }
   if (process.argv.includes('--quiet')) process.send!(totals);
-  else printTotals(totals, options.regressions ? 'their' : `${minutes}`, Date.now() - started);
+  else printTotals(totals, kind, Date.now() - started);
   return 0;
 }
 

@@ -10,6 +10,7 @@ export interface SimOptions {
   /** Keys in a slice of a long request; 0: as many as on a server. */
   readonly sliceKeys: number;
   readonly autopilot: boolean;
+  readonly mistakes: boolean;
   readonly light: boolean;
   readonly isTwice: boolean;
   readonly protocol: SimProtocol;
@@ -29,8 +30,9 @@ function numberOf(argv: readonly string[], name: string, otherwise: number): num
 
 export function parseSimOptions(argv: readonly string[], now: number): SimOptions {
   const seeds = Math.floor(numberOf(argv, 'seeds', 1));
-  if (argv.includes('--autopilot') && (argv.includes('--legacy') || argv.includes('--protocol-change'))) {
-    throw new Error("--autopilot needs etcd's protocol");
+  const mode = ['--autopilot', '--mistakes'].find((flag) => argv.includes(flag));
+  if (mode !== undefined && (argv.includes('--legacy') || argv.includes('--protocol-change'))) {
+    throw new Error(`${mode} needs etcd's protocol`);
   }
   return {
     first: Math.floor(numberOf(argv, 'seed', now % 1_000_000_000)),
@@ -40,6 +42,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     guests: numberOf(argv, 'guests', 0),
     sliceKeys: numberOf(argv, 'slice-keys', 0),
     autopilot: argv.includes('--autopilot'),
+    mistakes: argv.includes('--mistakes'),
     light: argv.includes('--light'),
     isTwice: argv.includes('--twice'),
     protocol: argv.includes('--protocol-change')
@@ -60,6 +63,7 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   if (guests > 0) words.push('--guests', `${guests}`);
   if (sliceKeys > 0) words.push('--slice-keys', `${sliceKeys}`);
   if (options.autopilot) words.push('--autopilot');
+  if (options.mistakes) words.push('--mistakes');
   if (options.light) words.push('--light');
   if (isTwice) words.push('--twice');
   if (protocol === 'legacy') words.push('--legacy');

@@ -49,9 +49,9 @@ export function merge(into: Totals, from: Totals): void {
   add(into.faults, from.faults);
 }
 
-export function printTotals(totals: Totals, minutes: string, ms: number): void {
+export function printTotals(totals: Totals, kind: string, ms: number): void {
   const seconds = ms / 1000;
-  console.log(`${totals.seeds} seeds of ${minutes} simulated minutes, no violation`);
+  console.log(`${totals.seeds} seeds ${kind}, no violation`);
   console.log(`${seconds.toFixed(1)} s, ${Math.round((totals.seeds * 3600) / seconds)} seeds an hour`);
   const { sums, leases, recoveryMsMax, faults } = totals;
   console.log({ ...sums, leases, recoveryMsMax, faults });

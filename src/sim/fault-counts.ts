@@ -27,6 +27,12 @@ export interface FaultCounts {
   damages: number;
   repairs: number;
   resizes: number;
+  /** Times that machines were taken away without a new size. */
+  takeAways: number;
+  mistakes: number;
+  /** The members' own actions. */
+  dataSetAside: number;
+  copiesDeleted: number;
   /** Runs in which lost disks cost the majority, so that the cluster did not have to heal. */
   majoritiesLost: number;
   leaderMoves: number;
@@ -66,6 +72,10 @@ export function noFaults(): FaultCounts {
     damages: 0,
     repairs: 0,
     resizes: 0,
+    takeAways: 0,
+    mistakes: 0,
+    dataSetAside: 0,
+    copiesDeleted: 0,
     majoritiesLost: 0,
     leaderMoves: 0,
     partitions: 0,

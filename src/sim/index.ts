@@ -5,6 +5,7 @@ export { RaftTraffic } from './check/raft-traffic.js';
 export { EventHash } from './event-hash.js';
 export { EventQueue } from './event-queue.js';
 export { type FaultCounts, noFaults } from './fault-counts.js';
+export type { Death, FirstStart } from './host-parts.js';
 export type { MemberProcess } from './member-process.js';
 export { type Flight, type FlightObserver, SimNetwork } from './network/sim-network.js';
 export { LINK_VERSION, type LinkVersion, oldBehaviourOf } from './old-behaviour.js';
@@ -14,13 +15,7 @@ export { legacyEntryFormat, type SimProtocol } from './protocol.js';
 export { settle } from './settle.js';
 export type { SimCall, SimCallListener } from './sim-call.js';
 export { SimClock } from './sim-clock.js';
-export {
-  type Death,
-  type FirstStart,
-  type HostObserver,
-  type HostParts,
-  SimHost,
-} from './sim-host.js';
+export { type HostObserver, type HostParts, SimHost } from './sim-host.js';
 export { simulate } from './simulate.js';
 export { Simulation } from './simulation.js';
 export type { ObservedWorld, SimulationInput, SimulationResult } from './simulation-types.js';

@@ -15,19 +15,22 @@ import {
 import { type BootstrapPorts, bootstrapMember, type RaftChoices } from '../lifecycle/index.js';
 import type { Sha1 } from '../membership/index.js';
 import { type ReplaceableBackend, Store, WatchableStore } from '../mvcc/index.js';
-import type { Clock, Disk, HttpClient, LogSink, PasswordHasher, Random } from '../platform/index.js';
+import type { Clock, Disk, LogSink, PasswordHasher, Random } from '../platform/index.js';
 import { BackgroundWork, type Member, type MemberObserver, MemorySpool } from '../server/index.js';
 import { ByteWriter, encodeUtf8, equalBytes } from '../stdx/index.js';
 import { CRC32C, openDataDir, VerifiedBackend, type Wal } from '../storage/index.js';
 import type { ServiceTable } from '../transport/index.js';
 import { API_VERSION } from '../wire/index.js';
+import type { FirstStart } from './host-parts.js';
 import { KnownCallers } from './known-callers.js';
 import type { OldBehaviour } from './old-behaviour.js';
 import type { MemberTuning } from './options.js';
+import type { OpeningPorts } from './program/program.js';
 import { legacyProtocolOf, type SimProtocol } from './protocol.js';
 import { WrappedNode } from './wrapped-node.js';
 
 export const DATA_DIR = 'data';
+export const DEFAULT_TOKEN = 'simulation';
 const SCRATCH_BYTES = 64 * 1024;
 /** etcd's defaults for what is not tuned. */
 const MAX_REQUEST_BYTES = 1_572_864;
@@ -46,20 +49,16 @@ export interface ProcessPorts {
   readonly random: Random;
   readonly sink: LogSink;
   readonly sha1: Sha1;
-  readonly http: HttpClient;
   readonly openNetwork: BootstrapPorts['openNetwork'];
-  readonly pilot?: Pick<BootstrapPorts, 'enrol' | 'listedUrls'> | undefined;
+  readonly start: OpeningPorts['start'];
   readonly protocol: SimProtocol;
-  readonly events: BootstrapPorts['events'];
   readonly observer: MemberObserver;
 }
 
 /** An operator's flags. */
-export interface ProcessSettings {
+export interface ProcessSettings extends FirstStart {
   readonly name: string;
   readonly tuning: MemberTuning;
-  readonly initialCluster: ReadonlyMap<string, readonly string[]>;
-  readonly initialClusterState: 'new' | 'existing';
   readonly hashSeed: number;
   /** Turns checksums off, so that a deliberately broken backend shows the harm that it does. */
   readonly isUnverified?: boolean;
@@ -83,7 +82,7 @@ export interface MemberProcess {
 /** Opens what the machine's disk holds. The member takes part after `member.start()`. */
 export async function openProcess(settings: ProcessSettings, ports: ProcessPorts): Promise<MemberProcess> {
   const { name, tuning, hashSeed, oldBehaviour: old } = settings;
-  const { disk, clock, random, sink, sha1, http, openNetwork, protocol, events, observer } = ports;
+  const { disk, clock, random, sink, sha1, openNetwork, protocol, observer } = ports;
   let running: Member | undefined;
   const onDamage = (error: Error): void => running?.fail(error);
   const integrity = {
@@ -94,7 +93,8 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
   };
   const packed = protocol === 'legacy' ? undefined : new VerifiedBackend(ports.backend, integrity);
   const backend = packed ?? ports.backend;
-  const folders = await openDataDir(disk, DATA_DIR, { log: sink });
+  // Otherwise the supervisor has opened it.
+  if (old !== undefined) await openDataDir(disk, DATA_DIR, { log: sink });
   const store = new Store(backend, { ringBytes: tuning.ringBytes, hashSeed, sliceKeys: tuning.sliceKeys });
   store.restore();
   const { snapshotCount, snapshotCatchupEntries } = tuning;
@@ -106,10 +106,11 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     name,
     clientUrls: [`http://${name}:2379`],
     maxRequestBytes: MAX_REQUEST_BYTES,
-    walDir: folders.walDir,
+    walDir: `${DATA_DIR}/member/wal`,
     initialCluster: settings.initialCluster,
     initialClusterState: settings.initialClusterState,
-    initialClusterToken: 'simulation',
+    initialClusterToken: settings.token ?? DEFAULT_TOKEN,
+    forceNewCluster: settings.forceNewCluster === true,
     preVote: settings.preVote ?? true,
     peerProtocol: protocol === 'etcd' ? ('etcd' as const) : ('quoin' as const),
     ...(settings.raft !== undefined && { raft: settings.raft }),
@@ -127,12 +128,10 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     clock,
     random,
     sink,
-    http,
-    ...ports.pilot,
+    ...ports.start,
     openNetwork,
     openSpool: async () => new MemorySpool(),
     legacyProtocol: legacyProtocolOf(protocol),
-    events,
     observer,
     makeNode: (config, log) => {
       node = new WrappedNode(config, log);

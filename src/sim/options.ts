@@ -40,6 +40,9 @@ export interface WorkloadOptions {
   readonly compactionMs: number;
 }
 
+/** The interval of the scrub on machines whose files may be damaged. */
+export const SCRUB_MS = 1000;
+
 export interface MemberTuning {
   readonly heartbeatMs: number;
   readonly electionMs: number;
@@ -104,7 +107,7 @@ function drawFaults(prng: Prng): FaultRates {
 
 /** Small segments are filled and recycled constantly, which a server's rarely are within a minute. */
 const SMALL_SEGMENTS = { segmentBytesFirst: 64 * 1024, segmentBytesMax: 1024 * 1024 };
-const TINY_SEGMENTS = { segmentBytesFirst: 8 * 1024, segmentBytesMax: 32 * 1024 };
+export const TINY_SEGMENTS = { segmentBytesFirst: 8 * 1024, segmentBytesMax: 32 * 1024 };
 const LARGE_SEGMENTS = { segmentBytesFirst: 4 * 1024 * 1024, segmentBytesMax: 64 * 1024 * 1024 };
 
 export function drawOptions(prng: Prng): SimulationOptions {

@@ -33,6 +33,8 @@ export interface SimulationInput {
   readonly sliceKeys?: number;
   /** Members run with the autopilot, while disks are lost and the size changes. It needs etcd's protocol. */
   readonly autopilot?: boolean;
+  /** Operators make mistakes. This is a run of its own kind, which uses only `seed`, `sha1` and `settle`. */
+  readonly mistakes?: boolean;
   /** Runs few clients with small values, so that more seeds fit into the same time. */
   readonly light?: boolean;
   /** The version of the Raft Lab link that is replayed. Default: the current one. */

@@ -20,13 +20,12 @@ import { EventQueue } from './event-queue.js';
 import { noFaults } from './fault-counts.js';
 import { ClusterNemesis } from './nemesis/cluster-nemesis.js';
 import { HostNemesis } from './nemesis/host-nemesis.js';
-import type { ClusterNews } from './network/sim-http.js';
 import { SimNetwork } from './network/sim-network.js';
 import { LINK_VERSION, oldBehaviourOf } from './old-behaviour.js';
-import { drawOptions, lightened, type SimulationOptions, withSlices } from './options.js';
+import { drawOptions, lightened, SCRUB_MS, type SimulationOptions, withSlices } from './options.js';
 import type { SimProtocol } from './protocol.js';
 import { settle } from './settle.js';
-import { type HostParts, SimHost } from './sim-host.js';
+import { type HostParts, lastLogOf, SimHost } from './sim-host.js';
 import type { SimulationInput, SimulationResult } from './simulation-types.js';
 import { Violation } from './violation.js';
 import { SimWeb } from './web/sim-web.js';
@@ -51,7 +50,6 @@ const SETTLE_MS_MAX = 60_000;
 const CATCH_UP_MS = 5000;
 /** Hashing the whole store at every start would take most of the time. */
 const HASH_CHANCE = 0.25;
-const LOG_LINES_SHOWN = 60;
 /** After this long a member knows of a message that was lost. */
 const REPORT_MS_MAX = 12_000;
 const ALL_KEYS = new Uint8Array([0]);
@@ -125,14 +123,12 @@ export class Simulation {
     this.#generator = new RequestGenerator(prng, this.#options.workload);
     this.#parts = { queue, prng, hosts: this.#hosts, session: this.#session, hash: this.#hash, fail };
     const client = this.#parts;
-    const { electionMs } = this.#options.member;
     this.#operator = input.autopilot
       ? new Orchestrating!({
           client,
           network,
           counts,
-          electionMs,
-          damage: { web: this.#web!, traffic: this.#traffic, tuning: this.#options.member },
+          traffic: this.#traffic,
         })
       : new Operator({
           client,
@@ -176,9 +172,8 @@ export class Simulation {
       queue: this.#queue,
       network,
       web: this.#web,
-      newsAt: (address) => this.#newsAt(address),
-      traffic: this.#traffic,
-      applied: this.#applied,
+      hostAt: (address) => this.#hosts[address],
+      checks: { traffic: this.#traffic, applied: this.#applied },
       touched: this.#touched,
       prng: this.#prng,
       options: this.#options,
@@ -187,6 +182,7 @@ export class Simulation {
       sha1: this.#input.sha1,
       protocol: this.#protocol,
       wrappers: this.#input.wrappers ?? {},
+      scrubMs: this.#input.autopilot ? SCRUB_MS : undefined,
       oldBehaviour: oldBehaviourOf('sim', this.#input.linkVersion ?? LINK_VERSION),
       observer: this.#input.observer,
       fail: this.fail,
@@ -214,12 +210,6 @@ export class Simulation {
       }
       this.#changeProtocol();
     });
-  }
-
-  /** The response that the member at an address gives to a joining member. */
-  #newsAt(address: number): ClusterNews | undefined {
-    const member = this.#hosts[address]!.process?.member;
-    return member && { clusterId: member.options.clusterId, members: member.machine.cluster.list() };
   }
 
   #addObserver(): WatchClient {
@@ -419,12 +409,6 @@ export class Simulation {
     new OperationCheck(truth, this.#protocol !== 'legacy').check(this.#session.operations);
   }
 
-  /** Merges the logs of all hosts by the time at the start of each line. */
-  #lastLog(): string[] {
-    const lines = this.#hosts.flatMap((host) => host.log);
-    return lines.sort((a, b) => Number.parseFloat(a) - Number.parseFloat(b)).slice(-LOG_LINES_SHOWN);
-  }
-
   #result(): SimulationResult {
     const { operations, watches } = this.#session;
     const answered = operations.filter(({ outcome }) => outcome?.kind === 'answered');
@@ -436,7 +420,7 @@ export class Simulation {
       members: this.#options.members,
       hash: this.#hash.hex,
       violation: this.#violation,
-      log: this.#lastLog(),
+      log: lastLogOf(this.#hosts),
       events: this.#queue.executed,
       lives: this.#hosts.reduce((sum, host) => sum + host.lives, 0),
       simulatedMs: this.#queue.now,

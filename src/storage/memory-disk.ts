@@ -90,8 +90,8 @@ export class MemoryDisk implements Disk {
   }
 
   /** The disk after the process was killed: the page cache survives, so every write that was issued is there. */
-  killClone(): MemoryDisk {
-    const clone = new MemoryDisk({ ...this.#options, capacityBytes: this.capacityBytes });
+  killClone(options = this.#options): MemoryDisk {
+    const clone = new MemoryDisk({ ...options, capacityBytes: this.capacityBytes });
     for (const dir of this.#dirs) clone.#dirs.add(dir);
     const copies = new Map<Inode, Inode>();
     const copy = (inode: Inode): Inode => {
@@ -127,6 +127,18 @@ export class MemoryDisk implements Disk {
     inode.syncAll(inode.pendingMark());
     this.#names.set(path, inode);
     this.#durableNames.set(path, inode);
+  }
+
+  /** Removes a file at once, also from the medium, like a program that syncs the directory afterwards. */
+  discard(path: string): void {
+    this.#changeName({ kind: 'unlink', path });
+    for (const change of this.#nameChanges.splice(0)) applyNameChange(this.#durableNames, change);
+  }
+
+  get usedBytes(): number {
+    let used = 0;
+    for (const each of this.#names.values()) used += each.size;
+    return used;
   }
 
   // The port.
@@ -245,9 +257,7 @@ export class MemoryDisk implements Disk {
 
   hasRoomFor(inode: Inode, size: number): boolean {
     if (this.capacityBytes === Number.POSITIVE_INFINITY || size <= inode.size) return true;
-    let used = size - inode.size;
-    for (const each of this.#names.values()) used += each.size;
-    return used <= this.capacityBytes;
+    return this.usedBytes + size - inode.size <= this.capacityBytes;
   }
 
   get halted(): boolean {

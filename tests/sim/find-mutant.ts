@@ -16,6 +16,7 @@ export interface Search {
   readonly leaseClients?: number;
   readonly guests?: number;
   readonly autopilot?: boolean;
+  readonly mistakes?: boolean;
   readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
@@ -34,6 +35,7 @@ async function search(
     leaseClients = 0,
     guests = 0,
     autopilot = false,
+    mistakes = false,
     light = false,
     protocol = 'etcd',
   }: Search,
@@ -41,7 +43,7 @@ async function search(
 ): Promise<Finding | undefined> {
   for (let seed = first; seed < first + seedsMax; seed++) {
     const wrappers = mutant?.wrappers();
-    const clients = { leaseClients, guests, autopilot, light };
+    const clients = { leaseClients, guests, autopilot, mistakes, light };
     const result = await simulator.simulate({
       seed,
       minutes,

@@ -11,6 +11,7 @@ export interface RegressionSeed {
   readonly guests?: number;
   readonly sliceKeys?: number;
   readonly autopilot?: boolean;
+  readonly mistakes?: boolean;
   readonly light?: boolean;
   /** Default: etcd's. */
   readonly protocol?: SimProtocol;

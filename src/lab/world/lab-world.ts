@@ -91,12 +91,8 @@ export class LabWorld implements ObservedWorld {
     this.#hostParts = {
       queue,
       network: this.network,
-      newsAt: (address) => {
-        const member = this.hosts[address]?.process?.member;
-        return member && { clusterId: member.options.clusterId, members: member.machine.cluster.list() };
-      },
-      traffic: this.traffic,
-      applied: this.applied,
+      hostAt: (address) => this.hosts[address],
+      checks: this,
       touched: this.touched,
       prng,
       options: { member: tuningOf(options), writeMsMax: options.diskMs },
@@ -114,7 +110,7 @@ export class LabWorld implements ObservedWorld {
       },
       writeMs: (msMax) => msMax * (1 - DISK_SPREAD * prng.float()),
       observer: {
-        trace: (host, event) => observer.trace(host, event),
+        trace: (host, event) => observer.trace?.(host, event),
         opened: (host, opened) => {
           this.#lastIds.set(host, opened.member.options.memberId);
           observer.opened(host, opened);

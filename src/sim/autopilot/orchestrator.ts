@@ -1,20 +1,22 @@
 /**
- * Runs members with the autopilot as a StatefulSet would. It starts and stops machines and tells them the size, each
- * after a delay of its own. It also replaces or damages their disks, sometimes two at once.
- * It never calls the membership API.
+ * Runs members with the autopilot as a StatefulSet would. It tells the machines the size, each after a delay of its own, and stops
+ * those beyond it once they have left, as the chart's hook does. Sometimes it just takes machines away for a while. It also
+ * replaces or damages their disks, sometimes two at once. It never calls the membership API.
  */
 import type { Member } from '../../server/index.js';
-import { type DamageParts, HostDamage, SCRUB_MS } from '../damage/host-damage.js';
+import type { RaftTraffic } from '../check/raft-traffic.js';
+import { HostDamage } from '../damage/host-damage.js';
 import type { FaultCounts } from '../fault-counts.js';
 import type { SimNetwork } from '../network/sim-network.js';
+import { SCRUB_MS } from '../options.js';
 import type { SimHost } from '../sim-host.js';
 import { Violation } from '../violation.js';
 import type { ClientParts } from '../workload/client.js';
-import { PilotedProcess } from './piloted-process.js';
 
 export const PILOTED_HOSTS = 5;
 const SIZES = [1, 3, 3, 5, 5];
 const SIZE_DELAY_MS_MAX = 8000;
+const AWAY_MS_MAX = 15_000;
 const LOOK_MS = 100;
 /** After the faults, machines that were switched off are brought back if the others have no leader for this long. */
 const RESCUE_MS = 15_000;
@@ -23,8 +25,7 @@ export interface OrchestratorParts {
   readonly client: ClientParts;
   readonly network: SimNetwork;
   readonly counts: FaultCounts;
-  readonly electionMs: number;
-  readonly damage: Pick<DamageParts, 'web' | 'traffic' | 'tuning'>;
+  readonly traffic: RaftTraffic;
 }
 
 /** What is known of the data on a machine. */
@@ -33,9 +34,9 @@ interface Volume {
   member?: Member;
   /** True once the member has served clients. */
   hasServed?: boolean;
-  hasRetiredData?: boolean;
-  isRetired?: boolean;
 }
+
+const urlOf = ({ name }: SimHost): string => `http://${name}:2380`;
 
 export class Orchestrator {
   readonly #parts: OrchestratorParts;
@@ -46,6 +47,7 @@ export class Orchestrator {
   readonly #damages = new Map<SimHost, HostDamage>();
   readonly #lostIds = new Set<bigint>();
   readonly #startedIds = new Set<bigint>();
+  readonly #takenAway = new Set<SimHost>();
   #size = 0;
   #clusterId: bigint | undefined;
   #active = true;
@@ -61,9 +63,9 @@ export class Orchestrator {
   /** Starts a cluster of the first machines. */
   found({ length }: readonly SimHost[]): void {
     const { network, client } = this.#parts;
-    const candidates = new Map(this.#hosts.map(({ name }) => [name, [`http://${name}:2380`]]));
+    const candidates = new Map(this.#hosts.map((host) => [host.name, [urlOf(host)]]));
     for (const host of this.#hosts) {
-      network.addName(candidates.get(host.name)![0]!, host.address);
+      network.addName(urlOf(host), host.address);
       this.#volumes.set(host, {});
       this.#equip(host, candidates);
     }
@@ -72,12 +74,14 @@ export class Orchestrator {
     this.#repeat(client.prng.pick([4000, 10_000, 20_000]), () => this.#loseDisks());
     this.#repeat(client.prng.pick([0, 8000, 20_000]), () => this.#scale());
     this.#repeat(client.prng.pick([1500, 3000, 8000]), () => this.#damageDisks());
+    this.#repeat(client.prng.pick([0, 10_000, 30_000]), () => this.#takeAway());
   }
 
   stop(): void {
     this.#active = false;
     this.#ledAt = this.#parts.client.queue.now;
     this.#disturbedAt = this.#ledAt;
+    this.#bringBack();
   }
 
   /** True if the wanted machines are the voters, and there are no other members. */
@@ -114,45 +118,24 @@ export class Orchestrator {
   }
 
   #equip(host: SimHost, candidates: ReadonlyMap<string, readonly string[]>): void {
-    const { name } = host;
     host.firstStart = () => {
-      if (this.#volumes.get(host)!.isRetired === true) this.#replaceDisk(host, { hasRetiredData: true });
       this.#sizes.set(host, this.#size);
-      return { initialCluster: candidates, initialClusterState: 'new' };
+      const autopilot = { size: () => this.#sizes.get(host)! };
+      return { initialCluster: candidates, initialClusterState: 'new', autopilot };
     };
-    host.pilot = (parts) => {
-      const settings = {
-        name,
-        peerUrls: candidates.get(name)!,
-        candidates,
-        size: () => this.#sizes.get(host)!,
-        token: 'simulation',
-        mayFound: this.#volumes.get(host)!.hasRetiredData !== true,
-        maxLearners: 1,
-        electionMs: this.#parts.electionMs,
-      };
-      return new PilotedProcess(settings, parts);
-    };
-    const { client, counts } = this.#parts;
-    const damage = new HostDamage(host, { ...client, counts, ...this.#parts.damage });
-    this.#damages.set(host, damage);
+    const { client, counts, traffic } = this.#parts;
+    const damage = new HostDamage(host, { ...client, counts, traffic });
     host.damage = damage;
-    damage.onImpossible = () => {
-      host.onRemoved!();
-      const { isRetired, member } = this.#volumes.get(host)!;
-      if (isRetired === true && member !== undefined) this.#lostIds.add(member.options.memberId);
+    this.#damages.set(host, damage);
+    host.onSetAside = () => {
+      const { member } = this.#volumes.get(host)!;
+      if (member !== undefined) this.#lostIds.add(member.options.memberId);
+      this.#volumes.set(host, {});
+      damage.forget();
     };
     host.onRemoved = () => {
-      const size = this.#sizes.get(host)!;
       if (this.#hosts.indexOf(host) >= this.#size) host.isAbsent = true;
-      if (size > 1 && this.#hosts.indexOf(host) < size) this.#volumes.get(host)!.isRetired = true;
     };
-  }
-
-  #replaceDisk(host: SimHost, volume: Volume): void {
-    host.wipe();
-    this.#damages.get(host)!.forget();
-    this.#volumes.set(host, volume);
   }
 
   #repeat(meanMs: number, act: () => void): void {
@@ -169,16 +152,14 @@ export class Orchestrator {
     const { queue } = this.#parts.client;
     for (const host of this.#hosts) this.#note(host);
     if (this.#hosts.slice(0, this.#size).some(({ state }) => state !== 'up')) this.#disturbedAt = queue.now;
-    if (this.#hosts.some((host) => host.isLeader)) this.#ledAt = queue.now;
+    const members = this.#hosts.find((host) => host.isLeader)?.process?.member.machine.cluster.list();
+    if (members !== undefined) this.#ledAt = queue.now;
     const isStuck = !this.#active && queue.now - this.#ledAt > RESCUE_MS;
     for (const host of this.#hosts.slice(this.#size)) {
-      // Members that were killed before they could leave must come back for that.
+      // A leader that was about to be replaced may have given an outdated list.
       if (isStuck) this.#switchOn(host);
-      const hasLeft = this.#hosts[0]!.process?.member.machine.cluster.list().every(
-        ({ name }) => name !== host.name,
-      );
-      if (!isStuck && (host.isAbsent || (hasLeft === true && this.#ledAt === queue.now)))
-        this.#switchOff(host);
+      const hasLeft = members?.every(({ peerUrls }) => !peerUrls.includes(urlOf(host)));
+      if (!isStuck && (host.isAbsent || hasLeft === true)) this.#switchOff(host);
     }
     queue.after(LOOK_MS, 'orchestrator', () => this.#look());
   }
@@ -222,7 +203,9 @@ export class Orchestrator {
       if (member !== undefined) this.#lostIds.add(member.options.memberId);
       counts.disksLost++;
       host.die(prng.chance(0.5) ? 'kill' : 'power-failure');
-      this.#replaceDisk(host, {});
+      host.wipe();
+      this.#damages.get(host)!.forget();
+      this.#volumes.set(host, {});
     }
   }
 
@@ -258,19 +241,35 @@ export class Orchestrator {
     this.#hosts.forEach((host, i) => {
       queue.after(prng.float() * SIZE_DELAY_MS_MAX, 'orchestrator', () => this.#sizes.set(host, this.#size));
       if (i < size) this.#switchOn(host);
-      else this.#switchOff(host);
     });
   }
 
+  /** The last machines get SIGTERM, as when the number of replicas is lowered without the hook. */
+  #takeAway(): void {
+    const { client, counts } = this.#parts;
+    if (this.#size === 1 || this.#takenAway.size > 0) return;
+    counts.takeAways++;
+    for (const host of this.#hosts.slice(client.prng.between(1, this.#size - 1), this.#size)) {
+      this.#takenAway.add(host);
+      this.#switchOff(host);
+    }
+    client.queue.after(client.prng.float() * AWAY_MS_MAX, 'orchestrator', () => this.#bringBack());
+  }
+
+  #bringBack(): void {
+    const hosts = [...this.#takenAway];
+    this.#takenAway.clear();
+    for (const host of hosts) this.#switchOn(host);
+  }
+
   #switchOn(host: SimHost): void {
-    if (!host.isAbsent) return;
+    if (!host.isAbsent || this.#takenAway.has(host)) return;
     host.isAbsent = false;
     if (host.state === 'down') host.start();
   }
 
   #switchOff(host: SimHost): void {
     host.isAbsent = true;
-    if (host.state === 'starting') host.die('kill');
-    else host.stop();
+    host.stop();
   }
 }

@@ -1,13 +1,17 @@
 /** A joining member's requests to other machines, before it has streams to them. */
+
+import type { PeerClient } from '../../lifecycle/index.js';
 import type { Member } from '../../membership/index.js';
-import type { HttpClient, HttpClientAnswer } from '../../platform/index.js';
+import type { HttpClientAnswer } from '../../platform/index.js';
+import type { Member as RunningMember } from '../../server/index.js';
 import type { Machine } from './machine.js';
 import type { SimNetwork } from './sim-network.js';
 
-/** A member's account of the cluster. */
-export interface ClusterNews {
-  readonly clusterId: bigint;
-  readonly members: readonly Member[];
+/** A machine that is asked. */
+export interface Responder {
+  readonly process: { readonly member: RunningMember } | undefined;
+  /** Undefined unless a supervised process runs, which responds even before its member does. */
+  readonly reportHeaders: Readonly<Record<string, string>> | undefined;
 }
 
 const URL = /^(https?:\/\/[^/]+)(\/.*)$/;
@@ -22,13 +26,17 @@ export function toJson(members: readonly Member[]): string {
   return `[${records.join(',')}]`;
 }
 
+/** Undefined if nothing listens. */
 function answerOf(
   path: string,
-  { clusterId, members }: ClusterNews,
+  { process, reportHeaders }: Responder,
   usesEtcdFormat: boolean,
-): HttpClientAnswer {
+): HttpClientAnswer | undefined {
+  if (process === undefined)
+    return reportHeaders && { status: 503, body: '', header: (name) => reportHeaders[name] };
+  const { options, machine } = process.member;
   const bodies: Readonly<Record<string, string>> = {
-    '/members': toJson(members),
+    '/members': toJson(machine.cluster.list()),
     ...(usesEtcdFormat && {
       '/raft/probing': '{"OK":true}',
       '/version': ETCD_VERSIONS,
@@ -36,7 +44,8 @@ function answerOf(
     }),
   };
   const headers: Readonly<Record<string, string>> = {
-    'x-etcd-cluster-id': clusterId.toString(16),
+    ...reportHeaders,
+    'x-etcd-cluster-id': options.clusterId.toString(16),
     // A joiner takes a member without this header for a real etcd, and refuses release 3.5.0 of that.
     ...(usesEtcdFormat && path === '/raft/probing' && { 'x-server-version': '3.5.0' }),
   };
@@ -47,28 +56,27 @@ function answerOf(
   };
 }
 
-export class SimHttp implements HttpClient {
+export class SimHttp implements PeerClient {
   readonly #network: SimNetwork;
   readonly #machine: Machine;
-  readonly #newsAt: (address: number) => ClusterNews | undefined;
+  readonly #hostAt: (address: number) => Responder | undefined;
 
   readonly #usesEtcdFormat: boolean;
 
-  /**
-   * `newsAt`: what the member at an address knows; undefined if none runs there. `usesEtcdFormat`: the
-   * members use etcd's protocol.
-   */
   constructor(
     network: SimNetwork,
     machine: Machine,
-    newsAt: (address: number) => ClusterNews | undefined,
+    hostAt: (address: number) => Responder | undefined,
     usesEtcdFormat = false,
   ) {
     this.#usesEtcdFormat = usesEtcdFormat;
     this.#network = network;
     this.#machine = machine;
-    this.#newsAt = newsAt;
+    this.#hostAt = hostAt;
   }
+
+  /** Only the autopilot sends them, and it runs on the web. */
+  readonly sendProposal = async (): Promise<string> => 'this network carries no proposals from outside';
 
   get(url: string, timeoutMs: number): Promise<HttpClientAnswer> {
     const network = this.#network;
@@ -83,9 +91,9 @@ export class SimHttp implements HttpClient {
       const ms = network.transitMs(from, to, 100) + network.transitMs(to, from, 1000);
       if (ms >= timeoutMs) return fail(timeoutMs, 'timed out');
       this.#machine.later(ms, 'http-answer', () => {
-        const news = this.#newsAt(to);
-        if (news === undefined) reject(new Error('connection refused'));
-        else resolve(answerOf(path!, news, this.#usesEtcdFormat));
+        const response = answerOf(path!, this.#hostAt(to)!, this.#usesEtcdFormat);
+        if (response === undefined) reject(new Error('connection refused'));
+        else resolve(response);
       });
     });
   }

@@ -53,9 +53,9 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
 
   constructor({ web, machine, self, peerUrls, state, eavesdrop, others, ...options }: SimEtcdNetworkParts) {
     const process = new ServingProcess(machine);
-    const { clusterId, memberId, remotes, etcdVersion: version } = self;
+    const { clusterId, memberId, remotes, history, etcdVersion: version } = self;
     const http = new SimHttpCaller(web, process);
-    super({ ...options, self: { clusterId, memberId, peerUrls }, remotes, version, http });
+    super({ ...options, self: { clusterId, memberId, peerUrls }, remotes, history, version, http });
     this.#web = web;
     this.#memberId = memberId;
     this.#process = process;

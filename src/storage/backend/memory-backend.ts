@@ -54,8 +54,8 @@ export class MemoryBackend implements ReplaceableBackend {
   }
 
   /** Returns the backend as a power failure would leave it: whole transactions, including all acknowledged ones. */
-  crashClone(prng: Prng): MemoryBackend {
-    const clone = new MemoryBackend(this.#options);
+  crashClone(prng: Prng, options = this.#options): MemoryBackend {
+    const clone = new MemoryBackend(options);
     clone.#content = this.#content.crashClone(prng);
     clone.#staged = this.#staged?.crashClone(prng);
     return clone;

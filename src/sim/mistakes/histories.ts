@@ -1,0 +1,149 @@
+/** Follows the histories that exist at a site, and checks every change of their members. */
+import type { Member as ClusterMember } from '../../membership/index.js';
+import type { Member } from '../../server/index.js';
+import { demand } from '../violation.js';
+import { type Machine, type Site, urlOf } from './site.js';
+
+/** A size or a list counts after ten election timeouts. The rest allows for the interval of the looks. */
+const STATED_MS_MIN = 9000;
+
+export interface History {
+  readonly id: string;
+  /** The newest member list that any member has applied, and its index. */
+  members: readonly ClusterMember[];
+  index: number;
+  /** True once one of its IDs has run on older data, or twice at once. Raft's guarantees then no longer hold. */
+  hasForgotten: boolean;
+}
+
+export class Histories {
+  readonly all = new Map<string, History>();
+  /** The names of the members whose removal has a cause. */
+  readonly replaceable = new Set<string>();
+  /** The names that a second machine has used. It may take the place of the first only if that one was silent. */
+  readonly doubled = new Set<string>();
+  readonly silenced = new Set<string>();
+  /** How often a cluster was founded, restored or forced. */
+  beginnings = 0;
+  /** How often the number of members has changed. */
+  changes = 0;
+  readonly #site: Site;
+  /** Since when a machine's settings have not wanted a name. */
+  readonly #unwantedSince = new Map<Machine, Map<string, number>>();
+  readonly #clusterIds = new Set<bigint>();
+
+  constructor(site: Site) {
+    this.#site = site;
+  }
+
+  of({ data }: Machine): History | undefined {
+    return data?.history === undefined ? undefined : this.all.get(data.history);
+  }
+
+  /** Returns the machines that have the intact data of a voter, or none if they are no majority. */
+  majorityOf(history: History): Machine[] {
+    const voters = history.members.filter(({ isLearner }) => !isLearner);
+    const intact = this.#site.members.filter(
+      ({ data }) =>
+        data?.history === history.id &&
+        data.isDamaged !== true &&
+        voters.some(({ id }) => id === data.memberId),
+    );
+    return intact.length > voters.length / 2 ? intact : [];
+  }
+
+  /** Called before a member starts to take part. */
+  opened(machine: Machine, member: Member): void {
+    const { clusterId, memberId } = member.options;
+    const isFresh = member.machine.appliedIndex === 0 && member.raftStatus().term === 1;
+    const isNew = machine.data?.memberId !== memberId || machine.data.clusterId !== clusterId;
+    if (isNew) machine.data = { clusterId, memberId, hasBegunCluster: isFresh };
+    if (isNew && isFresh) this.#founded(machine);
+    if (machine.flags.forceNewCluster) machine.data = { ...machine.data!, wasForced: true };
+    if (machine !== this.#site.stranger) this.#clusterIds.add(clusterId);
+    else demand(!this.#clusterIds.has(clusterId), () => 'a member of another cluster has joined');
+  }
+
+  #founded(machine: Machine): void {
+    const { host, flags, wantedNames, startedAt } = machine;
+    if (this.all.size > 0) this.beginnings++;
+    if (flags.autopilot === undefined) return;
+    demand(
+      host.copies.stored.length === 0,
+      () => `${host.name} has founded a cluster although it has a copy`,
+    );
+    const peer = this.#site.members.find(
+      (each) =>
+        each !== machine &&
+        each.servedSince < startedAt &&
+        wantedNames.some((name) => {
+          const [url] = flags.initialCluster.get(name)!;
+          return url === urlOf(each.host.name) && this.#site.network.addressOf(url) === each.host.address;
+        }),
+    );
+    demand(
+      peer === undefined,
+      () => `${host.name} has founded a cluster although ${peer!.host.name} has data`,
+    );
+  }
+
+  look(): void {
+    for (const machine of this.#site.machines) {
+      this.#noteSettings(machine);
+      if (machine.host.state !== 'up' && this.all.size > 0) this.silenced.add(machine.host.name);
+      const member = machine.host.process?.member;
+      if (member !== undefined) this.#noteMember(machine, member);
+    }
+  }
+
+  #noteSettings(machine: Machine): void {
+    const { now } = this.#site.queue;
+    const before = this.#unwantedSince.get(machine);
+    const since = new Map<string, number>();
+    this.#unwantedSince.set(machine, since);
+    if (machine.host.state === 'down' || machine === this.#site.stranger) return;
+    const { wantedNames } = machine;
+    for (const { host } of this.#site.members) {
+      if (wantedNames.includes(host.name)) continue;
+      since.set(host.name, before?.get(host.name) ?? now);
+      if (now - since.get(host.name)! >= STATED_MS_MIN) this.replaceable.add(host.name);
+    }
+  }
+
+  #noteMember(machine: Machine, member: Member): void {
+    const id = machine.host.condition?.history;
+    const data = machine.data!;
+    const hasServed = data.hasServed === true || member.isReady;
+    if (id !== data.history || hasServed !== data.hasServed)
+      machine.data = { ...data, history: id, hasServed };
+    if (hasServed) machine.servedSince = Math.min(machine.servedSince, this.#site.queue.now);
+    if (id === undefined) return;
+    const history = this.all.get(id) ?? { id, members: [], index: 0, hasForgotten: false };
+    this.all.set(id, history);
+    const { appliedIndex, cluster } = member.machine;
+    if (appliedIndex <= history.index) return;
+    const members = cluster.list();
+    if (data.wasForced !== true) this.#checkChange(history, members);
+    if (history.index > 0 && members.length !== history.members.length) this.changes++;
+    history.members = members;
+    history.index = appliedIndex;
+  }
+
+  #checkChange(history: History, members: readonly ClusterMember[]): void {
+    const { network, stranger } = this.#site;
+    for (const { id, name, isLearner } of history.members) {
+      if (isLearner || members.some((each) => each.id === id)) continue;
+      const isReplaced = this.doubled.has(name) && this.silenced.has(name);
+      demand(
+        name === '' || this.replaceable.has(name) || isReplaced,
+        () => `${name} was removed, although it has its data and nobody has stated that intention`,
+      );
+    }
+    if (members.length === 1 || history.members.length === 0) return;
+    for (const url of members.flatMap(({ peerUrls }) => peerUrls)) {
+      if (history.members.some(({ peerUrls }) => peerUrls.includes(url))) continue;
+      demand(network.addressOf(url) !== undefined, () => `${url} was stored, although nobody can reach it`);
+      demand(url !== urlOf(stranger.host.name), () => 'a member of another cluster was added');
+    }
+  }
+}

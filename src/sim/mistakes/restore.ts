@@ -1,0 +1,63 @@
+/** Does to a simulated volume what `quoinutl snapshot restore` does to a directory. */
+import { firstStart } from '../../lifecycle/index.js';
+import { Cluster, type Sha1 } from '../../membership/index.js';
+import { EMPTY_CONF_STATE, NOBODY } from '../../raft/index.js';
+import { Persisted } from '../../state-machine/index.js';
+import { EMPTY_BYTES, type Prng } from '../../stdx/index.js';
+import {
+  CRC32C,
+  type MemoryBackend,
+  MemoryDisk,
+  openDataDir,
+  VerifiedBackend,
+  Wal,
+} from '../../storage/index.js';
+import { DATA_DIR } from '../member-process.js';
+import { TINY_SEGMENTS } from '../options.js';
+import type { Image, Machine } from './site.js';
+
+/** It takes no simulated time. */
+export async function restoredImage(
+  snapshot: MemoryBackend,
+  { host, rightFlags: flags, size }: Machine,
+  prng: Prng,
+  sha1: Sha1,
+): Promise<Image> {
+  const initialCluster = new Map([...flags.initialCluster].slice(0, size));
+  const { metadata, founders } = await firstStart(
+    { name: flags.name, initialCluster, initialClusterState: 'new', initialClusterToken: flags.token },
+    { sha1, clock: host.clock, sink: { log: () => {} } },
+  );
+  const index = founders.length;
+  const confState = { ...EMPTY_CONF_STATE, voters: founders.map(({ id }) => id) };
+  const cluster = new Cluster();
+  for (const founder of founders) cluster.add(founder);
+  const persisted = Object.assign(new Persisted(cluster), { identity: metadata, confState });
+  const backend = snapshot.crashClone(prng, {});
+  const verified = new VerifiedBackend(backend, { checksum: CRC32C, path: 'db' });
+  const former: Uint8Array[] = [];
+  verified.scan('members', EMPTY_BYTES, undefined, (key) => former.push(key.slice()) > 0);
+  await verified.commit((tx) => {
+    for (const key of former) tx.delete('members', key);
+  });
+  await verified.commit((tx) => persisted.write(tx, index, 1));
+  const disk = new MemoryDisk();
+  const { walDir } = await openDataDir(disk, DATA_DIR);
+  const wal = await Wal.create(
+    disk,
+    walDir,
+    { ...metadata, protocol: 'etcd' },
+    {
+      ...TINY_SEGMENTS,
+      checksum: CRC32C,
+      random: prng,
+      marker: { index, term: 1, confState },
+      hardState: { term: 1, vote: NOBODY, commit: index },
+    },
+  );
+  await wal.close();
+  return {
+    volume: { disk, backend, copies: [] },
+    data: { ...metadata, hasServed: true, hasBegunCluster: true },
+  };
+}
