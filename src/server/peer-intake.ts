@@ -75,6 +75,7 @@ export class PeerIntake implements PeerReceiver {
     if (isStopped()) return;
     this.#noteSender(message);
     guard(() => {
+      if (node.role === 'leader') this.#check.rival(message);
       if (message.kind === 'append') this.#check.append(message);
       else if (message.kind === 'heartbeat' && message.commit > node.commitIndex)
         this.#check.heartbeat(message);

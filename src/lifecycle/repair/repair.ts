@@ -102,7 +102,10 @@ export class Repair {
 
   /** Returns the copy that takes the replaced files. */
   async #copyFor(survey: Survey): Promise<string> {
-    this.#copy ??= await this.#ports.copies.create(this.#ports.noteOf(survey));
+    const { copies } = this.#ports;
+    // It may have been deleted to make room for the snapshot.
+    if (!(await copies.list()).some(({ name }) => name === this.#copy)) this.#copy = undefined;
+    this.#copy ??= await copies.create(this.#ports.noteOf(survey));
     return this.#copy;
   }
 

@@ -2,7 +2,13 @@
  * Checks a leader's messages against this member's log before Raft sees them. Raft takes for granted that a leader has all
  * committed entries, which is false once disks have been rolled back or two clusters have met.
  */
-import type { AppendMessage, HeartbeatMessage, RaftNode, SnapshotMessage } from '../../raft/index.js';
+import type {
+  AppendMessage,
+  HeartbeatMessage,
+  Message,
+  RaftNode,
+  SnapshotMessage,
+} from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { DamageError } from '../../stdx/index.js';
 import type { PeerNetwork } from '../peer-network.js';
@@ -21,6 +27,15 @@ export class LeaderCheck {
 
   constructor(parts: LeaderCheckParts) {
     this.#parts = parts;
+  }
+
+  /** For a member that leads. A term has two leaders only if a voter has forgotten its vote, or runs twice. */
+  rival(message: Message): void {
+    const { node, network, history } = this.#parts;
+    const isOfLeader = message.kind === 'append' || message.kind === 'heartbeat';
+    if (history === undefined || !isOfLeader || message.term !== node.term) return;
+    const text = `member ${message.from.toString(16)} leads term ${message.term}, as this member does`;
+    throw new ContradictionError(text, network.historyOf?.(message.from));
   }
 
   /** A heartbeat names only entries that its receiver has acknowledged, so it reveals writes that the disk has dropped. */

@@ -3,6 +3,7 @@
  * and a view of the backend is sent once the backend has reached it. The view may be newer, which is safe because the
  * follower's response reports its actual index.
  */
+import type { BackendSnapshot } from '../../mvcc/index.js';
 import { bytesText, type Clock, durationText, type LogSink } from '../../platform/index.js';
 import type { Snapshot, SnapshotMessage } from '../../raft/index.js';
 import { readStatePoint, type StateMachine } from '../../state-machine/index.js';
@@ -90,8 +91,18 @@ export class SnapshotSender {
   }
 
   #start(message: SnapshotMessage): void {
-    const { machine, clusterId, clock, network, sink, snapshots } = this.#parts;
-    const view = machine.store.snapshot();
+    const view = this.#parts.machine.store.snapshot();
+    try {
+      this.#sendView(message, view);
+    } catch (error) {
+      // Reading the view may reveal damage, and the repair has to close the backend.
+      view.close();
+      throw error;
+    }
+  }
+
+  #sendView(message: SnapshotMessage, view: BackendSnapshot): void {
+    const { clusterId, clock, network, sink, snapshots } = this.#parts;
     const point = must(readStatePoint(view), 'a backend that is durable up to an index says so');
     assert(point.index >= message.snapshot.index, 'the snapshot is at least as new as Raft announced');
     assert(!this.#sending.has(message.to), 'a peer receives one snapshot at a time');
