@@ -4,7 +4,7 @@
  * timers, disk completions and calls.
  */
 
-import { BootstrapError, type Condition, type NetworkIdentity } from '../lifecycle/index.js';
+import { BootstrapError, type NetworkIdentity, type OwnReport } from '../lifecycle/index.js';
 import type { LogLevel, LogSink, Random } from '../platform/index.js';
 import type { Entry, Message, TraceEvent } from '../raft/index.js';
 import { type PeerNetwork, VersionMonitor } from '../server/index.js';
@@ -180,8 +180,8 @@ export class SimHost implements ProgramHost {
   }
 
   /** Undefined while no supervised process runs. */
-  get condition(): Condition | undefined {
-    return this.#program?.report?.condition();
+  get report(): OwnReport | undefined {
+    return this.#program?.report;
   }
 
   /** The headers of every response on the peer port. */

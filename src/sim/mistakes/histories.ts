@@ -14,6 +14,10 @@ export interface History {
   index: number;
   /** True once one of its IDs has run on older data, or twice at once. Raft's guarantees then no longer hold. */
   hasForgotten: boolean;
+  /** The process that has led each term. */
+  readonly leaders: Map<number, string>;
+  /** True once a term has had two leaders. Members then cannot tell the entries of one from those of the other. */
+  hasRepeatedTerm: boolean;
 }
 
 export class Histories {
@@ -47,6 +51,7 @@ export class Histories {
       ({ data }) =>
         data?.history === history.id &&
         data.isDamaged !== true &&
+        (data.isContradicted !== true || !history.hasForgotten) &&
         voters.some(({ id }) => id === data.memberId),
     );
     return intact.length > voters.length / 2 ? intact : [];
@@ -91,6 +96,8 @@ export class Histories {
     for (const machine of this.#site.machines) {
       this.#noteSettings(machine);
       if (machine.host.state !== 'up' && this.all.size > 0) this.silenced.add(machine.host.name);
+      const isContradicted = machine.host.report?.history?.wasContradicted === true;
+      if (isContradicted) machine.data &&= { ...machine.data, isContradicted };
       const member = machine.host.process?.member;
       if (member !== undefined) this.#noteMember(machine, member);
     }
@@ -111,15 +118,23 @@ export class Histories {
   }
 
   #noteMember(machine: Machine, member: Member): void {
-    const id = machine.host.condition?.history;
+    const id = machine.host.report?.history?.id;
     const data = machine.data!;
     const hasServed = data.hasServed === true || member.isReady;
     if (id !== data.history || hasServed !== data.hasServed)
       machine.data = { ...data, history: id, hasServed };
     if (hasServed) machine.servedSince = Math.min(machine.servedSince, this.#site.queue.now);
     if (id === undefined) return;
-    const history = this.all.get(id) ?? { id, members: [], index: 0, hasForgotten: false };
+    const history = this.all.get(id) ?? {
+      id,
+      members: [],
+      index: 0,
+      hasForgotten: false,
+      leaders: new Map(),
+      hasRepeatedTerm: false,
+    };
     this.all.set(id, history);
+    if (member.isLeader) this.#noteLeader(history, machine, member.term);
     const { appliedIndex, cluster } = member.machine;
     if (appliedIndex <= history.index) return;
     const members = cluster.list();
@@ -127,6 +142,13 @@ export class Histories {
     if (history.index > 0 && members.length !== history.members.length) this.changes++;
     history.members = members;
     history.index = appliedIndex;
+  }
+
+  #noteLeader(history: History, { host }: Machine, term: number): void {
+    const leader = `${host.name} ${host.life}`;
+    if ((history.leaders.get(term) ?? leader) !== leader) history.hasRepeatedTerm = true;
+    demand(history.hasForgotten || !history.hasRepeatedTerm, () => `term ${term} has had two leaders`);
+    history.leaders.set(term, leader);
   }
 
   #checkChange(history: History, members: readonly ClusterMember[]): void {

@@ -25,11 +25,11 @@ const SCRUB_MS = 4000;
 const LOOK_MS = 250;
 const WRITER_PAUSE_MS_MAX = 1200;
 /** The mistakes begin within this time, so that most of them overlap. */
-const SPREAD_MS = 8000;
+const SPREAD_MS = 5000;
 /** Healing may include a name that must stay silent, and the pauses between several repairs. */
 const HEALING_MS_MAX = 180_000;
 /** Members without a majority get this long to do harm. */
-const LINGER_MS = 12_000;
+const LINGER_MS = 5000;
 const EVENTS_AT_ONCE_MAX = 100_000;
 
 export class MistakeRun {
@@ -175,11 +175,11 @@ export class MistakeRun {
     this.#story.push(`${this.#queue.now.toFixed(1)} operator ${text}`);
   }
 
-  /** The histories that must serve. If one has forgotten entries, it is right for its members to stop. */
+  /** The histories that must serve. After a repeated term, their members may differ unnoticed. */
   #viable(): History[] {
     const histories = this.#histories;
     return [...histories.all.values()].filter(
-      (each) => !each.hasForgotten && histories.majorityOf(each).length > 0,
+      (each) => !each.hasRepeatedTerm && histories.majorityOf(each).length > 0,
     );
   }
 
@@ -198,7 +198,8 @@ export class MistakeRun {
     );
   }
 
-  /** The operator chooses the largest history, and sets the data of the others aside. Then all machines must become its voters. */
+  /** The operator chooses the largest history, and sets aside the data that belongs to another or contradicts it.
+   * Then all machines must become its voters. */
   async #awaitHealing(): Promise<void> {
     const site = this.#site;
     const histories = this.#histories;
@@ -213,8 +214,12 @@ export class MistakeRun {
     await this.#until('the cluster has not got all its members back', async () => {
       if (!this.#viable().includes(chosen)) return true;
       const others = site.members.filter(({ data }) => data !== undefined && data.history !== chosen.id);
-      if (histories.beginnings > 0)
-        await Promise.all(others.filter(isOfAHistory).map((each) => this.#setAside(each)));
+      const undecided = site.members.filter((each) =>
+        others.includes(each)
+          ? histories.beginnings > 0 && isOfAHistory(each)
+          : chosen.hasForgotten && each.data?.isContradicted === true,
+      );
+      await Promise.all(undecided.map((each) => this.#setAside(each)));
       return (
         others.length === 0 && chosen.members.length === site.members.length && site.members.every(isWhole)
       );
@@ -236,7 +241,7 @@ export class MistakeRun {
     for (const end = this.#queue.now + HEALING_MS_MAX; !(await isDone()); await this.#site.sleep(LOOK_MS)) {
       if (this.#queue.now < end) continue;
       const states = this.#site.members.map(
-        ({ host }) => `${host.name} is ${host.state} ${host.condition?.reason ?? ''}`,
+        ({ host }) => `${host.name} is ${host.state} ${host.report?.condition().reason ?? ''}`,
       );
       throw new Violation(`${problem} after ${HEALING_MS_MAX} ms: ${states.join('; ')}`);
     }

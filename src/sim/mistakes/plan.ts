@@ -29,7 +29,7 @@ export function drawPlan(prng: Prng): Plan {
     mistakes,
     roomBytes: prng.chance(0.5) ? SMALL_VOLUME_BYTES : Number.POSITIVE_INFINITY,
     member: {
-      heartbeatMs: 250,
+      heartbeatMs: 333,
       electionMs: 1000,
       snapshotCount: keepsLog ? 10_000 : 8,
       snapshotCatchupEntries: 2,

@@ -19,13 +19,13 @@ import type { Image, Machine } from './site.js';
 /** It takes no simulated time. */
 export async function restoredImage(
   snapshot: MemoryBackend,
-  { host, rightFlags: flags, size }: Machine,
+  { host, rightFlags: flags }: Machine,
   prng: Prng,
   sha1: Sha1,
 ): Promise<Image> {
-  const initialCluster = new Map([...flags.initialCluster].slice(0, size));
+  const { name, initialCluster, token } = flags;
   const { metadata, founders } = await firstStart(
-    { name: flags.name, initialCluster, initialClusterState: 'new', initialClusterToken: flags.token },
+    { name, initialCluster, initialClusterState: 'new', initialClusterToken: token },
     { sha1, clock: host.clock, sink: { log: () => {} } },
   );
   const index = founders.length;
@@ -35,11 +35,14 @@ export async function restoredImage(
   const persisted = Object.assign(new Persisted(cluster), { identity: metadata, confState });
   const backend = snapshot.crashClone(prng, {});
   const verified = new VerifiedBackend(backend, { checksum: CRC32C, path: 'db' });
-  const former: Uint8Array[] = [];
-  verified.scan('members', EMPTY_BYTES, undefined, (key) => former.push(key.slice()) > 0);
-  await verified.commit((tx) => {
-    for (const key of former) tx.delete('members', key);
-  });
+  // A run compacts nothing, so the `meta` table holds only what belongs to the former cluster.
+  for (const table of ['members', 'meta'] as const) {
+    const former: Uint8Array[] = [];
+    verified.scan(table, EMPTY_BYTES, undefined, (key) => former.push(key.slice()) > 0);
+    await verified.commit((tx) => {
+      for (const key of former) tx.delete(table, key);
+    });
+  }
   await verified.commit((tx) => persisted.write(tx, index, 1));
   const disk = new MemoryDisk();
   const { walDir } = await openDataDir(disk, DATA_DIR);

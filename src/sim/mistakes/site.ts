@@ -18,7 +18,9 @@ export interface DataFacts {
   readonly memberId: bigint;
   readonly history?: string | undefined;
   readonly hasServed?: boolean;
+  /** True if it was damaged or rolled back, or a clone has run with its ID. */
   readonly isDamaged?: boolean;
+  readonly isContradicted?: boolean;
   readonly wasForced?: boolean;
   /** True for a founder and a restored member. */
   readonly hasBegunCluster?: boolean;
