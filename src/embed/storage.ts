@@ -71,10 +71,14 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   const layout = layoutOf(dataDir, config.walDir);
   if (mayNeedTakeover(layout)) {
     const { takeOverEtcdData } = await import('./takeover/take-over.js');
-    await takeOverEtcdData(layout, log, LOCK_PATIENCE_MS, async (others) => {
-      // The start opens the certificates again, and logs then.
-      const tls = await openPeerTls(config, dataDir, { log: () => {} });
-      return oldPeerAmong(others, new NodeHttpClient(tls));
+    await takeOverEtcdData(layout, log, {
+      patienceMs: LOCK_PATIENCE_MS,
+      hasAutopilot: config.autopilot !== undefined,
+      checkPeers: async (others) => {
+        // The start opens the certificates again, and logs then.
+        const tls = await openPeerTls(config, dataDir, { log: () => {} });
+        return oldPeerAmong(others, new NodeHttpClient(tls));
+      },
     });
   }
   const found = await openDataDir(disk, dataDir, { ...walDir, log });

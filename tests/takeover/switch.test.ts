@@ -210,6 +210,16 @@ describe('an inspection', () => {
   });
 });
 
+test('a switch in either direction takes the history file out of use', async () => {
+  const site = etcdSite(APART);
+  const history = join(site.layout.memberDir, 'history');
+  for (const change of [() => site.takeOver(), () => site.handBack()]) {
+    fs.writeFileSync(history, '');
+    await change();
+    assert.ok(!fs.existsSync(history));
+  }
+});
+
 test('a directory named etcd that is not ours is never deleted or written to', async () => {
   const site = etcdSite(APART);
   const foreign = join(site.layout.walDir, 'etcd');

@@ -9,7 +9,7 @@ import { FileCopies } from './file-copies.js';
 import { dataFilesOf, type Folders } from './files.js';
 
 const NOTE = { reason: 'removed', wallTime: 5, history: 'ab', index: 7 };
-const DATA = ['1.wal', '2.wal', 'db', 'index', 'contradicted', 'damaged', 'history'];
+const DATA = ['1.wal', '2.wal', 'db', 'index', 'damaged', 'history'];
 const CHANGES = ['mkdirSync', 'writeFileSync', 'renameSync', 'linkSync', 'rmSync'] as const;
 
 function member(): Folders & { copies: FileCopies } {
@@ -65,7 +65,7 @@ test('after a kill at any step, the data is either all in use or all in one copy
 
 test('a full disk leaves the data in use', async () => {
   // The last step, which renames the note, needs no room.
-  for (let step = 0; step < 17; step++) {
+  for (let step = 0; step < 16; step++) {
     const { copies, ...folders } = member();
     const error = await failing(
       (count) => count === step,
@@ -102,7 +102,7 @@ test('a repair keeps the database with or without hard links, and overwrites not
     writeFileSync(folders.backendPath, 'second');
     await copies.moveDatabase(name);
     await copies.moveLog(name);
-    assert.deepEqual(inUse(folders), ['contradicted', 'damaged', 'history']);
+    assert.deepEqual(inUse(folders), ['damaged', 'history']);
     const kept = (file: string) => readFileSync(join(folders.backendPath, '../copies', name, file), 'utf8');
     assert.deepEqual([kept('db'), kept('db.2')], ['db', 'second']);
     assert.deepEqual(namesIn(join(folders.walDir, 'copies', name)), ['1.wal', '2.wal', 'note.json']);

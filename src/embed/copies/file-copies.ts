@@ -4,7 +4,7 @@
  * which {@link FileCopies.finish} completes whatever a kill has interrupted. Every change needs the lock of the directories.
  */
 import { randomBytes } from 'node:crypto';
-import { linkSync, rmSync, statfsSync, statSync, writeFileSync } from 'node:fs';
+import { linkSync, readFileSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { copyFile, open, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Copy, CopyNote, CopyStore } from '../../lifecycle/index.js';
@@ -13,10 +13,12 @@ import { DiskError } from '../../platform/index.js';
 import { DataDirError } from '../../storage/index.js';
 import { isPresent, namesIn } from '../takeover/layout.js';
 import {
+  adopt,
   bytesOf,
   dataFilesOf,
   type Folders,
   filesIn,
+  foldersBelow,
   foldersOf,
   makeFolder,
   moveAll,
@@ -24,6 +26,7 @@ import {
   SEGMENT_FILE,
   syncFolder,
   unusedPath,
+  writeSmallFile,
 } from './files.js';
 import { type CopyState, NOTE_FILE, NOTE_NAMES, readNote } from './note.js';
 import {
@@ -31,6 +34,7 @@ import {
   listOldCopies,
   OLD_DAMAGED,
   OLD_SET_ASIDE,
+  OLD_SUFFIX,
   oldDamagedFiles,
   oldSetAsideFolders,
 } from './old-copies.js';
@@ -38,7 +42,17 @@ import {
 const COPIES = 'copies';
 /** The number orders the copies without a clock. The random part keeps the name of a deleted copy from coming back. */
 const COPY_NAME = /^\d+-[0-9a-f]{8}$/;
+/** A file whose name was already taken in its copy. */
+const LATER_FILE = /\.\d+$/;
 const UNFINISHED_DATABASE = 'unfinished-db';
+/** In the member's directory, with the name of the copy whose files are moving back into use. */
+const RESTORE_MARK = 'restoring';
+
+/** Where a copy's files are. */
+export interface CopyPlace extends Folders {
+  /** Ends the names of the log's segments. */
+  readonly segmentSuffix: string;
+}
 
 export class FileCopies implements CopyStore {
   readonly #folders: Folders;
@@ -86,6 +100,7 @@ export class FileCopies implements CopyStore {
       try {
         linkSync(backendPath, to);
       } catch {
+        // Some file systems have no hard links.
         await copyDurably(backendPath, to);
       }
       syncFolder(dirname(to));
@@ -117,15 +132,65 @@ export class FileCopies implements CopyStore {
     return Math.min(...volumes.map(({ bavail, bsize }) => bavail * bsize));
   }
 
+  placeOf(name: string): CopyPlace {
+    const folders = this.#folders;
+    if (name === OLD_DAMAGED)
+      return { ...folders, backendPath: folders.backendPath + OLD_SUFFIX, segmentSuffix: OLD_SUFFIX };
+    const path = name === OLD_SET_ASIDE ? [name] : [COPIES, name];
+    return { ...foldersBelow(folders, ...path), segmentSuffix: '' };
+  }
+
+  /**
+   * Brings a copy back into use. The data in use first becomes a copy with `note`, whose name is returned. A kill between the
+   * two steps leaves both copies, and a member without data.
+   */
+  restore(name: string, note: CopyNote): Promise<string | undefined> {
+    return this.#needingRoom('restore the copy', async () => {
+      const { backendPath } = this.placeOf(name);
+      // After an interrupted repair, the database is also that of another copy, which must not change.
+      if ((statSync(backendPath, { throwIfNoEntry: false })?.nlink ?? 1) > 1)
+        await copyDurably(backendPath, backendPath);
+      const mark = join(this.#folders.memberDir, RESTORE_MARK);
+      writeSmallFile(`${mark}.tmp`, name);
+      const kept = dataFilesOf(this.#folders).length > 0 ? await this.setAside(note) : undefined;
+      moveFile({ from: `${mark}.tmp`, to: mark });
+      await this.#finishRestore();
+      return kept;
+    });
+  }
+
   /** Completes what a kill has interrupted. Nothing may have the data open. */
   finish(): Promise<void> {
-    return this.#needingRoom('finish setting the data aside', async () => {
+    return this.#needingRoom('finish moving the data', async () => {
       finishOldSetAside(this.#folders);
+      await this.#finishRestore();
       for (const name of this.#names()) {
         if (this.#stateOf(name) === 'filling') this.#fill(name);
         else if (this.#isAbandoned(name)) await this.remove(name);
       }
     });
+  }
+
+  async #finishRestore(): Promise<void> {
+    const mark = join(this.#folders.memberDir, RESTORE_MARK);
+    if (!isPresent(mark)) return;
+    const name = readFileSync(mark, 'utf8');
+    if (name === OLD_DAMAGED) {
+      for (const from of oldDamagedFiles(this.#folders))
+        moveFile({ from, to: from.slice(0, -OLD_SUFFIX.length) });
+    } else if (name === OLD_SET_ASIDE || COPY_NAME.test(name)) {
+      const up = name === OLD_SET_ASIDE ? '../..' : '../../..';
+      const files = dataFilesOf(this.placeOf(name)).filter((file) => !LATER_FILE.test(file));
+      for (const from of files) moveFile({ from, to: join(from, up, basename(from)) });
+      if (!this.#hasMore(name)) await this.remove(name);
+    }
+    await removeAll([mark]);
+  }
+
+  /** True if files remain that a restore does not take: those of a second repair, or what release 0.3 had kept. */
+  #hasMore(name: string): boolean {
+    const files = foldersOf(this.placeOf(name)).flatMap((part) => filesIn(part, /./));
+    return files.some((file) => LATER_FILE.test(file) || file.endsWith(OLD_SUFFIX));
   }
 
   #names(): string[] {
@@ -183,8 +248,7 @@ export class FileCopies implements CopyStore {
       for (const part of parts) {
         makeFolder(part);
         const path = part === parts.at(-1) ? this.#notePath(name, 'draft') : join(part, NOTE_NAMES.complete);
-        writeFileSync(path, `${JSON.stringify(note, undefined, 2)}\n`, { mode: 0o600, flush: true });
-        syncFolder(part);
+        writeSmallFile(path, `${JSON.stringify(note, undefined, 2)}\n`);
       }
       this.#change(name, 'draft', state);
     } catch (error) {
@@ -235,14 +299,16 @@ async function removeAll(paths: readonly string[]): Promise<void> {
   }
 }
 
-/** For file systems without hard links. */
+/** `to` is an unused path, or `from` itself. */
 async function copyDurably(from: string, to: string): Promise<void> {
   const unfinished = join(dirname(to), UNFINISHED_DATABASE);
   try {
     await copyFile(from, unfinished);
     const file = await open(unfinished, 'r+');
     await file.sync().finally(() => file.close());
-    moveFile({ from: unfinished, to });
+    adopt(unfinished);
+    renameSync(unfinished, to);
+    syncFolder(dirname(to));
   } finally {
     await rm(unfinished, { force: true });
   }

@@ -1,6 +1,16 @@
 /** The files of a member's data, and durable changes to them. Nothing here overwrites a file. */
-import { closeSync, fsyncSync, lstatSync, mkdirSync, openSync, renameSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import {
+  closeSync,
+  fsyncSync,
+  lchownSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import type { DataDir } from '../../storage/index.js';
 import { isPresent, namesIn } from '../takeover/layout.js';
 
@@ -14,11 +24,20 @@ export interface Move {
 export const SEGMENT_FILE = /\.wal$/;
 /** What release 0.3 has named `*.damaged` is a copy of its own, and not data in use. */
 const DATABASE_FILE = /^(?:db|index|received)(?!\.damaged$)(?:[.-].*)?$/;
-const MARK_FILE = /^(?:history|damaged|contradicted)$/;
+export const MARK_FILE = /^(?:history|damaged)$/;
 
 /** The member's directory comes last. */
 export function foldersOf({ memberDir, walDir, backendPath }: Folders): string[] {
   return [...new Set([walDir, dirname(backendPath)].filter((each) => each !== memberDir)), memberDir];
+}
+
+/** The folders of a copy, as if they were a member's. */
+export function foldersBelow({ memberDir, walDir, backendPath }: Folders, ...names: string[]): Folders {
+  return {
+    memberDir: join(memberDir, ...names),
+    walDir: join(walDir, ...names),
+    backendPath: join(dirname(backendPath), ...names, basename(backendPath)),
+  };
 }
 
 export function filesIn(folder: string, pattern: RegExp): string[] {
@@ -55,7 +74,22 @@ export function makeFolder(path: string): void {
   if (isPresent(path)) return;
   makeFolder(dirname(path));
   mkdirSync(path, { mode: 0o700 });
+  adopt(path);
   syncFolder(dirname(path));
+}
+
+/** For a file whose earlier content, if any, does not matter. */
+export function writeSmallFile(path: string, text: string): void {
+  writeFileSync(path, text, { mode: 0o600, flush: true });
+  adopt(path);
+  syncFolder(dirname(path));
+}
+
+/** Root may run a tool for a server that runs as another user. */
+export function adopt(path: string): void {
+  if (process.getuid?.() !== 0) return;
+  const { uid, gid } = statSync(dirname(path));
+  if (uid !== 0) lchownSync(path, uid, gid);
 }
 
 /** `path`, with a number appended if it is taken. */

@@ -8,8 +8,6 @@ export const NOTE_NAMES = {
   /** The data in use is moving into the copy. */
   filling: 'note.filling',
   complete: 'note.json',
-  /** The copy's files are moving back into use. */
-  restoring: 'note.restoring',
   deleting: 'note.deleting',
 } as const;
 

@@ -61,11 +61,11 @@ export function lockEtcdLog({ dataDir, walDir }: Layout): () => void {
 }
 
 /** Rejects with EtcdDataError, DiskError or the system's error. */
-export async function openEtcdFiles(layout: Layout): Promise<EtcdFiles> {
+export async function openEtcdFiles(layout: Layout, hasAutopilot: boolean): Promise<EtcdFiles> {
   const parts = await openParts(layout);
   try {
     const { file, database, etcdLog, path } = parts;
-    const taken = matchParts(database, etcdLog, path);
+    const taken = matchParts(database, etcdLog, path, hasAutopilot);
     await refuseContestedTail(file, database, taken.entries, path);
     return { ...parts, taken };
   } catch (error) {

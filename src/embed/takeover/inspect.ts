@@ -44,7 +44,11 @@ const DATABASE_GROWTH = 1.5;
 const DATABASE_SPARE_BYTES = 1024 * 1024;
 
 /** An empty `walDir` stands for the default. */
-export async function inspectTakeover(dataDir: string, walDir = ''): Promise<Inspection> {
+export async function inspectTakeover(
+  dataDir: string,
+  walDir = '',
+  hasAutopilot = false,
+): Promise<Inspection> {
   const layout = layoutOf(dataDir, walDir);
   let contents: Contents | undefined;
   let isEtcdRunning = false;
@@ -55,7 +59,7 @@ export async function inspectTakeover(dataDir: string, walDir = ''): Promise<Ins
     requireBothParts(layout);
     isEtcdRunning = isLockedByEtcd(layout);
     if (isEtcdRunning) throw new DataDirError(`etcd is running on ${layout.dataDir}: stop it first`);
-    const files = await openEtcdFiles(layout);
+    const files = await openEtcdFiles(layout, hasAutopilot);
     files.source.close();
     const { database, etcdLog, taken } = files;
     const etcd = { ...outlookOf(layout, files), database, etcdLog, taken };

@@ -5,6 +5,7 @@ import type { Member } from '../../membership/index.js';
 import { DataDirLock } from '../../node/data-dir-lock.js';
 import { bytesText, durationText, type LogSink, type Progress } from '../../platform/index.js';
 import { DataDirError } from '../../storage/index.js';
+import { MARK_FILE } from '../copies/files.js';
 import { contentsOf, FILES, filesIn, holdsRecords } from './contents.js';
 import { writeDatabase, writeLog } from './convert.js';
 import { type EtcdFiles, lockEtcdLog, openEtcdFiles, requireBothParts } from './etcd-files.js';
@@ -17,8 +18,14 @@ import { decideSwitch, finishSwitch, makeDir, removeIfEmpty, type Step, writeFil
 /** In `member/wal` if the log is elsewhere. Without it, etcd started without `--wal-dir` would begin an empty cluster. */
 export const LOG_NOTE_NAME = 'log-is-elsewhere.wal';
 
-/** Resolves with the reason why Quoin cannot be in a cluster with these members, if there is one. */
-type PeerCheck = (others: readonly Member[]) => Promise<string | undefined>;
+export interface TakeoverOptions {
+  /** How long to wait for the lock. */
+  readonly patienceMs?: number;
+  /** The autopilot brings a member that was removed back into its cluster, so such a member is taken over too. */
+  readonly hasAutopilot?: boolean;
+  /** Resolves with the reason why Quoin cannot be in a cluster with these members, if there is one. */
+  readonly checkPeers?: (others: readonly Member[]) => Promise<string | undefined>;
+}
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -29,16 +36,16 @@ type Fields = Readonly<Record<string, unknown>>;
 export async function takeOverEtcdData(
   layout: Layout,
   log: LogSink,
-  patienceMs = 0,
-  checkPeers?: PeerCheck,
+  options: TakeoverOptions = {},
 ): Promise<void> {
+  const { patienceMs = 0 } = options;
   const { dataDir, walDir } = layout;
   const lock = await DataDirLock.acquire(dataDir, { ...(isPresent(walDir) && { walDir }), patienceMs, log });
   try {
     settleSwitch(layout, log);
     const contents = contentsOf(layout);
     if (contents === 'both') throw twoLogsError(layout);
-    if (contents === 'etcd') await takeOver(layout, log, checkPeers);
+    if (contents === 'etcd') await takeOver(layout, log, options);
     else clearFailedStart(layout, log);
   } catch (error) {
     if (!isFileProblem(error) || error instanceof DataDirError) throw error;
@@ -77,7 +84,7 @@ function clearFailedStart({ snapDir }: Layout, log: LogSink): void {
   }
 }
 
-async function takeOver(layout: Layout, log: LogSink, checkPeers?: PeerCheck): Promise<void> {
+async function takeOver(layout: Layout, log: LogSink, options: TakeoverOptions): Promise<void> {
   requireBothParts(layout);
   const began = performance.now();
   let fields: Fields;
@@ -85,7 +92,7 @@ async function takeOver(layout: Layout, log: LogSink, checkPeers?: PeerCheck): P
   try {
     unlock = lockEtcdLog(layout);
     log.log('info', 'taking over the data directory of etcd', { path: layout.memberDir });
-    fields = await stageAndDecide(layout, log, checkPeers);
+    fields = await stageAndDecide(layout, log, options);
   } catch (error) {
     finishSwitch(layout);
     if (!isFileProblem(error)) throw error;
@@ -101,11 +108,15 @@ async function takeOver(layout: Layout, log: LogSink, checkPeers?: PeerCheck): P
 }
 
 /** Resolves with the fields for the log line. */
-async function stageAndDecide(layout: Layout, log: LogSink, checkPeers?: PeerCheck): Promise<Fields> {
+async function stageAndDecide(
+  layout: Layout,
+  log: LogSink,
+  { checkPeers, hasAutopilot = false }: TakeoverOptions,
+): Promise<Fields> {
   const changedAt = (): bigint => statSync(join(layout.snapDir, 'db'), { bigint: true }).mtimeNs;
   const changedBefore = changedAt();
   log.progress?.show("reading etcd's log");
-  const files = await openEtcdFiles(layout);
+  const files = await openEtcdFiles(layout, hasAutopilot);
   let outlook: Outlook;
   let staged: Staged;
   try {
@@ -123,7 +134,10 @@ async function stageAndDecide(layout: Layout, log: LogSink, checkPeers?: PeerChe
   // etcd writes to its database before it tries to lock its log.
   if (changedAt() !== changedBefore)
     throw new DataDirError('etcd was started during the takeover; disable it and try again');
-  const stale = filesIn(databaseDirOf(layout), FILES.quoinDatabase);
+  const stale = [
+    ...filesIn(databaseDirOf(layout), FILES.quoinDatabase),
+    ...filesIn(layout.memberDir, MARK_FILE),
+  ];
   const old = [...filesIn(layout.snapDir, FILES.etcdSnap), ...filesIn(layout.walDir, FILES.etcdLog)];
   deleteKept(layout, 'etcd');
   deleteKept(layout, 'quoin.old');

@@ -57,11 +57,25 @@ export function unneededUpTo({ index }: EtcdDatabase): number {
   return Math.max(0, index - ENTRIES_KEPT);
 }
 
-/** The log that belongs to the database's state. Throws {@link EtcdDataError} if the two do not belong together. */
-export function matchParts(database: EtcdDatabase, log: EtcdLog, path: string): TakenLog {
+/**
+ * The log that belongs to the database's state. Throws {@link EtcdDataError} if the two do not belong together. `mayBeRemoved`
+ * is for a member that can join its cluster again by itself.
+ */
+export function matchParts(
+  database: EtcdDatabase,
+  log: EtcdLog,
+  path: string,
+  mayBeRemoved = false,
+): TakenLog {
   return explained(path, () => {
     checkContinuity(database, log, path);
     const membership = membershipOf(database, log, path);
+    if (!mayBeRemoved && membership.cluster.isRemoved(log.memberId)) {
+      throw new EtcdDataError(
+        path,
+        'the member has been removed from its cluster; with --autopilot, Quoin takes it over and joins as a new member',
+      );
+    }
     checkMembers(database, log, membership, path);
     const { confState } = membership;
     const { index, term } = markerOf(database, log, membership);
@@ -147,9 +161,7 @@ function checkMembers(database: EtcdDatabase, log: EtcdLog, membership: EtcdMemb
   if (database.index === 0) return;
   const { cluster, clusterVersion } = membership;
   const member = `member ${log.memberId.toString(16)}`;
-  if (cluster.isRemoved(log.memberId))
-    throw new EtcdDataError(path, 'the member has been removed from its cluster');
-  if (cluster.get(log.memberId) === undefined) {
+  if (!cluster.knows(log.memberId)) {
     throw new EtcdDataError(
       path,
       `${member} has not caught up with its cluster yet: start etcd and wait until it serves`,

@@ -8,18 +8,22 @@ import {
   takeoverSeconds,
 } from '../../tool/preflight-report.js';
 import { humanBytes } from '../../tool/size.js';
-import { badArguments, type Command } from '../command.js';
+import { badArguments, type Command, flag } from '../command.js';
 import { FOLDER_FLAGS } from '../data-dir/folders.js';
 
 export const preflight: Command = {
   operands: '--data-dir {data dir}',
   example: 'preflight --data-dir /var/lib/etcd',
-  flags: FOLDER_FLAGS,
+  flags: [flag('autopilot', 'bool', false, 'Quoin will run with --autopilot'), ...FOLDER_FLAGS],
   required: ['data-dir'],
   async run(call) {
     if (call.args.length > 0) throw badArguments('preflight takes no argument: use --data-dir');
     checkPreflightFormat(call.format);
-    const inspection = await inspectTakeover(call.text('data-dir'), call.text('wal-dir'));
+    const inspection = await inspectTakeover(
+      call.text('data-dir'),
+      call.text('wal-dir'),
+      call.is('autopilot'),
+    );
     concludePreflight(reportOf(inspection, call.text('wal-dir')), call.format, (line) => console.log(line));
   },
 };
@@ -40,6 +44,11 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
     message:
       'The other members were not checked. Run `quoinctl preflight --endpoints=...` while the cluster is up.',
   };
+  const removed = {
+    code: 'member-removed',
+    message:
+      'The member was removed from its cluster. The autopilot keeps its data as a copy, and joins as a new member.',
+  };
   return {
     facts: [
       `${layout.dataDir}: member ${namesOf([identity.memberId])} of cluster ${identity.clusterId.toString(16)}, cluster version ${clusterVersion || 'not set'}`,
@@ -53,6 +62,7 @@ function reportOf(inspection: Inspection, walDir: string): PreflightReport {
       })),
     warnings: [
       ...etcd.warnings.map((message) => ({ code: 'v2-keys', message: `${message}.` })),
+      ...(cluster.isRemoved(identity.memberId) ? [removed] : []),
       ...(cluster.list().length > 1 ? [peers] : []),
     ],
     needs: [

@@ -1,6 +1,7 @@
 /** The reverse of a takeover: replaces Quoin's files by etcd's in the same directories. */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { MARK_FILE } from '../../embed/copies/files.js';
 import { contentsOf, FILES, filesIn } from '../../embed/takeover/contents.js';
 import { requireBothParts } from '../../embed/takeover/etcd-files.js';
 import { isFileProblem, twoLogsError } from '../../embed/takeover/inspect.js';
@@ -73,7 +74,12 @@ async function replaceFiles(layout: Layout, write: WriteEtcdFiles): Promise<stri
     deleteKept(layout, 'quoin.old');
     // Snapshots that do not belong to the new log must not remain beside it.
     const keepStray = stepsToKeep(layout, 'quoin.old', filesIn(snapDir, FILES.etcdSnap));
-    const old = [...filesIn(walDir, FILES.quoinLog), ...filesIn(databaseDirOf(layout), FILES.quoinDatabase)];
+    const old = [
+      ...filesIn(walDir, FILES.quoinLog),
+      ...filesIn(databaseDirOf(layout), FILES.quoinDatabase),
+      // etcd may be restored or forced, which begins another history without changing the file.
+      ...filesIn(layout.memberDir, MARK_FILE),
+    ];
     const keepOld = stepsToKeep(layout, 'quoin.old', old);
     decideSwitch(layout, [
       ...keepStray,

@@ -12,7 +12,13 @@ import { frameAt } from '../../../src/formats/data-dir/wal-records.js';
 import { EtcdDataError, type EtcdLog, readEtcdLog } from '../../../src/formats/index.js';
 import { NodeDisk } from '../../../src/node/disk.js';
 import { Prng } from '../../../src/stdx/index.js';
-import { MemberProcess, skipWithoutServer, tempDir } from '../../harness/index.js';
+import {
+  ClusterProcess,
+  eventually,
+  MemberProcess,
+  skipWithoutServer,
+  tempDir,
+} from '../../harness/index.js';
 import { Load } from '../../takeover/load.js';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
@@ -134,6 +140,23 @@ describe('a data directory of etcd is refused', { skip }, () => {
     rmSync(log);
     cpSync(join(other.dataDir, 'member/wal'), join(dir, 'member/wal'), { recursive: true });
     await refused(dir, /the log ends at \d+|belongs to another cluster/);
+  });
+
+  test('of a removed member, unless the autopilot can bring it back', async (t) => {
+    const cluster = await ClusterProcess.launch('etcd', { size: 2 });
+    t.after(() => Promise.all(cluster.members.map((member) => member.kill9())));
+    const [leaving, staying] = cluster.members as [MemberProcess, MemberProcess];
+    await using client = connect({ endpoints: [leaving.endpoint] });
+    const { header } = await client.rpc.maintenance.status({});
+    await using other = connect({ endpoints: [staying.endpoint] });
+    // Only a leader is sure to learn that its removal was committed.
+    await other.rpc.maintenance.moveLeader({ targetId: header!.memberId }).catch(() => {});
+    await eventually(() => other.rpc.cluster.memberRemove({ id: header!.memberId }));
+    await leaving.waitExit(60_000);
+    await refused(leaving.dataDir, /has been removed from its cluster; with --autopilot/);
+    assert.deepEqual((await inspectTakeover(leaving.dataDir, '', true)).blockers, []);
+    await takeOverEtcdData(layoutOf(leaving.dataDir), silent, { hasAutopilot: true });
+    assert.equal((await inspectTakeover(leaving.dataDir)).contents, 'quoin');
   });
 
   test('with members that differ', async () => {
