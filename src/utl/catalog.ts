@@ -20,6 +20,26 @@ export const CATALOG: readonly Listed[] = [
     load: async () => (await import('./commands/completion.js')).completionOf(CATALOG),
   },
   {
+    path: ['copies', 'delete'],
+    summary: 'Deletes a copy from a data directory',
+    load: async () => (await import('./commands/copies-change.js')).copiesDelete,
+  },
+  {
+    path: ['copies', 'list'],
+    summary: 'Lists the data in use and the copies in a data directory',
+    load: async () => (await import('./commands/copies-list.js')).copiesList,
+  },
+  {
+    path: ['copies', 'restore'],
+    summary: 'Brings a copy back into use, and keeps the data in use as a copy',
+    load: async () => (await import('./commands/copies-change.js')).copiesRestore,
+  },
+  {
+    path: ['copies', 'set-aside'],
+    summary: 'Keeps the data in use as a copy, so that the member starts without data',
+    load: async () => (await import('./commands/copies-change.js')).copiesSetAside,
+  },
+  {
     path: ['defrag'],
     summary: 'Defragments the storage of a stopped member',
     load: async () => (await import('./commands/defrag.js')).defrag,
@@ -53,6 +73,11 @@ export const CATALOG: readonly Listed[] = [
     path: ['restore'],
     summary: 'Restores an archive to a time, a revision or its latest state',
     load: async () => (await import('./commands/restore.js')).restore,
+  },
+  {
+    path: ['salvage'],
+    summary: 'Writes the intact records of a damaged member to a snapshot, and lists what is lost',
+    load: async () => (await import('./commands/salvage.js')).salvage,
   },
   { path: ['snapshot', 'hashkv'], summary: 'Does the same as hashkv', load: loadHashKv },
   {

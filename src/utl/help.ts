@@ -8,7 +8,8 @@ import { GLOBAL_FLAGS } from './global-flags.js';
 const COMMAND_GROUPS: readonly HelpGroup[] = [
   ['Snapshot files', 'snapshot *', 'hashkv'],
   ['Continuous backup', 'restore', 'backup *', 'standby *'],
-  ['A stopped member', 'verify', 'defrag', 'export', 'wal *', 'truncate-log'],
+  ['A stopped member', 'verify', 'defrag', 'export', 'wal *', 'truncate-log', 'salvage'],
+  ['Data that a member has given up', 'copies *'],
   ['Moving between etcd and Quoin', 'preflight', 'export-data-dir', 'migrate'],
 ];
 

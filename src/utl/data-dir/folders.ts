@@ -12,8 +12,11 @@ import { type Call, flag } from '../command.js';
 
 export interface MemberFolders {
   readonly path: string;
+  readonly memberDir: string;
   readonly walDir: string;
   readonly backendPath: string;
+  /** Ends the names of the log's segments in a copy that release 0.3 has made. */
+  readonly segmentSuffix?: string;
 }
 
 export const DATA_DIR_FLAG = flag(
@@ -50,6 +53,7 @@ export function memberFolders(path: string, walDir = ''): MemberFolders {
   }
   const folders = {
     path: layout.dataDir,
+    memberDir,
     walDir: layout.walDir,
     backendPath: join(databaseDirOf(layout), 'db'),
   };

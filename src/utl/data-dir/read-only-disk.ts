@@ -9,13 +9,16 @@ import {
 
 export class ReadOnlyDisk implements Disk {
   readonly #disk: Disk;
+  readonly #suffix: string;
 
-  constructor(disk: Disk) {
+  /** With a `suffix`, only the files whose names end with it are shown, and without it. */
+  constructor(disk: Disk, suffix = '') {
     this.#disk = disk;
+    this.#suffix = suffix;
   }
 
   async open(path: string, _mode: DiskFileMode): Promise<DiskFile> {
-    const file = await this.#disk.open(path, 'read');
+    const file = await this.#disk.open(path + this.#suffix, 'read');
     return {
       path,
       read: (into, offset) => file.read(into, offset),
@@ -27,8 +30,9 @@ export class ReadOnlyDisk implements Disk {
     };
   }
 
-  list(dir: string): Promise<string[]> {
-    return this.#disk.list(dir);
+  async list(dir: string): Promise<string[]> {
+    const names = (await this.#disk.list(dir)).filter((name) => name.endsWith(this.#suffix));
+    return names.map((name) => name.slice(0, name.length - this.#suffix.length));
   }
 
   syncDir(): Promise<void> {

@@ -15,7 +15,14 @@ import { type ConfState, type Entry, EntryKind } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';
 import { readIdentity, readStatePoint, StateMachine } from '../../state-machine/index.js';
 import { DamageError } from '../../stdx/index.js';
-import { MemoryBackend, OverlayBackend, type Replay, recoverWal } from '../../storage/index.js';
+import {
+  CorruptWalError,
+  MemoryBackend,
+  OverlayBackend,
+  type Replay,
+  recoverWal,
+  Wal,
+} from '../../storage/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { HeaderEncoder, ReplicatedRequestView } from '../../wire/index.js';
 import type { Call } from '../command.js';
@@ -75,7 +82,7 @@ export class StoppedMember {
   ): Promise<StoppedMember> {
     let file: LmdbFileReader | undefined;
     try {
-      const log = entries === 'none' ? undefined : await readLog(folders.walDir);
+      const log = entries === 'none' ? undefined : await readLog(folders);
       file = openDatabase(folders.backendPath, log?.marker.index ?? 0);
       const state = await restoreState(
         file === undefined ? new MemoryBackend() : recordsOf(file),
@@ -98,8 +105,25 @@ export class StoppedMember {
   }
 }
 
-async function readLog(walDir: string): Promise<Replay> {
-  return (await recoverWal(new ReadOnlyDisk(new NodeDisk()), walDir, NODE_CRC32)).replay;
+async function readLog({ walDir, segmentSuffix }: MemberFolders): Promise<Replay> {
+  return (await recoverWal(new ReadOnlyDisk(new NodeDisk(), segmentSuffix), walDir, NODE_CRC32)).replay;
+}
+
+export interface IntactLog {
+  /** The log up to any damage. Undefined if there is none. */
+  readonly intact: Replay | undefined;
+  readonly state: 'sound' | 'damaged' | 'missing';
+}
+
+export async function readIntactLog(folders: MemberFolders): Promise<IntactLog> {
+  const disk = new ReadOnlyDisk(new NodeDisk(), folders.segmentSuffix);
+  if (!(await Wal.exists(disk, folders.walDir))) return { intact: undefined, state: 'missing' };
+  try {
+    return { intact: await readLog(folders), state: 'sound' };
+  } catch (error) {
+    if (!(error instanceof CorruptWalError)) throw error;
+    return { intact: error.intactPart, state: 'damaged' };
+  }
 }
 
 /** A snapshot from the leader may have arrived completely, with the crash coming before it was installed. */
@@ -121,7 +145,8 @@ function appliedIndexOf(file: LmdbFileReader): number {
   return readStatePoint(recordsOf(file))?.index ?? 0;
 }
 
-async function restoreState(
+/** Throws CommandError if the log begins after the end of `base`. */
+export async function restoreState(
   base: BackendReader,
   log: Replay | undefined,
   choice: EntryChoice,

@@ -24,7 +24,9 @@ export function remedyFor({ part }: Damage, situation: Situation): string {
   const alone =
     part === 'log' && isDatabaseSound
       ? `${restore}, or accept the loss of the log from the damage on: quoinutl truncate-log ${folderFlags}`
-      : restore;
+      : isDatabaseSound
+        ? restore
+        : `${restore}, or save the intact records: quoinutl salvage salvaged.db ${folderFlags}`;
   if (memberCount === undefined) return `in a cluster, ${FROM_PEERS}; for a single member, ${alone}`;
   return memberCount > 1 ? FROM_PEERS : alone;
 }
