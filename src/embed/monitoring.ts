@@ -69,7 +69,7 @@ export function openMonitoring(
     calls,
     writeMetrics,
     endpoints: [
-      ...healthEndpoints(context, health, () => whyNotReady(condition(), member)),
+      ...healthEndpoints(context, health, () => whyNotReady(condition())),
       metrics,
       conditionEndpoint(condition),
     ],

@@ -106,7 +106,9 @@ async function loseTwoPods(
 ): Promise<void> {
   const members = await release.memberIds();
   await takeAway();
-  await until(async () => assert.match(await release.page(0, 'readyz'), /start quoin-1, quoin-2/));
+  await until(async () =>
+    assert.match(await release.page(0, 'readyz'), /not connected: (quoin-[12] \S+ ?){2}.*scale up/),
+  );
   for (let probe = 0; probe < 5; probe++) {
     assert.equal(await release.page(0, 'livez'), 'ok\n');
     assert.match(await release.page(0, 'metrics'), /^quoin_members_voting 3$/m);

@@ -1,7 +1,6 @@
 /** The endpoints that need only a member's condition, and so work while it starts, waits or repairs. */
 import type { Condition } from '../../lifecycle/index.js';
 import type { HttpResponse } from '../../platform/index.js';
-import type { Member } from '../../server/index.js';
 import { CONDITION_PATH } from '../../wire/index.js';
 import { conditionMessage, publicCondition } from '../inspection/condition.js';
 import { writeConditionMetrics } from '../metrics/condition-metrics.js';
@@ -28,15 +27,8 @@ function phaseLine({ phase, reason }: Condition): string {
 }
 
 /** A line that says why a running member is not ready. It is empty if etcd's lines say all that is known. */
-export function whyNotReady(condition: Condition, member: Member): string {
-  if (condition.reason !== '') return phaseLine(condition);
-  if (condition.wanted === undefined || member.hasLeader) return '';
-  const voters = member.machine.cluster.list().filter(({ isLearner }) => !isLearner);
-  const missing = voters
-    .filter(({ id }) => id !== member.options.memberId && member.connectedSince(id) === undefined)
-    .map(({ id, name }) => name || id.toString(16));
-  if (2 * missing.length < voters.length || missing.length === 0) return '';
-  return `the member is waiting for a majority of the ${voters.length} voters: start ${missing.sort().join(', ')}\n`;
+export function whyNotReady({ reason }: Condition): string {
+  return reason === '' ? '' : `${reason}\n`;
 }
 
 function metricsText(condition: Condition): string {

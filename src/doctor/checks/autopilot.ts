@@ -78,7 +78,7 @@ function blocked({ label, condition, endpoint, member }: Voice): Finding[] {
       severity: 'warning',
       code: 'autopilot-blocked',
       subjects: [label],
-      problem: `serves, but reports: ${condition.reason}`,
+      problem: `reports: ${condition.reason}`,
       reason: 'The autopilot makes no change that it cannot prove to be safe.',
       remedy: 'Do what the member reports. It goes on by itself once the cause is gone.',
       commands: [],

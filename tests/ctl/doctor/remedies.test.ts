@@ -196,6 +196,10 @@ test(
     await survivor.stop();
     survivor.addFlags('--force-new-cluster');
     await survivor.start();
+    await patient.diagnose('force-new-cluster-set');
+    await survivor.stop();
+    survivor.addFlags('--force-new-cluster=false');
+    await survivor.start();
     await patient.expectHealthy();
   },
 );

@@ -58,7 +58,7 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '投票成员少于期望的数量',
     '请启动缺失的成员，它们会自行加入。如果集群本应更小，请调低规模或缩短列表。',
   ],
-  'autopilot-blocked': ['正在服务，但自动管理无法继续', '请按该成员报告的原因处理。原因消除后它会自行继续。'],
+  'autopilot-blocked': ['自动管理无法继续', '请按该成员报告的原因处理。原因消除后它会自行继续。'],
   'force-new-cluster-set': [
     '启动时带有 --force-new-cluster',
     `每次带此参数启动都会把该成员分离成独立的集群。请去掉该参数并重启它。如果其他成员仍在服务，运行 ${SET_ASIDE} 之后它可以重新加入。`,
