@@ -3,6 +3,7 @@ import { type Voice, voicesOf } from '../conditions.js';
 import { type Facts, votersOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { groupsOf } from '../groups.js';
+import { isSplit } from './histories.js';
 
 export function checkAutopilot(facts: Facts): Finding[] {
   const voices = voicesOf(facts);
@@ -37,12 +38,14 @@ function missingVoters(facts: Facts, voices: readonly Voice[]): Finding[] {
     {
       severity: 'error',
       code: 'voters-missing',
+      ...(isSplit(facts) && { variant: 'later' }),
       subjects: [...new Set(absent)],
       problem: `${most.label} wants ${most.condition.wantedCount} members, but the cluster has ${voters.length === 1 ? '1 voter' : `${voters.length} voters`}`,
       reason:
         'Writes are acknowledged with fewer copies than intended, and the cluster tolerates fewer failures.',
-      remedy:
-        'Start the missing members, and they join by themselves. If one runs and does not join, add it to --endpoints to see its reason. If the cluster is meant to be smaller, lower its size or shorten the list.',
+      remedy: isSplit(facts)
+        ? 'Follow the steps for the different histories.'
+        : 'Start the missing members, and they join by themselves. If one runs and does not join, add it to --endpoints to see its reason. If the cluster is meant to be smaller, lower its size or shorten the list.',
       commands: [],
     },
   ];

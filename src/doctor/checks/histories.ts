@@ -7,7 +7,9 @@ import { groupsOf } from '../groups.js';
 
 export function checkHistories(facts: Facts): Finding[] {
   const voices = voicesOf(facts);
-  return [...histories(voices), ...clusters(voices), ...twins(voices)];
+  const differing = histories(voices);
+  // Members also take a peer of another history for another cluster, and one remedy covers both.
+  return [...(differing.length > 0 ? differing : clusters(voices)), ...twins(voices)];
 }
 
 /** True if the members may hold unrelated data, so that neither a majority nor the member list proves anything. */

@@ -156,7 +156,9 @@ function down(facts: Facts, member: MemberFacts): Finding {
 /** The member is alive, so if it does not respond at a URL, either the URL or the route to it is wrong. */
 function wrongUrls(member: MemberFacts): Finding[] {
   const advertised = new Set(member.clientUrls.map(addressKey));
-  return member.endpoints.flatMap(({ endpoint, status, problem }) => {
+  return member.endpoints.flatMap(({ endpoint, status, problem, condition }) => {
+    // A member of another history is at its address, but refuses this cluster's login.
+    if (status === undefined && condition?.memberId === member.id.toString(16)) return [];
     if (!advertised.has(addressKey(endpoint)) || status?.header?.memberId === member.id) return [];
     const what =
       status === undefined ? `but does not respond there: ${problem}` : 'where another member responds';

@@ -71,6 +71,19 @@ const CASES: readonly (readonly [string, Facts, ...codes: string[]])[] = [
   ['a member of another history', withC({ history: '22' }), 'histories-differ'],
   ['an endpoint with the same IDs and another history', withStranger({ history: '22' }), 'histories-differ'],
   ['a refused history', withC({ conflicts: [{ kind: 'history', text: '' }] }), 'histories-differ'],
+  [
+    'a member of another history that refuses the login',
+    factsOf([
+      serving(1, { conflicts: [{ kind: 'cluster', text: '' }] }),
+      b,
+      {
+        ...silentMember(3),
+        seenByPeer: 'running',
+        endpoints: [{ ...idleEndpoint(3, { history: '22' }), state: 'denied' }],
+      },
+    ]),
+    'histories-differ',
+  ],
   ['one list in two clusters', withStranger({ clusterId: 'beef' }), 'list-spans-clusters'],
   ['a refused cluster', withC({ conflicts: [{ kind: 'cluster', text: '' }] }), 'list-spans-clusters'],
   ['one ID under two names', withStranger({ name: 'd' }), 'member-twin'],
