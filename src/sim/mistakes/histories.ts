@@ -12,8 +12,12 @@ export interface History {
   /** The newest member list that any member has applied, and its index. */
   members: readonly ClusterMember[];
   index: number;
-  /** True once one of its IDs has run on older data, or twice at once. Raft's guarantees then no longer hold. */
-  hasForgotten: boolean;
+  /** The IDs that have run on older data, or twice at once. With any of them, Raft's guarantees no longer hold. */
+  readonly forgetful: Set<bigint>;
+  /** The data with which each ID has first run. */
+  readonly births: Map<bigint, object>;
+  /** The revision at some of the indexes. */
+  readonly revisions: Map<number, number>;
   /** The process that has led each term. */
   readonly leaders: Map<number, string>;
   /** True once a term has had two leaders. Members then cannot tell the entries of one from those of the other. */
@@ -51,7 +55,8 @@ export class Histories {
       ({ data }) =>
         data?.history === history.id &&
         data.isDamaged !== true &&
-        (data.isContradicted !== true || !history.hasForgotten) &&
+        (data.isContradicted !== true || history.forgetful.size === 0) &&
+        !history.forgetful.has(data.memberId) &&
         voters.some(({ id }) => id === data.memberId),
     );
     return intact.length > voters.length / 2 ? intact : [];
@@ -62,7 +67,7 @@ export class Histories {
     const { clusterId, memberId } = member.options;
     const isFresh = member.machine.appliedIndex === 0 && member.raftStatus().term === 1;
     const isNew = machine.data?.memberId !== memberId || machine.data.clusterId !== clusterId;
-    if (isNew) machine.data = { clusterId, memberId, hasBegunCluster: isFresh };
+    if (isNew) machine.data = { clusterId, memberId, birth: {}, origin: isFresh ? 'founded' : 'joined' };
     if (isNew && isFresh) this.#founded(machine);
     if (machine.flags.forceNewCluster) machine.data = { ...machine.data!, wasForced: true };
     if (machine !== this.#site.stranger) this.#clusterIds.add(clusterId);
@@ -93,6 +98,7 @@ export class Histories {
   }
 
   look(): void {
+    for (const machine of this.#site.machines) this.#noteImpostor(machine);
     for (const machine of this.#site.machines) {
       this.#noteSettings(machine);
       if (machine.host.state !== 'up' && this.all.size > 0) this.silenced.add(machine.host.name);
@@ -100,6 +106,22 @@ export class Histories {
       if (isContradicted) machine.data &&= { ...machine.data, isContradicted };
       const member = machine.host.process?.member;
       if (member !== undefined) this.#noteMember(machine, member);
+    }
+  }
+
+  /**
+   * An empty cluster has no history until its first publication. If a member returns with its data before that, the founders
+   * cannot tell it from one of themselves, and vote for it under IDs that have promised more.
+   */
+  #noteImpostor({ host, data }: Machine): void {
+    const member = host.process?.member;
+    if (member === undefined || data?.origin !== 'founded' || data.history !== undefined) return;
+    const { vote } = member.raftStatus();
+    for (const other of this.#site.machines) {
+      const history = this.of(other);
+      const isTrusted = other.host.memberId === vote || other.host.memberId === member.leader;
+      const isReborn = (history?.births.get(data.memberId) ?? data.birth) !== data.birth;
+      if (isTrusted && isReborn) history!.forgetful.add(data.memberId);
     }
   }
 
@@ -129,13 +151,16 @@ export class Histories {
       id,
       members: [],
       index: 0,
-      hasForgotten: false,
+      forgetful: new Set(),
+      births: new Map(),
+      revisions: new Map(),
       leaders: new Map(),
       hasRepeatedTerm: false,
     };
     this.all.set(id, history);
     if (member.isLeader) this.#noteLeader(history, machine, member.term);
     const { appliedIndex, cluster } = member.machine;
+    this.#checkState(history, machine, member);
     if (appliedIndex <= history.index) return;
     const members = cluster.list();
     if (data.wasForced !== true) this.#checkChange(history, members);
@@ -144,10 +169,26 @@ export class Histories {
     history.index = appliedIndex;
   }
 
+  #checkState({ births, revisions, forgetful }: History, { host, data }: Machine, member: Member): void {
+    const { memberId, birth } = data!;
+    const { appliedIndex, store } = member.machine;
+    if (!births.has(memberId)) births.set(memberId, birth);
+    if (!revisions.has(appliedIndex)) revisions.set(appliedIndex, store.revision);
+    if (forgetful.size > 0 || member.isStopped) return;
+    demand(
+      births.get(memberId) === birth,
+      () => `${host.name} runs under an ID that has run with other data`,
+    );
+    demand(
+      revisions.get(appliedIndex) === store.revision,
+      () => `${host.name} has another revision at index ${appliedIndex} than a member of its history`,
+    );
+  }
+
   #noteLeader(history: History, { host }: Machine, term: number): void {
     const leader = `${host.name} ${host.life}`;
     if ((history.leaders.get(term) ?? leader) !== leader) history.hasRepeatedTerm = true;
-    demand(history.hasForgotten || !history.hasRepeatedTerm, () => `term ${term} has had two leaders`);
+    demand(history.forgetful.size > 0 || !history.hasRepeatedTerm, () => `term ${term} has had two leaders`);
     history.leaders.set(term, leader);
   }
 

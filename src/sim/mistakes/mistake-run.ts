@@ -217,7 +217,7 @@ export class MistakeRun {
       const undecided = site.members.filter((each) =>
         others.includes(each)
           ? histories.beginnings > 0 && isOfAHistory(each)
-          : chosen.hasForgotten && each.data?.isContradicted === true,
+          : chosen.forgetful.size > 0 && each.data?.isContradicted === true,
       );
       await Promise.all(undecided.map((each) => this.#setAside(each)));
       return (
@@ -277,5 +277,5 @@ export class MistakeRun {
 
 /** A member that is joining has no history yet, and needs no decision. */
 function isOfAHistory({ data }: Machine): boolean {
-  return data?.history !== undefined || data?.hasBegunCluster === true;
+  return data !== undefined && (data.history !== undefined || data.origin !== 'joined');
 }

@@ -49,13 +49,11 @@ async function misconfigure(
   await site.restart(machine, 'stop');
 }
 
-function markDamaged(machine: Machine): void {
-  machine.data &&= { ...machine.data, isDamaged: true };
-}
-
 function markForgetful({ histories }: Scene, { data }: Image): void {
-  const history = histories.all.get(data?.history ?? '');
-  for (const each of history === undefined ? histories.all.values() : [history]) each.hasForgotten = true;
+  if (data === undefined) return;
+  const history = histories.all.get(data.history ?? '');
+  for (const each of history === undefined ? histories.all.values() : [history])
+    each.forgetful.add(data.memberId);
 }
 
 function stopSeveral({ site, counts }: Scene): Promise<unknown> {
@@ -87,7 +85,7 @@ function damage({ site, held, histories, counts }: Scene, machine: Machine, isLo
     if (!(isLog ? damageLog(host.disk, site.prng) : damageDatabase(host.backend, [], site.prng))) return;
     counts.damages++;
     histories.replaceable.add(host.name);
-    markDamaged(machine);
+    machine.data &&= { ...machine.data, isDamaged: true };
   };
   if (isLog) return site.restart(machine, 'kill', () => held.destroy(inflict));
   held.destroy(inflict);
@@ -148,7 +146,6 @@ async function rollBack(scene: Scene): Promise<void> {
       histories.look();
       markForgetful(scene, image);
       held.destroy(() => site.mount(machine, image));
-      markDamaged(machine);
     });
   };
   if (site.prng.chance(0.4)) return goBack();
@@ -191,7 +188,6 @@ function cloneMachine(scene: Scene): Promise<void> {
   const original = scene.site.prng.pick(scene.site.members);
   const image = scene.site.imageOf(original);
   markForgetful(scene, image);
-  markDamaged(original);
   return runTwin(scene, original, image);
 }
 

@@ -61,6 +61,6 @@ export async function restoredImage(
   await wal.close();
   return {
     volume: { disk, backend, copies: [] },
-    data: { ...metadata, hasServed: true, hasBegunCluster: true },
+    data: { ...metadata, hasServed: true, birth: {}, origin: 'restored' },
   };
 }

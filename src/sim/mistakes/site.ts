@@ -16,14 +16,14 @@ export type Flags = Required<Omit<FirstStart, 'autopilot'>> & Pick<FirstStart, '
 export interface DataFacts {
   readonly clusterId: bigint;
   readonly memberId: bigint;
+  /** Tells data apart that was created separately for one ID. */
+  readonly birth: object;
+  readonly origin: 'founded' | 'restored' | 'joined';
   readonly history?: string | undefined;
   readonly hasServed?: boolean;
-  /** True if it was damaged or rolled back, or a clone has run with its ID. */
   readonly isDamaged?: boolean;
   readonly isContradicted?: boolean;
   readonly wasForced?: boolean;
-  /** True for a founder and a restored member. */
-  readonly hasBegunCluster?: boolean;
 }
 
 export interface Image {

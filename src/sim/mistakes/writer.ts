@@ -68,7 +68,7 @@ export class Writer {
     const shown = new Set(RangeResponse.decode(response).kvs.map(({ key }) => (key[1]! << 8) | key[2]!));
     const missing = earlier
       .filter((write) => write.history === history && !shown.has(write.id))
-      .filter((write) => !history.hasForgotten || (isSteady && write.leadership === leadership))
+      .filter((write) => history.forgetful.size === 0 || (isSteady && write.leadership === leadership))
       .map(({ id }) => id);
     demand(
       missing.length === 0,
