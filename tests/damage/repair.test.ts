@@ -1,4 +1,5 @@
 /** The rules of repair, one by one, on real processes. */
+
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import {
@@ -18,6 +19,7 @@ import { dirname, join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { openDatabase } from '../../src/embed/database.js';
 import { startServer } from '../../src/exports/server.js';
+import { copiesOf } from '../e2e/autopilot-support.js';
 import {
   ClusterProcess,
   eventually,
@@ -110,7 +112,7 @@ describe('repair', { concurrency: 2 }, () => {
     await cluster.agree();
     for (const member of cluster.members.slice(0, 2)) {
       assert.equal(await read(member, 'k1'), 'AMOUNT=1000');
-      assert.ok(existsSync(`${fileOf(member, 'db')}.damaged`));
+      assert.ok(copiesOf(member).some((copy) => existsSync(`${copy}/db`)));
     }
   });
 

@@ -1,8 +1,9 @@
 /** Helpers for tests of members that lose their data or run with `--autopilot`. */
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { type Condition, parseReport, REPORT_HEADER } from '../../src/lifecycle/index.js';
 import {
   type ClusterOptions,
   ClusterProcess,
@@ -30,6 +31,18 @@ export async function prepare(t: TestContext, options: ClusterOptions = {}): Pro
 export async function loseDisk(member: MemberProcess): Promise<void> {
   if (member.isRunning) await member.kill9();
   rmSync(member.dataDir, { recursive: true });
+}
+
+/** The folders of the copies that a member has made. */
+export function copiesOf({ dataDir }: MemberProcess): string[] {
+  const folder = join(dataDir, 'member/copies');
+  return existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
+}
+
+export async function conditionOf({ peerUrl }: MemberProcess): Promise<Condition> {
+  const response = await fetch(`${peerUrl}/members`, { signal: AbortSignal.timeout(3000) });
+  await response.arrayBuffer();
+  return parseReport(response.headers.get(REPORT_HEADER) ?? undefined)!.condition!;
 }
 
 export function logs(member: MemberProcess, pattern: RegExp): Promise<void> {

@@ -1,9 +1,19 @@
 /** Clusters that manage their own members. Nobody runs a membership command, except to stage a learner. */
 import assert from 'node:assert/strict';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { peerCaller } from '../../src/embed/peer-network.js';
+import { EtcdEntries } from '../../src/formats/index.js';
+import { newMemberId } from '../../src/lifecycle/autopilot/member-id.js';
+import { systemClock } from '../../src/node/clock.js';
+import { systemRandom } from '../../src/node/random.js';
+import { OutsideClient } from '../../src/peer/index.js';
+import { EntryKind } from '../../src/raft/index.js';
+import { MemberChange } from '../../src/wire/index.js';
 import {
+  eventually,
   findServer,
   freePort,
   httpGet,
@@ -12,7 +22,17 @@ import {
   TestAuthority,
   tempDir,
 } from '../harness/index.js';
-import { ctl, FAST, listedBy, logs, loseDisk, prepare, settled } from './autopilot-support.js';
+import {
+  conditionOf,
+  copiesOf,
+  ctl,
+  FAST,
+  listedBy,
+  logs,
+  loseDisk,
+  prepare,
+  settled,
+} from './autopilot-support.js';
 
 const flags = ['--autopilot'];
 const ROOT = '--user=root:secret';
@@ -22,6 +42,27 @@ async function enableAuth(member: MemberProcess): Promise<void> {
   await ctl(member, 'user', 'add', 'root:secret');
   await ctl(member, 'user', 'grant-role', 'root', 'root');
   await ctl(member, 'auth', 'enable');
+}
+
+/** Proposes a learner with a chosen ID on the peer port, as a member without data does. */
+async function addLearner(member: MemberProcess, nodeId: bigint, peerUrl: string): Promise<void> {
+  const { clusterId, memberId } = await conditionOf(member);
+  const target = {
+    url: member.peerUrl,
+    clusterId: BigInt(`0x${clusterId}`),
+    memberId: BigInt(`0x${memberId}`),
+  };
+  const context = MemberChange.create({ id: nodeId, peerUrls: [peerUrl], isLearner: true });
+  const format = new EtcdEntries({ memberId: 1n, leaseTtlMin: 0, learnersMax: () => 0 });
+  const entry = {
+    kind: EntryKind.CONF_CHANGE,
+    data: format.encodeChange({ type: 'add-learner', nodeId }, context),
+  };
+  const client = new OutsideClient({ http: peerCaller(undefined), clock: systemClock });
+  await eventually(async () => {
+    await client.sendProposal(target, 1n, entry);
+    assert.equal((await listedBy(member)).length, 4);
+  });
 }
 
 /** Prepares a member at a new address, whose list has `others` and itself. */
@@ -129,17 +170,16 @@ test('the size alone scales a cluster from 1 to 3, 5, 3, 1 and 3', async (t) => 
   await Promise.all(members.slice(3).map((member) => member.kill9()));
   writeFileSync(file, '3\n');
   await settled(three);
-  await Promise.all([b.stop('SIGTERM', 30_000), c.stop('SIGTERM', 30_000)]);
-  await settled([a]);
-  await ctl(a, 'put', 'alone', 'too');
-  // They return with the data of their removed ids.
-  for (const member of [b, c]) member.spawn();
-  await settled(three);
-  assert.ok(existsSync(join(c.dataDir, 'member/set-aside/db')));
-  assert.equal(await ctl(c, 'get', '', '--prefix', '--print-value-only'), 'too\nkept');
   writeFileSync(file, '1\n');
   for (const member of [b, c]) assert.equal((await member.waitExit(45_000)).code, 0);
   await settled([a]);
+  await ctl(a, 'put', 'alone', 'too');
+  // They return with the data of their removed ids.
+  writeFileSync(file, '3\n');
+  for (const member of [b, c]) member.spawn();
+  await settled(three);
+  assert.equal(copiesOf(c).length, 1);
+  assert.equal(await ctl(c, 'get', '', '--prefix', '--print-value-only'), 'too\nkept');
 });
 
 test('two empty members do not outvote the one that has the data', async (t) => {
@@ -172,24 +212,34 @@ test('a member may move with or without its data, but not while its name is in u
   const twin = await newcomer(t, b.name, [a, moved]);
   twin.spawn();
   await logs(twin, /another member is named m2/);
+  await eventually(() =>
+    assert.match(a.log + b.log + moved.log, /a second process, at .* has the name of member m2/),
+  );
   await b.kill9();
   await settled([a, twin, moved]);
 });
 
-test('a learner that cannot be reached is not promoted, and makes way for the next member', async (t) => {
+test('a member that the cluster cannot reach is not added', async (t) => {
   const cluster = await prepare(t, { flags });
   await cluster.start();
   const elsewhere = `--listen-peer-urls=http://127.0.0.1:${await freePort()}`;
   const stuck = await newcomer(t, 'stuck', cluster.members, { flags: [elsewhere] });
   stuck.spawn();
-  await logs(stuck, /ready to serve client requests/);
+  await logs(stuck, /the cluster does not reach this member/);
+  assert.equal((await listedBy(cluster.members[0]!)).length, 3);
+});
+
+test('a learner that has gone silent makes way for the next member', async (t) => {
+  const cluster = await prepare(t, { flags });
+  await cluster.start();
+  // The ID has the autopilot's mark, and its process never starts.
+  const nodeId = newMemberId((bytes) => createHash('sha1').update(bytes).digest(), systemRandom, true);
+  await addLearner(cluster.members[0]!, nodeId, `http://127.0.0.1:${await freePort()}`);
   const b = cluster.members[1]!;
   await loseDisk(b);
   b.spawn();
-  await logs(b, /removed member stuck .* blocks the next member/);
+  await logs(b, /removed member .* blocks the next member/);
   await settled(cluster.members);
-  await logs(stuck, /"action":"set-data-aside"/);
-  assert.doesNotMatch(stuck.log, /promote-learner/);
 });
 
 test('all members may move at once', async (t) => {

@@ -1,0 +1,97 @@
+// @ts-nocheck: the stand-ins have only the fields that the code reads.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { chooseCluster } from './choose-cluster.js';
+import { lackOfConsent } from './consent.js';
+import { isSilent } from './evidence.js';
+
+const memberOf = (n) => ({
+  id: BigInt(n),
+  name: `m${n}`,
+  peerUrls: [`u${n}`],
+  clientUrls: ['c'],
+  isLearner: false,
+});
+const WANTED = new Map([1, 2, 3].map((n) => [`m${n}`, [`u${n}`]]));
+
+/** Member `n` lists the members `listed`. Without `report` it is etcd. */
+function answerOf(n, listed, report) {
+  const cluster = { peerUrl: `u${n}`, clusterId: 9n, members: listed.map(memberOf) };
+  return [`u${n}`, { cluster, report: report && { memberId: String(n), ...report } }];
+}
+
+const of = (id, more) => ({ history: { id, splitOff: [] }, ...more });
+
+/** Member 3 asks whether it was removed. */
+function lackFor(id, entries, hasQuorum = true) {
+  const survey = {
+    explore: async () => new Map(entries),
+    current: async (peers) => (hasQuorum ? peers[0] : undefined),
+  };
+  const standing = {
+    identity: { clusterId: 9n, memberId: 3n },
+    history: { id, differsFrom: (other) => id !== undefined && other !== undefined && other !== id },
+    members: [1, 2, 3].map(memberOf),
+    isJoining: false,
+    committed: { index: 40, term: 2 },
+  };
+  return lackOfConsent(standing, { survey, wanted: WANTED, token: 't', needsRemoval: true });
+}
+
+test('a member of the same history with a quorum confirms a removal', async () => {
+  assert.equal(await lackFor('aa', [answerOf(1, [1], of('aa'))]), undefined);
+  assert.match(await lackFor('aa', [answerOf(1, [1], of('aa'))], false), /no leader/);
+  assert.match(await lackFor('aa', [answerOf(1, [1, 2, 3], of('aa'))]), /no leader/);
+  assert.match(
+    await lackFor('aa', [answerOf(1, [1, 2], of('bb')), answerOf(2, [1, 2], of('bb'))]),
+    /no leader/,
+  );
+});
+
+test('where a history is unknown, a majority of the last known voters must agree', async () => {
+  for (const [own, report] of [
+    ['aa', undefined],
+    [undefined, of('aa')],
+    [undefined, undefined],
+  ]) {
+    assert.match(
+      await lackFor(own, [answerOf(1, [1], report), answerOf(2, [1, 2, 3], report)]),
+      /no majority/,
+    );
+    assert.equal(await lackFor(own, [answerOf(1, [1, 2], report), answerOf(2, [1, 2], report)]), undefined);
+  }
+});
+
+test('a cluster that lacks a committed entry gets no consent', async () => {
+  const outline = { applied: 90, terms: [{ index: 30, term: 3 }] };
+  assert.match(await lackFor('aa', [answerOf(1, [1], of('aa', { outline }))]), /lacks the entry 40/);
+});
+
+function chosenAmong(entries, wanted = WANTED) {
+  const chosen = chooseCluster(new Map(entries), wanted, { token: 't', conflicts: { note() {} } });
+  return typeof chosen === 'string' ? chosen : [...chosen.keys()].join();
+}
+
+test('a joiner believes only members with the listed name and its own token', () => {
+  assert.equal(chosenAmong([answerOf(1, [1, 2], { token: 't' }), answerOf(2, [1, 2])]), 'u1,u2');
+  assert.match(chosenAmong([answerOf(1, [1], { token: 'other' })]), /another --initial-cluster-token/);
+  assert.match(
+    chosenAmong([answerOf(1, [1])], new Map([['test', ['u1']]])),
+    /named m1, but the list says test/,
+  );
+});
+
+test('a joiner waits between two histories, unless one has a majority of the list', () => {
+  const [a, b] = [answerOf(1, [1], of('aa')), answerOf(2, [2, 3], of('bb'))];
+  assert.match(chosenAmong([a, b]), /different clusters/);
+  assert.equal(chosenAmong([a, b, answerOf(3, [2, 3], of('bb'))]), 'u2,u3');
+});
+
+test("the leader's view decides who is silent", () => {
+  const follower = answerOf(2, [1, 2, 3], { leader: '1', hears: ['1'] });
+  const leader = (hears) => answerOf(1, [1, 2, 3], { leader: '1', hears });
+  const verdicts = [[follower], [follower, leader(['2', '3'])], [follower, leader(['2'])]].map((entries) =>
+    isSilent(new Map(entries), follower[1], memberOf(3)),
+  );
+  assert.deepEqual(verdicts, [false, false, true]);
+});

@@ -1,0 +1,25 @@
+// @ts-nocheck: the stand-ins have only the fields that the code reads.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Intention } from './intention.js';
+
+test('a size counts once it has held for ten election timeouts', () => {
+  let [now, size] = [0, 3];
+  const candidates = new Map(['a', 'b', 'c'].map((name) => [name, [name]]));
+  const intention = new Intention({ candidates, size: () => size, electionMs: 100 }, { now: () => now });
+  const at = (ms, stated) => {
+    [now, size] = [ms, stated];
+    return `${intention.wanted.size}${intention.isSteady ? '' : '?'}`;
+  };
+  const seen = [
+    at(0, 3),
+    at(1000, 3),
+    at(1100, 1),
+    at(2000, 1),
+    at(2050, 3),
+    at(2200, 1),
+    at(3100, 1),
+    at(3200, 1),
+  ];
+  assert.equal(seen.join(' '), '3? 3 3? 3? 3? 3? 3? 1');
+});
