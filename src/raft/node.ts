@@ -120,6 +120,11 @@ export class RaftNode {
     return this.#raft.log.term(index);
   }
 
+  /** Undefined if the entry is compacted or beyond the end. */
+  entryAt(index: number): Entry | undefined {
+    return this.#raft.log.entriesFrom(index, 0)?.[0];
+  }
+
   /** The entries after the last applied one, committed or not. */
   unapplied(): readonly Entry[] {
     const { log } = this.#raft;

@@ -245,3 +245,8 @@ export const CONVERSION_QUOTA_SHARE = 0.9;
 
 /** A log outline has the latest so many terms. It travels in a header, and older terms are usually compacted. */
 export const OUTLINE_TERMS_MAX = 8;
+
+/** Each election leaves an empty entry. The search for the last request gives up after so many in a row. */
+export const COMPARED_ENTRY_STEPS_MAX = 64;
+/** So many appends wait while that request is compared. Further ones are dropped, and the leader sends them again. */
+export const HELD_APPENDS_MAX = 16;

@@ -2,6 +2,7 @@
 import type { Clock } from '../platform/index.js';
 import type { Message, ProposeMessage, RaftNode, SnapshotMessage } from '../raft/index.js';
 import type { EtcdPeers, StateMachine } from '../state-machine/index.js';
+import { EntryComparison } from './history/entry-comparison.js';
 import { LeaderCheck } from './history/leader-check.js';
 import type { LeaseResponder } from './lease/lease-forwarder.js';
 import type { PeerComparison } from './maintenance/peer-comparison.js';
@@ -48,6 +49,8 @@ export class PeerIntake implements PeerReceiver {
   readonly etcdPeers: EtcdPeers;
   /** The members that have sent this process a vote, an entry or an acknowledgement, and so have a log. */
   readonly heardFrom = new Set<bigint>();
+  /** Undefined if the member follows any leader. */
+  readonly #entries: EntryComparison | undefined;
   readonly #parts: PeerIntakeParts;
   readonly #check: LeaderCheck;
   /** How long a forwarded proposal is kept for relaying, which is about as long as a leader change takes. */
@@ -65,6 +68,7 @@ export class PeerIntake implements PeerReceiver {
     this.etcdPeers = parts.machine.etcdPeers;
     this.#parts = parts;
     this.#check = new LeaderCheck(parts);
+    this.#entries = parts.history && new EntryComparison({ ...parts, receive: (held) => this.receive(held) });
     this.#adoptedMs = 2 * options.electionMs;
     this.#savesWakeUps = options.savesNoWakeUps !== true;
   }
@@ -79,6 +83,8 @@ export class PeerIntake implements PeerReceiver {
       if (message.kind === 'append') this.#check.append(message);
       else if (message.kind === 'heartbeat' && message.commit > node.commitIndex)
         this.#check.heartbeat(message);
+      const isOfLeader = message.kind === 'append' || message.kind === 'heartbeat';
+      if (isOfLeader && this.#entries?.holds(message) === true) return;
       const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
       const result = node.step({ kind: 'receive', message: taken });
       if (this.#savesWakeUps) this.#tellTicker(message);

@@ -82,6 +82,8 @@ export interface MemberQuestions {
   /** Asks for the hash of the peer's keys at `revision`. */
   hashKv(peer: bigint, revision: number, done: (hash: StateHash | undefined) => void): void;
   versions(peer: bigint, done: (versions: MemberVersions | undefined) => void): void;
+  /** Asks for {@link MemberAnswers.checksumOfEntry}. Only peers that have a history understand it. */
+  entryChecksum?(peer: bigint, index: number, done: (checksum: number | undefined) => void): void;
 }
 
 /** `refusal` is undefined if the learner was promoted. */
@@ -100,6 +102,8 @@ export interface MemberAnswers {
   promoteForPeer(learner: bigint, done: (outcome: PromotionOutcome | undefined) => void): void;
   /** An error means that the revision is compacted or in the future. */
   hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void, isForEtcd?: boolean): void;
+  /** Undefined if the log does not have the entry. */
+  checksumOfEntry?(index: number): number | undefined;
 }
 
 /** A snapshot as a sequence of chunks. The consumer pulls them, so a slow receiver slows down the reader. */

@@ -114,6 +114,10 @@ export class ChangingPeerNetwork implements PeerNetwork {
     return this.#etcd?.programOf(peer);
   }
 
+  historyOf(peer: bigint): string | undefined {
+    return this.#etcd?.historyOf(peer);
+  }
+
   connectedSince(peer: bigint): number | undefined {
     const since = [this.#quoin.connectedSince(peer), this.#etcd?.connectedSince(peer)];
     const known = since.filter((time) => time !== undefined);

@@ -30,6 +30,8 @@ export interface ClusterView {
 }
 
 const PROMOTION = '/members/promote/';
+/** The index follows. The response is the CRC-32C of the entry's data, in decimal. */
+export const ENTRY_PATH = '/quoin/entry/';
 const JSON_TYPE = { 'Content-Type': 'application/json' };
 const PROTOBUF = { 'Content-Type': 'application/protobuf' };
 
@@ -56,6 +58,7 @@ export class Answers {
     else if (path === '/leases/internal') this.#timeToLive(request, respond);
     else if (path === '/members/hashkv') this.#hash(request, respond);
     else if (path.startsWith(PROMOTION)) this.#promote(request, respond, view);
+    else if (path.startsWith(ENTRY_PATH)) this.#entry(request, respond);
     else if (path === '/version') this.#version(request, respond, view);
     else if (path === STATUS_PATH || path === REPAIR_PATH) this.#repair(request, respond);
     else return false;
@@ -130,6 +133,17 @@ export class Answers {
         respond({ status: 200, headers: this.#headers(JSON_TYPE), body: hashAnswer(hash) });
       };
       answers.hashKvForPeer(revision, answer, request.header('x-server-program') !== 'quoin');
+    });
+  }
+
+  #entry(request: IncomingRequest, respond: Respond): void {
+    this.#answer(request, respond, 'GET', () => {
+      const text = request.path.slice(ENTRY_PATH.length);
+      const checksum = /^\d{1,15}$/.test(text)
+        ? this.#answerer()?.answers?.checksumOfEntry?.(Number(text))
+        : undefined;
+      if (checksum === undefined) return respond(refusal(this.#env, 404, 'entry not found'));
+      respond({ status: 200, headers: this.#headers({}), body: String(checksum) });
     });
   }
 

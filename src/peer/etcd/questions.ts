@@ -17,6 +17,7 @@ import {
 } from '../../wire/index.js';
 import { CALL_TIMEOUT_FACTOR } from '../limits.js';
 import { historyHeaders } from './admission.js';
+import { ENTRY_PATH } from './answers.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { hashOf, hashRequest } from './hash-json.js';
 import { unwrapped, wrapped } from './lease-envelope.js';
@@ -128,6 +129,24 @@ export class Questions implements LeaseForwarder, MemberQuestions {
     const timeoutMs = CALL_TIMEOUT_FACTOR * this.#env.electionMs;
     const question = { method: 'GET', path: '/version', headers: {}, body: EMPTY_BYTES, timeoutMs } as const;
     this.#ask(peer, question, (answer) => done(answer?.status === OK ? versionsOf(answer.body) : undefined));
+  }
+
+  entryChecksum(peer: bigint, index: number, done: (checksum: number | undefined) => void): void {
+    const timeoutMs = this.#env.electionMs;
+    const question = {
+      method: 'GET',
+      path: ENTRY_PATH + index,
+      headers: {},
+      body: EMPTY_BYTES,
+      timeoutMs,
+    } as const;
+    this.#ask(peer, question, (answer) => {
+      // The address may belong to another cluster by now.
+      const isOwn =
+        answer?.status === OK && answer.header('x-etcd-cluster-id') === this.#env.self.clusterId.toString(16);
+      const text = isOwn ? decodeUtf8(answer.body, 0, answer.body.length) : '';
+      done(/^\d+$/.test(text) ? Number(text) : undefined);
+    });
   }
 
   /** `done` is called once and asynchronously, with undefined if there is no response. */

@@ -1,6 +1,8 @@
 /** Serves the peer requests of etcd's protocol. */
 import type { Clock } from '../../platform/index.js';
+import type { RaftNode } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
+import { crc32c } from '../../stdx/index.js';
 import { Reason, type Refusal, type StateHash } from '../../wire/index.js';
 import type { PeerComparison } from '../maintenance/peer-comparison.js';
 import { hashInSlices } from '../maintenance/sliced-hash.js';
@@ -9,6 +11,7 @@ import type { Reconfiguration } from './reconfiguration.js';
 
 export interface PeerAnswersParts {
   readonly clock: Clock;
+  readonly node: Pick<RaftNode, 'entryAt'>;
   readonly machine: StateMachine;
   readonly reconfiguration: Reconfiguration;
   readonly comparison: PeerComparison;
@@ -24,6 +27,11 @@ export class PeerAnswers implements MemberAnswers {
 
   promoteForPeer(learner: bigint, done: (outcome: PromotionOutcome | undefined) => void): void {
     this.#parts.reconfiguration.promoteForPeer(learner, done);
+  }
+
+  checksumOfEntry(index: number): number | undefined {
+    const entry = this.#parts.node.entryAt(index);
+    return entry && crc32c(entry.data);
   }
 
   hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void, isForEtcd = false): void {

@@ -6,6 +6,7 @@ import { readEtcdDatabase, v2StoreOf } from '../../formats/index.js';
 import type { Snapshot } from '../../raft/index.js';
 import { AgreedVersion, Downgrade, readIdentity } from '../../state-machine/index.js';
 import { concatBytes, decodeUtf8, encodeUtf8, Prng } from '../../stdx/index.js';
+import { SNAPSHOT_REST_MS_MAX } from '../limits.js';
 import { MemorySpool } from './spool.js';
 
 /** The sizes of the follower's content and of the leader's snapshot. */
@@ -109,7 +110,7 @@ test('what does not fit its announcement, or is damaged, is refused and leaves n
     assert.equal(await follower.backend.leftover(), undefined, reason.source);
     assert.equal(spools.at(-1)!.read(0, 1).length, 0, reason.source);
     assert.equal(follower.digest(), before, reason.source);
-    follower.clock.advance(1000);
+    follower.clock.advance(SNAPSHOT_REST_MS_MAX);
   }
   await follower.finish(follower.deliver(message, chunks));
   await follower.until(() => follower.appliedIndex === NEW);
