@@ -77,7 +77,7 @@ export class Recovery {
         if (!(error instanceof RepairImpossibleError)) throw error;
         if (!error.mayHavePeers || isForced || intention?.wantsRejoining !== true)
           throw this.#refusalOf(damage, error);
-        const lack = await this.#setAside(await this.#surveyFiles(damage), error.message, false);
+        const lack = await this.#setAside(await this.#surveyFiles(damage), error.message, damage);
         if (lack === undefined) return;
         await this.#retry(
           `${error.message}. The member would join as a new one, but ${lack}. ${damagedText(files.folderFlags)}`,
@@ -93,7 +93,7 @@ export class Recovery {
     await this.#brake(reason);
     const survey = await this.#surveyFiles(undefined);
     while (intention?.wantsRejoining === true) {
-      const lack = await this.#setAside(survey, reason, true);
+      const lack = await this.#setAside(survey, reason);
       if (lack === undefined) return true;
       await this.#retry(
         `this member was removed from its cluster, but ${lack}. Start the other members. If they are lost, save this data with ` +
@@ -135,7 +135,7 @@ export class Recovery {
         history.bind(self);
         return this.#parts.openRepairNetwork(self, history);
       },
-      noteOf: (survey) => this.#noteOf(survey, damage.message),
+      noteOf: (survey) => this.#noteOf(survey, damage.message, damage instanceof DivergedError),
       onTwin: (text) => report.settings.conflicts.note('twin', text),
       onWait: (reason) => {
         const remedy = damagedText(files.folderFlags);
@@ -161,18 +161,18 @@ export class Recovery {
   }
 
   /** Resolves with undefined if the data has been set aside, and otherwise with what is lacking. */
-  async #setAside(survey: Survey, reason: string, needsRemoval: boolean): Promise<string | undefined> {
+  async #setAside(survey: Survey, reason: string, damage?: DamageError): Promise<string | undefined> {
     const { files, history, report, actions, intention, closing } = this.#parts;
     assert(intention !== undefined && files.copies !== undefined, 'only the autopilot gives up an ID');
     const request = {
       survey: this.#survey,
       wanted: intention.wanted,
       token: report.settings.token,
-      needsRemoval,
+      needsRemoval: damage === undefined,
     };
     const lack = await lackOfConsent({ ...survey, history }, request);
     if (lack !== undefined) return lack;
-    const moving = files.copies.setAside(this.#noteOf(survey, reason));
+    const moving = files.copies.setAside(this.#noteOf(survey, reason, damage instanceof DivergedError));
     closing.add(() => moving.then(() => {}).catch(() => {}));
     try {
       actions.record(
@@ -186,7 +186,7 @@ export class Recovery {
     }
   }
 
-  #noteOf({ identity, committed }: Survey, reason: string): CopyNote {
+  #noteOf({ identity, committed }: Survey, reason: string, hasOtherKeys = false): CopyNote {
     const { clock, history } = this.#parts;
     return {
       reason,
@@ -195,7 +195,7 @@ export class Recovery {
       memberId: identity?.memberId.toString(16),
       history: history.id,
       ...committed,
-      isKept: history.wasContradicted,
+      isKept: hasOtherKeys || history.wasContradicted,
     };
   }
 

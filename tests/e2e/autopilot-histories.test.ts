@@ -40,6 +40,16 @@ const serves = (member: MemberProcess, value: string): Promise<void> =>
 const writes = (member: MemberProcess, value: string): Promise<string> =>
   eventually(() => ctl(member, 'put', 'key', value), 30_000);
 
+async function fill({ clientUrl }: MemberProcess, count: number): Promise<void> {
+  const request = { method: 'POST', body: JSON.stringify({ key: btoa('key'), value: btoa('other') }) };
+  for (let i = 0; i < count; i++) {
+    await eventually(
+      async () => assert.match(await (await fetch(`${clientUrl}/v3/kv/put`, request)).text(), /revision/),
+      30_000,
+    );
+  }
+}
+
 const reasonOf = (member: MemberProcess, pattern: RegExp): Promise<string> =>
   eventually(async () => {
     const { reason } = await conditionOf(member);
@@ -86,7 +96,7 @@ for (const hasHistory of [true, false]) {
       renameSync(dataDir, `${dataDir}-volume`);
     }
     await Promise.all(members.map((member) => member.start()));
-    for (let i = 0; i < 20; i++) await writes(members[0], 'empty');
+    await fill(members[0], 20);
     const ids = await settled(members);
     const leader = JSON.parse(
       (await ctl(members[0], 'endpoint', 'status', '-w', 'json')).replace(/"leader":(\d+)/, '"leader":"$1"'),
@@ -106,7 +116,7 @@ for (const hasHistory of [true, false]) {
 }
 
 test('a member whose committed writes the leader lacks stops serving, and keeps them', async (t) => {
-  const [a, b, c] = await started(t, ['--autopilot', '--snapshot-count=5', '--snapshot-catchup-entries=1']);
+  const [a, b, c] = await started(t, ['--autopilot', '--snapshot-count=20', '--snapshot-catchup-entries=1']);
   await Promise.all([b.stop(), c.stop()]);
   cpSync(b.dataDir, `${b.dataDir}-earlier`, { recursive: true });
   await b.start();
@@ -115,13 +125,10 @@ test('a member whose committed writes the leader lacks stops serving, and keeps 
   rmSync(b.dataDir, { recursive: true });
   renameSync(`${b.dataDir}-earlier`, b.dataDir);
   await Promise.all([b.start(), c.start()]);
-  // The rolled-back member has forgotten a term, so another election makes sure that the new entries have a later one.
-  await Promise.all([b.stop(), c.stop()]);
-  await Promise.all([b.start(), c.start()]);
   a.spawn();
-  await reasonOf(a, /has committed index \d+ in term/);
+  await reasonOf(a, /this member has committed/);
   await a.stop();
-  for (let i = 0; i < 12; i++) await writes(b, 'forked');
+  await fill(b, 50);
   a.spawn();
   await reasonOf(a, /copies set-aside/);
   await a.stop();

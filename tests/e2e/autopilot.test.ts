@@ -160,7 +160,8 @@ test('the size alone scales a cluster from 1 to 3, 5, 3, 1 and 3', async (t) => 
   writeFileSync(file, '3\n');
   // The two new members are a majority of the list.
   for (const member of [b, c]) member.spawn();
-  for (const member of [b, c]) await logs(member, /a new cluster needs 3 members.*missing: m1 \([^)]*\)"/);
+  for (const member of [b, c])
+    await logs(member, /a new cluster needs 3 members.*missing: m1 \([^)]*\)\. If/);
   a.spawn();
   await settled(three);
   writeFileSync(file, '5\n');
@@ -190,7 +191,7 @@ test('two empty members do not outvote the one that has the data', async (t) => 
   await Promise.all([loseDisk(b), loseDisk(c)]);
   await a.stop();
   for (const member of [b, c]) member.spawn();
-  await logs(b, /missing: m1 \([^)]*\)"/);
+  await logs(b, /missing: m1 \([^)]*\)\. If/);
   a.spawn();
   for (const member of [b, c]) await logs(member, /no working majority/);
   await a.kill9();

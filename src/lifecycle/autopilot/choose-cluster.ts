@@ -1,5 +1,5 @@
 /** Decides which of the responding members belong to the cluster that a member without data is meant to join. */
-import type { ReportSettings } from '../start/member-report.js';
+import type { Conflicts } from '../history/conflicts.js';
 import { quorumOf } from '../start/never-ran.js';
 import type { PeerAnswer, PeerAnswers } from '../start/peer-survey.js';
 import { listedAmong } from './evidence.js';
@@ -20,7 +20,8 @@ function mayBeSame(a: PeerAnswer, b: PeerAnswer): boolean {
 export function chooseCluster(
   answers: PeerAnswers,
   wanted: MemberList,
-  { token, conflicts }: Pick<ReportSettings, 'token' | 'conflicts'>,
+  token: string | undefined,
+  conflicts: Conflicts,
 ): PeerAnswers | string {
   const { known, strangers } = listedAmong(answers, wanted, token);
   for (const text of strangers) conflicts.note('cluster', text);

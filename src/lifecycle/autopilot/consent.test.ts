@@ -68,7 +68,7 @@ test('a cluster that lacks a committed entry gets no consent', async () => {
 });
 
 function chosenAmong(entries, wanted = WANTED) {
-  const chosen = chooseCluster(new Map(entries), wanted, { token: 't', conflicts: { note() {} } });
+  const chosen = chooseCluster(new Map(entries), wanted, 't', { note() {} });
   return typeof chosen === 'string' ? chosen : [...chosen.keys()].join();
 }
 

@@ -24,6 +24,7 @@ import { Founding, type FoundingParts } from './founding.js';
 import type { Intention } from './intention.js';
 import {
   CHANGE_PAUSE_ELECTIONS_MAX,
+  DEFAULT_TOKEN,
   EVIDENCE_MS,
   GONE_ELECTIONS,
   LEARNER_ATTEMPTS_MAX,
@@ -120,7 +121,8 @@ export class Enrolment {
       cluster.clusterId === founding.metadata.clusterId &&
       theirs?.foundedWith?.includes(report.instance) === true;
     if (emptyLog === undefined && [...all.values()].filter(isRunning).some(isCofounder)) return founding;
-    const answers = chooseCluster(all, wanted, report.settings);
+    const token = this.#settings.token === DEFAULT_TOKEN ? undefined : report.settings.token;
+    const answers = chooseCluster(all, wanted, token, report.settings.conflicts);
     if (typeof answers === 'string') return answers;
     const running = [...answers.values()].filter(isRunning).filter(hasHistory);
     if (running.length === 0) return NO_MAJORITY;
@@ -227,6 +229,11 @@ export class Enrolment {
   async #obstacle(situation: Situation): Promise<string | undefined> {
     const { view, live } = situation;
     if (live.length < quorumOf(votersOf(view).length)) return NO_MAJORITY;
+    if (!this.#isMeant(situation)) {
+      const text = `the member at ${view.cluster.peerUrl} belongs to a cluster of which the list names too few voters`;
+      this.#parts.waiting.report.settings.conflicts.note('cluster', text);
+      return `${text}: list them all, or correct the address`;
+    }
     if (!this.#isAdmitted(situation)) {
       return 'authentication is on and peers need no certificate, so the settings of a running member must list this member';
     }
@@ -235,6 +242,16 @@ export class Enrolment {
       return `the cluster does not reach this member at ${this.#settings.peerUrls.join()}`;
     }
     return this.#parts.room?.prepareFor({ ...view.report, history: view.report?.history?.id });
+  }
+
+  /** Names and tokens are often left at the same defaults, so one address in the list does not show that this cluster is meant. */
+  #isMeant({ wanted, answers, view }: Situation): boolean {
+    const voters = votersOf(view);
+    const listed = voters.filter((voter) => hasUrlIn(voter, urlsOf(wanted)));
+    const wantsThis = ({ report }: RunningAnswer): boolean =>
+      report?.wanted?.includes(this.#settings.peerUrls[0]!) === true;
+    const isWanted = [...answers.values()].filter(isRunning).some(wantsThis);
+    return listed.length >= quorumOf(voters.length) || this.#former !== undefined || isWanted;
   }
 
   #isAdmitted({ answers, live }: Situation): boolean {

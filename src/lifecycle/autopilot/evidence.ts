@@ -16,8 +16,8 @@ export interface Listed {
   readonly strangers: readonly string[];
 }
 
-/** `token` is the hash of this member's. */
-export function listedAmong(answers: PeerAnswers, wanted: MemberList, token: string): Listed {
+/** `token` is the hash of this member's, or undefined if any will do. */
+export function listedAmong(answers: PeerAnswers, wanted: MemberList, token: string | undefined): Listed {
   const known: RunningAnswer[] = [];
   const strangers: string[] = [];
   for (const [name, urls] of wanted) {
@@ -28,7 +28,7 @@ export function listedAmong(answers: PeerAnswers, wanted: MemberList, token: str
         strangers.push(
           `the member at ${peerUrl} is ${theirs ? `named ${theirs}` : 'unnamed'}, but the list says ${name}`,
         );
-      else if ((answer.report?.token ?? token) !== token)
+      else if (token !== undefined && (answer.report?.token ?? token) !== token)
         strangers.push(`the member at ${peerUrl} has another --initial-cluster-token`);
       else known.push(answer);
     }

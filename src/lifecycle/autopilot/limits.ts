@@ -1,5 +1,8 @@
 /** The limits of the autopilot, each with its reason. */
 
+/** etcd's default. A joiner that has it has been given no token, as is usual for a member that is added later. */
+export const DEFAULT_TOKEN = 'etcd-cluster';
+
 /** A member counts as gone after this many election timeouts of silence, which an ordinary restart does not take. */
 export const GONE_ELECTIONS = 10;
 

@@ -194,7 +194,7 @@ export async function bootstrapMember(
       logProtocol: machine.protocol,
       remotes: [...remotes, ...movedPeers(machine, memberId, ports)],
       etcdVersion,
-      history,
+      ...(history && { history }),
     }),
     history,
     protocol: protocolOf(options, ports, protocol, machine, node),
