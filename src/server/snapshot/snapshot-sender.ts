@@ -7,7 +7,7 @@ import type { BackendSnapshot } from '../../mvcc/index.js';
 import { bytesText, type Clock, durationText, type LogSink } from '../../platform/index.js';
 import type { Snapshot, SnapshotMessage } from '../../raft/index.js';
 import { readStatePoint, type StateMachine } from '../../state-machine/index.js';
-import { assert, EMPTY_BYTES, must } from '../../stdx/index.js';
+import { assert, DamageError, EMPTY_BYTES } from '../../stdx/index.js';
 import { SNAPSHOT_RETRY_MS, SNAPSHOT_SENDS_MAX } from '../limits.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { SnapshotFormat, SnapshotSource } from '../protocol.js';
@@ -103,8 +103,13 @@ export class SnapshotSender {
 
   #sendView(message: SnapshotMessage, view: BackendSnapshot): void {
     const { clusterId, clock, network, sink, snapshots } = this.#parts;
-    const point = must(readStatePoint(view), 'a backend that is durable up to an index says so');
-    assert(point.index >= message.snapshot.index, 'the snapshot is at least as new as Raft announced');
+    const point = readStatePoint(view);
+    if (point === undefined || point.index < message.snapshot.index) {
+      throw new DamageError(
+        'database',
+        `the database has lost the record that it holds index ${message.snapshot.index}`,
+      );
+    }
     assert(!this.#sending.has(message.to), 'a peer receives one snapshot at a time');
     const announced = { ...message, snapshot: { ...point, data: snapshots.announcement(view) } };
     const header = { clusterId, index: point.index, term: point.term };
