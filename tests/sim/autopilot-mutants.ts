@@ -2,13 +2,13 @@
 import type { ClusterMutant } from './cluster-mutants.js';
 
 function mutant(name: string, file: string, find: string, replace: string): ClusterMutant {
-  return { name, patches: [{ file: `server/${file}`, find, replace }], clients: { autopilot: true } };
+  return { name, patches: [{ file: `lifecycle/${file}`, find, replace }], clients: { autopilot: true } };
 }
 
 export const AUTOPILOT_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a majority of empty members creates a new cluster',
-    'autopilot/enrolment',
+    'autopilot/founding',
     'if (missing.length > 0)',
     'if (missing.length > founders.length / 2)',
   ),
@@ -34,8 +34,8 @@ export const AUTOPILOT_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a member that is gone and not wanted stays',
     'autopilot/autopilot',
-    'if (gone !== undefined && ',
-    'if (false && ',
+    'if (gone !== undefined)',
+    'if (false)',
   ),
   mutant('a learner that is gone blocks the next one', 'autopilot/enrolment', 'if (isStuck)', 'if (false)'),
 ];

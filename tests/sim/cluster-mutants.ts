@@ -9,8 +9,11 @@ export interface ClusterMutant {
     readonly leaseClients?: number;
     readonly guests?: number;
     readonly autopilot?: boolean;
+    readonly mistakes?: boolean;
     readonly light?: boolean;
   };
+  /** A seed that has revealed it. The search begins there. */
+  readonly seed?: number;
 }
 
 function mutant(name: string, ...patches: Patch[]): ClusterMutant {

@@ -17,10 +17,8 @@ export const ETCD_MUTANTS: readonly ClusterMutant[] = [
     patches: [
       {
         file: 'peer/etcd/admission',
-        find: `if (members.isRemoved(from))
-        return refusal(env, 403,`,
-        replace: `if (false)
-        return refusal(env, 403,`,
+        find: 'denial !== undefined || !members.isRemoved(from)',
+        replace: 'true',
       },
       {
         file: 'peer/etcd/etcd-links',

@@ -64,6 +64,10 @@ export function findMutant(mutant: Mutant, options: Search): Promise<Finding | u
 
 export function findClusterMutant(mutant: ClusterMutant, options: Search): Promise<Finding | undefined> {
   return withPatches(mutant.patches, (simulator) =>
-    search(simulator, { ...options, ...mutant.clients }, undefined),
+    search(
+      simulator,
+      { ...options, ...mutant.clients, first: options.first + (mutant.seed ?? 1) - 1 },
+      undefined,
+    ),
   );
 }

@@ -8,6 +8,7 @@ import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
 import { DAMAGE_MUTANTS } from './damage-mutants.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
 import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.js';
+import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { MUTANTS } from './mutants.js';
 
 const { values } = parseArgs({
@@ -36,7 +37,9 @@ async function main(): Promise<void> {
   ]);
   const mutants = [
     ...CLUSTER_MUTANTS,
-    ...(protocol === 'etcd' ? [...ETCD_MUTANTS, ...AUTOPILOT_MUTANTS, ...DAMAGE_MUTANTS] : LEGACY_MUTANTS),
+    ...(protocol === 'etcd'
+      ? [...ETCD_MUTANTS, ...AUTOPILOT_MUTANTS, ...DAMAGE_MUTANTS, ...MISTAKE_MUTANTS]
+      : LEGACY_MUTANTS),
   ];
   const consensus = mutants.map((mutant): [string, Find] => [
     mutant.name,

@@ -7,6 +7,7 @@ import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
 import { DAMAGE_MUTANTS } from './damage-mutants.js';
 import { environment } from './environment.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
+import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { assertFits } from './patched-simulator.js';
 
 const MINUTES = 0.15;
@@ -46,6 +47,23 @@ test('clusters with the legacy protocol are consistent and deterministic, too', 
     assert.equal(again.hash, result.hash);
   }
   assert.ok(messages > 100 * SEEDS, `${messages} messages`);
+});
+
+test("operators' mistakes cost no acknowledged write, and their runs are deterministic", async () => {
+  const input = { minutes: 0, mistakes: true, ...environment };
+  let mistakes = 0;
+  for (let seed = 1; seed <= SEEDS / 2; seed++) {
+    const { violation, hash, faults, revisions } = await simulate({ seed, ...input });
+    assert.equal(
+      violation,
+      undefined,
+      `${violation?.stack}\nreplay: npm run sim -- --seed ${seed} --mistakes`,
+    );
+    assert.ok(revisions > 0, 'writes were acknowledged');
+    mistakes += faults.mistakes;
+    if (seed === 1) assert.equal((await simulate({ seed, ...input })).hash, hash);
+  }
+  assert.ok(mistakes > SEEDS / 2);
 });
 
 test('a seed gives the same run each time, another seed another one', async () => {
@@ -89,6 +107,7 @@ test('what the mutants replace is in the product', () => {
     ...LEGACY_MUTANTS,
     ...AUTOPILOT_MUTANTS,
     ...DAMAGE_MUTANTS,
+    ...MISTAKE_MUTANTS,
   ]) {
     for (const patch of patches) assertFits(patch);
   }

@@ -1,27 +1,35 @@
 /** Checks that a process does not repeat its repairs and new IDs without a growing pause, and fetches no snapshot without room. */
 import type { EventQueue } from '../event-queue.js';
-import type { SimHost } from '../sim-host.js';
+import { REPAIR_TRANSFER } from '../program/program-host.js';
 import { demand } from '../violation.js';
+import type { Machine } from './site.js';
 
 /** The pause before the second recovery is at least this long, and each further one doubles. */
 const FIRST_PAUSE_MS = 1000;
+/** A snapshot that was asked for while there was room begins to arrive within this time. */
+const TRANSFER_BEGINS_MS_MAX = 3000;
 
 export class BrakeCheck {
-  readonly #host: SimHost;
+  readonly #machine: Machine;
   readonly #queue: EventQueue;
   #life = 0;
   #count = 0;
   #lastAt = 0;
 
-  constructor(host: SimHost, queue: EventQueue) {
-    this.#host = host;
+  constructor(machine: Machine, queue: EventQueue) {
+    this.#machine = machine;
     this.#queue = queue;
   }
 
   note(action: string): void {
-    if (!action.startsWith('repair-') && action !== 'set-data-aside') return;
-    const { name, life } = this.#host;
+    const { name, life } = this.#machine.host;
     const { now } = this.#queue;
+    const isFull = now - this.#machine.fullSince > TRANSFER_BEGINS_MS_MAX;
+    demand(
+      action !== REPAIR_TRANSFER || !isFull,
+      () => `${name} fetches a snapshot although its volume is full`,
+    );
+    if (!action.startsWith('repair-') && action !== 'set-data-aside') return;
     if (life !== this.#life) [this.#life, this.#count] = [life, 0];
     const pauseMs = now - this.#lastAt;
     demand(

@@ -98,18 +98,19 @@ export class MistakeRun {
       host.copies.roomBytes = roomBytes;
       host.copies.onRemoved = (copy) =>
         this.#guard(() => this.#held.check(`after ${name} has deleted its copy ${copy.name}`));
-      const brakes = new BrakeCheck(host, this.#queue);
-      host.onAction = (action) => this.#guard(() => brakes.note(action));
-      const flags = (machine: Machine): Flags => ({
+      const flags = (own: Machine): Flags => ({
         name,
         peerUrls: [urlOf(name)],
         initialCluster: new Map(names.map((each) => [each, [urlOf(each)]])),
         initialClusterState: 'new',
         token: 'production',
         forceNewCluster: false,
-        ...(hasAutopilot && { autopilot: { size: () => machine.size } }),
+        ...(hasAutopilot && { autopilot: { size: () => own.size } }),
       });
-      return new Machine(host, flags, size);
+      const machine = new Machine(host, flags, size);
+      const brakes = new BrakeCheck(machine, this.#queue);
+      host.onAction = (action) => this.#guard(() => brakes.note(action));
+      return machine;
     });
   }
 

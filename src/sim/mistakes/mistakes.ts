@@ -122,15 +122,21 @@ function unmountVolumes({ site, histories }: Scene): Promise<unknown> {
   return Promise.all(machines.map(unmount));
 }
 
-async function fillVolume({ site, counts }: Scene): Promise<void> {
+/** Sometimes the member then needs a repair, for which it has no room. */
+async function fillVolume(scene: Scene): Promise<void> {
+  const { site, counts } = scene;
   const machine = site.prng.pick(site.members);
   const { copies } = machine.host;
   const { roomBytes } = copies;
   counts.diskFullPeriods++;
   copies.roomBytes = 0;
+  machine.fullSince = site.queue.now;
   machine.host.disk.capacityBytes = machine.host.disk.usedBytes;
-  await site.sleep(2000, LONG_MS);
+  await site.sleep(1000, 5000);
+  if (site.prng.chance(0.4)) await damage(scene, machine, site.prng.chance(0.7));
+  await site.sleep(1000, 9000);
   copies.roomBytes = roomBytes;
+  machine.fullSince = Number.POSITIVE_INFINITY;
   machine.host.disk.capacityBytes = Number.POSITIVE_INFINITY;
 }
 

@@ -47,6 +47,7 @@ export class Machine {
   startedAt = 0;
   /** Since when the mounted volume has held data that was served. */
   servedSince = Number.POSITIVE_INFINITY;
+  fullSince = Number.POSITIVE_INFINITY;
   /** The number of mistakes that keep the machine down. */
   holds = 0;
 

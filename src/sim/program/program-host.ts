@@ -11,6 +11,9 @@ import type { Machine } from '../network/machine.js';
 import type { SimClock } from '../sim-clock.js';
 import type { OpeningPorts } from './program.js';
 
+/** Reported beside the member's own actions when a snapshot for a repair begins to arrive. */
+export const REPAIR_TRANSFER = 'receive-repair';
+
 /** Compares the damage that a member finds with the damage that was injected. */
 export interface DamageCheck {
   /** True from the finding of damage until its repair. */

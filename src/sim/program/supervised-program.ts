@@ -28,7 +28,7 @@ import { SimHttp } from '../network/sim-http.js';
 import { legacyProtocolOf } from '../protocol.js';
 import { PeerPort } from './peer-port.js';
 import type { Program } from './program.js';
-import type { ProgramHost } from './program-host.js';
+import { type ProgramHost, REPAIR_TRANSFER } from './program-host.js';
 
 /** A server's default. */
 const SCRUB_MS = 300_000;
@@ -158,7 +158,10 @@ export class SupervisedProgram implements Program {
       // A repair needs the web.
       copies: parts.web && copies,
       segments: parts.options.member.segments,
-      openSpool: async () => new MemorySpool(),
+      openSpool: async () => {
+        this.#host.onAction?.(REPAIR_TRANSFER);
+        return new MemorySpool();
+      },
       openBackend: () =>
         this.#whileAlive(
           async () => new VerifiedBackend(this.#reopenBackend(), { checksum: CRC32C, path: 'db' }),

@@ -1,0 +1,111 @@
+/** Breaches of the rules by which no copy is given up without proof. Only operators' mistakes reveal them. */
+import type { ClusterMutant } from './cluster-mutants.js';
+import type { Patch } from './patched-simulator.js';
+
+function mutant(name: string, seed: number, ...patches: Patch[]): ClusterMutant {
+  return { name: `mistakes: ${name}`, patches, clients: { mistakes: true }, seed };
+}
+
+const patch = (file: string, find: string, replace: string): Patch => ({ file, find, replace });
+
+/** Makes the function that begins with `head` return `value` at once. */
+const returning = (file: string, head: string, value: string): Patch =>
+  patch(file, head, `${head} return ${value};`);
+
+const AUTOPILOT = 'lifecycle/autopilot';
+
+export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
+  // A history has an identity.
+  mutant(
+    'histories are not compared',
+    1,
+    returning('lifecycle/history/history', '    differsFrom(other) {', 'false'),
+  ),
+  mutant(
+    'a forced start keeps its history',
+    1,
+    patch('lifecycle/start/force-new-cluster', 'history === undefined ? write()', 'true ? write()'),
+  ),
+  mutant(
+    'a member follows a leader that contradicts its log',
+    1,
+    returning('server/history/leader-check', '#entry(leader, index, term) {', ''),
+  ),
+  // Data is given up only with proof.
+  mutant(
+    'data is set aside without the word of a leader',
+    1,
+    returning(`${AUTOPILOT}/consent`, 'function lackOfConsent(standing, request) {', 'undefined'),
+  ),
+  mutant(
+    'any copy is deleted when room is needed',
+    1,
+    patch('lifecycle/room', '(each) => isSuperseded(each, holder)', '() => true'),
+    patch('lifecycle/room', 'assert(copy.history === holder.history &&', 'assert(true ||'),
+  ),
+  // Only a stated intention changes the membership.
+  mutant(
+    'a member leaves on a signal',
+    1,
+    patch(
+      'lifecycle/supervisor',
+      'this.#isClosed = true;',
+      `const { member } = this.report;
+      if (member?.hasLeader) await new Promise((done) => member.reconfiguration.remove(member.options.memberId, done));
+      this.#isClosed = true;`,
+    ),
+  ),
+  mutant(
+    'a size counts at once',
+    1,
+    patch(`${AUTOPILOT}/intention`, 'now - this.#statedAt >= holdMs', 'true'),
+  ),
+  mutant(
+    'a member joins under any name',
+    1,
+    patch(`${AUTOPILOT}/evidence`, 'if (theirs !== name)', 'if (false)'),
+  ),
+  mutant(
+    'a member joins with any token',
+    1,
+    patch(`${AUTOPILOT}/evidence`, '(answer.report?.token ?? token) !== token', 'false'),
+  ),
+  mutant(
+    'an address is stored unchecked',
+    1,
+    patch(`${AUTOPILOT}/autopilot`, 'const isReached = isAlone ||', 'const isReached = true ||'),
+  ),
+  mutant(
+    "a newcomer's view decides who is silent",
+    1,
+    returning(
+      `${AUTOPILOT}/evidence`,
+      'function mayBeHeard(answers, { cluster, report }, member) {',
+      'false',
+    ),
+  ),
+  // No empty cluster beside a known one.
+  mutant(
+    'a majority without data founds a cluster',
+    1,
+    patch(`${AUTOPILOT}/founding`, 'if (missing.length > 0)', 'if (missing.length > founders.length / 2)'),
+  ),
+  mutant(
+    'a forced member tells the others that they were removed',
+    1,
+    patch(
+      'peer/etcd/admission',
+      'function historyRefusal(env, request) {',
+      `function historyRefusal(env, request) {
+      if (env.history?.hasSplitOff(idOf(request.header('x-server-from'))))
+        return { status: 410, headers: {}, body: 'the member has been permanently removed from the cluster' };`,
+    ),
+  ),
+  // Every automatic action has a brake.
+  mutant('repairs repeat without a pause', 1, patch('lifecycle/recovery', 'if (pauseMs > 0)', 'if (false)')),
+  mutant(
+    'a repair fetches a snapshot without room',
+    1,
+    returning('lifecycle/room', 'async prepareFor(holder) {', 'undefined'),
+  ),
+];
