@@ -142,12 +142,13 @@ export function alarmed({ members }: Facts, kind: 'NOSPACE' | 'CORRUPT'): bigint
 
 /**
  * True if the member responds, or is unreachable from here but connected to other members. A hung member keeps its
- * connections for a while, so they prove nothing about a silent one. A member that waits or repairs has no vote.
+ * connections for a while, so they prove nothing about a silent one. A member that waits or repairs votes only if it
+ * gives its peers a report.
  */
 export function isAlive({ members }: Facts, member: MemberFacts): boolean {
   const { id, status, endpoints, seenByPeer } = member;
   const phase = idlePhaseOf(member);
-  if (phase !== undefined) return phase === 'starting';
+  if (phase !== undefined) return phase === 'starting' || seenByPeer === 'starting';
   if (
     status !== undefined ||
     seenByPeer !== undefined ||

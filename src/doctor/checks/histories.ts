@@ -17,6 +17,10 @@ export function isSplit(facts: Facts): boolean {
   return histories(voicesOf(facts)).length > 0;
 }
 
+/** Goes before the remedy of a conflict that is known only from the members' memory. */
+const MAY_BE_OVER =
+  'Members report this for a minute, so if you have just resolved it, run doctor again later. ';
+
 const labelsOf = (voices: readonly Voice[]): string[] => [...new Set(voices.map(({ label }) => label))];
 
 /** The processes that have met a conflict of this kind, and a sentence for each. Only root gets the members' own. */
@@ -49,7 +53,7 @@ function histories(voices: readonly Voice[]): Finding[] {
       problem: `there are different histories under one cluster ID (${(split.length > 0 ? shown : texts).join('; ')})`,
       reason:
         'They come from different foundings, restores or forced starts, and each may hold writes that the others lack.',
-      remedy: `Delete nothing, and decide which history to keep: it need not be the one with the most members. Then stop each member of the others, run "quoinutl copies set-aside --data-dir DIR" for it, and start it again. Its data is kept as a copy.${snapshots}`,
+      remedy: `${split.length > 0 ? '' : MAY_BE_OVER}Delete nothing, and decide which history to keep: it need not be the one with the most members. Then stop each member of the others, run "quoinutl copies set-aside --data-dir DIR" for it, and start it again. Its data is kept as a copy.${snapshots}`,
       commands: sources.map(
         ({ condition, endpoint }) =>
           `snapshot save ${shellWord(`backup-${condition.history}.db`)} --endpoints=${shellWord(endpoint!)}`,
@@ -74,8 +78,7 @@ function clusters(voices: readonly Voice[]): Finding[] {
       problem: `the wanted members belong to different clusters (${(split.length > 0 ? shown : texts).join('; ')})`,
       reason:
         'The autopilot never merges clusters, so each keeps its own data, with fewer members than wanted.',
-      remedy:
-        'If the list names a wrong address, correct it. If the members are meant to be one cluster, decide whose data to keep. Then stop each of the others, run "quoinutl copies set-aside --data-dir DIR" for it, and start it again.',
+      remedy: `${split.length > 0 ? '' : MAY_BE_OVER}If the list names a wrong address, correct it. If the members are meant to be one cluster, decide whose data to keep. Then stop each of the others, run "quoinutl copies set-aside --data-dir DIR" for it, and start it again.`,
       commands: [],
     },
   ];
@@ -100,8 +103,7 @@ function twins(voices: readonly Voice[]): Finding[] {
       problem: `two processes act as one member (${[...shown, ...texts].join('; ')})`,
       reason:
         'Only one of them can take part. The usual causes are a cloned disk and an old host that has returned.',
-      remedy:
-        'Stop the process that is not at the peer URL in the member list. To make it a member of its own, give it another name, and run "quoinutl copies set-aside --data-dir DIR" for it.',
+      remedy: `${pairs.length > 0 ? '' : MAY_BE_OVER}Stop the process that is not at the peer URL in the member list. To make it a member of its own, give it another name, and run "quoinutl copies set-aside --data-dir DIR" for it.`,
       commands: ['member list'],
     },
   ];

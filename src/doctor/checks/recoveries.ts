@@ -38,7 +38,7 @@ export function notServing(subject: string, condition: MemberCondition | undefin
       severity: 'error',
       code: 'member-waiting',
       problem: `is running, but waits${why}`,
-      reason: 'It serves no clients and does not vote. It keeps its files.',
+      reason: 'It serves no clients, and keeps its files.',
       remedy:
         'It goes on by itself once the cause is gone. Otherwise choose one of the ways out that it names. A restart does not help, and its data may be the only copy, so delete nothing.',
     };

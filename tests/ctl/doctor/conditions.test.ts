@@ -104,6 +104,11 @@ const CASES: readonly (readonly [string, Facts, ...codes: string[]])[] = [
     'quorum-at-risk',
     'member-repairing',
   ],
+  [
+    'a member that waits, but votes',
+    factsOf([a, b, { ...relayed(3, WAITING), seenByPeer: 'starting' }]),
+    'member-waiting',
+  ],
   ['a starting member', factsOf([a, b, relayed(3, { phase: 'starting' })]), 'member-starting'],
   [
     'a stranger that waits at the address of a member',
