@@ -1,4 +1,4 @@
-/** Data directories of releases 0.1 and 0.2 open without loss. testdata/README.md describes them. */
+/** Data directories of earlier releases open without loss. testdata/README.md describes them. */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,6 +22,8 @@ interface Release {
   readonly commit: string;
   /** Names, with the peer port if other members must find it there. */
   readonly members: readonly (readonly [name: string, peerPort?: number])[];
+  /** True if the data has the current format already. */
+  readonly isCurrent?: boolean;
   readonly revision: number;
   readonly hash: number;
   readonly lease: bigint;
@@ -61,6 +63,20 @@ const RELEASES: readonly Release[] = [
     hash: 1649541743,
     lease: 1001n,
     values: { ...VALUES, '/a/0': 'v360' },
+  },
+  {
+    title: 'three members of release 0.3',
+    commit: 'f4694fa',
+    members: [
+      ['a', 23182],
+      ['b', 23184],
+      ['c', 23186],
+    ],
+    isCurrent: true,
+    revision: 2447,
+    hash: 608488427,
+    lease: 1001n,
+    values: { ключ: 'значение', '/tail/24': 't24', marker: 'before the mistake' },
   },
 ];
 
@@ -110,10 +126,12 @@ for (const release of RELEASES) {
     // The conversion to the current format is killed a moment after it has begun.
     const logged = (text: string): Promise<boolean> =>
       waitUntil(() => members.every(({ log }) => log.includes(text)), 60_000);
-    for (const member of members) member.spawn();
-    assert.ok(await logged('converting the database'));
-    await sleep(30);
-    await Promise.all(members.map((member) => member.kill9()));
+    if (release.isCurrent !== true) {
+      for (const member of members) member.spawn();
+      assert.ok(await logged('converting the database'));
+      await sleep(30);
+      await Promise.all(members.map((member) => member.kill9()));
+    }
     // The last start reads what the others wrote, and does without the index image.
     for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
       await Promise.all(members.map((member) => member.start()));
@@ -121,7 +139,7 @@ for (const release of RELEASES) {
         const client = new RawClient(member.endpoint);
         await check(client, release).finally(() => client.close());
       }
-      assert.ok(await logged('the database has the current format'));
+      if (release.isCurrent !== true) assert.ok(await logged('the database has the current format'));
       await Promise.all(members.map((member) => member.stop(signal)));
       for (const { dataDir } of members) rmSync(join(dataDir, 'member', 'index'), { force: true });
     }

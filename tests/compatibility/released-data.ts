@@ -1,4 +1,4 @@
-/** The data directories that releases 0.1 and 0.2 wrote. testdata/README.md describes them. */
+/** The data directories that earlier releases wrote. testdata/README.md describes them. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';

@@ -9,6 +9,7 @@ import { REPOSITORY_ROOT } from '../harness/index.js';
 export const RELEASES: ReadonlyMap<string, string> = new Map([
   ['0.1', '773cf6a'],
   ['0.2', '06c63e9'],
+  ['0.3', 'f4694fa'],
 ]);
 
 /** Its server's executable; made once for a machine. Throws if the history or npm's packages are not at hand. */

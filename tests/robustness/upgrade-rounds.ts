@@ -4,11 +4,20 @@
  * convert their databases, and one is killed meanwhile. What was acknowledged must be in the history, once, with the
  * members' hashes equal.
  */
+import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { openDatabase } from '../../src/embed/database.js';
 import { Store } from '../../src/mvcc/index.js';
 import { Prng } from '../../src/stdx/index.js';
-import { ClusterProcess, type MemberProcess, RawClient, sleep, waitUntil } from '../harness/index.js';
+import { conditionOf } from '../e2e/autopilot-support.js';
+import {
+  ClusterProcess,
+  eventually,
+  type MemberProcess,
+  RawClient,
+  sleep,
+  waitUntil,
+} from '../harness/index.js';
 import { currentRevision } from './history.js';
 import { Ledger } from './ledger.js';
 import { useEveryService } from './upgrade-services.js';
@@ -18,6 +27,8 @@ export interface UpgradeOptions {
   /** Executables of the two versions; the cluster begins with the first, and ends with the second. */
   readonly from: string;
   readonly to: string;
+  /** True if both versions store the same format, so that the way back stays open. */
+  readonly isSameFormat?: boolean;
   readonly rounds: number;
   readonly seed: number;
   readonly writers: number;
@@ -81,10 +92,28 @@ class UpgradeRun {
       await this.#replace(`round ${round}, back`, some, from);
     }
     await this.#replace(`round ${rounds}, there`, this.#cluster.members, to);
+    if (this.#options.isSameFormat === true) return this.#backAndAgain();
     const [victim] = this.#cluster.members as [MemberProcess];
     await waitUntil(() => victim.log.includes('converting the database'), CONVERSION_MS);
     await this.#step('a kill during the conversion', victim, to, 'SIGKILL');
     await this.#checkConverted(from);
+  }
+
+  /** The members get a history once all are upgraded, and keep it while the old release runs. */
+  async #backAndAgain(): Promise<void> {
+    const { members } = this.#cluster;
+    const historyOfAll = (): Promise<string | undefined> =>
+      eventually(async () => {
+        const ids = new Set(
+          await Promise.all(members.map(async (member) => (await conditionOf(member)).history)),
+        );
+        assert.ok(ids.size === 1 && !ids.has(undefined), 'the members have no common history');
+        return [...ids][0];
+      }, CONVERSION_MS);
+    const history = await historyOfAll();
+    await this.#replace('all back', members, this.#options.from);
+    await this.#replace('all there again', members, this.#options.to);
+    if ((await historyOfAll()) !== history) this.faults.push('the history has changed');
   }
 
   async #replace(name: string, members: readonly MemberProcess[], program: string): Promise<void> {

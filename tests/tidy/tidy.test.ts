@@ -285,7 +285,7 @@ test('CONTRIBUTING.md names every npm script', () => {
 test('the package, the programs and the changelog name the same version', () => {
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
   assert.equal(QUOIN_VERSION, version);
-  assert.equal(/^## (\S+)/m.exec(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'))?.[1], version);
+  assert.equal(/^## (\d\S+)/m.exec(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'))?.[1], version);
 });
 
 test('every entry of tiers.json matches a test, and the gate runs what npm test leaves out', () => {
