@@ -10,6 +10,7 @@ import { hasUrlIn, labelOf } from './autopilot/settings.js';
 import { SpaceKeeper, type SpaceKeeperParts } from './autopilot/space-keeper.js';
 import type { Closing } from './closing.js';
 import { seekHistory } from './history/history-seeker.js';
+import { guardRestored, isJustRestored } from './history/restore-guard.js';
 import type { PeerClient, Shared } from './ports.js';
 import type { BootstrapPorts } from './start/bootstrap.js';
 import { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.js';
@@ -79,14 +80,16 @@ export class Opening {
   /** Called when the member is open, before it starts. Rejects if it must not start. */
   async attach(member: Member, backend: SpaceKeeperParts['backend']): Promise<void> {
     const { report } = this;
-    const { intention, room } = this.#shared;
+    const { intention, room, history } = this.#shared;
     this.#stopAtClosing();
     await this.#refuseTwin(member.machine.cluster.get(member.options.memberId));
     report.member = member;
     report.databaseBytes = () => backend.size().inUseBytes;
     if (this.#hasWaited) report.note('starting');
-    if (intention === undefined) return;
     const parts = { ...this.#shared, member, patience: this.#patience };
+    if (history.id === undefined && isJustRestored(member))
+      this.#follow(guardRestored({ ...parts, survey: this.#newSurvey() }));
+    if (intention === undefined) return;
     this.#autopilot = new Autopilot(intention, {
       ...parts,
       survey: this.#newSurvey(),

@@ -255,6 +255,12 @@ export class Member {
     return this.#node.status();
   }
 
+  /** A restored log begins after its founders' entries, which are the only ones of term 1. */
+  get beginsRestored(): boolean {
+    const marker = this.#node.firstIndex - 1;
+    return this.#node.termAt(marker) === 1;
+  }
+
   logOutline(): LogOutline {
     return outlineOf(this.#node);
   }

@@ -76,7 +76,7 @@ export class PeerIntake implements PeerReceiver {
   /** Steps all messages of an event-loop iteration first, and then processes their updates once. */
   receive(message: Message, usesEtcdFormat = false): void {
     const { isStopped, guard, reconfiguration, node, schedule, flushIfIdle, process } = this.#parts;
-    if (isStopped()) return;
+    if (isStopped() || this.#isUnvetted(message)) return;
     this.#noteSender(message);
     guard(() => {
       if (node.role === 'leader') this.#check.rival(message);
@@ -97,6 +97,10 @@ export class PeerIntake implements PeerReceiver {
     // Heartbeats are all that an idle member handles, so they do without the deferred call.
     if (message.kind === 'heartbeat') flushIfIdle();
     else if (message.kind !== 'heartbeat-response' || node.hasUpdate()) schedule();
+  }
+
+  #isUnvetted({ from }: Message): boolean {
+    return this.#parts.history?.vetted?.has(from) === false;
   }
 
   #tellTicker({ kind, from }: Message): void {
@@ -122,6 +126,7 @@ export class PeerIntake implements PeerReceiver {
 
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined {
     const { isStopped, guard, snapshots } = this.#parts;
+    if (this.#isUnvetted(message)) return undefined;
     if (!isStopped()) guard(() => this.#check.snapshot(message));
     return snapshots.begin(message);
   }
@@ -132,7 +137,8 @@ export class PeerIntake implements PeerReceiver {
   }
 
   removed(): void {
-    const { machine, node, events, roster } = this.#parts;
+    const { machine, node, events, roster, history } = this.#parts;
+    if (history?.vetted !== undefined) return;
     if (machine.cluster.isRemoved(node.id) || events.doubtsRemoval?.() !== true) roster.noteRemoved();
   }
 }

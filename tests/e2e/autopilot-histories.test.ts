@@ -137,6 +137,31 @@ test('a member whose committed writes the leader lacks stops serving, and keeps 
   await serves(a, 'unique');
 });
 
+test('an old member that is running does not undo a restore', async (t) => {
+  const [a, b, c] = await started(t);
+  const snapshot = join(tempDir('snapshot'), 'snapshot.db');
+  await ctl(a, 'snapshot', 'save', snapshot);
+  await writes(c, 'mistake');
+  await Promise.all([a, b].map(loseDisk));
+  for (const member of [a, b]) {
+    const flags = member
+      .flags()
+      .filter((flag) => /^--(name|data-dir|initial-(cluster|cluster-token|advertise-peer-urls))=/.test(flag));
+    const { code, stderr } = await runCommand(join(REPOSITORY_ROOT, 'bin/quoinutl'), [
+      'snapshot',
+      'restore',
+      snapshot,
+      ...flags,
+    ]);
+    assert.equal(code, 0, stderr);
+    member.spawn();
+    if (member === a) await reasonOf(a, /has been restored, but the member at/);
+  }
+  for (const member of [a, b]) await serves(member, 'real');
+  await reasonOf(c, /has the same cluster ID/);
+  assert.deepEqual([a, b, c].flatMap(copiesOf), []);
+});
+
 test('members that are stopped together stay members', async (t) => {
   const file = join(tempDir('size'), 'size');
   writeFileSync(file, '3');

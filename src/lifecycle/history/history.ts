@@ -29,6 +29,7 @@ export interface HistoryPorts {
 const ID_BYTES = 8;
 
 export class History implements MemberHistory {
+  vetted: ReadonlySet<bigint> | undefined;
   readonly #ports: HistoryPorts;
   #record: HistoryRecord | undefined;
   /** The entries up to this index were committed before this opening. */

@@ -27,7 +27,7 @@ import type { SharedHistory } from '../history/history.js';
 import { RESOLVE_HOSTS_MS } from '../limits.js';
 import { BootstrapError } from './bootstrap-error.js';
 import type { OwnReport } from './member-report.js';
-import { alreadyBootstrapped, confirmNeverRan } from './never-ran.js';
+import { alreadyBootstrapped, confirmNeverRan, runningIn } from './never-ran.js';
 import type { Patience } from './patience.js';
 import type { PeerSurvey } from './peer-survey.js';
 
@@ -182,8 +182,12 @@ async function found(options: FirstStartOptions, ports: FirstStartPorts): Promis
   }
   const { survey, patience, report } = ports.waiting;
   report.founds = metadata.clusterId;
-  await confirmNeverRan(metadata, founders, true, survey, patience);
-  return founding;
+  const answers = await confirmNeverRan(metadata, founders, true, survey, patience);
+  // A restored cluster has the same first entries, but not an empty state after them. Only a snapshot brings that.
+  const restored = runningIn(answers, metadata.clusterId).find(
+    (answer) => answer.report?.isRestored === true,
+  );
+  return restored === undefined ? founding : joiningOf(restored.cluster, metadata.memberId, ports);
 }
 
 async function join(

@@ -33,6 +33,8 @@ export interface MemberReport {
   /** A hash of `--initial-cluster-token`. */
   readonly token?: string;
   readonly history?: SharedHistory | undefined;
+  /** True if the member's log still begins at a restored state. */
+  readonly isRestored?: boolean;
   /** True while this member asks whether it may give the cluster its first history. */
   readonly claimsHistory?: boolean;
   /** '0' if there is none. */
@@ -142,13 +144,14 @@ export class OwnReport {
       ...always,
       memberId: member.options.memberId.toString(16),
       // A restored snapshot has keys in the first term.
-      hasHistory: appliedTerm > 1 || lastIndex > appliedIndex || store.revision > 1,
+      hasHistory: appliedTerm > 1 || lastIndex > appliedIndex || store.revision > 1 || member.beginsRestored,
       heardFrom: [...member.heardFrom].map((id) => id.toString(16)),
       foundedWith: this.foundedWith,
       wanted: list && [...list.values()].flat().sort(),
       admits: auth.enabled ? trusted() : undefined,
       isDefragmenting: this.claimsDefragmentation || member.counters.defragmentsUnderWay > 0,
       history: this.history?.shared,
+      isRestored: member.beginsRestored,
       claimsHistory: this.claimsHistory,
       leader: member.leader.toString(16),
       hears: cluster.list().flatMap(({ id }) => (isHeard(id) ? [id.toString(16)] : [])),

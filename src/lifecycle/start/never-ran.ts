@@ -166,14 +166,14 @@ export function alreadyBootstrapped(id: bigint): BootstrapError {
   );
 }
 
-/** Resolves once the peers have confirmed that the id has never run. `members` includes this member. */
+/** Resolves with the last responses once the peers have confirmed that the id has never run. `members` includes this member. */
 export async function confirmNeverRan(
   self: Identity,
   members: readonly ClusterMember[],
   isFounder: boolean,
   survey: PeerSurvey,
   patience: Patience,
-): Promise<void> {
+): Promise<PeerAnswers> {
   const own = members.find(({ id }) => id === self.memberId)!.peerUrls;
   const others = members.flatMap(({ peerUrls }) => peerUrls).filter((url) => !own.includes(url));
   for (;;) {
@@ -181,7 +181,7 @@ export async function confirmNeverRan(
     const verdict = await (isFounder
       ? judgeFounder(survey, answers, self, members)
       : judgeId(survey, answers, self));
-    if (verdict === 'never-ran') return;
+    if (verdict === 'never-ran') return answers;
     if (verdict === 'ran') throw alreadyBootstrapped(self.memberId);
     await patience.waitBecause(verdict.waitsFor);
   }
