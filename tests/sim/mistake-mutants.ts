@@ -13,6 +13,7 @@ const returning = (file: string, head: string, value: string): Patch =>
   patch(file, head, `${head} return ${value};`);
 
 const AUTOPILOT = 'lifecycle/autopilot';
+const NO_ENTRY_COMPARISON = returning('server/history/entry-comparison', '    holds(message) {', 'false');
 
 export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   // A history has an identity.
@@ -30,7 +31,9 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
     'a member follows a leader that contradicts its log',
     1,
     returning('server/history/leader-check', '#entry(leader, index, term) {', ''),
+    NO_ENTRY_COMPARISON,
   ),
+  mutant('entries of one term are not compared', 1, NO_ENTRY_COMPARISON),
   // Data is given up only with proof.
   mutant(
     'data is set aside without the word of a leader',

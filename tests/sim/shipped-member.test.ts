@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { simulate as simulateCluster } from '../../src/exports/testing.js';
 import { LabRun, labScript } from '../../src/lab/index.js';
-import type { BootstrapOptions } from '../../src/lifecycle/index.js';
+import { type BootstrapOptions, Supervisor } from '../../src/lifecycle/index.js';
 import { Member } from '../../src/server/index.js';
 import { simulate } from '../../src/sim/index.js';
 import { environment } from './environment.js';
@@ -11,6 +11,7 @@ import { environment } from './environment.js';
 /** Returns the switches that any member was started with during `run`. */
 async function switchesDuring(t: TestContext, run: () => Promise<unknown>): Promise<string[]> {
   const start = t.mock.method(Member.prototype, 'start');
+  const supervise = t.mock.method(Supervisor.prototype, 'start');
   await run();
   const found = start.mock.calls.flatMap((call) => {
     const { savesNoWakeUps, writesEachAcknowledgement, segments } = (call.this as Member)
@@ -19,7 +20,8 @@ async function switchesDuring(t: TestContext, run: () => Promise<unknown>): Prom
     return Object.entries(switches).flatMap(([name, isOn]) => (isOn === true ? [name] : []));
   });
   assert.ok(start.mock.callCount() > 0);
-  start.mock.restore();
+  if (supervise.mock.callCount() === 0) found.push('unsupervised');
+  t.mock.restoreAll();
   return [...new Set(found)];
 }
 
@@ -31,6 +33,7 @@ test('the simulator, simulate() and new links run the member that ships', async 
   for (const run of [
     () => simulate(input),
     () => simulate({ ...input, autopilot: true }),
+    () => simulate({ ...input, mistakes: true }),
     () => simulate({ ...input, protocol: 'legacy' }),
     async () => (await simulateCluster(3, { seed: 1 })).close(),
     runLab({}),
@@ -41,9 +44,10 @@ test('the simulator, simulate() and new links run the member that ships', async 
 
 test('an old link runs the member of its release', async (t) => {
   const second = ['leavesUnmarked', 'savesNoWakeUps'];
-  assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 2 })), second);
+  assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 2 })), [...second, 'unsupervised']);
   assert.deepEqual(await switchesDuring(t, runLab({ linkVersion: 1 })), [
     ...second,
     'writesEachAcknowledgement',
+    'unsupervised',
   ]);
 });

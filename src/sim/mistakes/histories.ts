@@ -20,8 +20,6 @@ export interface History {
   readonly revisions: Map<number, number>;
   /** The process that has led each term. */
   readonly leaders: Map<number, string>;
-  /** True once a term has had two leaders. Members then cannot tell the entries of one from those of the other. */
-  hasRepeatedTerm: boolean;
 }
 
 export class Histories {
@@ -155,7 +153,6 @@ export class Histories {
       births: new Map(),
       revisions: new Map(),
       leaders: new Map(),
-      hasRepeatedTerm: false,
     };
     this.all.set(id, history);
     if (member.isLeader) this.#noteLeader(history, machine, member.term);
@@ -187,8 +184,8 @@ export class Histories {
 
   #noteLeader(history: History, { host }: Machine, term: number): void {
     const leader = `${host.name} ${host.life}`;
-    if ((history.leaders.get(term) ?? leader) !== leader) history.hasRepeatedTerm = true;
-    demand(history.forgetful.size > 0 || !history.hasRepeatedTerm, () => `term ${term} has had two leaders`);
+    const isFirst = (history.leaders.get(term) ?? leader) === leader;
+    demand(isFirst || history.forgetful.size > 0, () => `term ${term} has had two leaders`);
     history.leaders.set(term, leader);
   }
 

@@ -176,12 +176,10 @@ export class MistakeRun {
     this.#story.push(`${this.#queue.now.toFixed(1)} operator ${text}`);
   }
 
-  /** The histories that must serve. After a repeated term, their members may differ unnoticed. */
+  /** The histories that must serve. */
   #viable(): History[] {
     const histories = this.#histories;
-    return [...histories.all.values()].filter(
-      (each) => !each.hasRepeatedTerm && histories.majorityOf(each).length > 0,
-    );
+    return [...histories.all.values()].filter((each) => histories.majorityOf(each).length > 0);
   }
 
   async #awaitService(): Promise<void> {

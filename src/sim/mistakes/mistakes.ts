@@ -285,17 +285,17 @@ function emptyList({ site }: Scene): Promise<unknown> {
 /** The other cluster has other names, another token, or both. */
 async function listOurAddress({ site }: Scene): Promise<void> {
   const { stranger, prng } = site;
-  const ours = prng.pick(site.members).rightFlags;
+  const ours = site.someMembers(1).map(({ rightFlags }) => rightFlags);
   const differs = prng.pick(['names', 'token', 'both']);
-  const { name, peerUrls } = stranger.rightFlags;
-  if (!stranger.host.isAbsent) return;
+  const { name, peerUrls, token } = stranger.rightFlags;
+  const listed = ours.map(
+    (each) => [differs === 'token' ? each.name : `staging-${each.name}`, each.peerUrls] as const,
+  );
+  stranger.size = listed.length + 1;
   stranger.rightFlags = {
     ...stranger.rightFlags,
-    token: differs === 'names' ? ours.token : 'staging',
-    initialCluster: new Map([
-      [name, peerUrls],
-      [differs === 'token' ? ours.name : 'staging', ours.peerUrls],
-    ]),
+    token: differs === 'names' ? token : 'staging',
+    initialCluster: new Map([[name, peerUrls], ...listed]),
   };
   site.switchOn(stranger);
   await site.sleep(3000, 8000);
@@ -352,7 +352,7 @@ export const MISTAKES: readonly Mistake[] = [
   { name: 'a list has a typo', weight: 2, make: mistypeUrl },
   { name: 'a list is rolled back', weight: 1, make: rollBackList },
   { name: 'a list is empty', weight: 1, make: emptyList },
-  { name: 'another cluster lists one of our addresses', weight: 2, make: listOurAddress },
+  { name: 'another cluster lists our addresses', weight: 2, make: listOurAddress },
   { name: 'an address is stale', weight: 1, make: staleAddress },
   { name: 'links work in one direction', weight: 2, make: cutOneWay },
   { name: 'a clock steps', weight: 1, make: stepClock },

@@ -63,7 +63,7 @@ export class Writer {
     if (response === undefined) return false;
     this.#histories.look();
     const history = this.#histories.of(machine);
-    if (history === undefined || history.hasRepeatedTerm) return true;
+    if (history === undefined) return true;
     const isSteady = leadership !== undefined && leadership === this.#leadershipAt(machine);
     const shown = new Set(RangeResponse.decode(response).kvs.map(({ key }) => (key[1]! << 8) | key[2]!));
     const missing = earlier
