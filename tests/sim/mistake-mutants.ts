@@ -21,6 +21,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
     'histories are not compared',
     1,
     returning('lifecycle/history/history', '    differsFrom(other) {', 'false'),
+    NO_ENTRY_COMPARISON,
   ),
   mutant(
     'a forced start keeps its history',
@@ -34,6 +35,16 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
     NO_ENTRY_COMPARISON,
   ),
   mutant('entries of one term are not compared', 1, NO_ENTRY_COMPARISON),
+  mutant(
+    'a restored member votes for one of the old cluster',
+    1,
+    returning('lifecycle/history/restore-guard', 'function isJustRestored(member) {', 'false'),
+  ),
+  mutant(
+    'a member without data founds beside restored ones',
+    1,
+    patch('lifecycle/start/first-start', 'restored === undefined ? founding', 'true ? founding'),
+  ),
   // Data is given up only with proof.
   mutant(
     'data is set aside without the word of a leader',

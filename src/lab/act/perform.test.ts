@@ -103,8 +103,10 @@ describe('the network', () => {
     const run = await led();
     await run.act({ kind: 'cut-link', from: 1, to: 2, oneWay: true });
     assert.deepEqual(run.view().cuts, [{ from: 1, to: 2 }]);
+    const cutAt = run.eventCount;
     await run.runUntil({ ms: run.timeMs + 300 });
-    const later = run.history().messages.filter(({ sentEvent }) => sentEvent > run.eventCount - 20);
+    const later = run.history().messages.filter(({ sentEvent }) => sentEvent > cutAt);
+    assert.ok(later.some(({ from, to }) => from === 1 && to === 2));
     for (const { from, to, fate } of later) if (from === 1 && to === 2) assert.notEqual(fate, 'delivered');
     await run.act({ kind: 'cut-link', from: 1, to: 2, oneWay: false });
     assert.equal(run.view().cuts.length, 2);

@@ -91,7 +91,7 @@ const SCENARIOS: readonly Scenario[] = [
   {
     mutants: ['leader-counts-itself-early'],
     // With this seed, the power failure loses the unfinished write.
-    seed: 5,
+    seed: 4,
     options: BY_HAND,
     actions: [
       ...at(600, campaign(1)),
@@ -155,7 +155,7 @@ const SCENARIOS: readonly Scenario[] = [
   },
   {
     mutants: ['split-apply'],
-    seed: 6,
+    seed: 2,
     actions: [
       ...at(600, campaign(1)),
       ...[0, 1, 2, 3, 4, 5].flatMap((round) => [
