@@ -79,9 +79,10 @@ interface Service {
 /** The members share one network here, so each listens on a loopback address of its own. */
 async function runsComposeFile(t: TestContext, base: Base, name: string): Promise<void> {
   const text = readFileSync(join(REPOSITORY_ROOT, 'deploy/compose/compose.yaml'), 'utf8');
-  const services = Object.entries<Service>(
-    parse(text.replace(/\$\{ETCD_ROOT_PASSWORD.*\}/, 'secret'), { merge: true }).services,
-  );
+  const expanded = text
+    .replace(/\$\{ETCD_ROOT_PASSWORD.*\}/, 'secret')
+    .replace(/\$\{ETCD_\w+:-(\w+)\}/g, '$1');
+  const services = Object.entries<Service>(parse(expanded, { merge: true }).services);
   const hosts = join(tempDir('hosts'), 'hosts');
   writeFileSync(hosts, services.map(([host], i) => `127.0.0.${i + 1} ${host}\n`).join(''));
   const members: Container[] = [];
