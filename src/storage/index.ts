@@ -18,7 +18,6 @@ export type { WalOptions } from './wal/options.js';
 export type { ProtocolName, SnapshotMarker, WalMetadata } from './wal/record.js';
 export { recoverWal } from './wal/recovery.js';
 export type { Replay } from './wal/replay.js';
-export { DAMAGED_SUFFIX, setLogAside } from './wal/set-aside.js';
 export type { RecoveredWal } from './wal/wal.js';
 export { Wal } from './wal/wal.js';
 export { writeAll } from './write-all.js';
