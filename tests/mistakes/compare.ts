@@ -14,7 +14,7 @@ export interface Comparison {
   readonly advice: string | undefined;
   /** Empty unless Quoin is worse. */
   readonly faults: readonly string[];
-  /** The folder with the members' logs, after a fault. */
+  /** The folder with the members' logs, if they were kept. */
   readonly logs: string | undefined;
 }
 
@@ -24,6 +24,7 @@ const LONG_PATIENCE_MS = 45_000;
 export async function compare(
   schedule: Schedule,
   servers: { etcd: string; quoin: string },
+  keepsLogs: boolean,
 ): Promise<Comparison> {
   const [etcd, quoin] = [new Site('etcd', servers.etcd), new Site('quoin', servers.quoin)];
   const playing = [etcd, quoin].map((site) =>
@@ -52,7 +53,7 @@ export async function compare(
       quoin: ofQuoin,
       advice,
       faults,
-      logs: faults.length > 0 ? saveLogs(etcd, quoin) : undefined,
+      logs: keepsLogs || faults.length > 0 ? saveLogs(etcd, quoin) : undefined,
     };
   } finally {
     await Promise.allSettled(playing);

@@ -2,8 +2,9 @@
 import { closeSync, existsSync, openSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Prng } from '../../src/stdx/index.js';
-import { findEtcdProgram, runCommand } from '../harness/index.js';
-import { type Host, holdsWithin } from './host.js';
+import { findEtcdProgram, runCommand, sleep } from '../harness/index.js';
+import type { Host } from './host.js';
+import { ELECTION_MS, holdsWithin, linger } from './pace.js';
 import {
   copyVolume,
   FOREIGN_KEY,
@@ -84,7 +85,7 @@ const loseDisk: Draw = (_, [name]) => ({
     await site.stop(hosts);
     wipe(hosts[0]!.dataDir);
     await site.start(hosts);
-    await site.linger(10);
+    await linger(10);
     return undefined;
   },
 });
@@ -100,10 +101,10 @@ const unmount: Draw = (prng, order) => {
       await reboot(site, hosts, (host) => move(host.dataDir, volumeOf(host)));
       // Nobody expects the writes to an empty cluster to last, but they make its log the longer one.
       if (hosts.length > 1) await site.scribble(hosts, 80);
-      else await site.linger(10).then(write);
+      else await linger(10).then(write);
       for (const group of isTogether ? [hosts] : hosts.map((host) => [host])) {
         await reboot(site, group, (host) => move(volumeOf(host), host.dataDir));
-        await site.linger();
+        await linger();
       }
       return undefined;
     },
@@ -117,7 +118,7 @@ const rollBack: Draw = (_, [name]) => ({
     await reboot(site, hosts, ({ dataDir }) => copyVolume(dataDir, `${dataDir}.old`));
     await write();
     await reboot(site, hosts, ({ dataDir }) => move(`${dataDir}.old`, dataDir));
-    await site.linger();
+    await linger();
     return undefined;
   },
 });
@@ -133,7 +134,7 @@ const clone: Draw = (prng, [name]) => {
       site.strangers.push(twin);
       await reboot(site, named(site, name), ({ dataDir }) => copyVolume(dataDir, twin.dataDir));
       await twin.start();
-      await site.linger(12);
+      await linger(12);
       return undefined;
     },
   };
@@ -148,7 +149,7 @@ const force: Draw = (_, [name]) => ({
     host.isOutcast = true;
     host.mistakes = { ...host.mistakes, 'force-new-cluster': true };
     await site.start([host]);
-    await site.linger(12);
+    await linger(12);
     return undefined;
   },
 });
@@ -168,7 +169,7 @@ const restore: Draw = (_, [name, ...others]) => ({
     await site.start(hosts);
     await write();
     await site.start([old]);
-    await site.linger(12);
+    await linger(12);
     return undefined;
   },
 });
@@ -202,7 +203,7 @@ function rollOut(
         await reboot(site, [host], () => (host.mistakes = { ...host.mistakes, ...wrong }));
         await write();
       }
-      await site.linger(12);
+      await linger(12);
       for (const host of isRolledBack ? hosts : []) await reboot(site, [host], () => (host.mistakes = {}));
       return undefined;
     },
@@ -234,7 +235,7 @@ const flicker: Draw = (prng) => {
     text: `the size file says "${content}" for a moment`,
     async play(site, write) {
       writeFileSync(site.sizeFile, content);
-      await site.linger(3);
+      await sleep(3 * ELECTION_MS);
       writeFileSync(site.sizeFile, '3');
       await write();
       return undefined;
@@ -269,7 +270,7 @@ const flipBit: Draw = (prng, order) => {
         for (const file of files.filter((each) => !/\/(copies|set-aside)\//.test(each)))
           flipIn(file, isCurrent ? valueFor('first/0') : OVERWRITTEN_VALUE);
       });
-      await site.linger();
+      await linger();
       return undefined;
     },
   };

@@ -1,10 +1,8 @@
 /** One machine of a schedule: its name, ports and volume, the settings in its unit file, and the process that runs on it. */
-import { connect } from 'node:net';
-import { MemberProcess, type Program, sleep } from '../harness/index.js';
+import { httpGet, MemberProcess, type Program } from '../harness/index.js';
+import { ELECTION_MS, holdsWithin, noteStart, stretched } from './pace.js';
 
-/** Short, but long enough for a machine that runs dozens of members at once. */
-export const ELECTION_MS = 500;
-const START_MS_MAX = 60_000;
+const START_MS_MAX = 15_000;
 const REQUEST_MS_MAX = 3000;
 
 export interface HostOptions {
@@ -62,7 +60,7 @@ export class Host {
     return `${this.#earlierLogs}=== ${this.#process?.flags().join(' ')}\n${this.log}`;
   }
 
-  /** Resolves when the process listens or has ended, so that a slow start does not shorten what follows. */
+  /** Resolves when the process responds or has ended, so that a slow start does not shorten what follows. */
   async start(): Promise<void> {
     if (this.isRunning) return;
     const { program, clientPort, peerPort } = this.options;
@@ -75,12 +73,19 @@ export class Host {
     if (this.#process !== undefined) this.#earlierLogs = this.allLogs;
     this.#process = new MemberProcess(program, { ...this.options, flags }, clientPort, peerPort);
     this.#process.spawn();
-    await holdsWithin(START_MS_MAX, async () => !this.isRunning || (await isOpen(peerPort)));
+    const began = Date.now();
+    const responds = (): Promise<boolean> =>
+      httpGet(`${this.peerUrl}/version`, REQUEST_MS_MAX).then(
+        () => true,
+        () => !this.isRunning,
+      );
+    await holdsWithin(START_MS_MAX, responds);
+    if (program === 'quoin') noteStart(Date.now() - began);
   }
 
   /** Like systemd, it kills a process that takes too long. */
   async stop(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
-    await this.#process?.stop(signal, 8000).catch(() => this.#process?.kill9());
+    await this.#process?.stop(signal, stretched(8000)).catch(() => this.#process?.kill9());
   }
 
   /** The JSON of a successful response of the gateway, or undefined. */
@@ -90,7 +95,7 @@ export class Host {
       const request = {
         method: 'POST',
         body: JSON.stringify(body),
-        signal: AbortSignal.timeout(REQUEST_MS_MAX),
+        signal: AbortSignal.timeout(stretched(REQUEST_MS_MAX)),
       };
       const response = await fetch(`${this.clientUrl}/v3/${path}`, request);
       const json = (await response.json()) as T;
@@ -110,22 +115,4 @@ export class Host {
     const response = await this.call<{ kvs?: { key: string; value?: string }[] }>('kv/range', all);
     return response && new Map((response.kvs ?? []).map(({ key, value = '' }) => [atob(key), atob(value)]));
   }
-}
-
-function isOpen(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1', () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.on('error', () => resolve(false));
-  });
-}
-
-/** Resolves with whether the condition came to hold in time. Either outcome is an observation, and no failure. */
-export async function holdsWithin(timeoutMs: number, condition: () => Promise<boolean>): Promise<boolean> {
-  for (const deadline = Date.now() + timeoutMs; !(await condition()); await sleep(200)) {
-    if (Date.now() > deadline) return false;
-  }
-  return true;
 }

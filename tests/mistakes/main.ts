@@ -1,7 +1,7 @@
 /**
  * Never worse than etcd: schedules of ordinary events and mistakes against both programs. See README.md.
  *
- *   npm run mistakes -- [--schedules 200] [--seed N] [--parallel 8] [--list]
+ *   npm run mistakes -- [--schedules 200] [--seed N] [--parallel 8] [--list] [--logs]
  */
 import { parseArgs } from 'node:util';
 import { findServer } from '../harness/index.js';
@@ -13,6 +13,7 @@ const { values } = parseArgs({
     schedules: { type: 'string', default: '20' },
     seed: { type: 'string' },
     parallel: { type: 'string', default: '8' },
+    logs: { type: 'boolean', default: false },
     list: { type: 'boolean', default: false },
   },
 });
@@ -43,18 +44,23 @@ const outcomes: Record<string, Record<string, number>> = {};
 let failures = 0;
 
 /** Prints the outcome, and returns what has failed. */
-function note(seed: number, seconds: number, { etcd, quoin, advice, faults, logs }: Comparison): string[] {
+function note(
+  seed: number,
+  seconds: number,
+  { etcd, quoin, advice, faults, logs }: Comparison,
+): readonly string[] {
   const row = (outcomes[`etcd ${etcd.kind}`] ??= { right: 0, 'right after advice': 0, down: 0, wrong: 0 });
   row[advice === undefined ? quoin.kind : 'right after advice']!++;
   const help = advice === undefined ? '' : `, and right after ${advice}`;
   console.log(`seed ${seed} (${seconds} s): etcd ${etcd.kind}, Quoin ${quoin.kind} (${quoin.text})${help}`);
-  return faults.length === 0 ? [] : [...faults, `logs: ${logs}`];
+  if (logs !== undefined) console.log(`logs: ${logs}`);
+  return faults;
 }
 
 async function work(): Promise<void> {
   for (let seed = seeds.shift(); seed !== undefined; seed = seeds.shift()) {
     const [own, schedule, began] = [seed, scheduleOf(seed), Date.now()];
-    const problems = await compare(schedule, servers).then(
+    const problems = await compare(schedule, servers, values.logs).then(
       (comparison) => note(own, Math.round((Date.now() - began) / 1000), comparison),
       (error: Error) => [`the schedule cannot be played: ${error.stack}`],
     );

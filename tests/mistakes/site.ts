@@ -1,8 +1,9 @@
 /** The three members of one program that a schedule is played against, and a writer that remembers what they acknowledge. */
 import { closeSync, existsSync, openSync, readdirSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { freePort, type Program, removeDir, runCommand, sleep, tempDir } from '../harness/index.js';
-import { ELECTION_MS, Host, holdsWithin } from './host.js';
+import { freePort, type Program, removeDir, runCommand, tempDir } from '../harness/index.js';
+import { Host } from './host.js';
+import { ELECTION_MS, holdsWithin } from './pace.js';
 
 export const NAMES = ['a', 'b', 'c'] as const;
 /** The first value of a key that is overwritten at once. */
@@ -103,11 +104,6 @@ export class Site {
   async scribble(hosts: readonly Host[], count: number): Promise<void> {
     const put = (): Promise<boolean> => putOnAny(hosts, 'scratch', 'anything');
     if (await holdsWithin(BATCH_MS_MAX, put)) await Promise.all(Array.from({ length: count }, put));
-  }
-
-  /** Leaves the members time to act on what has happened. */
-  linger(elections = 6): Promise<void> {
-    return sleep(elections * ELECTION_MS);
   }
 
   toolPath(kind: 'ctl' | 'utl'): string {
