@@ -163,6 +163,8 @@ describe('copies', { skip: skipWithoutServer('quoin') }, () => {
       await member.stop();
     }
     assert.match((await run('copies', 'set-aside', ...flags)).stderr, /pass the member's --wal-dir/);
+    const name = /copy (\S+)\./.exec(await copies(member.dataDir, 'set-aside', walFlag))![1]!;
+    assert.match((await run('copies', 'restore', name, ...flags)).stderr, /pass the member's --wal-dir/);
     assert.match(
       (await run('copies', 'delete', '../..', ...flags, walFlag)).stderr,
       /there is no copy named/,

@@ -1,6 +1,7 @@
 /** `copies set-aside`, `copies restore` and `copies delete`: a person's decisions about the data of a stopped member. */
 import { dataFilesOf } from '../../embed/copies/files.js';
 import { folderFlagsOf } from '../../embed/folder-flags.js';
+import { isPresent } from '../../embed/takeover/layout.js';
 import { CommandError } from '../../tool/command-error.js';
 import { humanBytes } from '../../tool/size.js';
 import { badArguments, type Call, type Command, flag } from '../command.js';
@@ -39,6 +40,9 @@ export const copiesRestore: Command = {
     await withCopies(call, async (copies, folders) => {
       const copy = await findCopy(folders, name);
       const place = foldersOfCopy(folders, name);
+      // Even a copy without a log has a folder beside the log.
+      if (!isPresent(place.walDir) && !call.is('no-log'))
+        throw noLogError(`copy ${name} has no folder`, folders);
       const facts = await factsOf(place);
       const flags = folderFlagsOf(folders);
       if (facts.database !== 'sound') {
@@ -88,7 +92,11 @@ async function factsInUse(call: Call, folders: MemberFolders): Promise<DataFacts
   const facts = await factsOf(folders);
   if (facts.log !== 'missing' || facts.index === undefined || facts.index === 0 || call.is('no-log'))
     return facts;
-  throw new CommandError(
-    `there is a database, but no log in ${folders.walDir}; pass the member's --wal-dir, or --no-log if the log is lost`,
+  throw noLogError('there is a database, but no log', folders);
+}
+
+function noLogError(finding: string, { walDir }: MemberFolders): CommandError {
+  return new CommandError(
+    `${finding} in ${walDir}; pass the member's --wal-dir, or --no-log if the log is lost`,
   );
 }
