@@ -25,7 +25,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant(
     'a forced start keeps its history',
-    1,
+    212,
     patch('lifecycle/start/force-new-cluster', 'history === undefined ? write()', 'true ? write()'),
   ),
   mutant(
@@ -48,19 +48,19 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   // Data is given up only with proof.
   mutant(
     'data is set aside without the word of a leader',
-    1,
+    1543,
     returning(`${AUTOPILOT}/consent`, 'function lackOfConsent(standing, request) {', 'undefined'),
   ),
   mutant(
     'any copy is deleted when room is needed',
-    1,
+    356,
     patch('lifecycle/room', '(each) => isSuperseded(each, holder)', '() => true'),
     patch('lifecycle/room', 'assert(copy.history === holder.history &&', 'assert(true ||'),
   ),
   // Only a stated intention changes the membership.
   mutant(
     'a member leaves on a signal',
-    1,
+    4,
     patch(
       'lifecycle/supervisor',
       'this.#isClosed = true;',
@@ -71,27 +71,27 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant(
     'a size counts at once',
-    1,
+    202,
     patch(`${AUTOPILOT}/intention`, 'now - this.#statedAt >= holdMs', 'true'),
   ),
   mutant(
     'a member joins under any name',
-    1,
+    19,
     patch(`${AUTOPILOT}/evidence`, 'if (theirs !== name)', 'if (false)'),
   ),
   mutant(
     'a member joins with any token',
-    1,
+    116,
     patch(`${AUTOPILOT}/evidence`, '(answer.report?.token ?? token) !== token', 'false'),
   ),
   mutant(
     'an address is stored unchecked',
-    1,
+    165,
     patch(`${AUTOPILOT}/autopilot`, 'const isReached = isAlone ||', 'const isReached = true ||'),
   ),
   mutant(
     "a newcomer's view decides who is silent",
-    1,
+    2851,
     returning(
       `${AUTOPILOT}/evidence`,
       'function mayBeHeard(answers, { cluster, report }, member) {',
@@ -101,7 +101,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   // No empty cluster beside a known one.
   mutant(
     'a majority without data founds a cluster',
-    1,
+    386,
     patch(`${AUTOPILOT}/founding`, 'if (missing.length > 0)', 'if (missing.length > founders.length / 2)'),
   ),
   mutant(
@@ -111,15 +111,15 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
       'peer/etcd/admission',
       'function historyRefusal(env, request) {',
       `function historyRefusal(env, request) {
-      if (env.history?.hasSplitOff(idOf(request.header('x-server-from'))))
+      if (env.history?.hasSplitOff(idOf(request.header('x-server-from')) ?? 0n))
         return { status: 410, headers: {}, body: 'the member has been permanently removed from the cluster' };`,
     ),
   ),
   // Every automatic action has a brake.
-  mutant('repairs repeat without a pause', 1, patch('lifecycle/recovery', 'if (pauseMs > 0)', 'if (false)')),
+  mutant('repairs repeat without a pause', 8, patch('lifecycle/recovery', 'if (pauseMs > 0)', 'if (false)')),
   mutant(
     'a repair fetches a snapshot without room',
-    1,
+    20,
     returning('lifecycle/room', 'async prepareFor(holder) {', 'undefined'),
   ),
 ];

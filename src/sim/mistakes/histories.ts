@@ -6,6 +6,8 @@ import { type Machine, type Site, urlOf } from './site.js';
 
 /** A size or a list counts after ten election timeouts. The rest allows for the interval of the looks. */
 const STATED_MS_MIN = 9000;
+/** A member forgets its leader within two election timeouts, even if another history's leader has that ID. */
+const STRAYING_MS_MAX = 3000;
 
 export interface History {
   readonly id: string;
@@ -36,6 +38,7 @@ export class Histories {
   readonly #site: Site;
   /** Since when a machine's settings have not wanted a name. */
   readonly #unwantedSince = new Map<Machine, Map<string, number>>();
+  readonly #straying = new Map<Machine, { readonly since: number; readonly seenAt: number }>();
   readonly #clusterIds = new Set<bigint>();
 
   constructor(site: Site) {
@@ -156,6 +159,7 @@ export class Histories {
     };
     this.all.set(id, history);
     if (member.isLeader) this.#noteLeader(history, machine, member.term);
+    this.#checkFollowing(history, machine, member);
     const { appliedIndex, cluster } = member.machine;
     this.#checkState(history, machine, member);
     if (appliedIndex <= history.index) return;
@@ -179,6 +183,22 @@ export class Histories {
     demand(
       revisions.get(appliedIndex) === store.revision,
       () => `${host.name} has another revision at index ${appliedIndex} than a member of its history`,
+    );
+  }
+
+  #checkFollowing(history: History, machine: Machine, { leader }: Member): void {
+    const { machines, queue } = this.#site;
+    const leaders = machines.filter(({ host }) => host.memberId === leader && host.process!.member.isLeader);
+    const isForeign = leaders.length > 0 && leaders.every((each) => (this.of(each) ?? history) !== history);
+    const last = this.#straying.get(machine);
+    const since =
+      isForeign && last !== undefined && queue.now - last.seenAt < STRAYING_MS_MAX / 4
+        ? last.since
+        : queue.now;
+    this.#straying.set(machine, { since, seenAt: queue.now });
+    demand(
+      queue.now - since < STRAYING_MS_MAX,
+      () => `${machine.host.name} follows a leader of another history`,
     );
   }
 

@@ -30,7 +30,8 @@ const SPREAD_MS = 5000;
 const HEALING_MS_MAX = 180_000;
 /** Members without a majority get this long to do harm. */
 const LINGER_MS = 5000;
-const EVENTS_AT_ONCE_MAX = 100_000;
+/** A run that waits in vain for healing has a fifth as many events. This many means an endless exchange. */
+const EVENTS_MAX = 150_000;
 
 export class MistakeRun {
   readonly #input: SimulationInput;
@@ -127,7 +128,7 @@ export class MistakeRun {
     }, this.#fail);
     while (!isOver && this.#violation === undefined) {
       this.#guard(() => queue.step());
-      if (queue.executedNow > EVENTS_AT_ONCE_MAX) this.#fail(new Violation('time stands still'));
+      if (queue.executed > EVENTS_MAX) this.#fail(new Violation('the members never come to rest'));
       await (this.#input.settle ?? settle)(queue.label);
     }
     return this.#result();
@@ -146,6 +147,8 @@ export class MistakeRun {
     this.#tell('all settings are right again');
     await this.#awaitService();
     this.#recoveryMs = this.#queue.now - rightAt;
+    // Histories that have met get time to harm each other before the operator chooses one.
+    if (this.#histories.all.size > 1) await site.sleep(LINGER_MS);
     await this.#awaitHealing();
     this.#held.check('at the end');
   }
