@@ -19,7 +19,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   // A history has an identity.
   mutant(
     'histories are not compared',
-    1,
+    73,
     returning('lifecycle/history/history', '    differsFrom(other) {', 'false'),
     NO_ENTRY_COMPARISON,
   ),
@@ -37,7 +37,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   mutant('entries of one term are not compared', 1, NO_ENTRY_COMPARISON),
   mutant(
     'a restored member votes for one of the old cluster',
-    1,
+    1779,
     returning('lifecycle/history/restore-guard', 'function isJustRestored(member) {', 'false'),
   ),
   mutant(
@@ -106,7 +106,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant(
     'a forced member tells the others that they were removed',
-    1,
+    461,
     patch(
       'peer/etcd/admission',
       'function historyRefusal(env, request) {',

@@ -1,6 +1,8 @@
 /** Follows the histories that exist at a site, and checks every change of their members. */
 import type { Member as ClusterMember } from '../../membership/index.js';
 import type { Member } from '../../server/index.js';
+import type { RaftNode } from '../../raft/index.js';
+import { equalBytes } from '../../stdx/index.js';
 import { demand } from '../violation.js';
 import { type Machine, type Site, urlOf } from './site.js';
 
@@ -22,6 +24,13 @@ export interface History {
   readonly revisions: Map<number, number>;
   /** The process that has led each term. */
   readonly leaders: Map<number, string>;
+}
+
+function contradicts(leader: RaftNode, follower: RaftNode): boolean {
+  const index = Math.min(follower.commitIndex, leader.lastIndex);
+  const [ours, theirs] = [follower.entryAt(index), leader.entryAt(index)];
+  if (ours === undefined || theirs === undefined || leader.term !== follower.term) return false;
+  return ours.term !== theirs.term || !equalBytes(ours.data, theirs.data);
 }
 
 export class Histories {
@@ -189,16 +198,18 @@ export class Histories {
   #checkFollowing(history: History, machine: Machine, { leader }: Member): void {
     const { machines, queue } = this.#site;
     const leaders = machines.filter(({ host }) => host.memberId === leader && host.process!.member.isLeader);
-    const isForeign = leaders.length > 0 && leaders.every((each) => (this.of(each) ?? history) !== history);
+    const isWrong = (each: Machine): boolean =>
+      (this.of(each) ?? history) !== history || contradicts(each.host.process!.node, machine.host.process!.node);
+    const strays = leaders.length > 0 && leaders.every(isWrong);
     const last = this.#straying.get(machine);
     const since =
-      isForeign && last !== undefined && queue.now - last.seenAt < STRAYING_MS_MAX / 4
+      strays && last !== undefined && queue.now - last.seenAt < STRAYING_MS_MAX / 4
         ? last.since
         : queue.now;
     this.#straying.set(machine, { since, seenAt: queue.now });
     demand(
       queue.now - since < STRAYING_MS_MAX,
-      () => `${machine.host.name} follows a leader of another history`,
+      () => `${machine.host.name} follows a leader of another history, or one that contradicts its log`,
     );
   }
 
