@@ -31,11 +31,12 @@ export async function guardRestored({ member, history, survey, patience }: Resto
   assert(!member.hasLeader, 'the guard begins before the member starts');
   history.vetted = vetted;
   for (let ms = WAIT_PAUSE_MS_MIN; !member.hasLeader; ms = Math.min(1.2 * ms, WAIT_PAUSE_MS_MAX)) {
-    const unvetted = others.filter(({ id }) => !vetted.has(id));
-    const answers = await survey.ask(unvetted.flatMap(({ peerUrls }) => peerUrls));
-    for (const other of unvetted) {
+    // Vetted peers are asked too, because one may come back with its old volume.
+    const answers = await survey.ask(others.flatMap(({ peerUrls }) => peerUrls));
+    for (const other of others) {
       const cluster = answerOf(answers, clusterId, other)?.cluster;
       if (cluster === undefined || member.hasLeader) continue;
+      vetted.delete(other.id);
       if (cluster.members.find(({ id }) => id === memberId)?.clientUrls.length === 0) vetted.add(other.id);
       else
         history.noteConflict(

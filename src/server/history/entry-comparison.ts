@@ -15,7 +15,7 @@ import type { PeerNetwork } from '../peer-network.js';
 import { ContradictionError } from './member-history.js';
 
 export interface EntryComparisonParts {
-  readonly node: Pick<RaftNode, 'term' | 'commitIndex' | 'entryAt'>;
+  readonly node: Pick<RaftNode, 'term' | 'commitIndex' | 'lastIndex' | 'entryAt'>;
   readonly network: Pick<PeerNetwork, 'historyOf' | 'programOf' | 'questions'>;
   /** Runs the work, and fails the member if it throws. */
   guard(work: () => void): void;
@@ -55,7 +55,7 @@ export class EntryComparison {
     this.#leader = leader;
     this.#held = undefined;
     const { questions } = network;
-    const entry = this.#lastRequest();
+    const entry = this.#lastRequest(term);
     if (entry === undefined || questions?.entryChecksum === undefined || network.programOf?.(from) === 'etcd')
       return;
     const own = crc32c(entry.data);
@@ -74,11 +74,12 @@ export class EntryComparison {
     });
   }
 
-  /** Empty entries are the same in every log. */
-  #lastRequest(): Entry | undefined {
+  /** Empty entries are the same in every log. Entries of the leader's own term must be its own even before they are committed. */
+  #lastRequest(leaderTerm: number): Entry | undefined {
     const { node } = this.#parts;
+    const last = node.entryAt(node.lastIndex)?.term === leaderTerm ? node.lastIndex : node.commitIndex;
     for (let step = 0; step < COMPARED_ENTRY_STEPS_MAX; step++) {
-      const entry = node.entryAt(node.commitIndex - step);
+      const entry = node.entryAt(last - step);
       if (entry === undefined || entry.data.length > 0) return entry;
     }
     return undefined;
