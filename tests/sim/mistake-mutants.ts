@@ -30,11 +30,11 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant(
     'a member follows a leader that contradicts its log',
-    1,
+    97,
     returning('server/history/leader-check', '#entry(leader, index, term) {', ''),
     NO_ENTRY_COMPARISON,
   ),
-  mutant('entries of one term are not compared', 1, NO_ENTRY_COMPARISON),
+  mutant('entries of one term are not compared', 1103, NO_ENTRY_COMPARISON),
   mutant(
     'a restored member votes for one of the old cluster',
     1779,
@@ -42,7 +42,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant(
     'a member without data founds beside restored ones',
-    1,
+    612,
     patch('lifecycle/start/first-start', 'restored === undefined ? founding', 'true ? founding'),
   ),
   // Data is given up only with proof.

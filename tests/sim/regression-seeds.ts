@@ -113,4 +113,13 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     light: true,
     about: 'a lost manifest, when the first record is damaged too',
   },
+  { seed: 427, minutes: 0, mistakes: true, about: 'restored members that elect a member of the old cluster' },
+  { seed: 612, minutes: 0, mistakes: true, about: 'a member without data that founds beside restored ones' },
+  {
+    seed: 1103,
+    minutes: 0,
+    mistakes: true,
+    about: 'uncommitted entries from another leader of the same term',
+  },
+  { seed: 1284, minutes: 0, mistakes: true, about: 'a restored member that comes back with its old volume' },
 ];

@@ -1,7 +1,7 @@
 /** Follows the histories that exist at a site, and checks every change of their members. */
 import type { Member as ClusterMember } from '../../membership/index.js';
-import type { Member } from '../../server/index.js';
 import type { RaftNode } from '../../raft/index.js';
+import type { Member } from '../../server/index.js';
 import { equalBytes } from '../../stdx/index.js';
 import { demand } from '../violation.js';
 import { type Machine, type Site, urlOf } from './site.js';
@@ -98,7 +98,11 @@ export class Histories {
         each.servedSince < startedAt &&
         wantedNames.some((name) => {
           const [url] = flags.initialCluster.get(name)!;
-          return url === urlOf(each.host.name) && this.#site.network.addressOf(url) === each.host.address;
+          return (
+            name !== flags.name &&
+            url === urlOf(each.host.name) &&
+            this.#site.network.addressOf(url) === each.host.address
+          );
         }),
     );
     demand(
@@ -199,13 +203,12 @@ export class Histories {
     const { machines, queue } = this.#site;
     const leaders = machines.filter(({ host }) => host.memberId === leader && host.process!.member.isLeader);
     const isWrong = (each: Machine): boolean =>
-      (this.of(each) ?? history) !== history || contradicts(each.host.process!.node, machine.host.process!.node);
+      (this.of(each) ?? history) !== history ||
+      contradicts(each.host.process!.node, machine.host.process!.node);
     const strays = leaders.length > 0 && leaders.every(isWrong);
     const last = this.#straying.get(machine);
     const since =
-      strays && last !== undefined && queue.now - last.seenAt < STRAYING_MS_MAX / 4
-        ? last.since
-        : queue.now;
+      strays && last !== undefined && queue.now - last.seenAt < STRAYING_MS_MAX / 4 ? last.since : queue.now;
     this.#straying.set(machine, { since, seenAt: queue.now });
     demand(
       queue.now - since < STRAYING_MS_MAX,
