@@ -34,7 +34,7 @@ export const MISTAKE_MUTANTS: readonly ClusterMutant[] = [
     returning('server/history/leader-check', '#entry(leader, index, term) {', ''),
     NO_ENTRY_COMPARISON,
   ),
-  mutant('entries of one term are not compared', 1103, NO_ENTRY_COMPARISON),
+  mutant('entries of one term are not compared', 3005, NO_ENTRY_COMPARISON),
   mutant(
     'a restored member votes for one of the old cluster',
     1779,

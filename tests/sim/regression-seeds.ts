@@ -122,4 +122,10 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     about: 'uncommitted entries from another leader of the same term',
   },
   { seed: 1284, minutes: 0, mistakes: true, about: 'a restored member that comes back with its old volume' },
+  {
+    seed: 171,
+    minutes: 0.1,
+    light: true,
+    about: 'a founder that has compacted its first entries passes for restored',
+  },
 ];

@@ -20,7 +20,11 @@ export interface RestoreGuardParts {
 /** True if no leader has added to the restored log. */
 export function isJustRestored(member: Member): boolean {
   const { applied, terms } = member.logOutline();
-  return member.beginsRestored && terms[0]?.term === 1 && member.raftStatus().lastIndex === applied;
+  // A founder that has compacted its first entries has the same log, but no keys.
+  const hasKeys = member.machine.store.revision > 1;
+  return (
+    member.beginsRestored && hasKeys && terms[0]?.term === 1 && member.raftStatus().lastIndex === applied
+  );
 }
 
 /** Resolves once the member has a leader. It must be called before the member starts. */
