@@ -11,6 +11,7 @@ import { SpaceKeeper, type SpaceKeeperParts } from './autopilot/space-keeper.js'
 import type { Closing } from './closing.js';
 import { seekHistory } from './history/history-seeker.js';
 import { guardRestored, isJustRestored } from './history/restore-guard.js';
+import { SnapshotGuard } from './history/snapshot-guard.js';
 import type { PeerClient, Shared } from './ports.js';
 import type { BootstrapPorts } from './start/bootstrap.js';
 import { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.js';
@@ -83,6 +84,8 @@ export class Opening {
     const { intention, room, history } = this.#shared;
     this.#stopAtClosing();
     await this.#refuseTwin(member.machine.cluster.get(member.options.memberId));
+    const snapshots = new SnapshotGuard(member, this.#shared);
+    history.admitsSnapshot = (leader, theirs) => snapshots.admits(leader, theirs);
     report.member = member;
     report.databaseBytes = () => backend.size().inUseBytes;
     if (this.#hasWaited) report.note('starting');

@@ -128,6 +128,10 @@ export class PeerIntake implements PeerReceiver {
     const { isStopped, guard, snapshots } = this.#parts;
     if (this.#isUnvetted(message)) return undefined;
     if (!isStopped()) guard(() => this.#check.snapshot(message));
+    const { history, network, node } = this.#parts;
+    const replaces = !isStopped() && message.term >= node.term && message.snapshot.index > node.commitIndex;
+    if (replaces && history?.admitsSnapshot(message.from, network.historyOf?.(message.from)) === false)
+      return undefined;
     return snapshots.begin(message);
   }
 

@@ -1,6 +1,6 @@
 /** Ordinary mistakes after which members with equal IDs hold different data. None may give up its own. */
 import assert from 'node:assert/strict';
-import { cpSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import {
@@ -114,6 +114,33 @@ for (const hasHistory of [true, false]) {
     assert.deepEqual(followers.flatMap(copiesOf), []);
   });
 }
+
+test('a snapshot of the empty cluster does not overwrite a volume without a history', async (t) => {
+  const members = await started(t, ['--snapshot-count=10', '--snapshot-catchup-entries=1']);
+  const [a, b, c] = members;
+  await Promise.all(members.map((member) => member.stop()));
+  for (const { dataDir } of members) renameSync(dataDir, `${dataDir}-volume`);
+  // The returning member has not run in the empty cluster, so no heartbeat reveals that its log is short.
+  await Promise.all([a.start(), b.start()]);
+  await fill(a, 60);
+  const mount = (): void => {
+    rmSync(c.dataDir, { recursive: true, force: true });
+    cpSync(`${c.dataDir}-volume`, c.dataDir, { recursive: true });
+    rmSync(join(c.dataDir, 'member/history'));
+    c.spawn();
+  };
+  await eventually(async () => {
+    await fill(a, 10);
+    for (const { log } of [a, b]) assert.match(log, /"compact-index":[4-9]\d/);
+  }, 30_000);
+  mount();
+  await reasonOf(c, /copies set-aside/);
+  await c.stop();
+  await ctl(a, 'compact', '50');
+  mount();
+  await serves(c, 'other');
+  assert.ok(readFileSync(join(copiesOf(c)[0]!, 'db')).includes('real'));
+});
 
 test('a member whose committed writes the leader lacks stops serving, and keeps them', async (t) => {
   const [a, b, c] = await started(t, ['--autopilot', '--snapshot-count=20', '--snapshot-catchup-entries=1']);

@@ -62,6 +62,20 @@ test('where a history is unknown, a majority of the last known voters must agree
   }
 });
 
+test('a replaced voter agrees through its successor, but not without an original voter', async () => {
+  const replacing = (...numbers) =>
+    [1, 2]
+      .map((n) => answerOf(n, [1, 2]))
+      .map(([url, { cluster }]) => {
+        const members = cluster.members.map((each) =>
+          numbers.includes(Number(each.id)) ? { ...each, id: each.id + 10n } : each,
+        );
+        return [url, { cluster: { ...cluster, members }, report: undefined }];
+      });
+  assert.equal(await lackFor(undefined, replacing(2)), undefined);
+  assert.match(await lackFor(undefined, replacing(1, 2)), /no majority/);
+});
+
 test('a cluster that lacks a committed entry gets no consent', async () => {
   const outline = { applied: 90, terms: [{ index: 30, term: 3 }] };
   assert.match(await lackFor('aa', [answerOf(1, [1], of('aa', { outline }))]), /lacks the entry 40/);

@@ -77,10 +77,17 @@ function doesMajorityAgree(
   const voters = members?.filter(({ isLearner }) => !isLearner);
   const asked =
     voters ?? view.cluster.members.filter(({ name, isLearner }) => !isLearner && wanted.has(name));
-  const agreeing = asked.filter(({ id }) => {
-    const current = view.cluster.members.find((member) => member.id === id);
+  const agrees = (current: ClusterMember | undefined): boolean => {
     const answer = current && answerOf(answers, clusterId, current);
     return answer !== undefined && idsOf(answer) === idsOf(view);
-  });
-  return agreeing.length >= quorumOf(voters?.length ?? wanted.size);
+  };
+  const originals = asked.filter(({ id }) => agrees(view.cluster.members.find((member) => member.id === id)));
+  // A voter that has been replaced speaks through its successor. Successors alone could be a restored cluster.
+  const replaced = asked.filter(({ id, name }) =>
+    agrees(
+      view.cluster.members.find((member) => member.id !== id && member.name === name && !member.isLearner),
+    ),
+  );
+  const count = originals.length === 0 ? 0 : new Set([...originals, ...replaced]).size;
+  return count >= quorumOf(voters?.length ?? wanted.size);
 }

@@ -30,6 +30,7 @@ const ID_BYTES = 8;
 
 export class History implements MemberHistory {
   vetted: ReadonlySet<bigint> | undefined;
+  admitsSnapshot: MemberHistory['admitsSnapshot'] = () => true;
   readonly #ports: HistoryPorts;
   #record: HistoryRecord | undefined;
   /** The entries up to this index were committed before this opening. */

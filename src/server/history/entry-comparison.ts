@@ -80,7 +80,9 @@ export class EntryComparison {
     const last = node.entryAt(node.lastIndex)?.term === leaderTerm ? node.lastIndex : node.commitIndex;
     for (let step = 0; step < COMPARED_ENTRY_STEPS_MAX; step++) {
       const entry = node.entryAt(last - step);
-      if (entry === undefined || entry.data.length > 0) return entry;
+      // Each founder writes the entries of term 1 itself, with the names that its own list has.
+      if (entry === undefined || entry.term === 1) return undefined;
+      if (entry.data.length > 0) return entry;
     }
     return undefined;
   }

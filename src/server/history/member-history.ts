@@ -15,6 +15,8 @@ export interface MemberHistory {
   hasSplitOff(member: bigint): boolean;
   /** True if a leader of that history has contradicted this member's log, and the member has not caught up since. */
   isContradictedBy(other: string | undefined): boolean;
+  /** False while a leader's snapshot may not replace the data yet. The leader sends it again. */
+  admitsSnapshot(leader: bigint, leaderHistory: string | undefined): boolean;
   /** A member's publication was applied. `isFirst` is true for the first one in a cluster that this member has founded. */
   notePublication(entry: Entry, isFirst: boolean): void;
   /** Reports a peer of another history, or a second process with a member's ID. */

@@ -108,6 +108,15 @@ export class PeerComparison {
     });
   }
 
+  /** Calls back with whether a peer had the same keys at this member's revision, or with undefined if it cannot tell. */
+  compareWith(peer: bigint, done: (isEqual: boolean | undefined) => void): void {
+    const { clock, machine } = this.#parts;
+    hashInSlices({ clock, isStopped: () => this.#isStopped }, machine.store.hashKv(0), (own) => {
+      if (typeof own === 'string') return done(undefined);
+      this.#ask([peer], own, ([report]) => done(report && report.hash === own.hash));
+    });
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#hashing?.cancel();

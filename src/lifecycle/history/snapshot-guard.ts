@@ -1,0 +1,65 @@
+/**
+ * A snapshot replaces a database without any comparison of logs. If the leader has a history and this member's data has none, the
+ * data may be that of the real cluster, and the leader's that of one which formed while the volumes were not mounted.
+ */
+import { ContradictionError, type Member } from '../../server/index.js';
+import type { Shared } from '../ports.js';
+
+export class SnapshotGuard {
+  readonly #member: Member;
+  readonly #shared: Pick<Shared, 'history' | 'files' | 'room' | 'clock' | 'sink' | 'closing'>;
+  #state: 'unchecked' | 'checking' | 'admitted' = 'unchecked';
+
+  constructor(member: Member, shared: Shared) {
+    this.#member = member;
+    this.#shared = shared;
+  }
+
+  admits(leader: bigint, leaderHistory: string | undefined): boolean {
+    const { machine, options, isReady, guard } = this.#member;
+    const hasServed = (machine.cluster.get(options.memberId)?.clientUrls.length ?? 0) > 0;
+    const isInDoubt = this.#shared.history.id === undefined && leaderHistory !== undefined && !isReady;
+    if (!isInDoubt || !hasServed || machine.store.revision === 1 || this.#state === 'admitted') return true;
+    if (this.#state === 'checking') return false;
+    this.#state = 'checking';
+    guard.comparison.compareWith(leader, (isEqual) => {
+      if (this.#member.isStopped) return;
+      if (isEqual === true) this.#state = 'admitted';
+      else if (isEqual === undefined) this.#keepDatabase(leaderHistory);
+      else
+        this.#member.fail(
+          new ContradictionError(
+            `the keys of this member were never those of history ${leaderHistory}`,
+            leaderHistory,
+          ),
+        );
+    });
+    return false;
+  }
+
+  /** The leader has compacted this member's revision. Unknown is not different, so the member follows, but keeps what it had. */
+  #keepDatabase(leaderHistory: string): void {
+    const { files, room, clock, sink, closing } = this.#shared;
+    const { machine, options } = this.#member;
+    const keep = async (): Promise<void> => {
+      const name = await files.copies?.create({
+        reason: `a snapshot of history ${leaderHistory} has replaced this data, whose history is unknown`,
+        wallTime: clock.wallTime(),
+        clusterId: options.clusterId.toString(16),
+        memberId: options.memberId.toString(16),
+        index: machine.appliedIndex,
+        term: machine.appliedTerm,
+      });
+      if (name !== undefined) await files.copies?.keepDatabase(name);
+      await room?.list();
+      this.#state = 'admitted';
+    };
+    const keeping = keep().catch((error: Error) => {
+      sink.log('warn', 'a snapshot must wait until the database can be kept as a copy', {
+        error: error.message,
+      });
+      this.#state = 'unchecked';
+    });
+    closing.add(() => keeping);
+  }
+}
