@@ -46,6 +46,8 @@ export const REASON_CHARACTERS_MAX = 1500;
 
 /** A snapshot is spooled and then staged, and the staged database is a little larger than the data. */
 export const SNAPSHOT_ROOM_FACTOR = 2.5;
+/** With less than this, the member does not try. */
+export const SNAPSHOT_ROOM_FACTOR_MIN = 2;
 /** The room for the log, which is two of its largest segments. */
 export const LOG_ROOM_BYTES = 128 * 1024 * 1024;
 /** How often a member that has copies looks at its free space, and after how many looks it lists them again. */

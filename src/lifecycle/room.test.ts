@@ -47,7 +47,7 @@ test('a copy that the cluster is not known to hold stays, and the member says th
     ahead: { ...HELD, index: 60 },
     forked: { ...HELD, term: 2 },
   };
-  const { lack, left } = await prepare(10, notes);
+  const { lack, left } = await prepare(150, notes);
   assert.deepEqual(left, Object.keys(notes));
   assert.match(lack, /no room .* "quoinutl copies list --data-dir d"/);
 });

@@ -3,7 +3,13 @@ import { bytesText } from '../platform/index.js';
 import { type AutomaticActions, compareWithOutline, type LogOutline, type Member } from '../server/index.js';
 import { assert } from '../stdx/index.js';
 import type { Copy, CopyStore } from './copies.js';
-import { LOG_ROOM_BYTES, ROOM_CHECK_MS, ROOM_CHECKS_PER_LIST, SNAPSHOT_ROOM_FACTOR } from './limits.js';
+import {
+  LOG_ROOM_BYTES,
+  ROOM_CHECK_MS,
+  ROOM_CHECKS_PER_LIST,
+  SNAPSHOT_ROOM_FACTOR,
+  SNAPSHOT_ROOM_FACTOR_MIN,
+} from './limits.js';
 import type { OwnReport } from './start/member-report.js';
 import type { Patience } from './start/patience.js';
 
@@ -48,11 +54,11 @@ export class Room {
     return this.#parts.copies.freeBytes();
   }
 
-  /** Makes room for a snapshot from `holder`. Resolves with the reason if it certainly does not fit. */
+  /** Makes room for a snapshot from `holder`. Resolves with the reason if it does not fit. */
   async prepareFor(holder: Holdings): Promise<string | undefined> {
     const { databaseBytes = 0 } = holder;
     await this.#free(SNAPSHOT_ROOM_FACTOR * databaseBytes + LOG_ROOM_BYTES, holder);
-    if ((await this.freeBytes()) >= databaseBytes) return undefined;
+    if ((await this.freeBytes()) >= SNAPSHOT_ROOM_FACTOR_MIN * databaseBytes) return undefined;
     const { report, folderFlags } = this.#parts;
     const kept =
       report.copies.count === 0 ? '' : `, or delete a copy that "quoinutl copies list ${folderFlags}" shows`;

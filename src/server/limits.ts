@@ -123,6 +123,9 @@ export const SNAPSHOT_REST_MS_MAX = 60_000;
 
 /** The delay before a failed snapshot is resent. Without it, every message from the peer would trigger a retry. */
 export const SNAPSHOT_RETRY_MS = 500;
+/** After so many failures in a row the peer is not merely restarting, and the pause doubles up to the limit. */
+export const SNAPSHOT_QUICK_RETRIES = 4;
+export const SNAPSHOT_RETRY_MS_MAX = 8000;
 
 /**
  * While clients are active, background work runs for this long and then pauses for a multiple of the time it ran. The

@@ -51,8 +51,8 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly writesEachAcknowledgement?: boolean;
   /** A follower takes every tick, and heartbeats wait for the end of the iteration. Links of the Raft Lab replay that. */
   readonly savesNoWakeUps?: boolean;
-  /** Limits the growth of the pause after a failed snapshot. Links of the Raft Lab replay a pause that does not grow. */
-  readonly snapshotRestMsMax?: number;
+  /** The pauses after failed snapshots do not grow. Links of the Raft Lab replay that. */
+  readonly retriesSnapshotsSteadily?: boolean;
 }
 
 /** Reports why a member has to stop. */

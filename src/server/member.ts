@@ -261,6 +261,11 @@ export class Member {
     return this.#node.termAt(marker) === 1;
   }
 
+  /** Why this member cannot store the snapshot that it needs, if so. */
+  get snapshotProblem(): string | undefined {
+    return this.machine.appliedTerm === this.term && this.isReady ? undefined : this.#snapshots.problem;
+  }
+
   logOutline(): LogOutline {
     return outlineOf(this.#node);
   }

@@ -10,7 +10,7 @@ export const LINK_VERSION = 3;
 /** A member with these switches also runs without the supervisor: it has no history, and does not wait for its peers to start. */
 export interface OldBehaviour {
   readonly leavesUnmarked: true;
-  readonly snapshotRestMsMax: number;
+  readonly retriesSnapshotsSteadily: true;
   readonly savesNoWakeUps: boolean;
   readonly writesEachAcknowledgement: boolean;
 }
@@ -21,7 +21,7 @@ export function oldBehaviourOf(kind: 'script' | 'sim', version: LinkVersion): Ol
   const isScript = kind === 'script';
   return {
     leavesUnmarked: true,
-    snapshotRestMsMax: 1000,
+    retriesSnapshotsSteadily: true,
     savesNoWakeUps: isScript,
     writesEachAcknowledgement: isScript && version === 1,
   };

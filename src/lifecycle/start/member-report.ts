@@ -108,7 +108,10 @@ export class OwnReport {
     const identity = member?.options ?? history?.identity;
     const conflicts = this.settings.conflicts.recent();
     const other = member?.hasLeader === false ? conflicts.find(({ kind }) => kind !== 'cluster') : undefined;
-    const reason = other === undefined ? this.#reason || this.obstacle : `${other.text}. ${this.choice}`;
+    const reason =
+      other === undefined
+        ? this.#reason || this.obstacle || this.#snapshotReason()
+        : `${other.text}. ${this.choice}`;
     const list = wanted();
     return {
       name,
@@ -123,6 +126,13 @@ export class OwnReport {
       copies,
       recoveries: recoveries(),
     };
+  }
+
+  #snapshotReason(): string {
+    const problem = this.member?.snapshotProblem;
+    if (problem === undefined) return '';
+    const copies = this.copies.count === 0 ? '' : ', or delete a copy that "quoinutl copies list" shows';
+    return `this member cannot store the leader's snapshot: ${problem}. If its volume is full, enlarge it${copies}`;
   }
 
   headers(): Record<string, string> {

@@ -27,17 +27,18 @@ export class SnapshotExchange {
 
   /** `step` passes an event to Raft and processes the resulting updates immediately. */
   constructor(
-    options: Pick<MemberOptions, 'clusterId' | 'memberId' | 'bufferBytesMax' | 'snapshotRestMsMax'>,
+    options: Pick<MemberOptions, 'clusterId' | 'memberId' | 'bufferBytesMax' | 'retriesSnapshotsSteadily'>,
     parts: ExchangeParts,
     step: (event: RaftEvent) => void,
   ) {
-    const { clusterId, memberId, bufferBytesMax } = options;
+    const { clusterId, memberId, bufferBytesMax, retriesSnapshotsSteadily: retriesSteadily } = options;
     this.#parts = parts;
     this.#memberId = memberId;
     this.#sender = new SnapshotSender({
       ...parts,
       clusterId,
       bufferBytesMax,
+      retriesSteadily,
       pendingProposals: () => parts.counters.pendingProposals(),
       // The report is deferred because Raft may still be emitting this very message.
       report: (peer, ok) => parts.clock.defer(() => step({ kind: 'report-snapshot', peer, ok })),
@@ -45,11 +46,16 @@ export class SnapshotExchange {
     this.#receiver = new SnapshotReceiver({
       ...parts,
       identity: { clusterId, memberId },
-      restMsMax: options.snapshotRestMsMax,
+      retriesSteadily,
       commitIndex: () => parts.node.commitIndex,
       receive: (message) => step({ kind: 'receive', message }),
     });
     parts.log.setSnapshotSource(() => this.#sender.offer());
+  }
+
+  /** Why the last incoming snapshot could not be stored, until one is. */
+  get problem(): string | undefined {
+    return this.#receiver.problem;
   }
 
   /** Returns the index up to which all reachable followers have the log, counting snapshots in transit. */

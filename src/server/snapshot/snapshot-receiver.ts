@@ -24,8 +24,8 @@ export interface SnapshotReceiverParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;
-  /** Default: {@link SNAPSHOT_REST_MS_MAX}. */
-  readonly restMsMax?: number | undefined;
+  /** See `MemberOptions.retriesSnapshotsSteadily`. */
+  readonly retriesSteadily?: boolean | undefined;
   /** Raft's commit index. */
   commitIndex(): number;
   /** Steps the message and processes the updates immediately, which may call {@link SnapshotReceiver.accept}. */
@@ -47,6 +47,7 @@ export class SnapshotReceiver {
   /** Resolves when the current intake has ended. */
   #ending: Promise<void> = Promise.resolve();
   installedCount = 0;
+  problem: string | undefined;
 
   constructor(parts: SnapshotReceiverParts) {
     this.#parts = parts;
@@ -93,13 +94,14 @@ export class SnapshotReceiver {
         sink.log('info', 'received and saved database snapshot', { ...fields, records, bytes, took });
         this.#intake = undefined;
         this.#restMs = SNAPSHOT_REST_MS;
+        this.problem = undefined;
         void this.#handOver(message, state).finally(ended);
       },
       onDropped: (error) => {
         const reason = error?.message ?? 'the sender aborted it';
         sink.log('warn', 'a snapshot was dropped', { ...fields, records: intake.recordCount, reason });
         this.#intake = undefined;
-        if (error !== undefined) this.#rest();
+        if (error !== undefined) this.#rest(error);
         ended();
       },
     });
@@ -108,10 +110,11 @@ export class SnapshotReceiver {
     return intake;
   }
 
-  #rest(): void {
-    const { clock, restMsMax = SNAPSHOT_REST_MS_MAX } = this.#parts;
+  #rest(error: Error): void {
+    const { clock, retriesSteadily } = this.#parts;
+    this.problem = error.message;
     this.#restUntil = clock.now() + this.#restMs;
-    this.#restMs = Math.min(2 * this.#restMs, restMsMax);
+    if (retriesSteadily !== true) this.#restMs = Math.min(2 * this.#restMs, SNAPSHOT_REST_MS_MAX);
   }
 
   /** Records that Raft has accepted the announced snapshot. */

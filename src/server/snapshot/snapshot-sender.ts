@@ -8,7 +8,12 @@ import { bytesText, type Clock, durationText, type LogSink } from '../../platfor
 import type { Snapshot, SnapshotMessage } from '../../raft/index.js';
 import { readStatePoint, type StateMachine } from '../../state-machine/index.js';
 import { assert, DamageError, EMPTY_BYTES } from '../../stdx/index.js';
-import { SNAPSHOT_RETRY_MS, SNAPSHOT_SENDS_MAX } from '../limits.js';
+import {
+  SNAPSHOT_QUICK_RETRIES,
+  SNAPSHOT_RETRY_MS,
+  SNAPSHOT_RETRY_MS_MAX,
+  SNAPSHOT_SENDS_MAX,
+} from '../limits.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { SnapshotFormat, SnapshotSource } from '../protocol.js';
 import { SnapshotPace, type SnapshotPaceParts } from './snapshot-pace.js';
@@ -20,6 +25,8 @@ export interface SnapshotSenderParts extends SnapshotPaceParts {
   readonly snapshots: SnapshotFormat;
   readonly clock: Clock;
   readonly sink: LogSink;
+  /** See `MemberOptions.retriesSnapshotsSteadily`. */
+  readonly retriesSteadily?: boolean | undefined;
   /** Reports the outcome of the snapshot to a peer. May be called from within {@link SnapshotSender.send}. */
   report(peer: bigint, ok: boolean): void;
 }
@@ -32,8 +39,8 @@ export class SnapshotSender {
   /** Snapshots that wait for the backend to reach the index that Raft announced. */
   #waiting: SnapshotMessage[] = [];
   readonly #sending = new Map<bigint, SnapshotSource>();
-  /** When the last snapshot to each peer failed. */
-  readonly #failedAt = new Map<bigint, number>();
+  /** The snapshots to each peer that have failed in a row, and when the next may be sent. */
+  readonly #failures = new Map<bigint, { readonly count: number; readonly retryAt: number }>();
   #stopped = false;
   /** The numbers of snapshots that were delivered and that failed. */
   sentCount = 0;
@@ -60,8 +67,7 @@ export class SnapshotSender {
   send(message: SnapshotMessage): void {
     const { to } = message;
     const isKnown = this.#sending.has(to) || this.#waiting.some((waiting) => waiting.to === to);
-    const failedAt = this.#failedAt.get(to) ?? Number.NEGATIVE_INFINITY;
-    const isTooSoon = this.#parts.clock.now() < failedAt + SNAPSHOT_RETRY_MS;
+    const isTooSoon = this.#parts.clock.now() < (this.#failures.get(to)?.retryAt ?? Number.NEGATIVE_INFINITY);
     if (this.#stopped || isKnown || isTooSoon || this.sendingCount >= SNAPSHOT_SENDS_MAX) {
       // Raft retries when it next hears from the peer.
       this.#parts.report(to, false);
@@ -82,6 +88,14 @@ export class SnapshotSender {
     this.#stopped = true;
     this.#waiting = [];
     for (const body of this.#sending.values()) body.close();
+  }
+
+  #noteFailure(peer: bigint): void {
+    const { clock, retriesSteadily } = this.#parts;
+    const count = (this.#failures.get(peer)?.count ?? 0) + 1;
+    const doublings = retriesSteadily === true ? 0 : Math.max(0, count - SNAPSHOT_QUICK_RETRIES);
+    const pauseMs = Math.min(SNAPSHOT_RETRY_MS * 2 ** doublings, SNAPSHOT_RETRY_MS_MAX);
+    this.#failures.set(peer, { count, retryAt: clock.now() + pauseMs });
   }
 
   #startDue(): void {
@@ -124,8 +138,8 @@ export class SnapshotSender {
       this.#sending.delete(to);
       if (ok) this.sentCount++;
       else this.failedCount++;
-      if (ok) this.#failedAt.delete(to);
-      else this.#failedAt.set(to, clock.now());
+      if (ok) this.#failures.delete(to);
+      else this.#noteFailure(to);
       sink.log(ok ? 'info' : 'warn', ok ? 'sent database snapshot' : 'failed to send database snapshot', {
         ...fields,
         records: source.recordCount,
