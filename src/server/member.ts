@@ -74,6 +74,8 @@ export class Member {
   #failed = false;
   #stopping: Promise<void> | undefined;
   #readsAreLocal = false;
+  #awaitsEntry = false;
+  readonly #hasHistory: boolean;
   readonly #events: MemberEvents;
 
   constructor(options: MemberOptions, given: MemberParts) {
@@ -84,6 +86,7 @@ export class Member {
     this.header = parts.header;
     this.clock = parts.clock;
     this.#events = parts.events;
+    this.#hasHistory = parts.history !== undefined;
     this.#node = parts.node;
     this.#log = parts.log;
     this.#sink = parts.sink;
@@ -463,6 +466,7 @@ export class Member {
     if (this.#failed) return;
     this.#guard(() => {
       this.#updates.noteDurable(orders);
+      if (this.#awaitsEntry) this.#publishWhenLed();
       this.#process();
       // Schedule the requests that arrived during the write or in reaction to its responses.
       if (this.#proposals.queuedCount > 0) this.#schedule();
@@ -474,9 +478,16 @@ export class Member {
     this.#ticker.endRest();
     // The leader that was asked for a read index may be gone.
     if (this.#leadership.note(leader, now)) this.#reads.reask(now);
-    if (leader !== NOBODY && !this.isReady) {
-      this.#publication.begin();
-      this.#schedule();
-    }
+    this.#publishWhenLed();
+  }
+
+  /** A restored member first makes an entry of its leader durable. After a crash it would otherwise take its peers for the old cluster. */
+  #publishWhenLed(): void {
+    if (!this.hasLeader || this.isReady) return;
+    this.#awaitsEntry =
+      this.#hasHistory && this.beginsRestored && this.#log.term(this.#log.lastIndex()) === 1;
+    if (this.#awaitsEntry) return;
+    this.#publication.begin();
+    this.#schedule();
   }
 }

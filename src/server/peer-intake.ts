@@ -81,8 +81,7 @@ export class PeerIntake implements PeerReceiver {
     guard(() => {
       if (node.role === 'leader') this.#check.rival(message);
       if (message.kind === 'append') this.#check.append(message);
-      else if (message.kind === 'heartbeat' && message.commit > node.commitIndex)
-        this.#check.heartbeat(message);
+      else if (message.kind === 'heartbeat' && !this.#check.heartbeat(message)) return;
       const isOfLeader = message.kind === 'append' || message.kind === 'heartbeat';
       if (isOfLeader && this.#entries?.holds(message) === true) return;
       const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);

@@ -78,7 +78,7 @@ export class Autopilot {
       report.obstacle = reason;
       if (reason === '' || member.clock.now() - this.#loggedAt < WAIT_LOG_MS) continue;
       this.#loggedAt = member.clock.now();
-      sink.log('warn', 'the autopilot is waiting', { reason });
+      sink.log('warn', 'the autopilot is waiting', { reason: report.condition().reason });
     }
   }
 

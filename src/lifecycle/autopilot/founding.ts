@@ -68,7 +68,11 @@ export class Founding {
     }
     // A restore is a stated intention, and leaves the copies alone.
     if (waiting.report.copies.count === 0 || this.#parts.findToken !== undefined) return undefined;
-    return `${start} it has set data aside. Start a member that has the data, or stop this one and bring back a copy that "quoinutl copies list ${folderFlags}" shows. For an empty cluster, delete the copies`;
+    const joining =
+      this.#settings.candidates.size === 1
+        ? 'Give it an --initial-cluster that names the members with the data'
+        : 'Start a member that has the data';
+    return `${start} it has set data aside. ${joining}, or stop this one and bring back a copy that "quoinutl copies list ${folderFlags}" shows. For an empty cluster, delete the copies`;
   }
 
   /** Resolves with undefined if the token that was offered is still the right one. */

@@ -59,7 +59,9 @@ export async function forceNewCluster(
   const cluster = membersAt(machine, kept, format);
   const self = cluster.get(memberId);
   if (self === undefined) {
-    throw new BootstrapError('the member has been permanently removed from the cluster');
+    throw new BootstrapError(
+      'the member has been permanently removed from the cluster: to use its data, save it with quoinutl export, and restore that snapshot',
+    );
   }
   // A new term ensures that no other member ever has different entries with the same index and term.
   const term = recovered.hardState.term + 1;

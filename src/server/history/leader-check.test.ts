@@ -15,9 +15,12 @@ const node = {
   termAt: (index) => TERMS[index - 9] ?? null,
 };
 
-function checkOf({ id = 'aa', theirs = 'aa', contradictedBy = 'nobody', revision = 7 } = {}) {
+function checkOf({ id = 'aa', theirs = 'aa', contradictedBy = 'nobody', revision = 7, isEqual } = {}) {
   return new LeaderCheck({
     node,
+    comparison: { compareWith: (_, done) => done(isEqual) },
+    guard: (work) => work(),
+    isStopped: () => false,
     machine: { store: { revision } },
     network: { historyOf: () => theirs || undefined },
     history: { id: id || undefined, isContradictedBy: (other) => other === contradictedBy },
@@ -62,9 +65,10 @@ test('a snapshot does not replace a log that its sender has contradicted before'
 
 test('a short log is an older copy, unless the data may belong to another history', () => {
   const message = { from: 1n, term: 6, commit: 20 };
-  for (const options of [{}, { id: '', theirs: '' }, { id: '', revision: 1 }])
+  for (const options of [{}, { id: '', theirs: '' }, { id: '', revision: 1 }, { id: '', isEqual: true }])
     assert.throws(() => checkOf(options).heartbeat(message), { name: 'DamageError' });
-  assert.throws(() => checkOf({ id: '' }).heartbeat(message), CONTRADICTION);
+  for (const isEqual of [false, undefined])
+    assert.throws(() => checkOf({ id: '', isEqual }).heartbeat(message), CONTRADICTION);
 });
 
 test('an outline tells whether a log holds an entry', () => {

@@ -11,6 +11,7 @@ import type {
 } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { DamageError } from '../../stdx/index.js';
+import type { PeerComparison } from '../maintenance/peer-comparison.js';
 import type { PeerNetwork } from '../peer-network.js';
 import { ContradictionError, type MemberHistory } from './member-history.js';
 
@@ -19,11 +20,16 @@ export interface LeaderCheckParts {
   readonly machine: Pick<StateMachine, 'store'>;
   readonly network: Pick<PeerNetwork, 'historyOf'>;
   readonly history?: MemberHistory | undefined;
+  readonly comparison: Pick<PeerComparison, 'compareWith'>;
+  /** Runs the work, and fails the member if it throws. */
+  guard(work: () => void): void;
+  isStopped(): boolean;
 }
 
 /** Each method throws if the member must not follow the sender. */
 export class LeaderCheck {
   readonly #parts: LeaderCheckParts;
+  #isComparing = false;
 
   constructor(parts: LeaderCheckParts) {
     this.#parts = parts;
@@ -38,23 +44,30 @@ export class LeaderCheck {
     throw new ContradictionError(text, network.historyOf?.(message.from));
   }
 
-  /** A heartbeat names only entries that its receiver has acknowledged, so it reveals writes that the disk has dropped. */
-  heartbeat({ from, term, commit }: HeartbeatMessage): void {
-    const { node, machine, network, history } = this.#parts;
-    if (term < node.term || commit <= node.lastIndex) return;
+  /**
+   * A heartbeat names only entries that its receiver has acknowledged, so it reveals writes that the disk has dropped. Returns
+   * false if Raft must not see it.
+   */
+  heartbeat({ from, term, commit }: HeartbeatMessage): boolean {
+    const { node, machine, network, history, comparison, guard } = this.#parts;
+    if (term < node.term || commit <= node.lastIndex) return true;
     const finding = `the write-ahead log ends at index ${node.lastIndex}, but this member has acknowledged index ${commit}`;
-    const theirs = network.historyOf?.(from);
-    // A member of the leader's history would have learned its identity before it acknowledged much.
-    if (history?.id === undefined && theirs !== undefined && machine.store.revision > 1) {
-      throw new ContradictionError(
-        `${finding}, and its data is not known to belong to history ${theirs}`,
-        theirs,
-      );
-    }
-    throw new DamageError(
+    const damage = new DamageError(
       'log',
       `${finding}: the disk has lost writes, or the data directory is an older copy`,
     );
+    const theirs = network.historyOf?.(from);
+    if (history?.id !== undefined || theirs === undefined || machine.store.revision === 1) throw damage;
+    // Data without a history is either an older copy from before an upgrade, or that of another cluster. Only its keys can tell.
+    if (this.#isComparing) return false;
+    this.#isComparing = true;
+    const text = `${finding}, and its data is not known to belong to history ${theirs}`;
+    comparison.compareWith(from, (isEqual) =>
+      guard(() => {
+        if (!this.#parts.isStopped()) throw isEqual === true ? damage : new ContradictionError(text, theirs);
+      }),
+    );
+    return false;
   }
 
   append({ from, term, prevIndex, prevTerm, entries }: AppendMessage): void {

@@ -63,6 +63,9 @@ export const copiesRestore: Command = {
           `Its log is damaged. To use the intact part, run: quoinutl truncate-log --force ${flags}`,
         );
       console.log('To begin a new cluster from this data, start the member once with --force-new-cluster.');
+      console.log(
+        `If its cluster had removed the member, restore a snapshot instead: quoinutl export snapshot.db ${flags}`,
+      );
     });
   },
 };
