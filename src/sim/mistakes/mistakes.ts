@@ -1,6 +1,6 @@
 /** Operators' mistakes and ordinary accidents. Each one resolves when the settings and the network are right again. */
 import type { Sha1 } from '../../membership/index.js';
-import { damageDatabase, damageLog } from '../damage/inflict.js';
+import { damageDatabase, damageLog, storedRecords } from '../damage/inflict.js';
 import type { FaultCounts } from '../fault-counts.js';
 import type { HeldWrites } from './held-writes.js';
 import type { Histories } from './histories.js';
@@ -226,6 +226,8 @@ async function restoreMajority({ site, held, histories, sha1 }: Scene): Promise<
   const donor = members.find(({ host, data }) => host.state === 'up' && data?.isDamaged !== true);
   if (donor === undefined) return;
   const snapshot = donor.host.backend.crashClone(prng);
+  // Without keys, restored members are the same as founders.
+  if (!storedRecords(snapshot).some(([table]) => table === 'key')) return;
   const restored = site.someMembers((members.length + 1) / 2, members.length - 1);
   await site.sleep(500, 3000);
   histories.beginnings++;
