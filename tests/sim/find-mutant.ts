@@ -1,4 +1,6 @@
 import { type SimProtocol, simulate } from '../../src/sim/index.js';
+import { drawPlan } from '../../src/sim/mistakes/plan.js';
+import { Prng } from '../../src/stdx/index.js';
 import type { ClusterMutant } from './cluster-mutants.js';
 import { environment } from './environment.js';
 import type { Mutant } from './mutants.js';
@@ -26,6 +28,14 @@ export interface Finding {
   readonly message: string;
 }
 
+/** A change to the product shifts a seed's details but not its plan, so seeds with the same plan are the likeliest to reveal a mutant. */
+function isAlike(seed: number, recorded: number): boolean {
+  const [plan, wanted] = [drawPlan(new Prng(seed)), drawPlan(new Prng(recorded))];
+  return (
+    plan.hasAutopilot === wanted.hasAutopilot && wanted.mistakes.every((each) => plan.mistakes.includes(each))
+  );
+}
+
 async function search(
   simulator: PatchedSimulator,
   {
@@ -41,7 +51,9 @@ async function search(
   }: Search,
   mutant: Mutant | undefined,
 ): Promise<Finding | undefined> {
-  for (let seed = first; seed < first + seedsMax; seed++) {
+  for (let seed = first, tried = 0; tried < seedsMax; seed++) {
+    if (mistakes && !isAlike(seed, first)) continue;
+    tried++;
     const wrappers = mutant?.wrappers();
     const clients = { leaseClients, guests, autopilot, mistakes, light };
     const result = await simulator.simulate({
@@ -52,7 +64,7 @@ async function search(
       ...environment,
       ...(wrappers && { wrappers }),
     });
-    if (result.violation !== undefined) return { seeds: seed - first + 1, message: result.violation.message };
+    if (result.violation !== undefined) return { seeds: tried, message: result.violation.message };
   }
   return undefined;
 }
