@@ -48,16 +48,20 @@ test('a member of the same history with a quorum confirms a removal', async () =
   );
 });
 
+test('one member does not outweigh a majority that still has this one', async () => {
+  assert.match(
+    await lackFor('aa', [answerOf(1, [1], of('aa')), answerOf(2, [1, 2, 3], of('aa'))]),
+    /still has it/,
+  );
+});
+
 test('where a history is unknown, a majority of the last known voters must agree', async () => {
   for (const [own, report] of [
     ['aa', undefined],
     [undefined, of('aa')],
     [undefined, undefined],
   ]) {
-    assert.match(
-      await lackFor(own, [answerOf(1, [1], report), answerOf(2, [1, 2, 3], report)]),
-      /no majority/,
-    );
+    assert.match(await lackFor(own, [answerOf(1, [1], report)]), /no majority/);
     assert.equal(await lackFor(own, [answerOf(1, [1, 2], report), answerOf(2, [1, 2], report)]), undefined);
   }
 });

@@ -56,6 +56,9 @@ export async function lackOfConsent(
       : runningIn(answers, identity.clusterId);
   const view = await survey.current(running.filter(hasHistory).filter(agrees));
   if (view === undefined || !agrees(view)) return 'no leader of its own history confirms that with a quorum';
+  if (needsRemoval && isKeptByMajority(standing, answers)) {
+    return 'a majority of the voters that this member last knew still has it as a member';
+  }
   const isOwn = history.id !== undefined && view.report?.history?.id === history.id;
   if (!isOwn && !standing.isJoining && !doesMajorityAgree(standing, wanted, answers, view)) {
     return 'the history of the cluster is unknown, and no majority of the voters that this member last knew confirms that';
@@ -64,6 +67,17 @@ export async function lackOfConsent(
   if (outline === undefined || committed === undefined || compareWithOutline(outline, committed) === 'holds')
     return undefined;
   return `the cluster lacks the entry ${committed.index} of term ${committed.term}, which this member has committed`;
+}
+
+/** An older release does not begin a new history when it is forced, so a member of the own history may still have split off. */
+function isKeptByMajority({ identity, members = [] }: Standing, answers: PeerAnswers): boolean {
+  if (identity === undefined) return false;
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const keeping = voters.filter((voter) => {
+    const answer = answerOf(answers, identity.clusterId, voter);
+    return voter.id === identity.memberId || (answer !== undefined && lists(answer, identity.memberId));
+  });
+  return keeping.length >= quorumOf(voters.length);
 }
 
 function doesMajorityAgree(
