@@ -164,7 +164,11 @@ export class Recovery {
   async #setAside(survey: Survey, reason: string, damage?: DamageError): Promise<string | undefined> {
     const { files, history, report, actions, intention, closing } = this.#parts;
     assert(intention !== undefined && files.copies !== undefined, 'only the autopilot gives up an ID');
+    let isKept = damage instanceof DivergedError;
     const request = {
+      onUnconfirmed: () => {
+        isKept = true;
+      },
       survey: this.#survey,
       wanted: intention.wanted,
       token: report.settings.token,
@@ -172,7 +176,7 @@ export class Recovery {
     };
     const lack = await lackOfConsent({ ...survey, history }, request);
     if (lack !== undefined) return lack;
-    const moving = files.copies.setAside(this.#noteOf(survey, reason, damage instanceof DivergedError));
+    const moving = files.copies.setAside(this.#noteOf(survey, reason, isKept));
     closing.add(() => moving.then(() => {}).catch(() => {}));
     try {
       actions.record(
@@ -186,7 +190,7 @@ export class Recovery {
     }
   }
 
-  #noteOf({ identity, committed }: Survey, reason: string, hasOtherKeys = false): CopyNote {
+  #noteOf({ identity, committed }: Survey, reason: string, isKept: boolean): CopyNote {
     const { clock, history } = this.#parts;
     return {
       reason,
@@ -195,7 +199,7 @@ export class Recovery {
       memberId: identity?.memberId.toString(16),
       history: history.id,
       ...committed,
-      isKept: hasOtherKeys || history.wasContradicted,
+      isKept: isKept || history.wasContradicted,
     };
   }
 

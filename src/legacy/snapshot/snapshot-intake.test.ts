@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SNAPSHOT_REST_MS } from '../../server/limits.js';
+import { SNAPSHOT_REST_MS_MAX } from '../../server/limits.js';
 import {
   NEW,
   openFollower,
@@ -53,7 +53,7 @@ test('a transfer that is given up, or that damage ends, leaves nothing behind', 
     assert.equal(follower.digest(), before, what);
     // After a failure of its own it takes nothing for a while.
     if (what !== 'aborted') assert.equal(await follower.deliver(message, chunks), false, what);
-    follower.clock.advance(SNAPSHOT_REST_MS);
+    follower.clock.advance(SNAPSHOT_REST_MS_MAX);
   }
   await follower.finish(follower.deliver(message, chunks));
   await follower.until(() => follower.appliedIndex === NEW);

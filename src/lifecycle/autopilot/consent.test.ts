@@ -23,7 +23,7 @@ function answerOf(n, listed, report) {
 const of = (id, more) => ({ history: { id, splitOff: [] }, ...more });
 
 /** Member 3 asks whether it was removed. */
-function lackFor(id, entries, hasQuorum = true) {
+function lackFor(id, entries, hasQuorum = true, onUnconfirmed = undefined) {
   const survey = {
     explore: async () => new Map(entries),
     current: async (peers) => (hasQuorum ? peers[0] : undefined),
@@ -35,7 +35,7 @@ function lackFor(id, entries, hasQuorum = true) {
     isJoining: false,
     committed: { index: 40, term: 2 },
   };
-  return lackOfConsent(standing, { survey, wanted: WANTED, token: 't', needsRemoval: true });
+  return lackOfConsent(standing, { survey, wanted: WANTED, token: 't', needsRemoval: true, onUnconfirmed });
 }
 
 test('a member of the same history with a quorum confirms a removal', async () => {
@@ -46,6 +46,14 @@ test('a member of the same history with a quorum confirms a removal', async () =
     await lackFor('aa', [answerOf(1, [1, 2], of('bb')), answerOf(2, [1, 2], of('bb'))]),
     /no leader/,
   );
+});
+
+test("a leader's word alone is reported as unconfirmed, so that the copy is kept", async () => {
+  let count = 0;
+  await lackFor('aa', [answerOf(1, [1, 2], of('aa')), answerOf(2, [1, 2], of('aa'))], true, () => count++);
+  assert.equal(count, 0);
+  await lackFor('aa', [answerOf(1, [1], of('aa'))], true, () => count++);
+  assert.equal(count, 1);
 });
 
 test('one member does not outweigh a majority that still has this one', async () => {

@@ -36,6 +36,8 @@ export interface ConsentRequest {
   readonly token: string;
   /** True if the cluster must confirm that it has removed the member, and not merely that it works without it. */
   readonly needsRemoval: boolean;
+  /** Called if neither the member's own log nor a majority of the voters that it last knew confirms the leader's word. */
+  onUnconfirmed?(): void;
 }
 
 /** Resolves with undefined if the member may give up its data, and otherwise with the reason why not. */
@@ -60,7 +62,9 @@ export async function lackOfConsent(
     return 'a majority of the voters that this member last knew still has it as a member';
   }
   const isOwn = history.id !== undefined && view.report?.history?.id === history.id;
-  if (!isOwn && !standing.isJoining && !doesMajorityAgree(standing, wanted, answers, view)) {
+  const isAgreed = standing.isJoining || doesMajorityAgree(standing, wanted, answers, view);
+  if (!isAgreed && members.some(({ id }) => id === identity?.memberId)) request.onUnconfirmed?.();
+  if (!isOwn && !isAgreed) {
     return 'the history of the cluster is unknown, and no majority of the voters that this member last knew confirms that';
   }
   const outline = view.report?.outline;
