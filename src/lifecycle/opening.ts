@@ -1,7 +1,7 @@
 /** One opening of a member: the ports for its start, and the loops that run beside it until it is closed. */
 import type { Member as ClusterMember } from '../membership/index.js';
 import { DiskError } from '../platform/index.js';
-import { ASK_BEFORE_NEW_MS, type Member, type MemberEvents } from '../server/index.js';
+import { ASK_BEFORE_NEW_MS, ContradictionError, type Member, type MemberEvents } from '../server/index.js';
 import { must } from '../stdx/index.js';
 import { Autopilot } from './autopilot/autopilot.js';
 import { Enrolment } from './autopilot/enrolment.js';
@@ -25,6 +25,11 @@ export class TwinError extends Error {
 }
 
 export type StartPorts = Pick<BootstrapPorts, 'events' | 'history' | 'waiting' | 'enrol' | 'listedUrls'>;
+
+function isAloneIn({ machine, options }: Member): boolean {
+  const { voters } = machine.confState;
+  return voters.length === 1 && voters[0] === options.memberId;
+}
 
 export class Opening {
   readonly closing: Closing;
@@ -83,6 +88,13 @@ export class Opening {
     const { report } = this;
     const { intention, room, history } = this.#shared;
     this.#stopAtClosing();
+    // A sole voter would elect itself, and serve again before the other leader could contradict it.
+    if (history.wasContradicted && !this.isForced && isAloneIn(member)) {
+      throw new ContradictionError(
+        'this member is its only voter, but a leader with other data has called on it',
+        undefined,
+      );
+    }
     await this.#refuseTwin(member.machine.cluster.get(member.options.memberId));
     const snapshots = new SnapshotGuard(member, this.#shared);
     history.admitsSnapshot = (leader, theirs) => snapshots.admits(leader, theirs);

@@ -122,7 +122,9 @@ export function chooseTimeline(all: readonly Summary[], target: Target, id: stri
   if (fitting.length === 1) return fitting[0]!;
   const wanted = targetText(target);
   if (fitting.length > 1) {
-    throw new BackupError(`several timelines have ${wanted}; choose one with --timeline:${listOf(fitting)}`);
+    throw new BackupError(
+      `several timelines have ${wanted}; choose one with --timeline (--restore-timeline for a server):${listOf(fitting)}`,
+    );
   }
   const place = target.kind === 'time' && target.time > now ? 'in the future' : 'outside the archive';
   throw new BackupError(`${wanted} is ${place}. The archive has:${listOf(summaries)}`);

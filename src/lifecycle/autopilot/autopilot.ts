@@ -142,7 +142,7 @@ export class Autopilot {
     if (silent.length === 0) return;
     return (
       `there is no leader, and these voters are not connected: ${silent.map(labelOf).join(', ')}. Start them again, or scale up ` +
-      'again if they were taken away. Only if their data is lost for good, start one member once with --force-new-cluster'
+      'again if they were taken away. If they do run, this data may belong to an earlier cluster. Only if their data is lost for good, start one member once with --force-new-cluster'
     );
   }
 

@@ -56,6 +56,14 @@ test("a leader's word alone is reported as unconfirmed, so that the copy is kept
   assert.equal(count, 1);
 });
 
+test('a cluster that has split this member off gets no consent', async () => {
+  const forced = { history: { id: 'bb', splitOff: ['3'] } };
+  assert.match(
+    await lackFor(undefined, [answerOf(1, [1, 2], forced), answerOf(2, [1, 2], forced)]),
+    /--force-new-cluster/,
+  );
+});
+
 test('one member does not outweigh a majority that still has this one', async () => {
   assert.match(
     await lackFor('aa', [answerOf(1, [1], of('aa')), answerOf(2, [1, 2, 3], of('aa'))]),

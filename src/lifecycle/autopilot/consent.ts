@@ -61,6 +61,9 @@ export async function lackOfConsent(
   if (needsRemoval && isKeptByMajority(standing, answers)) {
     return 'a majority of the voters that this member last knew still has it as a member';
   }
+  if (identity !== undefined && view.report?.history?.splitOff.includes(identity.memberId.toString(16))) {
+    return 'the others follow a member that was started with --force-new-cluster, and may lack writes of this one';
+  }
   const isOwn = history.id !== undefined && view.report?.history?.id === history.id;
   const isAgreed = standing.isJoining || doesMajorityAgree(standing, wanted, answers, view);
   if (!isAgreed && members.some(({ id }) => id === identity?.memberId)) request.onUnconfirmed?.();
