@@ -2,7 +2,7 @@
  * What a process does between two openings of its member: it repairs the files, sets them aside, or waits. It gives data up only
  * with proof, and keeps it as a copy even then. Without proof it says what a person must decide.
  */
-import { DiskError } from '../platform/index.js';
+import { DiskError, durationText } from '../platform/index.js';
 import { DivergedError } from '../server/index.js';
 import { assert, DamageError, must } from '../stdx/index.js';
 import { DataDirError } from '../storage/index.js';
@@ -107,7 +107,7 @@ export class Recovery {
     const { recoveries } = this.#parts;
     const { count, pauseMs } = recoveries;
     if (pauseMs > 0) {
-      const reason = `${cause}; after ${count} such recoveries in short succession, the member pauses for ${Math.ceil(pauseMs / 1000)} s`;
+      const reason = `${cause}; after ${count} such recoveries in short succession, the member pauses for ${durationText(pauseMs)}`;
       await this.wait(
         count > 1 ? `${reason}. If its files keep getting damaged, replace the disk` : reason,
         pauseMs,

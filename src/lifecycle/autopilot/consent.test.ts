@@ -92,7 +92,9 @@ test('a replaced voter agrees through its successor, but not without an original
         );
         return [url, { cluster: { ...cluster, members }, report: undefined }];
       });
-  assert.equal(await lackFor(undefined, replacing(2)), undefined);
+  let unconfirmed = 0;
+  assert.equal(await lackFor(undefined, replacing(2), true, () => unconfirmed++), undefined);
+  assert.equal(unconfirmed, 1);
   assert.match(await lackFor(undefined, replacing(1, 2)), /no majority/);
 });
 

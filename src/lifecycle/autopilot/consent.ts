@@ -65,9 +65,11 @@ export async function lackOfConsent(
     return 'the others follow a member that was started with --force-new-cluster, and may lack writes of this one';
   }
   const isOwn = history.id !== undefined && view.report?.history?.id === history.id;
-  const isAgreed = standing.isJoining || doesMajorityAgree(standing, wanted, answers, view);
-  if (!isAgreed && members.some(({ id }) => id === identity?.memberId)) request.onUnconfirmed?.();
-  if (!isOwn && !isAgreed) {
+  const majority = standing.isJoining ? 'original' : agreeingMajority(standing, wanted, answers, view);
+  // A successor has none of its predecessor's data, so it lets the member join, but proves nothing about the copy.
+  if (majority !== 'original' && members.some(({ id }) => id === identity?.memberId))
+    request.onUnconfirmed?.();
+  if (!isOwn && majority === 'none') {
     return 'the history of the cluster is unknown, and no majority of the voters that this member last knew confirms that';
   }
   const outline = view.report?.outline;
@@ -87,12 +89,12 @@ function isKeptByMajority({ identity, members = [] }: Standing, answers: PeerAns
   return keeping.length >= quorumOf(voters.length);
 }
 
-function doesMajorityAgree(
+function agreeingMajority(
   { members }: Standing,
   wanted: MemberList,
   answers: PeerAnswers,
   view: RunningAnswer,
-): boolean {
+): 'original' | 'with-successors' | 'none' {
   const { clusterId } = view.cluster;
   const idsOf = ({ cluster }: RunningAnswer): string => cluster.members.map(({ id }) => id).join();
   const voters = members?.filter(({ isLearner }) => !isLearner);
@@ -110,5 +112,7 @@ function doesMajorityAgree(
     ),
   );
   const count = originals.length === 0 ? 0 : new Set([...originals, ...replaced]).size;
-  return count >= quorumOf(voters?.length ?? wanted.size);
+  const quorum = quorumOf(voters?.length ?? wanted.size);
+  if (originals.length >= quorum) return 'original';
+  return count >= quorum ? 'with-successors' : 'none';
 }
