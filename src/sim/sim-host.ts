@@ -378,8 +378,10 @@ export class SimHost implements ProgramHost {
 
   failStart(error: Error, flags: FirstStart): void {
     this.parts.counts.failedStarts++;
-    // A joiner's information may be old.
-    const isMisled = flags.initialClusterState === 'existing' && error instanceof BootstrapError;
+    // A joiner's information may be old, and a founder may have been removed before it had started.
+    const isOutdated =
+      flags.initialClusterState === 'existing' || error.message.includes('permanently removed');
+    const isMisled = isOutdated && error instanceof BootstrapError;
     this.#checkFailure(error, isMisled);
     this.die('kill');
   }
