@@ -121,6 +121,7 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     mistakes: true,
     about: 'uncommitted entries from another leader of the same term',
   },
+  { seed: 2542, minutes: 0, mistakes: true, about: 'a repair that keeps a connection to a stale address' },
   { seed: 1284, minutes: 0, mistakes: true, about: 'a restored member that comes back with its old volume' },
   {
     seed: 171,

@@ -96,7 +96,8 @@ export class RepairPeerNetwork implements RepairNetwork {
   ): Promise<WholeAnswer | string> {
     const { self, electionMs } = this.#options;
     const headers = { 'X-Etcd-Cluster-ID': self.clusterId.toString(16), ...historyHeaders(this.#options) };
-    const request = { method, server, path, headers, body, sharesConnection: true };
+    // A kept connection would stay with the wrong member for ever if the name was stale when it was opened.
+    const request = { method, server, path, headers, body, sharesConnection: false };
     return new Promise((resolve) => this.#requests.send(request, CALL_TIMEOUT_FACTOR * electionMs, resolve));
   }
 
