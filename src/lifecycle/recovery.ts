@@ -124,7 +124,13 @@ export class Recovery {
   #runRepair(damage: DamageError): Promise<string | undefined> {
     const { files, history, report, closing, intention, isForced } = this.#parts;
     const patienceMs = intention?.wantsRejoining === true ? REPAIR_PATIENCE_MS : undefined;
-    const options = { ...this.#parts, ...files, isAlone: isForced, patienceMs };
+    const options = {
+      ...this.#parts,
+      ...files,
+      isAlone: isForced,
+      patienceMs,
+      ownUrls: intention?.settings.peerUrls,
+    };
     const repair = new Repair(damage, options, {
       ...this.#parts,
       ...files,

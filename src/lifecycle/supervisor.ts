@@ -162,7 +162,13 @@ export class Supervisor<Files extends MemberFiles> {
         text,
         report.member?.hasLeader === false ? report.choice : undefined,
       );
-    const history = await History.load({ ...this.#ports, disk, memberDir: folders.memberDir, onConflict });
+    const history = await History.load({
+      ...this.#ports,
+      disk,
+      memberDir: folders.memberDir,
+      instance: report.instance,
+      onConflict,
+    });
     closing.add(() => history.settled());
     report.history = history;
     const room = copies && new Room({ copies, actions, report, folderFlags });

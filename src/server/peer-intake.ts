@@ -98,6 +98,15 @@ export class PeerIntake implements PeerReceiver {
     else if (message.kind !== 'heartbeat-response' || node.hasUpdate()) schedule();
   }
 
+  noteInstance(message: Message, instance: string): void {
+    if (message.kind !== 'append' && message.kind !== 'heartbeat') return;
+    const finding = this.#check.secondProcess(message, instance);
+    if (finding === undefined || this.#parts.isStopped() || this.#isUnvetted(message)) return;
+    this.#parts.guard(() => {
+      throw finding;
+    });
+  }
+
   #isUnvetted({ from }: Message): boolean {
     return this.#parts.history?.vetted?.has(from) === false;
   }

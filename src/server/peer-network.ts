@@ -54,6 +54,8 @@ export interface PeerNetwork {
 export interface PeerReceiver {
   /** `usesEtcdFormat` is true for proposals that arrived over etcd's protocol and so use its entry format. */
   receive(message: Message, usesEtcdFormat?: boolean): void;
+  /** Is called before {@link receive} if the network knows which process has sent the message. */
+  noteInstance?(message: Message, instance: string): void;
   /** Starts receiving a snapshot. Returns undefined if another is in progress, and the sender then retries. */
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined;
   /** Reports that the latest messages to the peer were definitely lost. */
@@ -102,7 +104,7 @@ export interface MemberAnswers {
   promoteForPeer(learner: bigint, done: (outcome: PromotionOutcome | undefined) => void): void;
   /** An error means that the revision is compacted or in the future. */
   hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void, isForEtcd?: boolean): void;
-  /** Undefined if the log does not have the entry. */
+  /** Undefined if this member cannot tell. A leader knows that nothing follows its log, and gives the checksum of no data. */
   checksumOfEntry?(index: number): number | undefined;
 }
 

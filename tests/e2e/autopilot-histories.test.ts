@@ -50,6 +50,11 @@ async function fill({ clientUrl }: MemberProcess, count: number): Promise<void> 
   }
 }
 
+const termOf = (member: MemberProcess): Promise<number> =>
+  eventually(
+    async () => JSON.parse(await ctl(member, 'endpoint', 'status', '-w', 'json'))[0].Status.raftTerm,
+  );
+
 const reasonOf = (member: MemberProcess, pattern: RegExp): Promise<string> =>
   eventually(async () => {
     const { reason } = await conditionOf(member);
@@ -118,10 +123,17 @@ for (const hasHistory of [true, false]) {
 test('a snapshot of the empty cluster does not overwrite a volume without a history', async (t) => {
   const members = await started(t, ['--snapshot-count=10', '--snapshot-catchup-entries=1']);
   const [a, b, c] = members;
-  await Promise.all(members.map((member) => member.stop()));
+  await c.stop();
+  const realTerm = await termOf(a);
+  await Promise.all([a.stop(), b.stop()]);
   for (const { dataDir } of members) renameSync(dataDir, `${dataDir}-volume`);
   // The returning member has not run in the empty cluster, so no heartbeat reveals that its log is short.
   await Promise.all([a.start(), b.start()]);
+  // Nor may a lower term reveal the other cluster. A busy machine can cause any number of elections.
+  while ((await termOf(a)) < realTerm) {
+    await Promise.all([a.stop(), b.stop()]);
+    await Promise.all([a.start(), b.start()]);
+  }
   await fill(a, 60);
   const mount = (): void => {
     rmSync(c.dataDir, { recursive: true, force: true });

@@ -124,6 +124,38 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   { seed: 2542, minutes: 0, mistakes: true, about: 'a repair that keeps a connection to a stale address' },
   { seed: 1284, minutes: 0, mistakes: true, about: 'a restored member that comes back with its old volume' },
   {
+    seed: 5197,
+    minutes: 0,
+    mistakes: true,
+    about: 'a repair from a leader that has not shown the last committed entry',
+  },
+  {
+    seed: 5164,
+    minutes: 0,
+    mistakes: true,
+    about: 'a restored member beside the founders of an empty cluster',
+  },
+  {
+    seed: 74,
+    minutes: 0,
+    mistakes: true,
+    about: 'a repair of a member whose entry has the address of a clone',
+  },
+  { seed: 721, minutes: 0, mistakes: true, about: 'a member and its clone that lead the same term' },
+  {
+    seed: 1244,
+    minutes: 0,
+    mistakes: true,
+    about: 'a stream to another history that was opened before the sender had one',
+  },
+  { seed: 255, minutes: 0, mistakes: true, about: 'a contradicted member that cannot ask its leader' },
+  {
+    seed: 1361,
+    minutes: 0,
+    mistakes: true,
+    about: 'a leader whose log ends before the entry that is compared',
+  },
+  {
     seed: 171,
     minutes: 0.1,
     light: true,

@@ -157,6 +157,7 @@ export class ChangingPeerNetwork implements PeerNetwork {
     if (etcd === undefined || receiver === undefined) return;
     etcd.start({
       receive: (message) => receiver.receive(message, true),
+      noteInstance: (message, instance) => receiver.noteInstance?.(message, instance),
       beginSnapshot: (message) => receiver.beginSnapshot(message),
       unreachable: (peer) => receiver.unreachable(peer),
       removed: () => receiver.removed(),

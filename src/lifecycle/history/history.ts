@@ -21,6 +21,7 @@ export interface SharedHistory {
 export interface HistoryPorts {
   readonly disk: Disk;
   readonly memberDir: string;
+  readonly instance: string;
   readonly sha1: Sha1;
   readonly sink: LogSink;
   onConflict(kind: 'history' | 'twin', text: string): void;
@@ -49,6 +50,10 @@ export class History implements MemberHistory {
 
   get id(): string | undefined {
     return this.#record?.id;
+  }
+
+  get instance(): string {
+    return this.#ports.instance;
   }
 
   get shared(): SharedHistory | undefined {

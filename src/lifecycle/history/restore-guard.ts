@@ -1,11 +1,13 @@
 /**
  * A restored member has no history until its cluster has elected a leader. A member of the old cluster has the same IDs and a longer
  * log, so it would win that election and append its entries to the restored state. Until there is a leader, a restored member
- * therefore listens only to peers for which its ID has never run.
+ * therefore listens only to peers for which its ID has never run. Nor does it listen to the founders of an empty cluster, whose first
+ * entries have the same indexes and term as the restored state.
  */
 import type { Member } from '../../server/index.js';
 import { assert } from '../../stdx/index.js';
 import { WAIT_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.js';
+import type { MemberReport } from '../start/member-report.js';
 import type { Patience } from '../start/patience.js';
 import { answerOf, type PeerSurvey } from '../start/peer-survey.js';
 import type { History } from './history.js';
@@ -27,6 +29,13 @@ export function isJustRestored(member: Member): boolean {
   );
 }
 
+/** True if the peer has applied entries, but did not begin with the state that this member was restored from. */
+function beganOtherwise(member: Member, { outline, revision }: Partial<MemberReport> = {}): boolean {
+  if (outline === undefined || revision === undefined || outline.applied === 0) return false;
+  const hasEarlierEntries = outline.terms.some(({ index }) => index < member.machine.appliedIndex);
+  return hasEarlierEntries || revision < member.machine.store.revision;
+}
+
 /** Resolves once the member has a leader. It must be called before the member starts. */
 export async function guardRestored({ member, history, survey, patience }: RestoreGuardParts): Promise<void> {
   const { clusterId, memberId } = member.options;
@@ -38,15 +47,19 @@ export async function guardRestored({ member, history, survey, patience }: Resto
     // Vetted peers are asked too, because one may come back with its old volume.
     const answers = await survey.ask(others.flatMap(({ peerUrls }) => peerUrls));
     for (const other of others) {
-      const cluster = answerOf(answers, clusterId, other)?.cluster;
+      const { cluster, report } = answerOf(answers, clusterId, other) ?? {};
       if (cluster === undefined || member.hasLeader) continue;
+      const hasRun = cluster.members.find(({ id }) => id === memberId)?.clientUrls.length !== 0;
+      if (!hasRun && !beganOtherwise(member, report)) {
+        vetted.add(other.id);
+        continue;
+      }
       vetted.delete(other.id);
-      if (cluster.members.find(({ id }) => id === memberId)?.clientUrls.length === 0) vetted.add(other.id);
-      else
-        history.noteConflict(
-          'history',
-          `this member has been restored, but the member at ${cluster.peerUrl} has data in which it has run before`,
-        );
+      const finding = hasRun ? 'has data in which it has run before' : 'did not begin with the same snapshot';
+      history.noteConflict(
+        'history',
+        `this member has been restored, but the member at ${cluster.peerUrl} ${finding}`,
+      );
     }
     await patience.within(ms);
   }

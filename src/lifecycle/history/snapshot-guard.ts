@@ -4,6 +4,7 @@
  */
 import { ContradictionError, type Member } from '../../server/index.js';
 import type { Shared } from '../ports.js';
+import { isJustRestored } from './restore-guard.js';
 
 export class SnapshotGuard {
   readonly #member: Member;
@@ -19,7 +20,8 @@ export class SnapshotGuard {
     const { machine, options, isReady, guard } = this.#member;
     const hasServed = (machine.cluster.get(options.memberId)?.clientUrls.length ?? 0) > 0;
     const isInDoubt = this.#shared.history.id === undefined && leaderHistory !== undefined && !isReady;
-    if (!isInDoubt || !hasServed || machine.store.revision === 1 || this.#state === 'admitted') return true;
+    const hasOwnData = hasServed || isJustRestored(this.#member);
+    if (!isInDoubt || !hasOwnData || machine.store.revision === 1 || this.#state === 'admitted') return true;
     if (this.#state === 'checking') return false;
     this.#state = 'checking';
     guard.comparison.compareWith(leader, (isEqual) => {

@@ -57,7 +57,18 @@ export function chooseDonors(
     return { kind: 'wait', reason: 'no peer with intact data responds', hasLeader: false };
   }
   // The database is derived from the log, so any committed state will do, and no leader is needed.
-  return hasLostLog ? chooseLeader(self, serving, statuses) : { kind: 'ask', donors: serving };
+  if (!hasLostLog) return { kind: 'ask', donors: serving };
+  const choice = chooseLeader(self, serving, statuses);
+  if (choice.kind !== 'ask' || holds(choice.donors[0]!.status, committed)) return choice;
+  const reason = `the leader has not applied the entry ${committed!.index}, which this member has committed`;
+  return { kind: 'wait', reason, hasLeader: false };
+}
+
+/** A snapshot does not show which entries it covers, so its sender must have shown this before. Release 0.3 cannot, and is believed. */
+export function holds({ outline }: ServingStatus, committed: LogPoint | undefined): boolean {
+  return (
+    outline === undefined || committed === undefined || compareWithOutline(outline, committed) === 'holds'
+  );
 }
 
 /**

@@ -5,6 +5,7 @@
  */
 import type { ReplaceableBackend } from '../../mvcc/index.js';
 import type { Clock, LogSink, Random } from '../../platform/index.js';
+import { NOBODY } from '../../raft/index.js';
 import type { OpenSpool, PeerStatus, RepairNetwork, RepairSnapshotMessage } from '../../server/index.js';
 import { DivergedError, Pauses } from '../../server/index.js';
 import { type Identity, readStatePoint } from '../../state-machine/index.js';
@@ -19,9 +20,10 @@ import {
   REPAIR_SILENCE_ELECTIONS,
 } from '../limits.js';
 import type { Room } from '../room.js';
-import { type Choice, chooseDonors, type Donor, type Statuses } from './choose-donor.js';
+import { type Choice, chooseDonors, type Donor, holds, type Statuses } from './choose-donor.js';
 import { clearDamageMark } from './damage-mark.js';
 import { installBesideLog, installWithNewLog, keepIdentity } from './install.js';
+import { hasLastWrite } from './last-write.js';
 import { RepairImpossibleError } from './remedy.js';
 import { type ReceivedState, RepairIntake } from './repair-intake.js';
 import { type Survey, type SurveyPorts, surveyDamage } from './survey.js';
@@ -30,6 +32,8 @@ export interface RepairOptions {
   readonly folders: Pick<DataDir, 'memberDir' | 'walDir'>;
   /** The peer URLs of the other members according to the settings, for when the database cannot tell. */
   readonly listedUrls: readonly string[];
+  /** This member's peer URLs, if its settings state them at every start. */
+  readonly ownUrls?: readonly string[] | undefined;
   readonly electionMs: number;
   /** True if the member must not turn to its peers. */
   readonly isAlone?: boolean;
@@ -64,6 +68,8 @@ export class Repair {
   readonly #registeredUrls = new Set<string>();
   /** The leaders that were found fit to replace the log, by term. */
   readonly #leaders = new Map<number, bigint>();
+  /** The donors that were found to hold all that this member has committed. */
+  readonly #holders = new Set<bigint>();
   #backend: ReplaceableBackend | undefined;
   #intake: RepairIntake | undefined;
   /** Each transfer costs a peer a copy of its database. */
@@ -71,6 +77,8 @@ export class Repair {
   #copy: string | undefined;
   /** Set while another process runs under this member's ID. It would get the snapshot. */
   #twin: string | undefined;
+  /** The URLs at which this process has reached itself in the last round. */
+  #reachedUrls: readonly string[] = [];
 
   constructor(damage: DamageError, options: RepairOptions, ports: RepairPorts) {
     this.#damage = damage;
@@ -101,11 +109,11 @@ export class Repair {
   }
 
   /** Returns the copy that takes the replaced files. */
-  async #copyFor(survey: Survey): Promise<string> {
+  async #copyFor(survey: Survey, isKept = false): Promise<string> {
     const { copies } = this.#ports;
     // It may have been deleted to make room for the snapshot.
     if (!(await copies.list()).some(({ name }) => name === this.#copy)) this.#copy = undefined;
-    this.#copy ??= await copies.create(this.#ports.noteOf(survey));
+    this.#copy ??= await copies.create({ ...this.#ports.noteOf(survey), ...(isKept && { isKept }) });
     return this.#copy;
   }
 
@@ -151,6 +159,7 @@ export class Repair {
 
   #isWanted({ ticket, from, term, snapshot }: RepairSnapshotMessage, survey: Survey): boolean {
     if (ticket !== this.#ticket || snapshot.index < this.#indexMin(survey)) return false;
+    if (snapshot.index > (survey.committed?.index ?? 0) && !this.#holders.has(from)) return false;
     return survey.log !== undefined || this.#leaders.get(term) === from;
   }
 
@@ -168,12 +177,7 @@ export class Repair {
         const statuses = await this.#askAll(network, identity.memberId);
         if (statuses.size === 0 && round >= REPAIR_CALLERS_ROUNDS)
           throw new RepairImpossibleError(this.#damage, survey);
-        const choice: Choice = chooseDonors(
-          identity.memberId,
-          survey.log === undefined,
-          statuses,
-          survey.committed,
-        );
+        const choice = this.#choose(identity.memberId, survey, statuses);
         const isOverdue = choice.kind === 'wait' && choice.hasLeader && clock.now() - began > patienceMs;
         if (this.#twin !== undefined) this.#ports.onWait(this.#twin);
         else if (choice.kind === 'ask') await this.#ask(network, choice.donors, round, identity, survey);
@@ -185,6 +189,24 @@ export class Repair {
     return this.#intake?.received;
   }
 
+  /** A donor sends its snapshot to the address that it has stored, which is of no use if this member has moved. */
+  #choose(self: bigint, { log, committed }: Survey, statuses: Statuses): Choice {
+    const choice = chooseDonors(self, log === undefined, statuses, committed);
+    const { ownUrls } = this.#options;
+    if (choice.kind !== 'ask' || ownUrls === undefined) return choice;
+    const stored = choice.donors.flatMap(
+      ({ status }) => status.members.find(({ id }) => id === self)?.peerUrls ?? [],
+    );
+    if (stored.length === 0 || stored.some((url) => ownUrls.includes(url) || this.#reachedUrls.includes(url)))
+      return choice;
+    const hasLeader = choice.donors.some(({ status }) => status.leader !== NOBODY);
+    return {
+      kind: 'wait',
+      reason: `the cluster has another address for this member: ${stored[0]}`,
+      hasLeader,
+    };
+  }
+
   async #askAll(network: RepairNetwork, self: bigint): Promise<Statuses> {
     const urls = [...new Set([...this.#urls, ...this.#registeredUrls, ...network.callers])];
     const statuses = await Promise.all(urls.map(async (url) => [url, await network.status(url)] as const));
@@ -193,6 +215,9 @@ export class Repair {
       for (const { id, peerUrls } of status.members)
         for (const url of peerUrls) (id === self ? this.#registeredUrls : this.#urls).add(url);
     }
+    this.#reachedUrls = statuses.flatMap(([url, status]) =>
+      status.kind === 'repairing' && status.id === self ? [url] : [],
+    );
     const twin = statuses.find(([, status]) => status.kind === 'serving' && status.id === self);
     this.#twin = twin && `another process uses this member's ID at ${twin[0]}`;
     if (this.#twin !== undefined) this.#ports.onTwin(this.#twin);
@@ -218,6 +243,7 @@ export class Repair {
       if (lack !== undefined) return this.#ports.onWait(lack);
       const leaderTerm = survey.log === undefined ? status.term : undefined;
       if (leaderTerm !== undefined) this.#leaders.set(leaderTerm, status.id);
+      if (holds(status, survey.committed)) this.#holders.add(status.id);
       const request = {
         member: identity.memberId,
         ticket: this.#ticket,
@@ -256,8 +282,10 @@ export class Repair {
     const { disk, checksum, random, sink, copies } = this.#ports;
     const { log } = survey;
     assert(received.snapshot.index >= this.#indexMin(survey), 'a snapshot leaves no gap before the log');
-    if ((readStatePoint(this.#backend!)?.index ?? 0) > 0)
-      await copies.keepDatabase(await this.#copyFor(survey));
+    if ((readStatePoint(this.#backend!)?.index ?? 0) > 0) {
+      const isKept = !hasLastWrite(received.staged, this.#backend!);
+      await copies.keepDatabase(await this.#copyFor(survey, isKept));
+    }
     if (log === undefined && (await Wal.exists(disk, this.#options.folders.walDir)))
       await copies.moveLog(await this.#copyFor(survey));
     const options = { checksum, random, log: sink, ...this.#options.segments };

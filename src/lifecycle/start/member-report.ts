@@ -42,6 +42,7 @@ export interface MemberReport {
   /** The members with which this one is in touch. */
   readonly hears?: readonly string[];
   readonly outline?: LogOutline;
+  readonly revision?: number;
   readonly databaseBytes?: number;
 }
 
@@ -166,6 +167,7 @@ export class OwnReport {
       leader: member.leader.toString(16),
       hears: cluster.list().flatMap(({ id }) => (isHeard(id) ? [id.toString(16)] : [])),
       outline: member.logOutline(),
+      revision: store.revision,
       databaseBytes: member.isStopped ? 0 : this.databaseBytes(),
     };
   }

@@ -11,8 +11,9 @@ import type { EtcdPeerEnvironment } from './environment.js';
 import type { Answer, IncomingRequest } from './incoming-request.js';
 
 export const MIN_CLUSTER_VERSION = '3.0.0';
-/** etcd and releases up to 0.3 neither send nor read this header. */
+/** etcd and releases up to 0.3 neither send nor read these two headers. */
 export const HISTORY_HEADER = 'x-quoin-history';
+export const INSTANCE_HEADER = 'x-quoin-instance';
 export const HISTORY_MISMATCH = 'history mismatch';
 export const ID_IN_USE = 'member ID in use by another process';
 const TEXT = 'text/plain; charset=utf-8';
@@ -37,7 +38,11 @@ function semantic(version: string): string {
 }
 
 export function historyHeaders({ history }: Pick<EtcdPeerEnvironment, 'history'>): Record<string, string> {
-  return history?.id === undefined ? {} : { [HISTORY_HEADER]: history.id };
+  if (history === undefined) return {};
+  return {
+    [INSTANCE_HEADER]: history.instance,
+    ...(history.id !== undefined && { [HISTORY_HEADER]: history.id }),
+  };
 }
 
 export function historyIn(header: (name: string) => string | undefined): string | undefined {

@@ -17,7 +17,7 @@ export interface LinkOwner {
   urlsOf(peer: bigint): readonly string[];
   /** True if the cluster itself lists the URL for the peer. */
   isVouchedFor(id: bigint, url: string): boolean;
-  onMessage(message: Message): void;
+  onMessage(message: Message, instance: string | undefined): void;
   onConnected(peer: bigint, header: (name: string) => string | undefined, isRequest: boolean): void;
   onUnreachable(peer: bigint): void;
   onRemoved(): void;
@@ -77,6 +77,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
 
   /** Sends a message. Returns false if it is dropped. */
   send(message: Message): boolean {
+    if (this.#endIfForeign()) return false;
     const { msgapp, message: all } = this.#senders;
     const sender = message.kind === 'append' ? (msgapp ?? all) : all;
     return sender === undefined ? this.#posts.send(message) : sender.send(message);
@@ -117,11 +118,11 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   }
 
   /** Accepts a message from a sender other than the peer only if it is of a kind that may be forwarded. */
-  onMessage(message: Message): void {
-    // This member may have had no history yet when the stream was opened.
-    if (this.#env.history?.differsFrom(this.history) === true) return this.#owner.onForeign(this.peer);
+  onMessage(message: Message, instance: string | undefined): void {
+    if (this.#endIfForeign()) return;
     if (message.kind === 'propose' || message.kind === 'read-index') this.#senders.msgapp?.hurry();
-    if (message.from === this.peer || PASSED_ON.includes(message.kind)) this.#owner.onMessage(message);
+    if (message.from === this.peer || PASSED_ON.includes(message.kind))
+      this.#owner.onMessage(message, instance);
   }
 
   onOpen(url: string, header: (name: string) => string | undefined): void {
@@ -157,6 +158,13 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
       error: reason,
     });
     this.#owner.onUnreachable(this.peer);
+  }
+
+  /** This member may have had no history yet when a stream was opened, in either direction. */
+  #endIfForeign(): boolean {
+    const isForeign = this.#env.history?.differsFrom(this.history) === true;
+    if (isForeign) this.#owner.onForeign(this.peer);
+    return isForeign;
   }
 
   #noteActivity(reason: string): void {

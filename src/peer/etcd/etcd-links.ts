@@ -114,9 +114,11 @@ export class EtcdLinks implements LinkOwner, Members {
   }
 
   /** Drops messages for another member or from a removed one, and snapshot messages, which need their data. */
-  onMessage(message: Message): void {
+  onMessage(message: Message, instance: string | undefined): void {
     if (this.#isStopped || message.to !== this.#env.self.memberId || message.kind === 'snapshot') return;
-    if (!this.#book.isRemoved(message.from)) this.#receiver?.receive(message);
+    if (this.#book.isRemoved(message.from)) return;
+    if (instance !== undefined) this.#receiver?.noteInstance?.(message, instance);
+    this.#receiver?.receive(message);
   }
 
   /** `header` reads the peer's request for a stream, or its response to ours. */

@@ -4,6 +4,7 @@ import {
   announcedUrls,
   answerHeaders,
   clusterRefusal,
+  INSTANCE_HEADER,
   idOf,
   messageRefusal,
   refusal,
@@ -66,7 +67,7 @@ export function serveMessage(
     if (body === undefined) return respond(refusal(env, 413, 'the message is too large'));
     try {
       const message = readMessage(new ByteReader(body));
-      if (message !== undefined) links.onMessage(message);
+      if (message !== undefined) links.onMessage(message, request.header(INSTANCE_HEADER));
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
       return respond(refusal(env, 400, 'error unmarshalling raft message'));

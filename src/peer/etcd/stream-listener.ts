@@ -11,6 +11,7 @@ import {
   HISTORY_MISMATCH,
   historyIn,
   ID_IN_USE,
+  INSTANCE_HEADER,
   idOf,
   otherHistoryText,
   requestHeaders,
@@ -25,7 +26,7 @@ import type { StreamKind } from './stream-sender.js';
 export interface ListenerOwner {
   /** Returns the peer's current URLs in order of preference. */
   urls(): readonly string[];
-  onMessage(message: Message): void;
+  onMessage(message: Message, instance: string | undefined): void;
   /** `header` reads the response. */
   onOpen(url: string, header: (name: string) => string | undefined): void;
   onLost(wasOpen: boolean, reason: string): void;
@@ -93,8 +94,9 @@ export class StreamListener {
       return;
     }
     const { self, http, history, electionMs } = this.#env;
+    let instance: string | undefined;
     const stream = new StreamAnswer(this.#peer, self.memberId, this.#kind, (message) =>
-      this.#owner.onMessage(message),
+      this.#owner.onMessage(message, instance),
     );
     const call: HttpCall = http.call(
       {
@@ -114,6 +116,7 @@ export class StreamListener {
         onHead: (status, header) => {
           stream.status = status;
           stream.history = historyIn(header);
+          instance = header(INSTANCE_HEADER);
           if (status !== 200) return;
           if (idOf(header('x-etcd-cluster-id')) !== self.clusterId)
             this.#lose(call, 'the response is from another cluster');

@@ -12,11 +12,12 @@ import {
 import { crc32c } from '../../stdx/index.js';
 import { COMPARED_ENTRY_STEPS_MAX, HELD_APPENDS_MAX } from '../limits.js';
 import type { PeerNetwork } from '../peer-network.js';
-import { ContradictionError } from './member-history.js';
+import { ContradictionError, type MemberHistory } from './member-history.js';
 
 export interface EntryComparisonParts {
   readonly node: Pick<RaftNode, 'term' | 'commitIndex' | 'lastIndex' | 'entryAt'>;
   readonly network: Pick<PeerNetwork, 'historyOf' | 'programOf' | 'questions'>;
+  readonly history?: Pick<MemberHistory, 'isContradictedBy'> | undefined;
   /** Runs the work, and fails the member if it throws. */
   guard(work: () => void): void;
   isStopped(): boolean;
@@ -50,7 +51,7 @@ export class EntryComparison {
   }
 
   #ask(from: bigint, term: number): void {
-    const { network, guard, isStopped, receive } = this.#parts;
+    const { network, history, guard, isStopped, receive } = this.#parts;
     const leader = { from, term };
     this.#leader = leader;
     this.#held = undefined;
@@ -63,9 +64,12 @@ export class EntryComparison {
     questions.entryChecksum(from, entry.index, (theirs) => {
       if (isStopped()) return;
       guard(() => {
-        if (theirs === undefined || theirs === own) return;
-        const text = `this member has committed another entry at index ${entry.index} than leader ${from.toString(16)} has`;
-        throw new ContradictionError(text, network.historyOf?.(from));
+        const leaderHistory = network.historyOf?.(from);
+        const needsProof = leaderHistory !== undefined && history?.isContradictedBy(leaderHistory) === true;
+        if (theirs === own || (theirs === undefined && !needsProof)) return;
+        const verdict = theirs === undefined ? 'cannot show that it has' : 'lacks';
+        const text = `this member has committed an entry at index ${entry.index} that leader ${from.toString(16)} ${verdict}`;
+        throw new ContradictionError(text, leaderHistory);
       });
       if (this.#leader !== leader) return;
       const held = this.#held ?? [];

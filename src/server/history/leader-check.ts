@@ -2,12 +2,13 @@
  * Checks a leader's messages against this member's log before Raft sees them. Raft takes for granted that a leader has all
  * committed entries, which is false once disks have been rolled back or two clusters have met.
  */
-import type {
-  AppendMessage,
-  HeartbeatMessage,
-  Message,
-  RaftNode,
-  SnapshotMessage,
+import {
+  type AppendMessage,
+  type HeartbeatMessage,
+  type Message,
+  NOBODY,
+  type RaftNode,
+  type SnapshotMessage,
 } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { DamageError } from '../../stdx/index.js';
@@ -26,10 +27,11 @@ export interface LeaderCheckParts {
   isStopped(): boolean;
 }
 
-/** Each method throws if the member must not follow the sender. */
+/** Unless it returns an error, each method throws if the member must not follow the sender. */
 export class LeaderCheck {
   readonly #parts: LeaderCheckParts;
   #isComparing = false;
+  #leading = { from: NOBODY, term: 0, instance: '' };
 
   constructor(parts: LeaderCheckParts) {
     this.#parts = parts;
@@ -42,6 +44,20 @@ export class LeaderCheck {
     if (history === undefined || !isOfLeader || message.term !== node.term) return;
     const text = `member ${message.from.toString(16)} leads term ${message.term}, as this member does`;
     throw new ContradictionError(text, network.historyOf?.(message.from));
+  }
+
+  /** A member and its clone can both win a term. Their entries then differ, but have the same indexes and terms. */
+  secondProcess(
+    { from, term }: AppendMessage | HeartbeatMessage,
+    instance: string,
+  ): ContradictionError | undefined {
+    const { node, network } = this.#parts;
+    const known = this.#leading;
+    if (term < node.term || term < known.term) return undefined;
+    if (term > known.term || from !== known.from) this.#leading = { from, term, instance };
+    if (instance === this.#leading.instance) return undefined;
+    const text = `two processes lead term ${term} as member ${from.toString(16)}, so one of them is a clone`;
+    return new ContradictionError(text, network.historyOf?.(from));
   }
 
   /**

@@ -7,6 +7,8 @@ import type { Entry } from '../../raft/index.js';
 export interface MemberHistory {
   /** Undefined while the member has none. */
   readonly id: string | undefined;
+  /** Tells this opening of the member from every other, and from a clone. */
+  readonly instance: string;
   /** While it is set, messages from all other members are dropped, and no report of this member's removal is believed. */
   readonly vetted: ReadonlySet<bigint> | undefined;
   /** True only if the other history is known to be another one. An unknown history is not different. */

@@ -2,7 +2,7 @@
 import type { Clock } from '../../platform/index.js';
 import type { RaftNode } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
-import { crc32c } from '../../stdx/index.js';
+import { crc32c, EMPTY_BYTES } from '../../stdx/index.js';
 import { Reason, type Refusal, type StateHash } from '../../wire/index.js';
 import type { PeerComparison } from '../maintenance/peer-comparison.js';
 import { hashInSlices } from '../maintenance/sliced-hash.js';
@@ -11,7 +11,7 @@ import type { Reconfiguration } from './reconfiguration.js';
 
 export interface PeerAnswersParts {
   readonly clock: Clock;
-  readonly node: Pick<RaftNode, 'entryAt'>;
+  readonly node: Pick<RaftNode, 'entryAt' | 'lastIndex' | 'role'>;
   readonly machine: StateMachine;
   readonly reconfiguration: Reconfiguration;
   readonly comparison: PeerComparison;
@@ -30,7 +30,9 @@ export class PeerAnswers implements MemberAnswers {
   }
 
   checksumOfEntry(index: number): number | undefined {
-    const entry = this.#parts.node.entryAt(index);
+    const { node } = this.#parts;
+    if (node.role === 'leader' && index > node.lastIndex) return crc32c(EMPTY_BYTES);
+    const entry = node.entryAt(index);
     return entry && crc32c(entry.data);
   }
 
