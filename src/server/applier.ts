@@ -247,12 +247,12 @@ export class Applier {
 
   /** Every founder agrees on the first publication, because that follows from the replicated member list alone. */
   #notePublication(entry: Entry): void {
-    const { cluster } = this.#machine;
+    const { cluster, store } = this.#machine;
     const isFirst =
       cluster.get(this.#node.id) !== undefined &&
       [...cluster.removedIds()].length === 0 &&
       cluster.list().every(({ clientUrls }) => clientUrls.length === 0);
-    this.#history?.notePublication(entry, isFirst);
+    this.#history?.notePublication(entry, isFirst, store.revision);
   }
 
   #beginLong(isAwaited: boolean): false {

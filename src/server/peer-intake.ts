@@ -98,13 +98,17 @@ export class PeerIntake implements PeerReceiver {
     else if (message.kind !== 'heartbeat-response' || node.hasUpdate()) schedule();
   }
 
-  noteInstance(message: Message, instance: string): void {
-    if (message.kind !== 'append' && message.kind !== 'heartbeat') return;
+  admitsInstance(message: Message, instance: string): boolean {
+    const { history, isStopped, guard } = this.#parts;
+    if (isStopped() || this.#isUnvetted(message)) return false;
+    if ((history?.vetted?.get(message.from) ?? instance) !== instance) return false;
+    if (message.kind !== 'append' && message.kind !== 'heartbeat') return true;
     const finding = this.#check.secondProcess(message, instance);
-    if (finding === undefined || this.#parts.isStopped() || this.#isUnvetted(message)) return;
-    this.#parts.guard(() => {
+    if (finding === undefined) return true;
+    guard(() => {
       throw finding;
     });
+    return false;
   }
 
   #isUnvetted({ from }: Message): boolean {

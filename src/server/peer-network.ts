@@ -54,8 +54,8 @@ export interface PeerNetwork {
 export interface PeerReceiver {
   /** `usesEtcdFormat` is true for proposals that arrived over etcd's protocol and so use its entry format. */
   receive(message: Message, usesEtcdFormat?: boolean): void;
-  /** Is called before {@link receive} if the network knows which process has sent the message. */
-  noteInstance?(message: Message, instance: string): void;
+  /** Is asked before {@link receive} if the network knows which process has sent the message. */
+  admitsInstance?(message: Message, instance: string): boolean;
   /** Starts receiving a snapshot. Returns undefined if another is in progress, and the sender then retries. */
   beginSnapshot(message: SnapshotMessage): SnapshotWriter | undefined;
   /** Reports that the latest messages to the peer were definitely lost. */

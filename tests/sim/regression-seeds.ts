@@ -155,6 +155,8 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     mistakes: true,
     about: 'a leader whose log ends before the entry that is compared',
   },
+  { seed: 2900, minutes: 0, mistakes: true, about: 'an old host with the ID of a restored peer' },
+  { seed: 3340, minutes: 0, mistakes: true, about: 'an empty founder that follows restored members' },
   {
     seed: 171,
     minutes: 0.1,

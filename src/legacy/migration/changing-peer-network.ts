@@ -157,7 +157,7 @@ export class ChangingPeerNetwork implements PeerNetwork {
     if (etcd === undefined || receiver === undefined) return;
     etcd.start({
       receive: (message) => receiver.receive(message, true),
-      noteInstance: (message, instance) => receiver.noteInstance?.(message, instance),
+      admitsInstance: (message, instance) => receiver.admitsInstance?.(message, instance) ?? true,
       beginSnapshot: (message) => receiver.beginSnapshot(message),
       unreachable: (peer) => receiver.unreachable(peer),
       removed: () => receiver.removed(),

@@ -23,9 +23,9 @@ async function open(disk = new MemoryDisk(), identity = IDS, committed = 3) {
   return { disk, history };
 }
 
-async function founded(byte) {
+async function founded(byte, revision = 1) {
   const opened = await open();
-  opened.history.notePublication(entry(5, byte), true);
+  opened.history.notePublication(entry(5, byte), true, revision);
   await opened.history.settled();
   return opened;
 }
@@ -37,6 +37,11 @@ test('founders agree on a history, and differ from another founding with the sam
     [false, false, true],
   );
   assert.equal((await open(a.disk)).history.id, a.history.id);
+});
+
+test('a founder and a restored member that apply the same entry have different histories', async () => {
+  const [founder, restored] = [await founded(1), await founded(1, 40)];
+  assert.ok(founder.history.differsFrom(restored.history.id));
 });
 
 test('a replayed or later publication founds nothing', async () => {

@@ -30,7 +30,7 @@ export interface HistoryPorts {
 const ID_BYTES = 8;
 
 export class History implements MemberHistory {
-  vetted: ReadonlySet<bigint> | undefined;
+  vetted: MemberHistory['vetted'];
   admitsSnapshot: MemberHistory['admitsSnapshot'] = () => true;
   readonly #ports: HistoryPorts;
   #record: HistoryRecord | undefined;
@@ -103,9 +103,12 @@ export class History implements MemberHistory {
     this.#record = { clusterId: clusterId.toString(16), memberId: memberId.toString(16), splitOff: [] };
   }
 
-  /** A replayed entry founds nothing, because a forced start or an upgrade may have given the cluster another identity since. */
-  notePublication(entry: Entry, isFirst: boolean): void {
-    this.#lastPublication = this.#fingerprintOf(entry);
+  /**
+   * A replayed entry founds nothing, because a forced start or an upgrade may have given the cluster another identity since. The
+   * revision tells a founder from a restored member, whose logs begin alike.
+   */
+  notePublication(entry: Entry, isFirst: boolean, revision: number): void {
+    this.#lastPublication = this.#fingerprintOf(entry, revision);
     if (isFirst && this.id === undefined && entry.index > this.#replayedIndex) this.begin();
   }
 
@@ -147,8 +150,8 @@ export class History implements MemberHistory {
     return this.#writing;
   }
 
-  #fingerprintOf({ index, term, data }: Entry): string {
-    const digest = this.#ports.sha1(concatBytes([encodeUtf8(`${index} ${term} `), data]));
+  #fingerprintOf({ index, term, data }: Entry, revision = 0): string {
+    const digest = this.#ports.sha1(concatBytes([encodeUtf8(`${index} ${term} ${revision} `), data]));
     return toHex(digest.subarray(0, ID_BYTES));
   }
 

@@ -40,7 +40,7 @@ function beganOtherwise(member: Member, { outline, revision }: Partial<MemberRep
 export async function guardRestored({ member, history, survey, patience }: RestoreGuardParts): Promise<void> {
   const { clusterId, memberId } = member.options;
   const others = member.machine.cluster.list().filter(({ id }) => id !== memberId);
-  const vetted = new Set<bigint>();
+  const vetted = new Map<bigint, string | undefined>();
   assert(!member.hasLeader, 'the guard begins before the member starts');
   history.vetted = vetted;
   for (let ms = WAIT_PAUSE_MS_MIN; !member.hasLeader; ms = Math.min(1.2 * ms, WAIT_PAUSE_MS_MAX)) {
@@ -51,7 +51,7 @@ export async function guardRestored({ member, history, survey, patience }: Resto
       if (cluster === undefined || member.hasLeader) continue;
       const hasRun = cluster.members.find(({ id }) => id === memberId)?.clientUrls.length !== 0;
       if (!hasRun && !beganOtherwise(member, report)) {
-        vetted.add(other.id);
+        vetted.set(other.id, report?.instance);
         continue;
       }
       vetted.delete(other.id);

@@ -117,7 +117,7 @@ export class EtcdLinks implements LinkOwner, Members {
   onMessage(message: Message, instance: string | undefined): void {
     if (this.#isStopped || message.to !== this.#env.self.memberId || message.kind === 'snapshot') return;
     if (this.#book.isRemoved(message.from)) return;
-    if (instance !== undefined) this.#receiver?.noteInstance?.(message, instance);
+    if (instance !== undefined && this.#receiver?.admitsInstance?.(message, instance) === false) return;
     this.#receiver?.receive(message);
   }
 

@@ -9,8 +9,11 @@ export interface MemberHistory {
   readonly id: string | undefined;
   /** Tells this opening of the member from every other, and from a clone. */
   readonly instance: string;
-  /** While it is set, messages from all other members are dropped, and no report of this member's removal is believed. */
-  readonly vetted: ReadonlySet<bigint> | undefined;
+  /**
+   * The peers that may be heard, each with its instance if it reports one. While it is set, all other messages are dropped, and no
+   * report of this member's removal is believed.
+   */
+  readonly vetted: ReadonlyMap<bigint, string | undefined> | undefined;
   /** True only if the other history is known to be another one. An unknown history is not different. */
   differsFrom(other: string | undefined): boolean;
   /** True if a forced start has removed the member. It may still serve the earlier history, and is not told to stop. */
@@ -20,7 +23,7 @@ export interface MemberHistory {
   /** False while a leader's snapshot may not replace the data yet. The leader sends it again. */
   admitsSnapshot(leader: bigint, leaderHistory: string | undefined): boolean;
   /** A member's publication was applied. `isFirst` is true for the first one in a cluster that this member has founded. */
-  notePublication(entry: Entry, isFirst: boolean): void;
+  notePublication(entry: Entry, isFirst: boolean, revision: number): void;
   /** Reports a peer of another history, or a second process with a member's ID. */
   noteConflict(kind: 'history' | 'twin', text: string): void;
 }

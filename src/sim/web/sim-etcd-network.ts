@@ -91,7 +91,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
         receiver.unreachable(peer);
       },
       beginSnapshot: (message) => receiver.beginSnapshot(message),
-      noteInstance: (message, instance) => receiver.noteInstance?.(message, instance),
+      admitsInstance: (message, instance) => receiver.admitsInstance?.(message, instance) ?? true,
       removed: () => receiver.removed(),
       ...(leases !== undefined && { leases }),
       ...(answers !== undefined && { answers }),
