@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import {
   bytes,
   putOp,
+  rangeOp,
   remove,
   StateMachineFixture,
   txnOp,
@@ -106,6 +107,16 @@ test('a contested request is never proposed, whatever the peers run', () => {
   );
   const denied = 'etcdserver: permission denied';
   assert.deepEqual(refusals, [denied, denied, denied, undefined]);
+});
+
+test('a transaction with a forbidden range is never proposed, because etcd members would drop the range', () => {
+  const { machine } = member('3.5.30');
+  const caller = { user: 'app', revision: machine.auth.revision };
+  const body = TxnRequest.toBytes(
+    TxnRequest.create({ success: [putOp({ key: 'mine' }), rangeOp({ key: 'other' })] }),
+  );
+  const refusal = contestedProposal(machine, RequestKind.TXN, caller, body, 0, body.length);
+  assert.equal(refusal?.message, 'etcdserver: permission denied');
 });
 
 test('under NOSPACE a nested put passes as it does on the peers', () => {

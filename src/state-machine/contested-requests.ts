@@ -62,7 +62,16 @@ export function contestedProposal(
   const credentials = caller && { username: encodeLossless(caller.user), authRevision: caller.revision };
   const request = new ReplicatedRequestView();
   request.decode(encodeReplicatedRequest(kind, 0, credentials, buf, start, end));
-  return isCarriedOutBySome(machine, request) ? refusalWith(machine, request, () => false) : undefined;
+  const isContested =
+    isCarriedOutBySome(machine, request) || (hasRange(request) && alarms.refusalOf(request) === undefined);
+  return isContested ? refusalWith(machine, request, () => false) : undefined;
+}
+
+/** Before 3.7, the etcd members that were not asked drop the ranges of a transaction, and only then check its permissions. */
+function hasRange({ kind, buf, requestStart, requestEnd }: ReplicatedRequestView): boolean {
+  if (kind !== RequestKind.TXN) return false;
+  const { success, failure } = decodeTxnRequest(buf, requestStart, requestEnd);
+  return [...success, ...failure].some((op) => op.requestRange !== undefined);
 }
 
 function isCarriedOutBySome(machine: Judges, request: ReplicatedRequestView): boolean {

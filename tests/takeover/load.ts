@@ -6,7 +6,8 @@ import type { TxnRequest } from '../../src/wire/index.js';
 export const ROOT = { name: 'root', password: 'secret' };
 export const WRITER = { name: 'writer', password: 'pw' };
 
-const key = (prng: Prng): Uint8Array => Buffer.from(`${prng.chance(0.5) ? 'a' : 'b'}/${prng.below(60)}`);
+const key = (prng: Prng, folder = prng.chance(0.5) ? 'a' : 'b'): Uint8Array =>
+  Buffer.from(`${folder}/${prng.below(60)}`);
 const value = (prng: Prng): Uint8Array => prng.bytes(prng.below(prng.chance(0.02) ? 9000 : 60));
 
 type Operation = TxnRequest['success'][number];
@@ -89,7 +90,8 @@ export class Load {
         if (dice < 5) return { requestPut: this.#put() } as Operation;
         if (dice < 7) return { requestDeleteRange: { key: key(prng) } } as Operation;
         if (dice < 8 && depth === 0) return { requestTxn: this.#txn(1) } as Operation;
-        return { requestRange: { key: key(prng) } } as Operation;
+        // Every user may read these keys. etcd denies a transaction with a forbidden range, but carries it out when it replays its log.
+        return { requestRange: { key: key(prng, 'a') } } as Operation;
       });
     return { compare, success: branch(), failure: branch() } as unknown as TxnRequest;
   }
