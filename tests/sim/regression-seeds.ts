@@ -158,6 +158,12 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   { seed: 2900, minutes: 0, mistakes: true, about: 'an old host with the ID of a restored peer' },
   { seed: 3340, minutes: 0, mistakes: true, about: 'an empty founder that follows restored members' },
   {
+    seed: 4282,
+    minutes: 0,
+    mistakes: true,
+    about: 'snapshots that go to the address of a clone that is gone',
+  },
+  {
     seed: 171,
     minutes: 0.1,
     light: true,

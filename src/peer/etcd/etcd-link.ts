@@ -139,6 +139,8 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
       this.#env.log.warn(`connect ${this.peer}`, 'cannot connect to a peer', fields);
       return;
     }
+    // An address that the peer has only announced may have been that of a clone.
+    if (this.#url !== undefined && !this.#owner.isVouchedFor(this.peer, this.#url)) this.#url = undefined;
     this.#noteActivity(reason);
   }
 
