@@ -143,6 +143,9 @@ export class Recovery {
       },
       noteOf: (survey) => this.#noteOf(survey, damage.message, damage instanceof DivergedError),
       onTwin: (text) => report.settings.conflicts.note('twin', text),
+      onContradiction: () => {
+        if (!history.wasContradicted) history.noteContradiction(history.id);
+      },
       onWait: (reason) => {
         const remedy = damagedText(files.folderFlags);
         report.note('repairing', `${damage.message}; ${reason}. ${remedy}`);

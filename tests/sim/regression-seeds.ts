@@ -163,6 +163,13 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     mistakes: true,
     about: 'snapshots that go to the address of a clone that is gone',
   },
+  { seed: 6241, minutes: 0, mistakes: true, about: 'a repair whose peers lack a committed entry' },
+  {
+    seed: 7410,
+    minutes: 0,
+    mistakes: true,
+    about: 'the old cluster takes over a restored leader before its first publication',
+  },
   {
     seed: 171,
     minutes: 0.1,

@@ -36,6 +36,8 @@ export class History implements MemberHistory {
   #record: HistoryRecord | undefined;
   /** The entries up to this index were committed before this opening. */
   #replayedIndex = Number.POSITIVE_INFINITY;
+  /** The histories that this member, while it has none, knows not to be its own. */
+  readonly #foreign = new Set<string>();
   #lastPublication: string | undefined;
   #writing: Promise<void> = Promise.resolve();
 
@@ -74,7 +76,12 @@ export class History implements MemberHistory {
 
   differsFrom(other: string | undefined): boolean {
     if (other === undefined) return false;
-    return this.id === undefined ? other === this.#record?.contradictedBy : other !== this.id;
+    if (this.id !== undefined) return other !== this.id;
+    return other === this.#record?.contradictedBy || this.#foreign.has(other);
+  }
+
+  noteForeign(other: string): void {
+    this.#foreign.add(other);
   }
 
   hasSplitOff(member: bigint): boolean {

@@ -55,6 +55,8 @@ export async function guardRestored({ member, history, survey, patience }: Resto
         continue;
       }
       vetted.delete(other.id);
+      // The first leader may fail to commit, and the other cluster's higher term would then prevail.
+      if (report?.history !== undefined) history.noteForeign(report.history.id);
       const finding = hasRun ? 'has data in which it has run before' : 'did not begin with the same snapshot';
       history.noteConflict(
         'history',

@@ -14,7 +14,12 @@ export interface Donor {
 export type Choice =
   | { readonly kind: 'ask'; readonly donors: readonly Donor[] }
   /** `hasLeader` means that the cluster works without this member, which could therefore be replaced. */
-  | { readonly kind: 'wait'; readonly reason: string; readonly hasLeader: boolean }
+  | {
+      readonly kind: 'wait';
+      readonly reason: string;
+      readonly hasLeader: boolean;
+      readonly isContradicted?: true;
+    }
   | { readonly kind: 'impossible'; readonly reason: string };
 
 /** With up to four voters, a majority without the damaged member consists of all the others. */
@@ -44,6 +49,7 @@ export function chooseDonors(
       kind: 'wait',
       reason: `its peers lack the entry ${committed!.index}, which this member has committed`,
       hasLeader: false,
+      isContradicted: true,
     };
   }
   if (serving.length === 0) {

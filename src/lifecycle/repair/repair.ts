@@ -54,6 +54,8 @@ export interface RepairPorts extends SurveyPorts {
   /** Called with the reason whenever the repair cannot go on. */
   onWait(reason: string): void;
   onTwin(text: string): void;
+  /** Called when the peers turn out to lack what this member has committed. */
+  onContradiction(): void;
   openNetwork(self: Identity): RepairNetwork;
 }
 
@@ -178,6 +180,7 @@ export class Repair {
         if (statuses.size === 0 && round >= REPAIR_CALLERS_ROUNDS)
           throw new RepairImpossibleError(this.#damage, survey);
         const choice = this.#choose(identity.memberId, survey, statuses);
+        if (choice.kind === 'wait' && choice.isContradicted) this.#ports.onContradiction();
         const isOverdue = choice.kind === 'wait' && choice.hasLeader && clock.now() - began > patienceMs;
         if (this.#twin !== undefined) this.#ports.onWait(this.#twin);
         else if (choice.kind === 'ask') await this.#ask(network, choice.donors, round, identity, survey);

@@ -18,6 +18,8 @@ export interface History {
   index: number;
   /** The IDs that have run on older data, or twice at once. With any of them, Raft's guarantees no longer hold. */
   readonly forgetful: Set<bigint>;
+  /** The IDs that any member has removed. After a fork, the newest list may still have one of them. */
+  readonly removed: Set<bigint>;
   /** The data with which each ID has first run. */
   readonly births: Map<bigint, object>;
   /** The revision at some of the indexes. */
@@ -52,6 +54,8 @@ export class Histories {
 
   constructor(site: Site) {
     this.#site = site;
+    // A process may end between two looks.
+    site.onEnding = (machine) => this.#noteImpostor(machine);
   }
 
   of({ data }: Machine): History | undefined {
@@ -67,6 +71,7 @@ export class Histories {
         data.isDamaged !== true &&
         (data.isContradicted !== true || history.forgetful.size === 0) &&
         !history.forgetful.has(data.memberId) &&
+        !history.removed.has(data.memberId) &&
         voters.some(({ id }) => id === data.memberId),
     );
     return intact.length > voters.length / 2 ? intact : [];
@@ -166,6 +171,7 @@ export class Histories {
       members: [],
       index: 0,
       forgetful: new Set(),
+      removed: new Set(),
       births: new Map(),
       revisions: new Map(),
       leaders: new Map(),
@@ -175,6 +181,7 @@ export class Histories {
     this.#checkFollowing(history, machine, member);
     const { appliedIndex, cluster } = member.machine;
     this.#checkState(history, machine, member);
+    if (data.wasForced !== true) for (const removed of cluster.removedIds()) history.removed.add(removed);
     if (appliedIndex <= history.index) return;
     const members = cluster.list();
     if (data.wasForced !== true) this.#checkChange(history, members);
@@ -199,13 +206,17 @@ export class Histories {
     );
   }
 
-  #checkFollowing(history: History, machine: Machine, { leader }: Member): void {
+  #checkFollowing(history: History, machine: Machine, member: Member): void {
     const { machines, queue } = this.#site;
+    const { leader } = member;
+    // A learner holds no elections, so it never forgets a leader from which it is cut off.
+    const isVoter = member.machine.confState.voters.includes(member.options.memberId);
+    const isInTouch = isVoter || member.connectedSince(leader) !== undefined;
     const leaders = machines.filter(({ host }) => host.memberId === leader && host.process!.member.isLeader);
     const isWrong = (each: Machine): boolean =>
       (this.of(each) ?? history) !== history ||
       contradicts(each.host.process!.node, machine.host.process!.node);
-    const strays = leaders.length > 0 && leaders.every(isWrong);
+    const strays = isInTouch && leaders.length > 0 && leaders.every(isWrong);
     const last = this.#straying.get(machine);
     const since =
       strays && last !== undefined && queue.now - last.seenAt < STRAYING_MS_MAX / 4 ? last.since : queue.now;

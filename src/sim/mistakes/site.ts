@@ -77,6 +77,7 @@ export class Site {
   readonly machines: readonly Machine[];
   /** The volumes that exist, but are not mounted. */
   readonly unmounted = new Set<Image>();
+  onEnding: (machine: Machine) => void = () => {};
 
   constructor(network: SimNetwork, machines: readonly Machine[]) {
     this.network = network;
@@ -126,6 +127,7 @@ export class Site {
   async restart(machine: Machine, how: Death | 'stop', meanwhile?: () => unknown): Promise<void> {
     const { host } = machine;
     machine.holds++;
+    this.onEnding(machine);
     if (how === 'stop') host.stop();
     else host.die(how);
     while (host.state !== 'down') await this.sleep(POLL_MS);
