@@ -55,3 +55,29 @@ test('a repair is impossible if only etcd could help, or if the member was remov
   assert.equal(choose(true, 'unable 5:3'), 'm3');
   assert.equal(choose(false, '5:2 5:2', [1n]), 'impossible');
 });
+
+test('a log comes only from a leader that has applied the last entry which the member has committed', () => {
+  const choiceAt = (applied: number, termStart: number) => {
+    const outline = {
+      applied,
+      terms: [
+        { index: termStart, term: 5 },
+        { index: 1, term: 4 },
+      ],
+    };
+    const leader = {
+      kind: 'serving',
+      id: 2n,
+      term: 5,
+      leader: 2n,
+      voters: [1n, 2n],
+      members: [],
+      removed: [],
+      outline,
+    };
+    return chooseDonors(1n, true, new Map([['m2', leader as PeerStatus]]), { index: 12, term: 5 });
+  };
+  assert.equal(choiceAt(12, 10).kind, 'ask');
+  assert.match(JSON.stringify(choiceAt(11, 10)), /has not applied the entry 12/);
+  assert.ok('isContradicted' in choiceAt(20, 13));
+});
