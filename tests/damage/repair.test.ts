@@ -196,6 +196,8 @@ describe('repair', { concurrency: 2 }, () => {
     await member.start();
     assert.match(member.log, /is an older copy; the log and the database were replaced/);
     assert.equal(await read(member, 'later'), 'write');
+    const note = JSON.parse(readFileSync(join(copiesOf(member)[0]!, 'note.json'), 'utf8'));
+    assert.equal(note.isKept, false, 'the snapshot has the last write of the copy');
   });
 
   test(
