@@ -171,6 +171,12 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     about: 'the old cluster takes over a restored leader before its first publication',
   },
   {
+    seed: 2838,
+    minutes: 0,
+    mistakes: true,
+    about: 'the right size becomes steady during a round that began with the wrong one',
+  },
+  {
     seed: 171,
     minutes: 0.1,
     light: true,

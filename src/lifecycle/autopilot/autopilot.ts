@@ -90,7 +90,7 @@ export class Autopilot {
   async #round(): Promise<Obstacle> {
     const { member, sha1 } = this.#parts;
     const { cluster, protocol } = member.machine;
-    const { wanted, isSteady } = this.#intention;
+    const { wanted } = this.#intention;
     if (!protocol.usesEtcdFormat) return;
     if (member.hasLeader) this.#leaderSeenAt = member.clock.now();
     if (!member.hasLeader || this.#isSaidRemoved) return this.#checkMembership(wanted);
@@ -100,7 +100,7 @@ export class Autopilot {
     const isSurplus = !isWanted(wanted, { ...self, ...this.#settings });
     if (self.isLearner) {
       if (!isSurplus) await this.#promote(self);
-      else if (isSteady) await this.#leave(self);
+      else if (this.#intention.confirms(wanted)) await this.#leave(self);
       return;
     }
     // A list of one is the default, and says nothing about a larger cluster or about this member's address in it.
@@ -240,7 +240,7 @@ export class Autopilot {
       return 'members are no longer wanted, but none is removed until every wanted member is a running voter';
     }
     // The size may have changed while the peers were asked.
-    if (!this.#intention.isSteady) return;
+    if (!this.#intention.confirms(wanted)) return;
     const gone = absent.find(({ id }) => this.#gone.msOf(id) >= GONE_ELECTIONS * this.#settings.electionMs);
     if (gone !== undefined) {
       const text = `removed member ${labelOf(gone)}, because it is silent and no member's settings list it`;

@@ -23,3 +23,14 @@ test('a size counts once it has held for ten election timeouts', () => {
   ];
   assert.equal(seen.join(' '), '3? 3 3? 3? 3? 3? 3? 1');
 });
+
+test('a list that was read before another size became steady is not confirmed', () => {
+  let [now, size] = [0, 2];
+  const candidates = new Map(['a', 'b', 'c'].map((name) => [name, [name]]));
+  const intention = new Intention({ candidates, size: () => size, electionMs: 100 }, { now: () => now });
+  size = 3;
+  const early = intention.wanted;
+  now = 1000;
+  assert.deepEqual([early.size, intention.isSteady, intention.confirms(early)], [2, true, false]);
+  assert.ok(intention.confirms(intention.wanted));
+});

@@ -33,6 +33,11 @@ export class Intention {
     return now - this.#statedAt >= holdMs;
   }
 
+  /** True if the list is steady, and is still this one. Another size may have become steady since the caller read it. */
+  confirms(wanted: MemberList): boolean {
+    return this.isSteady && wanted.size === this.wanted.size;
+  }
+
   /** True if the member should join again when it has lost its ID. */
   get wantsRejoining(): boolean {
     const { wanted } = this;
