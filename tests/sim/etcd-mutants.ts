@@ -22,8 +22,8 @@ export const ETCD_MUTANTS: readonly ClusterMutant[] = [
       },
       {
         file: 'peer/etcd/etcd-links',
-        find: 'if (!this.#book.isRemoved(message.from))',
-        replace: 'if (true)',
+        find: 'if (this.#book.isRemoved(message.from))',
+        replace: 'if (false)',
       },
     ],
   },
