@@ -55,6 +55,14 @@ const termOf = (member: MemberProcess): Promise<number> =>
     async () => JSON.parse(await ctl(member, 'endpoint', 'status', '-w', 'json'))[0].Status.raftTerm,
   );
 
+/** Restarts the members until they have reached `term`. A busy machine can cause any number of elections. */
+async function reachTerm(members: MemberProcess[], term: number): Promise<void> {
+  while ((await termOf(members[0]!)) < term) {
+    await Promise.all(members.map((member) => member.stop()));
+    await Promise.all(members.map((member) => member.start()));
+  }
+}
+
 const reasonOf = (member: MemberProcess, pattern: RegExp): Promise<string> =>
   eventually(async () => {
     const { reason } = await conditionOf(member);
@@ -129,11 +137,8 @@ test('a snapshot of the empty cluster does not overwrite a volume without a hist
   for (const { dataDir } of members) renameSync(dataDir, `${dataDir}-volume`);
   // The returning member has not run in the empty cluster, so no heartbeat reveals that its log is short.
   await Promise.all([a.start(), b.start()]);
-  // Nor may a lower term reveal the other cluster. A busy machine can cause any number of elections.
-  while ((await termOf(a)) < realTerm) {
-    await Promise.all([a.stop(), b.stop()]);
-    await Promise.all([a.start(), b.start()]);
-  }
+  // Nor may a lower term reveal the other cluster.
+  await reachTerm([a, b], realTerm);
   await fill(a, 60);
   const mount = (): void => {
     rmSync(c.dataDir, { recursive: true, force: true });
@@ -160,10 +165,14 @@ test('a member whose committed writes the leader lacks stops serving, and keeps 
   cpSync(b.dataDir, `${b.dataDir}-earlier`, { recursive: true });
   await b.start();
   await writes(a, 'unique');
-  await Promise.all([a.stop(), b.stop()]);
+  await b.stop();
+  const lastTerm = await termOf(a);
+  await a.stop();
   rmSync(b.dataDir, { recursive: true });
   renameSync(`${b.dataDir}-earlier`, b.dataDir);
   await Promise.all([b.start(), c.start()]);
+  // With a higher term, the returning member would depose the leader, and could take its place.
+  await reachTerm([b, c], lastTerm);
   a.spawn();
   await reasonOf(a, /this member has committed/);
   await a.stop();

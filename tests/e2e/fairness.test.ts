@@ -121,7 +121,11 @@ describe('fair shares', { skip: skipWithoutServer('quoin') }, () => {
       assert.equal((await ctl(member, ...words.split(' '))).code, 0, words);
     const puts = async (user: string) => (await ctl(member, `--user=${user}`, 'put', 'k', 'v')).code;
     assert.deepEqual([await puts('ann:a'), await puts('root:r'), await puts('root:r')], [0, 0, 0]);
-    assert.match((await ctl(member, '--user=ann:a', 'put', 'k', 'v')).stderr, /too many requests/);
+    // The client retries until its deadline, and reports a timeout if that interrupts the last attempt.
+    await eventually(async () => {
+      const { stderr } = await ctl(member, '--user=ann:a', 'put', 'k', 'v');
+      assert.match(stderr, /too many requests/);
+    }, 20_000);
     assert.match((await ctl(member, '--user=eve:e', 'put', 'secret', 'v')).stderr, /permission denied/);
     assert.equal(
       (await ctl(member, '--user=root:r', 'put', 'secret', 'v')).code,
