@@ -33,6 +33,7 @@ export { promotionRefusal } from './membership/promotion-check.js';
 export { fetchRemoteCluster, parseRemoteCluster, type RemoteCluster } from './membership/remote-members.js';
 export { fetchVersions, oldPeerAmong } from './membership/remote-protocol.js';
 export {
+  type EntryDigest,
   type MemberAnswers,
   type MemberQuestions,
   type MemberVersions,

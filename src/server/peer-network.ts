@@ -84,8 +84,8 @@ export interface MemberQuestions {
   /** Asks for the hash of the peer's keys at `revision`. */
   hashKv(peer: bigint, revision: number, done: (hash: StateHash | undefined) => void): void;
   versions(peer: bigint, done: (versions: MemberVersions | undefined) => void): void;
-  /** Asks for {@link MemberAnswers.checksumOfEntry}. Only peers that have a history understand it. */
-  entryChecksum?(peer: bigint, index: number, done: (checksum: number | undefined) => void): void;
+  /** Asks for {@link MemberAnswers.digestOfEntry}. Only peers that have a history understand it. */
+  entryDigest?(peer: bigint, index: number, done: (digest: EntryDigest | undefined) => void): void;
 }
 
 /** `refusal` is undefined if the learner was promoted. */
@@ -100,12 +100,18 @@ export interface MemberVersions {
   readonly cluster: string | undefined;
 }
 
+/** An entry's term, and the CRC-32C of its data. */
+export interface EntryDigest {
+  readonly term: number;
+  readonly checksum: number;
+}
+
 export interface MemberAnswers {
   promoteForPeer(learner: bigint, done: (outcome: PromotionOutcome | undefined) => void): void;
   /** An error means that the revision is compacted or in the future. */
   hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void, isForEtcd?: boolean): void;
-  /** Undefined if this member cannot tell. A leader knows that nothing follows its log, and gives the checksum of no data. */
-  checksumOfEntry?(index: number): number | undefined;
+  /** Undefined if this member cannot tell. A leader knows that nothing follows its log, and gives term 0 and the checksum of no data. */
+  digestOfEntry?(index: number): EntryDigest | undefined;
 }
 
 /** A snapshot as a sequence of chunks. The consumer pulls them, so a slow receiver slows down the reader. */

@@ -30,7 +30,7 @@ export interface ClusterView {
 }
 
 const PROMOTION = '/members/promote/';
-/** The index follows. The response is the CRC-32C of the entry's data, in decimal. */
+/** The index follows. The response is the entry's term and the CRC-32C of its data, in decimal and separated by a space. */
 export const ENTRY_PATH = '/quoin/entry/';
 const JSON_TYPE = { 'Content-Type': 'application/json' };
 const PROTOBUF = { 'Content-Type': 'application/protobuf' };
@@ -139,11 +139,11 @@ export class Answers {
   #entry(request: IncomingRequest, respond: Respond): void {
     this.#answer(request, respond, 'GET', () => {
       const text = request.path.slice(ENTRY_PATH.length);
-      const checksum = /^\d{1,15}$/.test(text)
-        ? this.#answerer()?.answers?.checksumOfEntry?.(Number(text))
+      const digest = /^\d{1,15}$/.test(text)
+        ? this.#answerer()?.answers?.digestOfEntry?.(Number(text))
         : undefined;
-      if (checksum === undefined) return respond(refusal(this.#env, 404, 'entry not found'));
-      respond({ status: 200, headers: this.#headers({}), body: String(checksum) });
+      if (digest === undefined) return respond(refusal(this.#env, 404, 'entry not found'));
+      respond({ status: 200, headers: this.#headers({}), body: `${digest.term} ${digest.checksum}` });
     });
   }
 

@@ -1,5 +1,6 @@
 /** Sends peer requests about leases, members, versions and hashes. */
 import type {
+  EntryDigest,
   LeaseForwarder,
   LeaseTimeToLive,
   MemberQuestions,
@@ -131,7 +132,7 @@ export class Questions implements LeaseForwarder, MemberQuestions {
     this.#ask(peer, question, (answer) => done(answer?.status === OK ? versionsOf(answer.body) : undefined));
   }
 
-  entryChecksum(peer: bigint, index: number, done: (checksum: number | undefined) => void): void {
+  entryDigest(peer: bigint, index: number, done: (digest: EntryDigest | undefined) => void): void {
     const timeoutMs = this.#env.electionMs;
     const question = {
       method: 'GET',
@@ -145,7 +146,8 @@ export class Questions implements LeaseForwarder, MemberQuestions {
       const isOwn =
         answer?.status === OK && answer.header('x-etcd-cluster-id') === this.#env.self.clusterId.toString(16);
       const text = isOwn ? decodeUtf8(answer.body, 0, answer.body.length) : '';
-      done(/^\d+$/.test(text) ? Number(text) : undefined);
+      const match = /^(\d+) (\d+)$/.exec(text);
+      done(match === null ? undefined : { term: Number(match[1]), checksum: Number(match[2]) });
     });
   }
 

@@ -6,7 +6,7 @@ import { crc32c, EMPTY_BYTES } from '../../stdx/index.js';
 import { Reason, type Refusal, type StateHash } from '../../wire/index.js';
 import type { PeerComparison } from '../maintenance/peer-comparison.js';
 import { hashInSlices } from '../maintenance/sliced-hash.js';
-import type { MemberAnswers, PromotionOutcome } from '../peer-network.js';
+import type { EntryDigest, MemberAnswers, PromotionOutcome } from '../peer-network.js';
 import type { Reconfiguration } from './reconfiguration.js';
 
 export interface PeerAnswersParts {
@@ -29,11 +29,11 @@ export class PeerAnswers implements MemberAnswers {
     this.#parts.reconfiguration.promoteForPeer(learner, done);
   }
 
-  checksumOfEntry(index: number): number | undefined {
+  digestOfEntry(index: number): EntryDigest | undefined {
     const { node } = this.#parts;
-    if (node.role === 'leader' && index > node.lastIndex) return crc32c(EMPTY_BYTES);
+    if (node.role === 'leader' && index > node.lastIndex) return { term: 0, checksum: crc32c(EMPTY_BYTES) };
     const entry = node.entryAt(index);
-    return entry && crc32c(entry.data);
+    return entry && { term: entry.term, checksum: crc32c(entry.data) };
   }
 
   hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void, isForEtcd = false): void {
