@@ -182,4 +182,10 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     light: true,
     about: 'a founder that has compacted its first entries passes for restored',
   },
+  {
+    seed: 418,
+    minutes: 0,
+    mistakes: true,
+    about: 'a leader that a stale member does not know posts only to its dead first URL',
+  },
 ];

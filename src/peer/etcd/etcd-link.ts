@@ -153,7 +153,12 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     if (this.#owner.isVouchedFor(this.peer, url)) this.#owner.onRemoved();
   }
 
-  onFailed(reason: string): void {
+  onFailed(reason: string, url?: string): void {
+    // A peer that does not know this member opens no stream and accepts none, so only posts can find its working URL.
+    if (url !== undefined && url === this.url && this.#listeners?.message.openSince === undefined) {
+      const urls = this.urls();
+      this.#url = urls[(urls.indexOf(url) + 1) % urls.length];
+    }
     this.#env.counters.of(this.peer).failedSends++;
     this.#env.log.warn(`post ${this.peer}`, 'failed to send a message to a peer', {
       'peer-id': this.peer,

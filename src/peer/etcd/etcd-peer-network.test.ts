@@ -181,6 +181,19 @@ test('messages to a peer that asks for no streams go one by one, a few at a time
   assert.deepEqual(b.received, [heartbeat(1n, 2n, 7)]);
 });
 
+test('a peer that does not know the sender is reached at its second URL if the first is dead', async () => {
+  const web = new HttpWeb(new ManualClock());
+  const [a, b] = [new Member(web, 1n), new Member(web, 2n)];
+  b.start();
+  a.start();
+  a.network.setPeers([{ id: b.id, peerUrls: ['http://gone:2380', b.url] }]);
+  for (let i = 0; i < 3; i++) {
+    a.network.send(heartbeat(1n, 2n, i));
+    await web.run(100);
+  }
+  assert.equal(b.received.length, 2);
+});
+
 test('a snapshot arrives as it was sent, or its end is told', async () => {
   const { web, a, b } = await pair();
   const prng = new Prng(1);

@@ -12,7 +12,7 @@ const NO_CONTENT = 204;
 export interface PostLaneOwner {
   readonly url: string | undefined;
   /** Called when a message may have been lost. */
-  onFailed(reason: string): void;
+  onFailed(reason: string, url?: string): void;
 }
 
 export class PostLane {
@@ -58,8 +58,8 @@ export class PostLane {
     const done: AnswerDone = (answer) => {
       this.#underWay--;
       if (this.#isStopped) return;
-      if (typeof answer === 'string') this.#owner.onFailed(answer);
-      else if (answer.status !== NO_CONTENT) this.#owner.onFailed(`status ${answer.status}`);
+      if (typeof answer === 'string') this.#owner.onFailed(answer, server);
+      else if (answer.status !== NO_CONTENT) this.#owner.onFailed(`status ${answer.status}`, server);
       this.#postNext();
     };
     this.#underWay++;
