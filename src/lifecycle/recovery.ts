@@ -146,6 +146,7 @@ export class Recovery {
       onContradiction: () => {
         if (!history.wasContradicted) history.noteContradiction(history.id);
       },
+      onLogReplaced: () => history.noteCaughtUp(),
       onWait: (reason) => {
         const remedy = damagedText(files.folderFlags);
         report.note('repairing', `${damage.message}; ${reason}. ${remedy}`);

@@ -188,4 +188,10 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
     mistakes: true,
     about: 'a leader that a stale member does not know posts only to its dead first URL',
   },
+  {
+    seed: 1716,
+    minutes: 0,
+    mistakes: true,
+    about: 'a member whose contradicted log was replaced by a repair refuses every later snapshot',
+  },
 ];

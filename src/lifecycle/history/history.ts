@@ -146,7 +146,7 @@ export class History implements MemberHistory {
     this.#saveSoon({ contradictedBy: leaderHistory ?? '' });
   }
 
-  /** The member has applied a new entry of its leader, so their logs match. */
+  /** The member has applied a new entry of its leader, or has taken a peer's state in place of its log, so the logs match. */
   noteCaughtUp(): void {
     const by = this.#record?.contradictedBy;
     if (by !== undefined && !this.differsFrom(by || undefined)) this.#saveSoon({ contradictedBy: undefined });

@@ -56,6 +56,8 @@ export interface RepairPorts extends SurveyPorts {
   onTwin(text: string): void;
   /** Called when the peers turn out to lack what this member has committed. */
   onContradiction(): void;
+  /** Called when the log has been replaced, so that it can no longer contradict a leader. */
+  onLogReplaced(): void;
   openNetwork(self: Identity): RepairNetwork;
 }
 
@@ -293,8 +295,10 @@ export class Repair {
       await copies.moveLog(await this.#copyFor(survey));
     const options = { checksum, random, log: sink, ...this.#options.segments };
     const place = { disk, walDir: this.#options.folders.walDir, options };
-    if (log === undefined) await installWithNewLog(received, identity, place);
-    else await installBesideLog(received, place);
+    if (log === undefined) {
+      await installWithNewLog(received, identity, place);
+      this.#ports.onLogReplaced();
+    } else await installBesideLog(received, place);
     const replaced = log === undefined ? 'the log and the database were' : 'the database was';
     return `${replaced} replaced by a snapshot from member ${received.from.toString(16)} at index ${received.snapshot.index}`;
   }
