@@ -70,6 +70,8 @@ export class SimHost implements ProgramHost {
   mayFail = false;
   /** The process has found that it must stop and acknowledges nothing any more. */
   fatal: Error | undefined;
+  /** Why the last process could not start. */
+  startError: Error | undefined;
   /** True if the machine is not in the cluster: nothing runs on it, and its disk is empty. */
   isAbsent = true;
   /** Asked at each start; undefined: not now. */
@@ -234,6 +236,7 @@ export class SimHost implements ProgramHost {
     if (firstStart === undefined) return this.onDown?.();
     this.parts.web?.lightUp(this.address);
     this.state = 'starting';
+    this.startError = undefined;
     this.#lives++;
     this.#life++;
     const Running = this.parts.oldBehaviour === undefined ? SupervisedProgram : UnsupervisedProgram;
@@ -378,6 +381,7 @@ export class SimHost implements ProgramHost {
 
   failStart(error: Error, flags: FirstStart): void {
     this.parts.counts.failedStarts++;
+    this.startError = error;
     // A joiner's information may be old, and a founder may have been removed before it had started.
     const isOutdated =
       flags.initialClusterState === 'existing' || error.message.includes('permanently removed');

@@ -90,7 +90,7 @@ export class Histories {
   }
 
   #founded(machine: Machine): void {
-    const { host, flags, wantedNames, startedAt } = machine;
+    const { host, flags, wantedNames, wantedAtStart, startedAt } = machine;
     if (this.all.size > 0) this.beginnings++;
     if (flags.autopilot === undefined) return;
     demand(
@@ -105,6 +105,7 @@ export class Histories {
           const [url] = flags.initialCluster.get(name)!;
           return (
             name !== flags.name &&
+            wantedAtStart.includes(name) &&
             url === urlOf(each.host.name) &&
             this.#site.network.addressOf(url) === each.host.address
           );

@@ -221,7 +221,9 @@ export class MistakeRun {
           ? histories.beginnings > 0 && isOfAHistory(each)
           : chosen.forgetful.size > 0 && each.data?.isContradicted === true,
       );
-      await Promise.all(undecided.map((each) => this.#setAside(each)));
+      // A member that was killed while it founded a cluster with wrong settings asks for this.
+      const refused = site.members.filter(({ host }) => host.startError?.message.endsWith('remove the log'));
+      await Promise.all([...new Set([...undecided, ...refused])].map((each) => this.#setAside(each)));
       return (
         others.length === 0 && chosen.members.length === site.members.length && site.members.every(isWhole)
       );

@@ -45,6 +45,8 @@ export class Machine {
   size: number;
   data: DataFacts | undefined;
   startedAt = 0;
+  /** A process acts on the size that it started with until another has held for a while. */
+  wantedAtStart: readonly string[] = [];
   /** Since when the mounted volume has held data that was served. */
   servedSince = Number.POSITIVE_INFINITY;
   fullSince = Number.POSITIVE_INFINITY;
@@ -96,6 +98,7 @@ export class Site {
     host.firstStart = () => {
       machine.flags = Object.assign({ ...machine.rightFlags }, ...machine.wrongFlags) as Flags;
       machine.startedAt = this.queue.now;
+      machine.wantedAtStart = machine.wantedNames;
       return machine.flags;
     };
     host.onDown = () =>
