@@ -43,8 +43,8 @@ export const DAMAGE_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'the repair of a database drops the log',
     'lifecycle/repair/repair',
-    'if (log === undefined)\n            await installWithNewLog',
-    'if (true)\n            await installWithNewLog',
+    'if (log === undefined) {\n            await installWithNewLog',
+    'if (true) {\n            await installWithNewLog',
   ),
   mutant('the mark of a repair stays', 'lifecycle/repair/repair', 'if (outcome !== undefined)', 'if (false)'),
 ];
