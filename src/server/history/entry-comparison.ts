@@ -58,7 +58,7 @@ export class EntryComparison {
 
   #compare(leader: Leader, message: AppendMessage | HeartbeatMessage): void {
     const { node, network, guard, isStopped, receive } = this.#parts;
-    // Raft takes for the leader's: committed entries, those of its term, and those on which it builds.
+    // Raft assumes that the leader has the same committed entries, entries of its term, and entries up to a matching prevIndex.
     let shared = node.termAt(node.lastIndex) === leader.term ? node.lastIndex : node.commitIndex;
     if (message.kind === 'append' && message.prevIndex >= node.commitIndex) {
       leader.isMatched = node.termAt(message.prevIndex) === message.prevTerm;

@@ -221,7 +221,7 @@ export class MistakeRun {
           ? histories.beginnings > 0 && isOfAHistory(each)
           : chosen.forgetful.size > 0 && each.data?.isContradicted === true,
       );
-      // A member that was killed while it founded a cluster with wrong settings asks for this.
+      // A member that was killed while founding with wrong settings refuses to start until its empty log is removed.
       const refused = site.members.filter(({ host }) => host.startError?.message.endsWith('remove the log'));
       await Promise.all([...new Set([...undecided, ...refused])].map((each) => this.#setAside(each)));
       return (
