@@ -14,3 +14,15 @@ export class ArchiveDamageError extends BackupError {
     this.object = object;
   }
 }
+
+/** The target responded, and will not store or delete the object. A retry does not help. */
+export class RefusedError extends BackupError {
+  override readonly name = 'RefusedError';
+  /** True if the disk or the quota is full. */
+  readonly isFull: boolean;
+
+  constructor(message: string, isFull: boolean) {
+    super(message);
+    this.isFull = isFull;
+  }
+}

@@ -1,9 +1,9 @@
 export { Archive } from './archive.js';
-export { ArchiveDamageError, BackupError } from './errors.js';
+export { ArchiveDamageError, BackupError, RefusedError } from './errors.js';
 export type { Point } from './format/names.js';
 export type { Timeline } from './format/records.js';
 export { BUFFER_BYTES_MAX } from './limits.js';
-export type { Envelope, ObjectStore, ScratchBackend, ScratchFile, Workspace } from './ports.js';
+export type { Envelope, ObjectStore, ScratchBackend, ScratchFile, StoredObject, Workspace } from './ports.js';
 export { type Followed, Follower } from './read/follower.js';
 export { type ArchivedChange, archivedHistory, keysOf } from './read/key-history.js';
 export { locate, type ReplayParts, replayTo } from './read/replay.js';

@@ -2,16 +2,30 @@
 import type { BoltSource } from '../bolt/index.js';
 import type { Backend } from '../mvcc/index.js';
 
+export interface StoredObject {
+  readonly name: string;
+  readonly bytes: number;
+}
+
 /** A folder or a bucket. Names are relative to the archive and use `/`. Failures are BackupErrors. */
 export interface ObjectStore {
   /** The location, for messages. */
   readonly url: string;
+  /** How far the local clock was ahead of the bucket's at the last response, if that is known. */
+  readonly clockOffsetMs?: number | undefined;
+  /** True once the bucket has shown that it keeps deleted and replaced objects. */
+  readonly isVersioned?: boolean;
   /** Stores the object durably. It appears whole or not at all. */
   put(name: string, bytes: Uint8Array): Promise<void>;
   /** Resolves with undefined if there is no such object. */
   get(name: string): Promise<Uint8Array | undefined>;
-  /** Yields the names below `folder`, which ends with `/`, in ascending order. It begins after the name `after`. */
-  list(folder: string, after?: string): AsyncIterable<string>;
+  /**
+   * Yields the names below `folder`, which ends with `/`, in ascending order. It begins after the name `after`. A bucket
+   * is asked for `pageSize` names at a time.
+   */
+  list(folder: string, after?: string, pageSize?: number): AsyncIterable<string>;
+  /** Like {@link list}, with the stored size of each object. */
+  sizes(folder: string, after?: string): AsyncIterable<StoredObject>;
   /** Succeeds if the object does not exist. */
   delete(name: string): Promise<void>;
   /** Ends the requests in progress. Later ones fail. */

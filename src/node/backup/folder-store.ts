@@ -2,11 +2,14 @@
 import { randomUUID } from 'node:crypto';
 import * as fs from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { BackupError, type ObjectStore } from '../../backup/index.js';
+import { BackupError, type ObjectStore, RefusedError, type StoredObject } from '../../backup/index.js';
 
 /** Objects are written here and then renamed. */
 const UNFINISHED = '.unfinished';
 const UNFINISHED_AGE_MS = 3_600_000;
+
+const FULL_CODES = ['ENOSPC', 'EDQUOT'];
+const REFUSAL_CODES = ['EACCES', 'EPERM', 'EROFS'];
 
 const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
 
@@ -92,6 +95,13 @@ export class FolderStore implements ObjectStore {
     }
   }
 
+  async *sizes(folder: string, after = ''): AsyncGenerator<StoredObject> {
+    for await (const name of this.list(folder, after)) {
+      const stats = await this.#run('list', () => ifPresent(fs.stat(join(this.url, name))));
+      if (stats !== undefined) yield { name, bytes: stats.size };
+    }
+  }
+
   delete(name: string): Promise<void> {
     return this.#run('delete from', async () => {
       await ifPresent(fs.unlink(join(this.url, name)));
@@ -123,9 +133,12 @@ export class FolderStore implements ObjectStore {
     try {
       return await operation();
     } catch (error) {
-      if (codeOf(error) === undefined) throw error;
+      const code = codeOf(error);
+      if (code === undefined) throw error;
       // The rest of the message names a temporary file, and would make each retry look like a new error.
-      throw new BackupError(`cannot ${action} ${this.url}: ${(error as Error).message.split(',')[0]}`);
+      const message = `cannot ${action} ${this.url}: ${(error as Error).message.split(',')[0]}`;
+      if (FULL_CODES.includes(code)) throw new RefusedError(message, true);
+      throw REFUSAL_CODES.includes(code) ? new RefusedError(message, false) : new BackupError(message);
     }
   }
 }

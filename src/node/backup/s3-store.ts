@@ -5,7 +5,7 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SignatureV4 } from '@smithy/signature-v4';
-import { BackupError, type ObjectStore } from '../../backup/index.js';
+import { BackupError, type ObjectStore, type StoredObject } from '../../backup/index.js';
 import type { BucketLocation } from './location.js';
 import { S3Credentials } from './s3-credentials.js';
 
@@ -116,6 +116,10 @@ export class S3Store implements ObjectStore {
   }
 
   async *list(folder: string, after = ''): AsyncGenerator<string> {
+    for await (const { name } of this.sizes(folder, after)) yield name;
+  }
+
+  async *sizes(folder: string, after = ''): AsyncGenerator<StoredObject> {
     const first = { 'list-type': '2', prefix: this.#prefix + folder };
     let query: Record<string, string> =
       after === '' ? first : { ...first, 'start-after': this.#prefix + after };
@@ -127,7 +131,10 @@ export class S3Store implements ObjectStore {
           `cannot list ${this.url}: ${this.#base.origin} does not respond like an S3 server`,
         );
       }
-      for (const key of elements(body, 'Key')) if (!key.endsWith('/')) yield key.slice(this.#prefix.length);
+      const sizes = elements(body, 'Size');
+      for (const [i, key] of elements(body, 'Key').entries()) {
+        if (!key.endsWith('/')) yield { name: key.slice(this.#prefix.length), bytes: Number(sizes[i] ?? 0) };
+      }
       if (elements(body, 'IsTruncated')[0] !== 'true') return;
       query = { ...query, 'continuation-token': elements(body, 'NextContinuationToken')[0] ?? '' };
     }
