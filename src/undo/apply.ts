@@ -1,18 +1,34 @@
 /** Carries out a plan. Each key is written only if it has not changed since the plan was made. */
-import type { Draft } from '../client/index.js';
+import { type Draft, EtcdError } from '../client/index.js';
 import { type Compare, CompareResult, CompareTarget, type RequestOp } from '../wire/index.js';
+import { UNEXPLAINED_FAILURES_MAX } from './limits.js';
 import type { UndoClient } from './past.js';
-import type { UndoChange, UndoPlan } from './plan.js';
+import { type GoneLeases, isMade, leaseChecker, type UndoChange, type UndoPlan } from './plan.js';
+
+export interface ApplyOptions {
+  /** Leaves out the keys that were written since the plan was made, instead of stopping at them. */
+  readonly skipChanged?: boolean;
+  /** For leases that have ended since the plan was made. Without it, such a lease is a failure. */
+  readonly goneLeases?: GoneLeases;
+  /** Receives the number of changes made so far. */
+  readonly onProgress?: (applied: number) => void;
+}
 
 interface Progress {
-  /** The number of changes that were made, from the start of the plan. */
-  readonly applied: number;
+  /** The number of changes that were made, or that someone else had made already. */
+  applied: number;
   /** The cluster's revision after the last of them. */
-  readonly revision: number;
+  revision: number;
+  /** The revision of each transaction. Other clients may have written between them. */
+  readonly revisions: number[];
+  /** The keys that `skipChanged` left out. */
+  readonly changed: Uint8Array[];
+  /** The keys that were skipped or detached because their lease has ended since the plan was made. */
+  readonly leaseless: Uint8Array[];
 }
 
 /** After a conflict or a failure the earlier transactions stay in effect. A new plan covers the rest. */
-export type UndoResult = Progress &
+export type UndoResult = Readonly<Progress> &
   (
     | { readonly outcome: 'done' }
     /** `keys` were written by someone else since the plan was made. */
@@ -21,28 +37,70 @@ export type UndoResult = Progress &
     | { readonly outcome: 'failed'; readonly error: unknown }
   );
 
-/** `onProgress` receives the number of changes made so far. */
 export async function applyUndo(
   client: UndoClient,
   plan: UndoPlan,
-  onProgress: (applied: number) => void = () => {},
+  options: ApplyOptions = {},
 ): Promise<UndoResult> {
-  let applied = 0;
-  let revision = plan.currentRevision;
+  const progress: Progress = {
+    applied: 0,
+    revision: plan.currentRevision,
+    revisions: [],
+    changed: [],
+    leaseless: [],
+  };
   try {
     for (const changes of plan.transactions) {
-      const response = await client.kv.txn({ compare: changes.map(guardOf), success: changes.map(writeOf) });
-      if (!response.succeeded) {
-        return { outcome: 'conflict', applied, revision, keys: await changedAmong(client, changes) };
-      }
-      applied += changes.length;
-      revision = response.header!.revision;
-      onProgress(applied);
+      const keys = await commit(client, changes, options, progress);
+      if (keys !== undefined) return { outcome: 'conflict', ...progress, keys };
+      options.onProgress?.(progress.applied);
     }
   } catch (error) {
-    return { outcome: 'failed', applied, revision, error };
+    return { outcome: 'failed', ...progress, error };
   }
-  return { outcome: 'done', applied, revision };
+  return { outcome: 'done', ...progress };
+}
+
+/** Repeats one transaction without the changes that may be left out. Resolves with the keys that stop it, if any do. */
+async function commit(
+  client: UndoClient,
+  planned: readonly UndoChange[],
+  { skipChanged, goneLeases }: ApplyOptions,
+  progress: Progress,
+): Promise<Uint8Array[] | undefined> {
+  let changes = planned;
+  for (let unexplained = 0; changes.length > 0; ) {
+    try {
+      const response = await client.kv.txn({ compare: changes.map(guardOf), success: changes.map(writeOf) });
+      if (response.succeeded) {
+        progress.applied += changes.length;
+        progress.revision = response.header!.revision;
+        progress.revisions.push(progress.revision);
+        return undefined;
+      }
+    } catch (error) {
+      if (!(error instanceof EtcdError && error.reason === 'LEASE_NOT_FOUND') || !goneLeases) throw error;
+      const ended = await withEndedLease(client, changes);
+      if (ended.size === 0) throw error;
+      for (const { key } of ended) progress.leaseless.push(key);
+      changes = changes.flatMap((change) =>
+        !ended.has(change) ? [change] : goneLeases === 'skip' ? [] : [{ ...change, isLeaseGone: true }],
+      );
+      continue;
+    }
+    const states = await Promise.all(changes.map((change) => stateOf(client, change)));
+    const inState = (state: State): UndoChange[] => changes.filter((_, at) => states[at] === state);
+    const changed = inState('changed').map(({ key }) => key);
+    if (changed.length > 0 && !skipChanged) return changed;
+    const rest = inState('unchanged');
+    // A key that was created and deleted again fails its guard and then looks unchanged.
+    unexplained = rest.length === changes.length ? unexplained + 1 : 0;
+    if (unexplained === UNEXPLAINED_FAILURES_MAX) return [];
+    progress.changed.push(...changed);
+    progress.applied += inState('made').length;
+    changes = rest;
+  }
+  return undefined;
 }
 
 function guardOf({ key, current }: UndoChange): Draft<Compare> {
@@ -55,11 +113,22 @@ function writeOf({ key, past, isLeaseGone }: UndoChange): Draft<RequestOp> {
   return { requestPut: { key, value: past.value, lease: isLeaseGone ? 0n : past.lease } };
 }
 
-async function changedAmong(client: UndoClient, changes: readonly UndoChange[]): Promise<Uint8Array[]> {
-  const keys: Uint8Array[] = [];
-  for (const { key, current } of changes) {
-    const { kvs } = await client.kv.range({ key, keysOnly: true });
-    if (kvs[0]?.modRevision !== current?.modRevision) keys.push(key);
+type State = 'unchanged' | 'made' | 'changed';
+
+/** A change can have been made by the last transaction of an interrupted run, or by the key's owner. */
+async function stateOf(client: UndoClient, change: UndoChange): Promise<State> {
+  const { key, current } = change;
+  if ((await client.kv.range({ key, keysOnly: true })).kvs[0]?.modRevision === current?.modRevision)
+    return 'unchanged';
+  return isMade(change, (await client.kv.range({ key })).kvs[0]) ? 'made' : 'changed';
+}
+
+async function withEndedLease(client: UndoClient, changes: readonly UndoChange[]): Promise<Set<UndoChange>> {
+  const isAlive = leaseChecker(client);
+  const ended = new Set<UndoChange>();
+  for (const change of changes) {
+    const lease = change.isLeaseGone ? 0n : (change.past?.lease ?? 0n);
+    if (lease !== 0n && !(await isAlive(lease))) ended.add(change);
   }
-  return keys;
+  return ended;
 }

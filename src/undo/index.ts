@@ -4,10 +4,12 @@
  *     const plan = await planUndo(rpc, range, storedPast(rpc, revision), { goneLeases: 'skip' });
  *     // Show plan.changes, plan.skipped and plan.transactions.length, and ask.
  *     const result = await applyUndo(rpc, plan);
+ *
+ * `planRevert` takes back only some revisions. Its preview must also show `plan.changedSince`.
  */
-export { applyUndo, type UndoResult } from './apply.js';
+export { type ApplyOptions, applyUndo, type UndoResult } from './apply.js';
 export { type HistoryClient, type KeyChange, type StoredHistory, storedHistory } from './history.js';
-export { type KeyRange, type Past, storedPast, type UndoClient } from './past.js';
+export { isCompacted, type KeyRange, type Past, storedPast, type UndoClient } from './past.js';
 export {
   type GoneLeases,
   planUndo,
@@ -16,3 +18,5 @@ export {
   type UndoOptions,
   type UndoPlan,
 } from './plan.js';
+export { type Mistake, planRevert, type RevertPlan } from './revert.js';
+export { approximateTime, isStored } from './stored-revision.js';

@@ -18,3 +18,12 @@ export const CHANGE_OVERHEAD_BYTES = 512;
 
 /** A server ignores a progress request while the watch is catching up, so the request is repeated. */
 export const PROGRESS_REQUEST_MS = 50;
+
+/** A proxy may never answer a progress request, so the search for later deletions ends after this much silence. */
+export const WATCH_SILENCE_MS = 5000;
+
+/** Plans that are begun before one fails because the present that it was reading has been compacted. */
+export const PLAN_TRIES = 3;
+
+/** Times in a row that a transaction may fail although none of its keys is found changed afterwards. */
+export const UNEXPLAINED_FAILURES_MAX = 3;

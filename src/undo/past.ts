@@ -1,6 +1,6 @@
 /** The keys of a range at an earlier revision. */
-import type { KeyRange, Rpcs } from '../client/index.js';
-import { successorOf } from '../stdx/index.js';
+import { EtcdError, type KeyRange, type Rpcs } from '../client/index.js';
+import { compareBytes, successorOf } from '../stdx/index.js';
 import type { KeyValue } from '../wire/index.js';
 import { PAGE_KEYS } from './limits.js';
 
@@ -31,4 +31,28 @@ export function storedPast(client: { readonly kv: Pick<Rpcs['kv'], 'range'> }, r
       }
     },
   };
+}
+
+export function isCompacted(error: unknown): boolean {
+  return error instanceof EtcdError && error.reason === 'COMPACTED';
+}
+
+/** Merges sequences in key order. Each row has one key, as each sequence has it. The sequences are begun in order. */
+export async function* sideBySide(
+  sequences: readonly AsyncIterable<KeyValue>[],
+): AsyncGenerator<(KeyValue | undefined)[]> {
+  const iterators = sequences.map((sequence) => sequence[Symbol.asyncIterator]());
+  const heads: (KeyValue | undefined)[] = [];
+  for (const iterator of iterators) heads.push((await iterator.next()).value);
+  for (;;) {
+    let least: Uint8Array | undefined;
+    for (const head of heads) {
+      if (head !== undefined && (least === undefined || compareBytes(head.key, least) < 0)) least = head.key;
+    }
+    if (least === undefined) return;
+    const row = heads.map((head) => (head && compareBytes(head.key, least) === 0 ? head : undefined));
+    yield row;
+    for (const [at, kv] of row.entries())
+      if (kv !== undefined) heads[at] = (await iterators[at]!.next()).value;
+  }
 }

@@ -1,14 +1,15 @@
 /** Compares a range with its past, and plans the guarded transactions that bring the past back. It writes nothing. */
-import { compareBytes, equalBytes } from '../stdx/index.js';
+import { equalBytes } from '../stdx/index.js';
 import type { KeyValue } from '../wire/index.js';
 import {
   CHANGE_OVERHEAD_BYTES,
   OPERATION_OVERHEAD_BYTES,
   PLAN_BYTES_DEFAULT,
+  PLAN_TRIES,
   TXN_BYTES_MAX,
   TXN_OPERATIONS_DEFAULT,
 } from './limits.js';
-import { type KeyRange, type Past, storedPast, type UndoClient } from './past.js';
+import { isCompacted, type KeyRange, type Past, sideBySide, storedPast, type UndoClient } from './past.js';
 
 /** The undo cannot be planned. `message` is for the user. */
 export class UndoError extends Error {
@@ -23,6 +24,8 @@ export type GoneLeases = 'skip' | 'detach';
 
 export interface UndoOptions {
   readonly goneLeases: GoneLeases;
+  /** Plans nothing but the creation of keys that were deleted. */
+  readonly onlyDeleted?: boolean;
   /** The cluster's `--max-txn-ops`. */
   readonly operationsMax?: number;
   /** The most memory that the plan may take. */
@@ -47,55 +50,107 @@ export interface UndoPlan {
   readonly changes: readonly UndoChange[];
   /** The changes that are left out because their lease has ended. */
   readonly skipped: readonly UndoChange[];
+  /** The changes that are left out because someone wrote the key after the mistake. The user must hear of them. */
+  readonly changedSince: readonly UndoChange[];
   /** The changes, by transaction. With more than one, clients can see the undo half done. */
   readonly transactions: readonly (readonly UndoChange[])[];
 }
 
-/** Rejects with {@link UndoError}, or with the error of a call. */
-export async function planUndo(
+/** Plans to bring the whole range back to its past. Rejects with {@link UndoError}, or with the error of a call. */
+export function planUndo(
   client: UndoClient,
   range: KeyRange,
   past: Past,
   options: UndoOptions,
 ): Promise<UndoPlan> {
-  const currentRevision = (await client.kv.range({ ...range, countOnly: true })).header!.revision;
-  if (past.revision > currentRevision) {
-    throw new UndoError(`revision ${past.revision} is in the future: the cluster is at ${currentRevision}`);
+  return planBetween(client, range, past, undefined, options);
+}
+
+/** The mistake is everything between `past` and `after`, or between `past` and the present. */
+export async function planBetween(
+  client: UndoClient,
+  range: KeyRange,
+  past: Past,
+  after: Past | undefined,
+  options: UndoOptions,
+): Promise<UndoPlan> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await planOnce(client, range, past, after, options);
+    } catch (error) {
+      // A compaction can overtake the present while it is read. A newer present then does as well.
+      if (!isCompacted(error) || tries === PLAN_TRIES) throw error;
+    }
   }
+}
+
+/** Resolves with the cluster's revision. Rejects with {@link UndoError} if that is below `revision`. */
+export async function revisionFrom(client: UndoClient, range: KeyRange, revision: number): Promise<number> {
+  const current = (await client.kv.range({ ...range, countOnly: true })).header!.revision;
+  if (revision > current)
+    throw new UndoError(`revision ${revision} is in the future: the cluster is at ${current}`);
+  return current;
+}
+
+async function planOnce(
+  client: UndoClient,
+  range: KeyRange,
+  past: Past,
+  after: Past | undefined,
+  options: UndoOptions,
+): Promise<UndoPlan> {
+  const currentRevision = await revisionFrom(client, range, (after ?? past).revision);
+  const states = [past, storedPast(client, currentRevision), ...(after === undefined ? [] : [after])];
   const isAlive = leaseChecker(client);
   const changes: UndoChange[] = [];
   const skipped: UndoChange[] = [];
+  const changedSince: UndoChange[] = [];
   let bytes = 0;
-  for await (const [then, now] of pairs(past.keys(range), storedPast(client, currentRevision).keys(range))) {
+  for await (const [then, now, later] of sideBySide(states.map((state) => state.keys(range)))) {
     checkDescent(then, now, past.revision);
-    if (then !== undefined && now !== undefined && isSame(now, then.value, then.lease)) continue;
+    if (after !== undefined) checkDescent(later, now, after.revision);
+    const mistaken = after === undefined ? now : later;
+    if (isEqual(then, mistaken) || isEqual(then, now)) continue;
+    if (options.onlyDeleted && (then === undefined || then.createRevision === mistaken?.createRevision))
+      continue;
     const isLeaseGone = then !== undefined && then.lease !== 0n && !(await isAlive(then.lease));
-    if (isLeaseGone && now !== undefined && isSame(now, then.value, 0n)) continue;
     const kind = then === undefined ? 'delete' : now === undefined ? 'create' : 'change';
     const change: UndoChange = { kind, key: (then ?? now)!.key, current: now, past: then, isLeaseGone };
-    (isLeaseGone && options.goneLeases === 'skip' ? skipped : changes).push(change);
+    if (isMade(change, now)) continue;
+    const isChanged =
+      now?.modRevision !== mistaken?.modRevision || (options.onlyDeleted && now !== undefined);
+    (isLeaseGone && options.goneLeases === 'skip' ? skipped : isChanged ? changedSince : changes).push(
+      change,
+    );
     bytes += CHANGE_OVERHEAD_BYTES + requestBytesOf(change) + (now?.value.length ?? 0);
     if (bytes > (options.bytesMax ?? PLAN_BYTES_DEFAULT)) {
       throw new UndoError('too many keys have changed for one undo: undo longer prefixes one by one');
     }
   }
-  const transactions = transactionsOf(changes, options.operationsMax ?? TXN_OPERATIONS_DEFAULT);
-  return { pastRevision: past.revision, currentRevision, changes, skipped, transactions };
+  const transactions = transactionsOf(changes, options);
+  return { pastRevision: past.revision, currentRevision, changes, skipped, changedSince, transactions };
 }
 
-function isSame(kv: KeyValue, value: Uint8Array, lease: bigint): boolean {
-  return kv.lease === lease && equalBytes(kv.value, value);
+/** True if a key that is `kv` is already as the change would leave it. */
+export function isMade({ past, isLeaseGone }: UndoChange, kv: KeyValue | undefined): boolean {
+  return isEqual(isLeaseGone ? { ...past!, lease: 0n } : past, kv);
+}
+
+/** Compares what a client can write, so revisions do not count. */
+function isEqual(a: KeyValue | undefined, b: KeyValue | undefined): boolean {
+  if (a === undefined || b === undefined) return a === b;
+  return a.lease === b.lease && equalBytes(a.value, b.value);
 }
 
 /** A key that is older than the past revision must be in that past, or else the past is another cluster's. */
 function checkDescent(then: KeyValue | undefined, now: KeyValue | undefined, revision: number): void {
   if (now === undefined || now.createRevision > revision) return;
   const isSameKey = then?.createRevision === now.createRevision;
-  if (isSameKey && (now.modRevision > revision || isSame(now, then.value, then.lease))) return;
+  if (isSameKey && (now.modRevision > revision || isEqual(now, then))) return;
   throw new UndoError(`the keys of revision ${revision} do not belong to this cluster's history`);
 }
 
-function leaseChecker(client: UndoClient): (id: bigint) => Promise<boolean> {
+export function leaseChecker(client: UndoClient): (id: bigint) => Promise<boolean> {
   const known = new Map<bigint, boolean>();
   return async (id) => {
     if (!known.has(id)) known.set(id, (await client.lease.timeToLive({ id })).ttl >= 0);
@@ -103,28 +158,12 @@ function leaseChecker(client: UndoClient): (id: bigint) => Promise<boolean> {
   };
 }
 
-/** Merges two sequences in key order. */
-async function* pairs(
-  left: AsyncIterable<KeyValue>,
-  right: AsyncIterable<KeyValue>,
-): AsyncGenerator<readonly [KeyValue | undefined, KeyValue | undefined]> {
-  const lefts = left[Symbol.asyncIterator]();
-  const rights = right[Symbol.asyncIterator]();
-  let a: KeyValue | undefined = (await lefts.next()).value;
-  let b: KeyValue | undefined = (await rights.next()).value;
-  while (a !== undefined || b !== undefined) {
-    const order = a === undefined ? 1 : b === undefined ? -1 : compareBytes(a.key, b.key);
-    yield [order <= 0 ? a : undefined, order >= 0 ? b : undefined];
-    if (order <= 0) a = (await lefts.next()).value;
-    if (order >= 0) b = (await rights.next()).value;
-  }
-}
-
 function requestBytesOf({ key, past }: UndoChange): number {
   return OPERATION_OVERHEAD_BYTES + 2 * key.length + (past?.value.length ?? 0);
 }
 
-function transactionsOf(changes: readonly UndoChange[], operationsMax: number): UndoChange[][] {
+export function transactionsOf(changes: readonly UndoChange[], options: UndoOptions): UndoChange[][] {
+  const { operationsMax = TXN_OPERATIONS_DEFAULT } = options;
   const transactions: UndoChange[][] = [];
   let bytes = 0;
   for (const change of changes) {

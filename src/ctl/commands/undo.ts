@@ -74,9 +74,9 @@ export const undo: Command = {
         throw new CommandError('nothing was changed: answer y, or use --yes');
       }
     }
-    const result = await applyUndo(rpc, plan, (applied) =>
-      progress.show('undoing', applied / plan.changes.length),
-    );
+    const result = await applyUndo(rpc, plan, {
+      onProgress: (applied) => progress.show('undoing', applied / plan.changes.length),
+    });
     progress.clear();
     report(call, plan, result);
   },

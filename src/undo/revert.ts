@@ -1,0 +1,90 @@
+/** Plans to take back the revisions of one mistake, and nothing that happened after them. It writes nothing. */
+import type { Clock, Timer } from '../platform/index.js';
+import { decodeLatin1 } from '../stdx/index.js';
+import { FilterType } from '../wire/index.js';
+import type { HistoryClient } from './history.js';
+import { PROGRESS_REQUEST_MS, WATCH_SILENCE_MS } from './limits.js';
+import type { KeyRange, Past, UndoClient } from './past.js';
+import { planBetween, transactionsOf, type UndoChange, type UndoOptions, type UndoPlan } from './plan.js';
+
+/** The states just before the first revision of a mistake, and at its last one. */
+export interface Mistake {
+  readonly before: Past;
+  readonly after: Past;
+}
+
+export interface RevertPlan extends UndoPlan {
+  /** True if a key that the plan creates may have been created and deleted again since the mistake, unnoticed. */
+  readonly mayMissDeletions: boolean;
+}
+
+/** Rejects with an UndoError, or with the error of a call. */
+export async function planRevert(
+  client: UndoClient & HistoryClient,
+  clock: Pick<Clock, 'setTimer'>,
+  range: KeyRange,
+  { before, after }: Mistake,
+  options: UndoOptions,
+): Promise<RevertPlan> {
+  const plan = await planBetween(client, range, before, after, options);
+  // A missing key has no revision, so only the history shows that someone has created and deleted it since.
+  const missing = new Set(
+    plan.changes.filter(({ kind }) => kind === 'create').map(({ key }) => decodeLatin1(key)),
+  );
+  if (missing.size === 0) return { ...plan, mayMissDeletions: false };
+  const onDeleted = (key: Uint8Array): void => void missing.delete(decodeLatin1(key));
+  let mayMissDeletions = false;
+  for (let from = after.revision + 1; from <= plan.currentRevision; ) {
+    const end = await watchDeletions(client, clock, range, [from, plan.currentRevision], onDeleted);
+    mayMissDeletions ||= end !== 'complete';
+    if (typeof end !== 'number' || end <= from) break;
+    from = end;
+  }
+  const isDeletedAgain = ({ kind, key }: UndoChange): boolean =>
+    kind === 'create' && !missing.has(decodeLatin1(key));
+  const changes = plan.changes.filter((change) => !isDeletedAgain(change));
+  return {
+    ...plan,
+    changes,
+    changedSince: plan.changedSince.concat(plan.changes.filter(isDeletedAgain)),
+    transactions: transactionsOf(changes, options),
+    mayMissDeletions: mayMissDeletions && missing.size > 0,
+  };
+}
+
+/** Resolves with how far it got, or with the revision of a compaction after the first revision. */
+async function watchDeletions(
+  client: HistoryClient,
+  clock: Pick<Clock, 'setTimer'>,
+  range: KeyRange,
+  [startRevision, lastRevision]: readonly [number, number],
+  onDeleted: (key: Uint8Array) => void,
+): Promise<'complete' | 'incomplete' | number> {
+  const stream = client.watch();
+  let timer: Timer | undefined;
+  let silenceMs = 0;
+  const askForProgress = (): void => {
+    silenceMs += PROGRESS_REQUEST_MS;
+    if (silenceMs > WATCH_SILENCE_MS) return stream.cancel();
+    stream.send({ progressRequest: {} });
+    timer = clock.setTimer(PROGRESS_REQUEST_MS, askForProgress);
+  };
+  try {
+    stream.send({ createRequest: { ...range, startRevision, filters: [FilterType.NOPUT] } });
+    for await (const { header, created, canceled, compactRevision, events } of stream) {
+      if (compactRevision > 0) return compactRevision;
+      if (canceled) break;
+      if (created) askForProgress();
+      else if (events.length === 0 && header!.revision >= lastRevision) return 'complete';
+      for (const { kv } of events) {
+        if (kv!.modRevision > lastRevision) return 'complete';
+        onDeleted(kv!.key);
+        silenceMs = 0;
+      }
+    }
+    return 'incomplete';
+  } finally {
+    timer?.cancel();
+    stream.cancel();
+  }
+}
