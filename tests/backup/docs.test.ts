@@ -27,6 +27,7 @@ const EXPECTED: readonly (readonly [command: RegExp, output: RegExp])[] = [
   [/backup list/, /^Timeline .*\n {2}revision \d+ /],
   [/ history /, /^2 \S+Z - put "config\/limit" "100"\n3 \S+Z - delete /],
   [/ undo --prefix/, /^create "config\/limit": "100"\n.*\nDone/],
+  [/ undo --revision/, /^Taking back revision 3: nothing to change/],
   [/ restore /, /^Restored revision \d+ .*: [12] keys?/],
   [/ get /, /^config\/limit\n100\n$/],
   [/ verify /, /is intact/],
@@ -63,6 +64,7 @@ test('the commands of BACKUP.md work', { skip }, async (t) => {
       .replaceAll(/http:\/\/(\w+):2380/g, (_, host: string) => `http://127.0.0.1:${ports[host]}`)
       .replace(/"10m ago"|2026-\S+/, time)
       .replace('revision 41', 'revision 2')
+      .replace('revision 42', 'revision 3')
       .replace('s3://backups/', 's3://bucket/')
       // A restored member would otherwise advertise the default port.
       .replace(
