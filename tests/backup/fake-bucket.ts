@@ -1,37 +1,67 @@
 /** An S3 server in this process, on loopback, that can be made to fail. It checks no signatures. */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import {
+  createServer,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type Server,
+  type ServerResponse,
+} from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 
 /** `lost`: requests take effect, but the connection breaks before the response. `stalled`: they wait for the next mode. */
 export type BucketMode = 'up' | 'error' | 'lost' | 'stalled' | 'denied';
 
+export type RequestKind = 'GET' | 'PUT' | 'DELETE' | 'LIST';
+
+export interface BucketRequest {
+  readonly kind: RequestKind;
+  /** As it was sent, without the query. */
+  readonly path: string;
+  /** With the archive's prefix. Empty for a listing. */
+  readonly key: string;
+  readonly query: URLSearchParams;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+export interface BucketResponse {
+  readonly status: number;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string | Buffer;
+}
+
 export const TEST_CREDENTIALS = {
   AWS_ACCESS_KEY_ID: 'test-key-id',
   AWS_SECRET_ACCESS_KEY: 'test-secret-key',
 };
 
-/** Short pages, so that every long listing needs several. */
-const PAGE_KEYS = 50;
+/** An error response in S3's form. */
+export function refusal(status: number, code: string, message = '', headers = {}): BucketResponse {
+  return { status, headers, body: `<Error><Code>${code}</Code><Message>${message}</Message></Error>` };
+}
 
 export class FakeBucket {
   readonly objects = new Map<string, Buffer>();
   requests = 0;
+  readonly counts: Record<RequestKind, number> = { GET: 0, PUT: 0, DELETE: 0, LIST: 0 };
+  connections = 0;
   /** The `Authorization` header of the last request. */
   authorization = '';
+  latencyMs = 0;
+  /** Short by default, so that every long listing needs several pages. Amazon's have 1,000 names. */
+  pageKeys = 50;
+  /** Sent with every response. */
+  headers: Readonly<Record<string, string>> = {};
+  /** Sees each request. If it returns a response, that is sent and the request has no effect. */
+  rule: (request: BucketRequest) => BucketResponse | undefined = () => undefined;
   readonly #server: Server;
   #mode: BucketMode = 'up';
   #stalled: (() => void)[] = [];
 
   private constructor() {
-    this.#server = createServer((request, response) => {
-      this.requests++;
-      this.authorization = request.headers.authorization ?? '';
-      buffer(request).then(
-        (body) => this.#handle(request, body, response),
-        () => response.destroy(),
-      );
-    });
+    this.#server = createServer((request, response) => this.serve(request, response));
+    this.#server.on('connection', () => this.connections++);
   }
 
   static async open(): Promise<FakeBucket> {
@@ -40,8 +70,12 @@ export class FakeBucket {
     return bucket;
   }
 
+  get endpoint(): string {
+    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+  }
+
   get url(): string {
-    return `s3://bucket/archive?endpoint=http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    return `s3://bucket/archive?endpoint=${this.endpoint}`;
   }
 
   set mode(mode: BucketMode) {
@@ -54,37 +88,58 @@ export class FakeBucket {
     this.#server.closeAllConnections();
   }
 
-  #handle(request: IncomingMessage, body: Buffer, response: ServerResponse): void {
-    if (this.#mode === 'stalled') {
-      this.#stalled.push(() => this.#handle(request, body, response));
-      return;
-    }
-    const [status, content] = this.#answer(request, body);
-    if (this.#mode === 'lost') response.destroy();
-    else response.writeHead(status).end(content);
+  /** Also takes the requests of another server, such as one with TLS. */
+  serve(incoming: IncomingMessage, response: ServerResponse): void {
+    const { method, url, headers } = incoming;
+    const { pathname: path, searchParams: query } = new URL(url!, 'http://127.0.0.1');
+    const key = decodeURIComponent(path.replace(/^\/[^/]*\/?/, ''));
+    const kind = key === '' ? 'LIST' : (method as RequestKind);
+    this.requests++;
+    this.counts[kind]++;
+    this.authorization = headers.authorization ?? '';
+    buffer(incoming).then(
+      (body) => {
+        const handle = (): void => this.#handle({ kind, path, key, query, headers, body }, response);
+        if (this.latencyMs > 0) setTimeout(handle, this.latencyMs);
+        else handle();
+      },
+      () => response.destroy(),
+    );
   }
 
-  #answer({ method, url, headers }: IncomingMessage, body: Buffer): [number, string | Buffer] {
-    if (this.#mode === 'error') return [503, '<Error><Code>SlowDown</Code></Error>'];
-    if (this.#mode === 'denied') {
-      return [403, `<Error><Code>AccessDenied</Code><Message>${headers.authorization}</Message></Error>`];
+  #handle(request: BucketRequest, response: ServerResponse): void {
+    if (this.#mode === 'stalled') {
+      this.#stalled.push(() => this.#handle(request, response));
+      return;
     }
-    const { pathname, searchParams } = new URL(url!, 'http://127.0.0.1');
-    const key = decodeURIComponent(pathname.slice('/bucket/'.length));
-    if (key === '') return [200, this.#list(searchParams)];
-    if (method === 'PUT') this.objects.set(key, body);
-    else if (method === 'DELETE') this.objects.delete(key);
-    else if (!this.objects.has(key)) return [404, '<Error><Code>NoSuchKey</Code></Error>'];
-    return [200, method === 'GET' ? this.objects.get(key)! : ''];
+    const { status, headers, body } = this.rule(request) ?? this.#respond(request);
+    if (this.#mode === 'lost') response.destroy();
+    else response.writeHead(status, { ...this.headers, ...headers }).end(body);
+  }
+
+  #respond({ kind, key, query, headers, body }: BucketRequest): BucketResponse {
+    if (this.#mode === 'error') return refusal(503, 'SlowDown');
+    if (this.#mode === 'denied') return refusal(403, 'AccessDenied', headers.authorization);
+    if (kind === 'LIST') return { status: 200, body: this.#list(query) };
+    if (kind === 'GET') {
+      return this.objects.has(key)
+        ? { status: 200, body: this.objects.get(key)! }
+        : refusal(404, 'NoSuchKey');
+    }
+    if (kind === 'PUT') this.objects.set(key, body);
+    else this.objects.delete(key);
+    return { status: 200 };
   }
 
   #list(query: URLSearchParams): string {
     const after = query.get('continuation-token') ?? query.get('start-after') ?? '';
-    const keys = [...this.objects.keys()]
-      .filter((key) => key.startsWith(query.get('prefix')!) && key > after)
-      .sort();
-    const page = keys.slice(0, PAGE_KEYS);
+    const prefix = query.get('prefix') ?? '';
+    const keys = [...this.objects.keys()].filter((key) => key.startsWith(prefix) && key > after).sort();
+    const page = keys.slice(0, Math.min(this.pageKeys, Number(query.get('max-keys') ?? this.pageKeys)));
     const more = `<IsTruncated>${keys.length > page.length}</IsTruncated><NextContinuationToken>${page.at(-1)}</NextContinuationToken>`;
-    return `<ListBucketResult>${more}${page.map((key) => `<Contents><Key>${key}</Key></Contents>`).join('')}</ListBucketResult>`;
+    const entries = page.map(
+      (key) => `<Contents><Key>${key}</Key><Size>${this.objects.get(key)!.length}</Size></Contents>`,
+    );
+    return `<ListBucketResult>${more}${entries.join('')}</ListBucketResult>`;
   }
 }
