@@ -7,29 +7,11 @@ import { gunzipSync } from 'node:zlib';
 import { tempDir } from '../../../tests/harness/temp-dir.js';
 import { NodeEnvelope } from './envelope.js';
 import { readKeyFile } from './key-file.js';
-import { type BucketLocation, parseLocation } from './location.js';
+import { parseLocation } from './location.js';
 
 const KEY = Buffer.from(Array.from({ length: 32 }, (_, i) => 7 * i + 30));
 const OTHER_KEY = Buffer.alloc(32, 1);
 const CONTENT = new TextEncoder().encode('some entries');
-
-test('a bucket URL gives the address of its objects', () => {
-  const urlOf = (text: string, environment = {}): string => {
-    const { baseUrl, prefix } = parseLocation(text, environment) as BucketLocation;
-    return baseUrl + prefix;
-  };
-  assert.equal(
-    urlOf('s3://b1/x//y/', { AWS_REGION: 'eu-west-1' }),
-    'https://b1.s3.eu-west-1.amazonaws.com/x/y/',
-  );
-  assert.equal(urlOf('s3://a.b'), 'https://s3.us-east-1.amazonaws.com/a.b/');
-  assert.equal(urlOf('S3://b1/x?endpoint=http://127.0.0.1:1/'), 'http://127.0.0.1:1/b1/x/');
-  assert.equal(
-    urlOf('s3://b1?path-style=false', { AWS_ENDPOINT_URL: 'https://s3.test' }),
-    'https://b1.s3.test/',
-  );
-  assert.equal((parseLocation('s3://b1', {}) as BucketLocation).usesInstanceMetadata, false);
-});
 
 test('a wrong URL is refused without repeating it', () => {
   for (const text of [
@@ -40,6 +22,11 @@ test('a wrong URL is refused without repeating it', () => {
     'gs://secret',
     's3:/secret',
     's3://',
+    's3://secret:9000/b1',
+    's3://tenant:secret?path-style=false',
+    's3://b1?sse=secret',
+    's3://b1?sse=AES256&sse-kms-key-id=secret',
+    's3://b1?sse-kms-key-id=secret%0A',
   ]) {
     assert.throws(
       () => parseLocation(text, {}),

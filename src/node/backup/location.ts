@@ -2,15 +2,21 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+/** What the URL and the variables say. Where a setting is undefined, the AWS profile or the default applies. */
 export interface BucketLocation {
   readonly kind: 's3';
   readonly bucket: string;
   /** Empty, or ends with a slash. */
   readonly prefix: string;
-  readonly region: string;
-  /** The URL below which the objects are. It ends with a slash. */
-  readonly baseUrl: string;
+  readonly region: string | undefined;
+  readonly endpoint: string | undefined;
+  readonly isPathStyle: boolean | undefined;
+  readonly usesFips: boolean | undefined;
+  readonly usesDualStack: boolean | undefined;
   readonly usesInstanceMetadata: boolean;
+  /** The server-side encryption that each upload asks for. */
+  readonly encryption: string | undefined;
+  readonly kmsKeyId: string | undefined;
 }
 
 export type Location = { readonly kind: 'folder'; readonly path: string } | BucketLocation;
@@ -22,7 +28,13 @@ export class LocationError extends Error {
   override readonly name = 'LocationError';
 }
 
-const OPTIONS = ['endpoint', 'region', 'path-style', 'instance-metadata'];
+const OPTIONS = ['endpoint', 'region', 'path-style', 'instance-metadata', 'sse', 'sse-kms-key-id'];
+const ENCRYPTIONS = ['AES256', 'aws:kms', 'aws:kms:dsse'];
+
+/** Ceph names another tenant's bucket `tenant:bucket`. Digits after the colon are a port, given by mistake. */
+const BUCKET_NAME = /^(?:\w*:(?!\d+$))?\w[\w.-]{1,254}$/;
+export const REGION_NAME = /^[\w-]+$/;
+
 const NO_CREDENTIALS =
   'must not contain credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead';
 
@@ -49,45 +61,64 @@ function parseBucket(text: string, environment: Environment): BucketLocation {
   const [, path = '', query = ''] = /^s3:\/\/([^?]*)\??(.*)$/is.exec(text) ?? [];
   if (/^[^/]*[:@]/.test(path) && path.includes('@')) throw new LocationError(NO_CREDENTIALS);
   const [bucket, ...folders] = path.split('/');
-  if (!/^[\w][\w.-]{1,254}$/.test(bucket!))
-    throw new LocationError('needs a bucket name, as in s3://BUCKET/PREFIX');
+  if (!BUCKET_NAME.test(bucket!)) throw new LocationError('needs a bucket name, as in s3://BUCKET/PREFIX');
   if (folders.some((name) => name === '.' || name === '..'))
     throw new LocationError('must not contain . or ..');
   const options = new URLSearchParams(query);
   if ([...options.keys()].some((name) => !OPTIONS.includes(name))) {
     throw new LocationError(`has an unknown option; the options are ${OPTIONS.join(', ')}`);
   }
-  const isOn = (name: string, fallback: boolean): boolean => {
-    const value = options.get(name) ?? String(fallback);
+  const isOn = (name: string): boolean | undefined => {
+    const value = options.get(name);
+    if (value === null) return undefined;
     if (value !== 'true' && value !== 'false') throw new LocationError(`needs true or false for ${name}`);
     return value === 'true';
   };
   const region =
-    options.get('region') || environment['AWS_REGION'] || environment['AWS_DEFAULT_REGION'] || 'us-east-1';
-  if (!/^[\w-]+$/.test(region)) throw new LocationError('has an invalid region');
-  const own =
+    options.get('region') || environment['AWS_REGION'] || environment['AWS_DEFAULT_REGION'] || undefined;
+  if (region !== undefined && !REGION_NAME.test(region)) throw new LocationError('has an invalid region');
+  const endpoint =
     options.get('endpoint') || environment['AWS_ENDPOINT_URL_S3'] || environment['AWS_ENDPOINT_URL'];
-  const url = parseEndpoint(
-    own || `https://s3.${region}.amazonaws.com${region.startsWith('cn-') ? '.cn' : ''}`,
-  );
-  // Amazon's wildcard certificate does not cover a bucket name with dots.
-  const isPathStyle = isOn('path-style', Boolean(own) || bucket!.includes('.'));
-  const root = `${url.protocol}//${isPathStyle ? '' : `${bucket}.`}${url.host}${url.pathname.replace(/\/$/, '')}/`;
+  const isPathStyle = isOn('path-style');
+  if (isPathStyle === false && bucket!.includes(':'))
+    throw new LocationError("cannot have path-style=false with a tenant's bucket");
   return {
     kind: 's3',
     bucket: bucket!,
     prefix: folders.flatMap((name) => (name === '' ? [] : `${name}/`)).join(''),
     region,
-    baseUrl: isPathStyle ? `${root}${bucket}/` : root,
-    usesInstanceMetadata: isOn('instance-metadata', false),
+    endpoint: endpoint ? parseEndpoint(endpoint) : undefined,
+    isPathStyle,
+    usesFips: switchOf(environment['AWS_USE_FIPS_ENDPOINT']),
+    usesDualStack: switchOf(environment['AWS_USE_DUALSTACK_ENDPOINT']),
+    usesInstanceMetadata: isOn('instance-metadata') ?? false,
+    ...parseEncryption(options),
   };
 }
 
-function parseEndpoint(text: string): URL {
+/** Reads one of AWS's boolean settings. */
+export function switchOf(value: string | undefined): boolean | undefined {
+  return value ? value.toLowerCase() === 'true' : undefined;
+}
+
+function parseEncryption(options: URLSearchParams): Pick<BucketLocation, 'encryption' | 'kmsKeyId'> {
+  const kmsKeyId = options.get('sse-kms-key-id') ?? undefined;
+  const encryption = options.get('sse') ?? (kmsKeyId === undefined ? undefined : 'aws:kms');
+  if (encryption !== undefined && !ENCRYPTIONS.includes(encryption))
+    throw new LocationError(`needs one of ${ENCRYPTIONS.join(', ')} for sse`);
+  if (kmsKeyId !== undefined && !/^[!-~]+$/.test(kmsKeyId))
+    throw new LocationError("needs a key's ID, alias or ARN for sse-kms-key-id");
+  if (kmsKeyId !== undefined && encryption === 'AES256')
+    throw new LocationError('cannot have sse-kms-key-id with sse=AES256');
+  return { encryption, kmsKeyId };
+}
+
+/** Throws {@link LocationError}. */
+export function parseEndpoint(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !['http:', 'https:'].includes(url.protocol)) {
     throw new LocationError('needs an endpoint that begins with http:// or https://');
   }
   if (url.username !== '' || url.password !== '') throw new LocationError(NO_CREDENTIALS);
-  return url;
+  return url.href;
 }

@@ -4,13 +4,18 @@ import { NodeEnvelope } from './envelope.js';
 import { FolderStore } from './folder-store.js';
 import { readKeyFile } from './key-file.js';
 import type { Location } from './location.js';
+import type { RetryOptions } from './s3-retries.js';
 
 /** Makes no request yet. `keyFile` is empty for an archive that is not encrypted. Rejects with a BackupError. */
-export async function openArchive(location: Location, keyFile: string): Promise<Archive> {
+export async function openArchive(
+  location: Location,
+  keyFile: string,
+  options: RetryOptions = {},
+): Promise<Archive> {
   const envelope = new NodeEnvelope(keyFile === '' ? [] : readKeyFile(keyFile));
   const store =
     location.kind === 'folder'
       ? new FolderStore(location.path)
-      : new (await import('./s3-store.js')).S3Store(location);
+      : await (await import('./s3-store.js')).S3Store.open(location, options);
   return new Archive(store, envelope, () => createHash('sha256'));
 }

@@ -1,211 +1,116 @@
 /** An archive in a bucket. It needs only PutObject, GetObject, ListObjectsV2 and DeleteObject, without conditions. */
-import { createHash, createHmac, type Hash, type Hmac, subtle } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import * as http from 'node:http';
-import * as https from 'node:https';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { SignatureV4 } from '@smithy/signature-v4';
 import { BackupError, type ObjectStore, type StoredObject } from '../../backup/index.js';
 import type { BucketLocation } from './location.js';
-import { S3Credentials } from './s3-credentials.js';
+import { S3Client } from './s3-client.js';
+import { REAL_TIMING, type RetryOptions } from './s3-retries.js';
+import { textOf } from './s3-xml.js';
 
-/** A request fails after this long without any traffic. */
-const SILENCE_MS = 10_000;
-
-/** The pauses before the retries of a request that failed on the way, or with a server error. */
-const RETRY_PAUSES_MS = [100, 400];
-
-/** Shorter than the time after which servers close an idle connection. */
-const IDLE_CONNECTION_MS = 4000;
-
-const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
-
-interface S3Request {
-  readonly method: 'GET' | 'PUT' | 'DELETE';
-  /** Empty for the bucket itself. */
-  readonly key: string;
-  readonly query?: Readonly<Record<string, string>>;
-  readonly body?: Uint8Array;
-}
-
-interface S3Response {
-  readonly status: number;
-  readonly headers: http.IncomingHttpHeaders;
-  readonly body: Buffer;
-}
-
-/** The hash in the shape that the signer expects. */
-class SignerHash {
-  readonly #hash: Hash | Hmac;
-
-  constructor(secret?: string | ArrayBuffer | ArrayBufferView) {
-    this.#hash =
-      secret === undefined ? createHash('sha256') : createHmac('sha256', secret as string | Uint8Array);
-  }
-
-  update(data: string | ArrayBuffer | ArrayBufferView): void {
-    this.#hash.update(data as string | Uint8Array);
-  }
-
-  async digest(): Promise<Uint8Array> {
-    return this.#hash.digest();
-  }
-}
-
-/** Percent-encoding as the signature requires it (RFC 3986). */
-function escaped(text: string): string {
-  return encodeURIComponent(text).replace(
-    /[!'()*]/g,
-    (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`,
-  );
-}
-
-/** The texts of the elements with this name. S3's responses need no more of XML. */
-function elements(xml: Buffer, name: string): string[] {
-  return [...xml.toString().matchAll(new RegExp(`<${name}>([^<]*)</${name}>`, 'g'))].map(([, text]) =>
-    text!.replace(/&(#?)(\w+);/g, (whole, isNumber: string, entity: string) =>
-      isNumber ? String.fromCodePoint(Number(`0${entity}`)) : (ENTITIES[entity] ?? whole),
-    ),
-  );
-}
-
-function authoritiesOf(path: string | undefined): { ca?: Buffer } {
-  try {
-    return path ? { ca: readFileSync(path) } : {};
-  } catch (error) {
-    throw new BackupError(`cannot read AWS_CA_BUNDLE ${path}: ${(error as NodeJS.ErrnoException).code}`);
-  }
-}
+/** Amazon never returns more names at once, and some servers refuse a request for more. */
+const PAGE_SIZE_MAX = 1000;
 
 export class S3Store implements ObjectStore {
   readonly url: string;
   readonly #prefix: string;
-  readonly #base: URL;
-  readonly #agent: http.Agent;
-  readonly #credentials: S3Credentials;
-  readonly #signer: SignatureV4;
-  #isClosed = false;
+  readonly #uploadHeaders: Readonly<Record<string, string>>;
+  readonly #client: S3Client;
 
-  constructor(location: BucketLocation) {
-    const { bucket, prefix, region, baseUrl } = location;
+  private constructor({ bucket, prefix, encryption, kmsKeyId }: BucketLocation, client: S3Client) {
     this.url = `s3://${bucket}/${prefix}`.slice(0, -1);
     this.#prefix = prefix;
-    this.#base = new URL(baseUrl);
-    const options = { keepAlive: true, timeout: IDLE_CONNECTION_MS };
-    this.#agent =
-      this.#base.protocol === 'https:'
-        ? new https.Agent({ ...options, ...authoritiesOf(process.env['AWS_CA_BUNDLE']) })
-        : new http.Agent(options);
-    this.#credentials = new S3Credentials(location);
-    const credentials = () => this.#credentials.get();
-    this.#signer = new SignatureV4({
-      service: 's3',
-      region,
-      credentials,
-      sha256: SignerHash,
-      uriEscapePath: false,
-    });
+    this.#uploadHeaders = {
+      ...(encryption && { 'x-amz-server-side-encryption': encryption }),
+      ...(kmsKeyId && { 'x-amz-server-side-encryption-aws-kms-key-id': kmsKeyId }),
+    };
+    this.#client = client;
+  }
+
+  /** Makes no request. Rejects with a BackupError. */
+  static async open(location: BucketLocation, options: RetryOptions, timing = REAL_TIMING): Promise<S3Store> {
+    return new S3Store(location, await S3Client.open(location, options, timing));
+  }
+
+  get clockOffsetMs(): number | undefined {
+    return this.#client.clockOffsetMs;
+  }
+
+  get isVersioned(): boolean {
+    return this.#client.isVersioned;
   }
 
   async put(name: string, body: Uint8Array): Promise<void> {
-    await this.#call('write to', { method: 'PUT', key: this.#prefix + name, body });
+    const [key, headers] = [this.#prefix + name, this.#uploadHeaders];
+    await this.#client.call(`cannot write to ${this.url}`, { method: 'PUT', key, headers, body });
   }
 
-  async get(name: string): Promise<Uint8Array | undefined> {
-    return (await this.#call('read', { method: 'GET', key: this.#prefix + name }))?.body;
+  get(name: string): Promise<Uint8Array | undefined> {
+    return this.#client.call(`cannot read ${this.url}`, { method: 'GET', key: this.#prefix + name });
   }
 
-  async *list(folder: string, after = ''): AsyncGenerator<string> {
-    for await (const { name } of this.sizes(folder, after)) yield name;
+  async *list(folder: string, after = '', pageSize?: number): AsyncGenerator<string> {
+    for await (const { name } of this.sizes(folder, after, pageSize)) yield name;
   }
 
-  async *sizes(folder: string, after = ''): AsyncGenerator<StoredObject> {
-    const first = { 'list-type': '2', prefix: this.#prefix + folder };
-    let query: Record<string, string> =
-      after === '' ? first : { ...first, 'start-after': this.#prefix + after };
+  async *sizes(folder: string, after = '', pageSize = PAGE_SIZE_MAX): AsyncGenerator<StoredObject> {
+    const prefix = this.#prefix + folder;
+    const common = {
+      'list-type': '2',
+      prefix,
+      ...(pageSize < PAGE_SIZE_MAX && { 'max-keys': String(pageSize) }),
+    };
+    const start = after === '' ? '' : this.#prefix + after;
+    let position: Record<string, string> = start === '' ? {} : { 'start-after': start };
+    let last = start;
     for (;;) {
-      const body = (await this.#call('list', { method: 'GET', key: '', query }))?.body;
-      // Any other page would look like an empty archive.
-      if (body?.includes('<ListBucketResult') !== true) {
-        throw new BackupError(
-          `cannot list ${this.url}: ${this.#base.origin} does not respond like an S3 server`,
-        );
+      const { objects, token } = await this.#page({ ...common, ...position });
+      // Keys that end with a slash stand for folders. It does no harm if a server repeats the name to start after.
+      const page = objects.filter(({ name }) => !name.endsWith('/') && name !== start);
+      // The whole page is checked first, because a caller may stop at its first name.
+      for (const { name } of page) {
+        if (!name.startsWith(prefix)) throw this.#unusable('ignores the prefix of a listing');
+        if (!isBefore(start, name)) throw this.#unusable('ignores start-after, which a restore depends on');
+        if (!isBefore(last, name))
+          throw this.#unusable('does not list names in order, which a restore depends on');
+        last = name;
       }
-      const sizes = elements(body, 'Size');
-      for (const [i, key] of elements(body, 'Key').entries()) {
-        if (!key.endsWith('/')) yield { name: key.slice(this.#prefix.length), bytes: Number(sizes[i] ?? 0) };
-      }
-      if (elements(body, 'IsTruncated')[0] !== 'true') return;
-      query = { ...query, 'continuation-token': elements(body, 'NextContinuationToken')[0] ?? '' };
+      for (const { name, bytes } of page) yield { name: name.slice(this.#prefix.length), bytes };
+      if (token === undefined) return;
+      if (token === '' || token === position['continuation-token'])
+        throw this.#unusable('does not continue a listing as ListObjectsV2 requires');
+      // Some gateways refuse start-after beside a token.
+      position = { 'continuation-token': token };
     }
   }
 
   async delete(name: string): Promise<void> {
-    await this.#call('delete from', { method: 'DELETE', key: this.#prefix + name });
+    await this.#client.call(`cannot delete from ${this.url}`, { method: 'DELETE', key: this.#prefix + name });
   }
 
   close(): void {
-    this.#isClosed = true;
-    this.#agent.destroy();
+    this.#client.close();
   }
 
-  /** Resolves with undefined if the object does not exist. */
-  async #call(action: string, request: S3Request): Promise<S3Response | undefined> {
-    for (let retries = 0; ; retries++) {
-      const response = await this.#send(request);
-      let problem: string;
-      if (response instanceof Error) {
-        problem = `${this.#base.origin}: ${(response as NodeJS.ErrnoException).code ?? response.message}`;
-      } else {
-        const { status, headers, body } = response;
-        if (status >= 200 && status < 300) return response;
-        // Only the code is shown, because the rest of an error response can quote the credentials.
-        const code = /^\w{1,64}$/.exec(elements(body, 'Code')[0] ?? '')?.[0] ?? '';
-        if (code === 'NoSuchKey' && request.method !== 'PUT') return undefined;
-        if (status === 400 || status === 403) this.#credentials.forget();
-        const region = status < 403 ? headers['x-amz-bucket-region'] : undefined;
-        problem =
-          `HTTP ${status} ${code}`.trim() + (region ? ` (the bucket is in the region ${region})` : '');
-      }
-      const isTransient = response instanceof Error || response.status >= 500 || response.status === 429;
-      if (!isTransient || this.#isClosed || retries === RETRY_PAUSES_MS.length) {
-        throw new BackupError(`cannot ${action} ${this.url}: ${problem}`);
-      }
-      await sleep(RETRY_PAUSES_MS[retries]);
-    }
+  /** The names include the archive's prefix. `token` is undefined on the last page. */
+  async #page(
+    query: Record<string, string>,
+  ): Promise<{ objects: StoredObject[]; token: string | undefined }> {
+    const xml = String(await this.#client.call(`cannot list ${this.url}`, { method: 'GET', key: '', query }));
+    // Any other page, or a part of one, would look like an archive with fewer objects.
+    if (!/<\/ListBucketResult>|<ListBucketResult[^>]*\/>/.test(xml))
+      throw this.#unusable('does not respond like an S3 server');
+    const objects = xml
+      .split(/<Contents[\s>]/)
+      .slice(1)
+      .map((entry) => ({ name: textOf(entry, 'Key') ?? '', bytes: Number(textOf(entry, 'Size') ?? 0) }));
+    const isTruncated = textOf(xml, 'IsTruncated') === 'true';
+    return { objects, token: isTruncated ? (textOf(xml, 'NextContinuationToken') ?? '') : undefined };
   }
 
-  /** Resolves with an Error if there is no response. */
-  async #send({ method, key, query = {}, body = new Uint8Array() }: S3Request): Promise<S3Response | Error> {
-    const { protocol, host, hostname, pathname } = this.#base;
-    const path = pathname + key.split('/').map(escaped).join('/');
-    const digest = Buffer.from(await subtle.digest('SHA-256', body));
-    const unsigned: Record<string, string> = { host, 'x-amz-content-sha256': digest.toString('hex') };
-    if (method === 'PUT') unsigned['content-length'] = String(body.length);
-    const { headers } = await this.#signer.sign({
-      method,
-      protocol,
-      hostname,
-      path,
-      query,
-      headers: unsigned,
-    });
-    const search = Object.entries(query).map(([name, value]) => `${name}=${escaped(value)}`);
-    if (this.#isClosed) return new Error('the connection is closed');
-    return new Promise((resolve) => {
-      const target = search.length === 0 ? path : `${path}?${search.join('&')}`;
-      const options = { method, path: target, headers, agent: this.#agent, timeout: SILENCE_MS };
-      const request = (protocol === 'https:' ? https : http).request(this.#base, options, (response) => {
-        const chunks: Buffer[] = [];
-        response.on('data', (chunk: Buffer) => chunks.push(chunk));
-        response.on('error', resolve);
-        response.on('end', () =>
-          resolve({ status: response.statusCode!, headers: response.headers, body: Buffer.concat(chunks) }),
-        );
-      });
-      request.on('timeout', () => request.destroy(new Error(`no response for ${SILENCE_MS / 1000} s`)));
-      request.on('error', resolve);
-      request.end(body);
-    });
+  #unusable(problem: string): BackupError {
+    return new BackupError(`cannot list ${this.url}: ${this.#client.origin} ${problem}`);
   }
+}
+
+/** S3 sorts by the bytes of UTF-8, which differs from JavaScript's order only beyond ASCII. */
+function isBefore(first: string, second: string): boolean {
+  return first < second || Buffer.compare(Buffer.from(first), Buffer.from(second)) < 0;
 }

@@ -1,0 +1,88 @@
+/** The sources of AWS credentials. The first that is configured is used, and instance metadata only if the URL asks for it. */
+import { state } from '@aws-sdk/core/client';
+import { fromEnv } from '@aws-sdk/credential-provider-env';
+import type { BucketLocation } from './location.js';
+import type { S3Network } from './s3-network.js';
+import { type Credentials, queryOf } from './s3-signing.js';
+
+export interface CredentialSource {
+  readonly name: string;
+  readonly isProfile?: boolean;
+  /** `region` is that of the token service. */
+  load(region: string): Promise<Credentials>;
+}
+
+/** The SDK would print its warnings into a member's log, and they can quote a response with a secret. */
+const logger = { debug() {}, info() {}, warn() {}, error() {} };
+
+/**
+ * Each load makes a new provider, except for instance metadata. The others would keep the keys of a file for ever, or
+ * wait for minutes after a failed refresh. S3Credentials does the caching instead.
+ */
+export function credentialSourceOf(location: BucketLocation, network: S3Network): CredentialSource {
+  // The SDK warns that its later releases need a newer Node.js. That is our concern, because we bundle it.
+  state.warningEmitted = true;
+  const has = (variable: string): boolean => Boolean(process.env[`AWS_${variable}`]);
+  const requestHandler = requestHandlerOf(network);
+  const optionsFor = (region: string) => ({ logger, clientConfig: { region, requestHandler } });
+  if (has('ACCESS_KEY_ID'))
+    return { name: 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY', load: () => fromEnv()() };
+  if (has('WEB_IDENTITY_TOKEN_FILE') && !has('PROFILE')) {
+    return {
+      name: 'AWS_WEB_IDENTITY_TOKEN_FILE',
+      load: async (region) =>
+        (await import('@aws-sdk/credential-provider-web-identity')).fromTokenFile(optionsFor(region))(),
+    };
+  }
+  // The next two are local to the host, so they make their own connections and use no proxy.
+  if (has('CONTAINER_CREDENTIALS_FULL_URI') || has('CONTAINER_CREDENTIALS_RELATIVE_URI')) {
+    return {
+      name: 'the container credentials endpoint',
+      load: async () => (await import('@aws-sdk/credential-provider-http')).fromHttp({ logger })(),
+    };
+  }
+  if (location.usesInstanceMetadata) {
+    let provider: (() => Promise<Credentials>) | undefined;
+    return {
+      name: 'instance metadata',
+      // While this service is down, Amazon accepts its expired credentials. The provider remembers them for that.
+      load: async () => {
+        provider ??= (await import('@smithy/credential-provider-imds')).fromInstanceMetadata({ logger });
+        return provider();
+      },
+    };
+  }
+  return {
+    name: 'the AWS credentials file, and AWS_ACCESS_KEY_ID is not set',
+    isProfile: true,
+    load: async (region) =>
+      (await import('@aws-sdk/credential-provider-ini')).fromIni({
+        ...optionsFor(region),
+        ignoreCache: true,
+      })(),
+  };
+}
+
+interface SdkRequest {
+  readonly protocol: string;
+  readonly hostname: string;
+  readonly port?: number;
+  readonly method: string;
+  readonly path: string;
+  readonly query?: Record<string, string>;
+  readonly headers: Record<string, string>;
+  readonly body?: string | Uint8Array;
+}
+
+/** Sends the SDK's requests to STS and SSO over our connections, so that the same rules for proxies apply. */
+function requestHandlerOf(network: S3Network) {
+  return {
+    async handle({ protocol, hostname, port, method, path, query = {}, headers, body }: SdkRequest) {
+      const origin = `${protocol}//${hostname}${port ? `:${port}` : ''}`;
+      const response = await network.send({ origin, method, target: path + queryOf(query), headers, body });
+      return { response: { statusCode: response.status, headers: response.headers, body: response.body } };
+    },
+    updateHttpClientConfig() {},
+    httpHandlerConfigs: () => ({}),
+  };
+}
