@@ -69,8 +69,14 @@ export async function withArchive<T>(
     ? given.text('backup-key-file')
     : environment['ETCD_BACKUP_KEY_FILE'];
   let archive: Archive | undefined;
+  let hasWarned = false;
+  const onRetry = (message: string): void => {
+    // A terminal may show a line of progress, which has to be erased first.
+    if (!hasWarned) process.stderr.write(`${process.stderr.isTTY ? '\r\x1b[K' : ''}warning: ${message}\n`);
+    hasWarned = true;
+  };
   try {
-    archive = await openArchive(parseLocation(url, environment), keyFile ?? '');
+    archive = await openArchive(parseLocation(url, environment), keyFile ?? '', { onRetry });
     return await work(archive);
   } catch (error) {
     if (error instanceof LocationError) throw new CommandError(`--from ${error.message}`, BAD_ARGUMENTS);
