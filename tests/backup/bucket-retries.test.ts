@@ -55,6 +55,17 @@ test('a server that has responded before is waited for, and a wrong endpoint is 
   assert.ok(own.now() < 6000);
 });
 
+test('the first request has three attempts, even if each is slow', async (t) => {
+  const { bucket, store, timing } = await bucketAndStore(t);
+  bucket.mode = 'lost';
+  bucket.rule = () => {
+    timing.elapsedMs += 10_000;
+    return undefined;
+  };
+  await assert.rejects(store.get('a'), /ECONNRESET/);
+  assert.equal(bucket.requests, 3);
+});
+
 test('a member makes three attempts, and AWS_MAX_ATTEMPTS sets another number', async (t) => {
   const { bucket, store, timing } = await bucketAndStore(t, { isPatient: false });
   bucket.mode = 'error';

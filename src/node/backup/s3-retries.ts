@@ -31,6 +31,7 @@ const PATIENT_PAUSES_MS = [200, 400, 800, 1600, 3200, 5000];
 
 /** The second pause outlasts the limit of R2 and Google, which is one write a second to one name. */
 const BRIEF_PAUSES_MS = [200, 1800];
+const BRIEF_ATTEMPTS = BRIEF_PAUSES_MS.length + 1;
 
 /** The retries of one request. */
 export class Retries {
@@ -52,8 +53,9 @@ export class Retries {
     const now = this.#timing.now();
     this.#failedAt ??= now;
     this.#attempts++;
-    if (!isOutage && now - this.#beganAt >= FIRST_CONTACT_MS) return undefined;
-    const attemptsMax = configuredAttempts() ?? (isPatient ? undefined : BRIEF_PAUSES_MS.length + 1);
+    if (!isOutage && this.#attempts >= BRIEF_ATTEMPTS && now - this.#beganAt >= FIRST_CONTACT_MS)
+      return undefined;
+    const attemptsMax = configuredAttempts() ?? (isPatient ? undefined : BRIEF_ATTEMPTS);
     const isOver =
       attemptsMax === undefined ? now - this.#failedAt >= PATIENCE_MS : this.#attempts >= attemptsMax;
     if (isOver) return undefined;
