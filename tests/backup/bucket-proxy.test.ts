@@ -127,12 +127,14 @@ test("a profile's endpoint and region are used, and the server may correct that 
   writeFileSync(file, `[default]\nregion = eu-west-1\nendpoint_url = ${bucket.endpoint}\n${keys}\n`);
   const env = { AWS_ACCESS_KEY_ID: '', AWS_CONFIG_FILE: file };
   const regions: string[] = [];
-  bucket.rule = ({ headers }) => {
-    regions.push(headers.authorization!.split('/')[2]!);
-    return regions.at(-1) === 'us-east-1' ? undefined : refusal(400, 'AuthorizationHeaderMalformed');
-  };
-  await fails(/there is no backup/, 'quoinutl', ['backup', 'list', '--from=s3://bucket'], { env });
-  assert.deepEqual([...new Set(regions)], ['eu-west-1', 'us-east-1']);
+  for (const code of ['InvalidRegionName', 'AuthorizationHeaderMalformed']) {
+    bucket.rule = ({ headers }) => {
+      regions.push(headers.authorization!.split('/')[2]!);
+      return regions.at(-1) === 'us-east-1' ? undefined : refusal(400, code);
+    };
+    await fails(/there is no backup/, 'quoinutl', ['backup', 'list', '--from=s3://bucket'], { env });
+    assert.deepEqual([...new Set(regions.splice(0))], ['eu-west-1', 'us-east-1']);
+  }
   await fails(/AuthorizationHeaderMalformed/, 'quoinutl', ['backup', 'list', '--from=s3://bucket?region=r'], {
     env,
   });

@@ -38,7 +38,7 @@ const FULL = /QuotaExceeded|StorageFull|InsufficientStorage|cap_exceeded/;
 /** Backblaze and Garage send AccessDenied, so only the message tells. */
 const FULL_MESSAGE = /cap exceeded|quota (is )?(exceeded|reached)/i;
 const MISDIRECTED =
-  /^(PermanentRedirect|AuthorizationHeaderMalformed|InvalidRegion|IllegalLocationConstraintException)$/;
+  /^(PermanentRedirect|AuthorizationHeaderMalformed|InvalidRegion.*|IllegalLocationConstraintException)$/;
 const MISCONFIGURED =
   /^(InvalidAccessKeyId|SignatureDoesNotMatch|InvalidToken.*|InvalidSecurity|NoSuchBucket|InvalidBucketName)$/;
 const NEEDS_VIRTUAL_HOST = /SecondLevelDomainForbidden|PathStyle|virtual.?host|path.style/i;
