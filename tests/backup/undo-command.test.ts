@@ -44,9 +44,9 @@ async function atPrompt(t: TestContext, args: readonly string[], meanwhile: () =
   return { code: (await closed)[0], ...output };
 }
 
-async function start(t: TestContext, flags: readonly string[] = []) {
+async function start(t: TestContext) {
   const folder = tempDir('archive');
-  const started = await backedUp(t, folder, flags);
+  const started = await backedUp(t, folder);
   await archived(await archiveAt(folder), 1);
   return { ...started, folder, undo: ['undo', `--endpoints=${started.member.endpoint}`] };
 }
@@ -108,7 +108,10 @@ test('a rewind that meets a writer names the flags that help, and they do', asyn
   );
   assert.equal((await atPrompt(t, [...rewind, '--only-deleted'], () => put('app/beat', '3'))).code, 0);
   assert.deepEqual(await read(rpc), ['app/beat=3', 'app/key=old', 'app/new=new']);
-  assert.equal((await atPrompt(t, [...rewind, '--skip-changed'], () => put('app/beat', '4'))).code, 0);
+  const skipping = await atPrompt(t, [...rewind, '--skip-changed'], () => put('app/beat', '4'));
+  assert.equal(skipping.code, 0);
+  // A rewind as the way back would overwrite the key that was skipped.
+  assert.match(skipping.stdout, /To take it back, undo with --revision \d+\.\n$/);
   assert.deepEqual(await read(rpc), ['app/beat=4', 'app/key=old']);
 });
 
@@ -130,7 +133,8 @@ test('a user with one prefix takes back a compacted mistake of many binary keys'
     ]);
   const before = await contents(rpc);
   const mistake = await removeAll(rpc);
-  const endedAt = Date.now();
+  await archived(await archiveAt(folder), mistake);
+  const archivedAt = Date.now();
   await put('app/new', 'new');
   await rpc.kv.compact({ revision: await put('other') });
   await rpc.auth.roleAdd({ name: 'app' });
@@ -155,7 +159,7 @@ test('a user with one prefix takes back a compacted mistake of many binary keys'
   const time = Date.parse(
     new RegExp(`The state of revision ${mistake - 1} is from ${TIME}`).exec(stderr)![1]!,
   );
-  assert.ok(startedAt <= time && time <= endedAt + 1000, stderr);
+  assert.ok(startedAt <= time && time <= archivedAt, stderr);
   assert.match(stderr, /Some later history is unavailable/);
   assert.deepEqual(await contents(root.rpc), before);
   assert.equal((await read(root.rpc))[0], 'app/new=newer');
@@ -165,6 +169,7 @@ test('a state that is compacted while it is read comes from the archive', async 
   const { rpc, put, folder } = await start(t);
   const revision = await put('app/key', 'old');
   const mistake = await removeAll(rpc);
+  await archived(await archiveAt(folder), mistake);
   const call = {
     terminal: { environment: { ETCD_BACKUP_URL: folder } },
     isGiven: () => false,

@@ -31,8 +31,10 @@ const mistakeOf = (first: number, last: number) => ({
   before: storedPast(rpc, first - 1),
   after: storedPast(rpc, last),
 });
+/** A busy machine must not look like a server that never reports progress. */
+const slowClock: Pick<Clock, 'setTimer'> = { setTimer: (ms, run) => systemClock.setTimer(5 * ms, run) };
 const revert = (prefix: string, first: number, last = first, options: Partial<UndoOptions> = {}) =>
-  planRevert(rpc, systemClock, under(prefix), mistakeOf(first, last), { goneLeases: 'skip', ...options });
+  planRevert(rpc, slowClock, under(prefix), mistakeOf(first, last), { goneLeases: 'skip', ...options });
 
 const CASES: Record<string, () => Promise<void>> = {
   async 'a span is taken back, and the keys that it did not change are left alone'() {

@@ -89,9 +89,10 @@ export function report(call: Call, request: UndoRequest, plan: UndoPlan, result:
   const isRewind = request.goal.kind !== 'span' && !request.onlyDeleted;
   if (result.outcome === 'done') {
     // After a selective undo, a rewind would also take back what others have written meanwhile.
-    const wayBack = isRewind
-      ? `To take it back, undo to revision ${plan.currentRevision}.`
-      : wayBackOf(result.revisions);
+    const wayBack =
+      isRewind && !request.skipChanged
+        ? `To take it back, undo to revision ${plan.currentRevision}.`
+        : wayBackOf(result.revisions);
     return call.say(`Done at revision ${result.revision}. ${wayBack}`);
   }
   const done = `${result.applied} of ${plan.changes.length} changes were made`;
