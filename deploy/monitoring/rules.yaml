@@ -179,6 +179,28 @@ groups:
         annotations:
           summary: The scheduled verification found damage in the backup of {{ $labels.job }}.
           runbook: docs/OPERATING.md#the-backup-is-behind
+      - alert: QuoinBackupForked
+        expr: max by (namespace, job) (quoin_backup_forked or quoin_standby_forked) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Two clusters have written to the backup of {{ $labels.job }}.
+          runbook: docs/OPERATING.md#the-backup-is-behind
+      - alert: QuoinBackupLost
+        expr: max by (namespace, job) (quoin_backup_timeline_lost) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: The earlier backup of {{ $labels.job }} has vanished. Its volume may not be mounted.
+          runbook: docs/OPERATING.md#the-backup-is-behind
+      - alert: QuoinBackupClock
+        expr: quoin_backup_clock_suspect == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: The clock of {{ $labels.instance }} has stepped, or differs from that of the backup's bucket.
+          runbook: docs/OPERATING.md#the-backup-is-behind
       - alert: QuoinStandbyBehind
         expr: quoin_standby_lag_seconds > 180 or quoin_standby_failing == 1
         for: 5m

@@ -2,11 +2,11 @@
  * Typed access to the objects of an archive.
  *
  * No write depends on a condition or a lock. Every object states a fact about committed history, under a name that
- * includes its timeline. Two uploaders of one cluster therefore write overlapping segments with equal entries, and two
- * clusters write to different timelines.
+ * includes its timeline. Two uploaders of one cluster therefore write overlapping segments with equal entries. Decision 15
+ * explains how two clusters are kept apart.
  */
-import { decodeUtf8, encodeUtf8, MalformedError } from '../stdx/index.js';
-import { ArchiveDamageError, BackupError } from './errors.js';
+import { decodeUtf8, encodeUtf8, equalBytes, MalformedError } from '../stdx/index.js';
+import { ArchiveDamageError, BackupError, RefusedError } from './errors.js';
 import {
   type BaseName,
   type Gap,
@@ -14,11 +14,15 @@ import {
   parseBase,
   parseGap,
   parseSegment,
+  parseWriteOnceHead,
   type SegmentName,
+  segmentFolder,
   segmentPrefix,
   TIMELINE_ID,
   TIMELINES,
+  writeOnceFlagName,
 } from './format/names.js';
+import { jumpPrefix, type NotedJump, notesFolder, parseJump } from './format/notes.js';
 import { FORMAT_VERSION, type Head, type Timeline } from './format/records.js';
 import { type Block, decodeSegment } from './format/segment.js';
 import type { Envelope, ObjectStore, Sha256 } from './ports.js';
@@ -37,7 +41,14 @@ export class Archive {
   /** Resolves with the size of the stored object. */
   async write(name: string, content: Uint8Array): Promise<number> {
     const stored = await this.#envelope.seal(name, content);
-    await this.store.put(name, stored);
+    try {
+      await this.store.put(name, stored);
+    } catch (error) {
+      // A bucket that forbids overwriting refuses a retry whose first attempt has arrived.
+      if (!(error instanceof RefusedError) || error.isFull) throw error;
+      const existing = await this.read(name).catch(() => undefined);
+      if (existing === undefined || !equalBytes(existing, content)) throw error;
+    }
     return stored.length;
   }
 
@@ -67,14 +78,28 @@ export class Archive {
     }
   }
 
-  /** Resolves with undefined if there is no head yet. */
-  async readHead(timeline: string): Promise<Head | undefined> {
-    const name = headName(timeline);
-    const stored = await this.store.get(name);
-    return stored && parseRecord<Head>(name, await this.#envelope.open(name, stored));
+  /** Resolves with undefined if there is no head yet. `mayBeWriteOnce` is false for a caller that can overwrite it. */
+  async readHead(timeline: string, mayBeWriteOnce = true): Promise<Head | undefined> {
+    const [head, flag] = await Promise.all([
+      this.#readIfPresent<Head>(headName(timeline)),
+      mayBeWriteOnce ? this.store.get(writeOnceFlagName(timeline)) : undefined,
+    ]);
+    if (flag === undefined) return head;
+    for await (const name of this.store.list(`${timeline}/heads/`, '', 1)) {
+      const newest = parseWriteOnceHead(name) && (await this.#readIfPresent<Head>(name));
+      if (newest === undefined) continue;
+      const isStale = head !== undefined && (head.index > newest.index || (head.ageMs ?? 0) > newest.ageMs!);
+      return isStale ? head : newest;
+    }
+    return head;
   }
 
-  /** Oldest first. */
+  async #readIfPresent<T>(name: string): Promise<T | undefined> {
+    const stored = await this.store.get(name);
+    return stored && parseRecord<T>(name, await this.#envelope.open(name, stored));
+  }
+
+  /** An ID begins with the time of its creation, by a clock that may have been wrong. */
   timelineIds(): Promise<string[]> {
     return this.listed(TIMELINES, (name) => TIMELINE_ID.exec(name.slice(TIMELINES.length))?.[0]);
   }
@@ -92,7 +117,7 @@ export class Archive {
     }
   }
 
-  /** Oldest first. A timeline without a valid record can still be read, but its cluster is unknown. */
+  /** A timeline without a valid record can still be read, but its cluster is unknown. */
   async timelines(ids?: readonly string[]): Promise<Timeline[]> {
     const timelines: Timeline[] = [];
     for (const id of ids ?? (await this.timelineIds())) {
@@ -116,9 +141,16 @@ export class Archive {
     return this.listed(`${timeline}/gaps/`, parseGap);
   }
 
-  /** Yields the segments that end at `fromIndex` or later, in the order of their last entries. */
-  async *segments(timeline: string, fromIndex: number): AsyncGenerator<SegmentName> {
-    for await (const name of this.store.list(`${timeline}/log/`, segmentPrefix(timeline, fromIndex))) {
+  /** Resolves with the jumps of the clock after the entry `fromIndex` and later ones. */
+  async jumps(timeline: string, fromIndex: number): Promise<NotedJump[]> {
+    const names = await collect(this.store.list(notesFolder(timeline), jumpPrefix(timeline, fromIndex)));
+    return names.map(parseJump).filter((jump) => jump !== undefined);
+  }
+
+  /** Yields the segments of a level that end at `fromIndex` or later, in the order of their last entries. */
+  async *segments(timeline: string, fromIndex: number, level = 0): AsyncGenerator<SegmentName> {
+    const after = segmentPrefix(timeline, level, fromIndex);
+    for await (const name of this.store.list(segmentFolder(timeline, level), after)) {
       const segment = parseSegment(name);
       if (segment !== undefined) yield segment;
     }

@@ -44,11 +44,48 @@ export const REPLAY_FLUSH_BYTES = 16 * MEBIBYTE;
 /** An idle cluster confirms its archive once a minute. A time up to this long after the archive's end is accepted. */
 export const END_TOLERANCE_MS = 2 * 60_000;
 
-/** Timelines that overlap by less than this are taken to follow one another, because clocks differ. */
+/** Timelines of release 0.3 that overlap by less than this are taken to follow one another, because clocks differ. */
 export const OVERLAP_TOLERANCE_MS = 5000;
 
-/** A restore warns if changes made more than this long before its time may be left out. */
+/** A restore warns if changes made more than this long before its time may be left out. A smaller step of a clock is ignored. */
 export const TIME_PRECISION_MS = 1000;
 
 /** A restored cluster starts at a multiple of this, at least a tenth of it above every revision in the archive. */
 export const REVISION_STEP = 1_000_000_000;
+
+/** This many segments are merged into one of the next level. At one a second, level 2 has 590 a week: one page of a listing. */
+export const MERGED_SEGMENTS = 32;
+export const MERGE_LEVELS = 2;
+
+/** Segments that are larger together are not copied, because their size outweighs the cost of a request. */
+export const MERGED_STORED_BYTES_MAX = 4 * MEBIBYTE;
+
+/** The uploader notes a pause of this length during which it could not watch the clock. */
+export const PAUSE_MS_MIN = 3000;
+
+/** Release 0.3 notes no pauses, so a quiet period of this length between its segments may hide a step of the clock. */
+export const UNNOTED_PAUSE_MS_MIN = 60_000;
+
+/** A time is refused if the clock was off for less than this when it showed that time. Beyond it, a restore warns. */
+export const REFUSED_EXCURSION_MS_MAX = 3_600_000;
+
+/** The steps of the clock that wait in memory for the archive. Readers infer those that are dropped. */
+export const STEPS_MAX = 64;
+
+/** A member warns if its clock and the bucket's differ by more than this. */
+export const CLOCK_OFFSET_MS_MAX = 60_000;
+
+/** An idle cluster of release 0.3 shows that it is running within two heartbeats. */
+export const RELEASED_RESPONSE_MS = 150_000;
+
+/** A step of the clock is reported for this long. */
+export const STEP_REPORT_MS = 24 * 3_600_000;
+
+/** The uploader keeps its entries until it has listed them. It lists the log early when they have this size. */
+export const UNLISTED_BYTES_MAX = 8 * MEBIBYTE;
+
+/** A verification compares at most this many hashes between two bases, because each reads the whole store. */
+export const HASHES_PER_BASE = 16;
+
+/** A lost timeline is reported for the retention period, but no longer than this. */
+export const LOSS_REPORT_MS_MAX = 7 * 24 * 3_600_000;

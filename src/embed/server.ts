@@ -331,7 +331,7 @@ export class Server {
     closing.add(() => peerListeners.close());
     closing.add(() => member.stop());
     await opening.attach(member, open.backend);
-    open.backup = await backupOf(config, member, storage, log, closing);
+    open.backup = await backupOf(config, storage, { ...listeners, member, report, log, closing });
     const condition = () => report.condition();
     const setup = { actions: this.actions, peerTls, consoleUrl, closing, fatal, condition };
     const api = openApi(config, log, open, setup);

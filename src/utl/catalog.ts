@@ -10,6 +10,11 @@ export const CATALOG: readonly Listed[] = [
     load: async () => (await import('./commands/backup-list.js')).backupList,
   },
   {
+    path: ['backup', 'prune'],
+    summary: 'Deletes timelines that are no longer needed from an archive',
+    load: async () => (await import('./commands/backup-prune.js')).backupPrune,
+  },
+  {
     path: ['backup', 'verify'],
     summary: 'Replays an archive and compares it with the hashes that the cluster recorded',
     load: async () => (await import('./commands/backup-verify.js')).backupVerify,

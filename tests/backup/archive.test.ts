@@ -4,8 +4,7 @@ import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } 
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { spansOf, summarizeAll } from '../../src/backup/index.js';
-import { OVERLAP_TOLERANCE_MS } from '../../src/backup/limits.js';
+import { isForked, spansOf, summarizeAll } from '../../src/backup/index.js';
 import { unpackReleased } from '../compatibility/released-data.js';
 import { eventually, MemberProcess, sleep, tempDir } from '../harness/index.js';
 import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.js';
@@ -199,15 +198,13 @@ test('a cluster that was restored by way of a snapshot file starts a new timelin
   const second = await backedUp(t, folder, [], { dataDir, peerPort });
   assert.equal(await second.put('key'), 1_000_000_001);
   await archived(archive, 1_000_000_001);
-  const [old, current] = await summarizeAll(archive);
+  const [old, current] = (await summarizeAll(archive)).toSorted((a, b) => a.last.revision - b.last.revision);
   assert.equal(current!.timeline.parent?.timeline, old!.timeline.id);
   rmSync(join(folder, old!.timeline.id, 'bases'), { recursive: true });
   const { stdout } = await fails(/damaged/, 'quoinutl', ['backup', 'verify', `--from=${folder}`]);
   assert.match(stdout, /is missing its base snapshots/);
-  await second.member.stop();
-  second.member.addFlags('--backup-retention=10ms');
-  await second.member.start();
-  await eventually(async () => assert.deepEqual(await archive.allTimelineIds(), [current!.timeline.id]));
+  await succeeds('quoinutl', ['backup', 'prune', `--from=${folder}`, `--timeline=${old!.id}`, '--yes']);
+  assert.deepEqual(await archive.allTimelineIds(), [current!.id]);
 });
 
 test('an idle cluster replaces a base that was deleted from the archive', async (t) => {
@@ -253,11 +250,7 @@ test("history reads a restored cluster's own timeline, and names the one before 
   await archived(archive, 1_000_000_000);
   await archived(archive, await second.put('key', 'after'));
   // The first cluster keeps running, so that both timelines have a latest state.
-  const overlapMs = async (): Promise<number> => {
-    const [old, current] = await summarizeAll(archive);
-    return old!.last.time - current!.first.time;
-  };
-  await eventually(async () => assert.ok((await overlapMs()) > OVERLAP_TOLERANCE_MS), 30_000);
+  await eventually(async () => assert.ok(isForked(await summarizeAll(archive))), 30_000);
   const history = ['history', 'key', `--from=${folder}`, `--endpoints=${second.member.endpoint}`];
   const { stdout, stderr } = await tool('quoinctl', history);
   assert.match(stdout, /^1000000001 \S+Z - put "key" "after"$/m);

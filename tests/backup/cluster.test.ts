@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { spansOf, summarizeAll } from '../../src/backup/index.js';
+import { currentOf, spansOf, summarizeAll } from '../../src/backup/index.js';
 import { ClusterProcess, eventually, httpGet, MemberProcess, sleep, tempDir } from '../harness/index.js';
 import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.js';
 import {
@@ -55,7 +55,7 @@ test('one member uploads, and another uploads what a killed leader could not', a
   await eventually(async () => {
     const before = bucket.requests;
     await sleep(1500);
-    assert.equal(bucket.requests, before, 'an idle cluster makes no requests between its heartbeats');
+    assert.equal(bucket.requests, before, 'an idle cluster makes no requests between its looks');
   });
 });
 
@@ -86,7 +86,7 @@ for (const extra of [['--autopilot'], []]) {
     await cluster.start();
     assert.deepEqual(await keys(), ['kept']);
     await archived(archive, (await client.rpc.kv.put({ key: bytes('new') })).header!.revision);
-    assert.equal((await summarizeAll(archive)).at(-1)!.timeline.parent?.revision, 2);
+    assert.equal(currentOf(await summarizeAll(archive))[0]!.timeline.parent?.revision, 2);
     await cluster.stop();
     // A member that has lost its volume joins its peers, and does not need the archive for that.
     const lost = cluster.members[0]!;

@@ -47,7 +47,7 @@ export function archiveAt(url: string, keyFile = ''): Promise<Archive> {
 /** Waits until the archive can restore this revision. */
 export function archived(archive: Archive, revision: number): Promise<void> {
   return eventually(async () => {
-    const last = (await summarizeAll(archive)).at(-1)!.last.revision;
+    const last = Math.max(...(await summarizeAll(archive)).map((each) => each.last.revision));
     assert.ok(last >= revision, `the archive ends at revision ${last}, before ${revision}`);
   }, 30_000);
 }

@@ -1,6 +1,6 @@
 /** Fingerprints of the entries in blocks, by which a member recognizes its own history. */
-import { EntryKind } from '../../raft/index.js';
 import { crc32c } from '../../stdx/index.js';
+import { isRequest } from './link.js';
 import type { Fingerprint } from './records.js';
 import { type Block, BlockCursor } from './segment.js';
 
@@ -18,12 +18,12 @@ export function fingerprintAt(blocks: readonly Block[], index: number): Fingerpr
   return entry && { index, term: entry.term, crc: crc32c(entry.data) };
 }
 
-/** The last request. Empty entries and the founders' conf changes are the same in unrelated clusters. */
+/** Returns the fingerprint of the last request. */
 export function lastFingerprint(blocks: readonly Block[]): Fingerprint | undefined {
   for (const block of blocks.toReversed()) {
     let index: number | undefined;
     for (const entry = new BlockCursor(block); entry.next(); ) {
-      if (entry.kind === EntryKind.NORMAL && entry.data.length > 0) index = entry.index;
+      if (isRequest(entry)) index = entry.index;
     }
     if (index !== undefined) return fingerprintAt([block], index);
   }

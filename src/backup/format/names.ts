@@ -10,16 +10,34 @@ export interface Point {
   readonly time: number;
 }
 
-export interface BaseName extends Point {
-  readonly name: string;
+/** A place in one history. `link` is that of the entry `index` (see `link.ts`), or empty if it is unknown. */
+export interface Position {
+  readonly index: number;
+  readonly link: string;
 }
 
-/** The point is that of the last entry. */
-export interface SegmentName extends Point {
+export interface BaseName extends Point, Position {
   readonly name: string;
-  readonly firstIndex: number;
   /** The ID of the member that uploaded it, in hexadecimal. */
   readonly writer: string;
+  /** The age of the timeline when the base was taken. Release 0.3 does not record it. */
+  readonly ageMs: number | undefined;
+}
+
+/** The point and the position are those of the last entry. */
+export interface SegmentName extends Point, Position {
+  readonly name: string;
+  readonly firstIndex: number;
+  readonly linkBefore: string;
+  readonly writer: string;
+  /** 0 for a segment as it was uploaded. A merged one stands for a run of segments of the level below. */
+  readonly level: number;
+  /** The time of the first segment of level 0 in it. */
+  readonly firstTime: number;
+  /** The stored size of all segments that it stands for. */
+  readonly coveredBytes: number;
+  /** True if it has no content, so that readers use the level below. */
+  readonly isHollow: boolean;
 }
 
 /** The entries after `afterIndex` up to `index` were never archived. The first of them came after `time`. */
@@ -33,14 +51,40 @@ export interface Gap {
 export const TIMELINES = 'timelines/';
 export const TIMELINE_ID = /^\d{8}T\d{6}Z-[0-9a-f]{8}$/;
 
-const padded = (index: number): string => String(index).padStart(16, '0');
+export const padded = (index: number): string => String(index).padStart(16, '0');
 
 export const headName = (timeline: string): string => `${timeline}/head`;
 
+/** A bucket that forbids overwriting gets a new object for each head. The newest comes first in a listing. */
+export const writeOnceHeadName = (timeline: string, ageMs: number, writer: string): string =>
+  `${timeline}/heads/${padded(Number.MAX_SAFE_INTEGER - ageMs)}-${writer}`;
+
+export function parseWriteOnceHead(
+  name: string,
+): { readonly name: string; readonly ageMs: number } | undefined {
+  const match = /\/heads\/(\d{16})-[0-9a-f]+$/.exec(name);
+  return match === null ? undefined : { name, ageMs: Number.MAX_SAFE_INTEGER - Number(match[1]) };
+}
+
+/** This object exists if there are such heads. It spares other archives a listing. */
+export const writeOnceFlagName = (timeline: string): string => `${timeline}/write-once`;
+
 export const hashName = (timeline: string, index: number): string => `${timeline}/hashes/${padded(index)}`;
 
-export function baseName(timeline: string, { index, revision, time }: Point, writer: string): string {
-  return `${timeline}/bases/${padded(index)}-${revision}-${time}-${writer}`;
+const UNKNOWN_LINK = '00000000';
+
+/** Release 0.3 reads a name only if it ends with a hexadecimal number, so the links continue the member's ID. */
+const signature = (writer: string, ...links: string[]): string =>
+  writer.padStart(16, '0') + links.map((link) => link || UNKNOWN_LINK).join('');
+
+function parseSignature(digits: string): { writer: string; link: (at: number) => string } {
+  const link = (at: number): string => digits.slice(16 + 8 * at, 24 + 8 * at).replace(UNKNOWN_LINK, '');
+  return { writer: digits.slice(0, 16).replace(/^0+(?=.)/, ''), link };
+}
+
+export function baseName(timeline: string, base: Omit<BaseName, 'name'>): string {
+  const { index, revision, time, writer, link, ageMs = 0 } = base;
+  return `${timeline}/bases/${padded(index)}-${revision}-${time}-${signature(writer, link)}${ageMs.toString(16)}`;
 }
 
 export function partName(base: string, part: number): string {
@@ -51,14 +95,21 @@ export function baseOfPart(part: string): BaseName | undefined {
   return parseBase(part.replace('/parts/', '/bases/').replace(/\/\d+$/, ''));
 }
 
+export const segmentFolder = (timeline: string, level: number): string =>
+  level === 0 ? `${timeline}/log/` : `${timeline}/merged/${level}/`;
+
 /** The start of the names of segments that end at `index`. Two levels of folders keep directories small. */
-export function segmentPrefix(timeline: string, index: number): string {
+export function segmentPrefix(timeline: string, level: number, index: number): string {
   const digits = padded(index);
-  return `${timeline}/log/${digits.slice(0, 8)}/${digits.slice(8, 12)}/${digits}`;
+  const folders = level === 0 ? `${digits.slice(0, 8)}/${digits.slice(8, 12)}/` : '';
+  return segmentFolder(timeline, level) + folders + digits;
 }
 
-export function segmentName(timeline: string, firstIndex: number, last: Point, writer: string): string {
-  return `${segmentPrefix(timeline, last.index)}-${firstIndex}-${last.revision}-${last.time}-${writer}`;
+export function segmentName(timeline: string, segment: Omit<SegmentName, 'name'>): string {
+  const { level, index, firstIndex, revision, time, writer, linkBefore, link } = segment;
+  const name = `${segmentPrefix(timeline, level, index)}-${firstIndex}-${revision}-${time}-${signature(writer, linkBefore, link)}`;
+  if (level === 0) return name;
+  return `${name}-${segment.firstTime}-${segment.coveredBytes}${segment.isHollow ? '-hollow' : ''}`;
 }
 
 export function gapName(timeline: string, { index, afterIndex, time }: Omit<Gap, 'name'>): string {
@@ -66,17 +117,44 @@ export function gapName(timeline: string, { index, afterIndex, time }: Omit<Gap,
 }
 
 export function parseBase(name: string): BaseName | undefined {
-  const match = /\/bases\/(\d{16})-(\d+)-(\d+)-[0-9a-f]+$/.exec(name);
+  const match = /\/bases\/(\d{16})-(\d+)-(\d+)-([0-9a-f]+)$/.exec(name);
   if (match === null) return undefined;
-  const [index, revision, time] = match.slice(1).map(Number);
-  return { name, index, revision, time };
+  const [index, revision, time] = match.slice(1, 4).map(Number);
+  const { writer, link } = parseSignature(match[4]!);
+  const age = match[4]!.slice(24);
+  return {
+    name,
+    index,
+    revision,
+    time,
+    writer,
+    link: link(0),
+    ageMs: age ? Number.parseInt(age, 16) : undefined,
+  };
 }
 
+const SEGMENT =
+  /\/(?:log\/\d{8}\/\d{4}|merged\/(\d))\/(\d{16})-(\d+)-(\d+)-(\d+)-([0-9a-f]+)(?:-(\d+)-(\d+)(-hollow)?)?$/;
+
 export function parseSegment(name: string): SegmentName | undefined {
-  const match = /\/log\/\d{8}\/\d{4}\/(\d{16})-(\d+)-(\d+)-(\d+)-([0-9a-f]+)$/.exec(name);
-  if (match === null) return undefined;
-  const [index, firstIndex, revision, time] = match.slice(1, 5).map(Number);
-  return { name, index, firstIndex, revision, time, writer: match[5]! };
+  const match = SEGMENT.exec(name);
+  if (match === null || (match[1] === undefined) !== (match[7] === undefined)) return undefined;
+  const [index, firstIndex, revision, time] = match.slice(2, 6).map(Number);
+  const { writer, link } = parseSignature(match[6]!);
+  return {
+    name,
+    index,
+    firstIndex,
+    revision,
+    time,
+    writer,
+    linkBefore: link(0),
+    link: link(1),
+    level: Number(match[1] ?? 0),
+    firstTime: Number(match[7] ?? time),
+    coveredBytes: Number(match[8] ?? 0),
+    isHollow: match[9] !== undefined,
+  };
 }
 
 export function parseGap(name: string): Gap | undefined {

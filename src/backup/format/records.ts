@@ -1,4 +1,5 @@
 /** The objects of an archive that are JSON. Readers ignore fields that they do not know. */
+import type { Position } from './names.js';
 
 export const FORMAT_VERSION = 1;
 
@@ -16,6 +17,12 @@ export interface Parent {
   readonly revision?: number;
 }
 
+/** How far a timeline had been written: its highest entry, and the time in its head. Any later write changes one of them. */
+export interface End {
+  readonly index: number;
+  readonly time: number;
+}
+
 /** One history of one cluster. */
 export interface Timeline {
   readonly format: number;
@@ -26,6 +33,16 @@ export interface Timeline {
   readonly parent?: Parent | undefined;
   /** An entry from the time of its creation. */
   readonly anchor?: Fingerprint | undefined;
+  /** The identity of the cluster's history, if it had one. */
+  readonly history?: string | undefined;
+  /** The timelines whose place it takes, as they were at its creation. Release 0.3 does not record this. */
+  readonly follows?: Readonly<Record<string, End>> | undefined;
+  /** A place in the other history, if the cluster left the parent because another one wrote there too. */
+  readonly rival?: Position | undefined;
+  /** True if that history had a later term, as the copy of a member has after its start. */
+  readonly isDisplaced?: boolean | undefined;
+  /** The cluster's previous timeline, if that had vanished from the archive. */
+  readonly lost?: string | undefined;
 }
 
 /** Written after the parts of a base, which it completes. */
@@ -59,4 +76,10 @@ export interface Head {
   readonly writer: string;
   /** The last scheduled verification. */
   readonly verification?: Verification | undefined;
+  /** Release 0.3 writes none of the following. The link is that of the entry `index`. */
+  readonly link?: string | undefined;
+  /** For how long the timeline has been written, by monotonic clocks and without its gaps. */
+  readonly ageMs?: number | undefined;
+  /** An idle uploader responds to a new timeline within this time, with a new head. */
+  readonly lookMs?: number | undefined;
 }

@@ -136,3 +136,25 @@ export class BlockCursor implements Entry {
     return true;
   }
 }
+
+/** Returns the part of consecutive blocks after the entry `index`, which led to `revision`. */
+export function entriesAfter<T extends Block>(blocks: readonly T[], index: number, revision: number): T[] {
+  const [first, ...rest] = blocks.filter((block) => block.index > index);
+  if (first === undefined) return [];
+  if (first.firstIndex > index) return [first, ...rest];
+  const body = new BodyWriter();
+  let before: number | undefined;
+  for (const entry = new BlockCursor(first); entry.next(); before = entry.revision) {
+    if (entry.index <= index) continue;
+    const step =
+      before === undefined || entry.revision === undefined ? UNKNOWN_STEP : entry.revision - before;
+    body.add(entry, Math.min(step, UNKNOWN_STEP), entry.time);
+  }
+  return [{ ...first, firstIndex: index + 1, revisionBefore: revision, body: body.take(0) }, ...rest];
+}
+
+export function firstTimeOf(block: Block): number {
+  const entry = new BlockCursor(block);
+  entry.next();
+  return entry.time;
+}

@@ -2,10 +2,12 @@
 import type { Store } from '../../mvcc/index.js';
 import { compareSlices, copyOf } from '../../stdx/index.js';
 import { KeyValue, RequestKind } from '../../wire/index.js';
-import { collect } from '../archive.js';
-import { applySegments, type ReplayParts } from './replay.js';
+import type { Archive } from '../archive.js';
+import type { Chain } from './chain.js';
+import { applyChain, type ReplayParts } from './replay.js';
 import { Replica } from './replica.js';
-import { pointText, type Summary } from './timelines.js';
+import { pointText, runsOf, type Summary } from './summary.js';
+import { entryAtTime, locateTime } from './times.js';
 
 const PAGE_KEYS = 1024;
 
@@ -45,25 +47,31 @@ function contains({ key, rangeEnd }: KeyRange, buf: Uint8Array, start: number, e
   return order >= 0 && (isOpen || compareSlices(buf, start, end, rangeEnd, 0, rangeEnd.length) < 0);
 }
 
-/** Replays a timeline from the last base before the time `since`, and returns the changes of a range, oldest first. */
+/** Returns the changes of a range after the time `since`, oldest first. If that is 0, it replays the whole timeline. */
 export async function archivedHistory(
   { archive, workspace, onProgress, warn }: ReplayParts,
-  { timeline, bases, last }: Summary,
+  summary: Summary,
   range: KeyRange,
   since: number,
 ): Promise<ArchivedChange[]> {
+  const { timeline, bases, last } = summary;
   const changes: ArchivedChange[] = [];
-  const first = bases.findLast(({ time }) => time <= since) ?? bases[0]!;
-  const segments = await collect(archive.segments(timeline.id, first.index + 1));
+  const afterIndex = since === 0 ? 0 : await entryBefore(archive, summary, since, warn);
+  const first = bases.findLast(({ index }) => index <= afterIndex) ?? bases[0]!;
+  const chain = (await runsOf(archive, summary, first)).flatMap((run) => run.chain);
   let base: (typeof bases)[number] | undefined = first;
   while (base !== undefined) {
     const replica: Replica = await Replica.load(archive, workspace, timeline, base);
     try {
-      listen(replica, range, changes);
+      const rest = (): Chain => chain.filter(({ index }) => index > replica.point.index);
       const report = (): void =>
         onProgress?.('replaying the log', (replica.point.index - first.index) / (last.index - first.index));
-      const rest = segments.filter(({ index }) => index > replica.point.index);
-      const { damage } = await applySegments(archive, replica, rest, () => false, report);
+      const earlier = rest().filter(({ firstIndex }) => firstIndex <= afterIndex);
+      await applyChain(archive, replica, earlier, ({ index }) => index > afterIndex, report);
+      listen(replica, range, changes);
+      const isBeyond = ({ index }: { index: number }): boolean =>
+        summary.split !== undefined && index > last.index;
+      const { damage } = await applyChain(archive, replica, rest(), isBeyond, report);
       if (replica.point.index < last.index) {
         warn(
           `the archive lacks changes after ${pointText(replica.point)}${damage ? `: ${damage.message}` : ''}`,
@@ -75,6 +83,23 @@ export async function archivedHistory(
     }
   }
   return changes;
+}
+
+/** If the clock was wrong around that time, it is better to show too much. */
+async function entryBefore(
+  archive: Archive,
+  summary: Summary,
+  time: number,
+  warn: ReplayParts['warn'],
+): Promise<number> {
+  const { place } = await locateTime(archive, summary, time - 1);
+  if (place.kind === 'found') return (await entryAtTime(archive, summary, time - 1, () => {})).index;
+  if (place.kind === 'outside') return time > summary.last.time ? summary.last.index : 0;
+  warn('the clock of the uploading member was stepped around that time, so earlier changes may be included');
+  const [period, next] = place.periods;
+  return place.kind === 'skipped' && next !== undefined && period!.doubts === 0
+    ? period!.index
+    : period!.afterIndex;
 }
 
 function listen(replica: Replica, range: KeyRange, changes: ArchivedChange[]): void {

@@ -2,13 +2,15 @@
 import { timeText } from '../../platform/index.js';
 import type { Archive } from '../archive.js';
 import { ArchiveDamageError, BackupError } from '../errors.js';
-import type { BaseName, Point, SegmentName } from '../format/names.js';
-import { type Block, BlockCursor } from '../format/segment.js';
+import type { BaseName, Point } from '../format/names.js';
+import { BlockCursor } from '../format/segment.js';
 import { TIME_PRECISION_MS } from '../limits.js';
 import type { Workspace } from '../ports.js';
-import { prefetched } from './prefetch.js';
+import { type Chain, readChain } from './chain.js';
+import { type ExactTarget, type Target, targetText } from './choice.js';
 import { Replica, type StopRule } from './replica.js';
-import { type ExactTarget, pointText, reach, type Summary, type Target, targetText } from './timelines.js';
+import { endOf, pointText, type Run, runsOf, type Summary } from './summary.js';
+import { entryAtTime } from './times.js';
 
 export interface ReplayParts {
   readonly archive: Archive;
@@ -19,35 +21,33 @@ export interface ReplayParts {
   readonly warn: (message: string) => void;
 }
 
-interface Plan {
-  readonly base: BaseName;
-  readonly segments: readonly SegmentName[];
-  /** Where the segments end. */
-  readonly last: Point;
+type ReadParts = Omit<ReplayParts, 'workspace'>;
+
+/** A target that is in the order of the log. Times are not. */
+type Stop = Exclude<ExactTarget, { kind: 'time' }>;
+
+function isAfter(point: Point, stop: Stop): boolean {
+  if (stop.kind === 'latest') return false;
+  return stop.kind === 'index' ? point.index > stop.index : point.revision > stop.revision;
 }
 
-function isAfter(point: Point, target: ExactTarget): boolean {
-  if (target.kind === 'latest') return false;
-  if (target.kind === 'index') return point.index > target.index;
-  return target.kind === 'time' ? point.time > target.time : point.revision > target.revision;
-}
-
-function isAt(point: Point, target: ExactTarget): boolean {
-  if (target.kind === 'index') return point.index === target.index;
-  return target.kind === 'revision' && point.revision === target.revision;
+function isAt(point: Point, stop: Stop): boolean {
+  if (stop.kind === 'index') return point.index === stop.index;
+  return stop.kind === 'revision' && point.revision === stop.revision;
 }
 
 /** Resolves with the state, which the caller removes. If a base is damaged, the replay starts from an earlier one. */
 export async function replayTo(parts: ReplayParts, summary: Summary, target: ExactTarget): Promise<Replica> {
   const { archive, workspace, onProgress, warn } = parts;
+  const stop = await stopOf(parts, summary, target);
   let damage: ArchiveDamageError | undefined;
-  for (const base of summary.bases.filter((each) => !isAfter(each, target)).toReversed()) {
+  for (const base of summary.bases.filter((each) => !isAfter(each, stop)).toReversed()) {
     let replica: Replica | undefined;
     try {
-      const plan = await planFrom(parts, summary, base, target);
+      const plan = await planFrom(parts, summary, base, stop);
       const report = (share: number): void => onProgress?.('downloading the base snapshot', share);
       replica = await Replica.load(archive, workspace, summary.timeline, base, report);
-      await applyPlan(parts, replica, plan, target);
+      await applyPlan(parts, replica, plan, stop);
       if (damage !== undefined) warn(`${damage.message}; an earlier base snapshot was used instead`);
       return replica;
     } catch (error) {
@@ -61,138 +61,123 @@ export async function replayTo(parts: ReplayParts, summary: Summary, target: Exa
   throw damage ?? new BackupError(`${targetText(target)} is outside the archive`);
 }
 
+async function stopOf({ archive, warn }: ReadParts, summary: Summary, target: ExactTarget): Promise<Stop> {
+  const { last, end, split } = summary;
+  if (target.kind === 'latest' && split !== undefined) return { kind: 'index', index: last.index };
+  if (target.kind !== 'time') return target;
+  const { index, isAtRunEnd } = await entryAtTime(archive, summary, target.time, warn);
+  if (isAtRunEnd && index < (split === undefined ? end : last).index) {
+    const gap = await gapAfter(archive, summary, index);
+    if (gap === undefined || target.time > gap.time) {
+      const base = summary.bases.findLast((each) => each.index <= index)!;
+      const [run] = await runsOf(archive, summary, base, index);
+      throw holeError(summary, target, endOf(run!), gap !== undefined);
+    }
+  } else if (isAtRunEnd && index === last.index && target.time > last.time + TIME_PRECISION_MS) {
+    warn(`the archive ends at ${timeText(last.time)}; any later changes are not included`);
+  }
+  return { kind: 'index', index };
+}
+
 /** Finds the state that a target stands for from the log alone, without rebuilding it. */
-export async function locate(
-  parts: Omit<ReplayParts, 'workspace'>,
-  summary: Summary,
-  target: Target,
-): Promise<Point> {
-  const base = summary.bases.findLast((each) => !isAfter(each, target)) ?? summary.bases[0]!;
-  const { segments, last } = await planFrom(parts, summary, base, target);
-  if (!isAfter(last, target) || segments.length === 0) return last;
-  let point = reach(base, segments.slice(0, -1));
-  const isBeyond = stopRuleOf(parts, target, () => point.revision);
-  for (const block of await parts.archive.readSegment(segments.at(-1)!)) {
-    for (const entry = new BlockCursor(block); entry.next(); ) {
-      if (entry.index <= point.index) continue;
-      if (isBeyond(entry, block)) return point;
-      if (entry.revision !== undefined)
-        point = { index: entry.index, revision: entry.revision, time: entry.time };
-      else if (target.kind === 'revision' && block.revision > target.revision) {
-        throw new BackupError(
-          `${targetText(target)} was archived after a restart, and only \`quoinutl restore\` can find it: use revision ${point.revision} or ${block.revision}`,
-        );
+export async function locate(parts: ReadParts, summary: Summary, target: Target): Promise<Point> {
+  const stop = await stopOf(parts, summary, target);
+  const base = summary.bases.findLast((each) => !isAfter(each, stop)) ?? summary.bases[0]!;
+  const plan = await planFrom(parts, summary, base, stop);
+  if (!isAfter(endOf(plan), stop) || plan.chain.length === 0) return endOf(plan);
+  let point: Point = plan.chain.at(-2) ?? base;
+  const isBeyond = stopRuleOf(stop, () => point.revision);
+  for await (const { segment, blocks, damage } of readChain(parts.archive, plan.chain.slice(-1))) {
+    if (damage !== undefined && segment.level === 0) throw damage;
+    if (segment.firstIndex > point.index + 1) break;
+    for (const block of blocks ?? []) {
+      for (const entry = new BlockCursor(block); entry.next(); ) {
+        if (entry.index <= point.index) continue;
+        if (isBeyond(entry, block)) return point;
+        if (entry.revision !== undefined)
+          point = { index: entry.index, revision: entry.revision, time: entry.time };
+        else if (stop.kind === 'revision' && block.revision > stop.revision) {
+          throw new BackupError(
+            `${targetText(target)} was archived after a restart, and only \`quoinutl restore\` can find it: use revision ${point.revision} or ${block.revision}`,
+          );
+        }
       }
     }
   }
-  return point;
+  throw new BackupError(
+    `${targetText(target)} cannot be found: the log is damaged after ${pointText(point)}`,
+  );
 }
 
-/** Lists the segments up to the target. It fails before anything is downloaded if the target is behind a gap. */
+/** Lists the segments up to the stop. It fails before anything is downloaded if the stop is behind a gap. */
 async function planFrom(
-  { archive, warn }: Omit<ReplayParts, 'workspace'>,
+  { archive, warn }: ReadParts,
   summary: Summary,
   base: BaseName,
-  target: ExactTarget,
-): Promise<Plan> {
-  const { id } = summary.timeline;
-  const segments: SegmentName[] = [];
-  let last: Point = base;
-  let highestIndex = Math.max(summary.last.index, summary.head?.index ?? 0);
-  for await (const segment of archive.segments(id, base.index + 1)) {
-    highestIndex = Math.max(highestIndex, segment.index);
-    if (segment.firstIndex > last.index + 1) continue;
-    segments.push(segment);
-    last = segment;
-    if (isAfter(last, target)) return { base, segments, last };
+  stop: Stop,
+): Promise<Run> {
+  const bound = summary.bases.find((each) => isAfter(each, stop))?.index;
+  const run = (await runsOf(archive, summary, base, bound))[0]!;
+  const crossing = run.chain.findIndex((segment) => isAfter(segment, stop));
+  if (crossing >= 0) return { base, chain: run.chain.slice(0, crossing + 1) };
+  const last = endOf(run);
+  if (last.index >= summary.end.index || isAt(last, stop)) return run;
+  const hasGap = (await gapAfter(archive, summary, last.index)) !== undefined;
+  if (stop.kind !== 'latest' || !hasGap || summary.bases.some(({ index }) => index > last.index)) {
+    throw holeError(summary, stop, last, hasGap);
   }
-  const plan = { base, segments, last };
-  if (highestIndex <= last.index) {
-    if (target.kind === 'time' && target.time > summary.last.time + TIME_PRECISION_MS) {
-      warn(`the archive ends at ${timeText(summary.last.time)}; any later changes are not included`);
-    }
-    return plan;
-  }
-  if (isAt(last, target)) return plan;
-  const gap = (await archive.gaps(id)).find(
-    (each) => each.afterIndex <= last.index && each.index > last.index,
-  );
-  if (target.kind === 'time' && gap !== undefined && target.time <= gap.time) return plan;
-  const next = summary.bases.find(({ index }) => index > last.index);
-  if (target.kind === 'latest' && gap !== undefined && next === undefined) {
-    warn(`the changes after ${pointText(last)} cannot be restored, because the backup was interrupted there`);
-    return plan;
-  }
-  const cause =
-    gap === undefined ? `the segment with entry ${last.index + 1} is missing` : 'the backup has a gap there';
+  warn(`the changes after ${pointText(last)} cannot be restored, because the backup was interrupted there`);
+  return run;
+}
+
+async function gapAfter(archive: Archive, { timeline }: Summary, index: number) {
+  return (await archive.gaps(timeline.id)).find((gap) => gap.afterIndex <= index && gap.index > index);
+}
+
+function holeError({ id, bases }: Summary, target: ExactTarget, last: Point, isGap: boolean): BackupError {
+  const next = bases.find(({ index }) => index > last.index);
+  const cause = isGap ? 'the backup has a gap there' : `the segment with entry ${last.index + 1} is missing`;
   const later = next === undefined ? '' : `, and again from ${pointText(next)}`;
-  throw new BackupError(
+  return new BackupError(
     `${targetText(target)} cannot be restored: ${cause}. Timeline ${id} can be restored up to ${pointText(last)}${later}`,
   );
 }
 
 /** A revision stands for the last moment at which the store had it. */
-function stopRuleOf(
-  { warn }: Pick<ReplayParts, 'warn'>,
-  target: ExactTarget,
-  revision: () => number,
-): StopRule {
-  if (target.kind === 'latest') return () => false;
-  if (target.kind === 'index') return ({ index }) => index > target.index;
-  if (target.kind === 'revision') {
-    return (entry, block) =>
-      (entry.revision ?? block.revision) > target.revision && revision() >= target.revision;
-  }
-  return (entry, { since }) => {
-    if (entry.time <= target.time) return false;
-    if (since < target.time - TIME_PRECISION_MS) {
-      warn(
-        `the uploading member was out of touch with its cluster until ${timeText(entry.time)}, ` +
-          'so the times of the changes before that are not exact, and some may be left out',
-      );
-    }
-    return true;
-  };
+function stopRuleOf(stop: Stop, revision: () => number): StopRule {
+  if (stop.kind === 'latest') return () => false;
+  if (stop.kind === 'index') return ({ index }) => index > stop.index;
+  return (entry, block) => (entry.revision ?? block.revision) > stop.revision && revision() >= stop.revision;
 }
 
-async function applyPlan(
-  parts: ReplayParts,
-  replica: Replica,
-  plan: Plan,
-  target: ExactTarget,
-): Promise<void> {
-  const { base, segments, last } = plan;
-  const isBeyond = stopRuleOf(parts, target, () => replica.machine.store.revision);
+async function applyPlan(parts: ReplayParts, replica: Replica, plan: Run, stop: Stop): Promise<void> {
+  const { base, chain } = plan;
+  const last = endOf(plan);
+  const isBeyond = stopRuleOf(stop, () => replica.machine.store.revision);
   const report = (): void =>
     parts.onProgress?.('replaying the log', (replica.point.index - base.index) / (last.index - base.index));
-  const { isStopped, damage } = await applySegments(parts.archive, replica, segments, isBeyond, report);
-  if (isStopped || replica.point.index === last.index || isAt(replica.point, target)) return;
+  const { isStopped, damage } = await applyChain(parts.archive, replica, chain, isBeyond, report);
+  if (isStopped || replica.point.index >= last.index || isAt(replica.point, stop)) return;
   throw new BackupError(
-    `${damage?.message}. The log before it can be restored up to ${pointText(replica.point)}`,
+    `${damage?.message ?? `entry ${replica.point.index + 1} is missing`}. The log before it can be restored up to ${pointText(replica.point)}`,
   );
 }
 
-/** Applies the segments that continue the replica's state. A damaged one is skipped, because another may overlap it. */
-export async function applySegments(
+/** Applies the segments that continue the replica's state. `damage` is why it got no further. */
+export async function applyChain(
   archive: Archive,
   replica: Replica,
-  segments: readonly SegmentName[],
+  chain: Chain,
   isBeyond: StopRule,
   onApplied: () => void = () => {},
 ): Promise<{ readonly isStopped: boolean; readonly damage: ArchiveDamageError | undefined }> {
   let damage: ArchiveDamageError | undefined;
-  for (const [segment, read] of prefetched(segments, (each) => archive.readSegment(each))) {
-    if (segment.firstIndex > replica.point.index + 1) continue;
-    let blocks: Block[];
-    try {
-      blocks = await read;
-    } catch (error) {
-      if (!(error instanceof ArchiveDamageError)) throw error;
-      damage ??= error;
-      continue;
-    }
-    if (await replica.apply(segment.name, blocks, isBeyond)) return { isStopped: true, damage: undefined };
-    damage = undefined;
+  for await (const { segment, blocks, damage: found } of readChain(archive, chain)) {
+    if (segment.index <= replica.point.index) continue;
+    if (segment.firstIndex > replica.point.index + 1) break;
+    damage = found ?? replica.conflictWith(segment, blocks);
+    if (damage !== undefined) continue;
+    if (await replica.apply(segment, blocks!, isBeyond)) return { isStopped: true, damage: undefined };
     onApplied();
   }
   return { isStopped: false, damage };

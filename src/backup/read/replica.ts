@@ -17,7 +17,8 @@ import { equalBytes, MalformedError } from '../../stdx/index.js';
 import { HeaderEncoder, ReplicatedRequestView } from '../../wire/index.js';
 import type { Archive } from '../archive.js';
 import { ArchiveDamageError } from '../errors.js';
-import { type BaseName, type Point, partName } from '../format/names.js';
+import { contradicts, linkAt } from '../format/link.js';
+import { type BaseName, type Point, partName, type SegmentName } from '../format/names.js';
 import type { BaseManifest, RecordedHash, Timeline } from '../format/records.js';
 import { type ApplyRules, type Block, BlockCursor } from '../format/segment.js';
 import { REPLAY_FLUSH_BYTES, REPLAY_FLUSH_RECORDS } from '../limits.js';
@@ -40,6 +41,8 @@ export class Replica {
   readonly request = new ReplicatedRequestView();
   /** The time of the entry that is being applied, or was applied last. */
   time: number;
+  /** The link of the last applied entry. It is empty if it is unknown. */
+  link = '';
   readonly #scratch: ScratchBackend;
   readonly #workspace: Workspace;
   #format: { readonly rules: string; readonly entries: EtcdEntries } | undefined;
@@ -73,6 +76,7 @@ export class Replica {
       scratch = await workspace.newBackend();
       await importBase(new BoltFile(file.read()), scratch.backend, base);
       const replica = new Replica(scratch, workspace, timeline, base.time);
+      replica.link = base.link;
       if (replica.point.index === base.index && replica.point.revision === base.revision) return replica;
       throw new MalformedError('it has another state than its name says');
     } catch (error) {
@@ -94,11 +98,24 @@ export class Replica {
     return { index: this.machine.appliedIndex, revision: this.machine.store.revision, time: this.time };
   }
 
+  /** Returns the error if the segment belongs to another history than the current state. */
+  conflictWith(segment: SegmentName, blocks: readonly Block[]): ArchiveDamageError | undefined {
+    if (!contradicts(this.link, linkAt(blocks, this.machine.appliedIndex, segment.linkBefore)))
+      return undefined;
+    return new ArchiveDamageError(segment.name, 'was written by another cluster than the log before it');
+  }
+
   /**
-   * Applies the entries of the segment `name` that follow the current state. Resolves with true if `isBeyond` ended
+   * Applies the entries of the segment that follow the current state. Resolves with true if `isBeyond` ended
    * the replay. After a rejection the state is useless.
    */
-  async apply(name: string, blocks: readonly Block[], isBeyond: StopRule): Promise<boolean> {
+  async apply(segment: SegmentName, blocks: readonly Block[], isBeyond: StopRule): Promise<boolean> {
+    const isStopped = await this.#applyBlocks(segment.name, blocks, isBeyond);
+    this.link = linkAt(blocks, this.machine.appliedIndex, this.link);
+    return isStopped;
+  }
+
+  async #applyBlocks(name: string, blocks: readonly Block[], isBeyond: StopRule): Promise<boolean> {
     const { store } = this.machine;
     for (const block of blocks) {
       if (block.index <= this.machine.appliedIndex) continue;

@@ -2,7 +2,7 @@
  * Proves that a timeline can be restored. It loads every base, replays the log up to the next one, and compares the
  * states with the hashes that the cluster recorded.
  */
-import { type Archive, collect, unlessDamaged } from '../archive.js';
+import { type Archive, unlessDamaged } from '../archive.js';
 import { ArchiveDamageError } from '../errors.js';
 import {
   type BaseName,
@@ -15,13 +15,15 @@ import {
 } from '../format/names.js';
 import type { RecordedHash } from '../format/records.js';
 import type { Block } from '../format/segment.js';
+import { HASHES_PER_BASE, MERGE_LEVELS } from '../limits.js';
+import { type Chain, readChain } from './chain.js';
 import { prefetched } from './prefetch.js';
 import type { ReplayParts } from './replay.js';
 import { Replica } from './replica.js';
-import { extended, pointText, type Span, type Summary } from './timelines.js';
+import { pointText, runsOf, type Span, type Summary } from './summary.js';
 
-/** Each comparison reads the whole store, so only this many of the hashes between two bases are compared. */
-const HASHES_PER_BASE = 16;
+/** A listing is checked in batches of this many objects. */
+const BATCH_OBJECTS = 1000;
 
 export interface Verified {
   readonly timeline: string;
@@ -77,18 +79,17 @@ class Verifier {
 
   async run(): Promise<Verified> {
     const archive = this.#archive;
-    const { timeline, bases, head } = this.#summary;
+    const { id, timeline, bases, last, split } = this.#summary;
     await this.#checked(archive.readRecord(TIMELINES + timeline.id));
     await this.#checked(archive.readHead(timeline.id));
-    const hashes = await archive.listed(`${timeline.id}/hashes/`, parseHash);
-    const segments = await collect(archive.segments(timeline.id, 0));
+    const allHashes = await archive.listed(`${timeline.id}/hashes/`, parseHash);
+    // A hash does not say which branch it is for.
+    const hashes = allHashes.filter(({ index }) => index <= (split?.base.index ?? index));
+    const segments = (await runsOf(archive, this.#summary, bases[0]!)).flatMap(({ chain }) => chain);
     const gaps = await archive.gaps(timeline.id);
-    const lastIndex = Math.max(head?.index ?? 0, segments.at(-1)?.index ?? 0, bases.at(-1)!.index);
-    await this.#checkChecksums([
-      ...segments.filter(({ index }) => index <= bases[0]!.index),
-      ...hashes,
-      ...gaps,
-    ]);
+    const lastIndex = split === undefined ? this.#summary.end.index : last.index;
+    await this.#checkChecksums([...allHashes, ...gaps]);
+    await this.#checkLog(new Set(segments.map(({ name }) => name)), gaps);
     try {
       for (const [i, base] of bases.entries()) {
         const end = bases[i + 1]?.index ?? lastIndex;
@@ -103,11 +104,33 @@ class Verifier {
     } finally {
       await this.#replica?.remove();
     }
-    const spans = this.#spans.map(({ first, last }) => ({
-      first,
-      last: extended(last, last.index === lastIndex ? head : undefined),
-    }));
-    return { timeline: timeline.id, spans, damage: [...this.#damage], ...this.#counts };
+    const spans = this.#spans.map((span) => (span.last.index === last.index ? { ...span, last } : span));
+    return { timeline: id, spans, damage: [...this.#damage], ...this.#counts };
+  }
+
+  /** Checks the segments that the replay does not read. Merged ones depend on them in case of damage. */
+  async #checkLog(replayed: ReadonlySet<string>, gaps: readonly Gap[]): Promise<void> {
+    const archive = this.#archive;
+    const { timeline, bases } = this.#summary;
+    const holes: (readonly [number, number])[] = [];
+    for (let level = 0; level <= MERGE_LEVELS; level++) {
+      let batch: SegmentName[] = [];
+      let listedIndex = bases[0]!.index;
+      for await (const segment of archive.segments(timeline.id, 0, level)) {
+        if (level === 0 && segment.firstIndex > listedIndex + 1)
+          holes.push([listedIndex, segment.firstIndex - 1]);
+        listedIndex = Math.max(listedIndex, segment.index);
+        if (!replayed.has(segment.name) || segment.isHollow) batch.push(segment);
+        if (batch.length < BATCH_OBJECTS) continue;
+        await this.#checkChecksums(batch);
+        batch = [];
+      }
+      await this.#checkChecksums(batch);
+    }
+    const keptIndex = (await archive.bases(timeline.id))[0]?.index ?? 0;
+    for (const [afterIndex, index] of holes) {
+      if (afterIndex >= keptIndex && !isInGap(afterIndex, gaps)) this.#noteHole(afterIndex, index, gaps);
+    }
   }
 
   /** Resolves with undefined if `work` finds damage, which is noted. */
@@ -131,12 +154,7 @@ class Verifier {
   }
 
   /** Checks a base and the log after it, up to the entry `end`. */
-  async #checkStretch(
-    base: BaseName,
-    segments: SegmentName[],
-    end: number,
-    gaps: readonly Gap[],
-  ): Promise<void> {
+  async #checkStretch(base: BaseName, segments: Chain, end: number, gaps: readonly Gap[]): Promise<void> {
     const { archive, workspace, onProgress } = this.#parts;
     const { timeline, first, last } = this.#summary;
     const loaded = await this.#checked(Replica.load(archive, workspace, timeline, base));
@@ -148,14 +166,17 @@ class Verifier {
       this.#proven = base;
       this.#counts.bases++;
     }
-    await this.#advance(base.name, [], end);
-    let listedIndex = base.index;
-    for (const [segment, read] of prefetched(segments, (each) => archive.readSegment(each))) {
-      const blocks = await this.#checked(read);
-      if (segment.firstIndex > listedIndex + 1) this.#noteHole(listedIndex, segment.firstIndex - 1, gaps);
-      listedIndex = segment.index;
-      const continues = segment.firstIndex <= (this.#replica?.point.index ?? -1) + 1;
-      if (blocks !== undefined && continues) await this.#advance(segment.name, blocks, end);
+    await this.#advance(undefined, [], end);
+    const listedIndex = segments.at(-1)?.index ?? base.index;
+    for await (const { segment, blocks, damage } of readChain(archive, segments)) {
+      if (damage !== undefined) this.#damage.add(damage.message);
+      const replica = this.#replica;
+      if (blocks !== undefined && replica !== undefined && segment.firstIndex <= replica.point.index + 1) {
+        const conflict =
+          segment.index > replica.point.index ? replica.conflictWith(segment, blocks) : undefined;
+        if (conflict === undefined) await this.#advance(segment, blocks, end);
+        else this.#damage.add(conflict.message);
+      }
       onProgress?.(
         `verifying timeline ${timeline.id}`,
         (segment.index - first.index) / (last.index - first.index),
@@ -166,20 +187,20 @@ class Verifier {
   }
 
   #noteHole(afterIndex: number, index: number, gaps: readonly Gap[]): void {
-    // The uploader may have stopped between recording a gap and the segments that follow it.
-    if (gaps.some((gap) => gap.afterIndex <= afterIndex && gap.index > afterIndex)) this.#counts.gaps++;
-    else
-      this.#damage.add(
-        `${this.#summary.timeline.id}/log/ is missing the entries ${afterIndex + 1} to ${index}`,
-      );
+    const prefix = `${this.#summary.timeline.id}/log/ is missing the entries ${afterIndex + 1} to `;
+    if (isInGap(afterIndex, gaps)) this.#counts.gaps++;
+    else if (![...this.#damage].some((message) => message.startsWith(prefix)))
+      this.#damage.add(prefix + index);
   }
 
   /** Applies the blocks up to the entry `end`, and compares the hashes on the way. */
-  async #advance(name: string, blocks: readonly Block[], end: number): Promise<void> {
+  async #advance(segment: SegmentName | undefined, blocks: readonly Block[], end: number): Promise<void> {
     for (let replica = this.#replica; replica !== undefined; replica = this.#replica) {
       const before = replica.point.index;
       const stopIndex = this.#hashes[0]?.index ?? end;
-      const isApplied = await this.#checked(replica.apply(name, blocks, ({ index }) => index > stopIndex));
+      const isBeyond = ({ index }: { index: number }): boolean => index > stopIndex;
+      const isApplied =
+        segment === undefined || (await this.#checked(replica.apply(segment, blocks, isBeyond)));
       if (isApplied === undefined) return this.#endSpan();
       this.#counts.entries += replica.point.index - before;
       this.#setSpanEnd(replica.point);
@@ -210,6 +231,11 @@ class Verifier {
     await this.#replica?.remove();
     this.#replica = undefined;
   }
+}
+
+/** The uploader may have stopped between recording a gap and the segments that follow it. */
+function isInGap(afterIndex: number, gaps: readonly Gap[]): boolean {
+  return gaps.some((gap) => gap.afterIndex <= afterIndex && gap.index > afterIndex);
 }
 
 /** Picks evenly, including the first and the last. */

@@ -1,95 +1,155 @@
 /**
  * Finds a member's timeline in the archive. The cluster ID is not enough: a cluster that is created again with the same
- * flags has the same ID. A member therefore continues a timeline only if it has applied the timeline's last request
- * itself, or has done so in an earlier run.
+ * flags, or from a copy of a member's disk, has the same ID. A member therefore continues a timeline only if it has
+ * applied the timeline's last request itself.
  */
-import { type Random, timeText } from '../../platform/index.js';
-import { toHex } from '../../stdx/index.js';
-import { type Archive, unlessDamaged } from '../archive.js';
 import { BackupError } from '../errors.js';
-import { fingerprintAt, lastFingerprint } from '../format/fingerprint.js';
-import { TIMELINES } from '../format/names.js';
-import { FORMAT_VERSION, type Parent, type Timeline } from '../format/records.js';
+import type { Position } from '../format/names.js';
+import { successionName } from '../format/notes.js';
+import type { Parent, Timeline } from '../format/records.js';
 import { CANDIDATE_TIMELINES_MAX, REVISION_STEP } from '../limits.js';
-import { restoredRevision, summarize } from '../read/timelines.js';
-import type { LocalState } from './local-state.js';
-import type { Source } from './source.js';
+import { currentOf } from '../read/forks.js';
+import { restoredRevision, summarize } from '../read/summary.js';
+import { judge, rivalIn, type Verdict } from './judge.js';
+import type { Beginning, TimelineParts } from './new-timeline.js';
 import { Tail } from './tail.js';
 
-export interface AttachParts {
-  readonly archive: Archive;
-  readonly source: Source;
-  readonly local: LocalState;
-  readonly random: Random;
+/** What the process has learned before. */
+export interface Clues {
+  /** The last timeline that it has found to be its own. */
+  readonly previous: string | undefined;
+  /** The timeline to which the leader uploads. */
+  readonly leaders: string | undefined;
+  readonly pins: readonly Position[];
 }
 
 export type Attachment =
-  | { readonly kind: 'found'; readonly tail: Tail }
+  | { readonly kind: 'found'; readonly tail: Tail; readonly ids: readonly string[] }
   /** A timeline must be created. With `isUncertain`, another member may still recognize an existing one. */
-  | { readonly kind: 'new'; readonly parent: Parent | undefined; readonly isUncertain: boolean };
+  | { readonly kind: 'new'; readonly beginning: Beginning; readonly isUncertain: boolean };
 
-type Verdict = 'same' | 'different' | 'unknown';
+type Judged = Record<Verdict, Tail[]>;
+
+const precedes = ({ id }: Timeline, { parent, follows = {} }: Timeline): boolean =>
+  parent?.timeline === id || id in follows;
+
+/** Neither cluster returns to a timeline from which one has displaced the other. */
+const isClosed = ({ id }: Timeline, all: readonly Timeline[]): boolean =>
+  all.some(({ parent, isDisplaced }) => isDisplaced === true && parent?.timeline === id);
 
 /** Rejects with a BackupError if the archive is another cluster's. */
-export async function attach(parts: AttachParts): Promise<Attachment> {
-  const { archive, source, local } = parts;
+export async function attach(parts: TimelineParts, clues: Clues): Promise<Attachment> {
+  const { archive, local } = parts;
   const timelines = await archive.timelines();
-  const clusterId = source.member.options.clusterId.toString(16);
-  const candidates = timelines.filter((each) => each.clusterId === clusterId).slice(-CANDIDATE_TIMELINES_MAX);
   const own = timelines.find(({ id }) => id === local.lineage.timeline);
-  if (own !== undefined && !candidates.includes(own)) candidates.unshift(own);
-  const judged: Record<Verdict, Tail[]> = { same: [], different: [], unknown: [] };
-  for (const timeline of candidates) {
+  const judged: Judged = { same: [], different: [], unknown: [] };
+  for (const timeline of candidatesOf(parts, timelines, own, clues)) {
     const tail = await Tail.read(archive, timeline);
-    judged[await judge(parts, tail)].push(tail);
+    const verdict = await judge(parts, tail, timeline === own ? clues.pins : []);
+    judged[isClosed(timeline, timelines) ? 'different' : verdict].push(tail);
   }
   // Two members can create a timeline at the same moment. Both then choose the one that is further, or older.
-  const found =
-    judged.same.toSorted((a, b) => b.index - a.index)[0] ??
-    judged.unknown.find((tail) => tail.timeline === own);
-  if (found !== undefined) {
-    if (found.timeline !== own) await local.saveLineage({ ...local.lineage, timeline: found.timeline.id });
-    return { kind: 'found', tail: found };
+  const latest = judged.same.filter(
+    ({ timeline }) => !judged.same.some((other) => precedes(timeline, other.timeline)),
+  );
+  // Release 0.3 keeps no proof.
+  const isTrusted = ({ timeline, last }: Tail): boolean =>
+    timeline === own && (!last?.link || local.lineage.url === undefined);
+  const found = latest.toSorted((a, b) => b.index - a.index)[0] ?? judged.unknown.find(isTrusted);
+  if (found === undefined) return planTimeline(parts, timelines, judged, clues);
+  for (const other of judged.same) if (other !== found) await noteSuccession(parts, found.timeline, other);
+  const { url } = archive.store;
+  if (found.timeline !== own || local.lineage.url !== url) {
+    await local.saveLineage({ ...local.lineage, timeline: found.timeline.id, url });
   }
-  const foreign = local.lineage.foreign ?? [];
+  return { kind: 'found', tail: found, ids: timelines.map(({ id }) => id) };
+}
+
+function candidatesOf(
+  { source }: TimelineParts,
+  all: readonly Timeline[],
+  own: Timeline | undefined,
+  clues: Clues,
+): Timeline[] {
+  const clusterId = source.member.options.clusterId.toString(16);
+  const kin = all.filter(
+    (each) => each.clusterId === clusterId && (own === undefined || !precedes(each, own)),
+  );
+  const newest = kin.slice(-CANDIDATE_TIMELINES_MAX);
+  // The order of IDs is that of a clock, which may have been wrong.
+  const isLikely = (each: Timeline): boolean =>
+    each.id === clues.leaders || (own !== undefined && precedes(own, each));
+  return all.filter(
+    (each) => each === own || newest.includes(each) || (kin.includes(each) && isLikely(each)),
+  );
+}
+
+/** Without the note, two timelines of one history would look like a fork. */
+async function noteSuccession(
+  { archive }: TimelineParts,
+  own: Timeline,
+  { timeline, end }: Tail,
+): Promise<void> {
+  const known = own.follows?.[timeline.id];
+  if (known?.index === end.index && known.time === end.time) return;
+  await archive.writeRecord(successionName(own.id, { timeline: timeline.id, end }), {});
+}
+
+async function planTimeline(
+  parts: TimelineParts,
+  timelines: readonly Timeline[],
+  judged: Judged,
+  clues: Clues,
+): Promise<Attachment> {
+  const { archive, source, local } = parts;
+  const { timeline: ownId, url = archive.store.url, foreign = [] } = local.lineage;
   const uncertain = judged.unknown.findLast(({ timeline }) => !foreign.includes(timeline.id))?.timeline;
-  const earlier = uncertain ?? own;
-  const parent = earlier === undefined ? await restoredFrom(parts, timelines) : { timeline: earlier.id };
-  const summaries = parent === undefined ? await summarize(archive, timelines) : [];
-  if (summaries.length === 0) return { kind: 'new', parent, isUncertain: uncertain !== undefined };
+  const isUncertain = uncertain !== undefined;
+  const left = judged.different.find(({ timeline }) => timeline.id === ownId);
+  if (left !== undefined) {
+    const parent = { timeline: left.timeline.id };
+    const rival = clues.previous === ownId ? await rivalIn(parts, left, clues.pins) : undefined;
+    const isContested = clues.previous === ownId || isClosed(left.timeline, timelines);
+    const isDisplaced =
+      rival !== undefined &&
+      rival.term > source.member.machine.appliedTerm &&
+      !isClosed(left.timeline, timelines);
+    const cause = isDisplaced ? 'displaced' : isContested ? 'contested' : 'diverged';
+    return { kind: 'new', beginning: { cause, parent, rival }, isUncertain };
+  }
+  const isThere = timelines.some(({ id }) => id === ownId);
+  const lost = isThere || url !== archive.store.url ? undefined : ownId;
+  const earlier = uncertain?.id ?? (isThere ? ownId : undefined);
+  if (earlier !== undefined) {
+    return {
+      kind: 'new',
+      beginning: { cause: 'unproven', parent: { timeline: earlier }, lost },
+      isUncertain,
+    };
+  }
+  const restored = await restoredFrom(parts, timelines);
+  const summaries = restored === undefined ? await summarize(archive, timelines) : [];
+  if (summaries.length === 0) {
+    const cause = restored !== undefined && lost === undefined ? 'restored' : 'first';
+    return {
+      kind: 'new',
+      beginning: { cause, parent: lost === undefined ? restored : { timeline: lost }, lost },
+      isUncertain,
+    };
+  }
   const ids = [...judged.different, ...judged.unknown].map(({ timeline }) => timeline.id);
   if (ids.some((id) => !foreign.includes(id))) await local.saveLineage({ ...local.lineage, foreign: ids });
-  const owner = summaries.at(-1)!.timeline.clusterId;
-  const which = owner === clusterId ? 'another cluster with the same ID' : 'another cluster';
+  const owner = currentOf(summaries)[0]!.timeline.clusterId;
+  const isNamesake = owner === source.member.options.clusterId.toString(16);
   throw new BackupError(
-    `${archive.store.url} is the archive of ${which} (${owner}), so nothing is written to it: ` +
+    `${archive.store.url} is the archive of ${isNamesake ? 'another cluster with the same ID' : 'another cluster'} (${owner}), so nothing is written to it: ` +
       'set --backup-url to an empty folder or prefix',
   );
 }
 
-async function judge({ archive, source }: AttachParts, tail: Tail): Promise<Verdict> {
-  let theirs = tail.timeline.anchor;
-  for (const segment of tail.recent.toReversed()) {
-    const last = lastFingerprint((await unlessDamaged(archive.readSegment(segment))) ?? []);
-    if (last === undefined) continue;
-    theirs = last;
-    break;
-  }
-  // If the timeline is this cluster's, the member has all of its entries once it has caught up.
-  const lastIndex = Math.max(tail.index, theirs?.index ?? 0);
-  if (source.member.machine.appliedIndex < lastIndex && !(await source.confirm())) {
-    throw new BackupError('the member cannot compare its log with the archive while it has no leader');
-  }
-  source.collect();
-  if (source.recorder.index < lastIndex) return 'different';
-  const ours = theirs && fingerprintAt(source.recorder.blocks, theirs.index);
-  if (ours === undefined) return 'unknown';
-  return ours.term === theirs!.term && ours.crc === theirs!.crc ? 'same' : 'different';
-}
-
 /** A restore into a snapshot file leaves no note in the data directory, so its revision is the only evidence. */
 async function restoredFrom(
-  { archive, source, local }: AttachParts,
+  { archive, source, local }: TimelineParts,
   timelines: readonly Timeline[],
 ): Promise<Parent | undefined> {
   const { parent, timeline } = local.lineage;
@@ -98,23 +158,7 @@ async function restoredFrom(
   if (parent !== undefined || timeline !== undefined || compactedRevision < REVISION_STEP) return undefined;
   const summaries = await summarize(archive, timelines);
   const start = restoredRevision(summaries);
-  const isRestored = summaries.length > 0 && compactedRevision >= start && revision < start + REVISION_STEP;
-  return isRestored ? { timeline: summaries.at(-1)!.timeline.id } : undefined;
-}
-
-export async function createTimeline(parts: AttachParts, parent: Parent | undefined): Promise<void> {
-  const { archive, source, local, random } = parts;
-  const createdAt = Math.floor(source.clock.wallTime());
-  const id = `${timeText(createdAt).replace(/[-:]|\.\d+/g, '')}-${toHex(random.bytes(4))}`;
-  source.collect();
-  const timeline: Timeline = {
-    format: FORMAT_VERSION,
-    id,
-    clusterId: source.member.options.clusterId.toString(16),
-    createdAt,
-    parent,
-    anchor: lastFingerprint(source.recorder.blocks),
-  };
-  await archive.writeRecord(TIMELINES + id, timeline);
-  await local.saveLineage({ ...local.lineage, timeline: id });
+  if (summaries.length === 0 || compactedRevision < start || revision >= start + REVISION_STEP)
+    return undefined;
+  return { timeline: currentOf(summaries)[0]!.timeline.id };
 }

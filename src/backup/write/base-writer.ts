@@ -1,20 +1,20 @@
-/** Uploads a view as a base: an etcd snapshot file in parts, and then its manifest. It needs no local disk space. */
+/** Uploads a view as the parts of a base, which together are an etcd snapshot file. It needs no local disk space. */
 import { SnapshotFileWriter } from '../../formats/index.js';
+import type { BackendSnapshot } from '../../mvcc/index.js';
 import { ByteWriter } from '../../stdx/index.js';
 import type { Archive } from '../archive.js';
-import { type BaseName, baseName, partName } from '../format/names.js';
+import { partName } from '../format/names.js';
 import type { BaseManifest } from '../format/records.js';
 import { PART_BYTES, SLICE_BYTES, SLICE_RECORDS } from '../limits.js';
-import type { Source, StateView } from './source.js';
+import type { Source } from './source.js';
 
-/** The caller closes the view. */
-export async function writeBase(
+/** The caller closes `records`, and writes the manifest. */
+export async function writeParts(
   archive: Archive,
   source: Source,
-  timeline: string,
-  { records, point }: StateView,
-): Promise<BaseName & BaseManifest> {
-  const name = baseName(timeline, point, source.writer);
+  base: string,
+  records: BackendSnapshot,
+): Promise<BaseManifest> {
   const file = await source.slice(() => new SnapshotFileWriter(records));
   while (!(await source.slice(() => file.measure(SLICE_RECORDS, SLICE_BYTES))));
   const digest = archive.newSha256();
@@ -25,15 +25,28 @@ export async function writeBase(
   };
   let parts = 0;
   let bytes = 0;
-  for (let isWritten = false; !isWritten; ) {
-    isWritten = await source.slice(() => file.write(SLICE_RECORDS, SLICE_BYTES, take));
-    if (isWritten) part.raw(digest.digest());
-    else if (part.len < PART_BYTES) continue;
-    await archive.write(partName(name, parts++), part.view());
-    bytes += part.len;
-    part.reset();
+  try {
+    for (let isWritten = false; !isWritten; ) {
+      isWritten = await source.slice(() => file.write(SLICE_RECORDS, SLICE_BYTES, take));
+      if (isWritten) part.raw(digest.digest());
+      else if (part.len < PART_BYTES) continue;
+      await archive.write(partName(base, parts), part.view());
+      parts++;
+      bytes += part.len;
+      part.reset();
+    }
+  } catch (error) {
+    await removeParts(archive, base, parts);
+    throw error;
   }
-  const manifest: BaseManifest = { parts, bytes };
-  await archive.writeRecord(name, manifest);
-  return { name, ...point, ...manifest };
+  return { parts, bytes };
+}
+
+/** Failed attempts would use up the room that retention makes in a full archive. Retention deletes what remains. */
+export async function removeParts({ store }: Archive, base: string, parts: number): Promise<void> {
+  try {
+    for (let part = 0; part < parts; part++) await store.delete(partName(base, part));
+  } catch {
+    // The caller reports why the upload failed.
+  }
 }

@@ -1,10 +1,14 @@
 /** What a member remembers about its backup, beside its data. Losing it costs at most a new timeline. */
+import type { Position } from '../format/names.js';
 import type { Parent } from '../format/records.js';
+import type { Jump } from './clock-watch.js';
 import type { Mark } from './recorder.js';
 
 export interface Lineage {
   /** The timeline that the member has found to be its own history. */
   readonly timeline?: string | undefined;
+  /** The archive that has this timeline. Release 0.3 does not record it. */
+  readonly url?: string | undefined;
   /** Set by a restore. */
   readonly parent?: Parent | undefined;
   /** Timelines with this cluster's ID that the member has found to be another history. */
@@ -14,6 +18,9 @@ export interface Lineage {
 export interface Progress {
   readonly safeTime: number;
   readonly marks: readonly Mark[];
+  /** Release 0.3 records neither of the following. */
+  readonly jumps?: readonly Jump[];
+  readonly pins?: readonly Position[];
 }
 
 export interface LocalState {

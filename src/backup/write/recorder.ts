@@ -5,17 +5,28 @@
 import type { Clock } from '../../platform/index.js';
 import type { Entry } from '../../raft/index.js';
 import { cursorAt } from '../format/fingerprint.js';
+import { isRequest, linkAt, linkOf } from '../format/link.js';
 import type { Point } from '../format/names.js';
 import { type Block, BodyWriter, UNKNOWN_STEP } from '../format/segment.js';
 import { BLOCK_BYTES, BLOCK_OVERHEAD_BYTES, MARKS_MAX } from '../limits.js';
+import { ClockWatch, type Jump } from './clock-watch.js';
 
 /** The position and times of a block. Marks survive a restart, while the entries are read back from the log. */
-export type Mark = Omit<RecordedBlock, 'rules' | 'body' | 'beganAt'>;
+export interface Mark extends Omit<Block, 'rules' | 'body'> {
+  readonly term: number;
+  /** Release 0.3 does not record it. */
+  readonly linkBefore?: string;
+}
 
 export interface RecordedBlock extends Block {
   readonly term: number;
+  /** The links of the entry before the block and of its last entry. They are empty if they are unknown. */
+  readonly linkBefore: string;
+  readonly link: string;
   /** When the block was begun, on the monotonic clock. */
   readonly beganAt: number;
+  /** `since` on the monotonic clock. It is minus infinity if that was before the start. */
+  readonly confirmedAt: number;
 }
 
 export interface RecorderParts {
@@ -31,23 +42,33 @@ export class Recorder {
   readonly #parts: RecorderParts;
   readonly #body = new BodyWriter();
   readonly #blocks: RecordedBlock[] = [];
-  #open: Omit<RecordedBlock, keyof Point | 'term' | 'body'> | undefined;
+  #open: Omit<RecordedBlock, keyof Point | 'term' | 'link' | 'body'> | undefined;
   /** The marks from before a restart that later entries may still fall under. */
   #recalled: Mark[] = [];
   #term = 0;
   #time = 0;
   #revision: number;
+  #link = '';
+  /** The last request in the open block, and where its data ends in the body. */
+  readonly #request = { index: 0, term: 0, bytes: 0, end: 0 };
+  /** The last confirmation of an earlier run, on the wall clock. */
+  #recalledSince = 0;
+  readonly clockWatch: ClockWatch;
   /** The last applied entry. */
   index: number;
   /** The size of the closed blocks. */
   bytes = 0;
-  /** Everything that was committed before this time has been applied. */
-  confirmedAt = 0;
+  /** Everything that was committed before this time on the monotonic clock has been applied. */
+  confirmedAt = Number.NEGATIVE_INFINITY;
 
   constructor(parts: RecorderParts, index: number, revision: number) {
     this.#parts = parts;
     this.index = index;
     this.#revision = revision;
+    this.clockWatch = new ClockWatch(parts.clock, () => {
+      this.closeBlock();
+      return this.index;
+    });
   }
 
   get isHalfFull(): boolean {
@@ -58,11 +79,12 @@ export class Recorder {
    * Reads back the entries that an earlier run had applied. `log` is what the Raft log still has of them, up to the
    * current index. It must be called before any entry is applied.
    */
-  recall(marks: readonly Mark[], log: readonly Entry[]): void {
+  recall(marks: readonly Mark[], log: readonly Entry[], jumps: readonly Jump[] = []): void {
     const { index } = this;
     const revision = this.#revision;
     this.#recalled = [...marks];
-    this.confirmedAt = marks.at(-1)?.since ?? 0;
+    this.#recalledSince = marks.at(-1)?.since ?? 0;
+    this.clockWatch.recall(jumps, marks.at(-1));
     const logStart = log[0]?.index ?? Number.POSITIVE_INFINITY;
     const first = marks.find((mark) => mark.firstIndex >= logStart && mark.firstIndex <= index);
     if (first === undefined) return;
@@ -93,6 +115,7 @@ export class Recorder {
     this.closeBlock();
     this.index = index;
     this.#revision = revision;
+    this.#link = '';
   }
 
   #markOf({ index, term }: Entry): Mark | undefined {
@@ -104,24 +127,45 @@ export class Recorder {
   }
 
   #add(entry: Entry, step: number, mark: Mark | undefined): void {
+    const time = mark === undefined ? this.clockWatch.read() : mark.time;
+    if (this.#open === undefined) this.#openBlock(entry.index, mark);
+    this.#body.add(entry, step, time);
+    if (isRequest(entry)) {
+      const request = this.#request;
+      request.index = entry.index;
+      request.term = entry.term;
+      request.bytes = entry.data.length;
+      request.end = this.#body.length;
+    }
+    this.index = entry.index;
+    this.#term = entry.term;
+    this.#time = time;
+  }
+
+  #openBlock(firstIndex: number, mark: Mark | undefined): void {
     const { clock, rules } = this.#parts;
-    this.#time = mark === undefined ? Math.floor(clock.wallTime()) : mark.time;
-    this.#open ??= {
-      firstIndex: entry.index,
+    const confirmedAt = mark === undefined ? this.confirmedAt : Number.NEGATIVE_INFINITY;
+    if (mark?.firstIndex === firstIndex) this.#link ||= mark.linkBefore ?? '';
+    this.#open = {
+      firstIndex,
       revisionBefore: this.#revision,
-      since: mark?.since ?? this.confirmedAt,
+      linkBefore: this.#link,
+      since: Number.isFinite(confirmedAt)
+        ? this.clockWatch.timeAt(confirmedAt)
+        : (mark?.since ?? this.#recalledSince),
+      confirmedAt,
       rules: rules(),
       beganAt: clock.now(),
     };
-    this.#body.add(entry, step, this.#time);
-    this.index = entry.index;
-    this.#term = entry.term;
   }
 
   closeBlock(): void {
     if (this.#open === undefined) return;
     const last = { index: this.index, term: this.#term, revision: this.#revision, time: this.#time };
-    const block = { ...this.#open, ...last, body: this.#body.take(4 * BLOCK_BYTES) };
+    const body = this.#body.take(4 * BLOCK_BYTES);
+    const { index, term, bytes, end } = this.#request;
+    if (index >= this.#open.firstIndex) this.#link = linkOf(index, term, body.subarray(end - bytes, end));
+    const block = { ...this.#open, ...last, link: this.#link, body };
     this.#open = undefined;
     this.#blocks.push(block);
     this.bytes += sizeOf(block);
@@ -142,17 +186,25 @@ export class Recorder {
     while (this.#blocks.length > 2 && this.#blocks[2]!.index <= index) this.#dropOldest();
   }
 
-  /** Returns the consecutive blocks from the one with entry `index + 1`, about `bytesMax` of them. */
+  /** Returns the consecutive blocks from the one with entry `index + 1`, up to about `bytesMax` or a jump of the clock. */
   blocksAfter(index: number, bytesMax: number): RecordedBlock[] {
     const run: RecordedBlock[] = [];
     let bytes = 0;
     for (const block of this.#blocks) {
       if (block.index <= index) continue;
-      if (block.firstIndex > (run.at(-1)?.index ?? index) + 1 || (run.length > 0 && bytes >= bytesMax)) break;
+      if (block.firstIndex > (run.at(-1)?.index ?? index) + 1) break;
       run.push(block);
       bytes += block.body.length;
+      if (bytes >= bytesMax || this.clockWatch.jumpsAfter(block.index)) break;
     }
     return run;
+  }
+
+  /** Returns the link of an entry in the closed blocks or just before them. It is empty if it is unknown. */
+  linkAt(index: number): string {
+    const block = this.#blocks.findLast(({ firstIndex }) => firstIndex <= index + 1);
+    if (block === undefined || block.index < index) return '';
+    return block.index === index ? block.link : linkAt([block], index, block.linkBefore);
   }
 
   /** Returns the state after an entry, if its revision is known. */
@@ -161,7 +213,7 @@ export class Recorder {
     const entry = cursorAt(this.#blocks, index);
     if (entry?.revision !== undefined) return { index, revision: entry.revision, time: entry.time };
     if (index !== this.index) return undefined;
-    return { index, revision: this.#revision, time: Math.floor(this.#parts.clock.wallTime()) };
+    return { index, revision: this.#revision, time: this.clockWatch.read() };
   }
 
   marks(): Mark[] {
@@ -171,9 +223,10 @@ export class Recorder {
     for (const [i, block] of this.#blocks.entries()) {
       first ??= block;
       const { index, term, revision, time } = block;
-      if ((i + 1) % blocksPerMark !== 0 && this.#blocks[i + 1]?.firstIndex === index + 1) continue;
-      const { firstIndex, revisionBefore, since } = first;
-      marks.push({ firstIndex, index, term, revisionBefore, revision, since, time });
+      const isContinued = this.#blocks[i + 1]?.firstIndex === index + 1 && !this.clockWatch.jumpsAfter(index);
+      if ((i + 1) % blocksPerMark !== 0 && isContinued) continue;
+      const { firstIndex, revisionBefore, linkBefore, since } = first;
+      marks.push({ firstIndex, index, term, revisionBefore, revision, linkBefore, since, time });
       first = undefined;
     }
     return marks.slice(-2 * MARKS_MAX);

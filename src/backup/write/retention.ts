@@ -1,51 +1,85 @@
-/** Deletes what no restore within the retention period needs. An interrupted run leaves a valid archive. */
+/**
+ * Deletes from a member's own timeline what no restore within the retention period needs. An interrupted run leaves a
+ * valid archive.
+ */
 import { type Archive, collect } from '../archive.js';
-import { baseOfPart, headName, parseHash, TIMELINES } from '../format/names.js';
-import type { Timeline } from '../format/records.js';
-import { ORPHAN_AGE_MS } from '../limits.js';
-import { relativesOf, summarize } from '../read/timelines.js';
+import {
+  type BaseName,
+  baseOfPart,
+  parseHash,
+  parseWriteOnceHead,
+  writeOnceHeadName,
+} from '../format/names.js';
+import { MERGE_LEVELS, ORPHAN_AGE_MS } from '../limits.js';
+import type { BackupSettings } from './settings.js';
 
-/** Keeps everything from `now - retentionMs` on restorable. Resolves with the number of deleted objects. */
-export async function prune(
+/** A reading of the wall clock, and of the timeline's age. */
+export type Moment = Pick<BaseName, 'time' | 'ageMs'>;
+
+type Settings = Pick<BackupSettings, 'retentionMs' | 'baseIntervalMs'>;
+
+export interface Expired {
+  readonly objects: number;
+  /** Nothing more expires for this long. */
+  readonly nextMs: number;
+}
+
+/** Time counts only if both clocks agree that it has passed. */
+function elapsedMs(from: Moment, to: Moment, { baseIntervalMs }: Settings): number {
+  const wallMs = Math.max(to.time - from.time, 0);
+  if (from.ageMs !== undefined && to.ageMs !== undefined)
+    return Math.max(Math.min(to.ageMs - from.ageMs, wallMs), 0);
+  // Release 0.3 records no age. An unusual distance between its bases may be a step or a gap.
+  return wallMs <= 2 * baseIntervalMs ? Math.min(wallMs, baseIntervalMs) : 0;
+}
+
+/** `headAgeMs` is the age in the newest head that the archive is known to have. */
+export async function expire(
   archive: Archive,
-  own: Timeline,
-  now: number,
-  retentionMs: number,
-): Promise<number> {
-  const cutoff = now - retentionMs;
-  let count = 0;
+  id: string,
+  now: Moment,
+  headAgeMs: number,
+  settings: Settings,
+): Promise<Expired> {
+  const { retentionMs } = settings;
+  let objects = 0;
   const remove = async (name: string): Promise<void> => {
     await archive.store.delete(name);
-    count++;
+    objects++;
   };
-  const bases = await archive.bases(own.id);
-  if (bases.length === 0) return 0;
+  const bases = await archive.bases(id);
+  let nextMs = retentionMs;
   // Until a base is that old, nothing has expired, and another member may still be uploading an earlier one.
-  const keptIndex = bases.findLast(({ time }) => time <= cutoff)?.index ?? 0;
+  let keptIndex = 0;
+  for (let i = bases.length - 1, ageMs = 0; i >= 0 && keptIndex === 0; i--) {
+    ageMs += elapsedMs(bases[i]!, bases[i + 1] ?? now, settings);
+    if (ageMs >= retentionMs) keptIndex = bases[i]!.index;
+    else nextMs = retentionMs - ageMs;
+  }
   // Manifests go first, so that no reader finds a base whose parts or log are gone.
   for (const { name, index } of bases) if (index < keptIndex) await remove(name);
-  for (const part of await collect(archive.store.list(`${own.id}/parts/`))) {
+  for (const part of await collect(archive.store.list(`${id}/parts/`))) {
     const base = baseOfPart(part);
     if (base === undefined) continue;
-    const isOrphan = !bases.some(({ name }) => name === base.name) && base.index < bases.at(-1)!.index;
-    if (base.index < keptIndex || (isOrphan && base.time < now - ORPHAN_AGE_MS)) await remove(part);
+    const isOrphan = base.ageMs !== undefined && !bases.some(({ name }) => name === base.name);
+    if (base.index < keptIndex || (isOrphan && elapsedMs(base, now, settings) > ORPHAN_AGE_MS))
+      await remove(part);
   }
-  for await (const { name, index } of archive.segments(own.id, 0)) {
-    if (index >= keptIndex) break;
-    await remove(name);
-  }
-  const small = [...(await archive.listed(`${own.id}/hashes/`, parseHash)), ...(await archive.gaps(own.id))];
-  for (const { name, index } of small) if (index < keptIndex) await remove(name);
-  for (const timeline of relativesOf(await archive.timelines(), own.clusterId)) {
-    if (timeline.id === own.id || timeline.createdAt > cutoff) continue;
-    const [summary] = await summarize(archive, [timeline]);
-    // Later timelines stay too, because an earlier one is found through them.
-    if (summary !== undefined && summary.last.time > cutoff) break;
-    await remove(headName(timeline.id));
-    for (const folder of ['bases/', '']) {
-      for await (const name of archive.store.list(`${timeline.id}/${folder}`)) await remove(name);
+  if (keptIndex === 0) return { objects, nextMs };
+  for (let level = 0; level <= MERGE_LEVELS; level++) {
+    for await (const { name, index } of archive.segments(id, 0, level)) {
+      if (index >= keptIndex) break;
+      await remove(name);
     }
-    await remove(TIMELINES + timeline.id);
   }
-  return count;
+  const hashes = await archive.listed(`${id}/hashes/`, parseHash);
+  for (const { name, index } of [...hashes, ...(await archive.gaps(id)), ...(await archive.jumps(id, 0))]) {
+    if (index < keptIndex) await remove(name);
+  }
+  const oldHeads = archive.store.list(
+    `${id}/heads/`,
+    writeOnceHeadName(id, Math.max(headAgeMs - retentionMs, 0), ''),
+  );
+  for await (const name of oldHeads) if (parseWriteOnceHead(name) !== undefined) await remove(name);
+  return { objects, nextMs };
 }

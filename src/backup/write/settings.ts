@@ -16,6 +16,8 @@ export interface Timings {
   /** How often a member closes its block and confirms that it is up to date. */
   readonly tickMs: number;
   readonly heartbeatMs: number;
+  /** How often the uploader looks for what other clusters have written. */
+  readonly lookMs: number;
   /** How long the archive may lag before the first other member takes over. Each further one waits an interval more. */
   readonly takeoverMs: number;
   /** How long a member that lacks entries waits for another member to upload them. */
@@ -31,6 +33,7 @@ export function timingsOf({ intervalMs }: BackupSettings): Timings {
   return {
     tickMs: short / 4,
     heartbeatMs: Math.max(60 * short, intervalMs),
+    lookMs: Math.max(10 * short, intervalMs),
     takeoverMs: intervalMs + 2 * short,
     graceMs: 5 * intervalMs + 5 * short,
     taskPauseMs: 10 * intervalMs,
@@ -50,6 +53,14 @@ export class BackupStatus {
   uploadedBytes = 0;
   failures = 0;
   gaps = 0;
+  /** True if the archive has more than one timeline with a latest state. */
+  isForked = false;
+  /** The steps of this member's clock since its start. */
+  clockSteps = 0;
+  /** True if one of them was recent, or if the clock differs from the bucket's. */
+  isClockSuspect = false;
+  /** An earlier timeline of the cluster that has vanished within the retention period. */
+  lostTimeline: string | undefined;
   /** The current error of each task that fails. */
   readonly errors = new Map<string, string>();
 }

@@ -4,7 +4,7 @@ import type { Clock } from '../../platform/index.js';
 import { BackgroundWork, leaseTtlMin, type Member } from '../../server/index.js';
 import { readStatePoint } from '../../state-machine/index.js';
 import { BackupError } from '../errors.js';
-import type { Point } from '../format/names.js';
+import type { Point, Position } from '../format/names.js';
 import type { RecordedHash } from '../format/records.js';
 import type { ApplyRules } from '../format/segment.js';
 import { BUFFER_BYTES_MAX, SLICE_RECORDS } from '../limits.js';
@@ -16,7 +16,7 @@ const COMMIT_POLL_MS = 5;
 /** The backend's content at a point. The holder closes it. */
 export interface StateView {
   readonly records: BackendSnapshot;
-  readonly point: Point;
+  readonly point: Point & Position;
 }
 
 export class Source {
@@ -48,7 +48,7 @@ export class Source {
         if (protocol.usesEtcdFormat && entry.index > protocol.changedAt) recorder.applied(entry, revision);
       },
     });
-    recorder.recall(progress?.marks ?? [], applied);
+    recorder.recall(progress?.marks ?? [], applied, progress?.jumps);
   }
 
   #currentRules(): string {
@@ -64,16 +64,17 @@ export class Source {
   /** Brings the recorder's blocks up to the member's state. */
   collect(): void {
     const { appliedIndex, store } = this.member.machine;
+    this.recorder.clockWatch.read();
     if (appliedIndex > this.recorder.index) this.recorder.skipTo(appliedIndex, store.revision);
     else this.recorder.closeBlock();
   }
 
   /** Resolves with true once the member has applied everything that was committed before the call. */
   confirm(): Promise<boolean> {
-    const askedAt = Math.floor(this.clock.wallTime());
+    const askedAt = this.clock.now();
     return new Promise((resolve) => {
       this.member.readBarrier((refusal) => {
-        if (refusal === undefined) this.recorder.confirmedAt = askedAt;
+        if (refusal === undefined) this.recorder.confirmedAt = Math.max(this.recorder.confirmedAt, askedAt);
         resolve(refusal === undefined);
       });
     });
@@ -104,10 +105,16 @@ export class Source {
       const index = readStatePoint(records)?.index ?? 0;
       this.collect();
       const point = index >= appliedIndex ? this.recorder.pointAt(index) : undefined;
-      if (point !== undefined) return { records, point };
+      if (point !== undefined) return { records, point: { ...point, link: this.recorder.linkAt(index) } };
       records.close();
-      await new Promise<void>((resolve) => void this.clock.setTimer(COMMIT_POLL_MS, resolve));
+      await this.sleep(COMMIT_POLL_MS);
     }
+  }
+
+  /** Rejects if the source has been stopped in the meantime. */
+  async sleep(ms: number): Promise<void> {
+    await new Promise<void>((resolve) => void this.clock.setTimer(ms, resolve));
+    this.#checkRunning();
   }
 
   /** Resolves with undefined if a compaction interferes. */

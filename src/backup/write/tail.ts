@@ -1,10 +1,21 @@
 /** What a member knows about the end of its timeline. */
 import { type Archive, unlessDamaged } from '../archive.js';
-import type { BaseName, SegmentName } from '../format/names.js';
-import type { Head, Timeline } from '../format/records.js';
+import type { BaseName, Point, Position, SegmentName } from '../format/names.js';
+import type { End, Head, Timeline } from '../format/records.js';
+import { branchesFrom, type Chain, listLog } from '../read/chain.js';
 
-/** A segment that has only no-ops identifies no history, so a few are kept. */
-const RECENT_SEGMENTS = 4;
+/** A segment of release 0.3 that has only no-ops identifies no history, so a few are kept. */
+export const RECENT_SEGMENTS = 4;
+
+/** What the leader tells the other members about its uploads, which spares them the listings. */
+export interface UploadReport {
+  readonly timeline: string;
+  /** It can be restored. */
+  readonly last: Point & Position;
+  readonly listedIndex: number;
+  readonly base: BaseName;
+  readonly isForked: boolean;
+}
 
 export class Tail {
   readonly timeline: Timeline;
@@ -12,14 +23,21 @@ export class Tail {
   /** The newest base. */
   base: BaseName | undefined;
   head: Head | undefined;
-  /** The last entry in the archive, or the one after which the upload begins. 0 in a new timeline. */
+  /** The last state in the archive. */
+  last: (Point & Position) | undefined;
+  /** The index of {@link last}, or the entry after which the upload begins. 0 in a new timeline. */
   index = 0;
   /** The segments have every entry after this one, up to {@link index}. */
   #runStart = 0;
-  /** The listing is known up to the segments that end here. */
-  #listedIndex = 0;
+  /** The segments that end here or earlier have been listed, and belong to this member's history. */
+  listedIndex = 0;
+  listedSegments = 0;
+  /** The uploader counts it up. See {@link Head.ageMs}. */
+  ageMs = 0;
   /** The newest segments, oldest first. */
   readonly recent: SegmentName[] = [];
+  /** The histories after the newest base, as they were when the tail was read. */
+  branches: readonly Chain[] = [];
 
   private constructor(archive: Archive, timeline: Timeline) {
     this.#archive = archive;
@@ -30,10 +48,15 @@ export class Tail {
     const tail = new Tail(archive, timeline);
     await tail.readBases();
     await tail.readHead();
-    tail.skipTo(tail.base?.index ?? 0);
+    tail.resetAge();
+    const { base } = tail;
+    tail.last = base;
+    tail.skipTo(base?.index ?? 0);
     // The segment that ends at the base is listed too, because it identifies the history.
-    tail.#listedIndex = Math.max(tail.index - 1, 0);
-    await tail.readSegments();
+    const segments = await listLog(archive, timeline.id, Math.max(tail.index - 1, 0));
+    tail.addListed(segments);
+    const start = base ?? { index: (segments[0]?.firstIndex ?? 1) - 1, link: '' };
+    tail.branches = await branchesFrom(archive, start, segments);
     return tail;
   }
 
@@ -42,35 +65,44 @@ export class Tail {
     return this.base !== undefined && this.base.index >= this.#runStart;
   }
 
+  get end(): End {
+    return { index: Math.max(this.last?.index ?? 0, this.head?.index ?? 0), time: this.head?.time ?? 0 };
+  }
+
   async readBases(): Promise<void> {
     this.base = (await this.#archive.bases(this.timeline.id)).at(-1);
   }
 
-  async readHead(): Promise<void> {
-    this.head = await unlessDamaged(this.#archive.readHead(this.timeline.id));
+  async readHead(mayBeWriteOnce = true): Promise<void> {
+    this.head = await unlessDamaged(this.#archive.readHead(this.timeline.id, mayBeWriteOnce));
   }
 
-  /** Takes note of new segments, and resolves with the members that wrote them. */
-  async readSegments(): Promise<Set<string>> {
-    const writers = new Set<string>();
-    for await (const segment of this.#archive.segments(this.timeline.id, this.#listedIndex + 1)) {
-      this.add(segment);
-      this.#listedIndex = segment.index;
-      writers.add(segment.writer);
-    }
-    return writers;
+  /** Continues from the age that the archive has. */
+  resetAge(): void {
+    this.ageMs = Math.max(this.head?.ageMs ?? 0, this.base?.ageMs ?? 0);
+  }
+
+  addListed(segments: readonly SegmentName[]): void {
+    for (const segment of segments) this.add(segment);
+    this.listedIndex = Math.max(this.listedIndex, segments.at(-1)?.index ?? 0);
+    this.listedSegments += segments.length;
   }
 
   add(segment: SegmentName): void {
     if (segment.firstIndex > this.index + 1) this.#runStart = segment.firstIndex - 1;
+    if (segment.index > (this.last?.index ?? 0)) this.last = segment;
     this.index = Math.max(this.index, segment.index);
     if (segment.index <= (this.recent.at(-1)?.index ?? 0)) return;
     if (this.recent.push(segment) > RECENT_SEGMENTS) this.recent.shift();
   }
 
-  /** The member that uploads alone need not list its own segments later. */
-  noteListed(): void {
-    this.#listedIndex = this.index;
+  adopt({ last, listedIndex, base }: UploadReport): void {
+    if (last.index < this.index) return;
+    this.last = last;
+    this.index = last.index;
+    this.listedIndex = Math.max(this.listedIndex, listedIndex);
+    this.base = base;
+    this.#runStart = base.index;
   }
 
   /** The upload continues after `index`, without the entries up to it. */

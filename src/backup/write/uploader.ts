@@ -1,31 +1,28 @@
-/**
- * A member's part in the continuous backup. The leader uploads. Every other member watches the archive, and takes over
- * if its own entries do not arrive there, for example because the leader is an etcd member. Two uploaders at once waste
- * requests but do no harm, so the choice needs no lock. Nothing here ever makes the member wait.
- */
-import type { LogSink, Timer } from '../../platform/index.js';
-import { BackupError } from '../errors.js';
-import { gapName, headName, parseSegment, segmentName } from '../format/names.js';
-import type { Head } from '../format/records.js';
-import { encodeSegment } from '../format/segment.js';
-import { SEGMENT_BYTES } from '../limits.js';
-import { type AttachParts, attach, createTimeline } from './attach.js';
+/** A member's part in the continuous backup. It works in rounds, and nothing here ever makes the member wait. */
+import type { Timer } from '../../platform/index.js';
+import { BackupError, RefusedError } from '../errors.js';
+import { gapName, type Position } from '../format/names.js';
+import { ForkWatch } from './fork-watch.js';
+import type { Progress } from './local-state.js';
+import { LogWriter } from './log-writer.js';
+import { Lookout, type LookoutParts } from './lookout.js';
+import type { TimelineParts } from './new-timeline.js';
+import { Notices } from './notices.js';
 import { type BackupSettings, BackupStatus, type Timings, timingsOf } from './settings.js';
 import type { StateView } from './source.js';
-import type { Tail } from './tail.js';
+import type { Tail, UploadReport } from './tail.js';
 import { type TaskParts, Tasks } from './tasks.js';
-
-/** Members beyond this rank take over at the same time, and all but one then step back. */
-const RANKS = 4;
-
-/** A member takes over an idle archive after this many missed heartbeats. */
-const HEARTBEATS_MISSED = 2;
 
 /** A member that finds no timeline retries after at most this many intervals. */
 const SLOWDOWN_MAX = 10;
 
-export interface UploaderParts extends AttachParts, Pick<TaskParts, 'verify'> {
-  readonly log: LogSink;
+/** A copy of a member deletes nothing for this many looks, within which its original shows that the timeline is in use. */
+const RETENTION_LOOKS = 2.5;
+
+export interface UploaderParts
+  extends TimelineParts,
+    Pick<TaskParts, 'verify'>,
+    Pick<LookoutParts, 'askLeader'> {
   readonly settings: BackupSettings;
 }
 
@@ -33,8 +30,10 @@ export class Uploader {
   readonly status = new BackupStatus();
   readonly #parts: UploaderParts;
   readonly #timings: Timings;
+  readonly #writer: LogWriter;
   readonly #tasks: Tasks;
-  #tail: Tail | undefined;
+  readonly #lookout: Lookout;
+  readonly #notices: Notices;
   /** The state at the start, so that a new timeline includes the writes that arrive while it is being created. */
   #firstView: StateView | undefined;
   #tickTimer: Timer | undefined;
@@ -42,23 +41,37 @@ export class Uploader {
   #round: Promise<unknown> = Promise.resolve();
   #phase: 'new' | 'running' | 'stopping' | 'stopped' = 'new';
   #isConfirming = false;
-  #wasLeader = false;
-  #markedIndex = 0;
+  /** The member's own link at the end of the archive, as proof after those entries have left the buffer. */
+  #archived: Position | undefined;
+  #saved: Partial<Progress> & { readonly index?: number } = {};
+  #slowdown = 1;
   /** Times on the monotonic clock. */
   #startedAt = 0;
-  #lookedAt = 0;
-  #heartbeatAt = 0;
-  #waitingSince: number | undefined;
-  #heartbeatsMissed = 0;
-  #slowdown = 1;
-  #timelineIds = '';
+  #agedAt = 0;
+  #safeAt = Number.NEGATIVE_INFINITY;
+  #gapCheckedAt = Number.NEGATIVE_INFINITY;
 
   constructor(parts: UploaderParts) {
-    this.#parts = parts;
-    this.#timings = timingsOf(parts.settings);
+    const { archive, source, local, log } = parts;
+    const { status } = this;
+    const timings = timingsOf(parts.settings);
+    const writer = new LogWriter({ archive, source, status, timings, onProgress: () => this.#record() });
+    const shared = { ...parts, status, timings, writer };
     const attempt = this.#attempt.bind(this);
-    this.#tasks = new Tasks({ ...parts, timings: this.#timings, status: this.status, attempt });
-    this.status.safeTime = parts.local.progress?.safeTime ?? Math.floor(parts.source.clock.wallTime());
+    const tasks = new Tasks({ ...shared, attempt, currentTail: () => this.#lookout.tail });
+    this.#parts = parts;
+    this.#timings = timings;
+    this.#writer = writer;
+    this.#tasks = tasks;
+    this.#lookout = new Lookout({
+      ...shared,
+      tasks,
+      forks: new ForkWatch(archive, status, log),
+      pins: () => this.#pins(),
+    });
+    this.#notices = new Notices(shared);
+    [this.#archived, writer.attempted] = local.progress?.pins ?? [];
+    status.safeTime = local.progress?.safeTime ?? Math.floor(source.clock.wallTime());
   }
 
   /** Called once the member is ready. */
@@ -96,10 +109,27 @@ export class Uploader {
     archive.store.close();
   }
 
+  /** Returns undefined unless this member uploads to a timeline that can be restored. */
+  report(): UploadReport | undefined {
+    const { tail } = this.#lookout;
+    const { isUploader, isForked } = this.status;
+    if (!isUploader || tail?.isRestorable !== true || tail.last?.index !== tail.index) return undefined;
+    const { index, revision, time, link } = tail.last;
+    const { timeline, listedIndex, base } = tail;
+    return {
+      timeline: timeline.id,
+      last: { index, revision, time, link },
+      listedIndex,
+      base: base!,
+      isForked,
+    };
+  }
+
   #tick(): void {
     const { source } = this.#parts;
     this.#tickTimer = source.clock.setTimer(this.#timings.tickMs, () => this.#tick());
     this.#record();
+    this.#notices.update(this.#lookout.tail, this.#lookout.ids);
     if (source.clock.now() - this.#startedAt > this.#timings.graceMs) this.#takeFirstView()?.records.close();
     if (this.#isConfirming || !source.member.hasLeader) return;
     this.#isConfirming = true;
@@ -108,24 +138,43 @@ export class Uploader {
     });
   }
 
+  #pins(): Position[] {
+    return [this.#archived, this.#writer.attempted].filter((pin) => pin !== undefined);
+  }
+
   /** Closes the current block, updates the status, and saves the times of the new entries. */
   #record(): void {
-    const { source, local } = this.#parts;
+    const { source } = this.#parts;
     const { recorder } = source;
     const { status } = this;
-    const tail = this.#tail;
+    const { tail } = this.#lookout;
     source.collect();
     if (tail?.isRestorable === true) {
-      const next = recorder.index <= tail.index ? undefined : recorder.blocksAfter(tail.index, 0)[0];
-      const safeTime = recorder.index <= tail.index ? recorder.confirmedAt : (next?.since ?? 0);
-      status.safeTime = Math.max(Math.min(status.safeTime, source.clock.wallTime()), safeTime);
+      const next = recorder.index <= tail.index ? recorder : recorder.blocksAfter(tail.index, 0)[0];
+      this.#safeAt = Math.max(this.#safeAt, next?.confirmedAt ?? this.#safeAt);
     }
-    if (tail?.base !== undefined) recorder.release(tail.index);
+    if (Number.isFinite(this.#safeAt)) status.safeTime = recorder.clockWatch.timeAt(this.#safeAt);
+    const index = tail?.last?.index ?? 0;
+    const link = index === this.#archived?.index ? '' : recorder.linkAt(index);
+    if (link !== '') this.#archived = { index, link };
+    // The entries stay until the next listing, to be compared with what others have written.
+    if (tail?.base !== undefined) recorder.release(tail.listedIndex);
     status.baseTime = tail?.base?.time ?? 0;
     status.bufferedBytes = recorder.bytes;
-    if (recorder.index === this.#markedIndex) return;
-    this.#markedIndex = recorder.index;
-    local.saveProgress({ safeTime: status.safeTime, marks: recorder.marks() });
+    this.#save();
+  }
+
+  #save(): void {
+    const { source, local } = this.#parts;
+    const { recorder } = source;
+    const { index, clockWatch } = recorder;
+    const { jumps } = clockWatch;
+    const pins = this.#pins();
+    const saved = this.#saved;
+    if (index === saved.index && jumps === saved.jumps && pins.every((pin, i) => pin === saved.pins?.[i]))
+      return;
+    this.#saved = { index, jumps, pins };
+    local.saveProgress({ safeTime: this.status.safeTime, marks: recorder.marks(), jumps, pins });
   }
 
   #nextRound(): void {
@@ -135,7 +184,8 @@ export class Uploader {
     this.#round = this.#attempt('upload', () => this.#work()).then((isDone) => {
       if (this.#phase !== 'running') return;
       // Looking for the timeline takes many requests, and another cluster's archive is refused again and again.
-      this.#slowdown = isDone || this.#tail !== undefined ? 1 : Math.min(this.#slowdown + 1, SLOWDOWN_MAX);
+      this.#slowdown =
+        isDone || this.#lookout.tail !== undefined ? 1 : Math.min(this.#slowdown + 1, SLOWDOWN_MAX);
       const restMs = this.#slowdown * settings.intervalMs - (isDone ? source.clock.now() - began : 0);
       this.#roundTimer = source.clock.setTimer(Math.max(restMs, 0), () => this.#nextRound());
     });
@@ -169,126 +219,49 @@ export class Uploader {
         'the cluster uses the peer protocol of Quoin 0.1: switch it with --peer-protocol=etcd',
       );
     }
-    if (this.#wasLeader && !member.isLeader) this.#setUploader(false);
-    this.#wasLeader = member.isLeader;
-    await this.#advance();
-    if (this.#tail !== undefined && clock.now() - this.#heartbeatAt >= this.#timings.heartbeatMs) {
-      await this.#heartbeat(this.#tail);
-    }
-  }
-
-  async #advance(): Promise<void> {
-    const tail = this.#tail ?? (await this.#attach());
+    // A process that was frozen has not been writing the timeline.
+    const elapsedMs = this.status.isUploader
+      ? Math.min(clock.now() - this.#agedAt, 2 * this.#timings.lookMs)
+      : 0;
+    this.#agedAt = clock.now();
+    const known = this.#lookout.tail;
+    const tail = await this.#lookout.look();
+    if (known === undefined && (this.#lookout.tail?.index ?? 0) > 0) this.#takeFirstView()?.records.close();
     if (tail === undefined) return;
-    if (this.status.isUploader) await this.#yieldToOthers(tail);
-    else await this.#watch(tail);
-    if (!this.status.isUploader || !(await this.#reaches(tail))) return;
-    this.#tasks.start(tail, this.#takeFirstView());
-    await this.#upload(tail);
-    const isNews = tail.head === undefined || tail.head.verification?.time !== this.status.verification?.time;
-    if (isNews) await this.#writeHead(tail);
-  }
-
-  /** Returns true once the member has waited this long for another member to act. */
-  #hasWaited(ms: number): boolean {
-    const { clock, member } = this.#parts.source;
-    this.#waitingSince ??= clock.now();
-    return member.machine.cluster.list().length === 1 || clock.now() - this.#waitingSince >= ms;
-  }
-
-  #patienceMs(): number {
-    const { member } = this.#parts.source;
-    if (member.isLeader) return 0;
-    const rank = member.machine.cluster.list().filter(({ id }) => id < member.options.memberId).length;
-    const { takeoverMs, tickMs } = this.#timings;
-    return takeoverMs + Math.min(rank, RANKS) * 2 * tickMs;
-  }
-
-  async #attach(): Promise<Tail | undefined> {
-    const { archive, source, log } = this.#parts;
-    let found = await attach(this.#parts);
-    if (found.kind === 'new') {
-      if (!this.#hasWaited(this.#patienceMs() + (found.isUncertain ? this.#timings.graceMs : 0)))
-        return undefined;
-      await createTimeline(this.#parts, found.parent);
-      found = await attach(this.#parts);
-      if (found.kind === 'new')
-        throw new BackupError('the archive does not list the timeline that was just created');
+    try {
+      await this.#advance(tail);
+      tail.ageMs += elapsedMs;
+    } catch (error) {
+      // Otherwise nothing would expire in a full archive.
+      if (error instanceof RefusedError && error.isFull) tail.ageMs += elapsedMs;
+      throw error;
     }
-    const { tail } = found;
-    this.#timelineIds = (await archive.timelineIds()).join();
-    log.log('info', 'found the timeline of the backup', {
-      url: archive.store.url,
-      timeline: tail.timeline.id,
-    });
-    this.#tail = tail;
-    this.#waitingSince = undefined;
-    this.#heartbeatAt = source.clock.now();
-    this.status.verification = tail.head?.verification;
-    if (tail.index > 0) this.#takeFirstView()?.records.close();
-    return tail;
   }
 
-  /** Makes the member look for its timeline again, if timelines were added or deleted. */
-  async #checkTimelines(): Promise<boolean> {
-    if ((await this.#parts.archive.timelineIds()).join() === this.#timelineIds) return true;
-    this.#tail = undefined;
-    this.#setUploader(false);
-    return false;
-  }
-
-  #setUploader(isUploader: boolean): void {
-    if (isUploader === this.status.isUploader) return;
-    this.status.isUploader = isUploader;
-    this.#heartbeatsMissed = 0;
-    // The tasks are another member's now.
-    if (!isUploader) this.status.errors.clear();
-    this.#parts.log.log('info', isUploader ? 'started uploading the backup' : 'stopped uploading the backup');
-  }
-
-  /** Takes over if this member leads, or if the archive lags. An idle member makes no requests here. */
-  async #watch(tail: Tail): Promise<void> {
-    const { recorder, clock, member } = this.#parts.source;
-    const isLagging = (): boolean => {
-      const oldest = recorder.blocks.find(({ index }) => index > tail.index);
-      return oldest !== undefined && clock.now() - oldest.beganAt >= this.#patienceMs();
-    };
-    const isDue = (): boolean =>
-      member.isLeader || isLagging() || this.#heartbeatsMissed >= HEARTBEATS_MISSED;
-    if (!isDue() && tail.isRestorable && !recorder.isHalfFull) return;
-    await tail.readSegments();
-    if (isDue() || !tail.isRestorable) await tail.readBases();
-    if (!isDue() || !(await this.#checkTimelines())) return;
-    await tail.readHead();
-    this.status.verification = tail.head?.verification;
-    this.#setUploader(true);
-  }
-
-  #outranksThis(writer: string): boolean {
-    const { member } = this.#parts.source;
-    const id = BigInt(`0x${writer}`);
-    return !member.isLeader && (id === member.leader || id < member.options.memberId);
-  }
-
-  /** Reads what other members have uploaded, unless this one leads and all is well, or has nothing to upload. */
-  async #yieldToOthers(tail: Tail): Promise<void> {
-    const { member, recorder, clock } = this.#parts.source;
-    const isInDoubt = this.status.errors.has('upload') || this.#waitingSince !== undefined;
-    const isDue = recorder.index > tail.index && clock.now() - this.#lookedAt >= this.#timings.takeoverMs;
-    if (!isInDoubt && (member.isLeader || !isDue)) return;
-    const writers = await tail.readSegments();
-    this.#lookedAt = clock.now();
-    if (!tail.isRestorable) await tail.readBases();
-    if ([...writers].some((writer) => this.#outranksThis(writer))) this.#setUploader(false);
+  async #advance(tail: Tail): Promise<void> {
+    const { clock } = this.#parts.source;
+    const lookout = this.#lookout;
+    const { isHeartbeatDue } = lookout;
+    if (clock.now() - lookout.attachedAt >= RETENTION_LOOKS * this.#timings.lookMs)
+      this.#tasks.startRetention(tail);
+    if (!(await this.#reaches(tail))) return;
+    this.#tasks.start(tail, this.#takeFirstView());
+    await this.#writer.upload(tail);
+    if (isHeartbeatDue) await this.#checkBase(tail);
+    this.#record();
+    await this.#writer.writeHead(tail, isHeartbeatDue);
+    if (isHeartbeatDue) lookout.noteHeartbeat();
   }
 
   /** Resolves with true if the member can continue the archive, if necessary after recording a gap. */
   async #reaches(tail: Tail): Promise<boolean> {
-    const { archive, source, log } = this.#parts;
-    const { recorder } = source;
+    const { source } = this.#parts;
+    const { recorder, clock } = source;
+    const { graceMs } = this.#timings;
+    const lookout = this.#lookout;
     source.collect();
     if (recorder.index <= tail.index || (tail.index > 0 && recorder.blocksAfter(tail.index, 0).length > 0)) {
-      this.#waitingSince = undefined;
+      lookout.stopWaiting();
       return true;
     }
     const newest = recorder.blocks.at(-1);
@@ -297,27 +270,31 @@ export class Uploader {
       tail.skipTo(this.#beforeFirstSegment(index));
       return true;
     }
-    if (!this.#hasWaited(this.#timings.graceMs)) return false;
+    if (!lookout.hasWaited(graceMs)) return false;
     // The cluster may have moved to another timeline, which this member could not recognize at first.
-    const found = await attach(this.#parts);
-    if (
-      found.kind === 'new' ||
-      found.tail.timeline.id !== tail.timeline.id ||
-      found.tail.index > tail.index
-    ) {
-      this.#tail = undefined;
-      return false;
-    }
-    const gap = { afterIndex: tail.index, index, time: this.status.safeTime };
+    if (clock.now() - this.#gapCheckedAt >= graceMs && !(await lookout.confirmTail(tail))) return false;
+    if (clock.now() - this.#gapCheckedAt >= graceMs) this.#gapCheckedAt = clock.now();
+    await this.#recordGap(tail, index);
+    this.#gapCheckedAt = Number.NEGATIVE_INFINITY;
+    lookout.stopWaiting();
+    return true;
+  }
+
+  async #recordGap(tail: Tail, index: number): Promise<void> {
+    const { archive, local, log } = this.#parts;
+    const isSafeTimeKnown = local.progress !== undefined || Number.isFinite(this.#safeAt);
+    const gap = {
+      afterIndex: tail.index,
+      index,
+      time: isSafeTimeKnown ? this.status.safeTime : (tail.last?.time ?? 0),
+    };
     await archive.writeRecord(gapName(tail.timeline.id, gap), gap);
     log.log('warn', 'the backup has a gap, which a new base snapshot closes', {
       'first-index': gap.afterIndex + 1,
       'last-index': index,
     });
     this.status.gaps++;
-    this.#waitingSince = undefined;
     tail.skipTo(index);
-    return true;
   }
 
   /** Returns the entry after which the log of a new timeline begins. That is `index`, unless the first base is older. */
@@ -332,49 +309,19 @@ export class Uploader {
     return start ?? index;
   }
 
-  /** Uploads the entries that are applied now. */
-  async #upload(tail: Tail): Promise<void> {
-    const { archive, source } = this.#parts;
-    source.collect();
-    for (const { index } = source.recorder; tail.index < index; ) {
-      const blocks = source.recorder.blocksAfter(tail.index, SEGMENT_BYTES);
-      if (blocks.length === 0) return;
-      const name = segmentName(tail.timeline.id, blocks[0]!.firstIndex, blocks.at(-1)!, source.writer);
-      const content = encodeSegment(blocks);
-      const storedBytes = await archive.write(name, content);
-      this.status.uploadedBytes += storedBytes;
-      this.#tasks.logBytes += content.length;
-      tail.add(parseSegment(name)!);
-      if (source.member.isLeader) tail.noteListed();
-      this.#record();
-    }
-  }
-
   /** Any member does this, because the others may be stopping too. */
   async #uploadLast(): Promise<void> {
-    const tail = this.#tail;
-    if (tail === undefined || tail.index === 0) return;
+    const { tail } = this.#lookout;
+    const { isUploader } = this.status;
+    const hasEntries = tail !== undefined && this.#parts.source.member.machine.appliedIndex > tail.index;
+    if (tail === undefined || tail.index === 0 || !(hasEntries || isUploader)) return;
     await this.#attempt('upload', async () => {
-      if (this.#parts.source.recorder.index > tail.index) await tail.readSegments();
-      await this.#upload(tail);
-      if (this.status.isUploader) await this.#writeHead(tail);
+      if (!(await this.#lookout.readLog(tail, false))) return;
+      if (!isUploader && this.#parts.source.recorder.index <= tail.index) return;
+      await this.#writer.upload(tail);
+      this.#record();
+      if (this.status.isUploader) await this.#writer.writeHead(tail, true);
     });
-  }
-
-  async #heartbeat(tail: Tail): Promise<void> {
-    const { source } = this.#parts;
-    if (!this.status.isUploader || !source.member.isLeader) {
-      const before = tail.head?.time;
-      await tail.readHead();
-      const isOthers =
-        tail.head !== undefined && tail.head.time !== before && tail.head.writer !== source.writer;
-      this.#heartbeatsMissed = isOthers ? 0 : this.#heartbeatsMissed + 1;
-      if (isOthers && this.#outranksThis(tail.head!.writer)) this.#setUploader(false);
-      if (isOthers) this.status.verification = tail.head!.verification;
-    }
-    if (this.status.isUploader) await this.#checkBase(tail);
-    if (this.status.isUploader && (await this.#checkTimelines())) await this.#writeHead(tail);
-    this.#heartbeatAt = source.clock.now();
   }
 
   /** A bucket's lifecycle rule can delete the newest base, which an idle cluster would never replace. */
@@ -390,16 +337,6 @@ export class Uploader {
       url: archive.store.url,
       object: base.name,
     });
-  }
-
-  async #writeHead(tail: Tail): Promise<void> {
-    const { archive, source } = this.#parts;
-    if (!tail.isRestorable) return;
-    this.#record();
-    const { safeTime: time, verification } = this.status;
-    const head: Head = { index: tail.index, time, writer: source.writer, verification };
-    await archive.writeRecord(headName(tail.timeline.id), head);
-    tail.head = head;
   }
 
   #takeFirstView(): StateView | undefined {

@@ -1,5 +1,5 @@
 /** `history`: the changes of keys. The store has the recent ones, and the archive adds older ones, times and users. */
-import { type ArchivedChange, archivedHistory, chooseTimeline, pointText } from '../../backup/index.js';
+import { type ArchivedChange, archivedHistory, choose, pointText } from '../../backup/index.js';
 import type { Rpcs } from '../../client/index.js';
 import { systemClock } from '../../node/clock.js';
 import { timeText } from '../../platform/index.js';
@@ -86,17 +86,18 @@ async function withArchived(
   return withArchive(call, call.terminal.environment, async (archive) => {
     const readAt = Date.now();
     const { header } = await rpc.kv.range({ ...range, countOnly: true });
-    const timelines = await clusterTimelines(archive, header!, readAt);
+    const { related, own } = await clusterTimelines(archive, header!, readAt, progress.warn);
     const id = call.text('timeline');
     // The cluster that this one was restored from may still be writing to its own timeline.
-    const own = timelines.filter(({ timeline }) => timeline.clusterId === header!.clusterId.toString(16));
-    const summary = chooseTimeline(
-      id === '' && own.length > 0 ? own : timelines,
+    const summary = await choose(
+      archive,
+      id === '' ? own : related,
       { kind: 'latest' },
       id,
       readAt,
+      progress.warn,
     );
-    const parent = timelines.find(({ timeline }) => timeline.id === summary.timeline.parent?.timeline);
+    const parent = related.find(({ timeline }) => timeline.id === summary.timeline.parent?.timeline);
     if (parent !== undefined && since < summary.first.time) {
       call.terminal.note(
         `The timeline begins at ${pointText(summary.first)}. For earlier changes, add --timeline ${parent.timeline.id}.`,
@@ -109,7 +110,7 @@ async function withArchived(
     const revisions = new Set(archived.map(({ kv }) => kv.modRevision));
     const isWanted = ({ kv: { modRevision } }: KeyChange): boolean =>
       !revisions.has(modRevision) && (since === 0 || modRevision > summary.last.revision);
-    const changes: Change[] = [...archived.filter(({ time }) => time >= since), ...stored.filter(isWanted)];
+    const changes: Change[] = [...archived, ...stored.filter(isWanted)];
     return changes.sort((a, b) => a.kv.modRevision - b.kv.modRevision);
   }).finally(() => progress.clear());
 }

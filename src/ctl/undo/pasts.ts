@@ -2,10 +2,11 @@
 import {
   type Archive,
   BackupError,
-  chooseTimeline,
+  choose,
   keysOf,
   locate,
   replayTo,
+  type Summary,
   type Target,
 } from '../../backup/index.js';
 import type { Rpcs } from '../../client/index.js';
@@ -83,7 +84,7 @@ export async function withPast<T extends object>(
       return (await memberTime(point.revision)) ?? state.point().then(({ time }) => exact(time), unknown);
     };
     const isOwnRevision =
-      (target.kind === 'revision' && !call.isGiven('timeline')) || state.isOnNewestTimeline();
+      (target.kind === 'revision' && !call.isGiven('timeline')) || (await state.isOnOwnTimeline());
     const result = isOwnRevision ? await fromStore(sources, point.revision, time, work) : undefined;
     return (
       result ??
@@ -118,16 +119,21 @@ async function fromStore<T>(
 async function archivedState({ call, rpc, range, progress }: Sources, archive: Archive, target: PastTarget) {
   const readAt = Date.now();
   const { header } = await rpc.kv.range({ ...range, countOnly: true });
-  const timelines = await clusterTimelines(archive, header!, readAt);
-  const timeline = () => chooseTimeline(timelines, target, call.text('timeline'), Date.now());
+  const { related, own } = await clusterTimelines(archive, header!, readAt, progress.warn);
+  let chosen: Promise<Summary> | undefined;
+  const timeline = () =>
+    (chosen ??= choose(archive, related, target, call.text('timeline'), Date.now(), progress.warn));
   const parts = { archive, onProgress: progress.show, warn: progress.warn };
   return {
-    isOnNewestTimeline: () => timeline() === timelines.at(-1),
-    point: async () => locate(parts, timeline(), target),
+    isOnOwnTimeline: async () => own.length === 1 && (await timeline()) === own[0],
+    point: async () => locate(parts, await timeline(), target),
     async withKeys<T>(revision: number, work: (past: Past, timeMs: number) => Promise<T>): Promise<T> {
       const { withWorkspace } = await import('../../node/backup/workspace.js');
       return withWorkspace(async (workspace) => {
-        const replica = await replayTo({ ...parts, workspace }, timeline(), { kind: 'revision', revision });
+        const replica = await replayTo({ ...parts, workspace }, await timeline(), {
+          kind: 'revision',
+          revision,
+        });
         async function* keys(wanted: KeyRange) {
           yield* keysOf(replica.machine.store, wanted);
         }

@@ -1,4 +1,4 @@
-/** A continuous backup that has fallen behind, fails or is damaged. A cluster without one is not reported. */
+/** A continuous backup that has fallen behind, fails, is damaged or is shared. A cluster without one is not reported. */
 import { timeText } from '../../platform/index.js';
 import { type Facts, type MemberFacts, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
@@ -7,6 +7,34 @@ import type { Finding } from '../finding.js';
 const LAG_SECONDS_MAX = 60;
 
 const READ_THE_LOG = 'The log of the member has the cause after "the backup failed".';
+
+/** The findings that follow from one gauge. */
+const NOTICES: Record<string, Omit<Finding, 'subjects' | 'commands'>> = {
+  forked: {
+    severity: 'warning',
+    code: 'backup-forked',
+    problem: 'the archive of the backup has a fork, because two clusters have written to it',
+    reason:
+      'A restore needs --timeline, and --restore-from cannot start a cluster without --restore-timeline.',
+    remedy:
+      'Give the other cluster its own --backup-url. "quoinutl backup list" shows its timeline, and "quoinutl backup prune --timeline ID" deletes it.',
+  },
+  timeline_lost: {
+    severity: 'warning',
+    code: 'backup-lost',
+    problem: "the cluster's earlier backup has vanished from the archive, and a new one was begun",
+    reason:
+      'Earlier states cannot be restored. If a volume is not mounted, the new backup may be on the same disk as the data.',
+    remedy: 'Check that the backup volume is mounted, and that nothing deletes objects from the bucket.',
+  },
+  clock_suspect: {
+    severity: 'warning',
+    code: 'backup-clock',
+    problem: "a member's clock has stepped within the last day, or differs from that of the backup's bucket",
+    reason: 'A restore to a time at which the clock was wrong may be refused. Revisions are not affected.',
+    remedy: 'Check the time synchronization of the host.',
+  },
+};
 
 const metricOf = ({ metrics }: MemberFacts, name: string): number | undefined =>
   metrics?.sum(`quoin_backup_${name}`);
@@ -56,6 +84,10 @@ export function checkBackup({ members, nowMs }: Facts): Finding[] {
       remedy: '"quoinutl backup verify" names the damaged objects and what can still be restored.',
       commands: [],
     });
+  }
+  for (const [metric, finding] of Object.entries(NOTICES)) {
+    const subjects = backing.filter((member) => metricOf(member, metric) === 1).map(nameOf);
+    if (subjects.length > 0) findings.push({ ...finding, subjects, commands: [] });
   }
   return findings;
 }

@@ -8,7 +8,7 @@ export async function findBackup(
   { location, keyFile }: NonNullable<BackupConfig['backup']>,
   closing: Closing,
 ): Promise<string | undefined> {
-  const archive = await openArchive(location, keyFile);
+  const archive = await openArchive(location, keyFile, { isPatient: false });
   const { url } = archive.store;
   const start = 'no member has data, and this member creates no empty cluster, because';
   const forget = closing.add(() => archive.store.close());

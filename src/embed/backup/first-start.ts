@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import {
   type Archive,
   BackupError,
-  chooseTimeline,
+  choose,
   locate,
   pointText,
   replayTo,
@@ -23,7 +23,7 @@ import { NodeWorkspace } from '../../node/backup/workspace.js';
 import { systemClock } from '../../node/clock.js';
 import { resolveHost } from '../../node/net/host-resolver.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
-import type { HttpClient, LogSink } from '../../platform/index.js';
+import { type HttpClient, type LogSink, timeText } from '../../platform/index.js';
 import { fetchRemoteCluster } from '../../server/index.js';
 import { must } from '../../stdx/index.js';
 import type { RestoreConfig } from '../config/backup.js';
@@ -32,6 +32,7 @@ import type { MemberStorage } from '../storage.js';
 import { restoreFolder } from './folders.js';
 import { sha1 } from './founding.js';
 import { installState, type Origin, tokenFor } from './install.js';
+import { readOwnArchive, refuseOlderState } from './newer-backup.js';
 
 /** While the founders wait for each other, the archive is read again this often, in case it has grown. */
 const ORIGIN_AGE_MS_MAX = 3000;
@@ -126,9 +127,14 @@ class ArchiveStart {
   async #token(): Promise<string> {
     if (this.#found === undefined || systemClock.now() - this.#found.foundAt > ORIGIN_AGE_MS_MAX) {
       const { target, timelineId } = this.#restore;
+      const { backup } = this.#parts.config;
+      const isSame = backup?.url === this.#restore.url;
+      const own = backup === undefined || isSame ? undefined : await readOwnArchive(backup);
       const summaries = await summarizeAll(this.#archive);
-      const summary = chooseTimeline(summaries, target, timelineId, Date.now());
+      const summary = await choose(this.#archive, summaries, target, timelineId, Date.now(), this.#warn);
       const { index, revision } = await locate({ archive: this.#archive, warn: this.#warn }, summary, target);
+      if (backup !== undefined)
+        refuseOlderState(own ?? summaries, backup.url, { source: summaries, chosen: summary, revision });
       const origin = {
         timeline: summary.timeline.id,
         index,
@@ -149,6 +155,7 @@ class ArchiveStart {
       url: this.#archive.store.url,
       timeline: origin.timeline,
       revision: origin.revision,
+      'timeline-ends': timeText(summary.last.time),
     });
     let loggedAt = systemClock.now();
     const onProgress = (step: string, share: number): void => {

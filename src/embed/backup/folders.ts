@@ -14,6 +14,8 @@ export const standbyFolder = ({ backendPath }: Folders): string => join(dirname(
 /** `quoinutl standby promote` creates this file, and the standby waits for it. */
 export const promotionRequest = (folders: Folders): string => join(standbyFolder(folders), 'promote');
 
+export const standbyStatusFile = (folders: Folders): string => join(standbyFolder(folders), 'status.json');
+
 /** A member would otherwise create an empty cluster in the place of the one that was to be restored. */
 export function refuseUnfinishedRestore(folders: DataDir, restore: RestoreConfig | undefined): void {
   if (restore?.isStandby !== true && existsSync(standbyFolder(folders))) {

@@ -4,13 +4,12 @@ import type { Closing, Opening } from '../../lifecycle/index.js';
 import { BootstrapError } from '../../lifecycle/index.js';
 import { NodeHttpClient } from '../../node/http/http-client.js';
 import type { LogSink } from '../../platform/index.js';
-import type { Member } from '../../server/index.js';
 import { holdsState } from '../../state-machine/index.js';
 import type { ServerConfig } from '../config/server-config.js';
 import type { MemberStorage } from '../storage.js';
 import type { FirstStartParts, OpeningPorts } from './first-start.js';
 import { refuseUnfinishedRestore, removeRestoreFolders, restoreFolder } from './folders.js';
-import type { MemberBackup } from './member-backup.js';
+import type { BackupParts, MemberBackup } from './member-backup.js';
 
 export interface ArchiveStartParts {
   readonly config: ServerConfig;
@@ -44,13 +43,11 @@ export async function standBy(parts: ArchiveStartParts): Promise<boolean> {
 
 export async function backupOf(
   { backup }: ServerConfig,
-  member: Member,
   storage: MemberStorage,
-  log: LogSink,
-  closing: Closing,
+  parts: BackupParts,
 ): Promise<MemberBackup | undefined> {
   const memberDir = isOnDisk(storage) ? storage.folders.memberDir : undefined;
-  return backup && (await import('./member-backup.js')).openBackup(backup, member, memberDir, log, closing);
+  return backup && (await import('./member-backup.js')).openBackup(backup, memberDir, parts);
 }
 
 /** Returns the ports for opening the member. A founder without data restores it first, if it is told to. */

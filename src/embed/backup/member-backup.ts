@@ -1,15 +1,32 @@
 /** Wires a member's continuous backup. This file is loaded only if `--backup-url` is set. */
 import type { Exposition } from '../../api/index.js';
-import { type BackupStatus, BUFFER_BYTES_MAX, Source, Uploader } from '../../backup/index.js';
-import type { Closing } from '../../lifecycle/index.js';
+import {
+  type BackupStatus,
+  BUFFER_BYTES_MAX,
+  Source,
+  Uploader,
+  type UploadReport,
+} from '../../backup/index.js';
+import { type Closing, type OwnReport, parseReport, REPORT_HEADER } from '../../lifecycle/index.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { cacheBytes } from '../../node/memory-limit.js';
 import { systemRandom } from '../../node/random.js';
-import type { LogSink } from '../../platform/index.js';
+import type { HttpClient, LogSink } from '../../platform/index.js';
 import type { Member } from '../../server/index.js';
 import type { BackupConfig } from '../config/backup.js';
 import { verifyInProcess } from './verify-process.js';
+
+/** A leader that takes longer is not waited for, because the member may have to take over. */
+const ASK_LEADER_MS = 1000;
+
+export interface BackupParts {
+  readonly member: Member;
+  readonly report: OwnReport;
+  readonly peerClient: HttpClient;
+  readonly log: LogSink;
+  readonly closing: Closing;
+}
 
 export interface MemberBackup {
   /** Called once the member is ready. */
@@ -23,12 +40,10 @@ export interface MemberBackup {
  */
 export async function openBackup(
   config: NonNullable<BackupConfig['backup']>,
-  member: Member,
   memberDir: string | undefined,
-  log: LogSink,
-  closing: Closing,
+  { member, report, peerClient, log, closing }: BackupParts,
 ): Promise<MemberBackup> {
-  const archive = await openArchive(config.location, config.keyFile);
+  const archive = await openArchive(config.location, config.keyFile, { isPatient: false });
   const local = new FileLocalState(memberDir);
   const stopping = new AbortController();
   const uploader = new Uploader({
@@ -39,7 +54,10 @@ export async function openBackup(
     random: systemRandom,
     settings: config,
     verify: (timeline) => verifyInProcess(config, timeline, memberDir, stopping.signal),
+    history: () => report.history?.id,
+    askLeader: () => askLeader(member, peerClient),
   });
+  report.backup = () => uploader.report();
   closing.add(async () => {
     await uploader.stop();
     stopping.abort();
@@ -48,6 +66,19 @@ export async function openBackup(
     start: () => uploader.start(),
     writeMetrics: (out) => writeMetrics(out, uploader.status, config.intervalMs),
   };
+}
+
+async function askLeader({ machine, leader }: Member, http: HttpClient): Promise<UploadReport | undefined> {
+  const urls = machine.cluster.get(leader)?.peerUrls ?? [];
+  const response = await Promise.any(urls.map((url) => http.get(`${url}/members`, ASK_LEADER_MS))).catch(
+    () => undefined,
+  );
+  const report = parseReport(response?.header(REPORT_HEADER))?.backup as
+    | Partial<UploadReport>
+    | null
+    | undefined;
+  const numbers = [report?.last?.index, report?.last?.revision, report?.listedIndex, report?.base?.index];
+  return numbers.every(Number.isSafeInteger) ? (report as UploadReport) : undefined;
 }
 
 function writeMetrics(out: Exposition, status: BackupStatus, intervalMs: number): void {
@@ -73,6 +104,18 @@ function writeMetrics(out: Exposition, status: BackupStatus, intervalMs: number)
   );
   counter('failures_total', 'Failed attempts at backup tasks.', status.failures);
   counter('gaps_total', 'Gaps in the archive that this member has recorded.', status.gaps);
+  gauge('forked', 'Whether two clusters have written to the archive.', status.isForked);
+  gauge(
+    'timeline_lost',
+    "Whether the cluster's previous timeline has vanished from the archive.",
+    status.lostTimeline !== undefined,
+  );
+  gauge(
+    'clock_suspect',
+    "Whether this member's clock has stepped within a day, or differs from the bucket's.",
+    status.isClockSuspect,
+  );
+  counter('clock_steps_total', "Steps of this member's clock.", status.clockSteps);
   if (status.verification === undefined) return;
   gauge(
     'verified_timestamp_seconds',

@@ -98,7 +98,7 @@ export class StandbyServer {
   }
 
   get #lagSeconds(): number {
-    return Math.max(Date.now() - this.#parts.follower.completeUntil, 0) / 1000;
+    return Math.round(this.#parts.follower.lagMs) / 1000;
   }
 
   #endpoints(): Endpoint[] {
@@ -134,6 +134,7 @@ export class StandbyServer {
       completeUntil: timeText(follower.completeUntil),
       lagSeconds: this.#lagSeconds,
       isFollowing: error() === undefined,
+      isForked: follower.isForked,
     };
     return { health: 'true', reason: '', standby };
   }
@@ -143,6 +144,11 @@ export class StandbyServer {
       'quoin_standby_failing',
       'Whether the last poll of the archive has failed.',
       Number(this.#parts.error() !== undefined),
+    );
+    out.gauge(
+      'quoin_standby_forked',
+      'Whether two clusters have written to the archive.',
+      Number(this.#parts.follower.isForked),
     );
     if (this.#copy === undefined) return;
     out.gauge(

@@ -3,6 +3,7 @@
  * disk, so that it can restart and be promoted while the archive is out of reach.
  */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   type Archive,
@@ -20,14 +21,15 @@ import { openArchive } from '../../node/backup/open-archive.js';
 import { NodeWorkspace } from '../../node/backup/workspace.js';
 import { systemClock } from '../../node/clock.js';
 import { makeFolder } from '../../node/make-folder.js';
-import type { LogSink } from '../../platform/index.js';
+import { type LogSink, timeText } from '../../platform/index.js';
 import type { RestoreConfig } from '../config/backup.js';
 import type { ServerConfig } from '../config/server-config.js';
 import type { MemberStorage } from '../storage.js';
-import { promotionRequest, standbyFolder } from './folders.js';
+import { promotionRequest, standbyFolder, standbyStatusFile } from './folders.js';
 import { foundingFrom } from './founding.js';
 import { installState, type Origin } from './install.js';
 import { StandbyServer } from './standby-server.js';
+import type { StandbyStatus } from './standby-status.js';
 
 const POLL_MS = 1000;
 const REQUEST_POLL_MS = 100;
@@ -45,6 +47,8 @@ interface Note {
   readonly name: string;
   readonly timeline: Timeline;
   readonly time: number;
+  /** The copy is further than this after a crash. Release 0.3 does not record it. */
+  readonly position?: { readonly index: number; readonly link: string };
   /** Set once the promotion has begun. The copy cannot follow the archive afterwards. */
   readonly origin?: Origin;
 }
@@ -74,7 +78,7 @@ export async function runStandby(parts: StandbyParts): Promise<void> {
     if (!isKept) rmSync(join(path, name), { recursive: true, force: true });
   }
   if (note?.origin === undefined) {
-    const archive = await openArchive(restore.location, restore.keyFile);
+    const archive = await openArchive(restore.location, restore.keyFile, { isPatient: false });
     const following = new Standby(parts, archive, new NodeWorkspace(path)).run(note);
     closing.add(async () => {
       archive.store.close();
@@ -92,7 +96,11 @@ export async function runStandby(parts: StandbyParts): Promise<void> {
     await foundingFrom(config, origin, log),
   );
   rmSync(path, { recursive: true, force: true });
-  log.log('info', 'promoted the standby', { revision: origin.revision, 'new-revision': origin.newRevision });
+  log.log('info', 'promoted the standby', {
+    revision: origin.revision,
+    time: timeText(note.time),
+    'new-revision': origin.newRevision,
+  });
 }
 
 class Standby {
@@ -124,7 +132,14 @@ class Standby {
     };
     const resumed = note && (await this.#resume(note));
     const follower = new Follower(
-      { archive: this.#archive, workspace, log, timelineId: restore.timelineId, onReplaced },
+      {
+        archive: this.#archive,
+        workspace,
+        clock: systemClock,
+        log,
+        timelineId: restore.timelineId,
+        onReplaced,
+      },
       resumed,
     );
     const server = new StandbyServer({ config, log, follower, error: () => this.#error, onFatal });
@@ -147,11 +162,12 @@ class Standby {
     }
   }
 
-  async #resume({ name, timeline, time }: Note): Promise<Followed | undefined> {
+  async #resume({ name, timeline, time, position }: Note): Promise<Followed | undefined> {
     const { restore, log } = this.#parts;
-    if (![timeline.id, ''].includes(restore.timelineId)) return undefined;
+    if (![timeline.id, ''].includes(restore.timelineId.split('+')[0]!)) return undefined;
     try {
       const replica = new Replica(await this.#workspace.openBackend(name), this.#workspace, timeline, time);
+      if (position?.index === replica.point.index) replica.link = position.link;
       return replica.point.index > 0 ? { timeline, replica } : undefined;
     } catch (error) {
       log.log('warn', "the standby's copy is damaged and is loaded again", {
@@ -163,7 +179,14 @@ class Standby {
 
   async #save({ timeline, replica }: Followed, origin?: Origin): Promise<Note> {
     await replica.settle();
-    const note: Note = { name: replica.name, timeline, time: replica.time, ...(origin && { origin }) };
+    const position = { index: replica.point.index, link: replica.link };
+    const note: Note = {
+      name: replica.name,
+      timeline,
+      time: replica.time,
+      position,
+      ...(origin && { origin }),
+    };
     await writeNote(join(this.#workspace.path, NOTE), note);
     return note;
   }
@@ -175,13 +198,20 @@ class Standby {
     const isUsable = (): boolean => follower.current !== undefined && !follower.isBroken;
     let poll: Promise<void> | undefined;
     let nextPollAt = 0;
+    let nextStatusAt = 0;
     while (!closing.hasBegun && !(isRequested() && isUsable())) {
       if (poll === undefined && systemClock.now() >= nextPollAt) {
         nextPollAt = systemClock.now() + POLL_MS;
         poll = this.#poll(follower, false).then(() => {
           if (follower.isBroken) server.serve(undefined);
           poll = undefined;
+          nextStatusAt = 0;
         });
+      }
+      // A poll can hang, and the status must then show the growing lag.
+      if (systemClock.now() >= nextStatusAt) {
+        nextStatusAt = systemClock.now() + 2 * POLL_MS;
+        await this.#writeStatus(follower);
       }
       await new Promise((resolve) => setTimeout(resolve, REQUEST_POLL_MS));
     }
@@ -190,6 +220,27 @@ class Standby {
     if (closing.hasBegun) return;
     await this.#poll(follower, true);
     if (!isUsable()) throw new BackupError(`the standby cannot be promoted: ${this.#error}`);
+  }
+
+  async #writeStatus({ current, completeUntil, lagMs, quietMs, isForked }: Follower): Promise<void> {
+    if (current === undefined) return;
+    const { revision, time } = current.replica.point;
+    const timeline = current.timeline.id;
+    const status: StandbyStatus = {
+      timeline,
+      revision,
+      time,
+      completeUntil,
+      lagMs,
+      quietMs,
+      isForked,
+      error: this.#error,
+    };
+    const path = standbyStatusFile(this.#parts.storage.folders);
+    // A full disk must not stop the standby, and an old status must not stay.
+    await writeFile(path, `${JSON.stringify(status)}\n`, { mode: 0o600 }).catch(() =>
+      rmSync(path, { force: true }),
+    );
   }
 
   async #poll(follower: Follower, isThorough: boolean): Promise<void> {

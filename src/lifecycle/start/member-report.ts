@@ -44,6 +44,8 @@ export interface MemberReport {
   readonly outline?: LogOutline;
   readonly revision?: number;
   readonly databaseBytes?: number;
+  /** How far the member has uploaded its backup. */
+  readonly backup?: unknown;
 }
 
 export interface ReportSettings {
@@ -67,6 +69,7 @@ export class OwnReport {
   member: Member | undefined;
   history: History | undefined;
   databaseBytes: () => number = () => 0;
+  backup: (() => unknown) | undefined;
   copies: Condition['copies'] = { count: 0, bytes: 0 };
   /** What the running member's autopilot cannot do. */
   obstacle = '';
@@ -93,6 +96,7 @@ export class OwnReport {
     this.founds = undefined;
     this.foundedWith = [];
     this.member = undefined;
+    this.backup = undefined;
     this.obstacle = '';
     this.claimsDefragmentation = false;
     this.claimsHistory = false;
@@ -169,6 +173,7 @@ export class OwnReport {
       outline: member.logOutline(),
       revision: store.revision,
       databaseBytes: member.isStopped ? 0 : this.databaseBytes(),
+      backup: this.backup?.(),
     };
   }
 }

@@ -1,19 +1,29 @@
 /** `backup list`: what an archive can restore, according to its listing. */
 import {
-  chooseTimeline,
+  currentOf,
+  named,
+  originText,
   type Span,
   type Summary,
+  sizeOf,
   spansOf,
   spanText,
   summarizeAll,
 } from '../../backup/index.js';
 import { timeText } from '../../platform/index.js';
 import { ARCHIVE_FLAGS, withArchive } from '../../tool/archive-flags.js';
+import { humanBytes } from '../../tool/size.js';
 import { renderTable } from '../../tool/table.js';
 import { badArguments, type Call, type Command } from '../command.js';
 import { checkListFormat } from '../output.js';
 
-type Listed = Summary & { readonly spans: readonly Span[] };
+interface Listed extends Summary {
+  readonly spans: readonly Span[];
+  /** That of the whole timeline, also for a branch. */
+  readonly bytes: number;
+  /** False if another timeline has taken its place. */
+  readonly isCurrent: boolean;
+}
 
 export const backupList: Command = {
   operands: '--from {archive}',
@@ -25,19 +35,29 @@ export const backupList: Command = {
       throw badArguments('backup list takes no arguments: name the archive with --from');
     const listed: Listed[] = [];
     await withArchive(call, process.env, async (archive) => {
-      for (const summary of chosenOf(call, await summarizeAll(archive))) {
-        listed.push({ ...summary, spans: await spansOf(archive, summary) });
+      const all = await summarizeAll(archive);
+      const current = currentOf(all);
+      for (const summary of chosenOf(call, all)) {
+        const [spans, bytes] = await Promise.all([
+          spansOf(archive, summary),
+          sizeOf(archive, summary.timeline.id),
+        ]);
+        listed.push({ ...summary, spans, bytes, isCurrent: current.includes(summary) });
       }
+      // JSON has `isCurrent` instead.
+      if (call.format !== 'json') warnOfFork(all);
     });
     if (call.format === 'json') {
       console.log(
         JSON.stringify(
-          listed.map(({ timeline: { id, clusterId, parent }, bases, spans }) => ({
+          listed.map(({ id, timeline: { clusterId, parent }, bases, spans, bytes, isCurrent }) => ({
             timeline: id,
             clusterId,
             parent,
             bases: bases.length,
             spans,
+            bytes,
+            isCurrent,
           })),
         ),
       );
@@ -50,27 +70,37 @@ export const backupList: Command = {
 /** All timelines, or the one of `--timeline`. */
 export function chosenOf(call: Call, summaries: readonly Summary[]): readonly Summary[] {
   const id = call.text('timeline');
-  return id === '' ? summaries : [chooseTimeline(summaries, { kind: 'latest' }, id, Date.now())];
+  return id === '' ? summaries : [named(summaries, id)];
 }
 
-function linesOf({ timeline: { id, clusterId, parent }, bases, spans }: Listed): string[] {
-  const revision = parent?.revision === undefined ? '' : `revision ${parent.revision} of `;
-  const origin = parent === undefined ? '' : `, continues ${revision}${parent.timeline}`;
+export function warnOfFork(summaries: readonly Summary[]): void {
+  const current = currentOf(summaries);
+  if (current.length === 1) return;
+  const ids = current.map(({ id }) => id).join(', ');
+  console.error(
+    `warning: the archive has a fork, so a restore needs --timeline. These timelines have a latest state: ${ids}`,
+  );
+}
+
+function linesOf(listed: Listed): string[] {
+  const { id, timeline, bases, spans, bytes, isCurrent } = listed;
+  const count = `${bases.length} base ${bases.length === 1 ? 'snapshot' : 'snapshots'}`;
   return [
-    `Timeline ${id} (cluster ${clusterId || 'unknown'}, ${bases.length} base ${bases.length === 1 ? 'snapshot' : 'snapshots'}${origin})`,
+    `Timeline ${id} (cluster ${timeline.clusterId || 'unknown'}, ${count}${originText(listed)}): ${humanBytes(bytes)}${isCurrent ? '' : ', ended'}`,
     ...spans.flatMap((span, i) => [...(i > 0 ? ['  gap'] : []), `  ${spanText(span)}`]),
   ];
 }
 
 function tableOf(listed: readonly Listed[]): string {
-  const rows = listed.flatMap(({ timeline, spans }) =>
-    spans.map(({ first, last }) => [
-      timeline.id,
+  const rows = listed.flatMap(({ id, spans, bytes }) =>
+    spans.map(({ first, last }, i) => [
+      id,
       timeText(first.time),
       timeText(last.time),
       `${first.revision}`,
       `${last.revision}`,
+      i === 0 ? humanBytes(bytes) : '',
     ]),
   );
-  return renderTable(['TIMELINE', 'FROM', 'TO', 'FIRST REVISION', 'LAST REVISION'], rows);
+  return renderTable(['TIMELINE', 'FROM', 'TO', 'FIRST REVISION', 'LAST REVISION', 'TIMELINE SIZE'], rows);
 }

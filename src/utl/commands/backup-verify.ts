@@ -6,7 +6,7 @@ import { CommandError } from '../../tool/command-error.js';
 import { StepProgress } from '../../tool/step-progress.js';
 import { badArguments, type Command } from '../command.js';
 import { checkListFormat } from '../output.js';
-import { chosenOf } from './backup-list.js';
+import { chosenOf, warnOfFork } from './backup-list.js';
 
 export const backupVerify: Command = {
   operands: '--from {archive}',
@@ -20,6 +20,7 @@ export const backupVerify: Command = {
     const results: Verified[] = [];
     await withArchive(call, process.env, async (archive) => {
       const summaries = await summarizeAll(archive);
+      if (call.format !== 'json') warnOfFork(summaries);
       if (call.text('timeline') === '') results.push(...(await lostTimelines(archive, summaries)));
       for (const summary of chosenOf(call, summaries)) {
         results.push(

@@ -2,11 +2,13 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import {
-  chooseTimeline,
+  choose,
+  isRecent,
   pointText,
   type Replica,
   replayTo,
   restoredRevision,
+  type Summary,
   summarizeAll,
   type Workspace,
 } from '../../backup/index.js';
@@ -15,7 +17,9 @@ import { installState, type Origin, tokenFor } from '../../embed/backup/install.
 import { NodeWorkspace, withCleanUp, withWorkspace } from '../../node/backup/workspace.js';
 import { DataDirLock } from '../../node/data-dir-lock.js';
 import { NodeDisk } from '../../node/disk.js';
+import { timeText } from '../../platform/index.js';
 import { openDataDir, Wal } from '../../storage/index.js';
+import { ageText } from '../../tool/age-text.js';
 import { ARCHIVE_FLAGS, TARGET_FLAGS, targetOf, withArchive } from '../../tool/archive-flags.js';
 import { CommandError } from '../../tool/command-error.js';
 import { StepProgress } from '../../tool/step-progress.js';
@@ -81,9 +85,17 @@ export const restore: Command = {
     const path = call.isGiven('output') ? call.text('output') : flags.dataDir || `${flags.name}.etcd`;
     await checkDestination(call, flags, path);
     const progress = new StepProgress();
-    const { replica, origin } = await withArchive(call, process.env, async (archive) => {
+    const { replica, origin, summary } = await withArchive(call, process.env, async (archive) => {
       const summaries = await summarizeAll(archive);
-      const summary = chooseTimeline(summaries, target, call.text('timeline'), Date.now());
+      const summary = await choose(
+        archive,
+        summaries,
+        target,
+        call.text('timeline'),
+        Date.now(),
+        progress.warn,
+      );
+      if (target.kind === 'latest' && !isRecent(summary, Date.now())) progress.warn(endText(summary));
       const replay: Replay = async (workspace) => {
         const parts = { archive, workspace, onProgress: progress.show, warn: progress.warn };
         const replica = await replayTo(parts, summary, target);
@@ -91,11 +103,21 @@ export const restore: Command = {
         const newRevision = bump === undefined ? restoredRevision(summaries) : revision + bump;
         return { replica, origin: { timeline: summary.timeline.id, index, revision, newRevision } };
       };
-      return call.isGiven('output') ? toFile(path, replay) : toDataDir(path, flags, replay, call);
+      const replayed = await (call.isGiven('output')
+        ? toFile(path, replay)
+        : toDataDir(path, flags, replay, call));
+      return { ...replayed, summary };
     }).finally(() => progress.clear());
-    report(call, path, origin, replica);
+    report(call, path, origin, replica, summary);
   },
 };
+
+function endText(summary: Summary): string {
+  const { time } = summary.last;
+  const ageMs = Date.now() - time;
+  const age = ageMs > 0 ? `${ageText(ageMs)} ago` : 'which is in the future';
+  return `timeline ${summary.id} ends at ${timeText(time)}, ${age}; any later changes are not included`;
+}
 
 /** Returns undefined for the default, which depends on the archive. */
 function bumpOf(call: Call): number | undefined {
@@ -170,12 +192,24 @@ async function toDataDir(path: string, flags: RestoreFlags, replay: Replay, call
   }
 }
 
-function report(call: Call, path: string, origin: Origin, { point, machine }: Replica): void {
+function report(
+  call: Call,
+  path: string,
+  origin: Origin,
+  { point, machine }: Replica,
+  summary: Summary,
+): void {
   const keys = machine.store.keyCount;
   if (call.format === 'json') return console.log(JSON.stringify({ path, ...origin, time: point.time, keys }));
   console.log(
-    `Restored ${pointText(point)} of timeline ${origin.timeline} to ${path}: ${keys} ${keys === 1 ? 'key' : 'keys'}.`,
+    `Restored ${pointText(point)} of timeline ${summary.id} to ${path}: ${keys} ${keys === 1 ? 'key' : 'keys'}.`,
   );
-  if (origin.newRevision === origin.revision) return;
-  console.log(`The revision was raised to ${origin.newRevision} and marked as compacted.`);
+  if (origin.newRevision > origin.revision) {
+    console.log(`The revision was raised to ${origin.newRevision} and marked as compacted.`);
+  }
+  const { clusterId, createdAt, parent } = summary.timeline;
+  if (parent !== undefined)
+    console.log(
+      `Cluster ${clusterId} began this timeline at ${timeText(createdAt)}, from timeline ${parent.timeline}.`,
+    );
 }

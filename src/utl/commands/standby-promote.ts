@@ -2,20 +2,30 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Lineage } from '../../backup/index.js';
-import { promotionRequest, standbyFolder } from '../../embed/backup/folders.js';
+import { END_TOLERANCE_MS, type Lineage, pointText } from '../../backup/index.js';
+import { promotionRequest, standbyFolder, standbyStatusFile } from '../../embed/backup/folders.js';
+import type { StandbyStatus } from '../../embed/backup/standby-status.js';
 import { readNote } from '../../node/backup/local-state.js';
 import { DataDirInUseError, DataDirLock } from '../../node/data-dir-lock.js';
+import { timeText } from '../../platform/index.js';
+import { ageText } from '../../tool/age-text.js';
 import { CommandError } from '../../tool/command-error.js';
 import { fileProblem } from '../../tool/file-problem.js';
 import { badArguments, type Command, flag } from '../command.js';
+import { canAsk, isConfirmed } from '../confirm.js';
 
 const POLL_MS = 100;
+
+/** A standby writes its status once a second. One of release 0.3 writes none. */
+const STATUS_TRIES = 20;
 
 export const standbyPromote: Command = {
   operands: '--data-dir {data dir}',
   example: 'standby promote --data-dir /var/lib/quoin',
-  flags: [flag('data-dir', 'string', '', 'Path of the data directory of the running standby')],
+  flags: [
+    flag('data-dir', 'string', '', 'Path of the data directory of the running standby'),
+    flag('yes', 'bool', false, 'Promote without asking, even after a warning'),
+  ],
   required: ['data-dir'],
   async run(call) {
     if (call.args.length > 0) throw badArguments('standby promote takes no arguments');
@@ -26,6 +36,20 @@ export const standbyPromote: Command = {
     if (!(await isRunning(dataDir))) throw new CommandError('the standby is not running: start it first');
     if (!existsSync(join(standbyFolder(folders), 'standby.json'))) {
       throw new CommandError('the standby has not loaded the backup yet: see its log');
+    }
+    const status = await readStatus(standbyStatusFile(folders));
+    const warnings =
+      status === undefined
+        ? ['the standby does not say how old its state is: see its /health']
+        : warningsOf(status);
+    if (status !== undefined) {
+      console.error(
+        `The standby has ${pointText(status)} of timeline ${status.timeline}, and is complete until ${timeText(status.completeUntil)}.`,
+      );
+    }
+    for (const warning of warnings) console.error(`warning: ${warning}`);
+    if (canAsk() && !call.is('yes') && !(await isConfirmed('Promote it? This cannot be undone.'))) {
+      throw new CommandError('the standby was not promoted');
     }
     try {
       writeFileSync(promotionRequest(folders), '');
@@ -42,6 +66,29 @@ export const standbyPromote: Command = {
     console.log(`Promoted the standby at revision ${parent?.revision} of timeline ${parent?.timeline}.`);
   },
 };
+
+async function readStatus(path: string): Promise<StandbyStatus | undefined> {
+  for (let tries = 0; tries < STATUS_TRIES; tries++, await sleep(POLL_MS)) {
+    const status = readNote<StandbyStatus>(path);
+    if (status !== undefined) return status;
+  }
+  return undefined;
+}
+
+function warningsOf({ lagMs, quietMs = lagMs, isForked, error }: StandbyStatus): string[] {
+  const silenceMs = Math.min(quietMs, lagMs);
+  return [
+    silenceMs <= END_TOLERANCE_MS
+      ? `the cluster wrote to the archive ${ageText(silenceMs)} ago, and may still be running: make sure that it stays down`
+      : `the standby's state is ${ageText(lagMs)} old; any later changes are lost`,
+    ...(error === undefined
+      ? []
+      : [`the standby cannot follow the archive, which may have a later state: ${error}`]),
+    ...(isForked
+      ? ['the archive has a fork: check with "quoinutl backup list" that this is the right timeline']
+      : []),
+  ];
+}
 
 async function isRunning(dataDir: string): Promise<boolean> {
   try {

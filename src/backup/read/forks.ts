@@ -1,0 +1,92 @@
+/**
+ * Which timelines have ended, and which are current. A timeline has ended if another has taken its place and nothing
+ * was written to it afterwards. Two current timelines are a fork. No clock decides this, except for release 0.3.
+ */
+import type { Timeline } from '../format/records.js';
+import { END_TOLERANCE_MS, OVERLAP_TOLERANCE_MS } from '../limits.js';
+import type { Summary } from './summary.js';
+
+/** True if `later` took the place of `earlier`, which has not been written since. */
+export function replaces(later: Summary, earlier: Summary): boolean {
+  const { id, createdAt, clusterId, follows } = earlier.timeline;
+  if (later.timeline.id === id) return false;
+  const isNoted = later.successions.some(
+    ({ timeline, end }) => timeline === id && earlier.end.index <= end.index && earlier.end.time === end.time,
+  );
+  if (isNoted || later.timeline.follows !== undefined) return isNoted;
+  // Two members of release 0.3 can each create a timeline at their first start, and soon give up one of them.
+  const isTwin = follows === undefined && clusterId === later.timeline.clusterId;
+  if (isTwin && Math.abs(createdAt - later.timeline.createdAt) < OVERLAP_TOLERANCE_MS) {
+    return earlier.last.time < Math.min(createdAt + END_TOLERANCE_MS, later.last.time);
+  }
+  return later.timeline.id > id && earlier.last.time <= later.first.time + OVERLAP_TOLERANCE_MS;
+}
+
+/** Returns one summary, or several if there is a fork. */
+export function currentOf(all: readonly Summary[]): Summary[] {
+  const current = all.filter((earlier) => !all.some((later) => replaces(later, earlier)));
+  return current.length > 0 ? current : [...all];
+}
+
+export const isForked = (all: readonly Summary[]): boolean => currentOf(all).length > 1;
+
+/** The timelines of a cluster and those that it was restored from. */
+export function relativesOf(timelines: readonly Timeline[], clusterId: string): Timeline[] {
+  const ids = new Set(timelines.filter((each) => each.clusterId === clusterId).map(({ id }) => id));
+  // The loop also visits the IDs that it adds.
+  for (const id of ids) {
+    const parent = timelines.find((each) => each.id === id)?.parent;
+    if (parent !== undefined) ids.add(parent.timeline);
+  }
+  return timelines.filter(({ id }) => ids.has(id));
+}
+
+/** True if `later` names the timeline as its parent, or as one whose place it meant to take. */
+export function comesAfter(later: Summary, id: string): boolean {
+  return later.timeline.parent?.timeline === id || later.successions.some(({ timeline }) => timeline === id);
+}
+
+/**
+ * Returns the timeline for a standby, or undefined if the archive cannot tell. From the first timeline it goes on to each
+ * successor, and at a fork it stays with the parent. `own` is the timeline of the standby's copy. `isFinal` says whether
+ * the cluster of the earlier timeline has had the time to show that it is still running.
+ */
+export function seniorOf(
+  summaries: readonly Summary[],
+  own: string | undefined,
+  isFinal: (later: Summary, earlier: Summary) => boolean,
+): Summary | undefined {
+  const all = summaries.filter(({ id, timeline }) => id === timeline.id);
+  let senior = rootOf(all, own);
+  for (const seen = new Set<Summary>(); senior !== undefined && !seen.has(senior); ) {
+    const earlier: Summary = senior;
+    seen.add(earlier);
+    const displaced = all.filter(
+      ({ timeline }) => timeline.isDisplaced && timeline.parent?.timeline === earlier.id,
+    );
+    const successors = displaced.length > 0 ? displaced : all.filter((later) => replaces(later, earlier));
+    const first = successors.filter(
+      (later) => !successors.some((other) => replaces(later, other) || comesAfter(later, other.id)),
+    );
+    if (first.length === 1 && (displaced.length > 0 || isFinal(first[0]!, earlier))) senior = first[0];
+  }
+  return senior;
+}
+
+function rootOf(all: readonly Summary[], own: string | undefined): Summary | undefined {
+  const predecessorOf = (later: Summary): Summary | undefined =>
+    all.find((earlier) => earlier !== later && (comesAfter(later, earlier.id) || replaces(later, earlier)));
+  let root = all.find(({ id }) => id === own);
+  if (root === undefined) {
+    // A copy whose timeline is gone may be the last one, so it gives way only to a descendant.
+    const roots = all.filter(
+      (each) => predecessorOf(each) === undefined && (own === undefined || comesAfter(each, own)),
+    );
+    return roots.length === 1 ? roots[0] : undefined;
+  }
+  for (const seen = new Set<Summary>(); !seen.has(root); ) {
+    seen.add(root);
+    root = predecessorOf(root) ?? root;
+  }
+  return root;
+}

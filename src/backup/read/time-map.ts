@@ -1,0 +1,117 @@
+/**
+ * Finds the place in a timeline at which it was a given time. The times in an archive are not in order if a clock has
+ * stepped, so the log is cut into periods in which they are. Decision 15 has the rules.
+ */
+import type { SegmentName } from '../format/names.js';
+import type { ClockJump } from '../format/notes.js';
+import { REFUSED_EXCURSION_MS_MAX, TIME_PRECISION_MS, UNNOTED_PAUSE_MS_MIN } from '../limits.js';
+
+/** A segment, or the base with which a run begins. */
+export type Stamped = Pick<SegmentName, 'firstIndex' | 'index' | 'firstTime' | 'time' | 'link' | 'writer'>;
+
+/** The clock went from `from` to `to` while the log went from the entry `afterIndex` to `index`. */
+export interface Period {
+  readonly afterIndex: number;
+  index: number;
+  readonly from: number;
+  to: number;
+  /** True if the jump after it was a step that a member saw. */
+  endsWithStep: boolean;
+  /** 1 if the clock seems to have been off, seen from the past or from the future. 2 if both agree. */
+  doubts: number;
+}
+
+export type TimePlace =
+  /** `isDoubtful` means that the clock may have been wrong. */
+  | { readonly kind: 'found'; readonly period: Period; readonly isDoubtful: boolean }
+  /** The clock showed the time in all of these periods. */
+  | { readonly kind: 'repeated'; readonly periods: readonly Period[] }
+  /** The clock was wrong at that time, or jumped over it. The periods are those on both sides. */
+  | { readonly kind: 'skipped'; readonly periods: readonly Period[] }
+  | { readonly kind: 'outside' };
+
+const lengthOf = ({ from, to }: Period): number => to - from;
+
+/** `log` is in order and not empty. The last state lasted until `endTime`. */
+export function periodsOf(log: readonly Stamped[], jumps: readonly ClockJump[], endTime: number): Period[] {
+  const periods: Period[] = [];
+  const begin = (index: number, time: number): void =>
+    void periods.push({ afterIndex: index, index, from: time, to: time, endsWithStep: false, doubts: 0 });
+  const advance = (time: number, mayHideStep = false): void => {
+    const period = periods.at(-1)!;
+    const isJump =
+      time < period.to - TIME_PRECISION_MS || (mayHideStep && time > period.to + UNNOTED_PAUSE_MS_MIN);
+    if (isJump) begin(period.index, time);
+    else period.to = Math.max(period.to, time);
+  };
+  begin(log[0]!.index, log[0]!.time);
+  let next = 0;
+  for (const [i, before] of log.entries()) {
+    const after = log[i + 1];
+    for (; next < jumps.length && jumps[next]!.index < (after?.index ?? Number.POSITIVE_INFINITY); next++) {
+      const { index, from, to, isStep, writer } = jumps[next]!;
+      const isBetween = index >= before.index && index < (after?.firstIndex ?? before.index + 1);
+      // Two members can upload at once, and a note is about the clock of one.
+      if (!isBetween || (writer !== before.writer && writer !== (after?.writer ?? writer))) continue;
+      advance(from);
+      periods.at(-1)!.endsWithStep = isStep;
+      begin(before.index, to);
+    }
+    advance(after?.firstTime ?? endTime, (after ?? before).link === '');
+    if (after === undefined) break;
+    advance(after.time);
+    periods.at(-1)!.index = after.index;
+  }
+  markExcursions(periods, 1);
+  markExcursions(periods, -1);
+  return periods;
+}
+
+/** Marks the periods between a jump and the jumps that take it back. */
+function markExcursions(periods: readonly Period[], direction: 1 | -1): void {
+  for (let i = direction > 0 ? 0 : periods.length - 1; periods[i] !== undefined; ) {
+    let offset = 0;
+    let isMeasured = true;
+    let j = i + direction;
+    for (; periods[j] !== undefined; j += direction) {
+      const later = Math.max(j, j - direction);
+      offset += periods[later]!.from - periods[later - 1]!.to;
+      isMeasured &&= periods[later - 1]!.endsWithStep;
+      // Any part of a pause may have been real time.
+      if (offset >= -TIME_PRECISION_MS && (!isMeasured || offset <= TIME_PRECISION_MS)) break;
+    }
+    if (periods[j] === undefined) j = i + direction;
+    for (i += direction; i !== j; i += direction) periods[i]!.doubts++;
+  }
+}
+
+export function placeOf(periods: readonly Period[], time: number): TimePlace {
+  const shown: Period[] = [];
+  let around: Period[] = [];
+  for (const [i, period] of periods.entries()) {
+    const next = periods[i + 1];
+    if (period.from <= time && time <= period.to) shown.push(period);
+    if (next === undefined || time <= period.to || time >= next.from) continue;
+    if (period.endsWithStep || period.doubts + next.doubts > 0) around = [period, next];
+    else shown.push({ ...period, afterIndex: period.index, from: period.to, to: next.from });
+  }
+  // A pause of no length does not make a time ambiguous.
+  const distinct = shown.filter(
+    (period, i) => !(shown[i + 1]?.afterIndex === period.index && shown[i + 1]!.from >= period.to),
+  );
+  if (distinct.length === 0)
+    return around.length > 0 ? { kind: 'skipped', periods: around } : { kind: 'outside' };
+  const trusted = distinct.filter(({ doubts }) => doubts === 0);
+  if (distinct.length === 1) {
+    const period = distinct[0]!;
+    if (period.doubts < 2 || lengthOf(period) > REFUSED_EXCURSION_MS_MAX) {
+      return { kind: 'found', period, isDoubtful: period.doubts > 0 };
+    }
+    return { kind: 'skipped', periods: distinct };
+  }
+  const [period] = trusted;
+  const isOutweighed = (other: Period): boolean =>
+    other === period || other.doubts === 2 || lengthOf(other) < lengthOf(period!);
+  if (trusted.length !== 1 || !distinct.every(isOutweighed)) return { kind: 'repeated', periods: distinct };
+  return { kind: 'found', period: period!, isDoubtful: false };
+}

@@ -1,0 +1,188 @@
+/** Writes a member's entries to its timeline, with the notes about its clock and the heads that belong to them. */
+import type { Archive } from '../archive.js';
+import { RefusedError } from '../errors.js';
+import {
+  headName,
+  type Position,
+  type SegmentName,
+  segmentName,
+  writeOnceFlagName,
+  writeOnceHeadName,
+} from '../format/names.js';
+import { jumpName } from '../format/notes.js';
+import type { Head } from '../format/records.js';
+import { type Block, encodeSegment, entriesAfter, firstTimeOf } from '../format/segment.js';
+import { SEGMENT_BYTES, TIME_PRECISION_MS } from '../limits.js';
+import { isPause, type Jump } from './clock-watch.js';
+import type { BackupStatus, Timings } from './settings.js';
+import type { Source } from './source.js';
+import type { Tail } from './tail.js';
+
+export interface LogWriterParts {
+  readonly archive: Archive;
+  readonly source: Source;
+  readonly status: BackupStatus;
+  readonly timings: Timings;
+  /** Called before and after the upload of a segment. */
+  readonly onProgress: () => void;
+}
+
+/** A period in which the times at the end of the timeline come from this member's clock alone. */
+interface Stint {
+  readonly tail: Tail;
+  index: number;
+  /** The last time that it has put into the archive. */
+  time: number;
+  /** The names of the notes that remain to be written. A retry must use the same. */
+  readonly notes: string[];
+  /** The last head, unless a note has outdated it. */
+  head: Head | undefined;
+}
+
+export class LogWriter {
+  readonly #parts: LogWriterParts;
+  #stint: Stint | undefined;
+  /** True once the bucket has refused to overwrite the head. */
+  isWriteOnce = false;
+  /** The end of the first upload since the last success. It may have arrived without a response. */
+  attempted: Position | undefined;
+  written: SegmentName | undefined;
+  /** The size of the segments before compression. */
+  logBytes = 0;
+
+  constructor(parts: LogWriterParts) {
+    this.#parts = parts;
+  }
+
+  /** Another member may have written since this one did. */
+  interrupt(): void {
+    this.#stint = undefined;
+  }
+
+  /** Uploads the entries that are applied now. */
+  async upload(tail: Tail): Promise<void> {
+    const { archive, source } = this.#parts;
+    source.collect();
+    for (const { index } = source.recorder; ; ) {
+      const next = tail.index < index ? this.#nextSegment(tail) : undefined;
+      const stint = this.#stintOf(tail) ?? (await this.#begin(tail, next?.blocks[0]));
+      if (stint === undefined) return;
+      for (const jump of source.recorder.clockWatch.take(tail.index)) this.#queue(stint, jump);
+      for (; stint.notes.length > 0; stint.notes.shift()) await archive.writeRecord(stint.notes[0]!, {});
+      if (next === undefined) return;
+      await this.#write(stint, next.segment, next.blocks);
+    }
+  }
+
+  #stintOf(tail: Tail): Stint | undefined {
+    return this.#stint?.tail === tail && this.#stint.index === tail.index ? this.#stint : undefined;
+  }
+
+  /** Notes the pause since the timeline's last time. A member that has nothing to say about the time waits. */
+  async #begin(tail: Tail, next: Block | undefined): Promise<Stint | undefined> {
+    const { archive, source } = this.#parts;
+    const { clockWatch, confirmedAt, index } = source.recorder;
+    const isInTouch = index === tail.index && source.clock.now() - confirmedAt <= TIME_PRECISION_MS;
+    if (next === undefined && !isInTouch) return undefined;
+    const to = next === undefined ? clockWatch.timeAt(confirmedAt) : firstTimeOf(next);
+    clockWatch.take(tail.index);
+    const stint: Stint = { tail, index: tail.index, time: to, notes: [], head: undefined };
+    const { last, head } = tail;
+    if (last !== undefined) {
+      const note = (await archive.jumps(tail.timeline.id, last.index)).findLast(
+        (each) => each.index === last.index,
+      );
+      const isHeadLater = head?.index === last.index && (head.ageMs ?? 0) >= (note?.order ?? 0);
+      const headTime = head?.ageMs === undefined ? Math.max(head?.time ?? 0, last.time) : head.time;
+      const from = isHeadLater ? headTime : (note?.to ?? last.time);
+      tail.ageMs = Math.max(tail.ageMs, note?.order ?? 0);
+      if (isPause(from, to)) this.#queue(stint, { index: last.index, from, to, isStep: false });
+    }
+    this.#stint = stint;
+    return stint;
+  }
+
+  #queue(stint: Stint, jump: Jump): void {
+    const { tail } = stint;
+    const order = Math.floor(++tail.ageMs);
+    stint.notes.push(jumpName(tail.timeline.id, { ...jump, order, writer: this.#parts.source.writer }));
+    stint.time = jump.to;
+    stint.head = undefined;
+  }
+
+  #nextSegment({ timeline, index, last }: Tail): { segment: SegmentName; blocks: Block[] } | undefined {
+    const { recorder, writer } = this.#parts.source;
+    const recorded = recorder.blocksAfter(index, SEGMENT_BYTES);
+    if (recorded.length === 0) return undefined;
+    const isContinuation = last?.index === index;
+    const blocks = isContinuation ? entriesAfter(recorded, index, last.revision) : recorded;
+    const { firstIndex } = blocks[0]!;
+    const { index: lastIndex, revision, time, link } = recorded.at(-1)!;
+    // After a restart, the member knows no link until it applies a request.
+    const linkBefore = recorder.linkAt(firstIndex - 1) || (isContinuation ? last.link : '');
+    const links = { linkBefore, link: link || linkBefore };
+    const fields = { index: lastIndex, firstIndex, revision, time, writer, ...links };
+    const segment = { ...fields, level: 0, firstTime: time, coveredBytes: 0, isHollow: false };
+    return { segment: { ...segment, name: segmentName(timeline.id, segment) }, blocks };
+  }
+
+  async #write(stint: Stint, segment: SegmentName, blocks: readonly Block[]): Promise<void> {
+    const { archive, status, onProgress } = this.#parts;
+    const { index, link } = segment;
+    const content = encodeSegment(blocks);
+    if (this.attempted === undefined || this.attempted.index <= stint.index) this.attempted = { index, link };
+    onProgress();
+    const storedBytes = await archive.write(segment.name, content);
+    status.uploadedBytes += storedBytes;
+    this.logBytes += content.length;
+    this.written = segment;
+    stint.tail.add(segment);
+    stint.index = index;
+    stint.time = segment.time;
+    onProgress();
+  }
+
+  /** Writes the head if it has news. As a heartbeat, a later time is news enough. Resolves with whether it did. */
+  async writeHead(tail: Tail, isHeartbeat: boolean): Promise<boolean> {
+    const { source, status, timings } = this.#parts;
+    const stint = this.#stintOf(tail);
+    if (stint === undefined || stint.notes.length > 0 || !tail.isRestorable) return false;
+    const { index } = tail;
+    const { verification } = status;
+    const time = Math.max(status.safeTime, stint.time);
+    const before = stint.head;
+    const isNews = before === undefined || before.verification?.time !== verification?.time;
+    // A member that is cut off must not replace the newer head of another.
+    if (!isNews && !(isHeartbeat && (index > before.index || time > before.time + 1))) return false;
+    const link = tail.last?.index === index ? tail.last.link : undefined;
+    const ageMs = Math.floor(++tail.ageMs);
+    const head: Head = {
+      index,
+      time,
+      writer: source.writer,
+      verification,
+      link,
+      ageMs,
+      lookMs: timings.lookMs,
+    };
+    await this.#putHead(tail.timeline.id, head);
+    tail.head = head;
+    stint.head = head;
+    return true;
+  }
+
+  async #putHead(timeline: string, head: Head): Promise<void> {
+    const { archive } = this.#parts;
+    if (!this.isWriteOnce) {
+      try {
+        return void (await archive.writeRecord(headName(timeline), head));
+      } catch (error) {
+        if (!(error instanceof RefusedError) || error.isFull) throw error;
+      }
+    }
+    const flag = writeOnceFlagName(timeline);
+    if ((await archive.store.get(flag)) === undefined) await archive.writeRecord(flag, {});
+    await archive.writeRecord(writeOnceHeadName(timeline, head.ageMs!, head.writer), head);
+    this.isWriteOnce = true;
+  }
+}

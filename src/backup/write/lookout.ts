@@ -1,0 +1,317 @@
+/**
+ * Watches the archive and the leader, to know the member's timeline and whether the member is the one to upload. The
+ * leader uploads. Every other member takes over if its own entries do not arrive in the archive, for example because the
+ * leader is an etcd member. Two uploaders at once waste requests but do no harm, so the choice needs no lock.
+ */
+import { BackupError } from '../errors.js';
+import type { Position, SegmentName } from '../format/names.js';
+import { UNLISTED_BYTES_MAX } from '../limits.js';
+import { type Attachment, attach } from './attach.js';
+import type { ForkWatch } from './fork-watch.js';
+import { hasForeign } from './judge.js';
+import type { LogWriter } from './log-writer.js';
+import { createTimeline, type TimelineParts } from './new-timeline.js';
+import type { BackupStatus, Timings } from './settings.js';
+import type { Tail, UploadReport } from './tail.js';
+import type { Tasks } from './tasks.js';
+
+/** Members beyond this rank take over at the same time, and all but one then step back. */
+const RANKS = 4;
+
+/** A member takes over an idle archive after this many missed heartbeats. */
+const HEARTBEATS_MISSED = 2;
+
+/** For this many heartbeats after the timelines have changed, every look checks for a fork. */
+const EAGER_HEARTBEATS = 3;
+
+export interface LookoutParts extends TimelineParts {
+  readonly status: BackupStatus;
+  readonly timings: Timings;
+  readonly writer: LogWriter;
+  readonly tasks: Tasks;
+  readonly forks: ForkWatch;
+  readonly pins: () => readonly Position[];
+  /** Resolves with the leader's report, or with undefined if there is none. It does not reject. */
+  readonly askLeader?: (() => Promise<UploadReport | undefined>) | undefined;
+}
+
+export class Lookout {
+  readonly #parts: LookoutParts;
+  tail: Tail | undefined;
+  /** The timelines in the archive when the tail was read. */
+  ids: readonly string[] = [];
+  #previous: string | undefined;
+  #leaders: string | undefined;
+  #wasLeader = false;
+  #heartbeatsMissed = 0;
+  /** Times on the monotonic clock. */
+  attachedAt = 0;
+  #lookedAt = 0;
+  #listedAt = 0;
+  #heartbeatAt = 0;
+  #reportedAt = Number.NEGATIVE_INFINITY;
+  #behindAt = Number.NEGATIVE_INFINITY;
+  #waitingSince: number | undefined;
+
+  constructor(parts: LookoutParts) {
+    this.#parts = parts;
+  }
+
+  get isHeartbeatDue(): boolean {
+    return this.#since(this.#heartbeatAt) >= this.#parts.timings.heartbeatMs;
+  }
+
+  noteHeartbeat(): void {
+    this.#heartbeatAt = this.#parts.source.clock.now();
+  }
+
+  /** Resolves with the tail if the member is to upload now. */
+  async look(): Promise<Tail | undefined> {
+    const { source, status } = this.#parts;
+    if (this.#wasLeader && !source.member.isLeader) this.#setUploader(false);
+    this.#wasLeader = source.member.isLeader;
+    const tail = this.tail ?? (await this.#attach());
+    if (tail === undefined) return undefined;
+    await (status.isUploader ? this.#lookAsUploader(tail) : this.#watch(tail));
+    return status.isUploader ? this.tail : undefined;
+  }
+
+  /** Returns true once the member has waited this long for another member to act. */
+  hasWaited(ms: number): boolean {
+    const { clock, member } = this.#parts.source;
+    this.#waitingSince ??= clock.now();
+    return member.machine.cluster.list().length === 1 || this.#since(this.#waitingSince) >= ms;
+  }
+
+  stopWaiting(): void {
+    this.#waitingSince = undefined;
+  }
+
+  /** Resolves with false, and gives up the tail, if a new search finds another timeline or more of this one. */
+  async confirmTail(tail: Tail): Promise<boolean> {
+    const found = await this.#find();
+    if (
+      found.kind === 'found' &&
+      found.tail.timeline.id === tail.timeline.id &&
+      found.tail.index <= tail.index
+    )
+      return true;
+    this.#detach();
+    return false;
+  }
+
+  #since(time: number): number {
+    return this.#parts.source.clock.now() - time;
+  }
+
+  #patienceMs(): number {
+    const { member } = this.#parts.source;
+    if (member.isLeader) return 0;
+    const rank = member.machine.cluster.list().filter(({ id }) => id < member.options.memberId).length;
+    const { takeoverMs, tickMs } = this.#parts.timings;
+    return takeoverMs + Math.min(rank, RANKS) * 2 * tickMs;
+  }
+
+  #find(): Promise<Attachment> {
+    return attach(this.#parts, {
+      previous: this.#previous,
+      leaders: this.#leaders,
+      pins: this.#parts.pins(),
+    });
+  }
+
+  async #attach(): Promise<Tail | undefined> {
+    const { archive, source, log, status, timings, local } = this.#parts;
+    const known = local.lineage;
+    let found = await this.#find();
+    if (found.kind === 'new') {
+      if (!this.hasWaited(this.#patienceMs() + (found.isUncertain ? timings.graceMs : 0))) return undefined;
+      await createTimeline(this.#parts, found.beginning);
+      found = await this.#find();
+      if (found.kind === 'new')
+        throw new BackupError('the archive does not list the timeline that was just created');
+    }
+    const { tail, ids } = found;
+    const { url } = archive.store;
+    const { id } = tail.timeline;
+    if (known.timeline !== undefined && !ids.includes(known.timeline) && (known.url ?? url) === url) {
+      log.log(
+        'error',
+        "the cluster's timeline has vanished from the backup, so its earlier states cannot be restored; check that the volume is mounted",
+        { url, timeline: known.timeline },
+      );
+    }
+    if (id !== this.#previous) log.log('info', 'found the timeline of the backup', { url, timeline: id });
+    this.tail = tail;
+    this.ids = ids;
+    this.#previous = id;
+    this.#waitingSince = undefined;
+    this.attachedAt = source.clock.now();
+    this.#lookedAt = this.attachedAt;
+    this.#heartbeatAt = this.attachedAt;
+    status.verification = tail.head?.verification;
+    return tail;
+  }
+
+  #detach(): void {
+    this.tail = undefined;
+    this.#waitingSince = undefined;
+    this.#setUploader(false);
+  }
+
+  /** Makes the member look for its timeline again, if timelines were added or deleted. */
+  async #checkTimelines(): Promise<boolean> {
+    const isSame = (await this.#parts.archive.timelineIds()).join() === this.ids.join();
+    if (!isSame) this.#detach();
+    return isSame;
+  }
+
+  #checkForks({ timeline }: Tail): void {
+    const { tasks, forks, timings } = this.#parts;
+    if (!this.isHeartbeatDue && this.#since(this.attachedAt) > EAGER_HEARTBEATS * timings.heartbeatMs) return;
+    tasks.run('fork check', () => forks.check(timeline.id, this.ids).then(() => 0));
+  }
+
+  #setUploader(isUploader: boolean): void {
+    const { status, writer, tasks, log } = this.#parts;
+    if (isUploader === status.isUploader) return;
+    status.isUploader = isUploader;
+    this.#heartbeatsMissed = 0;
+    writer.interrupt();
+    tasks.interrupt();
+    // The tasks are another member's now.
+    if (!isUploader) status.errors.clear();
+    log.log('info', isUploader ? 'started uploading the backup' : 'stopped uploading the backup');
+  }
+
+  /**
+   * Takes note of the new segments. Resolves with false if the member must not upload, because the archive is ahead of it
+   * or has another history.
+   */
+  async readLog(tail: Tail, mayConfirm = true): Promise<boolean> {
+    const { archive, source } = this.#parts;
+    const { machine } = source.member;
+    const segments: SegmentName[] = [];
+    let isAhead = false;
+    for await (const segment of archive.segments(tail.timeline.id, tail.listedIndex + 1)) {
+      const isConfirmed = segment.index > machine.appliedIndex && mayConfirm && (await source.confirm());
+      isAhead = segment.index > machine.appliedIndex;
+      // What this cluster has archived was committed, so a member that is up to date has it.
+      if (isAhead && isConfirmed) return this.#leave();
+      if (isAhead) break;
+      segments.push(segment);
+    }
+    source.collect();
+    if (await hasForeign(this.#parts, segments)) return this.#leave();
+    tail.addListed(segments);
+    this.#listedAt = source.clock.now();
+    if (isAhead) this.#behindAt = source.clock.now();
+    if (isAhead || segments.some(({ writer }) => this.#outranksThis(writer))) this.#setUploader(false);
+    return !isAhead;
+  }
+
+  #leave(): false {
+    this.#detach();
+    return false;
+  }
+
+  #outranksThis(writer: string): boolean {
+    const { member } = this.#parts.source;
+    const id = BigInt(`0x${writer}`);
+    return !member.isLeader && (id === member.leader || id < member.options.memberId);
+  }
+
+  /** Takes over if this member leads, or if the archive lags. While the leader reports, it lists nothing. */
+  async #watch(tail: Tail): Promise<void> {
+    const { source, timings, status } = this.#parts;
+    const { recorder, member } = source;
+    const isLagging = (): boolean => {
+      const oldest = recorder.blocks.find(({ index }) => index > tail.index);
+      return oldest !== undefined && this.#since(oldest.beganAt) >= this.#patienceMs();
+    };
+    const isDue = (): boolean =>
+      member.isLeader || isLagging() || this.#heartbeatsMissed >= HEARTBEATS_MISSED;
+    const needsNews = (): boolean => isDue() || !tail.isRestorable || recorder.isHalfFull;
+    const isLookDue = this.#since(this.#lookedAt) >= timings.lookMs;
+    if (isLookDue) this.#lookedAt = source.clock.now();
+    if (!member.isLeader && (isLookDue || needsNews())) await this.#hearLeader(tail, isLookDue);
+    if (this.tail === tail && this.isHeartbeatDue) {
+      await this.#readHeartbeat(tail);
+      const isUninformed = this.#since(this.#reportedAt) > timings.heartbeatMs;
+      if (isUninformed && (await this.#checkTimelines())) this.#checkForks(tail);
+      tail.resetAge();
+      this.noteHeartbeat();
+    }
+    if (this.tail !== tail || !needsNews()) return;
+    if (!member.isLeader && this.#since(this.#behindAt) < timings.lookMs) return;
+    if (!(await this.readLog(tail))) return;
+    if (isDue() || !tail.isRestorable) await tail.readBases();
+    if (!isDue() || !(await this.#checkTimelines())) return;
+    await tail.readHead();
+    tail.resetAge();
+    status.verification = tail.head?.verification;
+    this.#setUploader(true);
+  }
+
+  async #hearLeader(tail: Tail, isLookDue: boolean): Promise<void> {
+    const { source, forks, askLeader } = this.#parts;
+    const report = await askLeader?.();
+    if (report === undefined) return;
+    if (report.timeline !== tail.timeline.id) {
+      this.#leaders = report.timeline;
+      if (isLookDue && this.ids.includes(report.timeline)) this.#detach();
+      else if (isLookDue) await this.#checkTimelines();
+      return;
+    }
+    this.#reportedAt = source.clock.now();
+    forks.note(report.isForked);
+    source.collect();
+    // A copy of the leader can have its address.
+    if (source.recorder.linkAt(report.last.index) !== report.last.link) return;
+    tail.adopt(report);
+    source.recorder.release(tail.listedIndex);
+  }
+
+  async #readHeartbeat(tail: Tail): Promise<void> {
+    const { source, status } = this.#parts;
+    const before = tail.head?.time;
+    await tail.readHead();
+    const { head } = tail;
+    const isOthers = head !== undefined && head.time !== before && head.writer !== source.writer;
+    this.#heartbeatsMissed = isOthers ? 0 : this.#heartbeatsMissed + 1;
+    if (!isOthers) return;
+    if (this.#outranksThis(head.writer)) this.#setUploader(false);
+    status.verification = head.verification;
+  }
+
+  /** Reads what others have written: members of this cluster, to yield to them, and other clusters, to part from them. */
+  async #lookAsUploader(tail: Tail): Promise<void> {
+    const { source, status, timings, tasks, writer } = this.#parts;
+    const { member, recorder } = source;
+    const { isHeartbeatDue } = this;
+    const isLookDue = isHeartbeatDue || this.#since(this.#lookedAt) >= timings.lookMs;
+    const isBusy = recorder.index > tail.listedIndex;
+    const isInDoubt = status.errors.has('upload') || this.#waitingSince !== undefined;
+    const mayYield = !member.isLeader && this.#since(this.#listedAt) >= timings.takeoverMs;
+    const isBufferLarge = recorder.bytes > UNLISTED_BYTES_MAX || recorder.isHalfFull;
+    let mustList =
+      isHeartbeatDue ||
+      isInDoubt ||
+      tasks.wantsBase(tail) ||
+      (isBusy && (isLookDue || mayYield || isBufferLarge));
+    if (isLookDue && !mustList) {
+      // A cluster that begins to write to the timeline replaces its head, and reading that is cheaper than a listing.
+      const before = tail.head;
+      await tail.readHead(writer.isWriteOnce);
+      mustList = tail.head?.time !== before?.time || tail.head?.index !== before?.index;
+      if (tail.head?.time !== before?.time && this.#outranksThis(tail.head?.writer ?? source.writer))
+        this.#setUploader(false);
+    }
+    if (mustList && !(await this.readLog(tail))) return;
+    if (mustList && !tail.isRestorable) await tail.readBases();
+    if (isHeartbeatDue && !member.isLeader) await this.#readHeartbeat(tail);
+    if (!isLookDue || !(await this.#checkTimelines())) return;
+    this.#lookedAt = source.clock.now();
+    this.#checkForks(tail);
+  }
+}

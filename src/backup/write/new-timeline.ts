@@ -1,0 +1,80 @@
+/** Begins a timeline. Its record says whose place it takes, and how far those timelines had been written. */
+import { type LogSink, type Random, timeText } from '../../platform/index.js';
+import { toHex } from '../../stdx/index.js';
+import { lastFingerprint } from '../format/fingerprint.js';
+import { TIMELINES } from '../format/names.js';
+import { type End, FORMAT_VERSION, type Parent, type Timeline } from '../format/records.js';
+import { currentOf, replaces } from '../read/forks.js';
+import { summarize } from '../read/summary.js';
+import type { JudgeParts, Rival } from './judge.js';
+import type { LocalState } from './local-state.js';
+
+export interface TimelineParts extends JudgeParts {
+  readonly local: LocalState;
+  readonly random: Random;
+  readonly log: LogSink;
+}
+
+export interface Beginning {
+  readonly cause: keyof typeof WARNINGS | 'first' | 'restored';
+  readonly parent: Parent | undefined;
+  readonly rival?: Rival | undefined;
+  /** The member's previous timeline, if that has vanished. */
+  readonly lost?: string | undefined;
+}
+
+const WARNINGS = {
+  displaced:
+    "a copy of a member has written to this cluster's timeline of the backup; starting a new timeline",
+  contested: 'another cluster writes to the same timeline of the backup; starting a new timeline',
+  diverged:
+    "the backup has another history than this cluster, as after a forced start or from a disk's earlier copy; starting a new timeline",
+  unproven: "the member cannot prove that the backup has this cluster's history; starting a new timeline",
+};
+
+export async function createTimeline(parts: TimelineParts, beginning: Beginning): Promise<void> {
+  const { archive, source, local, random, log } = parts;
+  const { cause, parent, rival, lost } = beginning;
+  const { url } = archive.store;
+  const follows = await predecessorsOf(parts, beginning);
+  source.collect();
+  const createdAt = source.recorder.clockWatch.read();
+  const id = `${timeText(createdAt).replace(/[-:]|\.\d+/g, '')}-${toHex(random.bytes(4))}`;
+  const timeline: Timeline = {
+    format: FORMAT_VERSION,
+    id,
+    clusterId: source.member.options.clusterId.toString(16),
+    createdAt,
+    parent,
+    anchor: lastFingerprint(source.recorder.blocks),
+    history: parts.history?.(),
+    follows,
+    rival: rival && { index: rival.index, link: rival.link },
+    isDisplaced: cause === 'displaced' || undefined,
+    lost,
+  };
+  await archive.writeRecord(TIMELINES + id, timeline);
+  await local.saveLineage({ ...local.lineage, timeline: id, url });
+  if (cause !== 'first' && cause !== 'restored')
+    log.log('warn', WARNINGS[cause], { url, timeline: id, parent: parent?.timeline });
+}
+
+/** The predecessors of each are included, so that they do not become current again when it is pruned. */
+async function predecessorsOf(
+  { archive }: TimelineParts,
+  { cause, parent }: Beginning,
+): Promise<Record<string, End>> {
+  const follows: Record<string, End> = {};
+  if (parent === undefined || cause === 'contested') return follows;
+  const all = await summarize(archive, await archive.timelines(await archive.allTimelineIds()));
+  const current = currentOf(all);
+  // A second restore takes the place of the first. In a fork, a timeline takes only that of its own parent.
+  const isSecond = cause === 'restored' && current.length === 1;
+  // A restore into a snapshot file does not say which side of a fork it used.
+  if (cause === 'restored' && !isSecond && parent.revision === undefined) return follows;
+  for (const followed of isSecond ? current : all.filter(({ timeline }) => timeline.id === parent.timeline)) {
+    for (const each of all)
+      if (each === followed || replaces(followed, each)) follows[each.timeline.id] = each.end;
+  }
+  return follows;
+}

@@ -1,0 +1,122 @@
+/** `backup prune`: deletes whole timelines. Members never do that, because they cannot tell whether one is still needed. */
+import {
+  type Archive,
+  currentOf,
+  isRecent,
+  named,
+  originText,
+  pruneTimeline,
+  type Summary,
+  sizeOf,
+  spanText,
+  summarizeAll,
+} from '../../backup/index.js';
+import { ARCHIVE_FLAGS, timeOf, withArchive } from '../../tool/archive-flags.js';
+import { CommandError } from '../../tool/command-error.js';
+import { humanBytes } from '../../tool/size.js';
+import { badArguments, type Call, type Command, flag } from '../command.js';
+import { canAsk, isConfirmed } from '../confirm.js';
+
+export const backupPrune: Command = {
+  operands: '--from {archive} [--timeline {timeline} | --ended-before {time}]',
+  example: 'backup prune --from s3://backups/prod --ended-before "168h ago"',
+  flags: [
+    ...ARCHIVE_FLAGS,
+    flag(
+      'ended-before',
+      'string',
+      '',
+      'Delete only the timelines that ended before this time, such as "168h ago"',
+    ),
+    flag('dry-run', 'bool', false, 'Only show what would be deleted'),
+    flag('yes', 'bool', false, 'Delete without asking'),
+  ],
+  async run(call) {
+    if (call.args.length > 0)
+      throw badArguments('backup prune takes no arguments: name a timeline with --timeline');
+    if (call.isGiven('timeline') && call.text('timeline') === '') throw badArguments('--timeline is empty');
+    if (call.isGiven('timeline') && call.isGiven('ended-before')) {
+      throw badArguments('--timeline and --ended-before cannot be set at the same time');
+    }
+    const endedBefore = call.isGiven('ended-before')
+      ? timeOf(call, 'ended-before')
+      : Number.POSITIVE_INFINITY;
+    await withArchive(call, process.env, (archive) => prune(call, archive, endedBefore));
+  },
+};
+
+async function prune(call: Call, archive: Archive, endedBefore: number): Promise<void> {
+  let all = await summarizeAll(archive);
+  const ids = await chosenIds(archive, all, call.text('timeline'), endedBefore);
+  if (ids.length === 0) return console.log(nothingText(all));
+  const stateOf = (id: string): string =>
+    currentOf(all).some(({ timeline }) => timeline.id === id) ? 'current' : 'ended';
+  const shown = ids.map(stateOf).join();
+  console.log(`These timelines ${call.is('dry-run') ? 'would' : 'will'} be deleted:`);
+  for (const id of ids) console.log(lineOf(all, id, await sizeOf(archive, id)));
+  const kept = all.filter(({ timeline }) => !ids.includes(timeline.id));
+  for (const summary of currentOf(kept)) console.log(`Timeline ${summary.id} stays: ${spanText(summary)}`);
+  if (call.is('dry-run')) return;
+  if (!call.is('yes')) {
+    if (!canAsk() || !(await isConfirmed('Delete them for good?'))) {
+      throw new CommandError('nothing was deleted: answer y on a terminal, or use --yes');
+    }
+    all = await summarizeAll(archive);
+    if (ids.map(stateOf).join() !== shown)
+      throw new CommandError('nothing was deleted, because the archive has changed: run the command again');
+  }
+  for (const id of ids) {
+    await pruneTimeline(archive, all, id);
+    console.log(`Deleted timeline ${id}.`);
+    all = await summarizeAll(archive);
+  }
+}
+
+/** Without an ID, these are the timelines whose place another has taken. */
+async function chosenIds(
+  archive: Archive,
+  all: readonly Summary[],
+  id: string,
+  endedBefore: number,
+): Promise<string[]> {
+  const current = currentOf(all);
+  if (id === '') {
+    const isEnded = (each: Summary): boolean => !current.includes(each) && each.last.time < endedBefore;
+    const ids = new Set(all.map(({ timeline }) => timeline.id));
+    return [...ids].filter((each) =>
+      all.every((summary) => summary.timeline.id !== each || isEnded(summary)),
+    );
+  }
+  // A timeline without a base is the rest of an interrupted start or prune.
+  if (!all.some((each) => each.id === id) && (await archive.allTimelineIds()).includes(id)) return [id];
+  const { timeline } = named(all, id);
+  if (timeline.id !== id)
+    throw new CommandError(`${id} is a branch, and can only be deleted with timeline ${timeline.id}`);
+  if (all.every((each) => each.timeline === timeline)) {
+    throw new CommandError(`timeline ${id} is the only backup in the archive, so it is not deleted`);
+  }
+  if (
+    current.every((each) => each.timeline === timeline) &&
+    current.some((each) => isRecent(each, Date.now()))
+  ) {
+    throw new CommandError(
+      `timeline ${id} has the latest state, and its cluster may be running: stop it, and try again in two minutes`,
+    );
+  }
+  return [id];
+}
+
+function lineOf(all: readonly Summary[], id: string, bytes: number): string {
+  const summary = all.find((each) => each.id === id);
+  if (summary === undefined) return `  ${id} (${humanBytes(bytes)}): it has no base snapshot`;
+  const isCurrent = currentOf(all).some(({ timeline }) => timeline.id === id);
+  const warning = isCurrent
+    ? '\n    No other timeline has taken its place. If its cluster is running, it starts a new one.'
+    : '';
+  return `  ${id} (${humanBytes(bytes)}${originText(summary)}): ${spanText(summary)}${warning}`;
+}
+
+function nothingText(all: readonly Summary[]): string {
+  const fork = currentOf(all).length > 1 ? ' To delete one side of the fork, name it with --timeline.' : '';
+  return `No timeline can be deleted.${fork}`;
+}
