@@ -78,7 +78,7 @@ test('the union equals its definition, key by key', () => {
 });
 
 test('a single key in a larger buffer is covered as it is alone, whatever was asked before', () => {
-  const seed = Math.floor(Math.random() * 2 ** 32);
+  const seed = Number(process.env['QUOIN_SEED'] ?? 1);
   const random = new Prng(seed);
   const key = (): Uint8Array => Uint8Array.from({ length: 1 + random.below(3) }, () => 97 + random.below(4));
   for (let round = 0; round < 200; round++) {

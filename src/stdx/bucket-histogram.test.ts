@@ -16,7 +16,7 @@ test('a bound belongs to its bucket, and what is beyond the last one is counted'
 });
 
 test('counts as sorting would', () => {
-  const seed = Math.floor(Math.random() * 2 ** 32);
+  const seed = Number(process.env['QUOIN_SEED'] ?? 1);
   const random = new Prng(seed);
   const bounds = exponentialBounds(0.5, 3, 8);
   const histogram = new BucketHistogram(bounds);

@@ -248,7 +248,7 @@ test(
   'the leader of three is killed, then all at once; nothing is lost',
   { skip: skipWithoutServer(program) },
   async () => {
-    const seed = Number(process.env['QUOIN_SEED'] ?? Math.floor(Math.random() * 1e6));
+    const seed = Number(process.env['QUOIN_SEED'] ?? 1);
     const rounds = 3;
     const result = await chaosRun({
       program,

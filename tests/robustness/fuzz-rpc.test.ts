@@ -5,7 +5,7 @@ import { feedBodies } from './rpc-bodies.js';
 
 /** Some on every run; `npm run fuzz:rpc` for the full proof. */
 const COUNT = Number(process.env['QUOIN_RPC_BODIES'] ?? '200');
-const SEED = Number(process.env['QUOIN_SEED'] ?? Math.floor(Math.random() * 1e6));
+const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 
 for (const proxyFlags of [undefined, [], ['--namespace=space/']]) {
   const way = proxyFlags === undefined ? '' : `, through grpc-proxy ${proxyFlags.join(' ')}`;

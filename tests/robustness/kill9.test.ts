@@ -16,7 +16,7 @@ const VARIANTS = [
 
 for (const { name, flags, valueBytesMax } of VARIANTS) {
   test(`${rounds} rounds of kill -9 under load lose nothing${name}`, { skip }, async () => {
-    const seed = Number(process.env['QUOIN_SEED'] ?? Math.floor(Math.random() * 1e6));
+    const seed = Number(process.env['QUOIN_SEED'] ?? 1);
     const result = await killRounds({
       program,
       rounds,

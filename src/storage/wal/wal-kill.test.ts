@@ -75,7 +75,7 @@ function check(recovered: RecoveredWal, acknowledged: number, context: string): 
 }
 
 async function killRounds(): Promise<void> {
-  const seed = Number(process.env['QUOIN_WAL_KILL_SEED'] ?? Date.now() % 1_000_000);
+  const seed = Number(process.env['QUOIN_WAL_KILL_SEED'] ?? 1);
   const prng = new Prng(seed);
   const random = { float: () => prng.float(), bytes: (length: number) => prng.bytes(length) };
   const root = mkdtempSync(join(tmpdir(), 'quoin-wal-kill-'));

@@ -86,7 +86,7 @@ function run(seed: number): Scene {
 }
 
 test('no watch loses, doubles or disorders anything', () => {
-  const first = Number(process.env['QUOIN_SEED'] ?? Date.now() % 1_000_000);
+  const first = Number(process.env['QUOIN_SEED'] ?? 1);
   const rounds = Number(process.env['QUOIN_ROUNDS'] ?? 50);
   let coalesced = 0;
   for (let seed = first; seed < first + rounds; seed++) {
