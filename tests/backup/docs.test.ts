@@ -1,4 +1,4 @@
-/** Runs the commands of docs/BACKUP.md in order, with temporary directories and loopback addresses in place of its own. */
+/** Runs the commands of BACKUP.md and BUCKETS.md in order, with temporary directories and loopback addresses. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -17,7 +17,9 @@ import {
 import { FakeBucket, TEST_CREDENTIALS } from './fake-bucket.js';
 import { bytes, clientOf, FAST_ELECTIONS, logs } from './support.js';
 
-const page = readFileSync(join(REPOSITORY_ROOT, 'docs/BACKUP.md'), 'utf8');
+const page = ['BACKUP', 'BUCKETS']
+  .map((name) => readFileSync(join(REPOSITORY_ROOT, `docs/${name}.md`), 'utf8'))
+  .join('');
 const commands = [...page.matchAll(/```sh\n([^`]+)```/g)].flatMap(([, block]) =>
   block!.replaceAll('\\\n', '').trim().split('\n'),
 );
@@ -31,11 +33,12 @@ const EXPECTED: readonly (readonly [command: RegExp, output: RegExp])[] = [
   [/ restore /, /^Restored revision \d+ .*: [12] keys?/],
   [/ get /, /^config\/limit\n100\n$/],
   [/ verify /, /is intact/],
+  [/ prune /, /^These timelines would be deleted:\n {2}\d{8}T/],
 ];
 
 const skip = skipUnless(findInPath('openssl') !== undefined, 'openssl is not installed');
 
-test('the commands of BACKUP.md work', { skip }, async (t) => {
+test('the commands of BACKUP.md and BUCKETS.md work', { skip }, async (t) => {
   const root = tempDir('docs');
   mkdirSync(join(root, 'etc/quoin'), { recursive: true });
   const bucket = await FakeBucket.open();

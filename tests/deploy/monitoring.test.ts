@@ -86,6 +86,9 @@ const CASES: Readonly<Record<string, Readonly<Record<string, readonly [good: str
   },
   QuoinBackupFailing: { quoin_backup_failing: ['0x20 1x19', '1x40'] },
   QuoinBackupDamaged: { quoin_backup_damaged: ['0x40', '1x40'] },
+  QuoinBackupForked: { quoin_backup_forked: ['0x40', '1x40'] },
+  QuoinBackupLost: { quoin_backup_timeline_lost: ['0x40', '1x40'] },
+  QuoinBackupClock: { quoin_backup_clock_suspect: ['0x40', '1x40'] },
   QuoinStandbyBehind: { quoin_standby_lag_seconds: ['60x40', '600x40'] },
 };
 

@@ -259,6 +259,21 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
     withCounters({ quoin_backup_lag_seconds: 1, quoin_backup_damaged: 1 }),
     'backup-damaged',
   ],
+  [
+    'a fork of the archive',
+    withCounters({ quoin_backup_lag_seconds: 1, quoin_backup_forked: 1 }),
+    'backup-forked',
+  ],
+  [
+    'an archive that has vanished',
+    withCounters({ quoin_backup_lag_seconds: 1, quoin_backup_timeline_lost: 1 }),
+    'backup-lost',
+  ],
+  [
+    'a step of the clock',
+    withCounters({ quoin_backup_lag_seconds: 1, quoin_backup_clock_suspect: 1 }),
+    'backup-clock',
+  ],
   ['a disk that hangs', withCounters({ quoin_disk_wal_fsync_pending_seconds: 9 }), 'disk-stalled'],
   [
     'an etcd member whose disk has become slow',

@@ -154,6 +154,18 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '备份归档已损坏',
     '部分时间点可能无法恢复。请校验归档以确定可恢复的范围，并立即保存快照。',
   ],
+  'backup-forked': [
+    '备份归档出现分叉',
+    '有两个集群写入了同一个归档，恢复时必须指定 --timeline。请为另一个集群设置单独的 --backup-url，并用 quoinutl backup prune 删除它的时间线。',
+  ],
+  'backup-lost': [
+    '先前的备份已从归档中消失',
+    '更早的状态无法恢复。请确认备份卷已挂载，且没有其他程序删除存储桶中的对象。',
+  ],
+  'backup-clock': [
+    '成员的时钟发生过跳变，或与存储桶的时钟不一致',
+    '恢复到时钟出错期间的时间点可能会被拒绝，按修订号恢复不受影响。请检查主机的时间同步。',
+  ],
   'descriptors-nearly-used': ['文件描述符即将用完', '请提高打开文件数的上限，或查找泄漏连接的客户端。'],
 };
 
