@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { summarizeAll } from '../../src/backup/index.js';
+import { archiveAt, archived, bytes, clientOf, succeeds } from '../backup/support.js';
 import {
   decode,
   encode,
@@ -11,6 +13,7 @@ import {
   RawClient,
   removeDir,
   sleep,
+  tempDir,
   waitUntil,
 } from '../harness/index.js';
 import { unpackReleased } from './released-data.js';
@@ -145,3 +148,32 @@ for (const release of RELEASES) {
     }
   });
 }
+
+// It is in this file because the members have fixed ports.
+test('the archive of release 0.3 is restored, and its cluster continues it', async (t) => {
+  const root = unpackReleased('f4694fa', 'backup');
+  const [folder, key] = [join(root, 'archive'), join(root, 'made-up.key')];
+  const from = [`--from=${folder}`, `--backup-key-file=${key}`];
+  const restore = (...flags: string[]): Promise<string> =>
+    succeeds('quoinutl', ['restore', ...from, `--output=${join(tempDir('restored'), 'db')}`, ...flags]);
+  assert.match(await restore(), /^Restored revision 2447 .*: 1083 keys/);
+  const members: MemberProcess[] = [];
+  for (const [name, peerPort] of Object.entries({ a: 23182, b: 23184, c: 23186 })) {
+    const flags = [`--backup-url=${folder}`, `--backup-key-file=${key}`, '--backup-interval=200ms'];
+    const options = { name, peerPort, flags, dataDir: unpackReleased('f4694fa', name) };
+    members.push(await MemberProcess.prepare('quoin', options));
+  }
+  const client = clientOf(members, 'secret');
+  t.after(async () => {
+    client.close();
+    await Promise.all(members.map((member) => member.kill9()));
+  });
+  await Promise.all(members.map((member) => member.start()));
+  const archive = await archiveAt(folder, key);
+  await archived(archive, (await client.rpc.kv.put({ key: bytes('later') })).header!.revision);
+  await Promise.all(members.map((member) => member.stop()));
+  assert.equal((await summarizeAll(archive)).length, 1);
+  assert.match(await restore(), /^Restored revision 2448 .*: 1084 keys/);
+  assert.match(await restore('--to-time=2026-12-27T09:27:29.526Z'), /^Restored revision 2421 .*: 2058 keys/);
+  assert.match(await succeeds('quoinutl', ['backup', 'verify', ...from]), /intact[\s\S]*recorded gaps: 0/);
+});

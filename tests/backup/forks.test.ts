@@ -1,0 +1,152 @@
+/** A second cluster on an archive, and old or missing data, with real processes. The simulator has many more such days. */
+import assert from 'node:assert/strict';
+import { cpSync, lstatSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { currentOf, summarizeAll } from '../../src/backup/index.js';
+import { eventually, httpGet, MemberProcess, tempDir } from '../harness/index.js';
+import {
+  archiveAt,
+  archived,
+  backedUp,
+  FAST_ELECTIONS,
+  fails,
+  logs,
+  metricOf,
+  succeeds,
+  tool,
+} from './support.js';
+
+const newFile = (): string => `--output=${join(tempDir('restored'), 'db')}`;
+
+const reports = (member: MemberProcess, gauge: string, value = 1): Promise<void> =>
+  eventually(async () => assert.equal(await metricOf(member, `quoin_${gauge}`), value));
+
+async function standbyOf(t: TestContext, folder: string) {
+  const member = await MemberProcess.launch('quoin', {
+    flags: [...FAST_ELECTIONS, '--standby', `--restore-from=${folder}`],
+  });
+  t.after(() => member.kill9());
+  const health = async () => JSON.parse((await httpGet(`${member.clientUrl}/health`, 5000)).body).standby;
+  return { member, health };
+}
+
+test('a staging clone is reported as a fork, takes nothing over, and is pruned', async (t) => {
+  const folder = tempDir('archive');
+  const from = `--from=${folder}`;
+  const archive = await archiveAt(folder);
+  const production = await backedUp(t, folder);
+  await archived(archive, await production.put('owner', 'production'));
+  const [own] = await summarizeAll(archive);
+  const standby = await standbyOf(t, folder);
+  const staging = await backedUp(t, folder, [`--restore-from=${folder}`]);
+  await archived(archive, await staging.put('owner', 'staging'));
+  for (const { member } of [production, staging]) await reports(member, 'backup_forked');
+  await reports(standby.member, 'standby_forked');
+  await reports(standby.member, 'standby_revision', await production.put('order'));
+  assert.match(
+    (await tool('quoinctl', ['doctor', `--endpoints=${production.member.endpoint}`])).stdout,
+    /has a fork/,
+  );
+  await fails(/has a fork.*--timeline/, 'quoinutl', ['restore', from, newFile()]);
+  assert.match(
+    await succeeds('quoinutl', ['restore', from, newFile(), `--timeline=${own!.id}`]),
+    /revision 3 /,
+  );
+  assert.match((await tool('quoinutl', ['backup', 'list', from])).stderr, /has a fork/);
+
+  await staging.member.stop();
+  const { id } = (await summarizeAll(archive)).find((each) => each.id !== own!.id)!;
+  const prune = ['backup', 'prune', from];
+  assert.match(await succeeds('quoinutl', [...prune, '--yes']), /No timeline can be deleted.*fork/);
+  await fails(/has no timeline "typo"/, 'quoinutl', [...prune, '--timeline=typo', '--yes']);
+  await fails(/--timeline is empty/, 'quoinutl', [...prune, '--timeline=', '--yes']);
+  const { stdout } = await fails(/nothing was deleted/, 'quoinutl', [...prune, `--timeline=${id}`], {
+    input: 'y\n',
+  });
+  assert.match(stdout, new RegExp(`${id} \\(\\S+ k?B, continues revision 2 of ${own!.id}`));
+  await succeeds('quoinutl', [...prune, `--timeline=${id}`, '--yes']);
+  assert.deepEqual(await archive.allTimelineIds(), [own!.id]);
+  await fails(/is the only backup/, 'quoinutl', [...prune, `--timeline=${own!.id}`, '--yes']);
+  await reports(production.member, 'backup_forked', 0);
+
+  const promotion = await tool('quoinutl', ['standby', 'promote', `--data-dir=${standby.member.dataDir}`]);
+  assert.match(promotion.stderr, /has revision 3 \(\S+Z\) .*\n.*may still be running/);
+  assert.match(promotion.stdout, /^Promoted the standby at revision 3 /);
+});
+
+test("a copy of a member's disk and its original part, and the standby stays with the original", async (t) => {
+  const folder = tempDir('archive');
+  const archive = await archiveAt(folder);
+  const production = await backedUp(t, folder);
+  await archived(archive, await production.put('shared'));
+  const standby = await standbyOf(t, folder);
+  const dataDir = join(tempDir('copy'), 'data');
+  // While the original is held up, the copy writes to its timeline.
+  production.member.pause();
+  cpSync(production.member.dataDir, dataDir, {
+    recursive: true,
+    filter: (path) => !lstatSync(path).isSocket(),
+  });
+  const copy = await backedUp(t, folder, [], { dataDir });
+  await archived(archive, await copy.put('staging'));
+  production.member.resume();
+  await logs(production.member, /a copy of a member has written/);
+  for (let i = 0; i < 3; i++) await production.put(`production/${i}`);
+  await archived(archive, 5);
+  for (const { member } of [production, copy]) await reports(member, 'backup_forked');
+  const { id } = await eventually(async () => {
+    const displaced = currentOf(await summarizeAll(archive)).find(({ timeline }) => timeline.isDisplaced);
+    assert.equal((await standby.health()).timeline, displaced!.id);
+    return displaced!;
+  });
+  await reports(standby.member, 'standby_revision', 5);
+  await fails(/has a fork/, 'quoinutl', ['restore', `--from=${folder}`, newFile()]);
+  assert.match(
+    await succeeds('quoinutl', ['restore', `--from=${folder}`, newFile(), `--timeline=${id}`]),
+    /: 4 keys/,
+  );
+});
+
+test('flags that are left from a restore do not bring back old data', async (t) => {
+  const [old, folder] = [tempDir('archive'), tempDir('archive')];
+  const first = await backedUp(t, old);
+  await archived(await archiveAt(old), 1);
+  await archived(await archiveAt(old), await first.put('key'));
+  await first.member.stop();
+  for (const [url, flag, message] of [
+    [folder, [], /--backup-url has a newer backup than --restore-from/],
+    [old, ['--restore-to-revision=2'], /revision 2 of timeline \S+ was restored before/],
+  ] as const) {
+    const { member, put } = await backedUp(t, url, [`--restore-from=${old}`, ...flag]);
+    await archived(await archiveAt(url), await put('key'));
+    await member.kill9();
+    rmSync(member.dataDir, { recursive: true });
+    await assert.rejects(member.start(), message);
+  }
+  const ended = await succeeds('quoinutl', [
+    'backup',
+    'prune',
+    `--from=${old}`,
+    '--ended-before=1h ago',
+    '--yes',
+  ]);
+  assert.match(ended, /No timeline can be deleted/);
+  await succeeds('quoinutl', ['backup', 'prune', `--from=${old}`, '--yes']);
+  const [kept, ...others] = await summarizeAll(await archiveAt(old));
+  assert.deepEqual([kept!.last.revision, others], [1_000_000_001, []]);
+});
+
+test('a timeline that has vanished is reported, also after a restart', async (t) => {
+  const folder = join(tempDir('mount'), 'archive');
+  const archive = await archiveAt(folder);
+  const { member, put } = await backedUp(t, folder);
+  await archived(archive, await put('key'));
+  await member.stop();
+  renameSync(folder, join(tempDir('elsewhere'), 'archive'));
+  await member.start();
+  await logs(member, /timeline has vanished from the backup/);
+  await member.stop();
+  await member.start();
+  await reports(member, 'backup_timeline_lost');
+});
