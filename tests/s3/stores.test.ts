@@ -27,6 +27,11 @@ async function checkStore(store: ObjectStore): Promise<void> {
   assert.deepEqual(await collect(store.list('log/', 'log/0/1/0799-x')), names.slice(800));
   assert.deepEqual(await collect(store.list('log/', 'log/0/3/1200')), []);
   assert.deepEqual(await collect(store.list('none/')), []);
+  assert.deepEqual(await collect(store.list('log/', 'log/0/1/0789-x', 7)), names.slice(790));
+  assert.deepEqual(
+    await collect(store.sizes('log/', 'log/0/2/1047-x')),
+    names.slice(1048).map((name) => ({ name, bytes: name.length })),
+  );
   for (let i = 0; i < 2; i++) await store.delete('other');
   assert.equal(await store.get('other'), undefined);
 }
@@ -66,6 +71,7 @@ async function checkServer(t: TestContext, endpoint: string): Promise<void> {
   const { store } = await archiveAt(urlOf('backups/a b&c+d'));
   t.after(() => store.close());
   await checkStore(store);
+  assert.deepEqual([typeof store.clockOffsetMs, store.isVersioned], ['number', false]);
   await checkBackup(t, urlOf('backups/cluster'));
   const list = ['backup', 'list', `--from=${urlOf('backups/cluster')}`];
   await fails(/HTTP 403/, 'quoinutl', list, { env: { AWS_SECRET_ACCESS_KEY: 'wrong' } });
