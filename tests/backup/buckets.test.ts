@@ -167,8 +167,8 @@ test('a wrong clock is measured and named, and the signature is not corrected', 
     assert.equal(store.clockOffsetMs, offsetMs);
     return message;
   };
-  // The two sides of a half hour must not round differently.
-  assert.equal(await messageAt(3.5 * HOUR_MS + 1000), await messageAt(3.5 * HOUR_MS - 1000));
+  // The two sides of a half minute must not round differently.
+  assert.equal(await messageAt(40.5 * 60_000 + 1000), await messageAt(40.5 * 60_000 - 1000));
   assert.match(await messageAt(HOUR_MS / 3), /clock is about 20 minutes ahead of the bucket's/);
   assert.match(await messageAt(-365 * 24 * HOUR_MS), /clock is about 365 days behind the bucket's/);
 });
