@@ -30,6 +30,13 @@ const WITHOUT_WS_ADDONS = {
   'process.env.WS_NO_UTF_8_VALIDATE': 'true',
 };
 
+/** The proxy agents name two optional packages that we do not use. A user's bundler would fail on the references. */
+const WITHOUT_PROXY_OPTIONS = {
+  name: 'without-proxy-options',
+  resolveId: { filter: { id: /^(?:supports-color|kerberos)$/ }, handler: () => '\0absent' },
+  load: { filter: { id: /^\0absent$/ }, handler: () => 'module.exports = {};' },
+};
+
 const PROGRAMS = { quoinutl: 'cmd/quoinutl', 'quoin-bench': 'cmd/quoin-bench' };
 /** bin/quoin needs `debugger` before the program is there. */
 const MEMBER = { quoin: 'cmd/quoin', debugger: 'node/debugger' };
@@ -194,7 +201,10 @@ async function build(root, dir, input, output, plugins = [], treeshake = true) {
   const built = await rolldown({
     ...common,
     input,
-    plugins: isLibrary ? [esmExternalRequirePlugin({ external: builtIn })] : plugins,
+    plugins: [
+      WITHOUT_PROXY_OPTIONS,
+      ...(isLibrary ? [esmExternalRequirePlugin({ external: builtIn })] : plugins),
+    ],
     treeshake,
     ...(isLibrary && { transform: { define: WITHOUT_WS_ADDONS } }),
     checks: { pluginTimings: false, ineffectiveDynamicImport: false },
