@@ -92,6 +92,14 @@ test('a listing that cannot be trusted is an error before its first name', async
   await assert.rejects(collect(store.list('log/')), /does not list names in order/);
 });
 
+test('a listing may be sorted folder by folder, as by SeaweedFS', async (t) => {
+  const { bucket, store } = await bucketAndStore(t);
+  const names = ['log/1', 'log/2', 'log.bak/1'];
+  const entries = names.map((name) => `<Contents><Key>archive/${name}</Key></Contents>`);
+  bucket.rule = () => ({ status: 200, body: `<ListBucketResult>${entries.join('')}</ListBucketResult>` });
+  assert.deepEqual(await collect(store.list('')), names);
+});
+
 test('a refusal is not repeated, and says whether the bucket is full', async (t) => {
   const { bucket, store } = await bucketAndStore(t);
   for (const [response, isFull] of [

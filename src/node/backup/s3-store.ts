@@ -110,7 +110,14 @@ export class S3Store implements ObjectStore {
   }
 }
 
-/** S3 sorts by the bytes of UTF-8, which differs from JavaScript's order only beyond ASCII. */
+/**
+ * S3 sorts by the bytes of UTF-8, which differs from JavaScript's order only beyond ASCII. SeaweedFS sorts folder by
+ * folder, so it puts `a/b` before `a.b`. A restore depends on neither difference.
+ */
 function isBefore(first: string, second: string): boolean {
-  return first < second || Buffer.compare(Buffer.from(first), Buffer.from(second)) < 0;
+  return (
+    first < second ||
+    Buffer.compare(Buffer.from(first), Buffer.from(second)) < 0 ||
+    first.replaceAll('/', '\0') < second.replaceAll('/', '\0')
+  );
 }
