@@ -199,7 +199,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The clock of {{ $labels.instance }} has stepped, or differs from that of the backup's bucket.
+          summary: The clock of {{ $labels.instance }} has stepped, or differs from that of the backup's previous uploader or bucket.
           runbook: docs/OPERATING.md#the-backup-is-behind
       - alert: QuoinStandbyBehind
         expr: quoin_standby_lag_seconds > 180 or quoin_standby_failing == 1

@@ -59,6 +59,54 @@ test('one member uploads, and another uploads what a killed leader could not', a
   });
 });
 
+test('a time is refused, and not mistaken, if the next uploader has a clock that is ahead', async (t) => {
+  const folder = tempDir('archive');
+  const archive = await archiveAt(folder);
+  const flags = [...FAST_ELECTIONS, `--backup-url=${folder}`, '--backup-interval=200ms'];
+  const cluster = await ClusterProcess.prepare('quoin', { flags });
+  const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
+  const { name, dataDir, clientPort, peerPort, initialCluster } = third;
+  const script = 'data:text/javascript,{const%20now=Date.now;Date.now=()=>now()+3600000}';
+  const options = {
+    name,
+    dataDir,
+    clientPort,
+    peerPort,
+    initialCluster,
+    env: { NODE_OPTIONS: `--import=${script}` },
+  };
+  const ahead = await MemberProcess.prepare('quoin', {
+    ...options,
+    flags: [...flags, '--initial-cluster-token=quoin-test'],
+  });
+  cluster.members[2] = ahead;
+  const client = clientOf(cluster.members);
+  t.after(async () => {
+    client.close();
+    await cluster.stop();
+  });
+  const put = async (): Promise<void> =>
+    archived(archive, (await eventually(() => client.rpc.kv.put({ key: bytes('key') }))).header!.revision);
+  await Promise.all([first.start(), second.start()]);
+  await put();
+  await ahead.start();
+  // The member needs its own time for the last archived entry.
+  await eventually(async () => assert.ok((await metricOf(ahead, 'quoin_backup_lag_seconds'))! < 1));
+  await put();
+  const { memberId } = (await cluster.status(ahead))!;
+  await eventually(async () => {
+    await put();
+    await succeeds('quoinctl', ['move-leader', memberId.toString(16), `--endpoints=${cluster.endpoints}`]);
+  });
+  await eventually(async () => assert.equal(await metricOf(ahead, 'quoin_backup_clock_suspect'), 1));
+  await put();
+  const restore = ['restore', `--from=${folder}`, `--output=${join(tempDir('restored'), 'db')}`];
+  await fails(/clock of the uploading member/, 'quoinutl', [
+    ...restore,
+    `--to-time=${new Date().toISOString()}`,
+  ]);
+});
+
 for (const extra of [['--autopilot'], []]) {
   test(`a new cluster starts from the archive once, with one command line ${extra}`, async (t) => {
     const folder = tempDir('archive');

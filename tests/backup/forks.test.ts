@@ -58,7 +58,7 @@ test('a staging clone is reported as a fork, takes nothing over, and is pruned',
   await staging.member.stop();
   const { id } = (await summarizeAll(archive)).find((each) => each.id !== own!.id)!;
   const prune = ['backup', 'prune', from];
-  assert.match(await succeeds('quoinutl', [...prune, '--yes']), /No timeline can be deleted.*fork/);
+  assert.match(await succeeds('quoinutl', [...prune, '--yes']), /No timeline ended before .*fork/);
   await fails(/has no timeline "typo"/, 'quoinutl', [...prune, '--timeline=typo', '--yes']);
   await fails(/--timeline is empty/, 'quoinutl', [...prune, '--timeline=', '--yes']);
   const { stdout } = await fails(/nothing was deleted/, 'quoinutl', [...prune, `--timeline=${id}`], {
@@ -124,15 +124,11 @@ test('flags that are left from a restore do not bring back old data', async (t) 
     rmSync(member.dataDir, { recursive: true });
     await assert.rejects(member.start(), message);
   }
-  const ended = await succeeds('quoinutl', [
-    'backup',
-    'prune',
-    `--from=${old}`,
-    '--ended-before=1h ago',
-    '--yes',
-  ]);
-  assert.match(ended, /No timeline can be deleted/);
-  await succeeds('quoinutl', ['backup', 'prune', `--from=${old}`, '--yes']);
+  const prune = ['backup', 'prune', `--from=${old}`, '--yes'];
+  assert.match(await succeeds('quoinutl', prune), /No timeline ended before/);
+  await eventually(async () =>
+    assert.match(await succeeds('quoinutl', [...prune, '--ended-before=0s ago']), /Deleted/),
+  );
   const [kept, ...others] = await summarizeAll(await archiveAt(old));
   assert.deepEqual([kept!.last.revision, others], [1_000_000_001, []]);
 });
@@ -149,4 +145,38 @@ test('a timeline that has vanished is reported, also after a restart', async (t)
   await member.stop();
   await member.start();
   await reports(member, 'backup_timeline_lost');
+});
+
+test('segments that vanish just after their upload are noticed', async (t) => {
+  const folder = join(tempDir('mount'), 'archive');
+  const archive = await archiveAt(folder);
+  const { member, put } = await backedUp(t, folder, ['--backup-interval=1s']);
+  await archived(archive, 1);
+  await archived(archive, await put('before'));
+  await archived(archive, await put('lost'));
+  member.pause();
+  const { id, last } = (await summarizeAll(archive))[0]!;
+  for await (const { name } of archive.segments(id, last.index)) rmSync(join(folder, name));
+  member.resume();
+  await put('after');
+  await logs(member, /segments have vanished from the backup/);
+  await eventually(async () =>
+    assert.match(await succeeds('quoinutl', ['restore', `--from=${folder}`, newFile()]), /: 3 keys/),
+  );
+});
+
+test('a cluster whose timeline was pruned by mistake starts a new one', async (t) => {
+  const folder = tempDir('archive');
+  const archive = await archiveAt(folder);
+  const production = await backedUp(t, folder);
+  await archived(archive, await production.put('key'));
+  await production.member.stop();
+  const [old] = await summarizeAll(archive);
+  const staging = await backedUp(t, folder, [`--restore-from=${folder}`]);
+  await archived(archive, await staging.put('key'));
+  await eventually(() =>
+    succeeds('quoinutl', ['backup', 'prune', `--from=${folder}`, `--timeline=${old!.id}`, '--yes']),
+  );
+  await production.member.start();
+  for (const gauge of ['backup_timeline_lost', 'backup_forked']) await reports(production.member, gauge);
 });

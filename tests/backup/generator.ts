@@ -59,7 +59,7 @@ export class Generator {
     const slice = async <T>(work: () => T): Promise<T> => work();
     this.#source = { clock, recorder, writer: 'a', collect, slice } as unknown as Source;
     const parts = { archive: this.archive, source: this.#source, status: this.#status, timings: TIMINGS };
-    this.#writer = new LogWriter({ ...parts, onProgress: () => {} });
+    this.#writer = new LogWriter({ ...parts, onProgress: () => {}, onSkew: () => {} });
   }
 
   /** The timeline begins at `time`, with revision 1. */

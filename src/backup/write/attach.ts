@@ -128,7 +128,10 @@ async function planTimeline(
     };
   }
   const restored = await restoredFrom(parts, timelines);
-  const summaries = restored === undefined ? await summarize(archive, timelines) : [];
+  const hasOffspring = timelines.some(
+    ({ parent, follows = {} }) => lost !== undefined && (parent?.timeline === lost || lost in follows),
+  );
+  const summaries = restored === undefined && !hasOffspring ? await summarize(archive, timelines) : [];
   if (summaries.length === 0) {
     const cause = restored !== undefined && lost === undefined ? 'restored' : 'first';
     return {

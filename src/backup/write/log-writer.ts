@@ -3,6 +3,7 @@ import type { Archive } from '../archive.js';
 import { RefusedError } from '../errors.js';
 import {
   headName,
+  type Point,
   type Position,
   type SegmentName,
   segmentName,
@@ -12,7 +13,7 @@ import {
 import { jumpName } from '../format/notes.js';
 import type { Head } from '../format/records.js';
 import { type Block, encodeSegment, entriesAfter, firstTimeOf } from '../format/segment.js';
-import { SEGMENT_BYTES, TIME_PRECISION_MS } from '../limits.js';
+import { PAUSE_MS_MIN, SEGMENT_BYTES, TIME_PRECISION_MS } from '../limits.js';
 import { isPause, type Jump } from './clock-watch.js';
 import type { BackupStatus, Timings } from './settings.js';
 import type { Source } from './source.js';
@@ -25,6 +26,8 @@ export interface LogWriterParts {
   readonly timings: Timings;
   /** Called before and after the upload of a segment. */
   readonly onProgress: () => void;
+  /** Called if this member's clock is ahead of the timeline's times, or behind them. */
+  readonly onSkew: (aheadMs: number) => void;
 }
 
 /** A period in which the times at the end of the timeline come from this member's clock alone. */
@@ -89,6 +92,7 @@ export class LogWriter {
     const stint: Stint = { tail, index: tail.index, time: to, notes: [], head: undefined };
     const { last, head } = tail;
     if (last !== undefined) {
+      const leadMs = this.#aheadOf(last);
       const note = (await archive.jumps(tail.timeline.id, last.index)).findLast(
         (each) => each.index === last.index,
       );
@@ -96,10 +100,26 @@ export class LogWriter {
       const headTime = head?.ageMs === undefined ? Math.max(head?.time ?? 0, last.time) : head.time;
       const from = isHeadLater ? headTime : (note?.to ?? last.time);
       tail.ageMs = Math.max(tail.ageMs, note?.order ?? 0);
-      if (isPause(from, to)) this.#queue(stint, { index: last.index, from, to, isStep: false });
+      const aheadMs = Math.min(note === undefined ? leadMs : 0, to - from);
+      if (Math.abs(aheadMs) > PAUSE_MS_MIN) this.#parts.onSkew(aheadMs);
+      const isStep = aheadMs > PAUSE_MS_MIN;
+      if (isPause(from, to))
+        this.#queue(stint, { index: last.index, from: isStep ? to - aheadMs : from, to, isStep });
     }
     this.#stint = stint;
     return stint;
+  }
+
+  /** This member knows a time before which the entry was not committed. An earlier time in the archive is from a slower clock. */
+  #aheadOf({ index, time }: Point): number {
+    const { blocks, clockWatch } = this.#parts.source.recorder;
+    const block = blocks.find((each) => each.firstIndex <= index && index <= each.index);
+    if (block === undefined || !Number.isFinite(block.confirmedAt)) return 0;
+    // The entries that wait for upload are from before the jumps that wait too.
+    return Math.max(
+      (clockWatch.jumps.length > 0 ? block.since : clockWatch.timeAt(block.confirmedAt)) - time,
+      0,
+    );
   }
 
   #queue(stint: Stint, jump: Jump): void {

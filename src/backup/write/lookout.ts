@@ -189,11 +189,15 @@ export class Lookout {
    * or has another history.
    */
   async readLog(tail: Tail, mayConfirm = true): Promise<boolean> {
-    const { archive, source } = this.#parts;
+    const { archive, source, status, log } = this.#parts;
     const { machine } = source.member;
     const segments: SegmentName[] = [];
     let isAhead = false;
-    for await (const segment of archive.segments(tail.timeline.id, tail.listedIndex + 1)) {
+    const { listedIndex, lastListed } = tail;
+    let isLastMissing = lastListed?.index === listedIndex && listedIndex >= (tail.base?.index ?? 0);
+    for await (const segment of archive.segments(tail.timeline.id, listedIndex)) {
+      isLastMissing &&= segment.index > listedIndex;
+      if (segment.index === listedIndex) continue;
       const isConfirmed = segment.index > machine.appliedIndex && mayConfirm && (await source.confirm());
       isAhead = segment.index > machine.appliedIndex;
       // What this cluster has archived was committed, so a member that is up to date has it.
@@ -203,7 +207,17 @@ export class Lookout {
     }
     source.collect();
     if (await hasForeign(this.#parts, segments)) return this.#leave();
-    tail.addListed(segments);
+    // A volume can be away for a moment, or be rolled back. Unlisted entries are still in the buffer.
+    const { index } = tail;
+    const isRewound = !isAhead && !isLastMissing && tail.rewindToListed(segments);
+    if (status.isUploader && (isLastMissing || isRewound)) {
+      log.log('error', 'segments have vanished from the backup; check that the volume is mounted', {
+        url: archive.store.url,
+        'last-index': index,
+      });
+    }
+    if (isLastMissing) return this.#leave();
+    tail.addListed(isRewound ? segments.filter((each) => each.index <= tail.index) : segments);
     this.#listedAt = source.clock.now();
     if (isAhead) this.#behindAt = source.clock.now();
     if (isAhead || segments.some(({ writer }) => this.#outranksThis(writer))) this.#setUploader(false);

@@ -41,6 +41,14 @@ export class Notices {
     status.lostTimeline = lost !== undefined && isMissed && !ids.includes(lost) ? lost : undefined;
   }
 
+  noteSkew(aheadMs: number): void {
+    const { source, log } = this.#parts;
+    this.#steppedAt = source.clock.now();
+    log.log('warn', 'the clock differs from the last times in the backup, so one of them is wrong', {
+      [aheadMs > 0 ? 'ahead' : 'behind']: durationText(Math.abs(aheadMs)),
+    });
+  }
+
   #updateClock(): void {
     const { archive, source, status, log } = this.#parts;
     const { steps, lastStepMs } = source.recorder.clockWatch;

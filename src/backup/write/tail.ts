@@ -2,7 +2,7 @@
 import { type Archive, unlessDamaged } from '../archive.js';
 import type { BaseName, Point, Position, SegmentName } from '../format/names.js';
 import type { End, Head, Timeline } from '../format/records.js';
-import { branchesFrom, type Chain, listLog } from '../read/chain.js';
+import { branchesFrom, type Chain, chainsFrom, listLog } from '../read/chain.js';
 
 /** A segment of release 0.3 that has only no-ops identifies no history, so a few are kept. */
 export const RECENT_SEGMENTS = 4;
@@ -32,6 +32,8 @@ export class Tail {
   /** The segments that end here or earlier have been listed, and belong to this member's history. */
   listedIndex = 0;
   listedSegments = 0;
+  /** The last segment in a listing. */
+  lastListed: SegmentName | undefined;
   /** The uploader counts it up. See {@link Head.ageMs}. */
   ageMs = 0;
   /** The newest segments, oldest first. */
@@ -86,6 +88,21 @@ export class Tail {
     for (const segment of segments) this.add(segment);
     this.listedIndex = Math.max(this.listedIndex, segments.at(-1)?.index ?? 0);
     this.listedSegments += segments.length;
+    this.lastListed = segments.findLast(({ level }) => level === 0) ?? this.lastListed;
+  }
+
+  /**
+   * `segments` are all that the archive lists after {@link listedIndex}. If they do not lead to the end that the member
+   * knows, it goes back to where they stop, and returns true.
+   */
+  rewindToListed(segments: readonly SegmentName[]): boolean {
+    const start = { index: Math.max(this.listedIndex, this.#runStart), link: '' };
+    const end = chainsFrom(start, segments)[0]!.at(-1);
+    const index = (end ?? start).index;
+    if (index >= this.index) return false;
+    this.index = index;
+    this.last = end ?? (this.lastListed?.index === index ? this.lastListed : undefined);
+    return true;
   }
 
   add(segment: SegmentName): void {

@@ -55,7 +55,14 @@ export class Uploader {
     const { archive, source, local, log } = parts;
     const { status } = this;
     const timings = timingsOf(parts.settings);
-    const writer = new LogWriter({ archive, source, status, timings, onProgress: () => this.#record() });
+    const writer = new LogWriter({
+      archive,
+      source,
+      status,
+      timings,
+      onProgress: () => this.#record(),
+      onSkew: (ms) => this.#notices.noteSkew(ms),
+    });
     const shared = { ...parts, status, timings, writer };
     const attempt = this.#attempt.bind(this);
     const tasks = new Tasks({ ...shared, attempt, currentTail: () => this.#lookout.tail });

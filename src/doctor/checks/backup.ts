@@ -30,7 +30,8 @@ const NOTICES: Record<string, Omit<Finding, 'subjects' | 'commands'>> = {
   clock_suspect: {
     severity: 'warning',
     code: 'backup-clock',
-    problem: "a member's clock has stepped within the last day, or differs from that of the backup's bucket",
+    problem:
+      "a member's clock has stepped within the last day, or differs from that of the previous uploader or the bucket",
     reason: 'A restore to a time at which the clock was wrong may be refused. Revisions are not affected.',
     remedy: 'Check the time synchronization of the host.',
   },

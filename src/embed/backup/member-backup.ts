@@ -112,7 +112,7 @@ function writeMetrics(out: Exposition, status: BackupStatus, intervalMs: number)
   );
   gauge(
     'clock_suspect',
-    "Whether this member's clock has stepped within a day, or differs from the bucket's.",
+    "Whether this member's clock has stepped within a day, or differs from the archive's.",
     status.isClockSuspect,
   );
   counter('clock_steps_total', "Steps of this member's clock.", status.clockSteps);

@@ -2,15 +2,18 @@
 import {
   type Archive,
   currentOf,
+  hasHadTime,
   isRecent,
   named,
   originText,
   pruneTimeline,
+  replaces,
   type Summary,
   sizeOf,
   spanText,
   summarizeAll,
 } from '../../backup/index.js';
+import { timeText } from '../../platform/index.js';
 import { ARCHIVE_FLAGS, timeOf, withArchive } from '../../tool/archive-flags.js';
 import { CommandError } from '../../tool/command-error.js';
 import { humanBytes } from '../../tool/size.js';
@@ -19,14 +22,14 @@ import { canAsk, isConfirmed } from '../confirm.js';
 
 export const backupPrune: Command = {
   operands: '--from {archive} [--timeline {timeline} | --ended-before {time}]',
-  example: 'backup prune --from s3://backups/prod --ended-before "168h ago"',
+  example: 'backup prune --from s3://backups/prod --dry-run',
   flags: [
     ...ARCHIVE_FLAGS,
     flag(
       'ended-before',
       'string',
-      '',
-      'Delete only the timelines that ended before this time, such as "168h ago"',
+      '168h ago',
+      'Without --timeline, delete the timelines that ended before this time',
     ),
     flag('dry-run', 'bool', false, 'Only show what would be deleted'),
     flag('yes', 'bool', false, 'Delete without asking'),
@@ -38,9 +41,7 @@ export const backupPrune: Command = {
     if (call.isGiven('timeline') && call.isGiven('ended-before')) {
       throw badArguments('--timeline and --ended-before cannot be set at the same time');
     }
-    const endedBefore = call.isGiven('ended-before')
-      ? timeOf(call, 'ended-before')
-      : Number.POSITIVE_INFINITY;
+    const endedBefore = timeOf(call, 'ended-before');
     await withArchive(call, process.env, (archive) => prune(call, archive, endedBefore));
   },
 };
@@ -48,7 +49,7 @@ export const backupPrune: Command = {
 async function prune(call: Call, archive: Archive, endedBefore: number): Promise<void> {
   let all = await summarizeAll(archive);
   const ids = await chosenIds(archive, all, call.text('timeline'), endedBefore);
-  if (ids.length === 0) return console.log(nothingText(all));
+  if (ids.length === 0) return console.log(nothingText(all, endedBefore));
   const stateOf = (id: string): string =>
     currentOf(all).some(({ timeline }) => timeline.id === id) ? 'current' : 'ended';
   const shown = ids.map(stateOf).join();
@@ -81,7 +82,11 @@ async function chosenIds(
 ): Promise<string[]> {
   const current = currentOf(all);
   if (id === '') {
-    const isEnded = (each: Summary): boolean => !current.includes(each) && each.last.time < endedBefore;
+    // The states of a cluster that was off for long are still needed just after its restore.
+    const isEnded = (each: Summary): boolean =>
+      !current.includes(each) &&
+      each.last.time < endedBefore &&
+      successorsOf(all, each).some(({ timeline }) => timeline.createdAt < endedBefore);
     const ids = new Set(all.map(({ timeline }) => timeline.id));
     return [...ids].filter((each) =>
       all.every((summary) => summary.timeline.id !== each || isEnded(summary)),
@@ -103,7 +108,23 @@ async function chosenIds(
       `timeline ${id} has the latest state, and its cluster may be running: stop it, and try again in two minutes`,
     );
   }
+  if (
+    all.some(
+      (each) => each.timeline === timeline && !current.includes(each) && successorsOf(all, each).length === 0,
+    )
+  ) {
+    throw new CommandError(
+      `another timeline has only just taken the place of ${id}, whose cluster may still be running: try again in a few minutes`,
+    );
+  }
   return [id];
+}
+
+/** Leaves out those to which the cluster of `earlier` has had no time to respond. */
+function successorsOf(all: readonly Summary[], earlier: Summary): Summary[] {
+  return all.filter(
+    (later) => replaces(later, earlier) && hasHadTime(later, earlier, Date.now() - later.timeline.createdAt),
+  );
 }
 
 function lineOf(all: readonly Summary[], id: string, bytes: number): string {
@@ -116,7 +137,7 @@ function lineOf(all: readonly Summary[], id: string, bytes: number): string {
   return `  ${id} (${humanBytes(bytes)}${originText(summary)}): ${spanText(summary)}${warning}`;
 }
 
-function nothingText(all: readonly Summary[]): string {
-  const fork = currentOf(all).length > 1 ? ' To delete one side of the fork, name it with --timeline.' : '';
-  return `No timeline can be deleted.${fork}`;
+function nothingText(all: readonly Summary[], endedBefore: number): string {
+  const others = all.length > 1 ? ' To delete another, or one side of a fork, name it with --timeline.' : '';
+  return `No timeline ended before ${timeText(endedBefore)}.${others}`;
 }
