@@ -1,7 +1,7 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
- * N] [--guests N] [--slice-keys N] [--autopilot] [--mistakes] [--light] [--twice] [--legacy] [--protocol-change]
- * [--regressions]`.
+ * N] [--guests N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--light] [--twice] [--legacy]
+ * [--protocol-change] [--regressions]`.
  *
  * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
  * release 0.1, and with `--protocol-change` they migrate from it during the run. With `--slice-keys`, a
@@ -15,6 +15,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { encodeSimLink } from '../src/lab/index.js';
 import { type SimProtocol, type SimulationResult, simulate } from '../src/sim/index.js';
+import { simulateBackup } from '../tests/sim/backup/backup-run.js';
 import { environment } from '../tests/sim/environment.js';
 import { REGRESSION_SEEDS } from '../tests/sim/regression-seeds.js';
 import { parseSimOptions } from './simulator/options.js';
@@ -30,6 +31,7 @@ interface Job {
   readonly sliceKeys?: number;
   readonly autopilot?: boolean;
   readonly mistakes?: boolean;
+  readonly backup?: boolean;
   readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
@@ -44,6 +46,7 @@ function sourceVersion(): string {
 }
 
 function printReplay(job: Job): void {
+  if (job.backup) return console.log(`replay: npm run sim -- --seed ${job.seed} --backup`);
   if (job.mistakes) return console.log(`replay: npm run sim -- --seed ${job.seed} --mistakes`);
   const { seed, minutes, leaseClients = 0, guests = 0, sliceKeys = 0, protocol = 'etcd' } = job;
   const leases = leaseClients > 0 ? ` --lease-clients ${leaseClients}` : '';
@@ -62,6 +65,10 @@ function printReplay(job: Job): void {
   console.log(`in the Raft Lab: npm run lab, then open its address with #${link}`);
 }
 
+function run(job: Job): Promise<SimulationResult> {
+  return job.backup ? simulateBackup(job.seed) : simulate({ ...job, ...environment });
+}
+
 function printFailure(job: Job, result: SimulationResult): void {
   for (const line of result.log) console.log(`  | ${line}`);
   console.log(`seed ${job.seed}: ${result.violation?.stack ?? 'two runs differed'}`);
@@ -73,9 +80,8 @@ async function main(): Promise<number> {
   const started = Date.now();
   const options = parseSimOptions(process.argv, started);
   const { first, seeds, minutes, leaseClients, guests, sliceKeys, protocol } = options;
-  const kind = options.mistakes
-    ? 'with mistakes'
-    : `of ${options.regressions ? 'their' : minutes} simulated minutes`;
+  const special = options.backup ? 'with a backup' : options.mistakes ? 'with mistakes' : undefined;
+  const kind = special ?? `of ${options.regressions ? 'their' : minutes} simulated minutes`;
   if (options.workers > 1) {
     const totals = await runWorkers(fileURLToPath(import.meta.url), options);
     if (totals === undefined) return 1;
@@ -93,6 +99,7 @@ async function main(): Promise<number> {
         protocol,
         autopilot: options.autopilot,
         mistakes: options.mistakes,
+        backup: options.backup,
         light: options.light,
       }));
   const totals = noTotals();
@@ -104,8 +111,8 @@ async function main(): Promise<number> {
   });
   for (const job of jobs) {
     current = job;
-    const result = await simulate({ ...job, ...environment });
-    const again = options.isTwice ? await simulate({ ...job, ...environment }) : result;
+    const result = await run(job);
+    const again = options.isTwice ? await run(job) : result;
     if (result.violation !== undefined || again.hash !== result.hash) {
       printFailure(job, result);
       return 1;

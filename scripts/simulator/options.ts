@@ -11,6 +11,7 @@ export interface SimOptions {
   readonly sliceKeys: number;
   readonly autopilot: boolean;
   readonly mistakes: boolean;
+  readonly backup: boolean;
   readonly light: boolean;
   readonly isTwice: boolean;
   readonly protocol: SimProtocol;
@@ -30,7 +31,7 @@ function numberOf(argv: readonly string[], name: string, otherwise: number): num
 
 export function parseSimOptions(argv: readonly string[], now: number): SimOptions {
   const seeds = Math.floor(numberOf(argv, 'seeds', 1));
-  const mode = ['--autopilot', '--mistakes'].find((flag) => argv.includes(flag));
+  const mode = ['--autopilot', '--mistakes', '--backup'].find((flag) => argv.includes(flag));
   if (mode !== undefined && (argv.includes('--legacy') || argv.includes('--protocol-change'))) {
     throw new Error(`${mode} needs etcd's protocol`);
   }
@@ -43,6 +44,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     sliceKeys: numberOf(argv, 'slice-keys', 0),
     autopilot: argv.includes('--autopilot'),
     mistakes: argv.includes('--mistakes'),
+    backup: argv.includes('--backup'),
     light: argv.includes('--light'),
     isTwice: argv.includes('--twice'),
     protocol: argv.includes('--protocol-change')
@@ -64,6 +66,7 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   if (sliceKeys > 0) words.push('--slice-keys', `${sliceKeys}`);
   if (options.autopilot) words.push('--autopilot');
   if (options.mistakes) words.push('--mistakes');
+  if (options.backup) words.push('--backup');
   if (options.light) words.push('--light');
   if (isTwice) words.push('--twice');
   if (protocol === 'legacy') words.push('--legacy');

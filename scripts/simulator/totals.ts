@@ -1,5 +1,6 @@
 /** The sums over many seeds. */
 import type { SimulationResult } from '../../src/sim/index.js';
+import type { BackupResult } from '../../tests/sim/backup/backup-run.js';
 
 const SUMMED = [
   'members',
@@ -23,22 +24,24 @@ export interface Totals {
   readonly sums: Record<string, number>;
   readonly leases: Record<string, number>;
   readonly faults: Record<string, number>;
+  readonly backup: Record<string, number>;
 }
 
 export function noTotals(): Totals {
-  return { seeds: 0, recoveryMsMax: 0, sums: {}, leases: {}, faults: {} };
+  return { seeds: 0, recoveryMsMax: 0, sums: {}, leases: {}, faults: {}, backup: {} };
 }
 
 function add(into: Record<string, number>, from: Readonly<Record<string, number>>): void {
   for (const name of Object.keys(from)) into[name] = (into[name] ?? 0) + from[name]!;
 }
 
-export function count(totals: Totals, result: SimulationResult): void {
+export function count(totals: Totals, result: SimulationResult | BackupResult): void {
   totals.seeds++;
   totals.recoveryMsMax = Math.max(totals.recoveryMsMax, result.recoveryMs);
   for (const name of SUMMED) add(totals.sums, { [name]: result[name] });
   add(totals.leases, { ...result.leases });
   add(totals.faults, { ...result.faults });
+  if ('backup' in result) add(totals.backup, result.backup);
 }
 
 export function merge(into: Totals, from: Totals): void {
@@ -47,12 +50,16 @@ export function merge(into: Totals, from: Totals): void {
   add(into.sums, from.sums);
   add(into.leases, from.leases);
   add(into.faults, from.faults);
+  add(into.backup, from.backup);
 }
 
 export function printTotals(totals: Totals, kind: string, ms: number): void {
   const seconds = ms / 1000;
   console.log(`${totals.seeds} seeds ${kind}, no violation`);
   console.log(`${seconds.toFixed(1)} s, ${Math.round((totals.seeds * 3600) / seconds)} seeds an hour`);
-  const { sums, leases, recoveryMsMax, faults } = totals;
-  console.log({ ...sums, leases, recoveryMsMax, faults });
+  const { sums, leases, recoveryMsMax, faults, backup } = totals;
+  const { members, lives, events, revisions } = sums;
+  if (Object.keys(backup).length > 0)
+    console.log({ members, lives, events, revisions, recoveryMsMax, ...backup });
+  else console.log({ ...sums, leases, recoveryMsMax, faults });
 }

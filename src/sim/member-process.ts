@@ -52,7 +52,7 @@ export interface ProcessPorts {
   readonly openNetwork: BootstrapPorts['openNetwork'];
   readonly start: OpeningPorts['start'];
   readonly protocol: SimProtocol;
-  readonly observer: MemberObserver;
+  readonly observer: MemberObserver | undefined;
 }
 
 /** An operator's flags. */

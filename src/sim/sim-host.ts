@@ -271,7 +271,8 @@ export class SimHost implements ProgramHost {
       start: ports.start,
       protocol,
       openNetwork: (self) => this.#openNetwork(self, peerUrls, ports),
-      observer: { applied: (entry, revision) => this.#noteApplied(entry, revision) },
+      // A member has one observer. Without checks it is left free for a backup.
+      observer: checks && { applied: (entry, revision) => this.#noteApplied(entry, revision) },
     });
     if (life !== this.#life) return undefined;
     this.damage?.beforeJoining(opened.member.raftStatus());
