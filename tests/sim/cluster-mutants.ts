@@ -10,6 +10,7 @@ export interface ClusterMutant {
     readonly guests?: number;
     readonly autopilot?: boolean;
     readonly mistakes?: boolean;
+    readonly backup?: boolean;
     readonly light?: boolean;
   };
   /** A seed that has revealed it. The search begins there. */

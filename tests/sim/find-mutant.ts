@@ -19,6 +19,7 @@ export interface Search {
   readonly guests?: number;
   readonly autopilot?: boolean;
   readonly mistakes?: boolean;
+  readonly backup?: boolean;
   readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
@@ -46,6 +47,7 @@ async function search(
     guests = 0,
     autopilot = false,
     mistakes = false,
+    backup = false,
     light = false,
     protocol = 'etcd',
   }: Search,
@@ -55,7 +57,7 @@ async function search(
     if (mistakes && !isAlike(seed, first)) continue;
     tried++;
     const wrappers = mutant?.wrappers();
-    const clients = { leaseClients, guests, autopilot, mistakes, light };
+    const clients = { leaseClients, guests, autopilot, mistakes, backup, light };
     const result = await simulator.simulate({
       seed,
       minutes,

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { simulate } from '../../src/sim/index.js';
+import type { simulateBackup } from './backup/backup-run.js';
 
 export interface Patch {
   /** Below `src`, without its extension. */
@@ -17,12 +18,14 @@ export interface Patch {
 }
 
 export interface PatchedSimulator {
-  readonly simulate: typeof simulate;
+  readonly simulate: (options: Parameters<typeof simulate>[0] & { backup?: boolean }) => ReturnType<typeof simulate>;
 }
 
 const SOURCES = fileURLToPath(new URL('../../src', import.meta.url));
 /** Folders above the simulation, which it does not need. */
 const LEFT_OUT = ['bench', 'client', 'cmd', 'node'];
+/** Runs with a backup are driven from here, so these files must import the copy, too. */
+const DRIVERS = ['backup', 'environment.js'];
 
 /** Fails if the product does not contain what is to be replaced, exactly once. */
 export function assertFits({ file, find }: Patch): void {
@@ -45,7 +48,7 @@ export async function withPatches<T>(
 ): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'quoin-mutant-'));
   try {
-    cpSync(SOURCES, folder, {
+    cpSync(SOURCES, join(folder, 'src'), {
       recursive: true,
       filter: (path) => {
         const [name] = relative(SOURCES, path).split(sep);
@@ -53,8 +56,16 @@ export async function withPatches<T>(
       },
     });
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-    for (const patch of patches) applyPatch(folder, patch);
-    return await use((await import(pathToFileURL(join(folder, 'sim/index.js')).href)) as PatchedSimulator);
+    for (const name of DRIVERS)
+      cpSync(new URL(name, import.meta.url), join(folder, 'tests/sim', name), { recursive: true });
+    for (const patch of patches) applyPatch(join(folder, 'src'), patch);
+    const load = <T>(path: string): Promise<T> => import(pathToFileURL(join(folder, path)).href);
+    return await use({
+      simulate: async ({ backup, ...options }) =>
+        backup
+          ? (await load<{ simulateBackup: typeof simulateBackup }>('tests/sim/backup/backup-run.js')).simulateBackup(options.seed)
+          : (await load<PatchedSimulator>('src/sim/index.js')).simulate(options),
+    });
   } finally {
     rmSync(folder, { recursive: true });
   }

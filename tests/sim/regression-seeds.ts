@@ -12,6 +12,7 @@ export interface RegressionSeed {
   readonly sliceKeys?: number;
   readonly autopilot?: boolean;
   readonly mistakes?: boolean;
+  readonly backup?: boolean;
   readonly light?: boolean;
   /** Default: etcd's. */
   readonly protocol?: SimProtocol;

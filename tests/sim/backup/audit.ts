@@ -1,7 +1,7 @@
 /** Restores from one moment of the archive in many ways, and compares each result with the model. */
 import { demand } from '../../../src/sim/violation.js';
 import { ancestorOf, type History, type State, stateText } from './model.js';
-import { idOf, orRefusal, Reader, type Summary, type Target } from './product.js';
+import { orRefusal, Reader, type Summary, type Target } from './product.js';
 import { checkTime, isPlainTime } from './time-check.js';
 import { EPOCH_MS, type World } from './world.js';
 
@@ -47,7 +47,7 @@ export class Auditor {
     this.#reader = reader instanceof Error ? undefined : reader;
     this.#listed = [];
     for (const summary of this.#reader?.summaries ?? []) {
-      const id = idOf(summary);
+      const { id } = summary;
       const tip = await this.#restore(LATEST, id);
       demand(!(tip instanceof Error), () => `${requestText(LATEST, id)} is refused: ${tip}`);
       this.#listed.push({ id, summary, tip: tip.state, spans: await this.#reader!.spans(summary) });

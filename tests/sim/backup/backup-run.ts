@@ -8,7 +8,7 @@ import { Incidents } from './incidents.js';
 import { type State, stateText } from './model.js';
 import type { Incident } from './plan.js';
 import { orRefusal, reportsFork, Standby } from './product.js';
-import { World } from './world.js';
+import { EPOCH_MS, World } from './world.js';
 
 /** A long run has a tenth as many. This many means an endless exchange. */
 const EVENTS_MAX = 1_000_000;
@@ -39,8 +39,9 @@ class BackupRun {
     this.#incidents = new Incidents(world, this.#auditor);
     const log = (level: string, message: string, fields = {}): void =>
       world.tell('standby', `${level} ${message} ${JSON.stringify(fields)}`);
+    const clock = { now: () => world.now, wallTime: () => EPOCH_MS + Math.floor(world.now) };
     if (world.plan.hasStandby)
-      this.#standby = new Standby(world.bucket.connect({ isAlive: () => true }), { log });
+      this.#standby = new Standby(world.bucket.connect({ isAlive: () => true }), clock, { log });
   }
 
   async run(seed: number): Promise<BackupResult> {

@@ -4,7 +4,7 @@ import {
   Archive,
   BackupError,
   type BackupSettings,
-  chooseTimeline,
+  choose,
   type Envelope,
   Follower,
   type Lineage,
@@ -21,11 +21,12 @@ import {
   summarizeAll,
   type Target,
   Uploader,
+  verifyTimeline,
   type Workspace,
 } from '../../../src/backup/index.js';
 import { bytesSource } from '../../../src/bolt/index.js';
 import type { Store } from '../../../src/mvcc/index.js';
-import type { LogSink, Random } from '../../../src/platform/index.js';
+import type { Clock, LogSink, Random } from '../../../src/platform/index.js';
 import type { Member } from '../../../src/server/index.js';
 import { concatBytes, encodeUtf8 } from '../../../src/stdx/index.js';
 import { CRC32C, MemoryBackend, VerifiedBackend } from '../../../src/storage/index.js';
@@ -109,10 +110,10 @@ export function openUploader({
 }: BackupParts): Uploader {
   const local = localStateOf(notes);
   const source = new Source(member, local.progress, bufferBytes);
-  return new Uploader({ ...parts, archive: archiveOf(store), source, local });
+  return new Uploader({ ...parts, archive: archiveOf(store), source, local, askLeader: async () => (await findLeader?.())?.report() });
 }
 
-export const reportsFork = (_uploader: Uploader): boolean => true;
+export const reportsFork = ({ status }: Uploader): boolean => status.isForked;
 
 /** Resolves with the BackupError with which `work` is refused. Any other error is a bug. */
 export function orRefusal<T>(work: Promise<T>): Promise<T | Error> {
@@ -121,8 +122,6 @@ export function orRefusal<T>(work: Promise<T>): Promise<T | Error> {
     throw error;
   });
 }
-
-export const idOf = (summary: Summary): string => summary.timeline.id;
 
 export interface Restored {
   readonly store: Store;
@@ -160,8 +159,8 @@ export class Reader {
     return spans.map(({ first, last }) => ({ first: first.revision, last: last.revision }));
   }
 
-  async #choose(target: Target, id: string, _warn: (message: string) => void): Promise<Summary> {
-    return chooseTimeline(this.summaries, target, id, this.#now);
+  #choose(target: Target, id: string, warn: (message: string) => void): Promise<Summary> {
+    return choose(this.#archive, this.summaries, target, id, this.#now, warn);
   }
 
   /** As `quoinutl restore` does. */
@@ -184,7 +183,7 @@ export class Reader {
     const replica = await replayTo(parts, summary, { kind: 'index', index });
     await replica.settle();
     const newRevision = restoredRevision(this.summaries);
-    const timeline = idOf(summary);
+    const timeline = summary.timeline.id;
     return {
       store: replica.machine.store,
       warnings,
@@ -197,19 +196,25 @@ export class Reader {
 }
 
 /** Resolves with the damage that a scheduled verification finds. */
-export async function verify(_store: ObjectStore, _timeline: string): Promise<readonly string[]> {
-  return [];
+export async function verify(store: ObjectStore, id: string): Promise<readonly string[]> {
+  const parts = { archive: archiveOf(store), workspace: new MemoryWorkspace() };
+  const damage: string[] = [];
+  for (const summary of await summarizeAll(parts.archive)) {
+    if (summary.id === id) damage.push(...(await verifyTimeline(parts, summary)).damage);
+  }
+  return damage;
 }
 
 export class Standby {
   readonly #parts: ConstructorParameters<typeof Follower>[0];
   #follower: Follower;
 
-  constructor(store: ObjectStore, log: LogSink) {
+  constructor(store: ObjectStore, clock: Pick<Clock, 'now' | 'wallTime'>, log: LogSink) {
     const onReplaced = async (_next: unknown, previous?: { replica: Replica }) => previous?.replica.remove();
     this.#parts = {
       archive: archiveOf(store),
       workspace: new MemoryWorkspace(),
+      clock,
       log,
       timelineId: '',
       onReplaced,
@@ -223,7 +228,7 @@ export class Standby {
   }
 
   get isForked(): boolean {
-    return false;
+    return this.#follower.isForked;
   }
 
   poll(): Promise<void> {
