@@ -99,6 +99,7 @@ export class Machine {
       settings: this.#cluster.settings,
       bufferBytes: world.plan.bufferBytes,
       findLeader: world.plan.asksLeader ? () => this.#findLeader(member) : undefined,
+      history: () => host.report?.history?.id,
       verify: (timeline) => this.#verify(timeline),
     });
     this.#uploader = uploader;

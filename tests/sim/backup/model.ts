@@ -136,7 +136,7 @@ export class Model {
   reached(history: History, store: Store, at: number): void {
     const { revision } = store;
     if (revision <= (history.path.at(-1)?.state.revision ?? 0)) return;
-    const write = lastWriteOf(store, revision);
+    const write = lastWriteOf(store);
     const state = this.#states.get(`${write}@${revision}`) ?? this.#apply(history, write!, revision, at);
     if (history.path.length > 0 && state.previous === history.last)
       return void history.path.push({ state, at });
@@ -164,7 +164,7 @@ export class Model {
   /** Returns the state that a store holds. Throws a Violation if no history had it. */
   identify(store: Store, what: string): State {
     const { revision } = store;
-    const state = this.#states.get(`${lastWriteOf(store, revision)}@${revision}`);
+    const state = this.#states.get(`${lastWriteOf(store)}@${revision}`);
     demand(state !== undefined, () => `${what} has a state at revision ${revision} that no history had`);
     const mixture = (key: string): string => `${what} differs from ${stateText(state)} in ${key}`;
     let count = 0;
@@ -185,7 +185,7 @@ export class Model {
   }
 }
 
-function lastWriteOf(store: Store, revision: number): string | undefined {
-  const kv = store.get(LAST_KEY, 0, LAST_KEY.length, revision);
+function lastWriteOf(store: Store): string | undefined {
+  const kv = store.find(LAST_KEY, 0, LAST_KEY.length);
   return kv && decodeUtf8(kv.buf.subarray(kv.valueStart, kv.valueEnd));
 }

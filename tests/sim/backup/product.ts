@@ -97,6 +97,7 @@ export interface BackupParts {
   readonly bufferBytes: number;
   /** Resolves with the leader's uploader, if it can be reached. */
   readonly findLeader: (() => Promise<Uploader | undefined>) | undefined;
+  readonly history: () => string | undefined;
   readonly verify: (timeline: string) => Promise<readonly string[]>;
 }
 
