@@ -3,7 +3,7 @@ import { timeText } from '../../platform/index.js';
 import type { Archive } from '../archive.js';
 import { BackupError } from '../errors.js';
 import { END_TOLERANCE_MS, RELEASED_RESPONSE_MS } from '../limits.js';
-import { currentOf, replaces } from './forks.js';
+import { comesAfter, currentOf, replaces } from './forks.js';
 import { type Summary, spanText } from './summary.js';
 import { isJustAfter, type Located, locateTime, refusalOf } from './times.js';
 
@@ -30,14 +30,7 @@ export async function choose(
   const current = currentOf(candidates);
   const fitting = target.kind === 'latest' ? current : await fittingOf(archive, candidates, target, now);
   const chosen = fitting[0]!;
-  // After a fork has begun, the one branch that has a time is only the one that ran longer.
-  const rivals =
-    target.kind === 'time'
-      ? current.filter(
-          (each) => each !== chosen && each.split === undefined && each.first.time <= target.time,
-        )
-      : [];
-  if (current.length > 1 && (target.kind === 'latest' || rivals.length > 0))
+  if (current.length > 1 && current.some((each) => each !== chosen && isRival(each, chosen, target)))
     throw new BackupError(forkText(current));
   if (fitting.length > 1) {
     throw new BackupError(
@@ -61,6 +54,18 @@ export async function choose(
     );
   }
   return chosen;
+}
+
+/**
+ * The one side of a fork that has a target may only be the one that ran longer, or kept more. So a timeline is chosen only
+ * if the others were restored from it, or if it is the part that two branches share.
+ */
+function isRival(other: Summary, chosen: Summary, target: Target): boolean {
+  const { id, clusterId } = chosen.timeline;
+  if (target.kind === 'latest' || chosen.id !== id) return true;
+  if (other.timeline.id === id) return false;
+  if (other.timeline.clusterId === clusterId || !comesAfter(other, id)) return true;
+  return target.kind === 'time' && other.first.time <= target.time;
 }
 
 /** True if the cluster of `earlier` would have written again if it were running, `elapsedMs` after `later` began. */
