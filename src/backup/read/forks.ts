@@ -2,6 +2,7 @@
  * Which timelines have ended, and which are current. A timeline has ended if another has taken its place and nothing
  * was written to it afterwards. Two current timelines are a fork. No clock decides this, except for release 0.3.
  */
+import { contradicts } from '../format/link.js';
 import type { Timeline } from '../format/records.js';
 import { END_TOLERANCE_MS, OVERLAP_TOLERANCE_MS } from '../limits.js';
 import type { Summary } from './summary.js';
@@ -64,7 +65,10 @@ export function seniorOf(
     const displaced = all.filter(
       ({ timeline }) => timeline.isDisplaced && timeline.parent?.timeline === earlier.id,
     );
-    const successors = displaced.length > 0 ? displaced : all.filter((later) => replaces(later, earlier));
+    const replacing = all.filter((later) => replaces(later, earlier));
+    // A cluster that has had to begin a new timeline is still the parent of its clones.
+    const continuing = replacing.filter((later) => isSameCluster(later.timeline, earlier.timeline));
+    const successors = [displaced, continuing].find(({ length }) => length > 0) ?? replacing;
     const first = successors.filter(
       (later) => !successors.some((other) => replaces(later, other) || comesAfter(later, other.id)),
     );
@@ -72,6 +76,9 @@ export function seniorOf(
   }
   return senior;
 }
+
+const isSameCluster = (a: Timeline, b: Timeline): boolean =>
+  a.clusterId === b.clusterId && !contradicts(a.history ?? '', b.history ?? '');
 
 function rootOf(all: readonly Summary[], own: string | undefined): Summary | undefined {
   const predecessorOf = (later: Summary): Summary | undefined =>
