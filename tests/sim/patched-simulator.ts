@@ -18,7 +18,9 @@ export interface Patch {
 }
 
 export interface PatchedSimulator {
-  readonly simulate: (options: Parameters<typeof simulate>[0] & { backup?: boolean }) => ReturnType<typeof simulate>;
+  readonly simulate: (
+    options: Parameters<typeof simulate>[0] & { backup?: boolean },
+  ) => ReturnType<typeof simulate>;
 }
 
 const SOURCES = fileURLToPath(new URL('../../src', import.meta.url));
@@ -63,7 +65,9 @@ export async function withPatches<T>(
     return await use({
       simulate: async ({ backup, ...options }) =>
         backup
-          ? (await load<{ simulateBackup: typeof simulateBackup }>('tests/sim/backup/backup-run.js')).simulateBackup(options.seed)
+          ? (
+              await load<{ simulateBackup: typeof simulateBackup }>('tests/sim/backup/backup-run.js')
+            ).simulateBackup(options.seed)
           : (await load<PatchedSimulator>('src/sim/index.js')).simulate(options),
     });
   } finally {

@@ -111,11 +111,12 @@ class BackupRun {
 
   async #heal(): Promise<void> {
     const world = this.#world;
-    const { living } = this.#incidents;
+    let { living } = this.#incidents;
     const calmAt = world.now;
     // Every cluster writes on, so that two of them are a fork beyond doubt.
     await world.wait(LOOK_INTERVALS);
     await this.#until(() => {
+      living = living.filter(({ isRefused }) => !isRefused);
       const idle = living.find(({ history }) => (history.path.at(-1)?.at ?? 0) < calmAt);
       const silent = living.find(
         ({ machines }) => !machines.some(({ uploader }) => uploader && reportsFork(uploader)),
@@ -127,7 +128,9 @@ class BackupRun {
     for (const cluster of living) cluster.pauses++;
     await this.#until(async () => {
       const listed = await this.#auditor.list();
-      const lost = living.find(({ history }) => !listed.some(({ tip }) => tip === history.last));
+      const lost = living.find(
+        ({ history, isRefused }) => !isRefused && !listed.some(({ tip }) => tip === history.last),
+      );
       return lost && `the last state of ${lost.history.name} cannot be restored`;
     });
     await this.#until(() => this.#standbyProblem());
@@ -154,16 +157,12 @@ class BackupRun {
 
   #standbyProblem(): string | undefined {
     const state = this.#standbyState;
-    const { history } = this.#incidents.production;
-    if (this.#standby === undefined || state === history.last) return undefined;
-    // Nothing in the archive tells a copy of the disks from the original.
+    const { history, isRefused } = this.#incidents.production;
+    if (this.#standby === undefined || state === history.last || isRefused) return undefined;
+    // Nothing in the archive tells a copy of the disks from the original. The standby may follow either, or neither.
     const isOnCopy = this.#world.model.histories.some(
       (each) =>
-        each !== history &&
-        each.founder === history.founder &&
-        state !== undefined &&
-        each.has(state) &&
-        !history.has(state),
+        each !== history && each.founder === history.founder && state !== undefined && each.has(state),
     );
     if (isOnCopy && this.#standby.isForked) return undefined;
     return `the standby has ${state === undefined ? 'nothing' : stateText(state)}, not ${stateText(history.last)}`;

@@ -13,7 +13,7 @@ import { CompactionRequest } from '../../../src/wire/index.js';
 import { environment } from '../environment.js';
 import { type Image, Machine } from './machine.js';
 import type { History } from './model.js';
-import type { Seedling } from './product.js';
+import { reportsForeignArchive, type Seedling } from './product.js';
 import type { World } from './world.js';
 
 const { sha1 } = environment;
@@ -60,6 +60,8 @@ export class Cluster {
   settings: BackupSettings;
   /** The number of reasons for which the client does not write. */
   pauses = 0;
+  /** True if it began on disks that were copied before any member had found its timeline. Such a cluster may be refused. */
+  hasNoLineage = false;
 
   constructor(world: World, history: History, size: number, token: string) {
     const { queue, prng, faults: counts, fail, plan } = world;
@@ -93,6 +95,13 @@ export class Cluster {
     return this.history.endedAt === Number.POSITIVE_INFINITY;
   }
 
+  /** True if it says that it writes nothing to the archive, and has a reason to. */
+  get isRefused(): boolean {
+    return (
+      this.hasNoLineage && this.machines.some(({ uploader }) => uploader && reportsForeignArchive(uploader))
+    );
+  }
+
   get leader(): Machine | undefined {
     return this.machines.find(({ host }) => host.process?.member.isLeader === true);
   }
@@ -117,6 +126,9 @@ export class Cluster {
 
   /** With `isForced`, the first start has `--force-new-cluster`. */
   mount(images: readonly Image[], isForced = false): void {
+    this.hasNoLineage = images.every(
+      ({ notes: { lineage } }) => (lineage.timeline ?? lineage.parent) === undefined,
+    );
     for (const [i, machine] of this.machines.entries()) {
       const { host } = machine;
       host.mount(images[i]!.volume);

@@ -111,10 +111,19 @@ export function openUploader({
 }: BackupParts): Uploader {
   const local = localStateOf(notes);
   const source = new Source(member, local.progress, bufferBytes);
-  return new Uploader({ ...parts, archive: archiveOf(store), source, local, askLeader: async () => (await findLeader?.())?.report() });
+  return new Uploader({
+    ...parts,
+    archive: archiveOf(store),
+    source,
+    local,
+    askLeader: async () => (await findLeader?.())?.report(),
+  });
 }
 
 export const reportsFork = ({ status }: Uploader): boolean => status.isForked;
+
+export const reportsForeignArchive = ({ status }: Uploader): boolean =>
+  status.errors.get('upload')?.includes('is the archive of another cluster') === true;
 
 /** Resolves with the BackupError with which `work` is refused. Any other error is a bug. */
 export function orRefusal<T>(work: Promise<T>): Promise<T | Error> {
