@@ -23,7 +23,7 @@ export {
 } from './read/summary.js';
 export { lostTimelines, type Verified, verifyTimeline } from './read/verify.js';
 export type { Lineage, LocalState, Progress } from './write/local-state.js';
-export { pruneTimeline } from './write/prune.js';
+export { endTimeline, pruneTimeline } from './write/prune.js';
 export type { BackupSettings, BackupStatus } from './write/settings.js';
 export { Source } from './write/source.js';
 export type { UploadReport } from './write/tail.js';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, lstatSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { currentOf, summarizeAll } from '../../src/backup/index.js';
+import { currentOf, pruneTimeline, summarizeAll } from '../../src/backup/index.js';
 import { eventually, httpGet, MemberProcess, tempDir } from '../harness/index.js';
 import {
   archiveAt,
@@ -116,7 +116,7 @@ test('flags that are left from a restore do not bring back old data', async (t) 
   await first.member.stop();
   for (const [url, flag, message] of [
     [folder, [], /--backup-url has a newer backup than --restore-from/],
-    [old, ['--restore-to-revision=2'], /revision 2 of timeline \S+ was restored before/],
+    [old, ['--restore-to-revision=2'], /this state of timeline \S+ was restored before/],
   ] as const) {
     const { member, put } = await backedUp(t, url, [`--restore-from=${old}`, ...flag]);
     await archived(await archiveAt(url), await put('key'));
@@ -179,4 +179,64 @@ test('a cluster whose timeline was pruned by mistake starts a new one', async (t
   );
   await production.member.start();
   for (const gauge of ['backup_timeline_lost', 'backup_forked']) await reports(production.member, gauge);
+});
+
+test('an old host that starts after a restore makes a fork, which can be ended without deleting', async (t) => {
+  const folder = tempDir('archive');
+  const archive = await archiveAt(folder);
+  const old = await backedUp(t, folder);
+  await archived(archive, await old.put('old'));
+  await old.member.stop();
+  const timeline = (await summarizeAll(archive))[0]!.id;
+  const restored = await backedUp(t, folder, [`--restore-from=${folder}`, `--restore-timeline=${timeline}`]);
+  await archived(archive, await restored.put('new'));
+  await old.member.start();
+  await eventually(() => old.put('stray'));
+  await reports(restored.member, 'backup_forked');
+  for (const { member } of [old, restored]) await member.stop();
+  rmSync(restored.member.dataDir, { recursive: true });
+  await assert.rejects(restored.member.start(), /was restored before/);
+  await succeeds('quoinutl', ['backup', 'prune', `--from=${folder}`, `--timeline=${timeline}`, '--end-only']);
+  const restore = (...flags: string[]) =>
+    tool('quoinutl', ['restore', `--from=${folder}`, newFile(), ...flags]);
+  assert.match((await restore()).stdout, /^Restored revision 1000000001 /);
+  assert.match(
+    (await restore(`--timeline=${timeline}`)).stderr,
+    /other timelines have a later or a different state/,
+  );
+});
+
+test('a disk that is rolled back twice makes no fork, and neither does a prune that is interrupted', async (t) => {
+  const folder = tempDir('archive');
+  const archive = await archiveAt(folder);
+  const { member, put } = await backedUp(t, folder);
+  await archived(archive, await put('key'));
+  await member.stop();
+  const image = join(tempDir('image'), 'data');
+  cpSync(member.dataDir, image, { recursive: true });
+  for (const timelines of [1, 2, 3]) {
+    rmSync(member.dataDir, { recursive: true });
+    cpSync(image, member.dataDir, { recursive: true });
+    await member.start();
+    await eventually(async () => assert.equal((await summarizeAll(archive)).length, timelines));
+    await eventually(() => put('key'));
+    await member.stop();
+  }
+  const all = await summarizeAll(archive);
+  assert.equal(currentOf(all).length, 1);
+  const { id } = all.find(({ timeline }) => timeline.parent === undefined)!;
+  const remove = archive.store.delete.bind(archive.store);
+  for (let isDone = false; !isDone; ) {
+    let allowed = 1;
+    // Deleting what is gone succeeds, and makes no progress.
+    archive.store.delete = async (name) => {
+      if ((await archive.store.get(name)) !== undefined && allowed-- <= 0) throw new Error('interrupted');
+      return remove(name);
+    };
+    isDone = await pruneTimeline(archive, await summarizeAll(archive), id).then(
+      () => true,
+      () => false,
+    );
+    assert.equal(currentOf(await summarizeAll(archive)).length, 1);
+  }
 });

@@ -15,6 +15,8 @@ export interface Parent {
   readonly timeline: string;
   /** The restored revision, if it is known. */
   readonly revision?: number;
+  /** The flags that chose the state, if a member was started with any. */
+  readonly flags?: string | undefined;
 }
 
 /** How far a timeline had been written: its highest entry, and the time in its head. Any later write changes one of them. */

@@ -39,6 +39,9 @@ export async function choose(
   }
   if (current.length > 1)
     warn(`the archive has a fork, and only timeline ${chosen.id} has ${targetText(target)}`);
+  const others = currentOf(all).filter(({ timeline }) => timeline !== chosen.timeline);
+  if (id !== '' && target.kind === 'latest' && others.length > 0)
+    warn(`other timelines have a later or a different state:${listOf(others)}`);
   const branches = all.filter(({ id: other }) => other.startsWith(`${chosen.id}+`));
   if (target.kind === 'latest' && branches.length > 0) {
     warn(

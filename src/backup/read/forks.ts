@@ -72,10 +72,17 @@ export function seniorOf(
     const first = successors.filter(
       (later) => !successors.some((other) => replaces(later, other) || comesAfter(later, other.id)),
     );
-    if (first.length === 1 && (displaced.length > 0 || isFinal(first[0]!, earlier))) senior = first[0];
+    // Between two successors, the standby keeps to its own side instead of going back.
+    const [next, ...others] = first.length > 1 ? first.filter((later) => leadsTo(later, own, all)) : first;
+    if (next !== undefined && others.length === 0 && (displaced.length > 0 || isFinal(next, earlier)))
+      senior = next;
+    else if (first.length > 1 && own === undefined) return undefined;
   }
   return senior;
 }
+
+const leadsTo = ({ id }: Summary, own: string | undefined, all: readonly Summary[]): boolean =>
+  id === own || all.some((each) => each.id === own && comesAfter(each, id));
 
 const isSameCluster = (a: Timeline, b: Timeline): boolean =>
   a.clusterId === b.clusterId && !contradicts(a.history ?? '', b.history ?? '');

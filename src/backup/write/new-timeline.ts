@@ -61,15 +61,16 @@ export async function createTimeline(parts: TimelineParts, beginning: Beginning)
 
 /** The predecessors of each are included, so that they do not become current again when it is pruned. */
 async function predecessorsOf(
-  { archive }: TimelineParts,
+  { archive, source }: TimelineParts,
   { cause, parent }: Beginning,
 ): Promise<Record<string, End>> {
   const follows: Record<string, End> = {};
   if (parent === undefined || cause === 'contested') return follows;
   const all = await summarize(archive, await archive.timelines(await archive.allTimelineIds()));
   const current = currentOf(all);
-  // A second restore takes the place of the first. In a fork, a timeline takes only that of its own parent.
-  const isSecond = cause === 'restored' && current.length === 1;
+  // A second restore or rollback takes the place of the first. In a fork, a timeline takes only that of its own parent.
+  const isKin = current[0]?.timeline.clusterId === source.member.options.clusterId.toString(16);
+  const isSecond = current.length === 1 && (cause === 'restored' || (cause === 'diverged' && isKin));
   // A restore into a snapshot file does not say which side of a fork it used.
   if (cause === 'restored' && !isSecond && parent.revision === undefined) return follows;
   for (const followed of isSecond ? current : all.filter(({ timeline }) => timeline.id === parent.timeline)) {

@@ -1,14 +1,15 @@
-/** Deletes a whole timeline, which only a person can ask for. */
+/** Deletes or ends a whole timeline, which only a person can ask for. */
 import type { Archive } from '../archive.js';
+import { BackupError } from '../errors.js';
 import { headName, TIMELINES } from '../format/names.js';
 import { successionName } from '../format/notes.js';
-import { replaces } from '../read/forks.js';
+import { comesAfter, currentOf, replaces } from '../read/forks.js';
 import { prefetched } from '../read/prefetch.js';
 import type { Summary } from '../read/summary.js';
 
 const BATCH_OBJECTS = 1000;
 
-/** Resolves with the number of deleted objects. After an interruption the timeline has no base, and can be pruned again. */
+/** Resolves with the number of deleted objects. After an interruption it can be called again. */
 export async function pruneTimeline(archive: Archive, all: readonly Summary[], id: string): Promise<number> {
   const { store } = archive;
   await handOver(archive, all, id);
@@ -17,9 +18,9 @@ export async function pruneTimeline(archive: Archive, all: readonly Summary[], i
     for (const [, deletion] of prefetched(names, (name) => store.delete(name))) await deletion;
     objects += names.splice(0).length;
   };
-  // A timeline that has a head but no base counts as damaged.
-  await store.delete(headName(id));
+  // Without its head, a timeline that still has a base would count as written again.
   for (const folder of ['bases/', '']) {
+    if (folder === '') await store.delete(headName(id));
     const batch: string[] = [];
     for await (const name of store.list(`${id}/${folder}`))
       if (batch.push(name) === BATCH_OBJECTS) await remove(batch);
@@ -27,6 +28,19 @@ export async function pruneTimeline(archive: Archive, all: readonly Summary[], i
   }
   await remove([TIMELINES + id]);
   return objects;
+}
+
+/** Lets the timelines that came after this one take its place again, which ends a fork and keeps its data. */
+export async function endTimeline(
+  archive: Archive,
+  all: readonly Summary[],
+  { timeline, end }: Summary,
+): Promise<void> {
+  const successors = currentOf(all).filter((later) => comesAfter(later, timeline.id));
+  if (successors.length === 0)
+    throw new BackupError(`no timeline continues ${timeline.id}, so it can only be deleted`);
+  for (const later of successors)
+    await archive.writeRecord(successionName(later.timeline.id, { timeline: timeline.id, end }), {});
 }
 
 /** The timelines whose place it took must not become current again while a successor of it remains. */

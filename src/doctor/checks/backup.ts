@@ -17,7 +17,7 @@ const NOTICES: Record<string, Omit<Finding, 'subjects' | 'commands'>> = {
     reason:
       'A restore needs --timeline, and --restore-from cannot start a cluster without --restore-timeline.',
     remedy:
-      'Give the other cluster its own --backup-url. "quoinutl backup list" shows its timeline, and "quoinutl backup prune --timeline ID" deletes it.',
+      'Give the other cluster its own --backup-url. "quoinutl backup list" shows its timeline, and "quoinutl backup prune --timeline ID" deletes it. If it is the cluster from before a restore, add --end-only to keep its data.',
   },
   timeline_lost: {
     severity: 'warning',

@@ -133,13 +133,21 @@ class ArchiveStart {
       const summaries = await summarizeAll(this.#archive);
       const summary = await choose(this.#archive, summaries, target, timelineId, Date.now(), this.#warn);
       const { index, revision } = await locate({ archive: this.#archive, warn: this.#warn }, summary, target);
+      const flags =
+        target.kind === 'latest' && timelineId === '' ? undefined : JSON.stringify([target, timelineId]);
       if (backup !== undefined)
-        refuseOlderState(own ?? summaries, backup.url, { source: summaries, chosen: summary, revision });
+        refuseOlderState(own ?? summaries, backup.url, {
+          source: summaries,
+          chosen: summary,
+          revision,
+          flags,
+        });
       const origin = {
         timeline: summary.timeline.id,
         index,
         revision,
         newRevision: restoredRevision(summaries),
+        flags,
       };
       this.#found = { summary, origin, foundAt: systemClock.now() };
     }

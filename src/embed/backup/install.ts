@@ -16,6 +16,8 @@ export interface Origin {
   readonly revision: number;
   /** The new cluster's first revision. It equals `revision` if that is not raised. */
   readonly newRevision: number;
+  /** The member's flags that chose the state, if any. */
+  readonly flags?: string | undefined;
 }
 
 /**
@@ -37,7 +39,7 @@ export async function installState(
   origin: Origin,
   start: FirstStart,
 ): Promise<void> {
-  const { timeline, revision, newRevision } = origin;
+  const { timeline, revision, newRevision, flags } = origin;
   if (existsSync(databasePath)) {
     const backend = await openDatabase(databasePath);
     try {
@@ -53,6 +55,6 @@ export async function installState(
     renameSync(databasePath, folders.backendPath);
     syncDirOf(folders.backendPath);
   }
-  await new FileLocalState(folders.memberDir).saveLineage({ parent: { timeline, revision } });
+  await new FileLocalState(folders.memberDir).saveLineage({ parent: { timeline, revision, flags } });
   await createRestoredLog(disk, folders.walDir, start);
 }

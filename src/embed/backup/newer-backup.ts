@@ -30,13 +30,14 @@ export interface Restoring {
   readonly source: readonly Summary[];
   readonly chosen: Summary;
   readonly revision: number;
+  readonly flags: string | undefined;
 }
 
 /** Throws a BackupError if the flags seem to be left from an earlier restore. */
 export function refuseOlderState(
   own: readonly Summary[],
   url: string,
-  { source, chosen, revision }: Restoring,
+  { source, chosen, revision, flags }: Restoring,
 ): void {
   const sourceOf = (id: string | undefined): Summary | undefined =>
     source.find(({ timeline }) => timeline.id === id);
@@ -52,15 +53,17 @@ export function refuseOlderState(
         `To restore that, start the members with --restore-from=${url}. To restore the older state, give them an empty --backup-url`,
     );
   }
-  // A restored cluster starts at a round revision.
-  const isUsed = ({ timeline: { parent }, last }: Summary): boolean =>
-    parent?.timeline === chosen.timeline.id &&
-    parent.revision === revision &&
-    last.revision % REVISION_STEP !== 0;
-  const used = currentOf(source).includes(chosen) ? undefined : own.find(isUsed);
+  const isUsed = ({ timeline: { parent }, last }: Summary): boolean => {
+    // A restored cluster starts at a round revision.
+    if (flags === undefined || parent?.timeline !== chosen.timeline.id || last.revision % REVISION_STEP === 0)
+      return false;
+    // A timeline that is still current may be production's, and the other a clone's.
+    return parent.flags === flags || (parent.revision === revision && !currentOf(source).includes(chosen));
+  };
+  const used = own.find(isUsed);
   if (used === undefined) return;
   throw new BackupError(
-    `nothing is restored, because revision ${revision} of timeline ${chosen.id} was restored before, and timeline ${used.id} continues it to ${pointText(used.last)}. ` +
+    `nothing is restored, because this state of timeline ${chosen.id} was restored before, and timeline ${used.id} continues it to ${pointText(used.last)}. ` +
       'For the latest state, remove --restore-to-time, --restore-to-revision and --restore-timeline. To restore the older state again, use "quoinutl restore"',
   );
 }

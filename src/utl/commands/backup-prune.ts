@@ -2,6 +2,7 @@
 import {
   type Archive,
   currentOf,
+  endTimeline,
   hasHadTime,
   isRecent,
   named,
@@ -31,6 +32,12 @@ export const backupPrune: Command = {
       '168h ago',
       'Without --timeline, delete the timelines that ended before this time',
     ),
+    flag(
+      'end-only',
+      'bool',
+      false,
+      'Delete nothing, and let the successor of --timeline take its place again',
+    ),
     flag('dry-run', 'bool', false, 'Only show what would be deleted'),
     flag('yes', 'bool', false, 'Delete without asking'),
   ],
@@ -42,9 +49,20 @@ export const backupPrune: Command = {
       throw badArguments('--timeline and --ended-before cannot be set at the same time');
     }
     const endedBefore = timeOf(call, 'ended-before');
-    await withArchive(call, process.env, (archive) => prune(call, archive, endedBefore));
+    if (call.is('end-only') && !call.isGiven('timeline')) throw badArguments('--end-only needs --timeline');
+    await withArchive(call, process.env, (archive) =>
+      call.is('end-only') ? end(call, archive) : prune(call, archive, endedBefore),
+    );
   },
 };
+
+async function end(call: Call, archive: Archive): Promise<void> {
+  const all = await summarizeAll(archive);
+  const summary = named(all, call.text('timeline'));
+  if (call.is('dry-run')) return console.log(`Timeline ${summary.id} would end: ${spanText(summary)}`);
+  await endTimeline(archive, all, summary);
+  console.log(`Timeline ${summary.id} has ended, unless its cluster writes again: ${spanText(summary)}`);
+}
 
 async function prune(call: Call, archive: Archive, endedBefore: number): Promise<void> {
   let all = await summarizeAll(archive);
@@ -87,10 +105,13 @@ async function chosenIds(
       !current.includes(each) &&
       each.last.time < endedBefore &&
       successorsOf(all, each).some(({ timeline }) => timeline.createdAt < endedBefore);
-    const ids = new Set(all.map(({ timeline }) => timeline.id));
-    return [...ids].filter((each) =>
-      all.every((summary) => summary.timeline.id !== each || isEnded(summary)),
-    );
+    // This includes the rest of an interrupted prune, which has no summary.
+    const isFollowed = (each: string): boolean =>
+      all.some(({ successions }) => successions.some(({ timeline }) => timeline === each));
+    return (await archive.allTimelineIds()).filter((each) => {
+      const parts = all.filter(({ timeline }) => timeline.id === each);
+      return parts.length === 0 ? isFollowed(each) : parts.every(isEnded);
+    });
   }
   // A timeline without a base is the rest of an interrupted start or prune.
   if (!all.some((each) => each.id === id) && (await archive.allTimelineIds()).includes(id)) return [id];

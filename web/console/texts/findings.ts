@@ -156,7 +156,7 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   ],
   'backup-forked': [
     '备份归档出现分叉',
-    '有两个集群写入了同一个归档，恢复时必须指定 --timeline。请为另一个集群设置单独的 --backup-url，并用 quoinutl backup prune 删除它的时间线。',
+    '有两个集群写入了同一个归档，恢复时必须指定 --timeline。请为另一个集群设置单独的 --backup-url，并用 quoinutl backup prune 删除它的时间线；如果它是恢复之前的旧集群，请加上 --end-only 以保留其数据。',
   ],
   'backup-lost': [
     '先前的备份已从归档中消失',
