@@ -92,8 +92,12 @@ test("a copy of a member's disk and its original part, and the standby stays wit
   await archived(archive, await copy.put('staging'));
   production.member.resume();
   await logs(production.member, /a copy of a member has written/);
+  await copy.put('staging');
   for (let i = 0; i < 3; i++) await production.put(`production/${i}`);
   await archived(archive, 5);
+  await eventually(async () =>
+    assert.equal(currentOf(await summarizeAll(archive)).filter(({ timeline }) => timeline.parent).length, 2),
+  );
   for (const { member } of [production, copy]) await reports(member, 'backup_forked');
   const { id } = await eventually(async () => {
     const displaced = currentOf(await summarizeAll(archive)).find(({ timeline }) => timeline.isDisplaced);
@@ -106,6 +110,10 @@ test("a copy of a member's disk and its original part, and the standby stays wit
     await succeeds('quoinutl', ['restore', `--from=${folder}`, newFile(), `--timeline=${id}`]),
     /: 4 keys/,
   );
+  await copy.member.stop();
+  const other = currentOf(await summarizeAll(archive)).find((each) => each.id !== id)!;
+  await succeeds('quoinutl', ['backup', 'prune', `--from=${folder}`, `--timeline=${other.id}`, '--yes']);
+  await reports(production.member, 'backup_forked', 0);
 });
 
 test('flags that are left from a restore do not bring back old data', async (t) => {
@@ -133,18 +141,27 @@ test('flags that are left from a restore do not bring back old data', async (t) 
   assert.deepEqual([kept!.last.revision, others], [1_000_000_001, []]);
 });
 
-test('a timeline that has vanished is reported, also after a restart', async (t) => {
+test('a timeline that has vanished is reported, until its volume is back', async (t) => {
   const folder = join(tempDir('mount'), 'archive');
   const archive = await archiveAt(folder);
   const { member, put } = await backedUp(t, folder);
   await archived(archive, await put('key'));
   await member.stop();
-  renameSync(folder, join(tempDir('elsewhere'), 'archive'));
+  const volume = join(tempDir('elsewhere'), 'archive');
+  renameSync(folder, volume);
   await member.start();
   await logs(member, /timeline has vanished from the backup/);
   await member.stop();
   await member.start();
   await reports(member, 'backup_timeline_lost');
+  for (let i = 0; i < 3; i++) await archived(archive, await eventually(() => put('key')));
+  await member.stop();
+  rmSync(folder, { recursive: true });
+  renameSync(volume, folder);
+  await member.start();
+  await archived(archive, await eventually(() => put('key')));
+  await reports(member, 'backup_timeline_lost', 0);
+  assert.equal(currentOf(await summarizeAll(archive)).length, 1);
 });
 
 test('segments that vanish just after their upload are noticed', async (t) => {

@@ -11,6 +11,8 @@ import type { Summary } from './summary.js';
 export function replaces(later: Summary, earlier: Summary): boolean {
   const { id, createdAt, clusterId, follows } = earlier.timeline;
   if (later.timeline.id === id) return false;
+  // The copy writes on until it notices, and then begins a timeline of its own.
+  if (later.timeline.isDisplaced === true && later.timeline.parent?.timeline === id) return true;
   const isNoted = later.successions.some(
     ({ timeline, end }) => timeline === id && earlier.end.index <= end.index && earlier.end.time === end.time,
   );

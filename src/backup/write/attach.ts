@@ -59,8 +59,9 @@ export async function attach(parts: TimelineParts, clues: Clues): Promise<Attach
   if (found === undefined) return planTimeline(parts, timelines, judged, clues);
   for (const other of judged.same) if (other !== found) await noteSuccession(parts, found.timeline, other);
   const { url } = archive.store;
-  if (found.timeline !== own || local.lineage.url !== url) {
-    await local.saveLineage({ ...local.lineage, timeline: found.timeline.id, url });
+  const { id: timeline, lost } = found.timeline;
+  if (found.timeline !== own || local.lineage.url !== url || local.lineage.lost !== lost) {
+    await local.saveLineage({ ...local.lineage, timeline, url, lost });
   }
   return { kind: 'found', tail: found, ids: timelines.map(({ id }) => id) };
 }
@@ -118,8 +119,10 @@ async function planTimeline(
     return { kind: 'new', beginning: { cause, parent, rival }, isUncertain };
   }
   const isThere = timelines.some(({ id }) => id === ownId);
-  const lost = isThere || url !== archive.store.url ? undefined : ownId;
-  const earlier = uncertain?.id ?? (isThere ? ownId : undefined);
+  // A timeline in an empty mount point is hidden when the volume is back.
+  const isBack = timelines.some(({ id }) => id === local.lineage.lost);
+  const lost = isThere || isBack || url !== archive.store.url ? undefined : ownId;
+  const earlier = uncertain?.id ?? (isThere ? ownId : isBack ? local.lineage.lost : undefined);
   if (earlier !== undefined) {
     return {
       kind: 'new',

@@ -9,6 +9,8 @@ export interface Lineage {
   readonly timeline?: string | undefined;
   /** The archive that has this timeline. Release 0.3 does not record it. */
   readonly url?: string | undefined;
+  /** The timeline that had vanished when this one began. */
+  readonly lost?: string | undefined;
   /** Set by a restore. */
   readonly parent?: Parent | undefined;
   /** Timelines with this cluster's ID that the member has found to be another history. */
