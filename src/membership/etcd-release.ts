@@ -13,7 +13,7 @@ const FIXED_IN = {
   /** Only the member that was asked refuses a writing transaction with a range at a revision that cannot be read. */
   'txn-range-unchecked': [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY, 0],
   /** A member that has applied an alarm checks no permissions until the alarm ends or the member restarts. */
-  'alarm-disables-auth': [Number.POSITIVE_INFINITY, 0, 0],
+  'alarm-disables-auth': [36, 0, 0],
 } as const;
 
 export type Quirk = keyof typeof FIXED_IN;

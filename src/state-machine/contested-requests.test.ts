@@ -134,7 +134,7 @@ test('under NOSPACE a nested put passes as it does on the peers', () => {
   }
 });
 
-test('etcd 3.5 checks no permissions under an alarm, until it restarts', () => {
+test('etcd before 3.5.36 checks no permissions under an alarm, until it restarts', () => {
   const deletion = DeleteRangeRequest.toBytes(remove({ key: 'other' }));
   const fixture = member('3.5.30');
   assert.equal(isCarriedOut(fixture, RequestKind.DELETE_RANGE, deletion), false);
@@ -142,7 +142,8 @@ test('etcd 3.5 checks no permissions under an alarm, until it restarts', () => {
   assert.equal(isCarriedOut(fixture, RequestKind.DELETE_RANGE, deletion), true);
   fixture.machine.etcdPeers.noteConnected(PEER, '3.5.30');
   assert.equal(isCarriedOut(fixture, RequestKind.DELETE_RANGE, deletion), false);
-  const newer = member('3.6.0');
-  raiseNoSpace(newer);
-  assert.equal(isCarriedOut(newer, RequestKind.DELETE_RANGE, deletion), false);
+  for (const newer of ['3.5.36', '3.6.0'].map(member)) {
+    raiseNoSpace(newer);
+    assert.equal(isCarriedOut(newer, RequestKind.DELETE_RANGE, deletion), false);
+  }
 });
