@@ -6,7 +6,7 @@ export { BUFFER_BYTES_MAX, END_TOLERANCE_MS, REVISION_STEP } from './limits.js';
 export type { Envelope, ObjectStore, ScratchBackend, ScratchFile, StoredObject, Workspace } from './ports.js';
 export { choose, hasHadTime, isRecent, named, originText, type Target } from './read/choice.js';
 export { type Followed, Follower } from './read/follower.js';
-export { currentOf, isForked, relativesOf, replaces } from './read/forks.js';
+export { comesAfter, currentOf, isForked, relativesOf, replaces } from './read/forks.js';
 export { type ArchivedChange, archivedHistory, keysOf } from './read/key-history.js';
 export { locate, type ReplayParts, replayTo } from './read/replay.js';
 export { Replica } from './read/replica.js';

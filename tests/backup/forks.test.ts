@@ -60,6 +60,7 @@ test('a staging clone is reported as a fork, takes nothing over, and is pruned',
   const prune = ['backup', 'prune', from];
   assert.match(await succeeds('quoinutl', [...prune, '--yes']), /No timeline ended before .*fork/);
   await fails(/has no timeline "typo"/, 'quoinutl', [...prune, '--timeline=typo', '--yes']);
+  await fails(/is the original side of the fork/, 'quoinutl', [...prune, `--timeline=${own!.id}`, '--yes']);
   await fails(/--timeline is empty/, 'quoinutl', [...prune, '--timeline=', '--yes']);
   const { stdout } = await fails(/nothing was deleted/, 'quoinutl', [...prune, `--timeline=${id}`], {
     input: 'y\n',

@@ -39,6 +39,11 @@ export async function choose(
   }
   if (current.length > 1)
     warn(`the archive has a fork, and only timeline ${chosen.id} has ${targetText(target)}`);
+  if (target.kind === 'time' && chosen.last.time > now + END_TOLERANCE_MS) {
+    warn(
+      `timeline ${chosen.id} ends in the future, at ${timeText(chosen.last.time)}, so its times may be wrong`,
+    );
+  }
   const others = currentOf(all).filter(({ timeline }) => timeline !== chosen.timeline);
   if (id !== '' && target.kind === 'latest' && others.length > 0)
     warn(`other timelines have a later or a different state:${listOf(others)}`);

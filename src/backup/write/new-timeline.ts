@@ -28,7 +28,7 @@ const WARNINGS = {
     "a copy of a member has written to this cluster's timeline of the backup; starting a new timeline",
   contested: 'another cluster writes to the same timeline of the backup; starting a new timeline',
   diverged:
-    "the backup has another history than this cluster, as after a forced start or from a disk's earlier copy; starting a new timeline",
+    "the backup has another history than this cluster, as after a forced start, a rollback of the disk, or the start of a member's copy; starting a new timeline",
   unproven: "the member cannot prove that the backup has this cluster's history; starting a new timeline",
 };
 

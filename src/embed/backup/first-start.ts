@@ -9,6 +9,7 @@ import {
   type Archive,
   BackupError,
   choose,
+  isRecent,
   locate,
   pointText,
   replayTo,
@@ -163,8 +164,10 @@ class ArchiveStart {
       url: this.#archive.store.url,
       timeline: origin.timeline,
       revision: origin.revision,
-      'timeline-ends': timeText(summary.last.time),
     });
+    if (this.#restore.target.kind === 'latest' && !isRecent(summary, Date.now())) {
+      this.#warn(`the backup ends at ${timeText(summary.last.time)}; any later changes are not restored`);
+    }
     let loggedAt = systemClock.now();
     const onProgress = (step: string, share: number): void => {
       if (closing.hasBegun) throw new BackupError('the member is stopping');

@@ -1,6 +1,7 @@
 /** `backup prune`: deletes whole timelines. Members never do that, because they cannot tell whether one is still needed. */
 import {
   type Archive,
+  comesAfter,
   currentOf,
   endTimeline,
   hasHadTime,
@@ -121,12 +122,11 @@ async function chosenIds(
   if (all.every((each) => each.timeline === timeline)) {
     throw new CommandError(`timeline ${id} is the only backup in the archive, so it is not deleted`);
   }
-  if (
-    current.every((each) => each.timeline === timeline) &&
-    current.some((each) => isRecent(each, Date.now()))
-  ) {
+  const others = current.filter((each) => each.timeline !== timeline);
+  const isOriginal = others.length === 0 || others.some((each) => comesAfter(each, id));
+  if (isOriginal && current.some((each) => each.timeline === timeline && isRecent(each, Date.now()))) {
     throw new CommandError(
-      `timeline ${id} has the latest state, and its cluster may be running: stop it, and try again in two minutes`,
+      `timeline ${id} ${others.length === 0 ? 'has the latest state' : 'is the original side of the fork'}, and its cluster may be running. If it is the right one, stop that cluster and try again in two minutes`,
     );
   }
   if (
