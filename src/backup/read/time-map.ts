@@ -4,7 +4,12 @@
  */
 import type { SegmentName } from '../format/names.js';
 import type { ClockJump } from '../format/notes.js';
-import { REFUSED_EXCURSION_MS_MAX, TIME_PRECISION_MS, UNNOTED_PAUSE_MS_MIN } from '../limits.js';
+import {
+  PAUSE_MS_MIN,
+  REFUSED_EXCURSION_MS_MAX,
+  TIME_PRECISION_MS,
+  UNNOTED_PAUSE_MS_MIN,
+} from '../limits.js';
 
 /** A segment, or the base with which a run begins. */
 export type Stamped = Pick<SegmentName, 'firstIndex' | 'index' | 'firstTime' | 'time' | 'link' | 'writer'>;
@@ -32,15 +37,22 @@ export type TimePlace =
 
 const lengthOf = ({ from, to }: Period): number => to - from;
 
-/** `log` is in order and not empty. The last state lasted until `endTime`. */
-export function periodsOf(log: readonly Stamped[], jumps: readonly ClockJump[], endTime: number): Period[] {
+/** A time, and the member whose clock showed it. */
+type Reading = Pick<Stamped, 'time' | 'writer'>;
+
+/** `log` is in order and not empty. The last state lasted until `end`. */
+export function periodsOf(log: readonly Stamped[], jumps: readonly ClockJump[], end: Reading): Period[] {
   const periods: Period[] = [];
   const begin = (index: number, time: number): void =>
     void periods.push({ afterIndex: index, index, from: time, to: time, endsWithStep: false, doubts: 0 });
-  const advance = (time: number, mayHideStep = false): void => {
+  let lastWriter = log[0]!.writer;
+  const advance = (time: number, writer: string, isUnnoted = false): void => {
     const period = periods.at(-1)!;
-    const isJump =
-      time < period.to - TIME_PRECISION_MS || (mayHideStep && time > period.to + UNNOTED_PAUSE_MS_MIN);
+    // Members that upload at the same time note no pause between their clocks.
+    const ownPauseMs = isUnnoted ? UNNOTED_PAUSE_MS_MIN : Number.POSITIVE_INFINITY;
+    const pauseMs = writer === lastWriter ? ownPauseMs : PAUSE_MS_MIN;
+    const isJump = time < period.to - TIME_PRECISION_MS || time > period.to + pauseMs;
+    lastWriter = writer;
     if (isJump) begin(period.index, time);
     else period.to = Math.max(period.to, time);
   };
@@ -53,13 +65,15 @@ export function periodsOf(log: readonly Stamped[], jumps: readonly ClockJump[], 
       const isBetween = index >= before.index && index < (after?.firstIndex ?? before.index + 1);
       // Two members can upload at once, and a note is about the clock of one.
       if (!isBetween || (writer !== before.writer && writer !== (after?.writer ?? writer))) continue;
-      advance(from);
+      // A pause begins with the last time in the archive, whoever wrote that.
+      advance(from, isStep ? writer : lastWriter);
+      lastWriter = writer;
       periods.at(-1)!.endsWithStep = isStep;
       begin(before.index, to);
     }
-    advance(after?.firstTime ?? endTime, (after ?? before).link === '');
+    advance(after?.firstTime ?? end.time, (after ?? end).writer, (after ?? before).link === '');
     if (after === undefined) break;
-    advance(after.time);
+    advance(after.time, after.writer);
     periods.at(-1)!.index = after.index;
   }
   markExcursions(periods, 1);
@@ -93,7 +107,9 @@ export function placeOf(periods: readonly Period[], time: number): TimePlace {
     if (period.from <= time && time <= period.to) shown.push(period);
     if (next === undefined || time <= period.to || time >= next.from) continue;
     if (period.endsWithStep || period.doubts + next.doubts > 0) around = [period, next];
-    else shown.push({ ...period, afterIndex: period.index, from: period.to, to: next.from });
+    // A pause that was inferred from names can reach into the first segment after it.
+    else
+      shown.push({ ...period, afterIndex: period.index, index: next.index, from: period.to, to: next.from });
   }
   // A pause of no length does not make a time ambiguous.
   const distinct = shown.filter(

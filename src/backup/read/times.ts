@@ -21,7 +21,7 @@ const lastLocated = new WeakMap<Summary, Located>();
 export async function locateTime(archive: Archive, summary: Summary, time: number): Promise<Located> {
   const known = lastLocated.get(summary);
   if (known?.time === time) return known;
-  const { bases, jumps, last } = summary;
+  const { bases, jumps, last, head } = summary;
   // The log of release 0.3 is not merged. If nothing hints at a step, only the part around the time is listed.
   const isInOrder = jumps.length === 0 && bases.every((base, i) => base.time <= (bases[i + 1] ?? last).time);
   const at = bases.findLastIndex((base) => base.time <= time);
@@ -31,11 +31,18 @@ export async function locateTime(archive: Archive, summary: Summary, time: numbe
     { ...base, firstIndex: base.index, firstTime: base.time },
     // The first segment can begin before the base.
     ...chain.map((each, i) =>
-      i === 0 && each.firstIndex <= base.index ? { ...each, firstTime: base.time } : each,
+      i === 0 && each.firstIndex <= base.index
+        ? { ...each, firstTime: Math.max(base.time, each.firstTime) }
+        : each,
     ),
   ]);
   const end = log.at(-1)!;
-  const periods = periodsOf(log, jumps, end.index === last.index ? last.time : end.time);
+  const isExtended = end.index === last.index && last.time !== end.time;
+  const periods = periodsOf(
+    log,
+    jumps,
+    isExtended ? { time: last.time, writer: head?.writer ?? end.writer } : end,
+  );
   const located = { time, runs, periods, place: placeOf(periods, time) };
   lastLocated.set(summary, located);
   return located;
