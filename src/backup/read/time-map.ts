@@ -99,6 +99,17 @@ function markExcursions(periods: readonly Period[], direction: 1 | -1): void {
   }
 }
 
+/** What the steps between a period and the next trusted one add to its times. It is NaN if a pause lies between them. */
+function correctionOf(periods: readonly Period[], at: number, direction: 1 | -1): number {
+  let correction = 0;
+  for (let i = at; periods[i]!.doubts > 0; i += direction) {
+    const earlier = Math.min(i, i + direction);
+    if (!periods[earlier]!.endsWithStep) return Number.NaN;
+    correction += direction * (periods[earlier + 1]!.from - periods[earlier]!.to);
+  }
+  return correction;
+}
+
 export function placeOf(periods: readonly Period[], time: number): TimePlace {
   const shown: Period[] = [];
   let around: Period[] = [];
@@ -106,10 +117,12 @@ export function placeOf(periods: readonly Period[], time: number): TimePlace {
     const next = periods[i + 1];
     if (period.from <= time && time <= period.to) shown.push(period);
     if (next === undefined || time <= period.to || time >= next.from) continue;
-    if (period.endsWithStep || period.doubts + next.doubts > 0) around = [period, next];
+    const from = period.to + Math.max(correctionOf(periods, i, -1), 0);
+    const to = next.from + Math.min(correctionOf(periods, i + 1, 1), 0);
     // A pause that was inferred from names can reach into the first segment after it.
-    else
-      shown.push({ ...period, afterIndex: period.index, index: next.index, from: period.to, to: next.from });
+    const pause = { ...period, afterIndex: period.index, index: next.index, from, to, doubts: 0 };
+    if (!period.endsWithStep && from <= time && time <= to) shown.push(pause);
+    else around = [period, next];
   }
   // A pause of no length does not make a time ambiguous.
   const distinct = shown.filter(
