@@ -118,13 +118,14 @@ async function fittingOf(
       ({ first, last }) => first.revision <= target.revision && target.revision <= last.revision,
     );
   } else {
+    const justEnded: Summary[] = [];
     for (const summary of all) {
       const located = await locateTime(archive, summary, target.time);
+      if (isJustAfter(summary, located)) justEnded.push(summary);
       if (located.place.kind === 'skipped') skipped = located;
       else if (located.place.kind !== 'outside') fitting.push(summary);
     }
-    if (fitting.length === 0 && target.time <= now)
-      fitting = currentOf(all.filter((each) => isJustAfter(each, target.time)));
+    if (fitting.length === 0 && target.time <= now) fitting = currentOf(justEnded);
   }
   // The branches of a timeline also have the part that they share.
   const ids = fitting.map(({ id }) => id);

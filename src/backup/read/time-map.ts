@@ -110,6 +110,21 @@ function correctionOf(periods: readonly Period[], at: number, direction: 1 | -1)
   return correction;
 }
 
+/** How far the clock at the end is behind what it showed a short while before, without having been found wrong then. */
+export function setBackMs(periods: readonly Period[]): number {
+  let [offset, lowest, elapsedMs] = [0, 0, 0];
+  for (let i = periods.length - 1; i > 0; i--) {
+    const [before, period] = [periods[i - 1]!, periods[i]!];
+    elapsedMs += lengthOf(period);
+    if (elapsedMs > REFUSED_EXCURSION_MS_MAX) break;
+    offset += period.from - before.to;
+    // Any part of a pause may have been real time.
+    if (!before.endsWithStep) offset = Math.min(offset, 0);
+    if (before.doubts === 0) lowest = Math.min(lowest, offset);
+  }
+  return -lowest;
+}
+
 export function placeOf(periods: readonly Period[], time: number): TimePlace {
   const shown: Period[] = [];
   let around: Period[] = [];

@@ -6,7 +6,7 @@ import { BlockCursor } from '../format/segment.js';
 import { END_TOLERANCE_MS, TIME_PRECISION_MS } from '../limits.js';
 import { readChain } from './chain.js';
 import { endOf, type Run, runsOf, type Summary } from './summary.js';
-import { type Period, periodsOf, placeOf, type Stamped, type TimePlace } from './time-map.js';
+import { type Period, periodsOf, placeOf, type Stamped, setBackMs, type TimePlace } from './time-map.js';
 
 export interface Located {
   readonly time: number;
@@ -49,8 +49,8 @@ export async function locateTime(archive: Archive, summary: Summary, time: numbe
 }
 
 /** An idle cluster confirms its archive only once a minute, so a time shortly after the end stands for the end. */
-export function isJustAfter({ last }: Summary, time: number): boolean {
-  return time >= last.time && time <= last.time + END_TOLERANCE_MS;
+export function isJustAfter({ last }: Summary, { time, periods }: Located): boolean {
+  return time >= last.time + setBackMs(periods) && time <= last.time + END_TOLERANCE_MS;
 }
 
 /** Resolves with the last entry that was applied at the time, and with whether a hole in the log follows it. */
@@ -62,7 +62,7 @@ export async function entryAtTime(
 ): Promise<{ readonly index: number; readonly isAtRunEnd: boolean }> {
   const located = await locateTime(archive, summary, time);
   const { runs, periods, place } = located;
-  if (place.kind !== 'found' && (place.kind === 'repeated' || !isJustAfter(summary, time)))
+  if (place.kind !== 'found' && (place.kind === 'repeated' || !isJustAfter(summary, located)))
     throw refusalOf(located);
   const period = place.kind === 'found' ? place.period : periods.at(-1)!;
   if (place.kind === 'found' && place.isDoubtful) {
