@@ -77,6 +77,13 @@ export class LogWriter {
     }
   }
 
+  /** True if the member's present times can be compared with those at the end of the timeline. */
+  isInStep(tail: Tail): boolean {
+    return (
+      this.#stintOf(tail)?.notes.length === 0 && this.#parts.source.recorder.clockWatch.jumps.length === 0
+    );
+  }
+
   #stintOf(tail: Tail): Stint | undefined {
     return this.#stint?.tail === tail && this.#stint.index === tail.index ? this.#stint : undefined;
   }

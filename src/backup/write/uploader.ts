@@ -1,7 +1,8 @@
 /** A member's part in the continuous backup. It works in rounds, and nothing here ever makes the member wait. */
 import type { Timer } from '../../platform/index.js';
 import { BackupError, RefusedError } from '../errors.js';
-import { gapName, type Position } from '../format/names.js';
+import { gapName, type Point, type Position } from '../format/names.js';
+import { extended } from '../read/summary.js';
 import { ForkWatch } from './fork-watch.js';
 import type { Progress } from './local-state.js';
 import { LogWriter } from './log-writer.js';
@@ -44,6 +45,8 @@ export class Uploader {
   /** The member's own link at the end of the archive, as proof after those entries have left the buffer. */
   #archived: Position | undefined;
   #saved: Partial<Progress> & { readonly index?: number } = {};
+  /** Until when the archive's last state has lasted. Unlike the safe time, it does not move with a step of the clock. */
+  #lasted: { readonly last: Point | undefined; readonly time: number } | undefined;
   #slowdown = 1;
   /** Times on the monotonic clock. */
   #startedAt = 0;
@@ -161,6 +164,8 @@ export class Uploader {
       this.#safeAt = Math.max(this.#safeAt, next?.confirmedAt ?? this.#safeAt);
     }
     if (Number.isFinite(this.#safeAt)) status.safeTime = recorder.clockWatch.timeAt(this.#safeAt);
+    if (tail !== undefined && this.#writer.isInStep(tail) && Number.isFinite(this.#safeAt))
+      this.#lasted = { last: tail.last, time: status.safeTime };
     const index = tail?.last?.index ?? 0;
     const link = index === this.#archived?.index ? '' : recorder.linkAt(index);
     if (link !== '') this.#archived = { index, link };
@@ -288,13 +293,11 @@ export class Uploader {
   }
 
   async #recordGap(tail: Tail, index: number): Promise<void> {
-    const { archive, local, log } = this.#parts;
-    const isSafeTimeKnown = local.progress !== undefined || Number.isFinite(this.#safeAt);
-    const gap = {
-      afterIndex: tail.index,
-      index,
-      time: isSafeTimeKnown ? this.status.safeTime : (tail.last?.time ?? 0),
-    };
+    const { archive, log } = this.#parts;
+    const { last, head } = tail;
+    const archivedTime = last === undefined ? 0 : extended(last, head).time;
+    const time = this.#lasted?.last === last ? Math.max(this.#lasted?.time ?? 0, archivedTime) : archivedTime;
+    const gap = { afterIndex: tail.index, index, time };
     await archive.writeRecord(gapName(tail.timeline.id, gap), gap);
     log.log('warn', 'the backup has a gap, which a new base snapshot closes', {
       'first-index': gap.afterIndex + 1,
