@@ -1,6 +1,6 @@
 /**
  * `npm run bench:backup -- [--puts N] [--pairs N] [--kills N]`: what a continuous backup loses when all members are
- * killed, what it costs, what an idle cluster requests, and how fast a restore replays.
+ * killed, what it costs, how many requests it makes, and how fast a restore replays.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,6 +11,7 @@ import { FakeBucket, TEST_CREDENTIALS } from '../tests/backup/fake-bucket.js';
 import { archiveAt, archived, bytes, clientOf } from '../tests/backup/support.js';
 import {
   ClusterProcess,
+  MemberProcess,
   REPOSITORY_ROOT,
   removeDir,
   runCommand,
@@ -30,6 +31,7 @@ const { values } = parseArgs({
 const PUTS = Number(values.puts);
 const VALUE_BYTES = 256;
 const KILL_RATE = 1000;
+const REQUEST_MINUTES = 2;
 
 async function withCluster<T>(url: string, work: (cluster: ClusterProcess) => Promise<T>): Promise<T> {
   const cluster = await ClusterProcess.launch('quoin', {
@@ -124,18 +126,37 @@ async function restore(folder: string, revision: number): Promise<{ seconds: num
   return { seconds, megabytes: Math.round(peakBytes / 1e6) };
 }
 
-/** The idle cluster runs beside the other measurements, because it takes a minute. */
-async function idleRequests(): Promise<number> {
+/** The requests per minute of a cluster and of its standby, which has another access key. */
+async function requestRates(writesPerSecond: number): Promise<string[]> {
   const bucket = await FakeBucket.open();
-  return withCluster(bucket.url, async () => {
-    await sleep(15_000);
-    const before = bucket.requests;
-    await sleep(60_000);
-    return bucket.requests - before;
+  bucket.pageKeys = 1000;
+  const counts = [0, 1].map(() => ({ PUT: 0, LIST: 0, GET: 0, DELETE: 0 }));
+  return withCluster(bucket.url, async (cluster) => {
+    const env = { ...TEST_CREDENTIALS, AWS_ACCESS_KEY_ID: 'standby' };
+    const standby = await MemberProcess.launch('quoin', {
+      flags: ['--standby', `--restore-from=${bucket.url}`],
+      env,
+    });
+    const client = clientOf(cluster.members);
+    const write = () => client.rpc.kv.put({ key: bytes('key') }).catch(() => {});
+    const timer = writesPerSecond === 0 ? undefined : setInterval(write, 1000 / writesPerSecond);
+    await sleep(20_000);
+    bucket.rule = ({ kind, headers }) =>
+      void counts[Number(headers.authorization!.includes('standby'))]![kind]++;
+    await sleep(REQUEST_MINUTES * 60_000);
+    const rates = counts.map((each) =>
+      Object.entries(each)
+        .map(([kind, count]) => `${count / REQUEST_MINUTES} ${kind}`)
+        .join(', '),
+    );
+    clearInterval(timer);
+    client.close();
+    await standby.stop();
+    return rates;
   }).finally(() => bucket.close());
 }
 
-const idle = idleRequests();
+const [idle, busy] = await Promise.all([requestRates(0), requestRates(4)]);
 const losses: number[] = [];
 for (let i = 0; i < Number(values.kills); i++) losses.push(await lostMs());
 const [plain, backedUp]: number[][] = [[], []];
@@ -156,7 +177,10 @@ console.log(
     ['puts/s without the backup', plain.map(Math.round).join(' ')],
     ['puts/s with the backup', backedUp.map(Math.round).join(' ')],
     ['throughput with the backup', formatRatio(pairedRatio(plain, backedUp))],
-    ['idle requests per minute', String(await idle)],
+    ['requests per minute of an idle cluster', idle[0]!],
+    ['... and of its standby', idle[1]!],
+    ['requests per minute under writes', busy[0]!],
+    ['... and of its standby', busy[1]!],
     [`entries/s of a restore of ${entries}, with its start`, String(Math.round(entries / whole.seconds))],
     ['its peak memory after a half, and after all', `${half.megabytes} MB, ${whole.megabytes} MB`],
   ]),

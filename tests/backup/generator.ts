@@ -76,8 +76,8 @@ export class Generator {
     return generator;
   }
 
-  /** Writes once a second. Write N has the value N and the revision N + 1. */
-  async run(seconds: number): Promise<void> {
+  /** Writes once a second. Write N has the value N and the revision N + 1. A member that stops writes a head. */
+  async run(seconds: number, stops = true): Promise<void> {
     const tail = this.#tail;
     for (let i = 0; i < seconds; i++) {
       this.time += 1000;
@@ -90,10 +90,18 @@ export class Generator {
       await this.#upload();
       if ((1000 * writes) % (SETTINGS.baseIntervalMs / HASHES_PER_BASE) === 0) await this.#recordHash();
       if ((1000 * writes) % SETTINGS.baseIntervalMs === 0) await this.#takeBase();
-      await this.#writer.writeHead(tail, (1000 * writes) % TIMINGS.heartbeatMs === 0 || i === seconds - 1);
+      await this.#writer.writeHead(
+        tail,
+        (1000 * writes) % TIMINGS.heartbeatMs === 0 || (i === seconds - 1 && stops),
+      );
       if ((1000 * writes) % TIMINGS.lookMs === 0) await this.#look();
       if (this.#merger.isDue) await this.#merger.merge();
     }
+  }
+
+  /** Lets time pass without writes. */
+  idle(seconds: number): void {
+    this.time += 1000 * seconds;
   }
 
   close(): Promise<void> {

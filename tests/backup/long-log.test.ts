@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import {
   archivedHistory,
   choose,
+  Follower,
   keysOf,
   replayTo,
   sizeOf,
@@ -117,4 +118,23 @@ test('a time that the clock showed twice is refused, with the revisions to choos
     count(after(45)),
     /showed it more than once.*\n.*revision 1 to 51\n.*revision 51 to 101/,
   );
+});
+
+test('the standby of an idle cluster lists little, and still sees the next write at once', async (t) => {
+  const { generator, archive, store, parts } = await open(t);
+  await generator.run(5);
+  const clock = { now: () => generator.time, wallTime: () => generator.time };
+  const rest = { clock, log: { log: () => {} }, timelineId: '', onReplaced: async () => {} };
+  const follower = new Follower({ archive, workspace: parts.workspace, ...rest }, undefined);
+  t.after(() => follower.current!.replica.remove());
+  const poll = async (seconds: number): Promise<void> => {
+    for (let i = 0; i < seconds; i++, generator.idle(1)) await follower.poll();
+  };
+  await poll(15);
+  const list = t.mock.method(store, 'list');
+  await poll(60);
+  assert.ok(list.mock.callCount() <= 10, `${list.mock.callCount()} listings`);
+  await generator.run(1, false);
+  await poll(1);
+  assert.equal(follower.current!.replica.point.revision, 7);
 });

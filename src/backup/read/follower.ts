@@ -12,12 +12,14 @@ import { applyChain, replayTo } from './replay.js';
 import type { Replica } from './replica.js';
 import { extended, pointText, type Summary, summarizeAll } from './summary.js';
 
-/** After this many polls without new entries, only some of the polls list the log. */
+/** After this many polls without new entries, a poll reads the head, in which the uploader announces the next segment. */
 const QUIET_POLLS = 10;
+
+/** Without such a head, only some of the polls list the log. */
 const QUIET_POLLS_PER_LISTING = 3;
 
 /** Every so many polls also read the heads and look for a new timeline. New entries show that the cluster is running. */
-const QUIET_POLLS_PER_CHECK = 6;
+const QUIET_POLLS_PER_CHECK = 12;
 const POLLS_PER_CHECK = 30;
 
 export interface Followed {
@@ -49,6 +51,8 @@ export class Follower {
   #chosenFor = '';
   #advancedAt: number;
   #grownAt: number | undefined;
+  /** The age in the newest head at the last check. */
+  #headAgeMs: number | undefined;
   current: Followed | undefined;
   /** The copy has everything that the cluster committed before this time, by the clock of the uploading member. */
   completeUntil = 0;
@@ -88,17 +92,28 @@ export class Follower {
       const chosen = await this.#chooseAgain(current);
       this.#pollsSinceCheck = 0;
       if (chosen !== undefined) return this.#rebuild(chosen);
-    } else if (this.#quietPolls > QUIET_POLLS && this.#pollsSinceCheck % QUIET_POLLS_PER_LISTING !== 0) {
+    } else if (this.#quietPolls > QUIET_POLLS && !(await this.#mayHaveNews(current))) {
       return;
     }
     const { archive } = this.#parts;
     const head = isCheck ? await unlessDamaged(archive.readHead(current.timeline.id)) : undefined;
+    if (isCheck) this.#headAgeMs = head?.ageMs;
     const problem = await this.#advance(current, head);
     if (problem === undefined) return;
     const chosen = await this.#choose();
     const hasNewerBase = chosen.bases.at(-1)!.index > current.replica.point.index;
     if (chosen.timeline.id !== current.timeline.id || hasNewerBase) return this.#rebuild(chosen);
     throw problem;
+  }
+
+  async #mayHaveNews({ timeline, replica }: Followed): Promise<boolean> {
+    const known = this.#headAgeMs;
+    const head =
+      known === undefined ? undefined : await unlessDamaged(this.#parts.archive.readHead(timeline.id, false));
+    // Release 0.3 announces nothing, and a bucket that forbids overwriting keeps its first head.
+    if (head?.ageMs === undefined || head.ageMs < known!)
+      return this.#pollsSinceCheck % QUIET_POLLS_PER_LISTING === 0;
+    return head.index > replica.point.index;
   }
 
   /** Resolves with the reason if the timeline has more than the copy can apply. */

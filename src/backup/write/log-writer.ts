@@ -13,7 +13,7 @@ import {
 import { jumpName } from '../format/notes.js';
 import type { Head } from '../format/records.js';
 import { type Block, encodeSegment, entriesAfter, firstTimeOf } from '../format/segment.js';
-import { PAUSE_MS_MIN, SEGMENT_BYTES, TIME_PRECISION_MS } from '../limits.js';
+import { ANNOUNCED_PAUSE_MS_MIN, PAUSE_MS_MIN, SEGMENT_BYTES, TIME_PRECISION_MS } from '../limits.js';
 import { isPause, type Jump } from './clock-watch.js';
 import type { BackupStatus, Timings } from './settings.js';
 import type { Source } from './source.js';
@@ -38,13 +38,14 @@ interface Stint {
   time: number;
   /** The names of the notes that remain to be written. A retry must use the same. */
   readonly notes: string[];
-  /** The last head, unless a note has outdated it. */
+  /** The last head, unless there is news for the next. */
   head: Head | undefined;
 }
 
 export class LogWriter {
   readonly #parts: LogWriterParts;
   #stint: Stint | undefined;
+  #writtenAt = Number.NEGATIVE_INFINITY;
   /** True once the bucket has refused to overwrite the head. */
   isWriteOnce = false;
   /** The end of the first upload since the last success. It may have arrived without a response. */
@@ -164,6 +165,9 @@ export class LogWriter {
     this.logBytes += content.length;
     this.written = segment;
     stint.tail.add(segment);
+    const now = this.#parts.source.clock.now();
+    if (now - this.#writtenAt >= ANNOUNCED_PAUSE_MS_MIN) stint.head = undefined;
+    this.#writtenAt = now;
     stint.index = index;
     stint.time = segment.time;
     onProgress();
