@@ -16,6 +16,7 @@ import {
   enableAuth,
   FAST_ELECTIONS,
   fails,
+  logs,
   metricOf,
   succeeds,
   text,
@@ -105,6 +106,31 @@ test('a time is refused, and not mistaken, if the next uploader has a clock that
     ...restore,
     `--to-time=${new Date().toISOString()}`,
   ]);
+});
+
+test('a member that catches up by a snapshot in a quiet cluster continues its timeline', async (t) => {
+  const folder = tempDir('archive');
+  const archive = await archiveAt(folder);
+  const compacting = ['--snapshot-count=10', '--snapshot-catchup-entries=2'];
+  const flags = [...FAST_ELECTIONS, ...compacting, `--backup-url=${folder}`, '--backup-interval=200ms'];
+  const cluster = await ClusterProcess.launch('quoin', { flags });
+  const [absent, ...others] = cluster.members as [MemberProcess, ...MemberProcess[]];
+  const client = clientOf(others);
+  t.after(async () => {
+    client.close();
+    await cluster.stop();
+  });
+  const put = async (): Promise<number> =>
+    (await eventually(() => client.rpc.kv.put({ key: bytes('key') }))).header!.revision;
+  await archived(archive, await put());
+  await logs(absent, /found the timeline/);
+  await absent.stop();
+  for (let i = 0; i < 50; i++) await put();
+  await archived(archive, await put());
+  const ids = await archive.timelineIds();
+  await absent.start();
+  await logs(absent, /found the timeline/);
+  assert.deepEqual(await archive.timelineIds(), ids);
 });
 
 for (const extra of [['--autopilot'], []]) {

@@ -21,6 +21,8 @@ export interface Clues {
   /** The timeline to which the leader uploads. */
   readonly leaders: string | undefined;
   readonly pins: readonly Position[];
+  /** Resolves with the timelines that the other members have found to be their own. */
+  readonly askPeers: () => Promise<readonly string[]>;
 }
 
 export type Attachment =
@@ -48,10 +50,11 @@ export async function attach(parts: TimelineParts, clues: Clues): Promise<Attach
     const verdict = await judge(parts, tail, timeline === own ? clues.pins : []);
     judged[isClosed(timeline, timelines) ? 'different' : verdict].push(tail);
   }
+  // A member that has caught up by a snapshot has no proof of its own, but its peers have the same history.
+  const vouched = judged.unknown.length === 0 ? [] : await clues.askPeers();
+  const ours = [...judged.same, ...judged.unknown.filter(({ timeline }) => vouched.includes(timeline.id))];
   // Two members can create a timeline at the same moment. Both then choose the one that is further, or older.
-  const latest = judged.same.filter(
-    ({ timeline }) => !judged.same.some((other) => precedes(timeline, other.timeline)),
-  );
+  const latest = ours.filter(({ timeline }) => !ours.some((other) => precedes(timeline, other.timeline)));
   // Release 0.3 keeps no proof.
   const isTrusted = ({ timeline, last }: Tail): boolean =>
     timeline === own && (!last?.link || local.lineage.url === undefined);

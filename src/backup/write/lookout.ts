@@ -33,6 +33,8 @@ export interface LookoutParts extends TimelineParts {
   readonly pins: () => readonly Position[];
   /** Resolves with the leader's report, or with undefined if there is none. It does not reject. */
   readonly askLeader?: (() => Promise<UploadReport | undefined>) | undefined;
+  /** Resolves with the timelines of the other members that respond. It does not reject. */
+  readonly askPeers?: (() => Promise<readonly string[]>) | undefined;
 }
 
 export class Lookout {
@@ -117,6 +119,7 @@ export class Lookout {
       previous: this.#previous,
       leaders: this.#leaders,
       pins: this.#parts.pins(),
+      askPeers: this.#parts.askPeers ?? (async () => []),
     });
   }
 
@@ -325,6 +328,8 @@ export class Lookout {
     if (mustList && !tail.isRestorable) await tail.readBases();
     if (isHeartbeatDue && !member.isLeader) await this.#readHeartbeat(tail);
     if (!isLookDue || !(await this.#checkTimelines())) return;
+    // The other side of a fork may be a member of this cluster that could not recognize the timeline.
+    if (isHeartbeatDue && status.isForked && !(await this.confirmTail(tail))) return;
     this.#lookedAt = source.clock.now();
     this.#checkForks(tail);
   }

@@ -23,7 +23,7 @@ const RETENTION_LOOKS = 2.5;
 export interface UploaderParts
   extends TimelineParts,
     Pick<TaskParts, 'verify'>,
-    Pick<LookoutParts, 'askLeader'> {
+    Pick<LookoutParts, 'askLeader' | 'askPeers'> {
   readonly settings: BackupSettings;
 }
 
@@ -117,6 +117,11 @@ export class Uploader {
     this.#tasks.stop();
     this.#takeFirstView()?.records.close();
     archive.store.close();
+  }
+
+  /** The timeline that this member has found to be its own. */
+  get timeline(): string | undefined {
+    return this.#lookout.tail?.timeline.id;
   }
 
   /** Returns undefined unless this member uploads to a timeline that can be restored. */

@@ -1,13 +1,7 @@
 /** Wires a member's continuous backup. This file is loaded only if `--backup-url` is set. */
 import type { Exposition } from '../../api/index.js';
-import {
-  type BackupStatus,
-  BUFFER_BYTES_MAX,
-  Source,
-  Uploader,
-  type UploadReport,
-} from '../../backup/index.js';
-import { type Closing, type OwnReport, parseReport, REPORT_HEADER } from '../../lifecycle/index.js';
+import { type BackupStatus, BUFFER_BYTES_MAX, Source, Uploader } from '../../backup/index.js';
+import type { Closing, OwnReport } from '../../lifecycle/index.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { cacheBytes } from '../../node/memory-limit.js';
@@ -15,10 +9,8 @@ import { systemRandom } from '../../node/random.js';
 import type { HttpClient, LogSink } from '../../platform/index.js';
 import type { Member } from '../../server/index.js';
 import type { BackupConfig } from '../config/backup.js';
+import { askLeader, askPeers, type PeerReport } from './peer-reports.js';
 import { verifyInProcess } from './verify-process.js';
-
-/** A leader that takes longer is not waited for, because the member may have to take over. */
-const ASK_LEADER_MS = 1000;
 
 export interface BackupParts {
   readonly member: Member;
@@ -56,8 +48,9 @@ export async function openBackup(
     verify: (timeline) => verifyInProcess(config, timeline, memberDir, stopping.signal),
     history: () => report.history?.id,
     askLeader: () => askLeader(member, peerClient),
+    askPeers: () => askPeers(member, peerClient),
   });
-  report.backup = () => uploader.report();
+  report.backup = (): PeerReport => ({ timeline: uploader.timeline, upload: uploader.report() });
   closing.add(async () => {
     await uploader.stop();
     stopping.abort();
@@ -66,19 +59,6 @@ export async function openBackup(
     start: () => uploader.start(),
     writeMetrics: (out) => writeMetrics(out, uploader.status, config.intervalMs),
   };
-}
-
-async function askLeader({ machine, leader }: Member, http: HttpClient): Promise<UploadReport | undefined> {
-  const urls = machine.cluster.get(leader)?.peerUrls ?? [];
-  const response = await Promise.any(urls.map((url) => http.get(`${url}/members`, ASK_LEADER_MS))).catch(
-    () => undefined,
-  );
-  const report = parseReport(response?.header(REPORT_HEADER))?.backup as
-    | Partial<UploadReport>
-    | null
-    | undefined;
-  const numbers = [report?.last?.index, report?.last?.revision, report?.listedIndex, report?.base?.index];
-  return numbers.every(Number.isSafeInteger) ? (report as UploadReport) : undefined;
 }
 
 function writeMetrics(out: Exposition, status: BackupStatus, intervalMs: number): void {
