@@ -107,12 +107,12 @@ for (const errorMs of [YEAR_MS, -YEAR_MS, 20_000, -20_000]) {
   });
 }
 
-test('a time that the clock showed twice is refused, with the revisions to choose from', async (t) => {
+test('a time that the clock showed twice is refused, and earlier ones get a warning', async (t) => {
   const { generator, count } = await open(t);
   await generator.run(50);
   generator.errorMs = -10_000;
   await generator.run(50);
-  assert.equal(await count(after(30)), 30);
+  await assert.rejects(count(after(30)), /the clock was stepped by 10s at /);
   assert.equal(await count(after(70, -10_000)), 70);
   await assert.rejects(
     count(after(45)),

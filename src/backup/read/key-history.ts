@@ -93,7 +93,7 @@ async function entryBefore(
   warn: ReplayParts['warn'],
 ): Promise<number> {
   const { place } = await locateTime(archive, summary, time - 1);
-  if (place.kind === 'found') return (await entryAtTime(archive, summary, time - 1, () => {})).index;
+  if (place.kind === 'found') return (await entryAtTime(archive, summary, time - 1, warn)).index;
   if (place.kind === 'outside') return time > summary.last.time ? summary.last.index : 0;
   warn('the clock of the uploading member was stepped around that time, so earlier changes may be included');
   const [period, next] = place.periods;

@@ -1,5 +1,5 @@
 /** Turns a time into a log index. */
-import { timeText } from '../../platform/index.js';
+import { durationText, timeText } from '../../platform/index.js';
 import type { Archive } from '../archive.js';
 import { BackupError } from '../errors.js';
 import { BlockCursor } from '../format/segment.js';
@@ -68,6 +68,14 @@ export async function entryAtTime(
   if (place.kind === 'found' && place.isDoubtful) {
     warn(
       `the clock of the uploading member was stepped, and may have been wrong when it showed ${timeText(time)}`,
+    );
+  }
+  // A step that is never taken back has most likely corrected the clock.
+  const next = periods.includes(period) ? periods[periods.indexOf(period) + 1] : undefined;
+  if (place.kind === 'found' && !place.isDoubtful && period.endsWithStep && next?.doubts === 0) {
+    const stepMs = Math.round(Math.abs(next.from - period.to));
+    warn(
+      `the clock was stepped by ${durationText(stepMs)} at ${timeText(next.from)}. If it was wrong until then, this state is off by as much`,
     );
   }
   const isBefore = (point: { index: number; time: number }): boolean =>

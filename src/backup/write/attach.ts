@@ -28,7 +28,9 @@ export interface Clues {
 export type Attachment =
   | { readonly kind: 'found'; readonly tail: Tail; readonly ids: readonly string[] }
   /** A timeline must be created. With `isUncertain`, another member may still recognize an existing one. */
-  | { readonly kind: 'new'; readonly beginning: Beginning; readonly isUncertain: boolean };
+  | { readonly kind: 'new'; readonly beginning: Beginning; readonly isUncertain: boolean }
+  /** A timeline has as many entries as the member, so only the next request can tell whose it is. */
+  | { readonly kind: 'undecided' };
 
 type Judged = Record<Verdict, Tail[]>;
 
@@ -59,6 +61,8 @@ export async function attach(parts: TimelineParts, clues: Clues): Promise<Attach
   const isTrusted = ({ timeline, last }: Tail): boolean =>
     timeline === own && (!last?.link || local.lineage.url === undefined);
   const found = latest.toSorted((a, b) => b.index - a.index)[0] ?? judged.unknown.find(isTrusted);
+  const isLevel = ({ index }: Tail): boolean => index === parts.source.recorder.index;
+  if (found === undefined && judged.unknown.some(isLevel)) return { kind: 'undecided' };
   if (found === undefined) return planTimeline(parts, timelines, judged, clues);
   for (const other of judged.same) if (other !== found) await noteSuccession(parts, found.timeline, other);
   const { url } = archive.store;

@@ -44,6 +44,7 @@ export class Lookout {
   ids: readonly string[] = [];
   #previous: string | undefined;
   #leaders: string | undefined;
+  #undecidedIndex: number | undefined;
   #wasLeader = false;
   #heartbeatsMissed = 0;
   /** Times on the monotonic clock. */
@@ -126,12 +127,19 @@ export class Lookout {
   async #attach(): Promise<Tail | undefined> {
     const { archive, source, log, status, timings, local } = this.#parts;
     const known = local.lineage;
+    if (this.#undecidedIndex === source.recorder.index && !this.isHeartbeatDue) return undefined;
     let found = await this.#find();
+    this.#undecidedIndex = found.kind === 'undecided' ? source.recorder.index : undefined;
+    if (found.kind === 'undecided') {
+      this.stopWaiting();
+      this.noteHeartbeat();
+      return undefined;
+    }
     if (found.kind === 'new') {
       if (!this.hasWaited(this.#patienceMs() + (found.isUncertain ? timings.graceMs : 0))) return undefined;
       await createTimeline(this.#parts, found.beginning);
       found = await this.#find();
-      if (found.kind === 'new')
+      if (found.kind !== 'found')
         throw new BackupError('the archive does not list the timeline that was just created');
     }
     const { tail, ids } = found;
