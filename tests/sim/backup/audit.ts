@@ -23,6 +23,14 @@ export const covers = ({ tip, spans }: Listed, state: State): boolean =>
   spans.some(({ first, last }) => first <= state.revision && state.revision <= last) &&
   ancestorOf(tip, state.revision) === state;
 
+/** True if the true time is well within a span of the timeline. */
+const hasTime = ({ tip, spans }: Listed, time: number): boolean =>
+  spans.some(
+    ({ first, last }) =>
+      (ancestorOf(tip, first + 1)?.at ?? time) < time - SLACK_MS &&
+      time + SLACK_MS < (ancestorOf(tip, last)?.at ?? time),
+  );
+
 function requestText(target: Target, id: string): string {
   const to =
     target.kind === 'time' ? target.time - EPOCH_MS : target.kind === 'revision' ? target.revision : 'state';
@@ -154,10 +162,7 @@ export class Auditor {
     const restored = await this.#restore(target, id);
     const what = requestText(target, id);
     if (restored instanceof Error) {
-      const isInside = ({ first, last }: Listed['spans'][number]): boolean =>
-        (ancestorOf(tip, first + 1)?.at ?? time) < time - SLACK_MS &&
-        time + SLACK_MS < (ancestorOf(tip, last)?.at ?? time);
-      const isDue = isPlainTime(world, time) && spans.some(isInside);
+      const isDue = isPlainTime(world, time) && hasTime(listed, time);
       return demand(
         !isDue,
         () => `${what} is refused, although it is in no gap and no step: ${restored.message}`,
@@ -169,7 +174,7 @@ export class Auditor {
       () => `${what} gives ${stateText(state)}, but the timeline ends with ${stateText(tip)}`,
     );
     const histories = world.model.histories.filter((each) => each.has(tip));
-    checkTime(world, { what, time, ...restored, histories });
+    checkTime(world, { what, time, ...restored, histories, isArchived: hasTime(listed, time) });
   }
 
   async #checkChoice(target: Target): Promise<void> {
@@ -177,7 +182,7 @@ export class Auditor {
     const restored = await this.#restore(target, '');
     const what = requestText(target, '');
     if (restored instanceof Error) {
-      const isOnly = target.kind === 'latest' && world.model.histories.length === 1;
+      const isOnly = target.kind === 'latest' && world.model.histories.length === 1 && !world.hasLateWrite;
       return demand(
         !isOnly,
         () => `${what} is refused, although there is only one history: ${restored.message}`,
@@ -189,8 +194,11 @@ export class Auditor {
       !histories.every((each) => this.#isOutlived(each)),
       () => `${what} gives ${stateText(state)}, although its parent has written since it began`,
     );
-    if (target.kind === 'time')
-      checkTime(world, { what, time: target.time - EPOCH_MS, ...restored, histories });
+    if (target.kind === 'time') {
+      const time = target.time - EPOCH_MS;
+      const isArchived = this.#listed.some((each) => covers(each, state) && hasTime(each, time));
+      checkTime(world, { what, time, ...restored, histories, isArchived });
+    }
     if (target.kind !== 'latest') return;
     const later = this.#listed.find(({ tip }) => tip !== state && ancestorOf(tip, state.revision) === state);
     demand(

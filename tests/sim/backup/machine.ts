@@ -24,6 +24,8 @@ export class Machine {
   #clockError: ClockError | undefined;
   /** The number of incidents that keep it down. */
   #holds = 0;
+  /** The life in which it last began a timeline. */
+  #timelineBegunIn = 0;
   notes: Notes = { lineage: {}, progress: undefined };
   lastPutAt = Number.NEGATIVE_INFINITY;
 
@@ -72,7 +74,10 @@ export class Machine {
     if (offsetMs === (old?.offsetMs ?? 0)) return;
     world.tell(this.name, `has its clock ${offsetMs === 0 ? 'corrected' : `off by ${offsetMs} ms`}`);
     this.host.clock.jumpWallTime(offsetMs - (old?.offsetMs ?? 0));
-    if (old !== undefined) old.until = world.now;
+    if (old !== undefined) {
+      old.until = world.now;
+      old.endsUnseen = this.uploader?.status.isUploader !== true;
+    }
     this.#clockError =
       offsetMs === 0
         ? undefined
@@ -90,7 +95,7 @@ export class Machine {
       member,
       store: world.bucket.connect({
         isAlive: () => host.life === life,
-        onPut: (name) => this.#notePut(name),
+        onPut: (name) => this.#notePut(name, life),
         onDelete: (name) => this.#checkDelete(name),
       }),
       notes: this.notes,
@@ -129,9 +134,11 @@ export class Machine {
     note();
   }
 
-  #notePut(name: string): void {
+  #notePut(name: string, life: number): void {
     const { writers, now } = this.#world;
     const { history } = this.#cluster;
+    if (name.startsWith('timelines/')) this.#timelineBegunIn = life;
+    if (life < this.#timelineBegunIn) this.#world.hasLateWrite = true;
     this.lastPutAt = now;
     history.beganAt = Math.min(history.beganAt, now);
     if (!writers.has(name)) writers.set(name, history);

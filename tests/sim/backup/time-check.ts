@@ -15,6 +15,8 @@ export interface TimeRestore {
   readonly warnings: readonly string[];
   /** The histories that the restore may have chosen. */
   readonly histories: readonly History[];
+  /** False if the true time is in a gap or outside the timeline. */
+  readonly isArchived: boolean;
 }
 
 /** A wrong clock matters only if its machine has uploaded since. */
@@ -29,7 +31,16 @@ export function isPlainTime(world: World, time: number): boolean {
   return !errorsOf(world).some((error) => isDuring(error, time) || isDuring(error, time - error.offsetMs));
 }
 
-export function checkTime(world: World, { what, time, state, warnings, histories }: TimeRestore): void {
+/** The moments that a wrong clock makes an archive take for this time. */
+function momentsTakenFor(time: number, error: ClockError): number[] {
+  const { offsetMs, until, endsUnseen } = error;
+  if (isDuring(error, time - offsetMs)) return [time - offsetMs];
+  // A clock that was behind and is right after a restart looks like a long time without power.
+  return endsUnseen && until + offsetMs <= time && time <= until ? [until] : [];
+}
+
+export function checkTime(world: World, restore: TimeRestore): void {
+  const { what, time, state, warnings, histories, isArchived } = restore;
   const errors = errorsOf(world);
   const mayLack = warnings.some((each) => MAY_LACK_CHANGES.test(each));
   const fits = (moment: number): boolean =>
@@ -37,12 +48,12 @@ export function checkTime(world: World, { what, time, state, warnings, histories
       const { from, until } = history.periodOf(state);
       return from <= moment + PRECISION_MS && (mayLack || moment - PRECISION_MS <= until);
     });
-  // While a clock is wrong, nothing in the archive need show it. The moment at which it showed this time is then as good.
   const wasWrong = errors.some((error) => isDuring(error, time));
-  const shown = wasWrong ? errors.filter((error) => isDuring(error, time - error.offsetMs)) : [];
+  // If the archive has no right stamps for this time, it cannot tell that a wrong one is wrong.
+  const misread = wasWrong || !isArchived ? errors.flatMap((error) => momentsTakenFor(time, error)) : [];
   world.count(wasWrong ? 'restoresWithinSteps' : mayLack ? 'warnedRestores' : 'exactTimes');
   demand(
-    fits(time) || shown.some(({ offsetMs }) => fits(time - offsetMs)),
+    fits(time) || misread.some(fits),
     () =>
       `${what} gives ${stateText(state)}, which lasted from ${state.at} to ${state.replacedAt}; warnings: ${warnings}`,
   );

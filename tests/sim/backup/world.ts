@@ -16,6 +16,8 @@ export interface ClockError {
   readonly offsetMs: number;
   readonly from: number;
   until: number;
+  /** True if the clock was corrected while the member was not the one that uploads. */
+  endsUnseen?: boolean;
 }
 
 export class World {
@@ -32,6 +34,8 @@ export class World {
   /** How often each thing has happened: a run in which nothing does proves nothing. */
   readonly counts: Record<string, number> = {};
   readonly log: string[] = [];
+  /** True once a killed process has written to a timeline after its successor had begun another. */
+  hasLateWrite = false;
   violation: Error | undefined;
 
   constructor(seed: number) {
