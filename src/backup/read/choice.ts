@@ -77,8 +77,10 @@ function isRival(other: Summary, chosen: Summary, target: Target): boolean {
 }
 
 /** True if the cluster of `earlier` would have written again if it were running, `elapsedMs` after `later` began. */
-export function hasHadTime(later: Summary, { head, last }: Summary, elapsedMs: number): boolean {
-  const responseMs = head?.lookMs === undefined ? RELEASED_RESPONSE_MS : 1.5 * head.lookMs;
+export function hasHadTime(later: Summary, { timeline, head, last }: Summary, elapsedMs: number): boolean {
+  // A timeline of this release may have ended before its first head.
+  const lookMs = (head ?? (timeline.follows && later.head))?.lookMs;
+  const responseMs = lookMs === undefined ? RELEASED_RESPONSE_MS : 1.5 * lookMs;
   const hadStopped = last.time + END_TOLERANCE_MS + responseMs < later.timeline.createdAt;
   return hadStopped || Math.max(elapsedMs, later.head?.ageMs ?? 0) >= responseMs;
 }
