@@ -26,7 +26,13 @@ export interface Clues {
 }
 
 export type Attachment =
-  | { readonly kind: 'found'; readonly tail: Tail; readonly ids: readonly string[] }
+  /** With `hasUnproven`, another timeline may still turn out to be this cluster's. */
+  | {
+      readonly kind: 'found';
+      readonly tail: Tail;
+      readonly ids: readonly string[];
+      readonly hasUnproven: boolean;
+    }
   /** A timeline must be created. With `isUncertain`, another member may still recognize an existing one. */
   | { readonly kind: 'new'; readonly beginning: Beginning; readonly isUncertain: boolean }
   /** A timeline has as many entries as the member, so only the next request can tell whose it is. */
@@ -70,7 +76,8 @@ export async function attach(parts: TimelineParts, clues: Clues): Promise<Attach
   if (found.timeline !== own || local.lineage.url !== url || local.lineage.lost !== lost) {
     await local.saveLineage({ ...local.lineage, timeline, url, lost });
   }
-  return { kind: 'found', tail: found, ids: timelines.map(({ id }) => id) };
+  const hasUnproven = judged.unknown.some((each) => each !== found);
+  return { kind: 'found', tail: found, ids: timelines.map(({ id }) => id), hasUnproven };
 }
 
 function candidatesOf(

@@ -46,6 +46,7 @@ export class Lookout {
   #leaders: string | undefined;
   #undecidedIndex: number | undefined;
   #wasLeader = false;
+  #hasUnproven = false;
   #heartbeatsMissed = 0;
   /** Times on the monotonic clock. */
   attachedAt = 0;
@@ -137,6 +138,11 @@ export class Lookout {
     }
     if (found.kind === 'new') {
       if (!this.hasWaited(this.#patienceMs() + (found.isUncertain ? timings.graceMs : 0))) return undefined;
+      // In an idle cluster, the proof for the leader's timeline comes only with the next request.
+      const report =
+        found.isUncertain && !source.member.isLeader ? await this.#parts.askLeader?.() : undefined;
+      this.#leaders = report?.timeline ?? this.#leaders;
+      if (report !== undefined) return undefined;
       await createTimeline(this.#parts, found.beginning);
       found = await this.#find();
       if (found.kind !== 'found')
@@ -156,6 +162,7 @@ export class Lookout {
     this.tail = tail;
     this.ids = ids;
     this.#previous = id;
+    this.#hasUnproven = found.hasUnproven;
     this.#waitingSince = undefined;
     this.attachedAt = source.clock.now();
     this.#lookedAt = this.attachedAt;
@@ -309,12 +316,22 @@ export class Lookout {
     status.verification = head.verification;
   }
 
+  /** The other side of a fork may be a member of this cluster, which shows only once it has uploaded a request. */
+  async #findsOtherTimeline({ timeline }: Tail): Promise<boolean> {
+    if (!this.#parts.status.isForked || !this.#hasUnproven) return false;
+    const found = await this.#find();
+    if (found.kind === 'new') return false;
+    this.#hasUnproven = found.hasUnproven;
+    return found.tail.timeline.id !== timeline.id;
+  }
+
   /** Reads what others have written: members of this cluster, to yield to them, and other clusters, to part from them. */
   async #lookAsUploader(tail: Tail): Promise<void> {
     const { source, status, timings, tasks, writer } = this.#parts;
     const { member, recorder } = source;
     const { isHeartbeatDue } = this;
     const isLookDue = isHeartbeatDue || this.#since(this.#lookedAt) >= timings.lookMs;
+    if (isHeartbeatDue && (await this.#findsOtherTimeline(tail))) return this.#detach();
     const isBusy = recorder.index > tail.listedIndex;
     const isInDoubt = status.errors.has('upload') || this.#waitingSince !== undefined;
     const mayYield = !member.isLeader && this.#since(this.#listedAt) >= timings.takeoverMs;
