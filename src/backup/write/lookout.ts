@@ -280,6 +280,8 @@ export class Lookout {
     if (isDue() || !tail.isRestorable) await tail.readBases();
     if (!isDue() || !(await this.#checkTimelines())) return;
     await tail.readHead();
+    // After a slow request, the listing may be older than what another cluster has written.
+    if ((tail.head?.index ?? 0) > tail.index && !(await this.readLog(tail))) return;
     tail.resetAge();
     status.verification = tail.head?.verification;
     this.#setUploader(true);
