@@ -1,8 +1,8 @@
 /** Restores from one moment of the archive in many ways, and compares each result with the model. */
 import { demand } from '../../../src/sim/violation.js';
-import { ancestorOf, type History, type State, stateText } from './model.js';
+import { ancestorOf, type History, periodAround, type State, stateText } from './model.js';
 import { orRefusal, Reader, type Summary, type Target } from './product.js';
-import { checkTime, isPlainTime } from './time-check.js';
+import { bordersUnseenStep, checkTime, isPlainTime } from './time-check.js';
 import { EPOCH_MS, type World } from './world.js';
 
 /** A member does not notice a smaller step of its clock, and times are no more exact. */
@@ -162,7 +162,10 @@ export class Auditor {
     const restored = await this.#restore(target, id);
     const what = requestText(target, id);
     if (restored instanceof Error) {
-      const isDue = isPlainTime(world, time) && hasTime(listed, time);
+      const isDue =
+        isPlainTime(world, time) &&
+        hasTime(listed, time) &&
+        !bordersUnseenStep(world, periodAround(tip, time));
       return demand(
         !isDue,
         () => `${what} is refused, although it is in no gap and no step: ${restored.message}`,

@@ -4,8 +4,9 @@ import { demand, Violation } from '../../../src/sim/violation.js';
 import { environment } from '../environment.js';
 import { Auditor, covers, type Listed } from './audit.js';
 import type { Cluster } from './cluster.js';
+import { isUndecidable } from './fork-check.js';
 import { Incidents } from './incidents.js';
-import { type History, type State, stateText } from './model.js';
+import { type State, stateText } from './model.js';
 import type { Incident } from './plan.js';
 import { orRefusal, reportsFork, Standby } from './product.js';
 import { EPOCH_MS, World } from './world.js';
@@ -159,14 +160,8 @@ class BackupRun {
     const state = this.#standbyState;
     const { history, isRefused } = this.#incidents.production;
     if (this.#standby === undefined || state === history.last || isRefused) return undefined;
-    // Nothing in the archive tells a copy of the disks from the original. The standby may follow either, or neither.
-    const { histories } = this.#world.model;
-    const isCopied = ({ founder }: History): boolean =>
-      histories.some((each) => each !== founder && each.founder === founder);
-    const isOnCopy = histories.some(
-      (each) => each !== history && isCopied(each) && state !== undefined && each.has(state),
-    );
-    if (isOnCopy && this.#standby.isForked) return undefined;
+    if (state !== undefined && this.#standby.isForked && isUndecidable(this.#world, history, state))
+      return undefined;
     return `the standby has ${state === undefined ? 'nothing' : stateText(state)}, not ${stateText(history.last)}`;
   }
 

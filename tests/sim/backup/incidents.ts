@@ -64,7 +64,10 @@ export class Incidents {
     bucket.capacityBytes = bucket.bytes;
     await world.wait(30);
     this.production.settings = plan.settings;
-    await Promise.all(this.production.machines.map((each) => each.restart(world.prng.pick(ENDS))));
+    // A power failure can take a member's proof of its timeline, and without that it may delete nothing.
+    await Promise.all(
+      this.production.machines.map((each) => each.restart(world.prng.pick(['stop', 'kill']))),
+    );
     for (let waited = 0; bucket.counts.deletions === 0; waited++) {
       demand(waited < 100, () => 'retention deletes nothing from a full bucket');
       await world.wait(1);

@@ -74,14 +74,21 @@ export class Machine {
     if (offsetMs === (old?.offsetMs ?? 0)) return;
     world.tell(this.name, `has its clock ${offsetMs === 0 ? 'corrected' : `off by ${offsetMs} ms`}`);
     this.host.clock.jumpWallTime(offsetMs - (old?.offsetMs ?? 0));
+    const isUnseen = this.uploader?.status.isUploader !== true;
     if (old !== undefined) {
       old.until = world.now;
-      old.endsUnseen = this.uploader?.status.isUploader !== true;
+      old.endsUnseen = isUnseen;
     }
     this.#clockError =
       offsetMs === 0
         ? undefined
-        : { machine: this, offsetMs, from: world.now, until: Number.POSITIVE_INFINITY };
+        : {
+            machine: this,
+            offsetMs,
+            beginsUnseen: isUnseen,
+            from: world.now,
+            until: Number.POSITIVE_INFINITY,
+          };
     if (this.#clockError !== undefined) world.clockErrors.push(this.#clockError);
   }
 
@@ -141,6 +148,7 @@ export class Machine {
     if (life < this.#timelineBegunIn) this.#world.hasLateWrite = true;
     this.lastPutAt = now;
     history.beganAt = Math.min(history.beganAt, now);
+    history.lastPutAt = now;
     if (!writers.has(name)) writers.set(name, history);
   }
 

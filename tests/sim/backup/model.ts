@@ -38,6 +38,11 @@ export interface State {
   replacedAt: number;
 }
 
+export interface Period {
+  readonly from: number;
+  readonly until: number;
+}
+
 /** The life of one cluster. A copy of its disks, also one that replaces it, begins another history. */
 export class History {
   readonly name: string;
@@ -45,8 +50,9 @@ export class History {
   readonly parent: History | undefined;
   /** Its states in their order, including those that a copy has inherited, with the times at which it reached them. */
   readonly path: { readonly state: State; readonly at: number }[] = [];
-  /** When it first wrote to the archive. */
+  /** When it first and last wrote to the archive. */
   beganAt = Number.POSITIVE_INFINITY;
+  lastPutAt = Number.NEGATIVE_INFINITY;
   endedAt = Number.POSITIVE_INFINITY;
 
   constructor(name: string, origin: History['origin'], parent?: History) {
@@ -69,9 +75,10 @@ export class History {
   }
 
   /** The times between which a state of this history was its present one. */
-  periodOf(state: State): { readonly from: number; readonly until: number } {
+  periodOf(state: State): Period {
     const position = state.revision - this.path[0]!.state.revision;
-    return { from: this.path[position]!.at, until: this.path[position + 1]?.at ?? Number.POSITIVE_INFINITY };
+    // A copy applies the end of its inherited log again, so its own time for a state may be too late.
+    return { from: state.at, until: this.path[position + 1]?.at ?? Number.POSITIVE_INFINITY };
   }
 }
 
@@ -82,6 +89,13 @@ export function ancestorOf(tip: State, revision: number): State | undefined {
   let state: State | undefined = tip;
   while (state !== undefined && state.revision > revision) state = state.previous;
   return state?.revision === revision ? state : undefined;
+}
+
+/** The time for which the state that was present at `time` lasted, on the way to `tip`. */
+export function periodAround(tip: State, time: number): Period {
+  let [state, until] = [tip, Number.POSITIVE_INFINITY];
+  while (state.at > time && state.previous !== undefined) [state, until] = [state.previous, state.at];
+  return { from: state.at, until };
 }
 
 export class Model {

@@ -1,6 +1,6 @@
 /** What a restore to a time may give. Times are simulated ones, which are true. */
 import { demand } from '../../../src/sim/violation.js';
-import { type History, type State, stateText } from './model.js';
+import { type History, type Period, type State, stateText } from './model.js';
 import type { ClockError, World } from './world.js';
 
 const PRECISION_MS = 1000;
@@ -29,6 +29,14 @@ const isDuring = ({ from, until }: ClockError, time: number): boolean =>
 /** True if the clocks were right at this time, and no wrong one has shown it. */
 export function isPlainTime(world: World, time: number): boolean {
   return !errorsOf(world).some((error) => isDuring(error, time) || isDuring(error, time - error.offsetMs));
+}
+
+/** True if the state lasted into a wrong time that no step announced, or began in one that no step ended. */
+export function bordersUnseenStep(world: World, { from, until }: Period): boolean {
+  const has = (time: number): boolean => from - PRECISION_MS <= time && time <= until + PRECISION_MS;
+  return errorsOf(world).some(
+    (error) => (error.beginsUnseen && has(error.from)) || (error.endsUnseen && has(error.until)),
+  );
 }
 
 /** The moments that a wrong clock makes an archive take for this time. */

@@ -16,7 +16,8 @@ export interface ClockError {
   readonly offsetMs: number;
   readonly from: number;
   until: number;
-  /** True if the clock was corrected while the member was not the one that uploads. */
+  /** True if the clock was set while the member was down, or was not the one that uploads. */
+  readonly beginsUnseen: boolean;
   endsUnseen?: boolean;
 }
 
