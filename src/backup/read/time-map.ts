@@ -148,7 +148,9 @@ export function placeOf(periods: readonly Period[], time: number): TimePlace {
   const trusted = distinct.filter(({ doubts }) => doubts === 0);
   if (distinct.length === 1) {
     const period = distinct[0]!;
-    if (period.doubts < 2 || lengthOf(period) > REFUSED_EXCURSION_MS_MAX) {
+    const jumpMs = Math.abs(period.from - (periods[periods.indexOf(period) - 1]?.to ?? 0));
+    // A clock that is only seconds off still gives about the right state.
+    if (period.doubts < 2 || jumpMs <= PAUSE_MS_MIN || lengthOf(period) > REFUSED_EXCURSION_MS_MAX) {
       return { kind: 'found', period, isDoubtful: period.doubts > 0 };
     }
     return { kind: 'skipped', periods: distinct };

@@ -322,7 +322,7 @@ export class Lookout {
   async #findsOtherTimeline({ timeline }: Tail): Promise<boolean> {
     if (!this.#parts.status.isForked || !this.#hasUnproven) return false;
     const found = await this.#find();
-    if (found.kind === 'new') return false;
+    if (found.kind !== 'found') return false;
     this.#hasUnproven = found.hasUnproven;
     return found.tail.timeline.id !== timeline.id;
   }
@@ -355,8 +355,6 @@ export class Lookout {
     if (mustList && !tail.isRestorable) await tail.readBases();
     if (isHeartbeatDue && !member.isLeader) await this.#readHeartbeat(tail);
     if (!isLookDue || !(await this.#checkTimelines())) return;
-    // The other side of a fork may be a member of this cluster that could not recognize the timeline.
-    if (isHeartbeatDue && status.isForked && !(await this.confirmTail(tail))) return;
     this.#lookedAt = source.clock.now();
     this.#checkForks(tail);
   }
