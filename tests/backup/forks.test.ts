@@ -155,10 +155,12 @@ test('a timeline that has vanished is reported, until its volume is back', async
   await member.stop();
   await member.start();
   await reports(member, 'backup_timeline_lost');
-  for (let i = 0; i < 3; i++) await archived(archive, await eventually(() => put('key')));
+  await archived(archive, await eventually(() => put('key')));
   await member.stop();
   rmSync(folder, { recursive: true });
   renameSync(volume, folder);
+  // After a longer time, the member no longer has the last entries of the old timeline.
+  rmSync(join(member.dataDir, 'member', 'backup.times'));
   await member.start();
   await archived(archive, await eventually(() => put('key')));
   await reports(member, 'backup_timeline_lost', 0);
