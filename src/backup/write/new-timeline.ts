@@ -61,19 +61,25 @@ export async function createTimeline(parts: TimelineParts, beginning: Beginning)
 
 /** The predecessors of each are included, so that they do not become current again when it is pruned. */
 async function predecessorsOf(
-  { archive, source }: TimelineParts,
+  { archive, source, local }: TimelineParts,
   { cause, parent }: Beginning,
 ): Promise<Record<string, End>> {
   const follows: Record<string, End> = {};
   if (parent === undefined || cause === 'contested') return follows;
-  const all = await summarize(archive, await archive.timelines(await archive.allTimelineIds()));
+  const timelines = await archive.timelines(await archive.allTimelineIds());
+  const all = await summarize(archive, timelines);
   const current = currentOf(all);
   // A second restore or rollback takes the place of the first. In a fork, a timeline takes only that of its own parent.
   const isKin = current[0]?.timeline.clusterId === source.member.options.clusterId.toString(16);
   const isSecond = current.length === 1 && (cause === 'restored' || (cause === 'diverged' && isKin));
   // A restore into a snapshot file does not say which side of a fork it used.
   if (cause === 'restored' && !isSecond && parent.revision === undefined) return follows;
-  for (const followed of isSecond ? current : all.filter(({ timeline }) => timeline.id === parent.timeline)) {
+  // The parent of an unproven timeline is a guess, but the member has certainly left its own.
+  const left = [parent.timeline, cause === 'unproven' ? local.lineage.timeline : undefined];
+  // A timeline that ended before its first base has no summary, but has predecessors.
+  for (const each of timelines.filter(({ id }) => left.includes(id) && !all.some((other) => other.id === id)))
+    Object.assign(follows, each.follows);
+  for (const followed of isSecond ? current : all.filter(({ timeline }) => left.includes(timeline.id))) {
     for (const each of all)
       if (each === followed || replaces(followed, each)) follows[each.timeline.id] = each.end;
   }
