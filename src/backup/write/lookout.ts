@@ -4,6 +4,7 @@
  * leader is an etcd member. Two uploaders at once waste requests but do no harm, so the choice needs no lock.
  */
 import { BackupError } from '../errors.js';
+import { contradicts } from '../format/link.js';
 import type { Position, SegmentName } from '../format/names.js';
 import { UNLISTED_BYTES_MAX } from '../limits.js';
 import { type Attachment, attach } from './attach.js';
@@ -242,6 +243,13 @@ export class Lookout {
     return !isAhead;
   }
 
+  /** Like {@link readLog}. The first object of another history can be a base. */
+  async #readBases(tail: Tail): Promise<boolean> {
+    await tail.readBases();
+    const { index = 0, link = '' } = tail.base ?? {};
+    return !contradicts(this.#parts.source.recorder.linkAt(index), link) || this.#leave();
+  }
+
   #leave(): false {
     this.#detach();
     return false;
@@ -277,7 +285,7 @@ export class Lookout {
     if (this.tail !== tail || !needsNews()) return;
     if (!member.isLeader && this.#since(this.#behindAt) < timings.lookMs) return;
     if (!(await this.readLog(tail))) return;
-    if (isDue() || !tail.isRestorable) await tail.readBases();
+    if ((isDue() || !tail.isRestorable) && !(await this.#readBases(tail))) return;
     if (!isDue() || !(await this.#checkTimelines())) return;
     await tail.readHead();
     // After a slow request, the listing may be older than what another cluster has written.
@@ -352,7 +360,7 @@ export class Lookout {
         this.#setUploader(false);
     }
     if (mustList && !(await this.readLog(tail))) return;
-    if (mustList && !tail.isRestorable) await tail.readBases();
+    if (mustList && !tail.isRestorable && !(await this.#readBases(tail))) return;
     if (isHeartbeatDue && !member.isLeader) await this.#readHeartbeat(tail);
     if (!isLookDue || !(await this.#checkTimelines())) return;
     this.#lookedAt = source.clock.now();
