@@ -43,6 +43,8 @@ export interface Timeline {
   readonly rival?: Position | undefined;
   /** True if that history had a later term, as the copy of a member has after its start. */
   readonly isDisplaced?: boolean | undefined;
+  /** The last state in the parent that is known to be this cluster's, if it was displaced. */
+  readonly shared?: { readonly revision: number; readonly time: number } | undefined;
   /** The cluster's previous timeline, if that had vanished from the archive. */
   readonly lost?: string | undefined;
 }

@@ -32,6 +32,11 @@ export async function choose(
   const chosen = fitting[0]!;
   if (current.length > 1 && current.some((each) => each !== chosen && isRival(each, chosen, target)))
     throw new BackupError(forkText(current));
+  if (id === '' && all.some((later) => isAfterShared(later, chosen, target))) {
+    throw new BackupError(
+      `${targetText(target)} is at the end of timeline ${chosen.id}, where a copy of a member has written; ${HOW_TO_CHOOSE}:${listOf(all)}`,
+    );
+  }
   if (fitting.length > 1) {
     throw new BackupError(
       `several timelines have ${targetText(target)}; ${HOW_TO_CHOOSE}:${listOf(fitting)}`,
@@ -74,6 +79,13 @@ function isRival(other: Summary, chosen: Summary, target: Target): boolean {
   if (other.timeline.id === id) return false;
   if (other.timeline.clusterId === clusterId || !comesAfter(other, id)) return true;
   return target.kind === 'time' && other.first.time <= target.time;
+}
+
+/** True if `later` was displaced from `chosen`, and the target may be a state of the copy that did that. */
+function isAfterShared({ timeline: { parent, shared } }: Summary, chosen: Summary, target: Target): boolean {
+  if (shared === undefined || parent?.timeline !== chosen.timeline.id || target.kind === 'latest')
+    return false;
+  return target.kind === 'time' ? target.time > shared.time : target.revision > shared.revision;
 }
 
 /** True if the cluster of `earlier` would have written again if it were running, `elapsedMs` after `later` began. */

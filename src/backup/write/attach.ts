@@ -4,7 +4,7 @@
  * applied the timeline's last request itself.
  */
 import { BackupError } from '../errors.js';
-import type { Position } from '../format/names.js';
+import type { Point, Position } from '../format/names.js';
 import { successionName } from '../format/notes.js';
 import type { Parent, Timeline } from '../format/records.js';
 import { CANDIDATE_TIMELINES_MAX, REVISION_STEP } from '../limits.js';
@@ -18,6 +18,8 @@ import { Tail } from './tail.js';
 export interface Clues {
   /** The last timeline that it has found to be its own. */
   readonly previous: string | undefined;
+  /** The last state of that timeline that it has accepted. */
+  readonly last: Point | undefined;
   /** The timeline to which the leader uploads. */
   readonly leaders: string | undefined;
   readonly pins: readonly Position[];
@@ -130,7 +132,7 @@ async function planTimeline(
       rival.term > source.member.machine.appliedTerm &&
       !isClosed(left.timeline, timelines);
     const cause = isDisplaced ? 'displaced' : isContested ? 'contested' : 'diverged';
-    return { kind: 'new', beginning: { cause, parent, rival }, isUncertain };
+    return { kind: 'new', beginning: { cause, parent, rival, shared: clues.last }, isUncertain };
   }
   const isThere = timelines.some(({ id }) => id === ownId);
   // A timeline in an empty mount point is hidden when the volume is back.

@@ -5,7 +5,7 @@
  */
 import { BackupError } from '../errors.js';
 import { contradicts } from '../format/link.js';
-import type { Position, SegmentName } from '../format/names.js';
+import type { Point, Position, SegmentName } from '../format/names.js';
 import { UNLISTED_BYTES_MAX } from '../limits.js';
 import { type Attachment, attach } from './attach.js';
 import type { ForkWatch } from './fork-watch.js';
@@ -44,6 +44,7 @@ export class Lookout {
   /** The timelines in the archive when the tail was read. */
   ids: readonly string[] = [];
   #previous: string | undefined;
+  #last: Point | undefined;
   #leaders: string | undefined;
   #undecidedIndex: number | undefined;
   #wasLeader = false;
@@ -120,6 +121,7 @@ export class Lookout {
   #find(): Promise<Attachment> {
     return attach(this.#parts, {
       previous: this.#previous,
+      last: this.#last,
       leaders: this.#leaders,
       pins: this.#parts.pins(),
       askPeers: this.#parts.askPeers ?? (async () => []),
@@ -173,6 +175,7 @@ export class Lookout {
   }
 
   #detach(): void {
+    this.#last = this.tail?.last ?? this.#last;
     this.tail = undefined;
     this.#waitingSince = undefined;
     this.#setUploader(false);

@@ -19,6 +19,7 @@ export interface Beginning {
   readonly cause: keyof typeof WARNINGS | 'first' | 'restored';
   readonly parent: Parent | undefined;
   readonly rival?: Rival | undefined;
+  readonly shared?: Timeline['shared'];
   /** The member's previous timeline, if that has vanished. */
   readonly lost?: string | undefined;
 }
@@ -34,7 +35,7 @@ const WARNINGS = {
 
 export async function createTimeline(parts: TimelineParts, beginning: Beginning): Promise<void> {
   const { archive, source, local, random, log } = parts;
-  const { cause, parent, rival, lost } = beginning;
+  const { cause, parent, rival, shared, lost } = beginning;
   const { url } = archive.store;
   const follows = await predecessorsOf(parts, beginning);
   source.collect();
@@ -51,6 +52,7 @@ export async function createTimeline(parts: TimelineParts, beginning: Beginning)
     follows,
     rival: rival && { index: rival.index, link: rival.link },
     isDisplaced: cause === 'displaced' || undefined,
+    shared: cause === 'displaced' ? { revision: shared?.revision ?? 0, time: shared?.time ?? 0 } : undefined,
     lost,
   };
   await archive.writeRecord(TIMELINES + id, timeline);
