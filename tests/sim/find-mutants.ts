@@ -4,6 +4,7 @@
  */
 import { parseArgs } from 'node:util';
 import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
+import { BACKUP_MUTANTS } from './backup-mutants.js';
 import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
 import { DAMAGE_MUTANTS } from './damage-mutants.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
@@ -38,7 +39,7 @@ async function main(): Promise<void> {
   const mutants = [
     ...CLUSTER_MUTANTS,
     ...(protocol === 'etcd'
-      ? [...ETCD_MUTANTS, ...AUTOPILOT_MUTANTS, ...DAMAGE_MUTANTS, ...MISTAKE_MUTANTS]
+      ? [...ETCD_MUTANTS, ...AUTOPILOT_MUTANTS, ...DAMAGE_MUTANTS, ...MISTAKE_MUTANTS, ...BACKUP_MUTANTS]
       : LEGACY_MUTANTS),
   ];
   const consensus = mutants.map((mutant): [string, Find] => [

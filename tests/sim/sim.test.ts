@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { type ObservedWorld, type SimulationResult, simulate } from '../../src/sim/index.js';
 import { test } from '../support/unhooked-test.js';
 import { AUTOPILOT_MUTANTS } from './autopilot-mutants.js';
+import { BACKUP_MUTANTS } from './backup-mutants.js';
 import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
 import { DAMAGE_MUTANTS } from './damage-mutants.js';
 import { environment } from './environment.js';
@@ -108,6 +109,7 @@ test('what the mutants replace is in the product', () => {
     ...AUTOPILOT_MUTANTS,
     ...DAMAGE_MUTANTS,
     ...MISTAKE_MUTANTS,
+    ...BACKUP_MUTANTS,
   ]) {
     for (const patch of patches) assertFits(patch);
   }

@@ -39,8 +39,10 @@ function requestText(target: Target, id: string): string {
 
 export class Auditor {
   readonly #world: World;
-  /** The states that were restorable at some time. */
-  readonly #promised = new Set<State>();
+  /** The states that were restorable at some time, with a timeline that had each. */
+  readonly #promised = new Map<State, string>();
+  /** The timelines into which a stalled request has let a copy and its original both put a base. */
+  readonly #mixed = new Set<string>();
   #reader: Reader | undefined;
   #listed: Listed[] = [];
 
@@ -58,6 +60,7 @@ export class Auditor {
       const { id } = summary;
       const tip = await this.#restore(LATEST, id);
       demand(!(tip instanceof Error), () => `${requestText(LATEST, id)} is refused: ${tip}`);
+      if (this.#isMixed(summary, tip.state)) this.#mixed.add(summary.timeline.id);
       this.#listed.push({ id, summary, tip: tip.state, spans: await this.#reader!.spans(summary) });
     }
     this.#checkPromises();
@@ -77,24 +80,38 @@ export class Auditor {
     return listed;
   }
 
+  /** Without conditional writes, nothing keeps a base out whose upload was decided before the other history showed. */
+  #isMixed({ id, bases }: Summary, tip: State): boolean {
+    const { writers, bucket } = this.#world;
+    const isForeign = ({ name, revision }: Summary['bases'][number]): boolean => {
+      const state = ancestorOf(tip, revision);
+      return state === undefined || !writers.get(name)!.has(state);
+    };
+    const foreign = bases.find((each) => isForeign(each) && writers.get(each.name) !== tip.owner);
+    if (foreign === undefined || id.includes('+') || bucket.counts.stalledRequests === 0) return false;
+    this.#world.count('listingsOfMixedTimelines');
+    return true;
+  }
+
   /** The listing stands for the restores here, and {@link #checkRevision} holds it to its word. */
   #checkPromises(): void {
-    const restorable = new Set<State>();
-    for (const { tip, spans } of this.#listed) {
+    const restorable = new Map<State, string>();
+    for (const { summary, tip, spans } of this.#listed) {
       for (let state: State | undefined = tip; state !== undefined; state = state.previous) {
         const { revision } = state;
-        if (spans.some(({ first, last }) => first <= revision && revision <= last)) restorable.add(state);
+        if (spans.some(({ first, last }) => first <= revision && revision <= last))
+          restorable.set(state, summary.timeline.id);
       }
     }
-    for (const state of this.#promised) {
+    for (const [state, id] of this.#promised) {
       if (restorable.has(state)) continue;
       demand(
-        this.#hasExpired(state),
+        this.#hasExpired(state) || this.#mixed.has(id),
         () => `${stateText(state)}, replaced at ${state.replacedAt}, can no longer be restored`,
       );
       this.#promised.delete(state);
     }
-    for (const state of restorable) this.#promised.add(state);
+    for (const [state, id] of restorable) this.#promised.set(state, id);
   }
 
   /** Only a history that had a state may delete it, so nothing expires once they have all ended. */
@@ -138,6 +155,7 @@ export class Auditor {
     const expected = ancestorOf(tip, revision);
     const restored = await this.#restore(target, id);
     const what = requestText(target, id);
+    if (this.#mixed.has(id)) return;
     if (restored instanceof Error) {
       const isListed = spans.some(({ first, last }) => first <= revision && revision <= last);
       return demand(!isListed, () => `${what} is refused, although it is listed: ${restored.message}`);
@@ -161,6 +179,7 @@ export class Auditor {
     if (prng.chance(0.3)) return this.#checkChoice(target);
     const restored = await this.#restore(target, id);
     const what = requestText(target, id);
+    if (this.#mixed.has(id)) return;
     if (restored instanceof Error) {
       const isDue =
         isPlainTime(world, time) &&
@@ -211,7 +230,9 @@ export class Auditor {
   }
 
   /** True if the archive has a write that the parent of this history made after this one began. */
-  #isOutlived({ parent, beganAt }: History): boolean {
+  #isOutlived({ parent, origin, beganAt, lastPutAt }: History): boolean {
+    // A cluster that starts after its copy has ended looks like a disk that was rolled back.
+    if (origin === 'copied' && lastPutAt < parent!.resumedAt) return false;
     return this.#listed.some(({ tip }) => tip.owner === parent && tip.at > beganAt + SLACK_MS);
   }
 }

@@ -19,7 +19,7 @@ export interface BucketFaults {
 export interface Caller {
   /** A dead process gets no response, but its requests still take effect. */
   isAlive(): boolean;
-  onPut?(name: string): void;
+  onPut?(name: string, sentAt: number): void;
   onDelete?(name: string): void;
 }
 
@@ -121,7 +121,11 @@ export class Bucket {
       url: 'memory://archive',
       put: (name, bytes) => {
         const copy = bytes.slice();
-        return request(() => this.#put(name, copy, caller));
+        const sentAt = this.#queue.now;
+        return request(() => {
+          this.#put(name, copy);
+          caller.onPut?.(name, sentAt);
+        });
       },
       get: (name) => request(() => this.#objects.get(name)),
       delete: (name) => request(() => this.#delete(name, caller)),
@@ -133,14 +137,13 @@ export class Bucket {
     };
   }
 
-  #put(name: string, bytes: Uint8Array, caller: Caller): void {
+  #put(name: string, bytes: Uint8Array): void {
     const old = this.#objects.get(name);
     if (old !== undefined && this.faults.forbids !== 'nothing') this.#refuse(`${name} is locked`, false);
     if (this.bytes + bytes.length > this.capacityBytes) this.#refuse('the bucket is full', true);
     if (old === undefined) this.#names.splice(this.#positionOf(name), 0, name);
     this.#objects.set(name, bytes);
     this.bytes += bytes.length - (old?.length ?? 0);
-    caller.onPut?.(name);
   }
 
   #delete(name: string, caller: Caller): void {

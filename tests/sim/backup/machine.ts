@@ -24,8 +24,8 @@ export class Machine {
   #clockError: ClockError | undefined;
   /** The number of incidents that keep it down. */
   #holds = 0;
-  /** The life in which it last began a timeline. */
-  #timelineBegunIn = 0;
+  #openedAt = 0;
+  #uploadedAt = Number.NEGATIVE_INFINITY;
   notes: Notes = { lineage: {}, progress: undefined };
   lastPutAt = Number.NEGATIVE_INFINITY;
 
@@ -78,6 +78,7 @@ export class Machine {
     if (old !== undefined) {
       old.until = world.now;
       old.endsUnseen = isUnseen;
+      old.isFollowed = offsetMs !== 0;
     }
     this.#clockError =
       offsetMs === 0
@@ -97,12 +98,14 @@ export class Machine {
     const world = this.#world;
     const { host } = this;
     const { life } = host;
+    this.#openedAt = world.now;
+    world.openedAt = world.now;
     this.#observe(member);
     const uploader = openUploader({
       member,
       store: world.bucket.connect({
         isAlive: () => host.life === life,
-        onPut: (name) => this.#notePut(name, life),
+        onPut: (name, sentAt) => this.#notePut(name, host.life !== life && sentAt < world.openedAt),
         onDelete: (name) => this.#checkDelete(name),
       }),
       notes: this.notes,
@@ -141,11 +144,12 @@ export class Machine {
     note();
   }
 
-  #notePut(name: string, life: number): void {
+  #notePut(name: string, isLate: boolean): void {
     const { writers, now } = this.#world;
     const { history } = this.#cluster;
-    if (name.startsWith('timelines/')) this.#timelineBegunIn = life;
-    if (life < this.#timelineBegunIn) this.#world.hasLateWrite = true;
+    if (name.startsWith('timelines/') && this.#uploadedAt < this.#openedAt) history.resumedAt = now;
+    if (!isLate && !name.startsWith('timelines/')) this.#uploadedAt = now;
+    this.#world.hasLateWrite ||= isLate;
     this.lastPutAt = now;
     history.beganAt = Math.min(history.beganAt, now);
     history.lastPutAt = now;

@@ -53,6 +53,8 @@ export class History {
   /** When it first and last wrote to the archive. */
   beganAt = Number.POSITIVE_INFINITY;
   lastPutAt = Number.NEGATIVE_INFINITY;
+  /** When a member that had uploaded nothing since its start last began a timeline. */
+  resumedAt = Number.NEGATIVE_INFINITY;
   endedAt = Number.POSITIVE_INFINITY;
 
   constructor(name: string, origin: History['origin'], parent?: History) {

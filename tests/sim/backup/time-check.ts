@@ -26,9 +26,13 @@ const errorsOf = ({ clockErrors }: World): ClockError[] =>
 const isDuring = ({ from, until }: ClockError, time: number): boolean =>
   from - PRECISION_MS <= time && time <= until + PRECISION_MS;
 
-/** True if the clocks were right at this time, and no wrong one has shown it. */
+/** True if the clocks were right at this time, and no wrong one has shown it or jumped over it to another wrong time. */
 export function isPlainTime(world: World, time: number): boolean {
-  return !errorsOf(world).some((error) => isDuring(error, time) || isDuring(error, time - error.offsetMs));
+  const isPassed = ({ endsUnseen, isFollowed, offsetMs, until }: ClockError): boolean =>
+    endsUnseen === true && isFollowed === true && until + offsetMs <= time && time <= until;
+  return !errorsOf(world).some(
+    (error) => isDuring(error, time) || isDuring(error, time - error.offsetMs) || isPassed(error),
+  );
 }
 
 /** True if the state lasted into a wrong time that no step announced, or began in one that no step ended. */

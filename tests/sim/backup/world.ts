@@ -19,6 +19,8 @@ export interface ClockError {
   /** True if the clock was set while the member was down, or was not the one that uploads. */
   readonly beginsUnseen: boolean;
   endsUnseen?: boolean;
+  /** True if the clock was wrong in another way afterwards. */
+  isFollowed?: boolean;
 }
 
 export class World {
@@ -35,7 +37,9 @@ export class World {
   /** How often each thing has happened: a run in which nothing does proves nothing. */
   readonly counts: Record<string, number> = {};
   readonly log: string[] = [];
-  /** True once a killed process has written to a timeline after its successor had begun another. */
+  /** When a member was last started. */
+  openedAt = 0;
+  /** True once a write of a dead process has arrived after a later one had started. It looks like a living cluster's. */
   hasLateWrite = false;
   violation: Error | undefined;
 
