@@ -216,7 +216,9 @@ test('an old host that starts after a restore makes a fork, which can be ended w
   for (const { member } of [old, restored]) await member.stop();
   rmSync(restored.member.dataDir, { recursive: true });
   await assert.rejects(restored.member.start(), /was restored before/);
-  await succeeds('quoinutl', ['backup', 'prune', `--from=${folder}`, `--timeline=${timeline}`, '--end-only']);
+  const end = ['backup', 'prune', `--from=${folder}`, `--timeline=${timeline}`, '--end-only'];
+  await fails(/its cluster may be running/, 'quoinutl', end);
+  await succeeds('quoinutl', [...end, '--yes']);
   const restore = (...flags: string[]) =>
     tool('quoinutl', ['restore', `--from=${folder}`, newFile(), ...flags]);
   assert.match((await restore()).stdout, /^Restored revision 1000000001 /);

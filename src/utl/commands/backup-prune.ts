@@ -60,6 +60,11 @@ export const backupPrune: Command = {
 async function end(call: Call, archive: Archive): Promise<void> {
   const all = await summarizeAll(archive);
   const summary = named(all, call.text('timeline'));
+  if (isRecent(summary, Date.now()) && !call.is('yes')) {
+    throw new CommandError(
+      `timeline ${summary.id} was written at ${timeText(summary.last.time)}, so its cluster may be running. If it is the right one, stop that cluster and try again in two minutes, or add --yes`,
+    );
+  }
   if (call.is('dry-run')) return console.log(`Timeline ${summary.id} would end: ${spanText(summary)}`);
   await endTimeline(archive, all, summary);
   console.log(`Timeline ${summary.id} has ended, unless its cluster writes again: ${spanText(summary)}`);
@@ -143,8 +148,14 @@ async function chosenIds(
 
 /** Leaves out those to which the cluster of `earlier` has had no time to respond. */
 function successorsOf(all: readonly Summary[], earlier: Summary): Summary[] {
+  const now = Date.now();
+  const wasEndedJustNow = ({ timeline }: Summary): boolean =>
+    isRecent(earlier, now) && earlier.last.time > timeline.createdAt;
   return all.filter(
-    (later) => replaces(later, earlier) && hasHadTime(later, earlier, Date.now() - later.timeline.createdAt),
+    (later) =>
+      replaces(later, earlier) &&
+      hasHadTime(later, earlier, now - later.timeline.createdAt) &&
+      !wasEndedJustNow(later),
   );
 }
 
