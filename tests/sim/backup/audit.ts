@@ -60,8 +60,11 @@ export class Auditor {
       const { id } = summary;
       const tip = await this.#restore(LATEST, id);
       demand(!(tip instanceof Error), () => `${requestText(LATEST, id)} is refused: ${tip}`);
-      if (this.#isMixed(summary, tip.state)) this.#mixed.add(summary.timeline.id);
-      this.#listed.push({ id, summary, tip: tip.state, spans: await this.#reader!.spans(summary) });
+      const listed = { id, summary, tip: tip.state, spans: await this.#reader!.spans(summary) };
+      this.#listed.push(listed);
+      if (this.#mixed.has(id) || !(await this.#isMixed(listed))) continue;
+      this.#mixed.add(id);
+      this.#world.count('mixedTimelines');
     }
     this.#checkPromises();
     return this.#listed;
@@ -81,16 +84,19 @@ export class Auditor {
   }
 
   /** Without conditional writes, nothing keeps a base out whose upload was decided before the other history showed. */
-  #isMixed({ id, bases }: Summary, tip: State): boolean {
-    const { writers, bucket } = this.#world;
-    const isForeign = ({ name, revision }: Summary['bases'][number]): boolean => {
+  async #isMixed({ id, summary, tip, spans }: Listed): Promise<boolean> {
+    const { writers, bucket, model } = this.#world;
+    const hasCopy = model.histories.some(({ origin }) => origin === 'copied');
+    if (!hasCopy || summary.split !== undefined || bucket.counts.stalledRequests === 0) return false;
+    for (const { name, revision } of summary.bases) {
       const state = ancestorOf(tip, revision);
-      return state === undefined || !writers.get(name)!.has(state);
-    };
-    const foreign = bases.find((each) => isForeign(each) && writers.get(each.name) !== tip.owner);
-    if (foreign === undefined || id.includes('+') || bucket.counts.stalledRequests === 0) return false;
-    this.#world.count('listingsOfMixedTimelines');
-    return true;
+      if (state === undefined || !writers.get(name)!.has(state)) return true;
+    }
+    for (const { last: revision } of spans.slice(0, -1)) {
+      const restored = await this.#restore({ kind: 'revision', revision }, id);
+      if (!(restored instanceof Error) && restored.state !== ancestorOf(tip, revision)) return true;
+    }
+    return false;
   }
 
   /** The listing stands for the restores here, and {@link #checkRevision} holds it to its word. */
