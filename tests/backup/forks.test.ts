@@ -246,6 +246,13 @@ test('a disk that is rolled back twice makes no fork, and neither does a prune t
   }
   const all = await summarizeAll(archive);
   assert.equal(currentOf(all).length, 1);
+  const standby = await standbyOf(t, folder);
+  await eventually(async () => assert.equal((await standby.health()).timeline, currentOf(all)[0]!.id));
+  await standby.member.stop();
+  await standby.member.start();
+  await reports(standby.member, 'standby_failing', 0);
+  await standby.member.stop();
+  assert.doesNotMatch(standby.member.log, /loaded the backup/);
   const { id } = all.find(({ timeline }) => timeline.parent === undefined)!;
   const remove = archive.store.delete.bind(archive.store);
   for (let isDone = false; !isDone; ) {

@@ -137,4 +137,8 @@ test('the standby of an idle cluster lists little, and still sees the next write
   await generator.run(1, false);
   await poll(1);
   assert.equal(follower.current!.replica.point.revision, 7);
+  await poll(15);
+  list.mock.mockImplementation(() => assert.fail('down'));
+  await assert.rejects(poll(12), /down/);
+  await assert.rejects(poll(1), /down/);
 });

@@ -7,7 +7,7 @@ import { MERGE_LEVELS, TIME_PRECISION_MS } from '../limits.js';
 import type { Workspace } from '../ports.js';
 import { branchesFrom, listLog, passes } from './chain.js';
 import { forkText, hasHadTime, named } from './choice.js';
-import { currentOf, isForked, seniorOf } from './forks.js';
+import { comesAfter, currentOf, isForked, replaces, seniorOf } from './forks.js';
 import { applyChain, replayTo } from './replay.js';
 import type { Replica } from './replica.js';
 import { extended, pointText, type Summary, summarizeAll } from './summary.js';
@@ -45,6 +45,7 @@ export class Follower {
   #quietPolls = 0;
   #pollsSinceCheck = 0;
   #isBroken = false;
+  #hasFailed = false;
   /** True while the copy may be far behind, so that merged segments are worth a listing. */
   #isBehind = true;
   /** The timelines and the other heads when the choice was last made. Empty if it must be made again. */
@@ -84,6 +85,14 @@ export class Follower {
 
   /** Applies what is new in the archive. With `isThorough` it looks everywhere at once. Rejects with a BackupError. */
   async poll(isThorough = false): Promise<void> {
+    // A quiet poll makes few requests, so it would hide a failure that lasts.
+    const hasFailed = this.#hasFailed;
+    this.#hasFailed = true;
+    await this.#poll(isThorough || hasFailed);
+    this.#hasFailed = false;
+  }
+
+  async #poll(isThorough: boolean): Promise<void> {
     const { current } = this;
     if (current === undefined || this.#isBroken) return this.#rebuild(await this.#choose());
     const period = this.#quietPolls > 0 ? QUIET_POLLS_PER_CHECK : POLLS_PER_CHECK;
@@ -188,14 +197,20 @@ export class Follower {
     const { archive, clock, log, timelineId } = this.#parts;
     const all = await summarizeAll(archive);
     for (const { id } of all) if (!this.#seenAt.has(id)) this.#seenAt.set(id, clock.now());
+    const own = this.current?.timeline.id;
     const isFinal = (later: Summary, earlier: Summary): boolean => {
-      const isOver =
-        later.id === this.current?.timeline.id ||
-        hasHadTime(later, earlier, clock.now() - this.#seenAt.get(later.id)!);
+      // Only the step away from the standby's own copy is timed by its own clock. Earlier steps were taken long ago.
+      const elapsedMs =
+        earlier.id === own
+          ? clock.now() - this.#seenAt.get(later.id)!
+          : clock.wallTime() - later.timeline.createdAt;
+      const isPassed = all.some(
+        (each) => each.id === own && (each === later || comesAfter(each, later.id) || replaces(each, later)),
+      );
+      const isOver = isPassed || hasHadTime(later, earlier, elapsedMs);
       if (!isOver) this.#chosenFor = '';
       return isOver;
     };
-    const own = this.current?.timeline.id;
     const chosen = timelineId === '' ? seniorOf(all, own, isFinal) : named(all, timelineId);
     if (isForked(all) && !this.isForked) {
       const timelines = currentOf(all).map(({ id }) => id);

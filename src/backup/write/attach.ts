@@ -16,7 +16,7 @@ import { Tail } from './tail.js';
 
 /** What the process has learned before. */
 export interface Clues {
-  /** The last timeline that it has found to be its own. */
+  /** The last timeline that it has found to be its own, if the entries of its own start have reached that. */
   readonly previous: string | undefined;
   /** The last state of that timeline that it has accepted. */
   readonly last: Point | undefined;

@@ -12,7 +12,7 @@ import type { ForkWatch } from './fork-watch.js';
 import { hasForeign } from './judge.js';
 import type { LogWriter } from './log-writer.js';
 import { createTimeline, type TimelineParts } from './new-timeline.js';
-import type { BackupStatus, Timings } from './settings.js';
+import type { BackupSettings, BackupStatus, Timings } from './settings.js';
 import type { Tail, UploadReport } from './tail.js';
 import type { Tasks } from './tasks.js';
 
@@ -27,6 +27,7 @@ const EAGER_HEARTBEATS = 3;
 
 export interface LookoutParts extends TimelineParts {
   readonly status: BackupStatus;
+  readonly settings: BackupSettings;
   readonly timings: Timings;
   readonly writer: LogWriter;
   readonly tasks: Tasks;
@@ -46,6 +47,8 @@ export class Lookout {
   #previous: string | undefined;
   #last: Point | undefined;
   #leaders: string | undefined;
+  /** It includes the publication by which this process has joined its cluster. */
+  #startIndex: number | undefined;
   #undecidedIndex: number | undefined;
   #wasLeader = false;
   #hasUnproven = false;
@@ -64,7 +67,7 @@ export class Lookout {
   }
 
   get isHeartbeatDue(): boolean {
-    return this.#since(this.#heartbeatAt) >= this.#parts.timings.heartbeatMs;
+    return this.#isDue(this.#heartbeatAt, this.#parts.timings.heartbeatMs);
   }
 
   noteHeartbeat(): void {
@@ -76,9 +79,12 @@ export class Lookout {
     const { source, status } = this.#parts;
     if (this.#wasLeader && !source.member.isLeader) this.#setUploader(false);
     this.#wasLeader = source.member.isLeader;
-    const tail = this.tail ?? (await this.#attach());
-    if (tail === undefined) return undefined;
-    await (status.isUploader ? this.#lookAsUploader(tail) : this.#watch(tail));
+    this.#startIndex ??= source.recorder.index;
+    if (this.tail !== undefined)
+      await (status.isUploader ? this.#lookAsUploader(this.tail) : this.#watch(this.tail));
+    // A new timeline is answered in the same round, because readers wait for that only briefly.
+    const attached = this.tail === undefined ? await this.#attach() : undefined;
+    if (attached !== undefined) await this.#watch(attached);
     return status.isUploader ? this.tail : undefined;
   }
 
@@ -110,6 +116,11 @@ export class Lookout {
     return this.#parts.source.clock.now() - time;
   }
 
+  /** Rounds come once an interval, so the one nearest to the end of the period does the work. */
+  #isDue(lastAt: number, periodMs: number): boolean {
+    return this.#since(lastAt) >= periodMs - this.#parts.settings.intervalMs / 2;
+  }
+
   #patienceMs(): number {
     const { member } = this.#parts.source;
     if (member.isLeader) return 0;
@@ -120,7 +131,7 @@ export class Lookout {
 
   #find(): Promise<Attachment> {
     return attach(this.#parts, {
-      previous: this.#previous,
+      previous: (this.#last?.index ?? 0) >= (this.#startIndex ?? 0) ? this.#previous : undefined,
       last: this.#last,
       leaders: this.#leaders,
       pins: this.#parts.pins(),
@@ -275,7 +286,7 @@ export class Lookout {
     const isDue = (): boolean =>
       member.isLeader || isLagging() || this.#heartbeatsMissed >= HEARTBEATS_MISSED;
     const needsNews = (): boolean => isDue() || !tail.isRestorable || recorder.isHalfFull;
-    const isLookDue = this.#since(this.#lookedAt) >= timings.lookMs;
+    const isLookDue = this.#isDue(this.#lookedAt, timings.lookMs);
     if (isLookDue) this.#lookedAt = source.clock.now();
     if (!member.isLeader && (isLookDue || needsNews())) await this.#hearLeader(tail, isLookDue);
     if (this.tail === tail && this.isHeartbeatDue) {
@@ -343,7 +354,7 @@ export class Lookout {
     const { source, status, timings, tasks, writer } = this.#parts;
     const { member, recorder } = source;
     const { isHeartbeatDue } = this;
-    const isLookDue = isHeartbeatDue || this.#since(this.#lookedAt) >= timings.lookMs;
+    const isLookDue = isHeartbeatDue || this.#isDue(this.#lookedAt, timings.lookMs);
     if (isHeartbeatDue && (await this.#findsOtherTimeline(tail))) return this.#detach();
     const isBusy = recorder.index > tail.listedIndex;
     const isInDoubt = status.errors.has('upload') || this.#waitingSince !== undefined;
