@@ -95,7 +95,9 @@ async function entryBefore(
   const { place } = await locateTime(archive, summary, time - 1);
   if (place.kind === 'found') return (await entryAtTime(archive, summary, time - 1, warn)).index;
   if (place.kind === 'outside') return time > summary.last.time ? summary.last.index : 0;
-  warn('the clock of the uploading member was stepped around that time, so earlier changes may be included');
+  warn(
+    'the clock of the uploading member was stepped around that time, so the list may begin too early or too late',
+  );
   const [period, next] = place.periods;
   return place.kind === 'skipped' && next !== undefined && period!.doubts === 0
     ? period!.index
