@@ -180,8 +180,9 @@ export class LogWriter {
     if (stint === undefined || stint.notes.length > 0 || !tail.isRestorable) return false;
     const { index } = tail;
     const { verification } = status;
-    const time = Math.max(status.safeTime, stint.time);
     const before = stint.head;
+    // The safe time has already moved with a step that the archive does not have yet.
+    const time = Math.max(this.isInStep(tail) ? status.safeTime : (before?.time ?? 0), stint.time);
     const isNews = before === undefined || before.verification?.time !== verification?.time;
     // A member that is cut off must not replace the newer head of another.
     if (!isNews && !(isHeartbeat && (index > before.index || time > before.time + 1))) return false;
