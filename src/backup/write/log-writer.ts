@@ -74,7 +74,9 @@ export class LogWriter {
       for (const jump of source.recorder.clockWatch.take(tail.index)) this.#queue(stint, jump);
       for (; stint.notes.length > 0; stint.notes.shift()) await archive.writeRecord(stint.notes[0]!, {});
       if (next === undefined) return;
+      const isFirst = tail.last === undefined;
       await this.#write(stint, next.segment, next.blocks);
+      if (isFirst) this.#queueEarlierSteps(stint);
     }
   }
 
@@ -128,6 +130,16 @@ export class LogWriter {
       (clockWatch.jumps.length > 0 ? block.since : clockWatch.timeAt(block.confirmedAt)) - time,
       0,
     );
+  }
+
+  /** The first entries of a timeline can be older than steps that were noted in the timeline before. */
+  #queueEarlierSteps(stint: Stint): void {
+    const { blocks, clockWatch } = this.#parts.source.recorder;
+    const { index, time: from } = stint;
+    const block = blocks.find((each) => each.index === index);
+    if (block === undefined || !Number.isFinite(block.confirmedAt) || clockWatch.jumps.length > 0) return;
+    const stepMs = clockWatch.timeAt(block.beganAt) - firstTimeOf(block);
+    if (Math.abs(stepMs) > PAUSE_MS_MIN) this.#queue(stint, { index, from, to: from + stepMs, isStep: true });
   }
 
   #queue(stint: Stint, jump: Jump): void {
