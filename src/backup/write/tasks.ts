@@ -151,7 +151,7 @@ export class Tasks {
       const tail = currentTail();
       if (tail === undefined) continue;
       if (tail.timeline.id !== timeline) return undefined;
-      if (!tail.isRestorable || tail.index >= index) return tail;
+      if (tail.index >= index) return tail;
     }
   }
 
