@@ -62,7 +62,7 @@ export const BACKUP_MUTANTS: readonly ClusterMutant[] = [
     patch(
       'write/tasks',
       'expire(archive, timeline.id,',
-      'expire(archive, timeline.parent?.timeline ?? timeline.id,',
+      'expire(archive, (Math.floor(ageMs) % 2 && timeline.parent?.timeline) || timeline.id,',
     ),
   ),
   mutant(

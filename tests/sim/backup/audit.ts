@@ -236,9 +236,11 @@ export class Auditor {
   }
 
   /** True if the archive has a write that the parent of this history made after this one began. */
-  #isOutlived({ parent, origin, beganAt, lastPutAt }: History): boolean {
-    // A cluster that starts after its copy has ended looks like a disk that was rolled back.
-    if (origin === 'copied' && lastPutAt < parent!.resumedAt) return false;
+  #isOutlived(history: History): boolean {
+    const { parent, origin, beganAt } = history;
+    const goesOn = this.#listed.some(({ tip }) => history.has(tip) && tip.at > (parent?.resumedAt ?? 0));
+    // A cluster that starts after its copy's last upload looks like a disk that was rolled back.
+    if (origin === 'copied' && !goesOn) return false;
     return this.#listed.some(({ tip }) => tip.owner === parent && tip.at > beganAt + SLACK_MS);
   }
 }

@@ -158,8 +158,8 @@ class BackupRun {
 
   #standbyProblem(): string | undefined {
     const state = this.#standbyState;
-    const { history, isRefused } = this.#incidents.production;
-    if (this.#standby === undefined || state === history.last || isRefused) return undefined;
+    const { history, isRefused, isAlive } = this.#incidents.production;
+    if (this.#standby === undefined || state === history.last || isRefused || !isAlive) return undefined;
     if (state !== undefined && this.#standby.isForked && isUndecidable(this.#world, history, state))
       return undefined;
     return `the standby has ${state === undefined ? 'nothing' : stateText(state)}, not ${stateText(history.last)}`;

@@ -172,7 +172,8 @@ export class Incidents {
     // The last requests of the lost cluster arrive, or the succession would be a fork.
     await this.#world.bucket.idle();
     await this.#world.wait(1, 10);
-    this.production = (await this.#restore('successor', production.machines.length))!;
+    // A copy's base may have come to end the timeline in the meantime.
+    this.production = (await this.#restore('successor', production.machines.length)) ?? production;
   }
 
   /** Takes a snapshot of production's volumes, and returns a function that starts a cluster on them. */

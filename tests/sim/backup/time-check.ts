@@ -45,9 +45,10 @@ export function bordersUnseenStep(world: World, { from, until }: Period): boolea
 
 /** The moments that a wrong clock makes an archive take for this time. */
 function momentsTakenFor(time: number, error: ClockError): number[] {
-  const { offsetMs, until, endsUnseen } = error;
+  const { offsetMs, from, until, beginsUnseen, endsUnseen } = error;
   if (isDuring(error, time - offsetMs)) return [time - offsetMs];
-  // A clock that was behind and is right after a restart looks like a long time without power.
+  // A clock that has jumped forward during a restart looks like a long time without power.
+  if (beginsUnseen && from <= time && time <= from + offsetMs) return [from];
   return endsUnseen && until + offsetMs <= time && time <= until ? [until] : [];
 }
 
