@@ -71,9 +71,11 @@ export function seniorOf(
     // A cluster that has had to begin a new timeline is still the parent of its clones.
     const continuing = replacing.filter((later) => isSameCluster(later.timeline, earlier.timeline));
     const successors = [displaced, continuing].find(({ length }) => length > 0) ?? replacing;
-    const first = successors.filter(
+    const earliest = successors.filter(
       (later) => !successors.some((other) => replaces(later, other) || comesAfter(later, other.id)),
     );
+    // Members that begin timelines at the same moment can each note the other's as a predecessor.
+    const first = earliest.length > 0 ? earliest : currentOf(successors);
     // Between two successors, the standby keeps to its own side instead of going back.
     const [next, ...others] = first.length > 1 ? first.filter((later) => leadsTo(later, own, all)) : first;
     if (next !== undefined && others.length === 0 && (displaced.length > 0 || isFinal(next, earlier)))
