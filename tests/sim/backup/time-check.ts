@@ -8,6 +8,8 @@ const PRECISION_MS = 1000;
 /** The warnings by which a restore admits that changes before its time may be missing. */
 const MAY_LACK_CHANGES = /out of touch|the archive ends at/;
 
+const DOUBTS_CLOCK = /its times may be wrong/;
+
 export interface TimeRestore {
   readonly what: string;
   readonly time: number;
@@ -55,13 +57,15 @@ function momentsTakenFor(time: number, error: ClockError): number[] {
 export function checkTime(world: World, restore: TimeRestore): void {
   const { what, time, state, warnings, histories, isArchived } = restore;
   const errors = errorsOf(world);
-  const mayLack = warnings.some((each) => MAY_LACK_CHANGES.test(each));
+  const wasWrong = errors.some((error) => isDuring(error, time));
+  const mayLack = warnings.some(
+    (each) => MAY_LACK_CHANGES.test(each) || (wasWrong && DOUBTS_CLOCK.test(each)),
+  );
   const fits = (moment: number): boolean =>
     histories.some((history) => {
       const { from, until } = history.periodOf(state);
       return from <= moment + PRECISION_MS && (mayLack || moment - PRECISION_MS <= until);
     });
-  const wasWrong = errors.some((error) => isDuring(error, time));
   // If the archive has no right stamps for this time, it cannot tell that a wrong one is wrong.
   const misread = wasWrong || !isArchived ? errors.flatMap((error) => momentsTakenFor(time, error)) : [];
   world.count(wasWrong ? 'restoresWithinSteps' : mayLack ? 'warnedRestores' : 'exactTimes');
