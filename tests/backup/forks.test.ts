@@ -111,6 +111,15 @@ test("a copy of a member's disk and its original part, and the standby stays wit
     await succeeds('quoinutl', ['restore', `--from=${folder}`, newFile(), `--timeline=${id}`]),
     /: 4 keys/,
   );
+  const parent = `--timeline=${(await summarizeAll(archive)).find((each) => each.id === id)!.timeline.parent!.timeline}`;
+  const { stderr } = await tool('quoinutl', [
+    'restore',
+    `--from=${folder}`,
+    newFile(),
+    parent,
+    '--to-revision=3',
+  ]);
+  assert.match(stderr, /may be the copy's|is outside the archive/);
   await copy.member.stop();
   const other = currentOf(await summarizeAll(archive)).find((each) => each.id !== id)!;
   await succeeds('quoinutl', ['backup', 'prune', `--from=${folder}`, `--timeline=${other.id}`, '--yes']);

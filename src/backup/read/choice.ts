@@ -2,10 +2,10 @@
 import { timeText } from '../../platform/index.js';
 import type { Archive } from '../archive.js';
 import { BackupError } from '../errors.js';
-import { END_TOLERANCE_MS, RELEASED_RESPONSE_MS } from '../limits.js';
+import { END_TOLERANCE_MS, REFUSED_EXCURSION_MS_MAX, RELEASED_RESPONSE_MS } from '../limits.js';
 import { comesAfter, currentOf, replaces } from './forks.js';
 import { type Summary, spanText } from './summary.js';
-import { isJustAfter, type Located, locateTime, refusalOf } from './times.js';
+import { entryAtTime, isJustAfter, type Located, locateTime, refusalOf } from './times.js';
 
 export type Target =
   | { readonly kind: 'latest' }
@@ -32,10 +32,10 @@ export async function choose(
   const chosen = fitting[0]!;
   if (current.length > 1 && current.some((each) => each !== chosen && isRival(each, chosen, target)))
     throw new BackupError(forkText(current));
-  if (id === '' && all.some((later) => isAfterShared(later, chosen, target))) {
-    throw new BackupError(
-      `${targetText(target)} is at the end of timeline ${chosen.id}, where a copy of a member has written; ${HOW_TO_CHOOSE}:${listOf(all)}`,
-    );
+  if (await isAfterShared(archive, all, chosen, target)) {
+    const text = `${targetText(target)} is at the end of timeline ${chosen.id}, where a copy of a member has written`;
+    if (id === '') throw new BackupError(`${text}; ${HOW_TO_CHOOSE}:${listOf(all)}`);
+    warn(`${text}, so the state may be the copy's`);
   }
   if (fitting.length > 1) {
     throw new BackupError(
@@ -81,11 +81,21 @@ function isRival(other: Summary, chosen: Summary, target: Target): boolean {
   return target.kind === 'time' && other.first.time <= target.time;
 }
 
-/** True if `later` was displaced from `chosen`, and the target may be a state of the copy that did that. */
-function isAfterShared({ timeline: { parent, shared } }: Summary, chosen: Summary, target: Target): boolean {
-  if (shared === undefined || parent?.timeline !== chosen.timeline.id || target.kind === 'latest')
-    return false;
-  return target.kind === 'time' ? target.time > shared.time : target.revision > shared.revision;
+/** True if a cluster was displaced from `chosen`, and the target may be a state of the copy that did that. */
+async function isAfterShared(
+  archive: Archive,
+  all: readonly Summary[],
+  chosen: Summary,
+  target: Target,
+): Promise<boolean> {
+  const displaced = all.find(
+    ({ timeline }) => timeline.shared && timeline.parent?.timeline === chosen.timeline.id,
+  );
+  const shared = displaced?.timeline.shared;
+  if (shared === undefined) return false;
+  if (target.kind === 'latest') return chosen.last.index > shared.index;
+  if (target.kind === 'revision') return target.revision > shared.revision;
+  return (await entryAtTime(archive, chosen, target.time, () => {})).index > shared.index;
 }
 
 /** True if the cluster of `earlier` would have written again if it were running, `elapsedMs` after `later` began. */
@@ -97,9 +107,11 @@ export function hasHadTime(later: Summary, { timeline, head, last }: Summary, el
   return hadStopped || Math.max(elapsedMs, later.head?.ageMs ?? 0) >= responseMs;
 }
 
-/** True if the timeline was written so recently that its cluster may be running. */
-export function isRecent({ last }: Summary, now: number): boolean {
-  return Math.abs(now - last.time) <= END_TOLERANCE_MS;
+/** True if the timeline was written so recently that its cluster may be running. Either clock may be somewhat off. */
+export function isRecent({ last, head }: Summary, now: number): boolean {
+  return (
+    now - last.time <= END_TOLERANCE_MS + (head?.lookMs ?? 0) && last.time - now <= REFUSED_EXCURSION_MS_MAX
+  );
 }
 
 export function named(all: readonly Summary[], id: string): Summary {

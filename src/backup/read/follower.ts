@@ -52,12 +52,12 @@ export class Follower {
   #chosenFor = '';
   #advancedAt: number;
   #grownAt: number | undefined;
-  /** The age in the newest head at the last check. */
-  #headAgeMs: number | undefined;
   current: Followed | undefined;
   /** The copy has everything that the cluster committed before this time, by the clock of the uploading member. */
   completeUntil = 0;
   isForked = false;
+  /** The newest head at the last check. */
+  head: Head | undefined;
 
   /** `resumed` is the copy of an earlier run. */
   constructor(parts: FollowerParts, resumed: Followed | undefined) {
@@ -106,7 +106,7 @@ export class Follower {
     }
     const { archive } = this.#parts;
     const head = isCheck ? await unlessDamaged(archive.readHead(current.timeline.id)) : undefined;
-    if (isCheck) this.#headAgeMs = head?.ageMs;
+    if (isCheck) this.head = head;
     const problem = await this.#advance(current, head);
     if (problem === undefined) return;
     const chosen = await this.#choose();
@@ -116,7 +116,7 @@ export class Follower {
   }
 
   async #mayHaveNews({ timeline, replica }: Followed): Promise<boolean> {
-    const known = this.#headAgeMs;
+    const known = this.head?.ageMs;
     const head =
       known === undefined ? undefined : await unlessDamaged(this.#parts.archive.readHead(timeline.id, false));
     // Release 0.3 announces nothing, and a bucket that forbids overwriting keeps its first head.

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import {
   type Archive,
   BackupError,
+  END_TOLERANCE_MS,
   type Followed,
   Follower,
   Replica,
@@ -222,7 +223,7 @@ class Standby {
     if (!isUsable()) throw new BackupError(`the standby cannot be promoted: ${this.#error}`);
   }
 
-  async #writeStatus({ current, completeUntil, lagMs, quietMs, isForked }: Follower): Promise<void> {
+  async #writeStatus({ current, completeUntil, lagMs, quietMs, isForked, head }: Follower): Promise<void> {
     if (current === undefined) return;
     const { revision, time } = current.replica.point;
     const timeline = current.timeline.id;
@@ -233,6 +234,7 @@ class Standby {
       completeUntil,
       lagMs,
       quietMs,
+      silenceMsMax: END_TOLERANCE_MS + (head?.lookMs ?? 0),
       isForked,
       error: this.#error,
     };

@@ -57,12 +57,15 @@ export const backupPrune: Command = {
   },
 };
 
+/** The bucket's clock is more likely to be right than this host's. */
+const nowAt = ({ store }: Archive): number => Date.now() - (store.clockOffsetMs ?? 0);
+
 async function end(call: Call, archive: Archive): Promise<void> {
   const all = await summarizeAll(archive);
   const summary = named(all, call.text('timeline'));
-  if (isRecent(summary, Date.now()) && !call.is('yes')) {
+  if (isRecent(summary, nowAt(archive)) && !call.is('yes')) {
     throw new CommandError(
-      `timeline ${summary.id} was written at ${timeText(summary.last.time)}, so its cluster may be running. If it is the right one, stop that cluster and try again in two minutes, or add --yes`,
+      `timeline ${summary.id} was written at ${timeText(summary.last.time)}, so its cluster may be running. If it is the right one, stop that cluster and try again in a few minutes, or add --yes`,
     );
   }
   if (call.is('dry-run')) return console.log(`Timeline ${summary.id} would end: ${spanText(summary)}`);
@@ -110,7 +113,7 @@ async function chosenIds(
     const isEnded = (each: Summary): boolean =>
       !current.includes(each) &&
       each.last.time < endedBefore &&
-      successorsOf(all, each).some(({ timeline }) => timeline.createdAt < endedBefore);
+      successorsOf(all, each, nowAt(archive)).some(({ timeline }) => timeline.createdAt < endedBefore);
     // This includes the rest of an interrupted prune, which has no summary.
     const isFollowed = (each: string): boolean =>
       all.some(({ successions }) => successions.some(({ timeline }) => timeline === each));
@@ -129,14 +132,17 @@ async function chosenIds(
   }
   const others = current.filter((each) => each.timeline !== timeline);
   const isOriginal = others.length === 0 || others.some((each) => comesAfter(each, id));
-  if (isOriginal && current.some((each) => each.timeline === timeline && isRecent(each, Date.now()))) {
+  if (isOriginal && current.some((each) => each.timeline === timeline && isRecent(each, nowAt(archive)))) {
     throw new CommandError(
-      `timeline ${id} ${others.length === 0 ? 'has the latest state' : 'is the original side of the fork'}, and its cluster may be running. If it is the right one, stop that cluster and try again in two minutes`,
+      `timeline ${id} ${others.length === 0 ? 'has the latest state' : 'is the original side of the fork'}, and its cluster may be running. If it is the right one, stop that cluster and try again in a few minutes`,
     );
   }
   if (
     all.some(
-      (each) => each.timeline === timeline && !current.includes(each) && successorsOf(all, each).length === 0,
+      (each) =>
+        each.timeline === timeline &&
+        !current.includes(each) &&
+        successorsOf(all, each, nowAt(archive)).length === 0,
     )
   ) {
     throw new CommandError(
@@ -147,8 +153,7 @@ async function chosenIds(
 }
 
 /** Leaves out those to which the cluster of `earlier` has had no time to respond. */
-function successorsOf(all: readonly Summary[], earlier: Summary): Summary[] {
-  const now = Date.now();
+function successorsOf(all: readonly Summary[], earlier: Summary, now: number): Summary[] {
   const wasEndedJustNow = ({ timeline }: Summary): boolean =>
     isRecent(earlier, now) && earlier.last.time > timeline.createdAt;
   return all.filter(

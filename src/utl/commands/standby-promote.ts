@@ -2,7 +2,7 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { END_TOLERANCE_MS, type Lineage, pointText } from '../../backup/index.js';
+import { type Lineage, pointText } from '../../backup/index.js';
 import { promotionRequest, standbyFolder, standbyStatusFile } from '../../embed/backup/folders.js';
 import type { StandbyStatus } from '../../embed/backup/standby-status.js';
 import { readNote } from '../../node/backup/local-state.js';
@@ -75,10 +75,10 @@ async function readStatus(path: string): Promise<StandbyStatus | undefined> {
   return undefined;
 }
 
-function warningsOf({ lagMs, quietMs = lagMs, isForked, error }: StandbyStatus): string[] {
+function warningsOf({ lagMs, quietMs = lagMs, silenceMsMax, isForked, error }: StandbyStatus): string[] {
   const silenceMs = Math.min(quietMs, lagMs);
   return [
-    silenceMs <= END_TOLERANCE_MS
+    silenceMs <= silenceMsMax
       ? `the cluster wrote to the archive ${ageText(silenceMs)} ago, and may still be running: make sure that it stays down`
       : `the standby's state is ${ageText(lagMs)} old; any later changes are lost`,
     ...(error === undefined

@@ -114,6 +114,7 @@ export class Machine {
       settings: this.#cluster.settings,
       bufferBytes: world.plan.bufferBytes,
       findLeader: world.plan.asksLeader ? () => this.#findLeader(member) : undefined,
+      askPeers: world.plan.asksLeader ? () => this.#askPeers() : undefined,
       history: () => host.report?.history?.id,
       verify: (timeline) => this.#verify(timeline),
     });
@@ -167,6 +168,11 @@ export class Machine {
     await new Promise<void>((resolve) => this.host.later(prng.between(1, 20), 'question', resolve));
     if (prng.chance(2 * bucket.faults.failureChance)) return undefined;
     return this.#cluster.machines.find(({ host }) => host.memberId === member.leader)?.uploader;
+  }
+
+  async #askPeers(): Promise<string[]> {
+    await new Promise<void>((resolve) => this.host.later(1, 'question', resolve));
+    return this.#cluster.machines.flatMap((each) => (each === this ? [] : (each.uploader?.timeline ?? [])));
   }
 
   async #verify(timeline: string): Promise<readonly string[]> {

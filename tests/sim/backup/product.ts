@@ -97,6 +97,8 @@ export interface BackupParts {
   readonly bufferBytes: number;
   /** Resolves with the leader's uploader, if it can be reached. */
   readonly findLeader: (() => Promise<Uploader | undefined>) | undefined;
+  /** Resolves with the timelines of the other members that can be reached. */
+  readonly askPeers: (() => Promise<string[]>) | undefined;
   readonly history: () => string | undefined;
   readonly verify: (timeline: string) => Promise<readonly string[]>;
 }
