@@ -44,6 +44,8 @@ export class Lookout {
   tail: Tail | undefined;
   /** The timelines in the archive when the tail was read. */
   ids: readonly string[] = [];
+  /** The longest time between two looks of any uploader whose head this member has found. */
+  othersLookMs = 0;
   #previous: string | undefined;
   #last: Point | undefined;
   #leaders: string | undefined;
@@ -175,6 +177,7 @@ export class Lookout {
     if (id !== this.#previous) log.log('info', 'found the timeline of the backup', { url, timeline: id });
     this.tail = tail;
     this.ids = ids;
+    this.othersLookMs = Math.max(this.othersLookMs, tail.head?.lookMs ?? 0);
     this.#previous = id;
     this.#hasUnproven = found.hasUnproven;
     this.#waitingSince = undefined;

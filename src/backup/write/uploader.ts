@@ -259,7 +259,10 @@ export class Uploader {
     const { clock } = this.#parts.source;
     const lookout = this.#lookout;
     const { isHeartbeatDue } = lookout;
-    if (clock.now() - lookout.attachedAt >= RETENTION_LOOKS * this.#timings.lookMs)
+    if (
+      clock.now() - lookout.attachedAt >=
+      RETENTION_LOOKS * Math.max(this.#timings.lookMs, lookout.othersLookMs)
+    )
       this.#tasks.startRetention(tail);
     if (!(await this.#reaches(tail))) return;
     this.#tasks.start(tail, this.#takeFirstView());
