@@ -67,6 +67,10 @@ export class Tail {
     return this.base !== undefined && this.base.index >= this.#runStart;
   }
 
+  get runStart(): number {
+    return this.#runStart;
+  }
+
   get end(): End {
     return { index: Math.max(this.last?.index ?? 0, this.head?.index ?? 0), time: this.head?.time ?? 0 };
   }

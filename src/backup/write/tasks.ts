@@ -143,7 +143,7 @@ export class Tasks {
 
   /**
    * Waits until the log has reached a base, because the next uploader would continue after the base and leave a hole.
-   * Resolves with undefined if the member has left the timeline.
+   * Resolves with undefined if the base is of no use, or the member has left the timeline.
    */
   async #tailWith(timeline: string, index: number): Promise<Tail | undefined> {
     const { source, timings, currentTail } = this.#parts;
@@ -151,6 +151,8 @@ export class Tasks {
       const tail = currentTail();
       if (tail === undefined) continue;
       if (tail.timeline.id !== timeline) return undefined;
+      // The log of a new timeline begins later if its first upload has failed, and no gap is recorded for that.
+      if (tail.base === undefined && tail.runStart > index) return undefined;
       if (tail.index >= index) return tail;
     }
   }
