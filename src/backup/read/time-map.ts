@@ -99,12 +99,12 @@ function markExcursions(periods: readonly Period[], direction: 1 | -1): void {
   }
 }
 
-/** What the steps between a period and the next trusted one add to its times. It is NaN if a pause lies between them. */
+/** What the steps between a period and the next trusted one add to its times. It is NaN if no step borders on it. */
 function correctionOf(periods: readonly Period[], at: number, direction: 1 | -1): number {
   let correction = 0;
   for (let i = at; periods[i]!.doubts > 0; i += direction) {
     const earlier = Math.min(i, i + direction);
-    if (!periods[earlier]!.endsWithStep) return Number.NaN;
+    if (!periods[earlier]!.endsWithStep) return i === at ? Number.NaN : correction;
     correction += direction * (periods[earlier + 1]!.from - periods[earlier]!.to);
   }
   return correction;
