@@ -46,13 +46,24 @@ export function periodsOf(log: readonly Stamped[], jumps: readonly ClockJump[], 
   const begin = (index: number, time: number): void =>
     void periods.push({ afterIndex: index, index, from: time, to: time, endsWithStep: false, doubts: 0 });
   let lastWriter = log[0]!.writer;
+  /** How far each member's clock was ahead of the one that came after it. */
+  const aheadMs = new Map<string, number>();
+  const changeWriter = (writer: string, jumpMs: number): void => {
+    if (writer === lastWriter) return;
+    if (jumpMs < -PAUSE_MS_MIN) aheadMs.set(lastWriter, -jumpMs);
+    // The return to a clock that was ahead is no quiet period.
+    if (jumpMs >= (aheadMs.get(writer) ?? Number.POSITIVE_INFINITY) - TIME_PRECISION_MS)
+      periods.at(-1)!.endsWithStep = true;
+    aheadMs.delete(writer);
+    lastWriter = writer;
+  };
   const advance = (time: number, writer: string, isUnnoted = false): void => {
     const period = periods.at(-1)!;
     // Members that upload at the same time note no pause between their clocks.
     const ownPauseMs = isUnnoted ? UNNOTED_PAUSE_MS_MIN : Number.POSITIVE_INFINITY;
     const pauseMs = writer === lastWriter ? ownPauseMs : PAUSE_MS_MIN;
     const isJump = time < period.to - TIME_PRECISION_MS || time > period.to + pauseMs;
-    lastWriter = writer;
+    changeWriter(writer, time - period.to);
     if (isJump) begin(period.index, time);
     else period.to = Math.max(period.to, time);
   };
@@ -67,8 +78,8 @@ export function periodsOf(log: readonly Stamped[], jumps: readonly ClockJump[], 
       if (!isBetween || (writer !== before.writer && writer !== (after?.writer ?? writer))) continue;
       // A pause begins with the last time in the archive, whoever wrote that.
       advance(from, isStep ? writer : lastWriter);
-      lastWriter = writer;
       periods.at(-1)!.endsWithStep = isStep;
+      changeWriter(writer, to - from);
       begin(before.index, to);
     }
     advance(after?.firstTime ?? end.time, (after ?? end).writer, (after ?? before).link === '');
