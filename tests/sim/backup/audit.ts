@@ -210,7 +210,10 @@ export class Auditor {
     const restored = await this.#restore(target, '');
     const what = requestText(target, '');
     if (restored instanceof Error) {
-      const isOnly = target.kind === 'latest' && world.model.histories.length === 1 && !world.hasLateWrite;
+      // A member without proof may begin a timeline of its own, until the others recognize it.
+      const mayBeApart = world.plan.size > 1 && !world.hasHealed;
+      const isOnly =
+        target.kind === 'latest' && world.model.histories.length === 1 && !world.hasLateWrite && !mayBeApart;
       return demand(
         !isOnly,
         () => `${what} is refused, although there is only one history: ${restored.message}`,

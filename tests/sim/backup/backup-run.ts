@@ -8,7 +8,7 @@ import { isUndecidable } from './fork-check.js';
 import { Incidents } from './incidents.js';
 import { type State, stateText } from './model.js';
 import type { Incident } from './plan.js';
-import { orRefusal, reportsFork, Standby } from './product.js';
+import { isForked, orRefusal, reportsFork, Standby } from './product.js';
 import { EPOCH_MS, World } from './world.js';
 
 /** A long run has a tenth as many. This many means an endless exchange. */
@@ -87,6 +87,7 @@ class BackupRun {
     world.tell('operator', 'the faults are over');
     const calmAt = world.now;
     await this.#heal();
+    world.hasHealed = true;
     this.#recoveryMs = world.now - calmAt;
     await this.#auditor.audit(4);
   }
@@ -125,6 +126,12 @@ class BackupRun {
       if (idle !== undefined) return `${idle.history.name} takes no writes`;
       return living.length > 1 && silent !== undefined ? `${silent.history.name} reports no fork` : undefined;
     });
+    if (world.model.histories.length === 1) {
+      await this.#until(async () => {
+        const summaries = (await this.#auditor.list()).map(({ summary }) => summary);
+        return isForked(summaries) && !world.hasLateWrite ? 'one cluster has a fork' : undefined;
+      });
+    }
     await this.#awaitExpiry(living);
     for (const cluster of living) cluster.pauses++;
     await this.#until(async () => {

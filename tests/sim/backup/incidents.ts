@@ -121,8 +121,11 @@ export class Incidents {
       if (!isRunning)
         await Promise.all(chosen.map((each) => each.restart(prng.pick(ENDS), () => each.setClock(offsetMs))));
     };
+    // These listings show what the step deletes before it would have expired anyway.
+    await this.#auditor.list();
     await set(prng.pick(STEPS_MS) * prng.pick([1, 1, -1]));
     await world.wait(1, prng.pick([5, 40]));
+    await this.#auditor.list();
     await set(0);
   }
 

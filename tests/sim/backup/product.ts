@@ -31,6 +31,7 @@ import type { Member } from '../../../src/server/index.js';
 import { concatBytes, encodeUtf8 } from '../../../src/stdx/index.js';
 import { CRC32C, MemoryBackend, VerifiedBackend } from '../../../src/storage/index.js';
 
+export { isForked } from '../../../src/backup/index.js';
 export type { Summary, Target, Uploader };
 
 /** The bucket damages nothing, so objects need no checksum. */

@@ -41,6 +41,7 @@ export class World {
   openedAt = 0;
   /** True once a write of a dead process has arrived after a later one had started. It looks like a living cluster's. */
   hasLateWrite = false;
+  hasHealed = false;
   violation: Error | undefined;
 
   constructor(seed: number) {
