@@ -31,34 +31,34 @@ export const BACKUP_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant(
     'a standby follows the newest timeline',
-    1,
+    28,
     patch('read/forks', 'let senior = rootOf(all, own);', 'let senior = all.at(-1);'),
   ),
   // A step of the clock does no lasting harm.
   mutant(
     'age is counted by the wall clock',
-    1,
+    113,
     patch('write/retention', 'Math.min(to.ageMs - from.ageMs, wallMs)', 'wallMs'),
   ),
   mutant(
     'a restore ignores the notes about the clock',
-    1,
+    7,
     patch('read/times', 'periodsOf(log, jumps,', 'periodsOf(log, [],'),
   ),
   mutant(
     'a wrong clock is trusted after its correction',
-    1,
+    10,
     patch('read/time-map', 'periods[i].doubts++', ''),
   ),
   // Nothing is lost in silence.
   mutant(
     'retention deletes the base that its period begins with',
-    1,
+    8,
     patch('write/retention', 'keptIndex = bases[i].index', 'keptIndex = (bases[i + 1] ?? bases[i]).index'),
   ),
   mutant(
     'retention deletes in the parent timeline',
-    1,
+    8,
     patch(
       'write/tasks',
       'expire(archive, timeline.id,',
@@ -76,12 +76,12 @@ export const BACKUP_MUTANTS: readonly ClusterMutant[] = [
   ),
   mutant(
     'a time in a gap gives the state before it',
-    1,
+    39,
     patch('read/replay', 'gap === undefined || target.time > gap.time', 'gap === undefined'),
   ),
   mutant(
     'a merged segment lacks its last part',
-    1,
+    2,
     patch('write/merger', 'for (const segment of run) {', 'for (const segment of run.slice(0, -1)) {'),
   ),
 ];
