@@ -81,6 +81,9 @@ export const RELEASED_RESPONSE_MS = 150_000;
 /** A segment after a longer pause is announced by a head, so that the standby of an idle cluster need not list the log. */
 export const ANNOUNCED_PAUSE_MS_MIN = 8000;
 
+/** Two clusters that write to one timeline part within this time. */
+export const BRANCH_MS_MAX = 60_000;
+
 /** A step of the clock is reported for this long. */
 export const STEP_REPORT_MS = 24 * 3_600_000;
 

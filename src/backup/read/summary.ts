@@ -6,7 +6,7 @@ import { contradicts } from '../format/link.js';
 import type { BaseName, Point, Position } from '../format/names.js';
 import { type ClockJump, notesFolder, parseJump, parseSuccession, type Succession } from '../format/notes.js';
 import type { End, Head, Timeline } from '../format/records.js';
-import { REVISION_STEP, TIME_PRECISION_MS } from '../limits.js';
+import { BRANCH_MS_MAX, REVISION_STEP, TIME_PRECISION_MS } from '../limits.js';
 import { branchesFrom, type Chain, listLog, passes } from './chain.js';
 
 /** Every state from `first` to `last` can be restored. */
@@ -84,14 +84,22 @@ async function summariesOf(archive: Archive, timeline: Timeline): Promise<Summar
   const head = await unlessDamaged(archive.readHead(id));
   const bases = await archive.bases(id);
   if (bases.length === 0) return [];
-  // The newest base may be on one of two branches, which then shows only from the base before.
-  const recent = bases.slice(bases.at(-1)!.ageMs === undefined ? -1 : -2);
+  // The newest bases may be on one of two branches, which then shows only from a base before them.
+  const { ageMs, index: newestIndex } = bases.at(-1)!;
+  const before = bases.findLastIndex(
+    (each) => ageMs === undefined || (each.ageMs ?? Number.NEGATIVE_INFINITY) <= ageMs - BRANCH_MS_MAX,
+  );
+  const recent = bases.slice(Math.max(before, 0));
   const segments = await listLog(archive, id, recent[0]!.index);
   const notes = await collect(archive.store.list(notesFolder(id)));
   let base = recent[0]!;
   let branches = await branchesFrom(archive, base, segments);
-  if (recent.at(-1)!.index > (branches[0]!.at(-1) ?? base).index) {
-    base = recent.at(-1)!;
+  for (
+    let end = endOf({ base, chain: branches[0]! });
+    end.index < newestIndex;
+    end = endOf({ base, chain: branches[0]! })
+  ) {
+    base = recent.find(({ index }) => index > end.index)!;
     branches = await branchesFrom(archive, base, segments);
   }
   const highestIndex = Math.max(head?.index ?? 0, segments.at(-1)?.index ?? 0, bases.at(-1)!.index);
