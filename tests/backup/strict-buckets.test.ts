@@ -37,7 +37,7 @@ test('a member says at once that it cannot read what it has written', async (t) 
   await eventually(async () => assert.equal(await metricOf(member, 'quoin_backup_failing'), 0));
 });
 
-test('retention makes room in a full bucket, and the backup resumes', async (t) => {
+test('a shorter retention waits, but makes room at once in a full bucket', async (t) => {
   const { bucket, archive } = await open(t);
   const { member, put } = await backedUp(t, bucket.url, ['--backup-base-interval=10ms']);
   await put('large', randomBytes(50_000).toString('hex'));
@@ -46,11 +46,17 @@ test('retention makes room in a full bucket, and the backup resumes', async (t) 
     assert.ok((await summarizeAll(archive))[0]!.bases.length > 5);
   });
   await member.stop();
+  member.addFlags('--backup-retention=500ms');
+  await member.start();
+  await logs(member, /retention period of the backup is shorter than before/);
+  const time = Date.now();
+  await eventually(async () => assert.ok((await summarizeAll(archive))[0]!.last.time > time + 2000));
+  assert.equal(bucket.counts.DELETE, 0);
+  await member.stop();
   const used = (): number => [...bucket.objects.values()].reduce((sum, { length }) => sum + length, 0);
   const quota = used();
   bucket.rule = ({ kind, body }) =>
     kind === 'PUT' && used() + body.length > quota ? refusal(403, 'QuotaExceeded') : undefined;
-  member.addFlags('--backup-retention=500ms');
   await member.start();
   await logs(member, /QuotaExceeded/);
   await archived(archive, await eventually(() => put('last')));

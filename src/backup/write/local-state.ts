@@ -11,6 +11,8 @@ export interface Lineage {
   readonly url?: string | undefined;
   /** The timeline that had vanished when this one began. */
   readonly lost?: string | undefined;
+  /** The retention period in force. */
+  readonly retentionMs?: number | undefined;
   /** Set by a restore. */
   readonly parent?: Parent | undefined;
   /** Timelines with this cluster's ID that the member has found to be another history. */

@@ -1,5 +1,5 @@
 /** A member's part in the continuous backup. It works in rounds, and nothing here ever makes the member wait. */
-import type { Timer } from '../../platform/index.js';
+import { durationText, type Timer } from '../../platform/index.js';
 import { BackupError, RefusedError } from '../errors.js';
 import { gapName, type Point, type Position } from '../format/names.js';
 import { extended } from '../read/summary.js';
@@ -19,6 +19,9 @@ const SLOWDOWN_MAX = 10;
 
 /** A copy of a member deletes nothing for this many looks, within which its original shows that the timeline is in use. */
 const RETENTION_LOOKS = 2.5;
+
+/** A shorter retention period takes effect after this many heartbeats, unless the archive is full. */
+const HELD_HEARTBEATS = 60;
 
 export interface UploaderParts
   extends TimelineParts,
@@ -42,6 +45,9 @@ export class Uploader {
   #round: Promise<unknown> = Promise.resolve();
   #phase: 'new' | 'running' | 'stopping' | 'stopped' = 'new';
   #isConfirming = false;
+  #isRetentionHeld = false;
+  /** True once the archive has been found full. */
+  #isFull = false;
   /** The member's own link at the end of the archive, as proof after those entries have left the buffer. */
   #archived: Position | undefined;
   #saved: Partial<Progress> & { readonly index?: number } = {};
@@ -219,6 +225,7 @@ export class Uploader {
       if (this.#phase === 'stopped' || (this.#phase === 'stopping' && task !== 'upload')) return false;
       // Even a bug in the backup must not stop the member.
       const { message, stack } = error as Error;
+      this.#isFull ||= error instanceof RefusedError && error.isFull;
       const fields = { task, url: archive.store.url, error: message };
       const detail = error instanceof BackupError ? {} : { stacktrace: stack };
       if (errors.get(task) !== message)
@@ -241,6 +248,7 @@ export class Uploader {
       ? Math.min(clock.now() - this.#agedAt, 2 * this.#timings.lookMs)
       : 0;
     this.#agedAt = clock.now();
+    await this.#adoptRetention();
     const known = this.#lookout.tail;
     const tail = await this.#lookout.look();
     if (known === undefined && (this.#lookout.tail?.index ?? 0) > 0) this.#takeFirstView()?.records.close();
@@ -255,15 +263,42 @@ export class Uploader {
     }
   }
 
-  async #advance(tail: Tail): Promise<void> {
+  #mayExpire(): boolean {
     const { clock } = this.#parts.source;
+    const { attachedAt, othersLookMs } = this.#lookout;
+    const hasLooked =
+      clock.now() - attachedAt >= RETENTION_LOOKS * Math.max(this.#timings.lookMs, othersLookMs);
+    return hasLooked && (this.#isFull || !this.#isRetentionHeld);
+  }
+
+  /** A copy of a member often gets a shorter retention, and its original may be down or cut off for a while. */
+  async #adoptRetention(): Promise<void> {
+    const { source, local, settings, log } = this.#parts;
+    const { retentionMs } = settings;
+    const before = local.lineage.retentionMs ?? retentionMs;
+    const holdMs = HELD_HEARTBEATS * this.#timings.heartbeatMs;
+    const isShorter = retentionMs > 0 && (before === 0 || retentionMs < before);
+    const isHeld = isShorter && source.clock.now() - this.#startedAt < holdMs;
+    if (isHeld && !this.#isRetentionHeld) {
+      log.log(
+        'warn',
+        'the retention period of the backup is shorter than before; the older states will be deleted',
+        {
+          before: durationText(before),
+          in: durationText(holdMs),
+        },
+      );
+    }
+    this.#isRetentionHeld = isHeld;
+    if (isHeld || local.lineage.retentionMs === retentionMs) return;
+    // The backup must go on even if the member's own disk is full.
+    await local.saveLineage({ ...local.lineage, retentionMs }).catch(() => {});
+  }
+
+  async #advance(tail: Tail): Promise<void> {
     const lookout = this.#lookout;
     const { isHeartbeatDue } = lookout;
-    if (
-      clock.now() - lookout.attachedAt >=
-      RETENTION_LOOKS * Math.max(this.#timings.lookMs, lookout.othersLookMs)
-    )
-      this.#tasks.startRetention(tail);
+    if (this.#mayExpire()) this.#tasks.startRetention(tail);
     if (!(await this.#reaches(tail))) return;
     this.#tasks.start(tail, this.#takeFirstView());
     await this.#writer.upload(tail);
