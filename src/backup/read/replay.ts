@@ -68,7 +68,11 @@ async function stopOf({ archive, warn }: ReadParts, summary: Summary, target: Ex
   const { index, isAtRunEnd } = await entryAtTime(archive, summary, target.time, warn);
   if (isAtRunEnd && index < (split === undefined ? end : last).index) {
     const gap = await gapAfter(archive, summary, index);
-    if (gap === undefined || target.time > gap.time) {
+    // The time of a gap says nothing about the times after the clock was set back.
+    const isSetBack = summary.jumps.some(
+      (jump) => jump.index === index && jump.to < jump.from && jump.to <= target.time,
+    );
+    if (gap === undefined || target.time > gap.time || isSetBack) {
       const base = summary.bases.findLast((each) => each.index <= index)!;
       const [run] = await runsOf(archive, summary, base, index);
       throw holeError(summary, target, endOf(run!), gap !== undefined);
