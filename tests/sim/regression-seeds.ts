@@ -220,4 +220,14 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   { seed: 149, minutes: 0, backup: true, about: 'a new timeline whose first entry has a wrong time' },
   { seed: 2617, minutes: 0, backup: true, about: 'timelines that follow each other' },
   { seed: 3088, minutes: 0, backup: true, about: 'two members that close one gap' },
+  { seed: 351, minutes: 0, backup: true, about: 'a first base that the log no longer begins with' },
+  {
+    seed: 42,
+    minutes: 0,
+    backup: true,
+    about: 'a pause after a restart with a wrong clock and its correction',
+  },
+  { seed: 869, minutes: 0, backup: true, about: 'the return to an uploader whose clock is ahead' },
+  { seed: 983, minutes: 0, backup: true, about: 'a gap that begins before the clock is set back' },
+  { seed: 777, minutes: 0, backup: true, about: 'a branch behind two close bases' },
 ];

@@ -19,7 +19,8 @@ export function isUndecidable(
     const { parent, origin, beganAt } = child;
     if (parent === undefined || descendsFrom(production, child)) return false;
     // Nothing tells a copy of the disks from the original.
-    if (origin === 'copied') return hasState(child) || hasState(parent);
+    if (origin === 'copied')
+      return model.histories.some((each) => descendsFrom(child, each) && hasState(each));
     // Nor does anything tell a clone from a successor if their parent was lost before it could respond.
     const hasResponded = parent.lastPutAt > beganAt + responseMs;
     return parent !== production && !hasResponded && (hasState(child) || hasState(parent));
