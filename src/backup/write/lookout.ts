@@ -154,11 +154,6 @@ export class Lookout {
     }
     if (found.kind === 'new') {
       if (!this.hasWaited(this.#patienceMs() + (found.isUncertain ? timings.graceMs : 0))) return undefined;
-      // In an idle cluster, the proof for the leader's timeline comes only with the next request.
-      const report =
-        found.isUncertain && !source.member.isLeader ? await this.#parts.askLeader?.() : undefined;
-      this.#leaders = report?.timeline ?? this.#leaders;
-      if (report !== undefined) return undefined;
       await createTimeline(this.#parts, found.beginning);
       found = await this.#find();
       if (found.kind !== 'found')
