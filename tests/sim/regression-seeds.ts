@@ -220,6 +220,12 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   { seed: 149, minutes: 0, backup: true, about: 'a new timeline whose first entry has a wrong time' },
   { seed: 2617, minutes: 0, backup: true, about: 'timelines that follow each other' },
   { seed: 3088, minutes: 0, backup: true, about: 'two members that close one gap' },
+  {
+    seed: 2836,
+    minutes: 0,
+    backup: true,
+    about: "a copy's states in a timeline that its original cannot prove",
+  },
   { seed: 351, minutes: 0, backup: true, about: 'a first base that the log no longer begins with' },
   {
     seed: 42,

@@ -43,7 +43,7 @@ export interface Timeline {
   readonly rival?: Position | undefined;
   /** True if that history had a later term, as the copy of a member has after its start. */
   readonly isDisplaced?: boolean | undefined;
-  /** The last state in the parent that is known to be this cluster's, if it was displaced. */
+  /** The last state in the parent that is known to be this cluster's, if it was displaced or had no proof. */
   readonly shared?: { readonly index: number; readonly revision: number } | undefined;
   /** The cluster's previous timeline, if that had vanished from the archive. */
   readonly lost?: string | undefined;

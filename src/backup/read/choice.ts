@@ -33,7 +33,7 @@ export async function choose(
   if (current.length > 1 && current.some((each) => each !== chosen && isRival(each, chosen, target)))
     throw new BackupError(forkText(current));
   if (await isAfterShared(archive, all, chosen, target)) {
-    const text = `${targetText(target)} is at the end of timeline ${chosen.id}, where a copy of a member has written`;
+    const text = `${targetText(target)} is at the end of timeline ${chosen.id}, where a copy of a member may have written`;
     if (id === '') throw new BackupError(`${text}; ${HOW_TO_CHOOSE}:${listOf(all)}`);
     warn(`${text}, so the state may be the copy's`);
   }
@@ -81,7 +81,7 @@ function isRival(other: Summary, chosen: Summary, target: Target): boolean {
   return target.kind === 'time' && other.first.time <= target.time;
 }
 
-/** True if a cluster was displaced from `chosen`, and the target may be a state of the copy that did that. */
+/** True if a cluster has left `chosen`, and the target is beyond what it knows to be its own. */
 async function isAfterShared(
   archive: Archive,
   all: readonly Summary[],

@@ -4,13 +4,13 @@
  * applied the timeline's last request itself.
  */
 import { BackupError } from '../errors.js';
-import type { Point, Position } from '../format/names.js';
 import { successionName } from '../format/notes.js';
 import type { Parent, Timeline } from '../format/records.js';
 import { CANDIDATE_TIMELINES_MAX, REVISION_STEP } from '../limits.js';
 import { currentOf } from '../read/forks.js';
 import { restoredRevision, summarize } from '../read/summary.js';
 import { judge, rivalIn, type Verdict } from './judge.js';
+import type { Pin } from './local-state.js';
 import type { Beginning, TimelineParts } from './new-timeline.js';
 import { Tail } from './tail.js';
 
@@ -18,11 +18,9 @@ import { Tail } from './tail.js';
 export interface Clues {
   /** The last timeline that it has found to be its own, if the entries of its own start have reached that. */
   readonly previous: string | undefined;
-  /** The last state of that timeline that it has accepted. */
-  readonly last: Point | undefined;
   /** The timeline to which the leader uploads. */
   readonly leaders: string | undefined;
-  readonly pins: readonly Position[];
+  readonly pins: readonly Pin[];
   /** Resolves with the timelines that the other members have found to be their own. */
   readonly askPeers: () => Promise<readonly string[]>;
 }
@@ -122,6 +120,8 @@ async function planTimeline(
   const { timeline: ownId, url = archive.store.url, foreign = [] } = local.lineage;
   const uncertain = judged.unknown.findLast(({ timeline }) => !foreign.includes(timeline.id))?.timeline;
   const isUncertain = uncertain !== undefined;
+  const [pin] = clues.pins;
+  const shared = pin?.revision === undefined ? undefined : { index: pin.index, revision: pin.revision };
   const left = judged.different.find(({ timeline }) => timeline.id === ownId);
   if (left !== undefined) {
     const parent = { timeline: left.timeline.id };
@@ -132,7 +132,16 @@ async function planTimeline(
       rival.term > source.member.machine.appliedTerm &&
       !isClosed(left.timeline, timelines);
     const cause = isDisplaced ? 'displaced' : isContested ? 'contested' : 'diverged';
-    return { kind: 'new', beginning: { cause, parent, rival, shared: clues.last }, isUncertain };
+    return {
+      kind: 'new',
+      beginning: {
+        cause,
+        parent,
+        rival,
+        shared: isDisplaced ? (shared ?? { index: 0, revision: 0 }) : undefined,
+      },
+      isUncertain,
+    };
   }
   const isThere = timelines.some(({ id }) => id === ownId);
   // A timeline in an empty mount point is hidden when the volume is back.
@@ -142,7 +151,12 @@ async function planTimeline(
   if (earlier !== undefined) {
     return {
       kind: 'new',
-      beginning: { cause: 'unproven', parent: { timeline: earlier }, lost },
+      beginning: {
+        cause: 'unproven',
+        parent: { timeline: earlier },
+        lost,
+        shared: earlier === ownId ? shared : undefined,
+      },
       isUncertain,
     };
   }

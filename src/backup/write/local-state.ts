@@ -19,12 +19,17 @@ export interface Lineage {
   readonly foreign?: readonly string[] | undefined;
 }
 
+/** A position in the member's own history. It has a revision if it was found at the end of the archive. */
+export interface Pin extends Position {
+  readonly revision?: number;
+}
+
 export interface Progress {
   readonly safeTime: number;
   readonly marks: readonly Mark[];
   /** Release 0.3 records neither of the following. */
   readonly jumps?: readonly Jump[];
-  readonly pins?: readonly Position[];
+  readonly pins?: readonly Pin[];
 }
 
 export interface LocalState {

@@ -5,11 +5,12 @@
  */
 import { BackupError } from '../errors.js';
 import { contradicts } from '../format/link.js';
-import type { Point, Position, SegmentName } from '../format/names.js';
+import type { Point, SegmentName } from '../format/names.js';
 import { UNLISTED_BYTES_MAX } from '../limits.js';
 import { type Attachment, attach } from './attach.js';
 import type { ForkWatch } from './fork-watch.js';
 import { hasForeign } from './judge.js';
+import type { Pin } from './local-state.js';
 import type { LogWriter } from './log-writer.js';
 import { createTimeline, type TimelineParts } from './new-timeline.js';
 import type { BackupSettings, BackupStatus, Timings } from './settings.js';
@@ -32,7 +33,7 @@ export interface LookoutParts extends TimelineParts {
   readonly writer: LogWriter;
   readonly tasks: Tasks;
   readonly forks: ForkWatch;
-  readonly pins: () => readonly Position[];
+  readonly pins: () => readonly Pin[];
   /** Resolves with the leader's report, or with undefined if there is none. It does not reject. */
   readonly askLeader?: (() => Promise<UploadReport | undefined>) | undefined;
   /** Resolves with the timelines of the other members that respond. It does not reject. */
@@ -134,7 +135,6 @@ export class Lookout {
   #find(): Promise<Attachment> {
     return attach(this.#parts, {
       previous: (this.#last?.index ?? 0) >= (this.#startIndex ?? 0) ? this.#previous : undefined,
-      last: this.#last,
       leaders: this.#leaders,
       pins: this.#parts.pins(),
       askPeers: this.#parts.askPeers ?? (async () => []),

@@ -52,8 +52,7 @@ export async function createTimeline(parts: TimelineParts, beginning: Beginning)
     follows,
     rival: rival && { index: rival.index, link: rival.link },
     isDisplaced: cause === 'displaced' || undefined,
-    shared:
-      cause === 'displaced' ? { index: shared?.index ?? 0, revision: shared?.revision ?? 0 } : undefined,
+    shared,
     lost,
   };
   await archive.writeRecord(TIMELINES + id, timeline);

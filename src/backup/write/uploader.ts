@@ -1,10 +1,10 @@
 /** A member's part in the continuous backup. It works in rounds, and nothing here ever makes the member wait. */
 import { durationText, type Timer } from '../../platform/index.js';
 import { BackupError, RefusedError } from '../errors.js';
-import { gapName, type Point, type Position } from '../format/names.js';
+import { gapName, type Point } from '../format/names.js';
 import { extended } from '../read/summary.js';
 import { ForkWatch } from './fork-watch.js';
-import type { Progress } from './local-state.js';
+import type { Pin, Progress } from './local-state.js';
 import { LogWriter } from './log-writer.js';
 import { Lookout, type LookoutParts } from './lookout.js';
 import type { TimelineParts } from './new-timeline.js';
@@ -49,7 +49,7 @@ export class Uploader {
   /** True once the archive has been found full. */
   #isFull = false;
   /** The member's own link at the end of the archive, as proof after those entries have left the buffer. */
-  #archived: Position | undefined;
+  #archived: Pin | undefined;
   #saved: Partial<Progress> & { readonly index?: number } = {};
   /** Until when the archive's last state has lasted. Unlike the safe time, it does not move with a step of the clock. */
   #lasted: { readonly last: Point | undefined; readonly time: number } | undefined;
@@ -159,7 +159,7 @@ export class Uploader {
     });
   }
 
-  #pins(): Position[] {
+  #pins(): Pin[] {
     return [this.#archived, this.#writer.attempted].filter((pin) => pin !== undefined);
   }
 
@@ -179,7 +179,7 @@ export class Uploader {
       this.#lasted = { last: tail.last, time: status.safeTime };
     const index = tail?.last?.index ?? 0;
     const link = index === this.#archived?.index ? '' : recorder.linkAt(index);
-    if (link !== '') this.#archived = { index, link };
+    if (link !== '') this.#archived = { index, link, revision: tail!.last!.revision };
     // The entries stay until the next listing, to be compared with what others have written.
     if (tail?.base !== undefined) recorder.release(tail.listedIndex);
     status.baseTime = tail?.base?.time ?? 0;
