@@ -219,6 +219,9 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   },
   { seed: 149, minutes: 0, backup: true, about: 'a new timeline whose first entry has a wrong time' },
   { seed: 2617, minutes: 0, backup: true, about: 'timelines that follow each other' },
+  { seed: 2055, minutes: 0, backup: true, about: 'a pause that is noted twice' },
+  { seed: 1203, minutes: 0, backup: true, about: 'a pause that outweighs the period with the right time' },
+  { seed: 4264, minutes: 0, backup: true, about: 'a rollback after a timeline without proof' },
   { seed: 3088, minutes: 0, backup: true, about: 'two members that close one gap' },
   {
     seed: 2836,

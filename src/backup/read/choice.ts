@@ -49,6 +49,13 @@ export async function choose(
       `timeline ${chosen.id} ends in the future, at ${timeText(chosen.last.time)}, so its times may be wrong`,
     );
   }
+  const wasShared = all.some(
+    ({ timeline }) => timeline.rival && timeline.parent?.timeline === chosen.timeline.id,
+  );
+  // A copy of a member signs its notes about the clock with the same ID.
+  if (target.kind === 'time' && (wasShared || chosen.split !== undefined) && chosen.jumps.length > 0) {
+    warn(`two clusters have written to timeline ${chosen.timeline.id}, so its times may be wrong`);
+  }
   const others = currentOf(all).filter(({ timeline }) => timeline !== chosen.timeline);
   if (id !== '' && target.kind === 'latest' && others.length > 0)
     warn(`other timelines have a later or a different state:${listOf(others)}`);

@@ -71,11 +71,15 @@ export function periodsOf(log: readonly Stamped[], jumps: readonly ClockJump[], 
   let next = 0;
   for (const [i, before] of log.entries()) {
     const after = log[i + 1];
+    const between: ClockJump[] = [];
     for (; next < jumps.length && jumps[next]!.index < (after?.index ?? Number.POSITIVE_INFINITY); next++) {
-      const { index, from, to, isStep, writer } = jumps[next]!;
-      const isBetween = index >= before.index && index < (after?.firstIndex ?? before.index + 1);
-      // Two members can upload at once, and a note is about the clock of one.
-      if (!isBetween || (writer !== before.writer && writer !== (after?.writer ?? writer))) continue;
+      if (liesBetween(jumps[next]!, before, after)) between.push(jumps[next]!);
+    }
+    for (const { from, to, isStep, writer } of joinPauses(between, after?.writer)) {
+      const { to: reached } = periods.at(-1)!;
+      const isBack = from > reached + UNNOTED_PAUSE_MS_MIN && Math.abs(to - reached) <= PAUSE_MS_MIN;
+      // The member has written a base before its note, so its clock is already in use.
+      if (isBack && !isStep && writer === lastWriter) continue;
       // A pause begins with the last time in the archive, whoever wrote that.
       advance(from, isStep ? writer : lastWriter);
       periods.at(-1)!.endsWithStep = isStep;
@@ -90,6 +94,29 @@ export function periodsOf(log: readonly Stamped[], jumps: readonly ClockJump[], 
   markExcursions(periods, 1);
   markExcursions(periods, -1);
   return periods;
+}
+
+function liesBetween(
+  { index, to, isStep, writer }: ClockJump,
+  before: Stamped,
+  after: Stamped | undefined,
+): boolean {
+  if (index < before.index || index >= (after?.firstIndex ?? before.index + 1)) return false;
+  // Two members can upload at once, and a note is about the clock of one.
+  if (after === undefined || writer === before.writer || writer === after.writer) return true;
+  return !isStep && to <= after.firstTime && after.firstTime - to <= UNNOTED_PAUSE_MS_MIN && to < before.time;
+}
+
+/** Members that start together each note a pause, and a crash can repeat one. No entry lies between them. */
+function joinPauses(jumps: readonly ClockJump[], nextWriter: string | undefined): ClockJump[] {
+  const joined: ClockJump[] = [];
+  for (const jump of jumps) {
+    const last = joined.at(-1);
+    if (last === undefined || last.isStep || jump.isStep) joined.push(jump);
+    else if (last.writer !== nextWriter || jump.writer === nextWriter)
+      joined[joined.length - 1] = { ...jump, from: last.from };
+  }
+  return joined;
 }
 
 /** Marks the periods between a jump and the jumps that take it back. */
@@ -110,15 +137,19 @@ function markExcursions(periods: readonly Period[], direction: 1 | -1): void {
   }
 }
 
-/** What the steps between a period and the next trusted one add to its times. It is NaN if no step borders on it. */
+/**
+ * What the steps between a period and the next trusted one add to its times, at the most. It is NaN if no step borders
+ * on the period.
+ */
 function correctionOf(periods: readonly Period[], at: number, direction: 1 | -1): number {
-  let correction = 0;
+  let [correction, most] = [0, 0];
   for (let i = at; periods[i]!.doubts > 0; i += direction) {
     const earlier = Math.min(i, i + direction);
-    if (!periods[earlier]!.endsWithStep) return i === at ? Number.NaN : correction;
+    if (!periods[earlier]!.endsWithStep) return i === at ? Number.NaN : most;
     correction += direction * (periods[earlier + 1]!.from - periods[earlier]!.to);
+    most = direction < 0 ? Math.max(most, correction) : Math.min(most, correction);
   }
-  return correction;
+  return most;
 }
 
 /** How far the clock at the end is behind what it showed a short while before, without having been found wrong then. */
@@ -143,8 +174,8 @@ export function placeOf(periods: readonly Period[], time: number): TimePlace {
     const next = periods[i + 1];
     if (period.from <= time && time <= period.to) shown.push(period);
     if (next === undefined || time <= period.to || time >= next.from) continue;
-    const from = period.to + Math.max(correctionOf(periods, i, -1), 0);
-    const to = next.from + Math.min(correctionOf(periods, i + 1, 1), 0);
+    const from = period.to + correctionOf(periods, i, -1);
+    const to = next.from + correctionOf(periods, i + 1, 1);
     // A pause that was inferred from names can reach into the first segment after it.
     const pause = { ...period, afterIndex: period.index, index: next.index, from, to, doubts: 0 };
     if (!period.endsWithStep && from <= time && time <= to) shown.push(pause);
@@ -169,6 +200,8 @@ export function placeOf(periods: readonly Period[], time: number): TimePlace {
   const [period] = trusted;
   const isOutweighed = (other: Period): boolean =>
     other === period || other.doubts === 2 || lengthOf(other) < lengthOf(period!);
-  if (trusted.length !== 1 || !distinct.every(isOutweighed)) return { kind: 'repeated', periods: distinct };
+  // Nothing shows that a pause was real time, so it outweighs no period that has entries.
+  if (trusted.length !== 1 || !periods.includes(period!) || !distinct.every(isOutweighed))
+    return { kind: 'repeated', periods: distinct };
   return { kind: 'found', period: period!, isDoubtful: false };
 }

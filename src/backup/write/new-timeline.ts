@@ -71,9 +71,14 @@ async function predecessorsOf(
   const timelines = await archive.timelines(await archive.allTimelineIds());
   const all = await summarize(archive, timelines);
   const current = currentOf(all);
-  // A second restore or rollback takes the place of the first. In a fork, a timeline takes only that of its own parent.
-  const isKin = current[0]?.timeline.clusterId === source.member.options.clusterId.toString(16);
-  const isSecond = current.length === 1 && (cause === 'restored' || (cause === 'diverged' && isKin));
+  // A second restore or rollback takes the place of the first. In a fork, a restore takes only that of its parent.
+  const kin = current.filter(
+    ({ timeline }) => timeline.clusterId === source.member.options.clusterId.toString(16),
+  );
+  const isSecond =
+    cause === 'restored'
+      ? current.length === 1
+      : (cause === 'diverged' || cause === 'unproven') && kin.length === 1;
   // A restore into a snapshot file does not say which side of a fork it used.
   if (cause === 'restored' && !isSecond && parent.revision === undefined) return follows;
   // The parent of an unproven timeline is a guess, but the member has certainly left its own.
@@ -81,7 +86,8 @@ async function predecessorsOf(
   // A timeline that ended before its first base has no summary, but has predecessors.
   for (const each of timelines.filter(({ id }) => left.includes(id) && !all.some((other) => other.id === id)))
     Object.assign(follows, each.follows);
-  for (const followed of isSecond ? current : all.filter(({ timeline }) => left.includes(timeline.id))) {
+  const second = !isSecond ? [] : cause === 'restored' ? current : kin;
+  for (const followed of [...second, ...all.filter(({ timeline }) => left.includes(timeline.id))]) {
     for (const each of all)
       if (each === followed || replaces(followed, each)) follows[each.timeline.id] = each.end;
   }

@@ -11,6 +11,8 @@ const SLACK_MS = 2000;
 const LATEST: Target = { kind: 'latest' };
 
 /** A timeline as `backup list` shows it. */
+const TWO_CLOCKS = /^two clusters have written to timeline/;
+
 export interface Listed {
   readonly id: string;
   readonly summary: Summary;
@@ -167,7 +169,7 @@ export class Auditor {
       return demand(!isListed, () => `${what} is refused, although it is listed: ${restored.message}`);
     }
     demand(
-      restored.state === expected,
+      restored.state === expected || (this.#world.isContested(id) && spans.length > 1),
       () => `${what} gives ${stateText(restored.state)}, but the timeline ends with ${stateText(tip)}`,
     );
   }
@@ -188,6 +190,7 @@ export class Auditor {
     if (this.#mixed.has(id)) return;
     if (restored instanceof Error) {
       const isDue =
+        !world.isContested(id) &&
         isPlainTime(world, time) &&
         hasTime(listed, time) &&
         !bordersUnseenStep(world, periodAround(tip, time));
@@ -202,6 +205,7 @@ export class Auditor {
       () => `${what} gives ${stateText(state)}, but the timeline ends with ${stateText(tip)}`,
     );
     const histories = world.model.histories.filter((each) => each.has(tip));
+    if (restored.warnings.some((each) => TWO_CLOCKS.test(each))) return;
     checkTime(world, { what, time, ...restored, histories, isArchived: hasTime(listed, time) });
   }
 
@@ -211,7 +215,7 @@ export class Auditor {
     const what = requestText(target, '');
     if (restored instanceof Error) {
       // A member without proof may begin a timeline of its own, until the others recognize it.
-      const mayBeApart = world.plan.size > 1 && !world.hasHealed;
+      const mayBeApart = world.plan.size > 1 && (!world.hasHealed || !world.plan.asksLeader);
       const isOnly =
         target.kind === 'latest' && world.model.histories.length === 1 && !world.hasLateWrite && !mayBeApart;
       return demand(
@@ -225,7 +229,7 @@ export class Auditor {
       !histories.every((each) => this.#isOutlived(each)),
       () => `${what} gives ${stateText(state)}, although its parent has written since it began`,
     );
-    if (target.kind === 'time') {
+    if (target.kind === 'time' && !restored.warnings.some((each) => TWO_CLOCKS.test(each))) {
       const time = target.time - EPOCH_MS;
       const isArchived = this.#listed.some((each) => covers(each, state) && hasTime(each, time));
       checkTime(world, { what, time, ...restored, histories, isArchived });

@@ -167,8 +167,7 @@ class BackupRun {
     const state = this.#standbyState;
     const { history, isRefused, isAlive } = this.#incidents.production;
     if (this.#standby === undefined || state === history.last || isRefused || !isAlive) return undefined;
-    if (state !== undefined && this.#standby.isForked && isUndecidable(this.#world, history, state))
-      return undefined;
+    if (this.#standby.isForked && isUndecidable(this.#world, history, state)) return undefined;
     return `the standby has ${state === undefined ? 'nothing' : stateText(state)}, not ${stateText(history.last)}`;
   }
 

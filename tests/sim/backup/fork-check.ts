@@ -9,8 +9,11 @@ const descendsFrom = (history: History | undefined, ancestor: History): boolean 
 export function isUndecidable(
   { model, plan, hasLateWrite }: World,
   production: History,
-  state: State,
+  state: State | undefined,
 ): boolean {
+  const hasCopy = model.histories.some((each) => each.origin === 'copied' && !descendsFrom(production, each));
+  // The standby stops where a copy and its original part, if neither has shown itself to be the original.
+  if (state === undefined || (hasCopy && production.has(state))) return hasCopy;
   if (hasLateWrite && descendsFrom(production, state.owner)) return true;
   const hasState = (history: History): boolean => history !== production && history.has(state);
   // A living parent writes within ten intervals of a child's start.

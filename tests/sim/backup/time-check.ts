@@ -21,9 +21,16 @@ export interface TimeRestore {
   readonly isArchived: boolean;
 }
 
-/** A wrong clock matters only if its machine has uploaded since. */
-const errorsOf = ({ clockErrors }: World): ClockError[] =>
-  clockErrors.filter(({ machine, from }) => machine.lastPutAt >= from);
+/** A pause can be as long as such a step, and so seem to take it back. */
+const SMALL_STEP_MS = 60_000;
+
+/** A wrong clock matters only if its machine, or a copy of its disk, has uploaded since. */
+const errorsOf = ({ clockErrors, model }: World): ClockError[] =>
+  clockErrors.filter(
+    ({ machine, from }) =>
+      machine.lastPutAt >= from ||
+      model.histories.some(({ origin, beganAt }) => origin === 'copied' && beganAt >= from),
+  );
 
 const isDuring = ({ from, until }: ClockError, time: number): boolean =>
   from - PRECISION_MS <= time && time <= until + PRECISION_MS;
@@ -31,9 +38,15 @@ const isDuring = ({ from, until }: ClockError, time: number): boolean =>
 /** True if the clocks were right at this time, and no wrong one has shown it or jumped over it to another wrong time. */
 export function isPlainTime(world: World, time: number): boolean {
   const isPassed = ({ endsUnseen, isFollowed, offsetMs, until }: ClockError): boolean =>
-    endsUnseen === true && isFollowed === true && until + offsetMs <= time && time <= until;
+    endsUnseen === true &&
+    (isFollowed === true || world.clockErrors.length > 1) &&
+    until + offsetMs <= time &&
+    time <= until;
+  const isTangled = ({ beginsUnseen, isFollowed, offsetMs, from }: ClockError): boolean =>
+    beginsUnseen && isFollowed === true && Math.abs(offsetMs) <= SMALL_STEP_MS && from <= time;
   return !errorsOf(world).some(
-    (error) => isDuring(error, time) || isDuring(error, time - error.offsetMs) || isPassed(error),
+    (error) =>
+      isDuring(error, time) || isDuring(error, time - error.offsetMs) || isPassed(error) || isTangled(error),
   );
 }
 

@@ -58,6 +58,15 @@ export class World {
     this.violation ??= error;
   };
 
+  /** True if a copy of the disks and its original have both written to the timeline. */
+  isContested(id: string): boolean {
+    const folder = `${id.split('+')[0]}/`;
+    return (
+      new Set([...this.writers].flatMap(([name, history]) => (name.startsWith(folder) ? [history] : [])))
+        .size > 1
+    );
+  }
+
   count(name: string): void {
     this.counts[name] = (this.counts[name] ?? 0) + 1;
   }
