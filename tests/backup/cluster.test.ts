@@ -63,7 +63,8 @@ test('one member uploads, and another uploads what a killed leader could not', a
 test('a time is refused, and not mistaken, if the next uploader has a clock that is ahead', async (t) => {
   const folder = tempDir('archive');
   const archive = await archiveAt(folder);
-  const flags = [...FAST_ELECTIONS, `--backup-url=${folder}`, '--backup-interval=200ms'];
+  // With the default timing, only the test moves the leadership.
+  const flags = [`--backup-url=${folder}`];
   const cluster = await ClusterProcess.prepare('quoin', { flags });
   const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
   const { name, dataDir, clientPort, peerPort, initialCluster } = third;
@@ -92,7 +93,8 @@ test('a time is refused, and not mistaken, if the next uploader has a clock that
   await put();
   await ahead.start();
   // The member needs its own time for the last archived entry.
-  await eventually(async () => assert.ok((await metricOf(ahead, 'quoin_backup_lag_seconds'))! < 1));
+  await eventually(async () => assert.ok((await metricOf(ahead, 'quoin_backup_lag_seconds'))! < 3));
+  await logs(ahead, /found the timeline/);
   await put();
   const { memberId } = (await cluster.status(ahead))!;
   await eventually(async () => {

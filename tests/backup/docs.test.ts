@@ -33,7 +33,7 @@ const EXPECTED: readonly (readonly [command: RegExp, output: RegExp])[] = [
   [/ restore /, /^Restored revision \d+ .*: [12] keys?/],
   [/ get /, /^config\/limit\n100\n$/],
   [/ verify /, /is intact/],
-  [/ prune /, /^These timelines would be deleted:\n {2}\d{8}T/],
+  [/ prune /, /^No timeline ended before .* name it with --timeline/],
 ];
 
 const skip = skipUnless(findInPath('openssl') !== undefined, 'openssl is not installed');

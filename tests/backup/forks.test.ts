@@ -250,6 +250,7 @@ test('a disk that is rolled back twice makes no fork, and neither does a prune t
     cpSync(image, member.dataDir, { recursive: true });
     await member.start();
     await eventually(async () => assert.equal((await summarizeAll(archive)).length, timelines));
+    await logs(member, /started uploading/);
     await eventually(() => put('key'));
     await member.stop();
   }
