@@ -279,3 +279,22 @@ test('a disk that is rolled back twice makes no fork, and neither does a prune t
     assert.equal(currentOf(await summarizeAll(archive)).length, 1);
   }
 });
+
+test('a prune without a timeline spares one that has lost its bases, and was followed only just now', async (t) => {
+  const folder = tempDir('archive');
+  const archive = await archiveAt(folder);
+  const old = await backedUp(t, folder);
+  await archived(archive, await old.put('key'));
+  await old.member.stop();
+  const { id } = (await summarizeAll(archive))[0]!;
+  const restored = await backedUp(t, folder, [`--restore-from=${folder}`]);
+  await archived(archive, await restored.put('key'));
+  rmSync(join(folder, id, 'bases'), { recursive: true });
+  const prune = ['backup', 'prune', `--from=${folder}`, '--yes'];
+  assert.match(await succeeds('quoinutl', prune), /No timeline ended before/);
+  const head = await archive.readHead(id);
+  await archive.writeRecord(`${id}/head`, { ...head, time: Date.now() });
+  assert.match(await succeeds('quoinutl', [...prune, '--ended-before=0s ago']), /No timeline ended before/);
+  rmSync(join(folder, id, 'head'));
+  assert.match(await succeeds('quoinutl', [...prune, '--ended-before=0s ago']), /Deleted timeline/);
+});

@@ -9,14 +9,13 @@ import type { Summary } from '../read/summary.js';
 
 const BATCH_OBJECTS = 1000;
 
-/** Resolves with the number of deleted objects. After an interruption it can be called again. */
-export async function pruneTimeline(archive: Archive, all: readonly Summary[], id: string): Promise<number> {
+/** After an interruption it can be called again. */
+export async function pruneTimeline(archive: Archive, all: readonly Summary[], id: string): Promise<void> {
   const { store } = archive;
   await handOver(archive, all, id);
-  let objects = 0;
   const remove = async (names: string[]): Promise<void> => {
     for (const [, deletion] of prefetched(names, (name) => store.delete(name))) await deletion;
-    objects += names.splice(0).length;
+    names.length = 0;
   };
   // Without its head, a timeline that still has a base would count as written again.
   for (const folder of ['bases/', '']) {
@@ -27,7 +26,6 @@ export async function pruneTimeline(archive: Archive, all: readonly Summary[], i
     await remove(batch);
   }
   await remove([TIMELINES + id]);
-  return objects;
 }
 
 /** Lets the timelines that came after this one take its place again, which ends a fork and keeps its data. */

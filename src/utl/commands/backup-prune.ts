@@ -114,13 +114,13 @@ async function chosenIds(
       !current.includes(each) &&
       each.last.time < endedBefore &&
       successorsOf(all, each, nowAt(archive)).some(({ timeline }) => timeline.createdAt < endedBefore);
-    // This includes the rest of an interrupted prune, which has no summary.
-    const isFollowed = (each: string): boolean =>
-      all.some(({ successions }) => successions.some(({ timeline }) => timeline === each));
-    return (await archive.allTimelineIds()).filter((each) => {
+    const ids: string[] = [];
+    for (const each of await archive.allTimelineIds()) {
       const parts = all.filter(({ timeline }) => timeline.id === each);
-      return parts.length === 0 ? isFollowed(each) : parts.every(isEnded);
-    });
+      if (parts.length > 0 ? parts.every(isEnded) : await isLeftOver(archive, all, each, endedBefore))
+        ids.push(each);
+    }
+    return ids;
   }
   // A timeline without a base is the rest of an interrupted start or prune.
   if (!all.some((each) => each.id === id) && (await archive.allTimelineIds()).includes(id)) return [id];
@@ -150,6 +150,19 @@ async function chosenIds(
     );
   }
   return [id];
+}
+
+/** An interrupted prune leaves a timeline without bases. So does a lifecycle rule, while the cluster may write on. */
+async function isLeftOver(
+  archive: Archive,
+  all: readonly Summary[],
+  id: string,
+  endedBefore: number,
+): Promise<boolean> {
+  const head = await archive.readHead(id);
+  return all
+    .flatMap(({ timeline, successions }) => (timeline.createdAt < endedBefore ? successions : []))
+    .some(({ timeline, end }) => timeline === id && (head === undefined || head.time === end.time));
 }
 
 /** Leaves out those to which the cluster of `earlier` has had no time to respond. */
