@@ -195,6 +195,9 @@ export const COMPACTION_READING_PAUSE_SHARE = 0.25;
 /** The minimum time between two comparisons, for example when a difference is rechecked. */
 export const COMPARISON_RECHECK_MS = 1000;
 
+/** How long a member that has just started lets etcd wait for a hash, while it connects. etcd waits for 7 s. */
+export const COMPARISON_CONNECT_MS = 3000;
+
 /** The records hashed per slice of a comparison, and the pause after it. This uses a few percent of a core. */
 export const COMPARISON_RECORDS = 500;
 export const COMPARISON_PAUSE_MS = 20;

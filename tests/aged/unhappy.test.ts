@@ -55,7 +55,8 @@ test(
   'a Quoin member that differs from two etcd members stops for good, and they keep writing',
   { skip },
   async (t) => {
-    const cluster = await launch(t, of35!, 3, '--experimental-corrupt-check-time=1s');
+    // The leader checks so often that it also asks while the member starts and stops.
+    const cluster = await launch(t, of35!, 3, '--experimental-corrupt-check-time=20ms');
     const [odd] = cluster.members as [AgedMember];
     await alterValue(cluster, odd);
     const reason = /the keys of this member differ from those of m[23], m[23] at revision 2 /;

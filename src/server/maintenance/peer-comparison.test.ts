@@ -15,8 +15,9 @@ const INTERVAL_MS = 5000;
 /** The program of a peer, and whether its hash equals this member's, differs, or does not come. */
 type Peer = `${'etcd' | 'quoin'} ${'same' | 'differs' | 'down'}`;
 
-function memberBeside(peers: Peer[], { leader = SELF, isLearner = false } = {}) {
+function memberBeside(peers: Peer[], { leader = SELF, isLearner = false, connectsAt = 0 } = {}) {
   const clock = new ManualClock();
+  const began = clock.now();
   const fixture = new StateMachineFixture();
   const { machine, cluster, store } = fixture;
   const ids = [SELF, ...peers.map((_, i) => BigInt(i + 2))];
@@ -46,7 +47,10 @@ function memberBeside(peers: Peer[], { leader = SELF, isLearner = false } = {}) 
     machine,
     clock,
     sink: { log: () => {} },
-    network: { questions: { hashKv } as MemberQuestions, connectedSince: () => 0 },
+    network: {
+      questions: { hashKv } as MemberQuestions,
+      connectedSince: () => (clock.now() >= began + connectsAt ? 0 : undefined),
+    },
     intervalMs: INTERVAL_MS,
     leader: () => leader,
     raiseCorrupt: (id) => void seen.alarms.add(id),
@@ -119,4 +123,20 @@ test('a hash that the etcd members contradict is withheld from them', () => {
     clock.advance(10);
     assert.equal(isSafe, expected, peers.join());
   }
+});
+
+test('a member that is still connecting, or has stopped, gives etcd no unchecked hash', () => {
+  const answerOf = ({ comparison, clock, hashNow }: ReturnType<typeof memberBeside>) => {
+    let isSafe: boolean | undefined;
+    comparison.vouchFor(hashNow(), (answer) => (isSafe = answer));
+    clock.advance(4000);
+    return isSafe;
+  };
+  assert.equal(answerOf(memberBeside(['etcd differs'], { connectsAt: 500 })), false);
+  assert.equal(answerOf(memberBeside(['etcd same'], { connectsAt: 500 })), true);
+  // An etcd member that checks at its start accepts no connection before it has the hash.
+  assert.equal(answerOf(memberBeside(['etcd differs'], { connectsAt: 60_000 })), true);
+  const stopped = memberBeside(['etcd down']);
+  stopped.comparison.stop();
+  assert.equal(answerOf(stopped), false);
 });

@@ -8,7 +8,12 @@ import { NOBODY } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { DamageError } from '../../stdx/index.js';
 import type { StateHash } from '../../wire/index.js';
-import { COMPARED_BYTES_MAX, COMPARISON_INTERVAL_MS, COMPARISON_RECHECK_MS } from '../limits.js';
+import {
+  COMPARED_BYTES_MAX,
+  COMPARISON_CONNECT_MS,
+  COMPARISON_INTERVAL_MS,
+  COMPARISON_RECHECK_MS,
+} from '../limits.js';
 import type { PeerNetwork } from '../peer-network.js';
 import { judgeHashes, type Report } from './hash-verdict.js';
 import { hashInSlices } from './sliced-hash.js';
@@ -37,6 +42,7 @@ export interface PeerComparisonParts {
 
 /** An early comparison waits this many times as long as the last one took, so that clients cannot keep members hashing. */
 const REST_FACTOR = 20;
+const CONNECT_POLL_MS = 50;
 
 export class PeerComparison {
   readonly #parts: PeerComparisonParts;
@@ -58,6 +64,8 @@ export class PeerComparison {
   /** Called at the end of the current round. Undefined between rounds. */
   #waiting: (() => void)[] | undefined;
   #hashing: Timer | undefined;
+  /** Until this time, etcd's request for a hash waits for a connection to an etcd member. Its first request sets it. */
+  #connectingUntil: number | undefined;
   #isStopped = false;
 
   constructor(parts: PeerComparisonParts) {
@@ -97,12 +105,18 @@ export class PeerComparison {
    * differs, so a hash that the other etcd members contradict is withheld.
    */
   vouchFor(own: StateHash, done: (isSafe: boolean) => void): void {
-    const { machine, network } = this.#parts;
+    const { clock, machine, network } = this.#parts;
+    if (this.#isStopped) return done(false);
     const etcds = this.#others().filter(
       (id) => machine.etcdPeers.has(id) && network.connectedSince(id) !== undefined,
     );
+    // After a start, etcd's request can arrive before this member has connected to anyone.
+    this.#connectingUntil ??= clock.now() + COMPARISON_CONNECT_MS;
+    if (etcds.length === 0 && clock.now() < this.#connectingUntil)
+      return void clock.setTimer(CONNECT_POLL_MS, () => this.vouchFor(own, done));
     this.#ask(etcds, own, (reports) => {
-      const isSafe = reports.length === 0 || reports.some(({ hash }) => hash === own.hash);
+      const isInDoubt = this.#isSuspicious || this.#isStopped;
+      const isSafe = reports.length === 0 ? !isInDoubt : reports.some(({ hash }) => hash === own.hash);
       this.#isSuspicious ||= !isSafe;
       done(isSafe);
     });
