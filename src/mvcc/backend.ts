@@ -16,6 +16,8 @@ export interface BackendIntegrity {
   report(problem: string): Error;
   /** False if the `key` table should hold other records than those in `tally`. */
   hasRevisions(tally: Tally): boolean;
+  /** The number of records in the `key` table, or fewer if not all are counted yet. */
+  revisionCount(): number;
 }
 
 /** Any read may throw DamageError. */

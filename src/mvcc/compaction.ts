@@ -36,8 +36,8 @@ export class Compaction {
   #cursor = 0;
   /** A bit for each key id whose newest entry up to the target has been seen. */
   #seen = new Uint32Array(0);
-  /** Keys whose tombstone was dropped. */
-  #forgettable: number[] = [];
+  /** A bit for each key id whose newest entry up to the target was a tombstone that is dropped. */
+  #forgettable = new Uint32Array(0);
   /** Revision keys to delete, in slots of 18 bytes, and the length of each. */
   #deletes = new Uint8Array(0);
   readonly #deleteLengths = new Uint8Array(PENDING_DELETES_MAX);
@@ -149,6 +149,7 @@ export class Compaction {
     this.#limit = log.firstFrom(target + 1);
     this.#cursor = this.#limit - 1;
     this.#seen = new Uint32Array((index.table.idBound + 31) >>> 5);
+    this.#forgettable = new Uint32Array(this.#seen.length);
     this.#phase = 'mark';
   }
 
@@ -170,7 +171,7 @@ export class Compaction {
         log.drop(seq);
       } else if (log.isDelete && log.main < this.#target) {
         log.drop(seq);
-        this.#forgettable.push(id);
+        this.#forgettable[id >>> 5]! |= bit;
       }
     }
     this.#cursor = seq;
@@ -189,6 +190,7 @@ export class Compaction {
     const first = log.seekFrom(this.#cursor);
     if (first >= this.#limit) {
       this.#phase = 'forget';
+      this.#cursor = 0;
       return 1;
     }
     const dropped = log.droppedInChunk(first);
@@ -230,13 +232,23 @@ export class Compaction {
     const { index, log } = this.#state;
     const { table } = index;
     let work = 1;
-    for (; this.#forgettable.length > 0 && work < budget; work += SCANS_PER_DELETE) {
-      const id = this.#forgettable.pop()!;
+    const forgettable = this.#forgettable;
+    while (this.#cursor < forgettable.length && work < budget) {
+      const bits = forgettable[this.#cursor]!;
+      if (bits === 0) {
+        this.#cursor++;
+        work += 1 / SCANS_PER_DELETE;
+        continue;
+      }
+      const id = this.#cursor * 32 + 31 - Math.clz32(bits & -bits);
+      forgettable[this.#cursor] = bits & (bits - 1);
+      work += SCANS_PER_DELETE;
       if (table.address(id) === 0 || table.version(id) > 0) continue;
       if (log.seek(table.seq(id))) continue;
       index.remove(id);
     }
-    if (this.#forgettable.length === 0) {
+    if (this.#cursor === forgettable.length) {
+      this.#forgettable = new Uint32Array(0);
       this.#phase = 'idle';
       this.#passed = this.#target;
       this.#isPassedDirty = true;

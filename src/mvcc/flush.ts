@@ -1,8 +1,13 @@
-import { assert } from '../stdx/index.js';
+import { allocateBytes, assert, EMPTY_BYTES, noteActivity } from '../stdx/index.js';
 import type { BackendTransaction, Table } from './backend.js';
 import type { Compaction } from './compaction.js';
-import { FLUSHED_AT_ONCE_PER_SLICE_KEY, FLUSHED_PER_SLICE_KEY } from './limits.js';
-import { keyFieldBytes } from './records/key-value.js';
+import {
+  FLUSHED_AT_ONCE_PER_SLICE_KEY,
+  FLUSHED_PART_BYTES_MAX,
+  FLUSHED_PER_SLICE_KEY,
+  TOMBSTONE_BUFFER_BYTES,
+} from './limits.js';
+import { keyFieldBytes, putKeyField } from './records/key-value.js';
 import { putRevisionKey, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import type { StoreState } from './state.js';
 
@@ -19,7 +24,8 @@ export async function flushPending(
   assert(!state.isFlushingInParts, 'a flush in parts has the backend to itself');
   const end = state.log.end;
   const isLong =
-    state.pendingRecords > state.slice.keys * FLUSHED_AT_ONCE_PER_SLICE_KEY &&
+    (state.pendingRecords > state.slice.keys * FLUSHED_AT_ONCE_PER_SLICE_KEY ||
+      state.pendingBytes > state.ring.bytes + FLUSHED_PART_BYTES_MAX) &&
     state.backend.commitInParts !== undefined;
   const { committing, onCommitted } = isLong
     ? commitInParts(state, compaction, extra)
@@ -49,7 +55,7 @@ function commitAtOnce(
 ): Commit {
   let onCommitted: () => void = () => {};
   const committing = state.backend.commit((tx) => {
-    putRecords(state, tx, state.flushedSeq, state.log.end, state.pendingRecords);
+    putRecords(state, tx, state.flushedSeq, state.log.end, state.pendingRecords, Number.POSITIVE_INFINITY);
     onCommitted = compaction.flush(tx);
     extra(tx);
   });
@@ -75,7 +81,7 @@ function commitInParts(
   const end = state.log.end;
   let from = state.flushedSeq;
   const committing = state.backend.commitInParts!((tx) => {
-    from = putRecords(state, tx, from, end, state.slice.keys * FLUSHED_PER_SLICE_KEY);
+    from = putRecords(state, tx, from, end, state.slice.keys * FLUSHED_PER_SLICE_KEY, FLUSHED_PART_BYTES_MAX);
     if (from < end) return true;
     for (const [table, key, value] of rest) {
       if (value === undefined) tx.delete(table, key);
@@ -86,23 +92,49 @@ function commitInParts(
   return { committing, onCommitted };
 }
 
-/** Puts at most `recordsMax` log entries from `from` to `end`. Returns the sequence number to continue from. */
+/**
+ * Puts log entries from `from` to `end`: at most `recordsMax`, and only until `encodedMax` bytes of tombstones were encoded.
+ * Returns the sequence number to continue from.
+ */
 function putRecords(
   state: StoreState,
   tx: BackendTransaction,
   from: number,
   end: number,
   recordsMax: number,
+  encodedMax: number,
 ): number {
   const { log, ring, index } = state;
   const keys = new Uint8Array(tx.putRevision === undefined ? recordsMax * TOMBSTONE_KEY_BYTES : 0);
   let at = 0;
+  let tombstones = EMPTY_BYTES;
+  let filled = 0;
+  let encoded = 0;
+  // A backend leaves about this much garbage for each record.
+  noteActivity(recordsMax * 64);
   let seq = log.seekFrom(from);
   for (let records = 0; seq < end; seq = log.seekFrom(seq + 1)) {
-    if (records++ === recordsMax) return seq;
-    const { main, sub, isDelete, kvOffset: start } = log;
-    const end = start + (isDelete ? keyFieldBytes(index.table.keyLength(log.id)) : log.kvLength);
-    const buf = ring.bufOf(log.slab);
+    if (records++ === recordsMax || encoded >= encodedMax) return seq;
+    const { main, sub, isDelete, slab } = log;
+    const length = isDelete ? keyFieldBytes(index.table.keyLength(log.id)) : log.kvLength;
+    let start = log.kvOffset;
+    let buf: Uint8Array;
+    if (isDelete && slab === 0) {
+      if (filled + length > tombstones.length) {
+        tombstones = allocateBytes(Math.max(length, TOMBSTONE_BUFFER_BYTES));
+        filled = 0;
+      }
+      buf = tombstones;
+      start = filled;
+      const address = index.table.address(log.id);
+      const keyStart = index.arena.offsetOf(address);
+      const keyEnd = keyStart + index.table.keyLength(log.id);
+      filled = putKeyField(buf, start, index.arena.segmentOf(address), keyStart, keyEnd);
+      encoded += length;
+    } else {
+      buf = ring.bufOf(slab);
+    }
+    const end = start + length;
     if (tx.putRevision !== undefined) {
       tx.putRevision(main, sub, isDelete, buf, start, end);
       continue;

@@ -30,6 +30,24 @@ export const LENT_BYTES_MIN = 16_384;
 export const REMEMBERED_READS = 16_384;
 export const REPEATED_RING_SHARE = 1 / 4;
 
+/**
+ * A transaction puts its tombstones into the ring, where watchers read them fastest, until this many bytes wait for the
+ * backend. Later ones are encoded from the index when they are needed, so that deleting everything needs little memory.
+ */
+export const RING_TOMBSTONE_BYTES_MAX = 2 << 20;
+
+/** The buffers in which a flush encodes those tombstones. */
+export const TOMBSTONE_BUFFER_BYTES = 64 * 1024;
+
+/** A part of a long commit ends after this many bytes. */
+export const FLUSHED_PART_BYTES_MAX = 2 << 20;
+
+/**
+ * The memory for each key beyond the index, which a start needs to sort the keys, and a revocation to sort those of its
+ * lease.
+ */
+export const SORTING_BYTES_PER_KEY = 16;
+
 /** The freed slabs kept for reuse: one to fill and one in reserve. More would only hold memory. */
 export const SPARE_SLABS_MAX = 2;
 

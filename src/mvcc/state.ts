@@ -1,8 +1,15 @@
 import { assert } from '../stdx/index.js';
 import type { Backend } from './backend.js';
 import { KeyIndex } from './key-index/key-index.js';
-import { RING_BYTES_DEFAULT, RING_BYTES_MIN, RING_BYTES_PER_LIVE_BYTE, SLICE_KEYS } from './limits.js';
+import {
+  RING_BYTES_DEFAULT,
+  RING_BYTES_MIN,
+  RING_BYTES_PER_LIVE_BYTE,
+  SLICE_KEYS,
+  SORTING_BYTES_PER_KEY,
+} from './limits.js';
 import { keyFieldBytes } from './records/key-value.js';
+import { NARROW_ENTRY_BYTES } from './records/log-chunk.js';
 import { RecordSource } from './records/record-source.js';
 import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from './records/revision-key.js';
 import { RevisionLog } from './records/revision-log.js';
@@ -15,7 +22,7 @@ import type { StoreOptions } from './store-options.js';
  * The state that a store's parts share.
  *
  * Invariants: `committedSeq <= flushedSeq <= log.end`; the backend's table `key`, once all outstanding transactions
- * are committed, holds exactly the log's entries below `flushedSeq` plus the pending deletes; every entry at or above
+ * are committed, holds exactly the log's entries below `flushedSeq` plus the pending deletes; every put at or above
  * `committedSeq` is in the ring; a key is in the index if and only if the log has an entry of it (or compaction is about to forget it).
  */
 export class StoreState {
@@ -48,11 +55,13 @@ export class StoreState {
   pendingBytes = 0;
 
   readonly #ringBytesMax: number;
+  readonly #ringBytesBeside: StoreOptions['ringBytesBeside'];
 
   constructor(backend: Backend, options: StoreOptions) {
     this.backend = backend;
     this.index = new KeyIndex(options.hashSeed ?? 0);
     this.#ringBytesMax = options.ringBytes ?? RING_BYTES_DEFAULT;
+    this.#ringBytesBeside = options.ringBytesBeside;
     this.ring = new SlabRing(this.#ringBytesMax);
     this.source = new RecordSource(this.ring, backend);
     this.counters = options.counters ?? new StoreCounters();
@@ -73,8 +82,29 @@ export class StoreState {
     // This estimate assumes that live records have the average size.
     const liveBytes = (this.sizeBytes / Math.max(1, this.log.entries)) * this.keyCount;
     const worthwhile = Math.max(RING_BYTES_MIN, liveBytes * RING_BYTES_PER_LIVE_BYTE);
-    this.ring.bytesMax = Math.min(this.#ringBytesMax, worthwhile);
+    this.ring.bytesMax = Math.min(
+      this.#ringBytesMax,
+      worthwhile,
+      this.#ringBytesBeside?.(this.neededBytes) ?? worthwhile,
+    );
     this.ring.release(this.committedSeq);
+    this.log.narrowBelow(this.ring.firstSlab);
+  }
+
+  /** The memory of the index and the log, and what it takes to delete all keys and to start with the result. */
+  get neededBytes(): number {
+    const { index, log } = this;
+    return (
+      index.bytes + log.bytes + this.keyCount * NARROW_ENTRY_BYTES + index.table.count * SORTING_BYTES_PER_KEY
+    );
+  }
+
+  /** An estimate of the memory of the keys that were deleted at the compacted revision. Only the next compaction frees it. */
+  get lingeringBytes(): number {
+    const { index, log, compactedRevision } = this;
+    const changes = log.firstFrom(compactedRevision + 1) - log.firstFrom(compactedRevision);
+    const keys = Math.min(changes, index.table.count - this.keyCount);
+    return keys > 0 ? (keys * index.bytes) / index.table.count : 0;
   }
 
   /** Bytes of key and value that the current entry of the log takes in the backend. */
@@ -144,7 +174,10 @@ export class StoreState {
     for (let seq = log.seekFrom(0); seq < log.end; seq = log.seekFrom(seq + 1)) {
       entries++;
       bytes += this.recordBytes();
-      assert(seq < this.committedSeq || this.ring.has(log.slab), 'what is not committed is in the ring');
+      assert(
+        seq < this.committedSeq || log.isDelete || this.ring.has(log.slab),
+        'an uncommitted put is in the ring',
+      );
     }
     assert(entries === log.entries, 'the log counts its entries');
     assert(bytes === this.sizeBytes, 'the size is the sum of the records');

@@ -31,6 +31,9 @@ const SUB_REVISION_MAX = 2 ** 31 - 1;
 /** The keys visited between two pauses. They take a fraction of a millisecond. */
 const LIVES_PER_SLICE = 4096;
 
+/** The records added between two reports of the index's size. */
+const RECORDS_PER_REPORT = 256;
+
 export interface StoreParts {
   readonly state: StoreState;
   readonly compaction: Compaction;
@@ -38,8 +41,11 @@ export interface StoreParts {
 }
 
 export class StoreBuilder {
-  readonly #state: StoreState;
-  readonly #compaction: Compaction;
+  /** Is told now and then how much memory the records so far need. */
+  onGrowth: ((neededBytes: number, records: number) => void) | undefined;
+  readonly #options: StoreOptions;
+  #state: StoreState;
+  #isPostponed = false;
   readonly #reader = new ByteReader();
   readonly #fields = new KeyValueFields();
   #loading: Generator<void, void> | undefined;
@@ -49,7 +55,24 @@ export class StoreBuilder {
   /** `backend` is where the store will find the records once it is in use; nothing is read from it before. */
   constructor(backend: Backend, options: StoreOptions) {
     this.#state = new StoreState(backend, options);
-    this.#compaction = new Compaction(this.#state);
+    this.#options = options;
+  }
+
+  /**
+   * Discards the index, because there is no memory for it beside the live one. Further records are only checked, and
+   * the store reads them from its backend once it has released its own index.
+   */
+  postpone(): void {
+    assert(
+      this.#image === undefined && this.#loading === undefined,
+      'only a build from records is postponed',
+    );
+    this.#state = new StoreState(this.#state.backend, this.#options);
+    this.#isPostponed = true;
+  }
+
+  get isPostponed(): boolean {
+    return this.#isPostponed;
   }
 
   /**
@@ -64,6 +87,7 @@ export class StoreBuilder {
       finished: metaRevision(backend, FINISHED_COMPACT_KEY),
     });
     this.#image.add(chunk);
+    this.onGrowth?.(this.#state.neededBytes, this.#state.log.end);
   }
 
   /** Adds the backend's records that the builder does not have yet. */
@@ -117,7 +141,7 @@ export class StoreBuilder {
    *
    * @throws CorruptStoreError if the marks do not match the records.
    */
-  finish(meta: BackendReader): StoreParts {
+  finish(meta: Pick<BackendReader, 'get'>): StoreParts {
     while (this.load());
     const state = this.#state;
     const scheduled = metaRevision(meta, SCHEDULED_COMPACT_KEY);
@@ -133,9 +157,9 @@ export class StoreBuilder {
         'the meta table marks a compaction as finished that it does not mark as scheduled',
       );
     }
-    if (scheduled >= 0) this.#compaction.resume(scheduled, finished);
-    const images = new IndexImages(state, this.#compaction, this.#image?.entries);
-    return { state, compaction: this.#compaction, images };
+    const compaction = new Compaction(state);
+    if (scheduled >= 0) compaction.resume(scheduled, finished);
+    return { state, compaction, images: new IndexImages(state, compaction, this.#image?.entries) };
   }
 
   *#loadIndex(): Generator<void, void> {
@@ -170,6 +194,7 @@ export class StoreBuilder {
     if (!isDelete && (fields.modRevision !== main || fields.version === 0)) {
       throw new MalformedError('the KeyValue has a different revision');
     }
+    if (this.#isPostponed) return;
     const hash = index.hash(value, fields.keyStart, fields.keyEnd);
     let id = index.findHashed(hash, value, fields.keyStart, fields.keyEnd);
     let previous = -1;
@@ -178,6 +203,7 @@ export class StoreBuilder {
     addRestored(state, id, isDelete, main, sub, previous, value.length);
     if (isDelete) table.setLife(id, 0, 0, 0, 0);
     else table.setLife(id, fields.createRevision, fields.version, fields.leaseLow, fields.leaseHigh);
+    if (state.log.end % RECORDS_PER_REPORT === 1) this.onGrowth?.(state.neededBytes, state.log.end);
   }
 
   /**
@@ -199,7 +225,7 @@ export class StoreBuilder {
   }
 }
 
-function metaRevision(meta: BackendReader, name: Uint8Array): number {
+function metaRevision(meta: Pick<BackendReader, 'get'>, name: Uint8Array): number {
   const value = meta.get('meta', name);
   if (value === undefined) return -1;
   const copy = copyOf(value);

@@ -79,7 +79,7 @@ export class Store extends ReadableStore {
   /** Like {@link restore}, after the content of the backend was replaced. */
   reload(): void {
     const builder = this.builder();
-    builder.addRest();
+    builder.postpone();
     this.replace(builder);
   }
 
@@ -96,13 +96,19 @@ export class Store extends ReadableStore {
   replace(builder: StoreBuilder): void {
     assert(!this.#state.isTxnOpen || this.isSuspended, 'a store is replaced between transactions');
     const before = this.#state.revision;
-    this.#adopt(builder, this.#backend);
+    if (builder.isPostponed) {
+      // The empty state takes the place of the old one, so that its memory is free for the new one.
+      this.#adopt(builder, { get: () => undefined });
+      this.restore();
+    } else {
+      this.#adopt(builder, this.#backend);
+    }
     assert(this.#state.revision >= before, 'a store is replaced by a later one');
     this.#commitListener?.onReplaced?.();
   }
 
   /** Every part references the state, so all are recreated. Work in progress elsewhere continues with the old ones. */
-  #adopt(builder: StoreBuilder, meta: BackendReader): void {
+  #adopt(builder: StoreBuilder, meta: Pick<BackendReader, 'get'>): void {
     const { state, compaction, images } = builder.finish(meta);
     this.#state = state;
     this.#compaction = compaction;
@@ -151,6 +157,16 @@ export class Store extends ReadableStore {
   /** Bytes of memory that the ring holds. */
   get ringBytes(): number {
     return this.#state.ring.bytes;
+  }
+
+  /** See {@link StoreState.neededBytes}. */
+  get neededBytes(): number {
+    return this.#state.neededBytes;
+  }
+
+  /** See {@link StoreState.lingeringBytes}. */
+  get lingeringBytes(): number {
+    return this.#state.lingeringBytes;
   }
 
   /** Opens the one write transaction. */

@@ -3,6 +3,7 @@ import type { CommitListener } from './commit-listener.js';
 import { Interval } from './interval.js';
 import { NO_PAGE } from './key-index/page-pool.js';
 import type { LeaseChangeListener } from './lease-listener.js';
+import { RING_TOMBSTONE_BYTES_MAX } from './limits.js';
 import {
   framedBytesMax,
   keyFieldBytes,
@@ -247,17 +248,31 @@ export class WriteTxn {
     const { index, log, ring } = this.#state;
     const { arena, table } = index;
     const main = this.#state.revision + 1;
-    const address = table.address(id);
     const keyLength = table.keyLength(id);
-    const keyStart = arena.offsetOf(address);
     const span = this.#span;
-    ring.reserve(framedBytesMax(keyLength, 0), log.end);
-    writeTombstone(ring.buf, ring.len, arena.segmentOf(address), keyStart, keyStart + keyLength, main, span);
-    ring.len = span.end;
+    let slab = 0;
+    span.start = 0;
+    span.end = keyFieldBytes(keyLength);
+    if (this.#state.pendingBytes < RING_TOMBSTONE_BYTES_MAX) {
+      const address = table.address(id);
+      const keyStart = arena.offsetOf(address);
+      ring.reserve(framedBytesMax(keyLength, 0), log.end);
+      writeTombstone(
+        ring.buf,
+        ring.len,
+        arena.segmentOf(address),
+        keyStart,
+        keyStart + keyLength,
+        main,
+        span,
+      );
+      ring.len = span.end;
+      slab = ring.slab;
+    }
     const length = span.end - span.start;
     const sub = this.#state.changes++;
-    const seq = log.append(id, true, main, sub, table.seq(id), ring.slab, span.start, length);
-    table.setNewest(id, main, sub, seq, ring.slab, span.start, length);
+    const seq = log.append(id, true, main, sub, table.seq(id), slab, span.start, length);
+    table.setNewest(id, main, sub, seq, slab, span.start, length);
     const lease = leaseOf(table.leaseLow(id), table.leaseHigh(id));
     table.setLife(id, 0, 0, 0, 0);
     if (lease !== 0n) this.leaseListener?.onLeaseChange(id, lease, 0n);

@@ -1,5 +1,4 @@
 import type { Clock, Timer } from '../platform/index.js';
-import { untilDamage } from '../stdx/index.js';
 import { realImmediate, runDeferred, serverWork } from './deferred-work.js';
 
 /** The time of day, also while a program's tests fake `Date`. */
@@ -18,7 +17,7 @@ export const systemClock: Clock = {
   wallTime: () => Date.now(),
   setTimer(ms: number, fn: () => void): Timer {
     if (ms > TIMEOUT_MS_MAX) return new LongTimer(ms, fn);
-    const handle = setTimeout(untilDamage, ms, fn);
+    const handle = setTimeout(runDeferred, ms, fn);
     return { cancel: () => clearTimeout(handle) };
   },
   defer(fn: () => void): void {

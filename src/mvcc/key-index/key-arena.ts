@@ -2,15 +2,24 @@
  * The bytes of all keys, outside the JavaScript heap, in segments of 256 KiB.
  *
  * An address counts units of 4 bytes, so that 32 bits reach 16 GiB of keys; 0 is no address. A freed block goes to the
- * free list of its exact size (keys of one application have few distinct lengths), linked through the blocks
- * themselves; blocks above 1 KiB are rounded up to a power of two to keep those lists few. A key longer than a segment
- * has a segment of its own size, which takes up as many segment numbers as its addresses need.
+ * segment's free list of its exact size (keys of one application have few distinct lengths), linked through the blocks
+ * themselves; blocks above 1 KiB are rounded up to a power of two to keep those lists few. A segment without keys is
+ * released. A key longer than a segment has a segment of its own size, which takes up as many segment numbers as its
+ * addresses need, and is kept for the next key of that size.
  */
-import { assert, copyBytes, putUint32LE, readUint32LE } from '../../stdx/index.js';
+import {
+  allocateBytes,
+  assert,
+  copyBytes,
+  EMPTY_BYTES,
+  putUint32LE,
+  readUint32LE,
+} from '../../stdx/index.js';
 
 const UNIT_BYTES_LOG2 = 2;
 const SEGMENT_UNITS_LOG2 = 16;
 const SEGMENT_UNITS = 1 << SEGMENT_UNITS_LOG2;
+const SEGMENT_BYTES = SEGMENT_UNITS << UNIT_BYTES_LOG2;
 const UNIT_MASK = SEGMENT_UNITS - 1;
 /** Blocks of up to this many units have a free list of their exact size. */
 const EXACT_UNITS_MAX = 256;
@@ -22,15 +31,16 @@ function blockUnits(bytes: number): number {
   return 1 << (32 - Math.clz32(units - 1));
 }
 
-/** Exact lists first, then one list for each power of two. */
-function freeListOf(units: number): number {
-  return units <= EXACT_UNITS_MAX ? units : EXACT_UNITS_MAX + 32 - Math.clz32(units);
-}
-
 export class KeyArena {
   /** `segments[address >>> 16]` holds the block at byte `(address & 0xffff) * 4`. */
   readonly segments: Uint8Array[] = [];
-  readonly #free = new Uint32Array(EXACT_UNITS_MAX + 33);
+  /** The memory of all segments. */
+  bytes = 0;
+  /** For each block size, the first free block of each segment that has one. */
+  readonly #free = new Map<number, Map<number, number>>();
+  readonly #keyCounts: number[] = [];
+  /** The numbers of the released segments. */
+  readonly #released: number[] = [];
   /** The first address that was never used. The first unit stays unused so that no block has address 0. */
   #next = 1;
   #limit = 0;
@@ -38,10 +48,9 @@ export class KeyArena {
   /** Stores a key and returns its address. The empty key takes one unit, too. */
   add(buf: Uint8Array, start: number, end: number): number {
     const units = blockUnits(end - start);
-    const list = freeListOf(units);
-    let address = this.#free[list]!;
-    if (address !== 0) this.#free[list] = this.#linkAt(address);
-    else address = this.#extend(units);
+    const heads = this.#free.get(units);
+    const address = heads === undefined || heads.size === 0 ? this.#extend(units) : this.#reuse(heads);
+    this.#keyCounts[address >>> SEGMENT_UNITS_LOG2]!++;
     const segment = this.segments[address >>> SEGMENT_UNITS_LOG2]!;
     copyBytes(segment, (address & UNIT_MASK) << UNIT_BYTES_LOG2, buf, start, end);
     return address;
@@ -50,12 +59,16 @@ export class KeyArena {
   /** Frees the block of a key of `bytes` bytes. */
   remove(address: number, bytes: number): void {
     assert(address !== 0, 'only a stored key can be freed');
-    const list = freeListOf(blockUnits(bytes));
-    const segment = this.segments[address >>> SEGMENT_UNITS_LOG2]!;
-    const at = (address & UNIT_MASK) << UNIT_BYTES_LOG2;
-    const link = this.#free[list]!;
-    putUint32LE(segment, at, link);
-    this.#free[list] = address;
+    const number = address >>> SEGMENT_UNITS_LOG2;
+    const segment = this.segments[number]!;
+    const isBeingFilled = (number + 1) * SEGMENT_UNITS === this.#limit;
+    // Segment 0 stays, because a new block at its start would have no address.
+    if (--this.#keyCounts[number]! === 0 && number > 0 && !isBeingFilled && segment.length === SEGMENT_BYTES)
+      return this.#release(number);
+    const units = blockUnits(bytes);
+    const heads = this.#free.get(units) ?? new Map<number, number>();
+    putUint32LE(segment, this.offsetOf(address), heads.get(number) ?? 0);
+    this.#free.set(units, heads.set(number, address));
   }
 
   segmentOf(address: number): Uint8Array {
@@ -89,26 +102,39 @@ export class KeyArena {
     return true;
   }
 
-  #linkAt(address: number): number {
-    const segment = this.segments[address >>> SEGMENT_UNITS_LOG2]!;
-    const at = (address & UNIT_MASK) << UNIT_BYTES_LOG2;
-    return readUint32LE(segment, at);
+  #reuse(heads: Map<number, number>): number {
+    const address = heads.values().next().value!;
+    const next = readUint32LE(this.segmentOf(address), this.offsetOf(address));
+    if (next === 0) heads.delete(address >>> SEGMENT_UNITS_LOG2);
+    else heads.set(address >>> SEGMENT_UNITS_LOG2, next);
+    return address;
+  }
+
+  #release(number: number): void {
+    for (const heads of this.#free.values()) heads.delete(number);
+    this.segments[number] = EMPTY_BYTES;
+    this.#released.push(number);
+    this.bytes -= SEGMENT_BYTES;
   }
 
   #extend(units: number): number {
-    if (this.#next + units > this.#limit) {
-      // The rest of the last segment is wasted. That is at most one block, and blocks are far smaller than segments.
-      const segments = Math.max(1, Math.ceil(units / SEGMENT_UNITS));
-      const first = this.segments.length;
-      assert((first + segments) * SEGMENT_UNITS <= ADDRESS_MAX, 'the key arena is full');
-      const bytes = new Uint8Array(segments * SEGMENT_UNITS * 4);
-      for (let i = 0; i < segments; i++) this.segments.push(bytes);
-      if (first > 0) this.#next = first * SEGMENT_UNITS;
-      this.#limit = (first + segments) * SEGMENT_UNITS;
-      if (this.#next + units > this.#limit) return this.#extend(units);
-    }
+    // The rest of the last segment is wasted. That is at most one block, and blocks are far smaller than segments.
+    while (this.#next + units > this.#limit) this.#addSegments(Math.ceil(units / SEGMENT_UNITS));
     const address = this.#next;
     this.#next += units;
     return address;
+  }
+
+  #addSegments(count: number): void {
+    const first = (count === 1 ? this.#released.pop() : undefined) ?? this.segments.length;
+    assert((first + count) * SEGMENT_UNITS <= ADDRESS_MAX, 'the key arena is full');
+    const bytes = allocateBytes(count * SEGMENT_BYTES);
+    this.bytes += bytes.length;
+    for (let number = first; number < first + count; number++) {
+      this.segments[number] = bytes;
+      this.#keyCounts[number] = 0;
+    }
+    if (first > 0) this.#next = first * SEGMENT_UNITS;
+    this.#limit = (first + count) * SEGMENT_UNITS;
   }
 }

@@ -5,7 +5,7 @@
  * Doubling a single table of millions of keys would stall the store. Each shard doubles separately, and its pairs carry
  * the hash, so doubling reads no key. The top byte of the hash selects the shard and the low bits select the slot.
  */
-import { assert } from '../../stdx/index.js';
+import { assert, noteActivity } from '../../stdx/index.js';
 import type { KeyArena } from './key-arena.js';
 import type { KeyTable } from './key-table.js';
 
@@ -36,6 +36,8 @@ export class KeyHash {
   readonly #shards: Uint32Array[] = [];
   readonly #counts = new Uint32Array(SHARDS);
   readonly #seed: number;
+  /** The memory of all shards. */
+  bytes = SHARDS * SHARD_SLOTS_MIN * 8;
 
   constructor(arena: KeyArena, table: KeyTable, seed: number) {
     this.#arena = arena;
@@ -66,19 +68,10 @@ export class KeyHash {
   /** Adds a key that is not in the table. */
   add(hash: number, id: number): void {
     const shard = hash >>> 24;
-    const slots = this.#shards[shard]!;
-    const count = ++this.#counts[shard]!;
+    const { length } = this.#shards[shard]!;
     // A shard is at most five eighths full. That keeps probes short, and their cache misses dominate a lookup.
-    if (count * 16 > slots.length * 5) {
-      const grown = new Uint32Array(slots.length * 2);
-      for (let at = 0; at < slots.length; at += 2) {
-        if (slots[at + 1] !== 0) place(grown, slots[at]!, slots[at + 1]!);
-      }
-      this.#shards[shard] = grown;
-      place(grown, hash, id + 1);
-    } else {
-      place(slots, hash, id + 1);
-    }
+    if (++this.#counts[shard]! * 16 > length * 5) this.#resize(shard, length * 2);
+    place(this.#shards[shard]!, hash, id + 1);
   }
 
   /** Removes a key that is in the table. */
@@ -102,7 +95,19 @@ export class KeyHash {
     }
     slots[hole] = 0;
     slots[hole + 1] = 0;
-    this.#counts[shard]!--;
+    const isSparse = --this.#counts[shard]! * 16 < slots.length;
+    if (isSparse && slots.length > SHARD_SLOTS_MIN * 2) this.#resize(shard, slots.length / 2);
+  }
+
+  #resize(shard: number, length: number): void {
+    const slots = this.#shards[shard]!;
+    noteActivity(length * 4);
+    const resized = new Uint32Array(length);
+    for (let at = 0; at < slots.length; at += 2) {
+      if (slots[at + 1] !== 0) place(resized, slots[at]!, slots[at + 1]!);
+    }
+    this.#shards[shard] = resized;
+    this.bytes += resized.byteLength - slots.byteLength;
   }
 }
 

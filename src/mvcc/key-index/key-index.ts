@@ -19,6 +19,11 @@ export class KeyIndex {
     this.tree = new OrderedIndex(this.arena, this.table);
   }
 
+  /** The memory that the index holds, including the free space within it. */
+  get bytes(): number {
+    return this.arena.bytes + this.table.bytes + this.tree.bytes + this.#hash.bytes;
+  }
+
   hash(buf: Uint8Array, start: number, end: number): number {
     return this.#hash.hash(buf, start, end);
   }

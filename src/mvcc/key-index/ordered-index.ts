@@ -93,6 +93,11 @@ export class OrderedIndex {
     return this.#pages.word(page, ENTRIES + slot);
   }
 
+  /** The memory of the tree. */
+  get bytes(): number {
+    return this.#pages.bytes;
+  }
+
   /** Adds an id whose key is in the arena and not in the tree; it counts as live if its version is above 0. */
   insert(id: number): void {
     const table = this.#table;

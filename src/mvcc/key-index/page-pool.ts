@@ -26,6 +26,11 @@ export class PagePool {
   readonly #free: number[] = [];
   #size = 0;
 
+  /** The memory of all pools. */
+  get bytes(): number {
+    return this.#words.length * 2 * (POOL_PAGES << PAGE_WORDS_LOG2) * 4;
+  }
+
   /** Allocates an empty page. */
   add(): number {
     const free = this.#free.pop();

@@ -129,16 +129,26 @@ export function writeTombstone(
   out: Span,
 ): void {
   const start = at + FRAME_BYTES_MAX;
-  let p = start;
-  buf[p++] = 0x0a;
-  p = putVarint(buf, p, keyEnd - keyStart);
-  copyBytes(buf, p, keyBuf, keyStart, keyEnd);
-  p += keyEnd - keyStart;
+  let p = putKeyField(buf, start, keyBuf, keyStart, keyEnd);
   buf[p++] = 0x18;
   p = putVarint(buf, p, modRevision);
   putFrame(buf, start, p - start);
   out.start = start;
   out.end = p;
+}
+
+/** Writes a KeyValue's key field and returns its end. */
+export function putKeyField(
+  buf: Uint8Array,
+  at: number,
+  keyBuf: Uint8Array,
+  keyStart: number,
+  keyEnd: number,
+): number {
+  buf[at] = 0x0a;
+  const start = putVarint(buf, at + 1, keyEnd - keyStart);
+  copyBytes(buf, start, keyBuf, keyStart, keyEnd);
+  return start + keyEnd - keyStart;
 }
 
 /** Bytes of a KeyValue's key field. */

@@ -128,3 +128,40 @@ test('a log that is emptied again and again lets its chunks go and numbers on', 
     assert.equal(log.entries, 1);
   }
 });
+
+test('entries read the same after their chunk has become narrow, or has stayed wide because one does not fit', () => {
+  for (let seed = 1; seed <= 12; seed++) {
+    const rng = new Prng(seed);
+    const log = new RevisionLog();
+    const [mainStep, subMax] = rng.pick([
+      [1, 128],
+      [1, 2 ** 19],
+      [1, 2 ** 31],
+      [2 ** 22, 2],
+    ])!;
+    let main = rng.pick([1, 2 ** 40]);
+    const entries = Array.from({ length: 3 * 2048 + 5 }, (_, seq) => {
+      main += rng.below(mainStep! + 1);
+      const previous = rng.below(seq + 1) - 1;
+      const entry = [rng.below(2 ** 31 - 1), rng.chance(0.5), main, rng.below(subMax!), previous] as const;
+      const length = rng.below(2 ** 31);
+      log.append(...entry, 1 + (seq >> 11), 8, length);
+      return [...entry, length];
+    });
+    for (let seq = 0; seq < log.end; seq += 2 + rng.below(100))
+      if (log.seek(seq) && seed % 2 === 0) log.drop(seq);
+    log.purge(0);
+    const wide = log.bytes;
+    log.narrowBelow(3);
+    assert.equal(log.bytes < wide, mainStep! * subMax! <= 2 ** 19, `seed ${seed}`);
+    log.purge(2048);
+    for (let seq = log.seekFrom(0); seq < log.end; seq = log.seekFrom(seq + 1)) {
+      assert.deepEqual(
+        [log.id, log.isDelete, log.main, log.sub, log.previous, log.kvLength],
+        entries[seq],
+        `seed ${seed}`,
+      );
+      if (seq >= 2 * 2048) assert.deepEqual([log.slab, log.kvOffset], [1 + (seq >> 11), 8]);
+    }
+  }
+});

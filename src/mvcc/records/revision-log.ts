@@ -8,45 +8,44 @@
  *
  * Each chunk covers {@link CHUNK_ENTRIES} sequence numbers, and a new chunk is dense. Compaction first marks entries as
  * dropped and then purges one chunk at a time. The remaining entries are packed, and the chunk keeps a sorted list of
- * their slots. A chain ends at a purged entry.
- *
- * Entry words: 0 key id and flag, 1 and low half of 3 main (48 bits), 2 and high half of 3 the key's previous entry + 1
- * (48 bits), 4 sub, 5 slab, 6 offset, 7 length of the KeyValue.
+ * their slots. A chain ends at a purged entry. `log-chunk.ts` has the layout of the entries.
  */
 import { assert } from '../../stdx/index.js';
 import { REVISION_MAX } from '../limits.js';
+import {
+  CHUNK_ENTRIES,
+  CHUNK_ENTRIES_LOG2,
+  DELETED,
+  DROPPED,
+  LogChunk,
+  mainOfWide,
+  previousOfWide,
+  putRevisions,
+  SUB_MASK,
+  WIDE_WORDS_LOG2,
+} from './log-chunk.js';
 
-const CHUNK_ENTRIES_LOG2 = 11;
-const CHUNK_ENTRIES = 1 << CHUNK_ENTRIES_LOG2;
-const ENTRY_WORDS_LOG2 = 3;
-const TWO_32 = 4294967296;
-const DELETED = 0x80000000;
-const DROPPED = 0x80000000;
-/** The top bit of word 4 marks a dropped entry: 2^31 changes do not fit one transaction. */
-const SUB_MASK = 0x7fffffff;
 /** Empty chunks at the front are released in runs of this many. */
 const CHUNKS_TRIMMED = 256;
 
-interface Chunk {
-  words: Uint32Array;
-  count: number;
-  /** The sorted slots of the entries, or undefined while every slot up to `count` is present. */
-  slots: Uint16Array | undefined;
-  dropped: number;
-}
-
 export class RevisionLog {
-  #chunks: (Chunk | undefined)[] = [];
+  #chunks: (LogChunk | undefined)[] = [];
   /** Main revision of each chunk's first entry as it was appended. */
   #firstMains: number[] = [];
   #chunkBase = 0;
   #end = 0;
   #entries = 0;
   #lastMain = 0;
+  /** The memory of all chunks. */
+  bytes = 0;
+  /** The number of the first chunk that may still refer to the ring. */
+  #wideFrom = 0;
 
-  /** Set by {@link seek}: the entry's chunk and its first word. */
+  /** Set by {@link seek}: the entry in the wide layout, its first word, and its position in its chunk. */
   #words: Uint32Array = new Uint32Array(0);
   #at = 0;
+  #index = 0;
+  readonly #widened = new Uint32Array(1 << WIDE_WORDS_LOG2);
   /** The position of the last slot found in a packed chunk. The next search starts there. */
   #slotHint = 0;
 
@@ -75,16 +74,13 @@ export class RevisionLog {
     assert(sub <= SUB_MASK, 'a transaction has fewer than 2^31 changes');
     const seq = this.#end++;
     const slot = seq & (CHUNK_ENTRIES - 1);
-    if (slot === 0) this.#addChunk(main);
+    if (slot === 0) this.#addChunk(seq, main);
     const chunk = this.#chunks[this.#chunks.length - 1]!;
     if (chunk.slots !== undefined) chunk.slots[chunk.count] = slot;
-    const at = chunk.count++ << ENTRY_WORDS_LOG2;
+    const at = chunk.count++ << WIDE_WORDS_LOG2;
     const words = chunk.words;
-    const link = previous + 1;
     words[at] = deleted ? (id | DELETED) >>> 0 : id;
-    words[at + 1] = main;
-    words[at + 2] = link;
-    words[at + 3] = Math.floor(main / TWO_32) | (Math.floor(link / TWO_32) << 16);
+    putRevisions(words, at, main, previous);
     words[at + 4] = sub;
     words[at + 5] = slab;
     words[at + 6] = kvOffset;
@@ -100,14 +96,22 @@ export class RevisionLog {
     const chunk = this.#chunks[this.#chunkOf(seq)];
     if (chunk === undefined) return false;
     const slot = seq & (CHUNK_ENTRIES - 1);
-    this.#words = chunk.words;
-    if (chunk.slots === undefined) {
-      this.#at = slot << ENTRY_WORDS_LOG2;
-      return true;
+    const index = chunk.slots === undefined ? slot : lowerBound(chunk.slots, chunk.count, slot);
+    if (index >= chunk.count || chunk.slotAt(index) !== slot) return false;
+    this.#select(chunk, index);
+    return true;
+  }
+
+  #select(chunk: LogChunk, index: number): void {
+    this.#index = index;
+    if (chunk.isNarrow) {
+      chunk.widen(index, this.#widened);
+      this.#words = this.#widened;
+      this.#at = 0;
+    } else {
+      this.#words = chunk.words;
+      this.#at = index << WIDE_WORDS_LOG2;
     }
-    const index = lowerBound(chunk.slots, chunk.count, slot);
-    this.#at = index << ENTRY_WORDS_LOG2;
-    return index < chunk.count && chunk.slots[index] === slot;
   }
 
   // The current entry.
@@ -118,7 +122,7 @@ export class RevisionLog {
     return this.#words[this.#at]! >= DELETED;
   }
   get main(): number {
-    return this.#words[this.#at + 1]! + (this.#words[this.#at + 3]! & 0xffff) * TWO_32;
+    return mainOfWide(this.#words, this.#at);
   }
   get sub(): number {
     return this.#words[this.#at + 4]! & SUB_MASK;
@@ -128,7 +132,7 @@ export class RevisionLog {
   }
   /** The key's entry before this one, −1 if there was none; it may be purged. */
   get previous(): number {
-    return this.#words[this.#at + 2]! + (this.#words[this.#at + 3]! >>> 16) * TWO_32 - 1;
+    return previousOfWide(this.#words, this.#at);
   }
   get slab(): number {
     return this.#words[this.#at + 5]!;
@@ -155,9 +159,8 @@ export class RevisionLog {
         this.#slotHint = at;
       }
       if (at >= chunk.count) continue;
-      this.#words = chunk.words;
-      this.#at = at << ENTRY_WORDS_LOG2;
-      return (this.#chunkBase + index) * CHUNK_ENTRIES + (chunk.slots === undefined ? at : chunk.slots[at]!);
+      this.#select(chunk, at);
+      return (this.#chunkBase + index) * CHUNK_ENTRIES + chunk.slotAt(at);
     }
     return this.#end;
   }
@@ -174,9 +177,8 @@ export class RevisionLog {
         at = lowerBound(chunk.slots, chunk.count, slot + 1) - 1;
       }
       if (at < 0) continue;
-      this.#words = chunk.words;
-      this.#at = at << ENTRY_WORDS_LOG2;
-      return (this.#chunkBase + index) * CHUNK_ENTRIES + (chunk.slots === undefined ? at : chunk.slots[at]!);
+      this.#select(chunk, at);
+      return (this.#chunkBase + index) * CHUNK_ENTRIES + chunk.slotAt(at);
     }
     return -1;
   }
@@ -199,18 +201,19 @@ export class RevisionLog {
     let to = chunk.count;
     while (from < to) {
       const middle = (from + to) >>> 1;
-      if (mainAt(chunk.words, middle) < main) from = middle + 1;
+      if (chunk.mainAt(middle) < main) from = middle + 1;
       else to = middle;
     }
     if (from === chunk.count) return Math.min(base + CHUNK_ENTRIES, this.#end);
-    return base + (chunk.slots === undefined ? from : chunk.slots[from]!);
+    return base + chunk.slotAt(from);
   }
 
   /** Marks the current entry as one that compaction removes. */
   drop(seq: number): void {
     assert(!this.isDropped, 'an entry is dropped once');
-    this.#words[this.#at + 4] = (this.#words[this.#at + 4]! | DROPPED) >>> 0;
-    this.#chunks[this.#chunkOf(seq)]!.dropped++;
+    const chunk = this.#chunks[this.#chunkOf(seq)]!;
+    chunk.drop(this.#index);
+    this.#select(chunk, this.#index);
   }
 
   /** Returns the first sequence number after the chunk of `seq`. */
@@ -229,34 +232,46 @@ export class RevisionLog {
     const chunk = this.#chunks[index];
     if (chunk === undefined || chunk.dropped === 0) return;
     const isOpen = index === this.#chunks.length - 1 && (this.#end & (CHUNK_ENTRIES - 1)) !== 0;
-    const kept = chunk.count - chunk.dropped;
     this.#entries -= chunk.dropped;
-    if (kept === 0 && !isOpen) {
+    this.bytes -= chunk.bytes;
+    if (chunk.dropped === chunk.count && !isOpen) {
       this.#chunks[index] = undefined;
       this.#trim();
       return;
     }
-    const room = isOpen ? kept + CHUNK_ENTRIES - (this.#end & (CHUNK_ENTRIES - 1)) : kept;
-    const words = new Uint32Array(room << ENTRY_WORDS_LOG2);
-    const slots = new Uint16Array(room);
-    let to = 0;
-    for (let from = 0; from < chunk.count; from++) {
-      const at = from << ENTRY_WORDS_LOG2;
-      if (chunk.words[at + 4]! >= DROPPED) continue;
-      for (let i = 0; i < 8; i++) words[(to << ENTRY_WORDS_LOG2) + i] = chunk.words[at + i]!;
-      slots[to++] = chunk.slots === undefined ? from : chunk.slots[from]!;
-    }
-    assert(to === kept, 'a chunk counts its dropped entries');
-    this.#chunks[index] = { words, count: kept, slots, dropped: 0 };
+    chunk.purge(isOpen ? CHUNK_ENTRIES - (this.#end & (CHUNK_ENTRIES - 1)) : 0);
+    this.bytes += chunk.bytes;
   }
 
-  #addChunk(main: number): void {
-    this.#chunks.push({
-      words: new Uint32Array(CHUNK_ENTRIES << ENTRY_WORDS_LOG2),
-      count: 0,
-      slots: undefined,
-      dropped: 0,
-    });
+  /** Halves the memory of the chunks whose records have left the ring, which now begins at `firstSlab`. */
+  narrowBelow(firstSlab: number): void {
+    let index = Math.max(0, this.#wideFrom - this.#chunkBase);
+    for (; index < this.#chunks.length - 1; index++) {
+      const chunk = this.#chunks[index];
+      if (chunk?.refersFrom(firstSlab)) break;
+      if (chunk !== undefined) this.#narrow(chunk);
+    }
+    this.#wideFrom = this.#chunkBase + index;
+  }
+
+  #narrow(chunk: LogChunk): void {
+    this.bytes -= chunk.bytes;
+    chunk.narrow();
+    this.bytes += chunk.bytes;
+  }
+
+  /** Restored records and those of a long deletion were never in the ring, so their chunks become narrow at once. */
+  #addChunk(seq: number, main: number): void {
+    const full = this.#chunks[this.#chunks.length - 1];
+    let spare: Uint32Array | undefined;
+    if (full !== undefined && !full.refersFrom(1)) {
+      const { words, slots } = full;
+      this.#narrow(full);
+      if (full.words !== words && slots === undefined) spare = words;
+    }
+    const chunk = new LogChunk(seq, main, spare);
+    this.bytes += chunk.bytes;
+    this.#chunks.push(chunk);
     this.#firstMains.push(main);
   }
 
@@ -291,9 +306,4 @@ function lowerBound(slots: Uint16Array, count: number, slot: number): number {
     else high = middle;
   }
   return low;
-}
-
-function mainAt(words: Uint32Array, index: number): number {
-  const at = index << ENTRY_WORDS_LOG2;
-  return words[at + 1]! + (words[at + 3]! & 0xffff) * TWO_32;
 }

@@ -31,7 +31,7 @@ import {
 import { Matches } from './matches.js';
 import { PreviousValues } from './previous-values.js';
 import type { WatchReader, WatchSink, WatchSpec } from './watcher.js';
-import { Watcher, WatcherState } from './watcher.js';
+import { bytesOfWatcher, Watcher, WatcherState } from './watcher.js';
 import { WatcherIndex } from './watcher-index.js';
 
 export interface WatchableStoreOptions {
@@ -55,6 +55,8 @@ export class WatchableStore implements CommitListener {
   readonly #watchers = new Set<Watcher>();
   readonly #parked = new Map<WatchReader, Set<Watcher>>();
   #parkedCount = 0;
+  /** An estimate of the memory of all watchers. */
+  watcherBytes = 0;
   #liveEventCount = 0;
   #scheduled = false;
   #catchUpScheduled = false;
@@ -136,6 +138,7 @@ export class WatchableStore implements CommitListener {
     if (this.#watchers.size === 0) this.#nextLive = revision + 1;
     const watcher = new Watcher(spec, sink, spec.startRevision === 0 ? revision + 1 : spec.startRevision);
     this.#watchers.add(watcher);
+    this.watcherBytes += bytesOfWatcher(spec);
     if (watcher.next > revision) {
       this.#sync(watcher);
     } else {
@@ -148,6 +151,7 @@ export class WatchableStore implements CommitListener {
   /** Cancels a watcher. Its sink is not called again. */
   cancel(watcher: Watcher): void {
     if (!this.#watchers.delete(watcher)) return;
+    this.watcherBytes -= bytesOfWatcher(watcher.spec);
     switch (watcher.state) {
       case WatcherState.SYNCED:
         this.#synced.remove(watcher);

@@ -67,6 +67,13 @@ export interface WatchSpec {
   readonly prevKv: boolean;
 }
 
+/** The heap that a watcher takes here and in its stream, with room for the collector. */
+const WATCHER_BYTES = 1200;
+
+export function bytesOfWatcher({ key, rangeEnd }: Pick<WatchSpec, 'key' | 'rangeEnd'>): number {
+  return WATCHER_BYTES + key.length + rangeEnd.length;
+}
+
 export class Watcher {
   readonly spec: WatchSpec;
   readonly sink: WatchSink;

@@ -69,7 +69,12 @@ export class VerifiedBackend implements ReplaceableBackend {
   #commitInParts(fill: (tx: BackendTransaction) => boolean): Promise<void> {
     const content = this.#content;
     return content.commit((packs) =>
-      this.#inner.commitInParts!((tx) => content.fill(tx, packs, fill, (hasMore) => !hasMore)),
+      this.#inner.commitInParts!((tx) => {
+        // Nothing reads the packs of earlier parts before the commit ends, and all of them together may not fit the memory.
+        packs.byPlace.clear();
+        packs.blocks.length = 0;
+        return content.fill(tx, packs, fill, (hasMore) => !hasMore);
+      }),
     );
   }
 

@@ -44,6 +44,7 @@ export class TallyReader implements BackendReader {
     this.#passes = isView ? new Map() : undefined;
     this.integrity = {
       report: (problem) => checksums.report(problem),
+      revisionCount: () => manifest().tallies.key.count,
       hasRevisions: (tally) => this.#differenceOf('key', tally) === undefined,
     };
   }
