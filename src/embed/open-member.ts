@@ -4,11 +4,11 @@ import type { Traffic } from '../api/index.js';
 import { LEGACY_PROTOCOL } from '../legacy/index.js';
 import type { Closing } from '../lifecycle/index.js';
 import { type BootstrapPorts, bootstrapMember } from '../lifecycle/index.js';
-import { Store, WatchableStore } from '../mvcc/index.js';
+import { type Store, WatchableStore } from '../mvcc/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { serverClock } from '../node/clock.js';
 import { openJwtSigner } from '../node/jwt.js';
-import { cacheBytes, requestBytesMax } from '../node/memory-limit.js';
+import { cacheBytes, memoryBytes, requestBytesMax } from '../node/memory-limit.js';
 import { resolveHost } from '../node/net/host-resolver.js';
 import { NodeServiceResolver } from '../node/net/service-resolver.js';
 import { hashPasswordSync } from '../node/password-hash-sync.js';
@@ -23,7 +23,7 @@ import {
   type LogSink,
 } from '../platform/index.js';
 import { BackgroundWork, IndexImageKeeper, Logins, type Member } from '../server/index.js';
-import { MalformedError, must } from '../stdx/index.js';
+import { must } from '../stdx/index.js';
 import { type DataDir, type IndexImageFile, Wal } from '../storage/index.js';
 import type { MemberBackup } from './backup/member-backup.js';
 import type { ServerConfig } from './config/server-config.js';
@@ -33,11 +33,10 @@ import { RegistryClient } from './discovery/registry-client.js';
 import { passwordHasher } from './password-hasher.js';
 import { openNetworkOf, type ServedPeerNetwork } from './peer-network.js';
 import { raftLog } from './raft-log.js';
+import { restoreStore } from './restore-store.js';
 import type { MemberStorage, ServedBackend } from './storage.js';
 import { newTraffic } from './traffic.js';
 
-/** Records kept in memory beside the backend's pages, which the system caches too. */
-const RING_BYTES = 64 * 1024 * 1024;
 /** Events kept for watchers that lag slightly. */
 const EVENT_LOG_BYTES = 16 * 1024 * 1024;
 
@@ -129,35 +128,6 @@ async function openBackend(
   return backend;
 }
 
-/** Restores the store from the backend, using the index image if it is valid. A bad image never prevents a start. */
-async function restoreStore(
-  backend: ServedBackend,
-  image: IndexImageFile | undefined,
-  log: LogSink,
-): Promise<Store> {
-  const began = serverClock.now();
-  const store = new Store(backend, {
-    ringBytes: cacheBytes(RING_BYTES, 2),
-    hashSeed: Math.floor(systemRandom.float() * 2 ** 32),
-  });
-  const builder = store.builder();
-  let isImaged = false;
-  try {
-    await image?.read((chunk) => {
-      isImaged = true;
-      builder.addImage(chunk);
-    });
-    store.restore(builder);
-  } catch (error) {
-    if (!isImaged && !(error instanceof MalformedError || error instanceof DiskError)) throw error;
-    log.log('info', 'the image of the index is of no use', { reason: (error as Error).message });
-    store.restore();
-  }
-  const took = durationText(serverClock.now() - began);
-  log.log('info', 'kvstore restored', { 'current-rev': store.revision, took });
-  return store;
-}
-
 function backgroundOf(member: Member): BackgroundWork {
   return new BackgroundWork(serverClock, () => member.counters.pendingProposals());
 }
@@ -185,6 +155,7 @@ function optionsOf(config: ServerConfig, { folders, segments }: MemberStorage, l
     walDir: folders.walDir,
     clientUrls: config.advertiseClientUrls,
     raft: { trace: raftLog(log, config.logLevel === 'debug') },
+    memoryBytes,
     proposalBytesMax: requestBytesMax(),
     bufferBytesMax: cacheBytes(Number.POSITIVE_INFINITY),
     hashPassword: (password: Parameters<typeof hashPasswordSync>[0]) =>
@@ -244,6 +215,7 @@ export async function openMember(
   // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
   backend.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const watchable = openWatchable(member, store);
+  member.guard.memory.watcherBytes = () => watchable.watcherBytes;
   // This must exist before any entry is applied, because the log contains logins.
   const logins = new Logins(member, {
     hasher: passwordHasher(config.bcryptCost),

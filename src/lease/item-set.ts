@@ -39,8 +39,9 @@ export class ItemSet implements Iterable<number> {
     this.#few = undefined;
   }
 
-  delete(item: number): void {
-    if (!this.has(item)) return;
+  /** Returns false if the id was not in the set. */
+  delete(item: number): boolean {
+    if (!this.has(item)) return false;
     this.#size--;
     if (this.#size === 0) {
       this.#few = undefined;
@@ -50,6 +51,7 @@ export class ItemSet implements Iterable<number> {
     } else {
       this.#pages.get(item >>> PAGE_BITS)![wordOf(item)]! &= ~(1 << (item & 31));
     }
+    return true;
   }
 
   *[Symbol.iterator](): Generator<number, void, void> {

@@ -30,6 +30,8 @@ export class Lessor {
   /** The TTLs of the leases granted, and the number revoked, since the start. */
   readonly grantedTtls = new BucketHistogram(exponentialBounds(1, 2, 24));
   revokedCount = 0;
+  /** The number of keys that are attached to a lease. */
+  attachedCount = 0;
 
   /** Registers the single listener for later changes. */
   listen(listener: LeaseListener): void {
@@ -94,18 +96,20 @@ export class Lessor {
 
   /** Moves a key from one lease to another, where 0 means none. The caller has checked that the new lease exists. */
   move(item: number, from: bigint, to: bigint): void {
-    if (from !== 0n) this.#leases.get(from)?.items.delete(item);
+    if (from !== 0n && this.#leases.get(from)?.items.delete(item)) this.attachedCount--;
     if (to === 0n) return;
     const lease = this.#leases.get(to);
     assert(lease !== undefined, 'a key is attached to a lease that was granted');
     assert(!lease.items.has(item), 'a key is attached once');
     lease.items.add(item);
+    this.attachedCount++;
   }
 
   /** Replaces everything by what was stored. The keys are attached afterwards, by {@link move}. */
   restore(stored: Iterable<LeaseState>): void {
     this.#leases.clear();
     this.#changed.clear();
+    this.attachedCount = 0;
     for (const { id, ttl, remainingTtl, keptAlive } of stored) {
       const lease = new Lease(id, ttl);
       lease.remainingTtl = remainingTtl;

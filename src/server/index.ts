@@ -18,6 +18,12 @@ export { type AutoCompaction, AutoCompactor } from './maintenance/auto-compactor
 export { BackgroundWork } from './maintenance/background-work.js';
 export { FormatConverter } from './maintenance/format-converter.js';
 export { IndexImageKeeper } from './maintenance/index-image-keeper.js';
+export {
+  dataBytesMax,
+  type MemoryBudget,
+  memoryFields,
+  memoryNeededFor,
+} from './maintenance/memory-budget.js';
 export { Pauses } from './maintenance/pauses.js';
 export { DivergedError } from './maintenance/peer-comparison.js';
 export { Quota } from './maintenance/quota.js';

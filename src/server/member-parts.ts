@@ -31,6 +31,8 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly compactionSleepMs: number;
   /** The most bytes the backend may use. 0 or undefined selects etcd's default, and a negative value means no limit. */
   readonly quotaBackendBytes?: number;
+  /** Returns the memory of the machine or the container. By default the data may use any amount. */
+  readonly memoryBytes?: (() => number) | undefined;
   /** The most bytes of requests that may wait for the log. The default is {@link PROPOSAL_BYTES_MAX}. */
   readonly proposalBytesMax?: number;
   /**

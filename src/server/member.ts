@@ -123,14 +123,16 @@ export class Member {
       followersHave: () => this.#snapshots.followersHave(),
       onDurable: (index) => {
         this.#snapshots.noteDurable(index);
-        this.guard.quota.noteCommitted();
+        this.guard.noteCommitted();
         schedule();
       },
       onFailure: fail,
     });
     const keptLogBytes = (): number => this.maintenance.keptLogBytes;
-    this.#snapshots = new SnapshotExchange(options, { ...parts, keptLogBytes }, (event) =>
-      this.#advance(() => void this.#node.step(event)),
+    this.#snapshots = new SnapshotExchange(
+      options,
+      { ...parts, keptLogBytes, memory: this.guard.memory },
+      (event) => this.#advance(() => void this.#node.step(event)),
     );
     this.#ticker = this.#newTicker();
     this.#intake = this.#newIntake(parts);

@@ -59,6 +59,11 @@ const CASES: Readonly<Record<string, Readonly<Record<string, readonly [good: str
     etcd_mvcc_db_total_size_in_use_in_bytes: ['90x40', '90x40'],
     etcd_server_quota_backend_bytes: ['0x40', '100x40'],
   },
+  QuoinMemoryNearlyUsed: {
+    quoin_memory_needed_bytes: ['300x40', '300x40'],
+    quoin_data_memory_bytes: ['70x40', '80x40'],
+    quoin_data_memory_limit_bytes: ['100x40', '100x40'],
+  },
   QuoinFilesRepaired: {
     'quoin_automatic_action_last_timestamp_seconds,action="repair-log"': ['-4000x40', '600x40'],
   },

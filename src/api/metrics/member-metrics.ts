@@ -7,6 +7,7 @@ import { writeAbsentMetrics } from './absent-metrics.js';
 import { writeActionMetrics } from './action-metrics.js';
 import type { CallMetrics } from './call-metrics.js';
 import type { Exposition } from './exposition.js';
+import { writeMemoryMetrics } from './memory-metrics.js';
 import { type MeasuredNetwork, writeNetworkMetrics } from './network-metrics.js';
 import {
   type FeatureGates,
@@ -54,6 +55,7 @@ export function writeMemberMetrics(out: Exposition, measured: MeasuredMember): v
   );
   calls.write(out);
   writeActionMetrics(out, measured.actions);
+  writeMemoryMetrics(out, member.guard.memory);
   writeTrafficMetrics(out, measured.traffic);
   if (out.wants('etcd_grpc_proxy_cache_hits_total')) writeAbsentMetrics(out);
 }

@@ -1,9 +1,10 @@
-/** The alarm NOSPACE, databases near their quota, and files that are mostly empty. */
+/** The alarm NOSPACE, databases near their quota or their memory, and files that are mostly empty. */
 import { bytesText } from '../../platform/index.js';
 import { compaction, defragmentation, throughSoundMembers } from '../commands.js';
 import { alarmed, type Facts, isQuoin, type MemberFacts, nameOf, responding } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { isDataInDoubt } from './hashes.js';
+import { memoryAdvice, nearMemoryLimit, shortOfMemory } from './memory.js';
 
 const QUOTA_PART_MAX = 0.8;
 /** etcd's default, assumed for a member that does not report its quota. */
@@ -15,6 +16,7 @@ const FREE_PART_MAX = 0.5;
 export function checkSpace(facts: Facts): Finding[] {
   const alarm = alarmed(facts, 'NOSPACE').length > 0 ? noSpace(facts) : undefined;
   const findings = alarm === undefined ? nearQuota(facts) : [alarm];
+  findings.push(...nearMemoryLimit(facts, alarm?.variant === 'memory' ? alarm.subjects : []));
   if (!findings.some(({ commands }) => commands.some((line) => line.startsWith('defrag')))) {
     findings.push(...mostlyFree(facts));
   }
@@ -67,6 +69,21 @@ function noSpace(facts: Facts): Finding {
     reason: 'The cluster accepts only reads and deletes until the alarm is disarmed.',
   } as const;
   const tight = responding(facts).filter((member) => isTight(member, countedBytes(member)));
+  const short = shortOfMemory(facts);
+  // Compacting helps with both, but a larger quota does not help a member without memory.
+  if (short.length > 0) {
+    const advice = memoryAdvice(facts, short);
+    const remedy = advice.commands.length > 0 ? advice.remedy : `${advice.remedy} Then disarm the alarm:`;
+    const problem = `${advice.problem} (alarm NOSPACE)`;
+    return {
+      ...common,
+      ...advice,
+      variant: 'memory',
+      problem,
+      remedy,
+      commands: [...advice.commands, disarm],
+    };
+  }
   if (tight.length === 0) {
     const largest = Math.max(...responding(facts).map(countedBytes));
     return {

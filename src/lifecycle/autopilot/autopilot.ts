@@ -5,7 +5,7 @@
 import type { Member as ClusterMember, Sha1 } from '../../membership/index.js';
 import type { LogSink } from '../../platform/index.js';
 import type { AutomaticActions, Member, MemberHistory } from '../../server/index.js';
-import type { Refusal } from '../../wire/index.js';
+import { AlarmType, type Refusal } from '../../wire/index.js';
 import { Brake } from '../brake.js';
 import { RECOVERY_PAUSE_MS_MAX, WAIT_LOG_MS } from '../limits.js';
 import type { OwnReport } from '../start/member-report.js';
@@ -99,8 +99,8 @@ export class Autopilot {
     // A typo in the name or in the URL does not take a member off the list.
     const isSurplus = !isWanted(wanted, { ...self, ...this.#settings });
     if (self.isLearner) {
-      if (!isSurplus) await this.#promote(self);
-      else if (this.#intention.confirms(wanted)) await this.#leave(self);
+      if (!isSurplus) return this.#promote(self);
+      if (this.#intention.confirms(wanted)) await this.#leave(self);
       return;
     }
     // A list of one is the default, and says nothing about a larger cluster or about this member's address in it.
@@ -147,16 +147,21 @@ export class Autopilot {
   }
 
   /** A learner has caught up if it completes a linearizable read within an election timeout. */
-  async #promote(self: ClusterMember): Promise<void> {
+  async #promote(self: ClusterMember): Promise<Obstacle> {
     const { member } = this.#parts;
     // A voter must be reachable at its own address, too.
     if (member.connectedSince(member.leader) === undefined || !(await this.#isCurrent())) return;
+    const { memory } = member.guard;
+    // As a voter it would raise NOSPACE. If the alarm is raised already, the cluster gains a voter and loses nothing.
+    if (memory.isFull && member.machine.alarms.list(AlarmType.NOSPACE).length === 0)
+      return `this learner is not promoted, because it has too little memory for the data: give it ${memory.fields['memory-needed']}`;
     await this.#change(
       'promote-learner',
       self,
       `promoted ${labelOf(self)}, because it has caught up`,
       (done) => member.reconfiguration.promoteSelf(done),
     );
+    return undefined;
   }
 
   /** Connections to the old address outlive a wrong new one, which would show only when all members have restarted. */

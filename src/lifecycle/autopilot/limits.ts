@@ -43,5 +43,5 @@ export const FREE_BYTES_MIN = 8 * 1024 * 1024;
 /** A store that is compacted regularly refills its file, and would otherwise be copied after each compaction. */
 export const DEFRAGMENT_REST_MS = 10 * 60_000;
 
-/** NOSPACE is lifted below this share of the quota, so that the next few writes do not raise it again. */
+/** NOSPACE is lifted below this share of the quota and of the memory for data, so that the next few writes do not raise it again. */
 export const ROOM_SHARE = 0.9;

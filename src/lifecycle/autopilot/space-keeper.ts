@@ -57,7 +57,7 @@ export class SpaceKeeper {
     }
   }
 
-  /** Only a member knows its own quota and size. An alarm of a removed member would otherwise stay for ever. */
+  /** Only a member knows its own quota, size and memory. An alarm of a removed member would otherwise stay for ever. */
   async #liftAlarms(): Promise<void> {
     const { member, backend, actions } = this.#parts;
     const { alarms, cluster } = member.machine;
@@ -71,6 +71,7 @@ export class SpaceKeeper {
     const quotaBytes = member.guard.quota.bytes;
     const { inUseBytes } = backend.size();
     if (quotaBytes >= 0 && inUseBytes >= quotaBytes * ROOM_SHARE) return;
+    if (!member.guard.memory.isBelow(ROOM_SHARE)) return;
     const body = AlarmRequest.toBytes({ ...alarm, action: AlarmAction.DEACTIVATE });
     const request = new Promise<boolean>((resolve) => {
       const waiter = { reply: () => resolve(true), finish: () => resolve(false) };

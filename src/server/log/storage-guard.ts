@@ -1,9 +1,10 @@
-/** Monitors this member's storage and raises a cluster alarm when it is full or corrupt. */
+/** Monitors this member's storage and memory, and raises a cluster alarm when they are full or the data is corrupt. */
 import type { Backend } from '../../mvcc/index.js';
 import { bytesText, type Clock, type LogSink } from '../../platform/index.js';
 import type { RaftNode } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { AlarmAction, AlarmRequest, AlarmType, RequestKind, StateHash } from '../../wire/index.js';
+import { MemoryBudget } from '../maintenance/memory-budget.js';
 import { PeerComparison } from '../maintenance/peer-comparison.js';
 import { Quota } from '../maintenance/quota.js';
 import { StateComparison } from '../maintenance/state-comparison.js';
@@ -15,6 +16,7 @@ export interface StorageGuardOptions {
   /** The default is etcd's. A negative value disables the quota. */
   readonly quotaBackendBytes?: number;
   readonly stateComparisonMs?: number | undefined;
+  readonly memoryBytes?: (() => number) | undefined;
 }
 
 export interface StorageGuardParts {
@@ -33,18 +35,29 @@ export interface StorageGuardParts {
 
 export class StorageGuard {
   readonly quota: Quota;
+  readonly memory: MemoryBudget;
   readonly comparison: PeerComparison;
   readonly #legacyComparison: StateComparison;
   readonly #memberId: bigint;
   readonly #parts: StorageGuardParts;
   /** The callers that wait for a proposed alarm, by member and alarm type. */
   readonly #raising = new Map<string, (() => void)[]>();
+  /** The number of puts and grants at the last check of the memory, or undefined until the member serves. */
+  #additions: number | undefined;
 
   constructor(options: StorageGuardOptions, parts: StorageGuardParts) {
     this.#memberId = options.memberId;
     this.#parts = parts;
     this.quota = new Quota(options.quotaBackendBytes, parts.backend, parts.sink);
     const { machine, clock, proposals, schedule } = parts;
+    const { store, lessor } = machine;
+    this.memory = new MemoryBudget({
+      store,
+      lessor,
+      clock,
+      sink: parts.sink,
+      memoryBytes: options.memoryBytes,
+    });
     this.comparison = new PeerComparison({
       ...parts,
       memberId: options.memberId,
@@ -67,21 +80,60 @@ export class StorageGuard {
     });
   }
 
-  /** Called at each tick of the member. */
+  /** Called at each tick of a member that serves. */
   tick(): void {
     const { machine, node } = this.#parts;
+    this.#additions ??= this.#countAdditions();
+    this.#checkMemory();
     if (machine.protocol.usesEtcdFormat) this.comparison.tick();
     else this.#legacyComparison.tick(node.leader === this.#memberId);
   }
 
+  /** The backend has committed. Under load that happens more often than a tick. */
+  noteCommitted(): void {
+    this.quota.noteCommitted();
+    this.#checkMemory();
+  }
+
+  /** True if a request of this cost may be proposed. One without cost always may. */
+  hasRoomFor(costBytes: number): boolean {
+    return this.quota.hasRoomFor(costBytes) && (costBytes === 0 || !this.#lacksMemory);
+  }
+
+  /** A learner only warns, so that a small one cannot stop the cluster. */
+  get #lacksMemory(): boolean {
+    return this.memory.isFull && this.#parts.machine.confState.voters.includes(this.#memberId);
+  }
+
+  /** The data also grows by writes through other members. As with the quota, it is a write that raises the alarm. */
+  #checkMemory(): void {
+    this.memory.update();
+    if (this.#additions === undefined) return;
+    const before = this.#additions;
+    this.#additions = this.#countAdditions();
+    if (this.#additions !== before && this.#lacksMemory) this.raiseNoSpace(() => {});
+  }
+
+  #countAdditions(): number {
+    const { store, lessor } = this.#parts.machine;
+    return store.counters.puts + lessor.count + lessor.revokedCount;
+  }
+
   stop(): void {
+    this.#additions = undefined;
     this.comparison.stop();
     this.#legacyComparison.stop();
   }
 
-  /** Raises NOSPACE after a request exceeded the quota. Calls back when the alarm is applied or its proposal fails. */
+  /** Raises NOSPACE after a write exceeded the quota or the memory. Calls back when the alarm is applied or its proposal fails. */
   raiseNoSpace(done: () => void): void {
     this.#raise(this.#memberId, AlarmType.NOSPACE, done, () => {
+      if (this.#lacksMemory)
+        return this.#parts.sink.log(
+          'warn',
+          'the data has reached the limit of the memory; raising alarm',
+          this.memory.fields,
+        );
       const fields = { 'quota-size-bytes': this.quota.bytes, 'quota-size': bytesText(this.quota.bytes) };
       this.#parts.sink.log('warn', 'message exceeded backend quota; raising alarm', fields);
     });

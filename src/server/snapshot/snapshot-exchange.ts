@@ -1,5 +1,6 @@
 /** Sends and receives a member's snapshots. */
 import type { RaftEvent, Snapshot, SnapshotMessage } from '../../raft/index.js';
+import type { MemoryBudget } from '../maintenance/memory-budget.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { MemberOptions, MemberParts } from '../member-parts.js';
 import { isWithinReach, type PeerNetwork, type SnapshotWriter } from '../peer-network.js';
@@ -15,6 +16,7 @@ export interface ExchangeParts
     MemberCounters,
     'pendingProposals' | 'receivedStateSeconds' | 'receivedStateSyncSeconds'
   >;
+  readonly memory: MemoryBudget;
   /** Bytes of the log in memory. */
   keptLogBytes(): number;
 }

@@ -49,6 +49,19 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
     assert.deepEqual(follower.fatal, []);
   });
 
+  test('a follower without memory for two indexes builds the new one when it installs the snapshot', async () => {
+    const source = await openSource(formats);
+    const follower = new FollowerFixture(new Prng(1), 'm1', { memoryBytes: () => 1 }, formats);
+    await follower.run();
+    await follower.feed(OLD);
+    await follower.finish(follower.deliver(follower.messageAbout(source), await source.chunks()));
+    await follower.until(() => follower.appliedIndex === NEW);
+    assert.match(follower.lines.join('\n'), /will be built when it is installed/);
+    for (const each of [follower, source]) await each.feed(NEW + 100);
+    assert.equal(follower.digest(), source.digest());
+    follower.store.validate();
+  });
+
   test('a power failure at any step leaves the old state or the new one, and either leads to the new one', async (t) => {
     const source = await openSource(formats);
     const chunks = await source.chunks();

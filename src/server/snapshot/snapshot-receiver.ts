@@ -4,13 +4,14 @@
  * After a crash, `recoverStaged` finds either no marker and discards the staged snapshot, or a marker ahead of the
  * backend and installs it.
  */
-import type { ReplaceableBackend } from '../../mvcc/index.js';
+import type { ReplaceableBackend, StoreBuilder } from '../../mvcc/index.js';
 import { type Clock, durationText, type LogSink } from '../../platform/index.js';
 import type { Snapshot, SnapshotMessage } from '../../raft/index.js';
 import { type Identity, readStatePoint, type StateMachine } from '../../state-machine/index.js';
 import { assert } from '../../stdx/index.js';
 import type { SnapshotMarker } from '../../storage/index.js';
 import { SNAPSHOT_REST_MS, SNAPSHOT_REST_MS_MAX } from '../limits.js';
+import type { MemoryBudget } from '../maintenance/memory-budget.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { SnapshotWriter } from '../peer-network.js';
 import type { SnapshotFormat, SnapshotSink } from '../protocol.js';
@@ -24,6 +25,7 @@ export interface SnapshotReceiverParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly counters: Pick<MemberCounters, 'receivedStateSeconds' | 'receivedStateSyncSeconds'>;
+  readonly memory?: Pick<MemoryBudget, 'freeBytes'> | undefined;
   /** See `MemberOptions.retriesSnapshotsSteadily`. */
   readonly retriesSteadily?: boolean | undefined;
   /** Raft's commit index. */
@@ -62,7 +64,7 @@ export class SnapshotReceiver {
       return undefined;
     }
     const { snapshot } = message;
-    const { identity, machine, backend, snapshots, clock, sink, counters } = this.#parts;
+    const { identity, backend, snapshots, clock, sink, counters } = this.#parts;
     if (clock.now() < this.#restUntil) return undefined;
     if (snapshot.index <= this.#parts.commitIndex()) {
       this.#parts.receive(message);
@@ -83,7 +85,7 @@ export class SnapshotReceiver {
       snapshot,
       identity,
       clock,
-      builder: machine.store.builder(),
+      builder: this.#newBuilder(),
       stage: () => backend.stage(),
       onComplete: (state) => {
         const { recordCount: records, byteCount: bytes } = intake;
@@ -108,6 +110,22 @@ export class SnapshotReceiver {
     this.#intake = intake;
     this.#intakeTerm = message.term;
     return intake;
+  }
+
+  /** Without memory for two indexes, the new one is built during the installation, and the member pauses for that time. */
+  #newBuilder(): StoreBuilder {
+    const { machine, memory, sink } = this.#parts;
+    const builder = machine.store.builder();
+    builder.onGrowth = (neededBytes) => {
+      if (memory === undefined || neededBytes <= memory.freeBytes) return;
+      builder.postpone();
+      sink.log(
+        'info',
+        'memory is short, so the index of the snapshot will be built when it is installed',
+        {},
+      );
+    };
+    return builder;
   }
 
   #rest(error: Error): void {

@@ -47,11 +47,18 @@ const syncs = (count: number, seconds: number) =>
     etcd_disk_wal_fsync_duration_seconds_count: count,
     etcd_disk_wal_fsync_duration_seconds_sum: seconds,
   });
+const memoryUse = (percent: number) => ({
+  quoin_data_memory_bytes: percent * 2 ** 20,
+  quoin_data_memory_limit_bytes: 100 * 2 ** 20,
+  quoin_memory_bytes: 256 * 2 ** 20,
+  quoin_memory_needed_bytes: 320 * 2 ** 20,
+});
 const learner = memberWith(4, { isLearner: true });
 const backing = metricsWith({ quoin_backup_lag_seconds: 1 });
 
 const WELL: readonly (readonly [string, Facts])[] = [
   ['three members', factsOf([a, b, c])],
+  ['data that takes half of its memory', withCounters(memoryUse(50))],
   ['five members', factsOf([1, 2, 3, 4, 5].map((id) => memberWith(id)))],
   ['a single member', factsOf([a])],
   [
@@ -288,6 +295,7 @@ const TROUBLES: readonly (readonly [string, Facts, ...string[]])[] = [
     'member-closed',
   ],
   ['two voters and a learner', factsOf([a, b, learner]), 'learner-not-promoted'],
+  ['data near the limit of the memory', withCounters(memoryUse(80)), 'memory-nearly-used'],
   ['few descriptors left', withCounters({ process_open_fds: 1000 }), 'descriptors-nearly-used'],
 ];
 
@@ -321,4 +329,16 @@ test('a learner without a hash is not reported as slow', () => {
       `${learner.name}: the data: a learner does not report its hash`,
     ],
   );
+});
+
+test('NOSPACE for lack of memory is not called stale, and the advice gives the memory needed', () => {
+  const status = statusWith(3n, { errors: ['memberID:3 alarm:NOSPACE '] });
+  const findings = diagnose(withC({ status, metrics: metricsWith(memoryUse(101)) }));
+  assert.deepEqual(
+    findings.map(({ code, variant }) => `${code} ${variant}`),
+    ['alarm-nospace memory'],
+  );
+  assert.match(findings[0]!.problem, /101% of what fits in 256 MiB/);
+  assert.match(findings[0]!.remedy, /at least 320 MiB/);
+  assert.match(findings[0]!.commands.join('; '), /^compaction .*; alarm disarm/);
 });

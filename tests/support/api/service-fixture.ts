@@ -99,8 +99,8 @@ export class FakeMember {
   readonly guard = {
     quota: {
       bytes: 2 ** 31,
-      hasRoomFor: (cost: number): boolean => cost === 0 || cost < this.quotaBytes,
     },
+    hasRoomFor: (cost: number): boolean => cost === 0 || cost < this.quotaBytes,
     raiseNoSpace: (done: () => void): void => void this.raising.push(done),
   };
   readonly proposed: Proposed[] = [];

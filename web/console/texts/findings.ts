@@ -112,6 +112,14 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '数据库已达到配额（NOSPACE 告警）',
     '历史已经压缩过。请删除不需要的键，或用更大的 --quota-backend-bytes 重启成员。',
   ],
+  'alarm-nospace memory': [
+    '数据已达到内存上限（NOSPACE 告警）',
+    '集群只接受读取和删除。请按指标 quoin_memory_needed_bytes 为成员增加内存，或删除不需要的键并压缩，然后解除告警：',
+  ],
+  'memory-nearly-used': [
+    '数据即将达到内存上限',
+    '达到上限后，投票成员会触发 NOSPACE 告警。请按指标 quoin_memory_needed_bytes 为成员增加内存，或删除不需要的键并压缩。',
+  ],
   'quota-nearly-used': [
     '配额即将用完',
     '用完后集群将拒绝写入。请删除不需要的键、提高 --quota-backend-bytes，或释放空间。',

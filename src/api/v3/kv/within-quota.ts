@@ -1,4 +1,4 @@
-/** The storage quota check, which comes first for a request that adds to the store. */
+/** The check of the storage quota and the memory, which comes first for a request that adds to the store. */
 
 import type { ServerCall } from '../../../transport/index.js';
 import { Reason } from '../../../wire/index.js';
@@ -9,7 +9,7 @@ import { type ApiContext, refuse } from '../context.js';
  * alarm.
  */
 export function withinQuota(context: ApiContext, call: ServerCall, costBytes: number): boolean {
-  if (context.member.guard.quota.hasRoomFor(costBytes)) return true;
+  if (context.member.guard.hasRoomFor(costBytes)) return true;
   refuseForSpace(context, call);
   return false;
 }

@@ -1,0 +1,152 @@
+/**
+ * Compares the memory that a member's data needs with the memory that it has. The data is what stays until somebody
+ * removes it: the index, with room for the tombstones of all keys, leases and watchers (docs/decisions/0016-memory-for-data.md).
+ */
+import type { Lessor } from '../../lease/index.js';
+import type { Store } from '../../mvcc/index.js';
+import { bytesText, type Clock, type LogSink } from '../../platform/index.js';
+
+const MIB = 2 ** 20;
+/** The memory for the program, its buffers and its garbage in a container of 256 MiB. */
+const OVERHEAD_BYTES = 156 * MIB;
+const SMALL_MEMORY_BYTES = 256 * MIB;
+/** Buffers and garbage grow with the memory, up to a limit. */
+const OVERHEAD_SHARE = 1 / 5;
+const OVERHEAD_BYTES_MAX = 1536 * MIB;
+/** A member with less memory than it should have is still useful for a little data. */
+const DATA_SHARE_MIN = 1 / 4;
+
+/** The member warns from this share of the limit on. */
+const WARNING_SHARE = 0.75;
+/** By this share the data may exceed the limit while a compaction is about to reduce it. */
+const GRACE_SHARE = 0.1;
+/** Watchers may take the data up to this share, so that they alone never stop the cluster's writes. They always get the rest. */
+const WATCHED_SHARE_MAX = 0.9;
+
+/** Measured on the heap and doubled, because the collector needs room, and a start holds each lease twice. */
+const LEASE_BYTES = 560;
+/** A lease with keys also has a set of them. */
+const KEY_SET_BYTES = 300;
+const LEASED_KEY_BYTES = 48;
+
+/** A container can be resized while it runs. Reading its limit takes several system calls. */
+const MEMORY_READ_MS = 10_000;
+const WARNING_MS = 10 * 60_000;
+
+/** The most memory that the data may need on a member with `memoryBytes`. */
+export function dataBytesMax(memoryBytes: number): number {
+  const overhead = OVERHEAD_BYTES + Math.max(0, memoryBytes - SMALL_MEMORY_BYTES) * OVERHEAD_SHARE;
+  return Math.floor(
+    Math.max(memoryBytes - Math.min(overhead, OVERHEAD_BYTES_MAX), memoryBytes * DATA_SHARE_MIN),
+  );
+}
+
+/** The memory with which a member holds `dataBytes` without a warning, in steps of 64 MiB. */
+export function memoryNeededFor(dataBytes: number): number {
+  const limit = dataBytes / WARNING_SHARE;
+  const growing = SMALL_MEMORY_BYTES + (limit - dataBytesMax(SMALL_MEMORY_BYTES)) / (1 - OVERHEAD_SHARE);
+  const memory = Math.max(SMALL_MEMORY_BYTES, Math.min(growing, limit + OVERHEAD_BYTES_MAX));
+  return Math.ceil(memory / (64 * MIB)) * 64 * MIB;
+}
+
+/** The fields of a log line about memory. */
+export function memoryFields(dataBytes: number, memoryBytes: number): Record<string, string> {
+  return {
+    'data-memory': bytesText(dataBytes),
+    'data-memory-limit': bytesText(dataBytesMax(memoryBytes)),
+    memory: `${Math.round(memoryBytes / MIB)} MiB`,
+    'memory-needed': `${memoryNeededFor(dataBytes) / MIB} MiB`,
+  };
+}
+
+export interface MemoryBudgetParts {
+  readonly store: Pick<
+    Store,
+    'neededBytes' | 'lingeringBytes' | 'compactedRevision' | 'finishedCompactRevision'
+  >;
+  readonly lessor: Pick<Lessor, 'count' | 'attachedCount'>;
+  readonly clock: Clock;
+  readonly sink: LogSink;
+  /** The memory of the machine or the container. By default it has no limit. */
+  readonly memoryBytes?: (() => number) | undefined;
+}
+
+export class MemoryBudget {
+  /** The owner of the watchers sets this. */
+  watcherBytes: () => number = () => 0;
+  /** True if the data must not grow, as of the last {@link update}. */
+  isFull = false;
+  memoryBytes = Number.POSITIVE_INFINITY;
+  limitBytes = Number.POSITIVE_INFINITY;
+  readonly #parts: MemoryBudgetParts;
+  #readAt = Number.NEGATIVE_INFINITY;
+  #warnedAt = Number.NEGATIVE_INFINITY;
+  /** The last finished compaction, and the size of the data when this member first saw it. */
+  #compacted = { revision: Number.NaN, dataBytes: 0 };
+
+  constructor(parts: MemoryBudgetParts) {
+    this.#parts = parts;
+    this.update();
+  }
+
+  get dataBytes(): number {
+    const { store, lessor } = this.#parts;
+    const { count, attachedCount } = lessor;
+    const leases =
+      count * LEASE_BYTES + Math.min(count, attachedCount) * KEY_SET_BYTES + attachedCount * LEASED_KEY_BYTES;
+    return store.neededBytes + leases + this.watcherBytes();
+  }
+
+  /** What is left of the limit. It is negative if the data exceeds it. */
+  get freeBytes(): number {
+    return this.limitBytes - this.dataBytes;
+  }
+
+  get fields(): Record<string, string> {
+    return memoryFields(this.dataBytes, this.memoryBytes);
+  }
+
+  /** True if the data stays below this share of the limit once the keys that were deleted and compacted are gone. */
+  isBelow(share: number): boolean {
+    return !this.isFull && this.dataBytes - this.#parts.store.lingeringBytes < this.limitBytes * share;
+  }
+
+  hasRoomForWatcher(bytes: number): boolean {
+    const { limitBytes } = this;
+    if (this.watcherBytes() + bytes <= limitBytes * (1 - WATCHED_SHARE_MAX)) return true;
+    return this.dataBytes + bytes <= limitBytes * WATCHED_SHARE_MAX;
+  }
+
+  update(): void {
+    const { store, clock, sink, memoryBytes } = this.#parts;
+    if (memoryBytes === undefined) return;
+    const now = clock.now();
+    if (now - this.#readAt >= MEMORY_READ_MS || this.isFull) {
+      this.#readAt = now;
+      this.memoryBytes = memoryBytes();
+      this.limitBytes = dataBytesMax(this.memoryBytes);
+    }
+    const { dataBytes, limitBytes } = this;
+    if (store.finishedCompactRevision !== this.#compacted.revision)
+      this.#compacted = { revision: store.finishedCompactRevision, dataBytes };
+    this.isFull = dataBytes > limitBytes && !this.#isExcused(dataBytes);
+    if (dataBytes < limitBytes * WARNING_SHARE) return;
+    if (now - this.#warnedAt < WARNING_MS) return;
+    this.#warnedAt = now;
+    sink.log('warn', 'memory is running short; add memory, or delete keys and compact', this.fields);
+  }
+
+  /**
+   * True if a compaction is about to bring the data below the limit. Keys that were deleted at the compacted revision stay
+   * until a later revision is compacted, so writes must be possible however far these keys exceed the limit.
+   */
+  #isExcused(dataBytes: number): boolean {
+    const { store } = this.#parts;
+    const { limitBytes } = this;
+    const graceBytes = limitBytes * GRACE_SHARE;
+    if (store.finishedCompactRevision < store.compactedRevision && dataBytes <= limitBytes + graceBytes)
+      return true;
+    const ceiling = Math.max(limitBytes, this.#compacted.dataBytes) + graceBytes;
+    return dataBytes <= ceiling && dataBytes - store.lingeringBytes <= limitBytes;
+  }
+}
