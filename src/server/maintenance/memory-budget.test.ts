@@ -68,7 +68,7 @@ test('a container that is enlarged has room at once', () => {
 
 test('leases and watchers count, but new watchers are refused before they fill the memory', () => {
   const { isFullAt, lessor, budget } = smallMember();
-  lessor.count = 200_000;
+  lessor.count = 300_000;
   assert.equal(isFullAt(0), true);
   lessor.count = 0;
   budget.watcherBytes = () => 39 * MIB;

@@ -23,11 +23,11 @@ const GRACE_SHARE = 0.1;
 /** Watchers may take the data up to this share, so that they alone never stop the cluster's writes. They always get the rest. */
 const WATCHED_SHARE_MAX = 0.9;
 
-/** Measured on the heap and doubled, because the collector needs room, and a start holds each lease twice. */
-const LEASE_BYTES = 560;
+/** These follow the RSS of a member that has started with 100,000 leases, which includes the collector's room. */
+const LEASE_BYTES = 380;
 /** A lease with keys also has a set of them. */
-const KEY_SET_BYTES = 300;
-const LEASED_KEY_BYTES = 48;
+const KEY_SET_BYTES = 200;
+const LEASED_KEY_BYTES = 32;
 
 /** A container can be resized while it runs. Reading its limit takes several system calls. */
 const MEMORY_READ_MS = 10_000;
