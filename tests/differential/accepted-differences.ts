@@ -1,8 +1,8 @@
 /**
  * The differences that are no fault, each with its reason. Nothing else is let through.
  *
- * The oracle is etcd 3.5.30 (the last line that Debian packages); the reference is etcd 3.7. Where the two lines disagree,
- * Quoin follows 3.7, and a rule here says so. A rule never looks away from more than it names.
+ * The oracle is etcd 3.5.30 (the last line that Debian packages); the reference is etcd 3.7. Where Quoin follows 3.7
+ * and not 3.5, a rule here says so. A rule never looks away from more than it names.
  */
 import { decode, type Message, render } from '../harness/index.js';
 import type { ComparableAnswer } from './answer.js';
@@ -68,48 +68,7 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       b.code === 0 &&
       txnSameButForTies(requestOf(operation), a, b),
   },
-  {
-    id: 'keys-only-lease',
-    reason:
-      "3.7 answers keys_only from its index, which does not know a key's lease; 3.5 and 3.6 tell it. Keys that are equal in the sort target may stand in another order besides",
-    accepts: (operation, a, b) => {
-      if (a.code !== 0 || b.code !== 0 || a.response === undefined || b.response === undefined) return false;
-      const request = requestOf(operation);
-      if (!asksForKeysOnly(request)) return false;
-      const [left, right] = [withoutHiddenLease(a.response), withoutHiddenLease(b.response)];
-      if (render(left, true) === render(right, true)) return true;
-      const [x, y] = [
-        { ...a, response: left },
-        { ...b, response: right },
-      ];
-      return operation.responseType === 'TxnResponse'
-        ? txnSameButForTies(request, x, y)
-        : sameButForTies(request, x, y);
-    },
-  },
 ];
-
-/** True if some range of the request, nested ones included, wants no values. */
-function asksForKeysOnly(request: Message): boolean {
-  return /"?keys_only"?: ?true/.test(render(request, true));
-}
-
-/** The message without the leases of KeyValues whose value is not there. */
-function withoutHiddenLease(message: Message): Message {
-  const isBareKey = message['mod_revision'] !== undefined && message['value'] === undefined;
-  const out: Record<string, Message[string]> = {};
-  for (const [name, value] of Object.entries(message)) {
-    if (name === 'lease' && isBareKey) continue;
-    out[name] = strippedValue(value);
-  }
-  return out;
-}
-
-function strippedValue(value: Message[string]): Message[string] {
-  if (Array.isArray(value)) return value.map((item) => strippedValue(item)) as Message[string];
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value;
-  return withoutHiddenLease(value as Message);
-}
 
 /** The one difference of event streams that is accepted; watch-model.ts takes it out. */
 export const SUPERSEDED_AT_COMPACTION = {

@@ -44,9 +44,7 @@ export class RangeQuery {
   revision = 0;
   sortOrder: SortOrder = SORT_NONE;
   sortTarget: SortTarget = SORT_BY_KEY;
-  /**
-   * Omits the values. Leases are omitted too unless sorting by value, because etcd 3.7 reads its index, which has none.
-   */
+  /** Omits the values, but not the leases: etcd 3.7 drops them too, which breaks clients (etcd-io/etcd#22209). */
   keysOnly = false;
   countOnly = false;
   /** Inclusive bounds, where 0 means none. */

@@ -15,7 +15,7 @@ import {
   type Span,
 } from '../records/key-value.js';
 import type { StoreState } from '../state.js';
-import { type RangeQuery, SORT_BY_VALUE } from './range-query.js';
+import type { RangeQuery } from './range-query.js';
 import { RepeatedReads } from './repeated-reads.js';
 
 /** The read revision that selects the newest state. Every revision is below it. */
@@ -103,7 +103,7 @@ export class RangeRecords {
   appendToRun(ref: number, query: RangeQuery, out: ByteWriter, pieces?: PieceWriter): void {
     if (query.keysOnly) {
       pieces?.makeRoom(framedBytesMax(this.#keyLength(ref), 0));
-      this.#appendWithoutValue(ref, query, out);
+      this.#appendWithoutValue(ref, out);
       return;
     }
     const source = this.#fetch(ref);
@@ -199,14 +199,13 @@ export class RangeRecords {
     return this.#state.index.table.keyLength(this.#idOf(ref));
   }
 
-  #appendWithoutValue(ref: number, query: RangeQuery, out: ByteWriter): void {
+  #appendWithoutValue(ref: number, out: ByteWriter): void {
     const { index } = this.#state;
     this.loadNumbers(ref);
     const id = this.#idOf(ref);
     const address = index.table.address(id);
     const keyStart = index.arena.offsetOf(address);
     const { fields } = this;
-    const hasLease = query.sortTarget === SORT_BY_VALUE;
     appendKeyOnly(
       out,
       index.arena.segmentOf(address),
@@ -215,8 +214,8 @@ export class RangeRecords {
       fields.createRevision,
       fields.modRevision,
       fields.version,
-      hasLease ? fields.leaseLow : 0,
-      hasLease ? fields.leaseHigh : 0,
+      fields.leaseLow,
+      fields.leaseHigh,
       this.#span,
     );
   }

@@ -30,7 +30,6 @@ const NEWER_FIELDS = [
   /"downgradeInfo":\{[^}]*\},/,
   /"hash_revision":"@[+-]\d+",/,
 ];
-const BARE_LEASE = /"lease":"\d+",/;
 const LEARNER = 'etcdserver: rpc not supported for learner';
 
 /** The text of a refusal by the names that both use for it. */
@@ -47,11 +46,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       name.includes('an unknown order') &&
       isOk(etcd) &&
       failure(3, 'etcdserver: invalid sort option').test(quoin),
-  },
-  {
-    row: '`lease` in the response to a range with `keys_only`',
-    accepts: ({ what, etcd, quoin }) =>
-      what.includes('"keys_only":true') && without(etcd, BARE_LEASE) === quoin,
   },
   {
     row: 'The code of `etcdserver: rpc not supported for learner`',

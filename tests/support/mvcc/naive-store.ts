@@ -133,9 +133,7 @@ export class NaiveStore {
     kvs = sorted(kvs, q);
     const more = q.limit > 0 && kvs.length > q.limit;
     if (more) kvs = kvs.slice(0, q.limit);
-    if (q.keysOnly) {
-      kvs = kvs.map((kv) => ({ ...kv, value: '', lease: q.sortTarget === 4 ? kv.lease : 0n }));
-    }
+    if (q.keysOnly) kvs = kvs.map((kv) => ({ ...kv, value: '' }));
     return { status: 'ok', kvs, count, more };
   }
 

@@ -14,12 +14,14 @@ import {
 import {
   CompactionRequest,
   DeleteRangeRequest,
+  LeaseGrantRequest,
   PutRequest,
   RangeRequest,
   RangeResponse,
   Reason,
   type Refusal,
   RequestKind,
+  SortTarget,
   TxnRequest,
   TxnResponse,
 } from '../../../wire/index.js';
@@ -82,6 +84,27 @@ describe('ranges', () => {
     fixture.member.reads[0]!(Reason.TIMEOUT);
     fixture.member.reads[1]!(undefined);
     assert.deepEqual([refused.status, left.messages], [told(Reason.TIMEOUT), []]);
+  });
+
+  test('one for keys only has the leases, at any revision and in any order', () => {
+    const fixture = setUp();
+    accepted(
+      fixture.state.applyBytes(RequestKind.LEASE_GRANT, LeaseGrantRequest.toBytes({ id: 7n, ttl: 60 })),
+    );
+    accepted(fixture.state.put({ key: 'b', value: '3', lease: 7n }));
+    accepted(fixture.state.put({ key: 'b', value: '4' }));
+    accepted(fixture.state.put({ key: 'a', value: '5', lease: 7n }));
+    const leases = (fields: Partial<RangeRequest>): bigint[] => {
+      const request = {
+        ...range({ key: 'a', rangeEnd: 'c', keysOnly: true, serializable: true }),
+        ...fields,
+      };
+      const { kvs } = fixture.call(RANGE, RangeRequest, request).answer(RangeResponse);
+      return kvs.map(({ lease }) => lease);
+    };
+    assert.deepEqual(leases({}), [7n, 0n]);
+    assert.deepEqual(leases({ revision: 4 }), [0n, 7n]);
+    assert.deepEqual(leases({ sortTarget: SortTarget.MOD }), [0n, 7n]);
   });
 
   test('what cannot be answered is refused', () => {
