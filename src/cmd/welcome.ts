@@ -31,7 +31,8 @@ export function welcomeLines(
   ] as const;
   const tool = [toolCommand(), ...connectionFlags(config, api)].map(shellWord).join(' ');
   return [
-    `Quoin ${QUOIN_VERSION} is ready. Member "${config.name}" serves the etcd v3 API.`,
+    // Scripts wait for these words of etcd's log.
+    `Quoin ${QUOIN_VERSION}: member "${config.name}" is ready to serve client requests with the etcd v3 API.`,
     '',
     ...rows.filter(([, value]) => value !== '').map(([name, value]) => `  ${name.padEnd(10)}${value}`),
     '',

@@ -61,7 +61,7 @@ export function briefLine(isWarning: boolean, line: Line, hasStarted: boolean): 
 
 /** These lines are routine during a start, and news afterwards. */
 function changeOf(message: string): string | undefined {
-  if (message === 'ready to serve client requests') return 'serving clients again';
+  if (message === 'ready to serve client requests') return `${message} again`;
   const [, leader, term] = LEADER_CHANGE.exec(message) ?? [];
   if (leader !== undefined) return `the leader is ${leader} (term ${term})`;
   const [, lost] = LEADER_LOSS.exec(message) ?? [];

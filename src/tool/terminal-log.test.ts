@@ -65,7 +65,7 @@ test('changes of state are shown after the start, and not during it', () => {
       log.started([]);
     }
   });
-  assert.equal(text, 'T the leader is 2e (term 3)\nT serving clients again\n');
+  assert.equal(text, 'T the leader is 2e (term 3)\nT ready to serve client requests again\n');
 });
 
 test('a log line replaces the progress line', () => {

@@ -56,6 +56,7 @@ test('a terminal gets plain lines and progress, while a file and a pipe do not',
   const member = onTerminal('quoin', ...flags, `--log-outputs=stderr,${dir}/log`);
   const save = [`--endpoints=${client}`, '--dial-timeout=30s', 'snapshot', 'save', `${dir}/a.db`];
   try {
+    await member.shows('ready to serve client requests');
     await member.shows('Press Ctrl-C');
     assert.match(
       (await onTerminal('quoinctl', ...save).ended).screen,
