@@ -137,7 +137,7 @@ describe('locks and elections of three members', { skip }, () => {
     const learner = await cluster.add(cluster.members[0]!, { isLearner: true });
     await learner.start();
     const client = connect(learner.endpoint);
-    const refused = `${program === 'etcd' ? 14 : 9} etcdserver: rpc not supported for learner`;
+    const refused = '14 etcdserver: rpc not supported for learner';
     assert.equal(await failure(client.lock.lock({ name: 'x' })), refused);
     assert.equal(await failure(client.election.leader({ name: 'x' })), refused);
     assert.equal(await failure(client.election.observe({ name: 'x' }).next()), refused);

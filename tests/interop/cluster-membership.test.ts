@@ -44,8 +44,7 @@ describe('the members of a cluster', { skip: needs }, () => {
 
   test('every answer is etcd’s', (t) => {
     if (expected === undefined) return t.skip('etcd is not there to compare with');
-    const newer = expected.map((entry) => entry.replace(/^([\w ,]+): 14 (.*for learner)$/, '$1: 9 $2'));
-    assert.deepEqual(transcript, newer);
+    assert.deepEqual(transcript, expected);
   });
 });
 

@@ -122,5 +122,5 @@ test('a refusal is passed on; a call that has ended meanwhile is left alone', ()
 test('a learner does not even list the members', () => {
   fixture.member.isLearner = true;
   const list = fixture.call('/etcdserverpb.Cluster/MemberList', MemberListRequest, {});
-  assert.equal(list.status, '9 etcdserver: rpc not supported for learner');
+  assert.equal(list.status, '14 etcdserver: rpc not supported for learner');
 });

@@ -50,6 +50,17 @@ export function refuse(call: ServerCall, refusal: Refusal): void {
   call.finish(refusal.code, refusal.message);
 }
 
+const LEARNER_UNAVAILABLE: Refusal = { ...Reason.NOT_FOR_LEARNER, code: Status.UNAVAILABLE };
+
+/**
+ * Returns a learner's error with the code that makes the client try another member. That is UNAVAILABLE, as in etcd 3.5,
+ * except for etcd's Go client since 3.6, which states its version and looks for FAILED_PRECONDITION.
+ */
+export function learnerRefusal(call: ServerCall): Refusal {
+  const [major = 0, minor = 0] = (call.metadata('client-api-version') ?? '').split('.').map(Number);
+  return major > 3 || (major === 3 && minor >= 6) ? Reason.NOT_FOR_LEARNER : LEARNER_UNAVAILABLE;
+}
+
 export const ANSWER_TOO_LONG: Refusal = {
   code: Status.RESOURCE_EXHAUSTED,
   message: 'grpc: trying to send message larger than max',
@@ -91,7 +102,7 @@ export function admit(context: ReadContext, call: ServerCall, servesLearner = fa
     return false;
   }
   if (member.isLearner && !servesLearner) {
-    refuse(call, Reason.NOT_FOR_LEARNER);
+    refuse(call, learnerRefusal(call));
     return false;
   }
   if (member.hasLeader || call.metadata('hasleader') !== 'true') return true;

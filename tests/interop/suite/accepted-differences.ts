@@ -30,7 +30,6 @@ const NEWER_FIELDS = [
   /"downgradeInfo":\{[^}]*\},/,
   /"hash_revision":"@[+-]\d+",/,
 ];
-const LEARNER = 'etcdserver: rpc not supported for learner';
 
 /** The text of a refusal by the names that both use for it. */
 const AUTH_TEXTS: Readonly<Record<string, number>> = {
@@ -46,10 +45,6 @@ export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
       name.includes('an unknown order') &&
       isOk(etcd) &&
       failure(3, 'etcdserver: invalid sort option').test(quoin),
-  },
-  {
-    row: 'The code of `etcdserver: rpc not supported for learner`',
-    accepts: ({ etcd, quoin }) => failure(14, LEARNER).test(etcd) && failure(9, LEARNER).test(quoin),
   },
   {
     row: '`MemberUpdate` of a learner',

@@ -238,12 +238,24 @@ test('a learner answers serializable ranges only', () => {
   const key = Uint8Array.of(97);
   const get = (serializable: boolean) =>
     fixture.call('/etcdserverpb.KV/Range', RangeRequest, { key, serializable });
-  const refused = '9 etcdserver: rpc not supported for learner';
+  const refused = '14 etcdserver: rpc not supported for learner';
   assert.equal(get(true).answer(RangeResponse).count, 0);
   assert.equal(get(false).status, refused);
   assert.equal(fixture.call('/etcdserverpb.KV/Put', PutRequest, { key }).status, refused);
   assert.equal(fixture.call('/etcdserverpb.KV/Txn', TxnRequest, {}).status, refused);
   assert.deepEqual([fixture.member.proposed, fixture.member.reads], [[], []]);
+});
+
+test('a learner refuses with the code for which the client tries another member', () => {
+  const fixture = new ServiceFixture(kvService);
+  fixture.member.isLearner = true;
+  const codeFor = (version: string): number =>
+    Number.parseInt(
+      fixture.call(PUT, PutRequest, put({ key: 'a' }), { 'client-api-version': version }).status!,
+      10,
+    );
+  assert.deepEqual(['3.4', '3.5', 'unknown', ''].map(codeFor), [14, 14, 14, 14]);
+  assert.deepEqual(['3.6', '3.7', '3.10', '4.0'].map(codeFor), [9, 9, 9, 9]);
 });
 
 test('what the quota has no room for is refused before all else, once the alarm is raised', () => {

@@ -201,7 +201,7 @@ describe('what is refused', () => {
     assert.match(broken.status!, /^13 grpc: failed to unmarshal the received message/);
     fixture.member.isLearner = true;
     const call = fixture.call(STREAM, RangeRequest, range(everything));
-    assert.equal(call.status, '9 etcdserver: rpc not supported for learner');
+    assert.equal(call.status, '14 etcdserver: rpc not supported for learner');
   });
 });
 

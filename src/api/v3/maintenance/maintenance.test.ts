@@ -214,7 +214,7 @@ test('MoveLeader answers when the other leads, without a header, or with the rea
 test('a learner tells its status and nothing else of it', () => {
   const fixture = maintenance();
   fixture.member.isLearner = true;
-  const refused = '9 etcdserver: rpc not supported for learner';
+  const refused = '14 etcdserver: rpc not supported for learner';
   assert.equal(fixture.call('/etcdserverpb.Maintenance/Status', StatusRequest, {}).status, '0');
   assert.equal(fixture.call('/etcdserverpb.Maintenance/Alarm', AlarmRequest, {}).status, refused);
   assert.equal(fixture.call('/etcdserverpb.Maintenance/HashKV', HashKVRequest, {}).status, refused);
