@@ -14,6 +14,7 @@ import { assert, ByteWriter, PieceWriter } from '../stdx/index.js';
 import type { RangeRequest } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import type { Answer } from './answer.js';
+import { sortTargetOf } from './check-request.js';
 
 /** Work that yields at the end of each slice and finally returns a result. */
 export type Slices<T> = Generator<void, T, void>;
@@ -189,7 +190,7 @@ export function fillQuery(query: RangeQuery, request: RangeRequest): void {
   query.limit = request.limit;
   query.revision = request.revision;
   query.sortOrder = request.sortOrder as SortOrder;
-  query.sortTarget = request.sortTarget as SortTarget;
+  query.sortTarget = sortTargetOf(request.sortOrder, request.sortTarget) as SortTarget;
   query.keysOnly = request.keysOnly;
   query.countOnly = request.countOnly;
   query.minModRevision = request.minModRevision;

@@ -29,10 +29,10 @@ test('keys must not be empty, and what is to be kept must not be given', () => {
   assert.equal(checkPut(put({ key: 'a', lease: 1n, ignoreValue: true })), undefined);
 });
 
-test('sort order and target are numbers of their enums', () => {
+test('an unknown sort target is refused, and an unknown order is not', () => {
   assert.equal(checkRange(range({ key: 'a', sortOrder: 2, sortTarget: 4 })), undefined);
   for (const sortOrder of [-1, 3]) {
-    assert.equal(checkRange(range({ key: 'a', sortOrder })), Reason.INVALID_SORT);
+    assert.equal(checkRange(range({ key: 'a', sortOrder })), undefined);
   }
   for (const sortTarget of [-1, 5]) {
     assert.equal(checkRange(range({ key: 'a', sortTarget })), Reason.INVALID_SORT);

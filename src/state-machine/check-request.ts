@@ -12,21 +12,24 @@ import type {
   RequestOp,
   TxnRequest,
 } from '../wire/index.js';
-import { Reason, type Refusal } from '../wire/index.js';
+import { Reason, type Refusal, SortTarget } from '../wire/index.js';
 
 const SORT_ORDER_LAST = 2;
 const SORT_TARGET_LAST = 4;
 
 export function checkRange(request: RangeRequest): Refusal | undefined {
   if (request.key.length === 0) return Reason.EMPTY_KEY;
-  return checkSort(request.sortOrder, request.sortTarget);
+  return checkSortTarget(request.sortTarget);
 }
 
-/** The sort order and target must be valid enum values. */
-export function checkSort(sortOrder: number, sortTarget: number): Refusal | undefined {
-  if (sortOrder < 0 || sortOrder > SORT_ORDER_LAST) return Reason.INVALID_SORT;
-  if (sortTarget < 0 || sortTarget > SORT_TARGET_LAST) return Reason.INVALID_SORT;
-  return undefined;
+/** An unknown target would crash an etcd member. */
+export function checkSortTarget(sortTarget: number): Refusal | undefined {
+  return sortTarget < 0 || sortTarget > SORT_TARGET_LAST ? Reason.INVALID_SORT : undefined;
+}
+
+/** As in etcd 3.5, an unknown order leaves the keys unsorted. */
+export function sortTargetOf(sortOrder: number, sortTarget: number): number {
+  return sortOrder < 0 || sortOrder > SORT_ORDER_LAST ? SortTarget.KEY : sortTarget;
 }
 
 export function checkPut(request: PutRequest): Refusal | undefined {

@@ -6,7 +6,7 @@ export { atOnce, endRange, fillQuery, OVERTAKEN, type Slices } from './apply-kv.
 export { keysOfLease, listLeaseKeys } from './apply-lease.js';
 export { isReadOnlyTxn, isSerializableTxn } from './apply-txn.js';
 export { authReason } from './auth-reason.js';
-export { checkRange, checkSort, checkTxn } from './check-request.js';
+export { checkRange, checkSortTarget, checkTxn, sortTargetOf } from './check-request.js';
 export { AgreedVersion } from './cluster-version.js';
 export { contestedProposal } from './contested-requests.js';
 export { Downgrade } from './downgrade.js';

@@ -18,15 +18,6 @@ export interface AcceptedDifference {
 
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
-    id: 'unknown-sort-refused',
-    reason: '3.6 and newer refuse an unknown sort enum number with "invalid sort option"; 3.5 ignores it',
-    accepts: (operation, _a, b) =>
-      b.code === 3 &&
-      b.message === 'etcdserver: invalid sort option' &&
-      operation.request !== undefined &&
-      hasUnknownSort(operation.request),
-  },
-  {
     id: 'unmarshal-detail',
     reason:
       'the text after "grpc: error unmarshalling request: " comes from the protobuf runtime, which changed between 3.5 and 3.7',
@@ -91,12 +82,6 @@ function requestOf(operation: UnaryOperation): Message {
   } catch {
     return {};
   }
-}
-
-function hasUnknownSort(request: Message): boolean {
-  const order = Number(request['sort_order'] ?? 0);
-  const target = Number(request['sort_target'] ?? 0);
-  return order < 0 || order > 2 || target < 0 || target > 4;
 }
 
 function sameButForTies(request: Message, a: ComparableAnswer, b: ComparableAnswer): boolean {

@@ -77,14 +77,6 @@ test('only the order of equals may differ in a sorted range', () => {
   assert.equal(judge({ key: key('a') }, answer([a, b]), answer([b, a])), 'different');
 });
 
-test('an unknown sort order may be refused, a known one may not', () => {
-  const refusal = { code: 3, message: 'etcdserver: invalid sort option', body: undefined };
-  const fine = ok('RangeResponse', { header });
-  assert.equal(judge({ key: key('a'), sort_order: 7 }, fine, refusal), 'unknown-sort-refused');
-  assert.equal(judge({ key: key('a'), sort_order: 1 }, fine, refusal), 'different');
-  assert.equal(judge({ key: key('a'), sort_order: 7 }, fine, { ...refusal, message: 'no' }), 'different');
-});
-
 test('a seed gives one sequence', () => {
   const sequence = (seed: number): string => {
     const prng = new Prng(seed);

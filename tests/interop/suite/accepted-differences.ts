@@ -40,13 +40,6 @@ const AUTH_TEXTS: Readonly<Record<string, number>> = {
 
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
   {
-    row: 'An unknown sort order or sort target',
-    accepts: ({ name, etcd, quoin }) =>
-      name.includes('an unknown order') &&
-      isOk(etcd) &&
-      failure(3, 'etcdserver: invalid sort option').test(quoin),
-  },
-  {
     row: '`MemberUpdate` of a learner',
     accepts: ({ name, etcd, quoin }) =>
       name === 'learner: update' && without(quoin, /"isLearner":true,/) === etcd,

@@ -25,13 +25,14 @@ test('another answer is a difference, and so is one that is missing', () => {
 });
 
 test('what is accepted names its row, in this case only, and with this text only', () => {
-  const refusal = '3 etcdserver: invalid sort option';
-  assert.match(differences(CASE, ['OK {}'], [refusal])[0]!.accepted!.row, /unknown sort order/);
-  assert.match(differences(CASE, ['OK {} [HTTP 200]'], [`${refusal} [HTTP 400]`])[0]!.accepted!.row, /sort/);
-  assert.equal(
-    differences({ ...CASE, name: 'range: one key' }, ['OK {}'], [refusal])[0]!.accepted,
-    undefined,
+  const stream = { ...CASE, name: 'range: as a stream' };
+  const refusal = '12 unknown method RangeStream for service etcdserverpb.KV';
+  assert.match(differences(stream, [refusal], ['OK {}'])[0]!.accepted!.row, /RangeStream/);
+  assert.match(
+    differences(stream, [`${refusal} [HTTP 501]`], ['OK {} [HTTP 200]'])[0]!.accepted!.row,
+    /RangeStream/,
   );
-  assert.equal(differences(CASE, ['OK {}'], ['3 etcdserver: key not found'])[0]!.accepted, undefined);
   assert.equal(differences(CASE, [refusal], ['OK {}'])[0]!.accepted, undefined);
+  assert.equal(differences(stream, ['3 etcdserver: key not found'], ['OK {}'])[0]!.accepted, undefined);
+  assert.equal(differences(stream, ['OK {}'], [refusal])[0]!.accepted, undefined);
 });

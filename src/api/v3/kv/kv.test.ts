@@ -107,13 +107,22 @@ describe('ranges', () => {
     assert.deepEqual(leases({ sortTarget: SortTarget.MOD }), [0n, 7n]);
   });
 
+  test('an unknown order leaves the keys unsorted, also in a transaction', () => {
+    const fixture = setUp();
+    accepted(fixture.state.put({ key: 'a', value: '3' }));
+    const fields = { key: 'a', rangeEnd: 'c', sortOrder: 7, sortTarget: SortTarget.MOD, serializable: true };
+    const expected = ['a=3 2/4/2', 'b=2 3/3/1'];
+    assert.deepEqual(kvsOf(fixture.call(RANGE, RangeRequest, range(fields))), expected);
+    const { responses } = fixture.call(TXN, TxnRequest, { success: [rangeOp(fields)] }).answer(TxnResponse);
+    assert.deepEqual(responses[0]!.responseRange!.kvs.map(shown), expected);
+  });
+
   test('what cannot be answered is refused', () => {
     const fixture = setUp();
     const status = (fields: Partial<RangeRequest>): string | undefined =>
       fixture.call(RANGE, RangeRequest, { ...fields, serializable: true }).status;
     accepted(fixture.state.compact(2));
     assert.equal(status(range({})), told(Reason.EMPTY_KEY));
-    assert.equal(status(range({ key: 'a', sortOrder: 7 })), told(Reason.INVALID_SORT));
     assert.equal(status(range({ key: 'a', sortTarget: 7 })), told(Reason.INVALID_SORT));
     assert.equal(status(range({ key: 'a', revision: 9 })), told(Reason.FUTURE_REVISION));
     assert.equal(status(range({ key: 'a', revision: 1 })), told(Reason.COMPACTED));

@@ -175,7 +175,7 @@ describe('what is refused', () => {
       { key: 'a', sortOrder: SortOrder.ASCEND, sortTarget: SortTarget.VERSION },
       '12 RangeStream does not support custom sort orders',
     ],
-    ['an unknown order', { key: 'a', sortOrder: 9 }, '3 etcdserver: invalid sort option'],
+    ['an unknown target', { key: 'a', sortTarget: 9 }, '3 etcdserver: invalid sort option'],
     ['a filter', { key: 'a', maxModRevision: 3 }, '12 RangeStream does not support revision filters'],
     [
       'the future',

@@ -10,7 +10,7 @@ import {
   type SortOrder,
   type SortTarget,
 } from '../../../mvcc/index.js';
-import { authReason, checkSort, endRange } from '../../../state-machine/index.js';
+import { authReason, checkSortTarget, endRange, sortTargetOf } from '../../../state-machine/index.js';
 import { BLOCK_BYTES } from '../../../stdx/index.js';
 import type { ServerCall } from '../../../transport/index.js';
 import { RangeRequestView, Reason, type Refusal } from '../../../wire/index.js';
@@ -41,7 +41,7 @@ function fillQuery(): void {
   query.limit = view.limit;
   query.revision = view.revision;
   query.sortOrder = view.sortOrder as SortOrder;
-  query.sortTarget = view.sortTarget as SortTarget;
+  query.sortTarget = sortTargetOf(view.sortOrder, view.sortTarget) as SortTarget;
   query.keysOnly = view.keysOnly;
   query.countOnly = view.countOnly;
   query.minModRevision = view.minModRevision;
@@ -79,7 +79,7 @@ export class RangeMethod {
     view.decode(buf, from, end);
     if (!admit(context, call, view.serializable)) return;
     if (view.keyEnd === view.keyStart) return refuse(call, Reason.EMPTY_KEY);
-    const refusal = checkSort(view.sortOrder, view.sortTarget);
+    const refusal = checkSortTarget(view.sortTarget);
     if (refusal !== undefined) return refuse(call, refusal);
     if (view.serializable || context.member.readsAreLocal) {
       if (!context.machine.auth.enabled) return this.#answerInTurn(call, buf, from, end, undefined);
