@@ -5,6 +5,7 @@
  */
 import { availableParallelism } from 'node:os';
 import type { PasswordHasher } from '../platform/index.js';
+import { encodeLossless } from '../stdx/index.js';
 import { loadPackage } from './load-package.js';
 
 const { compare, hash } = loadPackage<typeof import('bcrypt')>('bcrypt');
@@ -12,14 +13,17 @@ const { compare, hash } = loadPackage<typeof import('bcrypt')>('bcrypt');
 /** libuv's pool size if `UV_THREADPOOL_SIZE` is not set. */
 const POOL_THREADS_DEFAULT = 4;
 
+/** A password need not be UTF-8. */
+const bytesOf = (password: string): Buffer => Buffer.from(encodeLossless(password));
+
 export function bcryptHasher(cost: number): PasswordHasher {
   const poolThreads = Number(process.env['UV_THREADPOOL_SIZE']) || POOL_THREADS_DEFAULT;
   const turns = new Turns(Math.max(1, Math.min(availableParallelism(), Math.floor(poolThreads / 2))));
   return {
-    hash: async (password) => new TextEncoder().encode(await turns.run(() => hash(password, cost))),
+    hash: async (password) => new TextEncoder().encode(await turns.run(() => hash(bytesOf(password), cost))),
     matches: (password, stored) => {
       const text = new TextDecoder('latin1').decode(stored);
-      return turns.run(() => compare(password, text));
+      return turns.run(() => compare(bytesOf(password), text));
     },
   };
 }

@@ -9,7 +9,7 @@ import type { AuthStore, Credentials } from '../auth/index.js';
 import { randomTokenPart, SimpleTokens, tokenIndex } from '../auth/index.js';
 import type { Clock, PasswordHasher, Random, Timer, TokenSigner } from '../platform/index.js';
 import type { LoginListener } from '../state-machine/index.js';
-import { encodeBase64, encodeUtf8 } from '../stdx/index.js';
+import { encodeBase64, encodeLossless } from '../stdx/index.js';
 import { AuthenticateResponse, Reason, type Refusal, RequestKind, TokenIssue } from '../wire/index.js';
 import { LOGIN_TRIES_MAX, SIGNED_LOGINS_MAX, TOKEN_SWEEP_MS } from './limits.js';
 import type { Member } from './member.js';
@@ -172,7 +172,7 @@ export class Logins implements LoginListener {
 
   /** Returns the hash of a new password in base64, as it is replicated, or an error if it is too long for bcrypt. */
   async hashPassword(password: string): Promise<string | Refusal> {
-    if (encodeUtf8(password).length > PASSWORD_BYTES_MAX) return Reason.PASSWORD_TOO_LONG;
+    if (encodeLossless(password).length > PASSWORD_BYTES_MAX) return Reason.PASSWORD_TOO_LONG;
     return encodeBase64(await this.#options.hasher.hash(password));
   }
 

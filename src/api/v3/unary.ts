@@ -20,6 +20,8 @@ export interface MethodAccess {
   readonly servesLearner?: boolean;
   /** The caller that the method requires while auth is enabled. */
   readonly needs?: Needed;
+  /** True if the request's strings need not be UTF-8, like names and passwords up to etcd 3.6. */
+  readonly takesAnyBytes?: boolean;
 }
 
 /** Wraps a handler that takes a decoded request and may respond later. */
@@ -27,14 +29,14 @@ export function unaryMethod<T>(
   context: ReadContext,
   type: MessageType<T>,
   handle: (call: ServerCall, request: T) => void,
-  { servesLearner = false, needs = 'nothing' }: MethodAccess = {},
+  { servesLearner = false, needs = 'nothing', takesAnyBytes = false }: MethodAccess = {},
 ): MethodHandler {
   const { auth } = context.machine;
   return {
     kind: 'unary',
     handle(call, buf, start, end) {
       try {
-        const request = type.decode(buf, start, end);
+        const request = takesAnyBytes ? type.decodeUnchecked(buf, start, end) : type.decode(buf, start, end);
         if (!admit(context, call, servesLearner)) return;
         if (needs === 'nothing' || !auth.enabled) return handle(call, request);
         identify(context, call, (caller) => {

@@ -2,7 +2,7 @@
  * Encodes requests in etcd's entry format: an InternalRaftRequest with a header and one body. The header comes first,
  * which identifies a Quoin request. An empty `range_end` is omitted, because etcd reads it as "all following keys".
  */
-import { assert, ByteWriter, encodeUtf8, type Slab } from '../../stdx/index.js';
+import { assert, ByteWriter, encodeLossless, encodeUtf8, type Slab } from '../../stdx/index.js';
 import {
   beginLength,
   ClusterVersion,
@@ -118,7 +118,7 @@ function bodyOf(
       return [Field.LEASE_CHECKPOINT, LeaseCheckpointRequest.toBytes({ checkpoints })];
     }
     case RequestKind.AUTHENTICATE:
-      return [Field.AUTHENTICATE, loginBody(TokenIssue.decode(buf, start, end))];
+      return [Field.AUTHENTICATE, loginBody(TokenIssue.decodeUnchecked(buf, start, end))];
     case RequestKind.CLUSTER_VERSION: {
       const { version } = ClusterVersion.decode(buf, start, end);
       assert(/^\d+\.\d+\.\d+$/.test(version), 'a member of etcd ends at a version that is not semantic');
@@ -136,7 +136,7 @@ function bodyOf(
 /** {1 name, 2 password, 3 simple token}: the password was checked. */
 function loginBody({ name, token }: TokenIssue): Uint8Array {
   const out = new ByteWriter(64);
-  out.stringField(1, name);
+  out.bytesFieldAlways(1, encodeLossless(name));
   out.stringField(3, token);
   return out.finish();
 }

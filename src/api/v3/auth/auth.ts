@@ -4,7 +4,7 @@
  */
 import { type Credentials, ROOT } from '../../../auth/index.js';
 import { authReason, wirePermission } from '../../../state-machine/index.js';
-import { EMPTY_BYTES, encodeUtf8 } from '../../../stdx/index.js';
+import { EMPTY_BYTES, encodeLossless, isUtf8, MalformedError } from '../../../stdx/index.js';
 import type { MethodHandler, ServerCall } from '../../../transport/index.js';
 import {
   AuthDisableRequest,
@@ -37,7 +37,7 @@ import {
   RequestKind,
   type ResponseHeader,
 } from '../../../wire/index.js';
-import { type ApiContext, refuse } from '../context.js';
+import { type ApiContext, type ReadContext, refuse, refuseMalformed } from '../context.js';
 import { propose } from '../propose.js';
 import { replyWith, unaryMethod } from '../unary.js';
 import { identify } from './credentials.js';
@@ -55,6 +55,25 @@ export function authService(context: ApiContext): Methods {
   return [...changes(context), ...reads(context), ...passwords(context)];
 }
 
+/** Wraps a handler whose names and passwords may be any bytes, because a cluster of etcd 3.5 or 3.6 can have such. */
+export function authMethod<T>(
+  context: ReadContext,
+  type: MessageType<T>,
+  handle: (call: ServerCall, request: T) => void,
+): MethodHandler {
+  return unaryMethod(context, type, handle, { takesAnyBytes: true });
+}
+
+/** A string that is not UTF-8 crashes etcd 3.7, so it enters the log only as a name that the cluster already has. */
+function hasNewInvalidText(context: ApiContext, request: unknown): boolean {
+  const { auth } = context.machine;
+  return Object.values(request as object).some((text) => {
+    if (typeof text !== 'string') return false;
+    const bytes = encodeLossless(text);
+    return !isUtf8(bytes, 0, bytes.length) && (auth.user(text) ?? auth.role(text)) === undefined;
+  });
+}
+
 function headerOf(context: ApiContext): ResponseHeader {
   const { member, machine } = context;
   const { clusterId, memberId } = member.options;
@@ -69,6 +88,8 @@ function proposeAs<T>(
   type: MessageType<T>,
   request: T,
 ): void {
+  if (hasNewInvalidText(context, request))
+    return refuseMalformed(call, new MalformedError('string field contains invalid UTF-8'));
   const body = type.toBytes(request);
   propose(context, call, kind, body, 0, body.length);
 }
@@ -81,15 +102,15 @@ function proposeNamed<T extends { readonly name: string }>(
   type: MessageType<T>,
   request: T,
 ): void {
-  const isTooLong = encodeUtf8(request.name).length > context.machine.protocol.nameBytesMax;
+  const isTooLong = encodeLossless(request.name).length > context.machine.protocol.nameBytesMax;
   if (isTooLong) refuse(call, Reason.TOO_LARGE);
   else proposeAs(context, call, kind, type, request);
 }
 
 function changes(context: ApiContext): Methods {
   const change = <T>(kind: RequestKind, type: MessageType<T>): MethodHandler =>
-    unaryMethod(context, type, (call, request) => proposeAs(context, call, kind, type, request));
-  const roleAdd = unaryMethod(context, AuthRoleAddRequest, (call, request) =>
+    authMethod(context, type, (call, request) => proposeAs(context, call, kind, type, request));
+  const roleAdd = authMethod(context, AuthRoleAddRequest, (call, request) =>
     proposeNamed(context, call, RequestKind.AUTH_ROLE_ADD, AuthRoleAddRequest, request),
   );
   return [
@@ -148,7 +169,7 @@ function reads(context: ApiContext): Methods {
     give: (request: Q, caller: Credentials | undefined) => A | Refusal,
     isAnswer: (given: A | Refusal) => given is A,
   ): MethodHandler =>
-    unaryMethod(context, query, (call, request) =>
+    authMethod(context, query, (call, request) =>
       afterBarrier(context, call, (caller) => {
         const given = give(request, caller);
         if (isAnswer(given)) replyWith(context, call, answer, given);
@@ -156,7 +177,7 @@ function reads(context: ApiContext): Methods {
       }),
     );
   const isAnswer = <A extends object>(given: A | Refusal): given is A => 'header' in given;
-  const status = unaryMethod(context, AuthStatusRequest, (call) =>
+  const status = authMethod(context, AuthStatusRequest, (call) =>
     afterBarrier(context, call, () => {
       const { enabled, revision: authRevision } = auth;
       replyWith(context, call, AuthStatusResponse, { header: header(), enabled, authRevision });
@@ -221,20 +242,20 @@ function passwords(context: ApiContext): Methods {
     refuse(call, hashedPassword);
     return undefined;
   };
-  const userAdd = unaryMethod(context, AuthUserAddRequest, async (call, request) => {
+  const userAdd = authMethod(context, AuthUserAddRequest, async (call, request) => {
     const ready =
       request.options?.noPassword === true ? { ...request, password: '' } : await hashed(call, request);
     if (ready === undefined || call.finished) return;
     proposeNamed(context, call, RequestKind.AUTH_USER_ADD, AuthUserAddRequest, ready);
   });
-  const userChangePassword = unaryMethod(context, AuthUserChangePasswordRequest, async (call, request) => {
+  const userChangePassword = authMethod(context, AuthUserChangePasswordRequest, async (call, request) => {
     // Without a password, what the client says is its hash is taken for it, as in etcd.
     const ready = request.password === '' ? request : await hashed(call, request);
     if (ready === undefined || call.finished) return;
     const kind = RequestKind.AUTH_USER_CHANGE_PASSWORD;
     proposeAs(context, call, kind, AuthUserChangePasswordRequest, ready);
   });
-  const authenticate = unaryMethod(context, AuthenticateRequest, (call, { name, password }) => {
+  const authenticate = authMethod(context, AuthenticateRequest, (call, { name, password }) => {
     context.member.readBarrier((refusal) => {
       if (call.finished) return;
       if (refusal !== undefined) return refuse(call, refusal);
