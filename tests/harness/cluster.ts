@@ -17,11 +17,14 @@ import { decode, encode, type Message } from './proto-codec.js';
 import { RawClient } from './raw-client.js';
 import { sleep } from './wait.js';
 
-export interface ClusterOptions extends Pick<MemberOptions, 'env' | 'readyTimeoutMs' | 'flags' | 'tls'> {
+export interface ClusterOptions
+  extends Pick<MemberOptions, 'env' | 'readyTimeoutMs' | 'flags' | 'tls' | 'path'> {
   /** Default: 3. */
   readonly size?: number;
   /** Default: `quoin-test`. */
   readonly token?: string;
+  /** Returns the command that runs the member with this name. */
+  readonly launcherOf?: (name: string) => readonly string[];
 }
 
 /** The part of Maintenance/Status that says where a member stands. */
@@ -310,6 +313,8 @@ function memberOptions(cluster: ClusterOptions, member: MemberOptions): MemberOp
     ...member,
     flags: [token, ...(cluster.flags ?? [])],
     ...(cluster.tls === undefined ? {} : { tls: cluster.tls }),
+    ...(cluster.path === undefined ? {} : { path: cluster.path }),
+    ...(cluster.launcherOf === undefined ? {} : { launcher: cluster.launcherOf(member.name!) }),
     ...(cluster.env === undefined ? {} : { env: cluster.env }),
     ...(cluster.readyTimeoutMs === undefined ? {} : { readyTimeoutMs: cluster.readyTimeoutMs }),
   };
