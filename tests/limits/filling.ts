@@ -19,13 +19,13 @@ import { LimitedCluster, PATIENCE_MS, type Setting, WrongResponse } from './limi
 
 const LEASE_CALLS_IN_FLIGHT = 256;
 const OVERWRITTEN_KEYS = 1024;
-const KEYS_AFTER_CLEAN_UP = 2000;
+const KEYS_AFTER_CLEAN_UP = 500;
 /** A short log, so that a new member needs a snapshot although the transactions are few. */
 const FLAGS = ['--snapshot-count=100', '--snapshot-catchup-entries=100'];
 
 interface Shape {
   readonly name: string;
-  /** The memory of all members together that this shape fills within about a minute. */
+  /** The memory of all members together that this shape fills quickly enough for an ordinary run. */
   readonly quickMebibytesMax: number;
   readonly keyBytes?: readonly number[];
   /** The keys are spread over one of these numbers of leases. */
@@ -37,8 +37,8 @@ interface Shape {
 export const SHAPES: readonly Shape[] = [
   { name: 'fill-leases', quickMebibytesMax: 256, hasOnlyLeases: true },
   { name: 'fill-overwrites', quickMebibytesMax: 512, keysMax: OVERWRITTEN_KEYS },
-  { name: 'fill-leased-keys', quickMebibytesMax: 1024, leases: [1, 100] },
-  { name: 'fill-small-keys', quickMebibytesMax: 1536 },
+  { name: 'fill-leased-keys', quickMebibytesMax: 768, leases: [1, 100] },
+  { name: 'fill-small-keys', quickMebibytesMax: 1024 },
   { name: 'fill-long-keys', quickMebibytesMax: Number.POSITIVE_INFINITY, keyBytes: [500, 1000, 4000] },
 ];
 

@@ -72,11 +72,17 @@ export class LimitedCluster {
       },
     });
     const cluster = new LimitedCluster(processes, groups);
+    let closing: Promise<void> | undefined;
+    const close = (): Promise<void> => (closing ??= cluster.#close());
+    // An interrupted run must not leave members, cgroups and gigabytes of data behind.
+    const interrupt = (): void => void close().then(() => process.exit(130));
+    process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
     try {
       await processes.start();
       return await use(cluster);
     } finally {
-      await cluster.#close();
+      await close();
+      process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
     }
   }
 

@@ -90,7 +90,7 @@ const readOnlyTxn: Kind['draw'] = (count, prng) => {
     for (const [n, { responseRange }] of responses.entries())
       keys.checkAll(responseRange!.kvs, startOf(n), startOf(n + 1));
   }
-  return { details: `${ranges} ranges`, count, run };
+  return { details: ranges === 1 ? 'one range' : `${ranges} ranges`, count, run };
 };
 
 const deleteWithPrevKv: Kind['draw'] = (count) => ({
