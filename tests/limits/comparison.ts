@@ -9,6 +9,8 @@ const ETCD_MEMORY_SHARE = 0.8;
 const ETCD_RUNS = 3;
 /** What etcd needs when it is empty. */
 const ETCD_BASE_MEBIBYTES = 25;
+/** Loading small keys takes most of the time, so a cluster with more memory in all loads them only once. */
+const QUICK_MEBIBYTES_MAX = 1024;
 const LARGE_VALUE_SIZES = [3000, 10_000, 100_000, 1_000_000];
 
 export interface ComparisonOptions {
@@ -18,6 +20,7 @@ export interface ComparisonOptions {
   readonly scale: number;
   readonly etcdPath: string;
   readonly runsEtcdAlways: boolean;
+  readonly runsAll: boolean;
 }
 
 export interface Result {
@@ -144,8 +147,18 @@ async function judge(
   return { kind: trial.kind.name, details: describe(trial, group, setting), quoin, etcd, hasFailed };
 }
 
+function select(setting: Setting, options: ComparisonOptions): Group[] {
+  const groups = plan(setting, options).filter(({ trials }) =>
+    trials.some(({ kind }) => options.kinds.test(kind.name)),
+  );
+  if (options.runsAll || setting.mebibytes * setting.members <= QUICK_MEBIBYTES_MAX) return groups;
+  const slow = groups.filter(({ trials }) => trials[0]!.kind.content === 'keys');
+  const drawn = slow[(options.seed + setting.mebibytes) % slow.length];
+  return groups.filter((group) => group === drawn || !slow.includes(group));
+}
+
 export async function* compare(setting: Setting, options: ComparisonOptions): AsyncGenerator<Result> {
-  for (const group of plan(setting, options)) {
+  for (const group of select(setting, options)) {
     const waiting = group.trials.filter(({ kind }) => options.kinds.test(kind.name));
     while (waiting.length > 0) {
       for (const outcome of await play(setting, group, waiting))

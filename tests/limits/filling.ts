@@ -46,7 +46,7 @@ export interface FillingOptions {
   readonly seed: number;
   readonly kinds: RegExp;
   /** Otherwise one quick shape is drawn. */
-  readonly fillsEveryShape: boolean;
+  readonly runsAll: boolean;
 }
 
 const isRefusal = (error: unknown, { message }: { message: string }): boolean =>
@@ -201,7 +201,7 @@ export async function* fill(setting: Setting, options: FillingOptions): AsyncGen
   const quick = selected.filter((shape) => setting.mebibytes * setting.members <= shape.quickMebibytesMax);
   // The shapes that are slowest to fill have the fewest occasions, so the draw is between the two slowest that fit.
   const drawn = quick.length === 0 ? selected.slice(-1) : [new Prng(seed).pick(quick.slice(0, 2))];
-  for (const shape of options.fillsEveryShape ? selected : drawn) {
+  for (const shape of options.runsAll ? selected : drawn) {
     yield await LimitedCluster.with({ ...setting, flags: FLAGS }, async (cluster) => {
       const filling = new Filling(cluster, shape, new Prng(seed + SHAPES.indexOf(shape)));
       const quoin = await cluster.observe(() => filling.run());

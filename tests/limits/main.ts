@@ -21,7 +21,7 @@ const { values: flags } = parseArgs({
     scale: { type: 'string', default: '1' },
     etcd: { type: 'string' },
     'always-etcd': { type: 'boolean', default: false },
-    'every-shape': { type: 'boolean', default: false },
+    all: { type: 'boolean', default: false },
   },
 });
 
@@ -59,7 +59,7 @@ const options = {
   kinds,
   etcdPath: flags.etcd ?? findEtcdProgram('etcd') ?? exitWith(2, 'etcd is needed: set QUOIN_ETCD or --etcd'),
   runsEtcdAlways: flags['always-etcd'],
-  fillsEveryShape: flags['every-shape'],
+  runsAll: flags.all,
 };
 console.log(
   `seed ${options.seed}, Node.js ${process.version}, ${versionOf(options.etcdPath, ['--version'])}`,
