@@ -210,8 +210,9 @@ export async function openMember(
     },
   );
   running = member;
-  const traffic = newTraffic(member);
-  member.machine.limitResponses(traffic.txnBytesMax);
+  const traffic = newTraffic(member, storage.temporaryFiles);
+  member.machine.limitResponses(traffic.appliedBytesMax, () => traffic.fileForWrite());
+  closing.add(() => traffic.files?.close());
   // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
   backend.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const watchable = openWatchable(member, store);

@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import type { Closing, CopyStore } from '../lifecycle/index.js';
 import type { ReplaceableBackend } from '../mvcc/index.js';
 import { NodeHttpClient } from '../node/http/http-client.js';
-import type { Disk, LogSink } from '../platform/index.js';
+import type { Disk, LogSink, TemporaryFiles } from '../platform/index.js';
 import { type OpenSpool, oldPeerAmong } from '../server/index.js';
 import type { DamageError } from '../stdx/index.js';
 import { type DataDir, IndexImageFile, openDataDir, Wal } from '../storage/index.js';
@@ -35,6 +35,8 @@ export interface MemberStorage {
   readonly image?: IndexImageFile;
   /** Opens the buffer for an incoming snapshot. */
   readonly openSpool: OpenSpool;
+  /** For responses that do not fit into memory. Undefined without a disk. */
+  readonly temporaryFiles?: TemporaryFiles;
   /** The data that the member no longer uses. Undefined if the data does not outlast the member. */
   readonly copies?: CopyStore;
 }
@@ -47,6 +49,7 @@ const LOCK_PATIENCE_MS = 3000;
 
 /** Beside the backend, where there must be room for a database. */
 const SPOOL_NAME = 'received';
+const RESPONSE_NAME = 'response';
 
 /** Opens and locks the configured directories. The modules that only disk storage needs are loaded here. */
 export const openOnDisk: OpenStorage = async (config, log, closing) => {
@@ -57,6 +60,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     { openDatabase },
     { NODE_CRC32 },
     { FileCopies },
+    { NodeTemporaryFiles },
   ] = await Promise.all([
     import('../node/data-dir-lock.js'),
     import('../node/data-dir-permission.js'),
@@ -64,6 +68,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     import('./database.js'),
     import('../node/checksum.js'),
     import('./copies/file-copies.js'),
+    import('../node/temporary-files.js'),
   ]);
   const disk = new NodeDisk();
   const dataDir = resolve(config.dataDir);
@@ -100,6 +105,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     folders,
     image,
     copies,
+    temporaryFiles: new NodeTemporaryFiles(join(dirname(folders.backendPath), RESPONSE_NAME), log),
     openBackend: (onDamage) => openDatabase(folders.backendPath, onDamage),
     openSpool: async () => {
       const { FileSpool } = await import('../node/file-spool.js');

@@ -19,5 +19,6 @@ export type { LogLevel, LogSink, Progress } from './log-sink.js';
 export { bytesText, databaseSizeFields, defragmentationFields, durationText } from './log-text.js';
 export type { PasswordHasher } from './password-hasher.js';
 export type { Random } from './random.js';
+export type { TemporaryFile, TemporaryFiles } from './temporary-files.js';
 export { parseTime, TimeTextError, timeText } from './time-text.js';
 export type { SignedLogin, TokenSigner } from './token-signer.js';

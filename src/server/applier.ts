@@ -5,7 +5,7 @@
 import { type Clock, durationText, type LogSink, SlowRequestLines } from '../platform/index.js';
 import { type Entry, EntryKind, type RaftNode } from '../raft/index.js';
 import type { StateMachine } from '../state-machine/index.js';
-import { assert, ByteWriter, joinPieces } from '../stdx/index.js';
+import { assert, ByteWriter, discardPieces, joinPieces } from '../stdx/index.js';
 import { type Refusal, ReplicatedRequestView, RequestKind } from '../wire/index.js';
 import { AppliedLog } from './applied-log.js';
 import type { MemberHistory } from './history/member-history.js';
@@ -270,8 +270,9 @@ export class Applier {
     this.#entries.decodeRequest(entry, request);
     this.#noteRequest(request, refusal);
     const waiter = this.#proposals.take(request.requestId);
-    if (waiter === undefined) return true;
-    if (refusal !== undefined) {
+    if (waiter === undefined) {
+      discardPieces(pieces);
+    } else if (refusal !== undefined) {
       waiter.finish(refusal.code, refusal.message);
     } else if (waiter.replyPieces !== undefined) {
       waiter.replyPieces(pieces);

@@ -1,7 +1,7 @@
 /** What the functions that apply an entry share: the state, buffers for the response, and the rest of a sliced entry. */
 import type { Lessor } from '../lease/index.js';
 import type { Store } from '../mvcc/index.js';
-import { assert, ByteWriter, Status } from '../stdx/index.js';
+import { assert, ByteWriter, type PieceFile, Status } from '../stdx/index.js';
 import type { Refusal } from '../wire/index.js';
 import { Answer, type LongOutcome } from './answer.js';
 import type { Slices } from './apply-kv.js';
@@ -21,6 +21,8 @@ export class ApplyContext {
   readonly #scratch = new ByteWriter(4096);
   /** The response of a sliced entry, without its header. It uses the scratch buffer. */
   readonly body = new Answer(this.#scratch);
+  /** Returns the file to which a response moves if it outgrows its memory. */
+  newFile: () => PieceFile | undefined = () => undefined;
   #rest: Slices<Refusal | undefined> | undefined;
 
   constructor(store: Store, lessor: Lessor, header: HeaderWriter) {
@@ -47,6 +49,13 @@ export class ApplyContext {
     return { code: Status.UNKNOWN, message };
   }
 
+  /** Ends the changes of a sliced entry. A response in a file needs another slice, since only {@link resume} returns pieces. */
+  *endChanges(): Slices<void> {
+    this.body.fits();
+    if (this.body.isInFile) yield;
+    this.store.end();
+  }
+
   /** True while an entry has slices left. */
   get isBusy(): boolean {
     return this.#rest !== undefined;
@@ -55,6 +64,7 @@ export class ApplyContext {
   /** Runs the first slice. If more remain, it returns undefined and {@link resume} delivers the outcome. */
   run(slices: Slices<Refusal | undefined>, out: ByteWriter | undefined): Refusal | undefined {
     this.body.resetWithin(SCRATCH_BYTES_KEPT);
+    if (out !== undefined) this.body.file = this.newFile();
     const lengthBefore = out?.len ?? 0;
     const step = slices.next();
     if (step.done === true) {
@@ -90,6 +100,7 @@ export class ApplyContext {
 
   /** Drops the remaining slices, because a snapshot has replaced the state. */
   abandon(): void {
+    this.body.resetWithin(SCRATCH_BYTES_KEPT);
     this.#rest = undefined;
   }
 }

@@ -132,7 +132,7 @@ export function* executeDeleteRange(
   if (!store.isDeleting) return deleted;
   const pieces = new PieceWriter();
   const rest = (kv: KeyValueCursor): void => {
-    if (!prev!.fits(pieces.bytes)) return;
+    if (!prev!.fits(pieces)) return;
     pieces.makeRoom(kv.end - kv.start + FIELD_HEAD_BYTES);
     pieces.out.bytesFieldAlways(3, kv.buf, kv.start, kv.end);
   };
@@ -158,7 +158,7 @@ export function* executeQuery(store: Store, range: RangeQuery, answer: Answer): 
   const pieces = new PieceWriter();
   let isOver = false;
   while (!isOver) {
-    if (!answer.fits(pieces.bytes + run.heldBytes)) return undefined;
+    if (!answer.fits(pieces, run.heldBytes)) return undefined;
     if (store.slice.isOver) yield;
     const bytesBefore = pieces.bytes;
     nextPage.visits = 0;

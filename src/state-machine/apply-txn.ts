@@ -67,7 +67,7 @@ function* applySliced(
   }
   const lost = yield* executeTxnPath(newest, path, context.body);
   assert(lost === undefined, 'the ranges of a transaction were checked');
-  store.end();
+  yield* context.endChanges();
   context.writeHeader(out);
   return undefined;
 }

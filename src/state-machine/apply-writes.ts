@@ -76,7 +76,7 @@ export class KeyWrites {
       interval,
       prevKv && out !== undefined ? body : undefined,
     );
-    store.end();
+    yield* this.#context.endChanges();
     if (out === undefined) return;
     this.#context.writeHeader(out);
     out.intField(2, deleted);

@@ -8,7 +8,7 @@ import { Lessor } from '../lease/index.js';
 import type { Cluster } from '../membership/index.js';
 import type { BackendReader, BackendTransaction, Store } from '../mvcc/index.js';
 import type { ConfChange, ConfState, Entry } from '../raft/index.js';
-import { assert, type ByteWriter } from '../stdx/index.js';
+import { assert, type ByteWriter, type PieceFile } from '../stdx/index.js';
 import {
   AlarmRequest,
   AlarmResponse,
@@ -59,7 +59,7 @@ import { type Identity, Persisted } from './persisted.js';
 import { PersistedAuth } from './persisted-auth.js';
 import type { HeaderWriter } from './response.js';
 import { checkTxnPath } from './txn/check-path.js';
-import { chooseTxnPath } from './txn/choose-path.js';
+import { choosePlainPath, chooseTxnPath } from './txn/choose-path.js';
 
 /**
  * Before 3.7, only the member that received a transaction evaluates its outermost ranges. The others change the keys
@@ -117,7 +117,8 @@ export class StateMachine {
   }
 
   /** Limits the responses to entries. It may differ between members, because it does not affect the state. */
-  limitResponses(bytesMax: number): void {
+  limitResponses(bytesMax: number, newFile?: () => PieceFile | undefined): void {
+    if (newFile !== undefined) this.#context.newFile = newFile;
     this.#context.body.bytesMax = bytesMax;
   }
 
@@ -324,6 +325,11 @@ export class StateMachine {
     return readByTxn({ store: this.store, revision }, this.lessor, request, answer, (out) =>
       this.#context.header.write(out, revision, term),
     );
+  }
+
+  /** True if the transaction would now be applied in one step, with its response in memory. */
+  isPlainTxn(request: TxnRequest): boolean {
+    return choosePlainPath(this.#context.newest, request) !== undefined;
   }
 
   #applyAuth(entry: Entry, request: ReplicatedRequestView, out: ByteWriter | undefined): Refusal | undefined {

@@ -46,8 +46,21 @@ export {
 } from './key-span.js';
 export { decodeLossless, encodeLossless } from './lossless-text.js';
 export { mergeSorted } from './merge-sort.js';
+export {
+  discardPieces,
+  type FilePiece,
+  heldBytesOfPieces,
+  joinPieces,
+  LostPieceError,
+  lengthOfPieces,
+  loadPiece,
+  type MemoryPiece,
+  movePieces,
+  type Piece,
+  type PieceFile,
+} from './piece.js';
 export { PieceReader } from './piece-reader.js';
-export { joinPieces, lengthOfPieces, type Piece, PieceWriter } from './piece-writer.js';
+export { PieceWriter } from './piece-writer.js';
 export { Prng } from './prng.js';
 export { RecentMap } from './recent-map.js';
 export { printable, shellWord } from './safe-text.js';

@@ -1,13 +1,23 @@
-/** Reads a message that lies in pieces, and releases each piece when it has been read. */
+/** Reads a message that lies in pieces, and releases each piece when it has been read. Throws {@link LostPieceError}. */
 import { assert } from './assert.js';
 import { giveBlockBack } from './block-pool.js';
 import { ByteReader } from './byte-reader.js';
-import { lengthOfPieces, type Piece } from './piece-writer.js';
+import {
+  discardPieces,
+  heldBytesOfPieces,
+  LostPieceError,
+  lengthOfPieces,
+  loadPiece,
+  type MemoryPiece,
+  type Piece,
+} from './piece.js';
 
 const VARINT_BYTES_MAX = 10;
 
 export class PieceReader {
   readonly length: number;
+  /** The bytes that have not been loaded from a file yet. */
+  fileBytes: number;
   /** The pieces that have not been opened, last first. */
   readonly #rest: Piece[];
   readonly #reader = new ByteReader();
@@ -17,6 +27,7 @@ export class PieceReader {
 
   constructor(pieces: readonly Piece[]) {
     this.length = lengthOfPieces(pieces);
+    this.fileBytes = this.length - heldBytesOfPieces(pieces);
     this.#rest = pieces.toReversed();
   }
 
@@ -55,9 +66,24 @@ export class PieceReader {
     return reader;
   }
 
-  #openNext(): void {
+  /** Frees the file of a message that will not be read to its end. */
+  discard(): void {
+    discardPieces(this.#rest);
+  }
+
+  #takeNext(): MemoryPiece {
     const piece = this.#rest.pop();
     assert(piece !== undefined, 'a message has as many bytes as its fields claim');
+    if (!('file' in piece)) return piece;
+    const [loaded, rest] = loadPiece(piece) ?? [];
+    if (loaded === undefined) throw new LostPieceError();
+    if (rest !== undefined) this.#rest.push(rest);
+    this.fileBytes -= loaded.bytes.length;
+    return loaded;
+  }
+
+  #openNext(): void {
+    const piece = this.#takeNext();
     if (this.#block !== undefined) giveBlockBack(this.#block);
     this.#block = piece.block;
     this.#base += this.#reader.end;

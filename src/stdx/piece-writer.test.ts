@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.js';
 import { concatBytes } from './bytes.js';
-import { joinPieces, PieceWriter } from './piece-writer.js';
+import { joinPieces, type MemoryPiece } from './piece.js';
+import { PieceWriter } from './piece-writer.js';
 import { Prng } from './prng.js';
 
 test('pieces join to what was written, copied or referred to', () => {
@@ -38,7 +39,7 @@ test('each block comes with the last piece that lies in it', () => {
     writer.out.len += BLOCK_BYTES / 2;
     if (i === 2) writer.refer(lent, 0, 10);
   }
-  const pieces = writer.finish();
+  const pieces = writer.finish() as MemoryPiece[];
   assert.deepEqual(
     pieces.map(({ bytes, block }) => [bytes.length / BLOCK_BYTES, block?.length]),
     [

@@ -5,22 +5,28 @@
  * Before a record is written to `out`, {@link makeRoom} begins a new block if it does not fit; a block that grows
  * instead is right, too, but copies what it holds.
  */
+import { allocateBytes } from './activity.js';
 import { assert } from './assert.js';
 import { BLOCK_BYTES, giveBlockBack, takeBlock } from './block-pool.js';
 import { ByteWriter } from './byte-writer.js';
+import {
+  heldBytesOfPieces,
+  lengthOfPieces,
+  type MemoryPiece,
+  movePieces,
+  type Piece,
+  type PieceFile,
+} from './piece.js';
 
 /** A block is taken when there is something to write. */
 const FIRST_BYTES = 16;
 
-export interface Piece {
-  readonly bytes: Uint8Array;
-  /** The block that is free once the piece has been sent. */
-  readonly block: Uint8Array | undefined;
-}
-
 export class PieceWriter {
   readonly out = new ByteWriter(FIRST_BYTES);
-  readonly #pieces: Piece[] = [];
+  readonly #pieces: MemoryPiece[] = [];
+  /** The pieces before those, as {@link moveTo} has left them, and how many of their bytes are in the file. */
+  #moved: Piece[] = [];
+  #fileBytes = 0;
   /** Where the piece begins that is being written. */
   #from = 0;
   #cutBytes = 0;
@@ -32,11 +38,28 @@ export class PieceWriter {
     return this.#cutBytes + this.out.len - this.#from;
   }
 
+  /** The part of {@link bytes} that lies in memory. */
+  get heldBytes(): number {
+    return this.bytes - this.#fileBytes;
+  }
+
+  /** Moves what has been written to the file, as far as that has room. */
+  moveTo(file: PieceFile): void {
+    const { out } = this;
+    this.#cut(undefined);
+    this.#moved = movePieces([...this.#moved, ...this.#pieces.splice(0)], file);
+    this.#fileBytes = lengthOfPieces(this.#moved) - heldBytesOfPieces(this.#moved);
+    if (this.heldBytes > 0) return;
+    if (out.buf.length > BLOCK_BYTES) out.buf = new Uint8Array(FIRST_BYTES);
+    out.reset();
+    this.#from = 0;
+  }
+
   makeRoom(count: number): void {
     const { out } = this;
     if (out.len + count <= out.buf.length) return;
     this.#cut(out.buf);
-    out.buf = count <= BLOCK_BYTES ? takeBlock() : new Uint8Array(count);
+    out.buf = count <= BLOCK_BYTES ? takeBlock() : allocateBytes(count);
     out.reset();
     this.#from = 0;
   }
@@ -50,7 +73,7 @@ export class PieceWriter {
   /** The pieces. Nothing may be written afterwards. */
   finish(): readonly Piece[] {
     this.#cut(this.out.buf);
-    return this.#pieces;
+    return this.#moved.length === 0 ? this.#pieces : [...this.#moved, ...this.#pieces];
   }
 
   /** The bytes written since the last call, to be sent. Later ones go into the same block. */
@@ -81,21 +104,4 @@ export class PieceWriter {
     this.#pieces.push({ bytes, block });
     this.#cutBytes += bytes.length;
   }
-}
-
-export function lengthOfPieces(pieces: readonly Piece[]): number {
-  let length = 0;
-  for (const { bytes } of pieces) length += bytes.length;
-  return length;
-}
-
-/** The message as a whole. */
-export function joinPieces(pieces: readonly Piece[]): Uint8Array {
-  const message = new Uint8Array(lengthOfPieces(pieces));
-  let at = 0;
-  for (const { bytes } of pieces) {
-    message.set(bytes, at);
-    at += bytes.length;
-  }
-  return message;
 }

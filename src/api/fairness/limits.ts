@@ -67,6 +67,20 @@ export const BLOCKING_MS_MAX = 1000;
 export const ROOM_POLL_MS = 2;
 export const STARTED_BYTES_MAX = 2 * 1024 * 1024;
 
+/** A smaller response waits for memory instead of moving to a file. */
+export const FILE_BYTES_MIN = 512 * 1024;
+/** Each file takes a descriptor. */
+export const FILES_MAX = 128;
+/** The files leave this much of the volume free: a few segments of the log. They are closed if others take half of it. */
+export const VOLUME_RESERVE_BYTES = 256 * 1024 * 1024;
+/** The files are flushed in small steps, so that the log's syncs do not wait long. Reads pause at the second size. */
+export const FILE_FLUSH_BYTES = 4 * 1024 * 1024;
+export const FILE_UNFLUSHED_BYTES_MAX = 12 * 1024 * 1024;
+/** A file that is not read is closed after the first time, or after the second if another response waits for its room. */
+export const FILE_IDLE_MS_MAX = 60_000;
+export const FILE_STALLED_MS = 5000;
+export const FILE_POLL_MS = 100;
+
 /** A request above a rate limit waits for at most this long. A limit allows a burst of as many milliseconds' worth. */
 export const RATE_WAIT_MS_MAX = 1000;
 export const RATE_BURST_MS = 1000;

@@ -25,7 +25,7 @@ export interface ResponseRoomParts {
   readonly clock: Clock;
   readonly shares: Shares;
   readonly unsent: UnsentBytes;
-  readonly bytesMax: number;
+  readonly bytesMax: () => number;
   readonly requestBytesMax: number;
 }
 
@@ -46,7 +46,6 @@ const OVERDRAFT_FACTOR = 1.25;
 const CLAIMS_KEPT_MIN = 64;
 
 export class ResponseRoom {
-  readonly bytesMax: number;
   readonly #parts: ResponseRoomParts;
   readonly #queue: FairQueue<Claimant>;
   /** A claim ends with its call at the latest. */
@@ -66,8 +65,11 @@ export class ResponseRoom {
   constructor(parts: ResponseRoomParts) {
     const { clock, shares, requestBytesMax: bytesMax } = parts;
     this.#parts = parts;
-    this.bytesMax = parts.bytesMax;
     this.#queue = new FairQueue({ clock, shares, bytesMax, waitMsMax: READ_WAIT_MS_MAX, isPatient: true });
+  }
+
+  get bytesMax(): number {
+    return this.#parts.bytesMax();
   }
 
   get waitingCount(): number {
@@ -100,6 +102,25 @@ export class ResponseRoom {
     if (bytes <= before) return true;
     const mustYield = before === 0 ? this.waitingCount > 0 : this.#largestWaits !== undefined;
     return !mustYield && this.#take(call, bytes, mayGrow);
+  }
+
+  /** True if a claim of `bytes` would have to wait, or would take the last quarter, which others need to begin. */
+  isShortFor(call: ServerCall, bytes: number): boolean {
+    const more = bytes - (this.#claims.get(call)?.bytes ?? 0);
+    if (bytes > this.bytesMax * (1 - COMMON_ROOM_SHARE)) return true;
+    if (more <= 0) return false;
+    if (this.waitingCount > 0 || !this.#fits(more, 1 - COMMON_ROOM_SHARE)) return true;
+    return this.#largest !== undefined && this.#largest !== call && !this.#fitsCommon(more);
+  }
+
+  /** Lowers the claim of a response that has moved to a file. */
+  lower(call: ServerCall, bytes: number): void {
+    const claim = this.#claims.get(call);
+    if (claim === undefined || bytes >= claim.bytes) return;
+    this.#remove(call);
+    const isNoLongerLargest = call === this.#largest && this.#fitsCommon(bytes);
+    if (isNoLongerLargest) this.#largest = undefined;
+    this.#set(call, { bytes, isCommon: claim.isCommon || isNoLongerLargest });
   }
 
   /** Ends the call's claim, and returns its size. */
@@ -139,7 +160,9 @@ export class ResponseRoom {
     return false;
   }
 
-  #take(call: ServerCall, bytes: number, mayGrow = false): boolean {
+  #take(call: ServerCall, wanted: number, mayGrow = false): boolean {
+    // The memory may have shrunk since a waiting call asked for its share.
+    const bytes = Math.min(wanted, this.bytesMax);
     const more = bytes - (this.#claims.get(call)?.bytes ?? 0);
     if (this.#claims.size >= this.#sweepAt) this.#sweep();
     if (!this.#fits(more)) return false;
@@ -149,11 +172,14 @@ export class ResponseRoom {
       this.#largest = call;
     }
     this.#remove(call);
-    const isCommon = mayGrow && call !== this.#largest;
-    this.#claims.set(call, { bytes, isCommon });
-    this.#claimedBytes += bytes;
-    if (isCommon) this.#commonBytes += bytes;
+    this.#set(call, { bytes, isCommon: mayGrow && call !== this.#largest });
     return true;
+  }
+
+  #set(call: ServerCall, claim: Claim): void {
+    this.#claims.set(call, claim);
+    this.#claimedBytes += claim.bytes;
+    if (claim.isCommon) this.#commonBytes += claim.bytes;
   }
 
   #fits(bytes: number, factor = 1): boolean {

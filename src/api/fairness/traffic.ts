@@ -2,11 +2,13 @@
  * Shares a member fairly among its clients, and bounds the memory that they can make it hold
  * (docs/decisions/0013-fair-shares.md). Raft's messages, lease renewals and health checks pass none of these gates.
  */
-import type { Clock } from '../../platform/index.js';
-import { UnsentBytes } from '../../transport/index.js';
+import type { Clock, TemporaryFiles } from '../../platform/index.js';
+import type { PieceFile } from '../../stdx/index.js';
+import { type ServerCall, UnsentBytes } from '../../transport/index.js';
 import { ANSWER_BYTES_MAX, TXN_ITEM_BYTES } from '../v3/limits.js';
-import { COMMON_ROOM_SHARE } from './limits.js';
+import { COMMON_ROOM_SHARE, FILE_BYTES_MIN } from './limits.js';
 import { ReadQueue } from './read-queue.js';
+import { countingFile, ResponseFile, ResponseFiles } from './response-files.js';
 import { ResponseRoom } from './response-room.js';
 import { Shares } from './shares.js';
 import { WriteGate } from './write-gate.js';
@@ -15,8 +17,12 @@ import { WriteGate } from './write-gate.js';
 export interface TrafficLimits {
   /** The most bytes of requests that may wait in each queue. */
   readonly requestBytesMax?: number;
-  /** The most bytes of all responses together. */
+  /** The most bytes of all responses together in memory. */
   readonly responseBytesMax?: number;
+  /** A lower limit that may change. It is asked for each response, so it must be cheap. */
+  readonly responseBytesNow?: () => number;
+  /** Where responses go when memory is short, and the most bytes of all of them there. */
+  readonly files?: { readonly disk: TemporaryFiles; readonly bytesMax: number };
 }
 
 /** The response to a transaction may be held this many times while it is built. */
@@ -29,9 +35,10 @@ export class Traffic {
   readonly room: ResponseRoom;
   readonly reads: ReadQueue;
   readonly writes: WriteGate;
-  /** The largest response to a range or a watch, and to a transaction or a delete. */
-  readonly rangeBytesMax: number;
-  readonly txnBytesMax: number;
+  /** Undefined without a disk. */
+  readonly files: ResponseFiles | undefined;
+  /** {@link txnBytesMax} at its highest. It limits a write that is being applied, which was admitted under an earlier limit. */
+  readonly appliedBytesMax: number;
   /** The most compares and operations of a transaction, with those that are nested. */
   readonly txnItemsMax: number;
 
@@ -39,12 +46,54 @@ export class Traffic {
     const { requestBytesMax = Number.POSITIVE_INFINITY, responseBytesMax = Number.POSITIVE_INFINITY } =
       limits;
     const parts = { clock: member.clock, shares: this.shares, requestBytesMax };
-    this.room = new ResponseRoom({ ...parts, unsent: this.unsent, bytesMax: responseBytesMax });
+    const bytesMax = limits.responseBytesNow ?? (() => responseBytesMax);
+    this.room = new ResponseRoom({ ...parts, unsent: this.unsent, bytesMax });
+    this.files = limits.files && new ResponseFiles({ ...parts, ...limits.files });
     this.reads = new ReadQueue({ ...parts, room: this.room });
     this.writes = new WriteGate({ ...parts, room: this.room, hasLeader: () => member.hasLeader });
-    const largest = responseBytesMax * (1 - COMMON_ROOM_SHARE);
-    this.rangeBytesMax = Math.min(ANSWER_BYTES_MAX, Math.floor(largest));
-    this.txnBytesMax = Math.min(ANSWER_BYTES_MAX, Math.floor(largest / TXN_COPIES));
-    this.txnItemsMax = this.txnBytesMax / TXN_ITEM_BYTES;
+    this.appliedBytesMax = largestResponse(responseBytesMax, TXN_COPIES);
+    this.txnItemsMax = this.appliedBytesMax / TXN_ITEM_BYTES;
   }
+
+  /** The most memory that the response to a range or a watch may hold. */
+  get rangeBytesMax(): number {
+    return largestResponse(this.room.bytesMax, 1);
+  }
+
+  /** The same for a transaction or a delete. */
+  get txnBytesMax(): number {
+    return largestResponse(this.room.bytesMax, TXN_COPIES);
+  }
+
+  /** The most bytes of one response in a file. Together with those in memory they must fit into a gRPC message. */
+  get fileBytesMax(): number {
+    return Math.min((this.files?.bytesMax ?? 0) / 2, ANSWER_BYTES_MAX - this.rangeBytesMax);
+  }
+
+  /** The file for the response to a read, which needs `copies` times its size while it is in memory. */
+  fileForRead(call: ServerCall, copies = 1): ResponseFile | undefined {
+    if (this.files === undefined || call.joinsPieces === true) return undefined;
+    const isShort = (bytes: number): boolean =>
+      bytes >= FILE_BYTES_MIN && this.room.isShortFor(call, bytes * copies);
+    return new ResponseFile(this.files, { call, bytesMax: this.fileBytesMax, isShort });
+  }
+
+  /** The file for the response to a write that is being applied. */
+  fileForWrite(): PieceFile | undefined {
+    const terms = { call: undefined, bytesMax: this.fileBytesMax, isShort: this.#isShortForWrite };
+    return this.files && new ResponseFile(this.files, terms);
+  }
+
+  /** Behaves like {@link fileForWrite} on an empty disk, but keeps nothing. */
+  fileForTrial(call: ServerCall): PieceFile | undefined {
+    if (this.files === undefined || call.joinsPieces === true) return undefined;
+    return countingFile({ bytesMax: this.fileBytesMax, isShort: this.#isShortForWrite });
+  }
+
+  /** The other half is for the operation during which the response moves. */
+  readonly #isShortForWrite = (heldBytes: number): boolean => heldBytes > this.txnBytesMax / 2;
+}
+
+function largestResponse(roomBytes: number, copies: number): number {
+  return Math.min(ANSWER_BYTES_MAX, Math.floor((roomBytes * (1 - COMMON_ROOM_SHARE)) / copies));
 }

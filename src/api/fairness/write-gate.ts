@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../platform/index.js';
 import type { Waiter } from '../../server/index.js';
-import type { Piece } from '../../stdx/index.js';
+import { discardPieces, heldBytesOfPieces, type Piece } from '../../stdx/index.js';
 import type { ServerCall } from '../../transport/index.js';
 import { Reason } from '../../wire/index.js';
 import { FairQueue } from './fair-queue.js';
@@ -52,8 +52,8 @@ class Passed implements Waiter {
   }
 
   replyPieces(pieces: readonly Piece[]): void {
-    const bytes = pieces.reduce((sum, piece) => sum + piece.bytes.length, 0);
-    if (this.#gate.leave(this, bytes)) this.call.replyPieces(pieces);
+    if (this.#gate.leave(this, heldBytesOfPieces(pieces))) this.call.replyPieces(pieces);
+    else discardPieces(pieces);
   }
 
   finish(code: number, message: string): void {

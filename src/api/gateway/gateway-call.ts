@@ -1,6 +1,6 @@
 /** An RPC without a gRPC connection, which services see like any other call. Its requests and responses are JSON. */
 import type { Clock, Timer } from '../../platform/index.js';
-import { lengthOfPieces, MalformedError, type Piece } from '../../stdx/index.js';
+import { discardPieces, lengthOfPieces, MalformedError, type Piece } from '../../stdx/index.js';
 import {
   type CallSource,
   type MethodCounters,
@@ -109,7 +109,10 @@ export class GatewayCall implements StreamCall {
   }
 
   sendPieces(pieces: readonly Piece[]): boolean {
-    if (this.finished) return true;
+    if (this.finished) {
+      discardPieces(pieces);
+      return true;
+    }
     this.#countSent(lengthOfPieces(pieces));
     return this.#parts.answer.pieces(pieces);
   }

@@ -3,7 +3,7 @@
  * is sent before the first message, so an error until then still determines the HTTP status.
  */
 import type { Respond } from '../../platform/index.js';
-import { copyOf, EMPTY_BYTES, type Piece } from '../../stdx/index.js';
+import { copyOf, discardPieces, EMPTY_BYTES, type Piece } from '../../stdx/index.js';
 import { Status } from '../../transport/index.js';
 import type { MessageType } from '../../wire/index.js';
 import type { CallAnswer } from './gateway-call.js';
@@ -107,7 +107,9 @@ export class StreamAnswer implements CallAnswer {
   }
 
   pieces(pieces: readonly Piece[]): boolean {
-    return this.#open(200, ANSWER_HEADERS)?.sendLong(pieces) ?? true;
+    const body = this.#open(200, ANSWER_HEADERS);
+    if (body === undefined) discardPieces(pieces);
+    return body?.sendLong(pieces) ?? true;
   }
 
   end(code: number, message: string): void {

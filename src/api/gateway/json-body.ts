@@ -1,6 +1,6 @@
 /** Sends messages as JSON in a response's body. A long one is converted one chunk at a time, as the client reads it. */
 import type { BodyWriter, Clock } from '../../platform/index.js';
-import { ByteWriter, copyOf, lengthOfPieces, type Piece } from '../../stdx/index.js';
+import { ByteWriter, copyOf, heldBytesOfPieces, LostPieceError, type Piece } from '../../stdx/index.js';
 import type { Outlet, UnsentBytes } from '../../transport/index.js';
 import type { MessageType } from '../../wire/index.js';
 import { JsonWriter, writeAscii } from './json-writer.js';
@@ -64,7 +64,8 @@ export class JsonBody implements Outlet {
   }
 
   get unsentBytes(): number {
-    return this.bufferedBytes + (this.#out?.buf.length ?? 0);
+    const fileBytes = this.#queue.reduce((sum, { input }) => sum + input.fileBytes, 0);
+    return this.bufferedBytes - fileBytes + (this.#out?.buf.length ?? 0);
   }
 
   evict(): void {
@@ -74,7 +75,7 @@ export class JsonBody implements Outlet {
 
   /** Frees the messages, because the client is gone. */
   abandon(): void {
-    this.#queue.length = 0;
+    for (const { input } of this.#queue.splice(0)) input.discard();
     this.#out = undefined;
     this.#unsent?.forget(this);
   }
@@ -88,7 +89,7 @@ export class JsonBody implements Outlet {
   sendLong(pieces: readonly Piece[]): false {
     if (this.isIdle) this.#schedule();
     this.#queue.push(new JsonWriter(this.#type, pieces));
-    this.#unsent?.add(this, lengthOfPieces(pieces));
+    this.#unsent?.add(this, heldBytesOfPieces(pieces));
     return false;
   }
 
@@ -115,7 +116,15 @@ export class JsonBody implements Outlet {
     const out = this.#out;
     out.reset();
     if (this.#isFirstChunk) writeAscii(out, this.#envelope[0]);
-    this.#isFirstChunk = this.#queue[0]!.write(out, JSON_CHUNK_BYTES);
+    const message = this.#queue[0]!;
+    const { fileBytes } = message.input;
+    try {
+      this.#isFirstChunk = message.write(out, JSON_CHUNK_BYTES);
+    } catch (error) {
+      if (!(error instanceof LostPieceError)) throw error;
+      return this.evict();
+    }
+    if (fileBytes > 0) this.#unsent?.add(this, fileBytes - message.input.fileBytes);
     if (this.#isFirstChunk) {
       writeAscii(out, this.#envelope[1]);
       this.#queue.shift();

@@ -25,18 +25,18 @@ interface Level {
 }
 
 export class JsonWriter {
-  readonly #input: PieceReader;
+  readonly input: PieceReader;
   readonly #levels: Level[];
   #hasBegun = false;
 
   constructor(type: MessageType<unknown>, pieces: readonly Piece[]) {
-    this.#input = new PieceReader(pieces);
-    this.#levels = [{ fields: type.fields, endsAt: this.#input.length, last: undefined }];
+    this.input = new PieceReader(pieces);
+    this.#levels = [{ fields: type.fields, endsAt: this.input.length, last: undefined }];
   }
 
   /** The bytes of the message that have not been converted yet. */
   get restBytes(): number {
-    return this.#input.length - this.#input.position;
+    return this.input.length - this.input.position;
   }
 
   /** Appends fields until `out` has `bytesMax` bytes. Returns true if the message is complete. */
@@ -46,7 +46,7 @@ export class JsonWriter {
     this.#hasBegun = true;
     while (levels.length > 0 && out.len < bytesMax) {
       const level = levels[levels.length - 1]!;
-      if (this.#input.position < level.endsAt) {
+      if (this.input.position < level.endsAt) {
         this.#writeField(out, level);
       } else {
         writeAscii(out, level.last?.repeated ? ']}' : '}');
@@ -57,7 +57,7 @@ export class JsonWriter {
   }
 
   #writeField(out: ByteWriter, level: Level): void {
-    const input = this.#input;
+    const input = this.input;
     const key = input.atVarint().uvarint();
     const field = fieldOf(level, key >>> 3);
     if (field === undefined) return this.#skip(key);
@@ -82,12 +82,12 @@ export class JsonWriter {
 
   /** A record that etcd has stored may have a field that is newer than our tables. */
   #skip(key: number): void {
-    const value = this.#input.atVarint().uvarint();
-    if ((key & 7) === WIRE_LENGTH) this.#input.atBytes(value).pos += value;
+    const value = this.input.atVarint().uvarint();
+    if ((key & 7) === WIRE_LENGTH) this.input.atBytes(value).pos += value;
   }
 
   #writeText(out: ByteWriter, { kind }: MessageField, length: number): void {
-    const reader = this.#input.atBytes(length);
+    const reader = this.input.atBytes(length);
     const start = reader.pos;
     reader.pos += length;
     if (kind === Kind.STRING)
@@ -98,7 +98,7 @@ export class JsonWriter {
   }
 
   #writeNumber(out: ByteWriter, level: Level, field: MessageField): void {
-    const reader = this.#input.atVarint();
+    const reader = this.input.atVarint();
     const start = reader.pos;
     let value: number | bigint = reader.uvarint();
     if (value === 0 && !keepsDefault(field)) return;

@@ -62,7 +62,7 @@ export class LocalCalls {
       },
     });
     // The services treat the user like one named by a client certificate, which needs no token and so no majority.
-    Object.assign(call, { certifiedName: user }).deliver(message);
+    Object.assign(call, { certifiedName: user, joinsPieces: true }).deliver(message);
     return call;
   }
 }

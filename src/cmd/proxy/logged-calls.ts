@@ -1,7 +1,7 @@
 /** `--experimental-enable-grpc-logging`: logs each message of each call, in etcd's format. */
 import { writeJson } from '../../api/gateway/json-writer.js';
 import type { LogSink } from '../../platform/index.js';
-import { concatBytes, MalformedError, type Piece } from '../../stdx/index.js';
+import { joinPieces, MalformedError, type Piece } from '../../stdx/index.js';
 import type { MethodHandler, ServiceTable, StreamCall } from '../../transport/index.js';
 import { type MessageType, RPC_METHODS, type RpcMethod } from '../../wire/index.js';
 
@@ -84,7 +84,7 @@ class LoggedCall implements StreamCall {
   }
 
   replyPieces(pieces: readonly Piece[]): void {
-    const message = concatBytes(pieces.map(({ bytes }) => bytes));
+    const message = joinPieces(pieces);
     this.#onAnswer(message, 0, message.length);
     this.#call.replyPieces(pieces);
   }
@@ -99,7 +99,7 @@ class LoggedCall implements StreamCall {
   }
 
   sendPieces(pieces: readonly Piece[]): boolean {
-    const message = concatBytes(pieces.map(({ bytes }) => bytes));
+    const message = joinPieces(pieces);
     this.#onAnswer(message, 0, message.length);
     return this.#call.sendPieces(pieces);
   }

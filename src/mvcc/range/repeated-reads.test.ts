@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MapBackend } from '../../../tests/support/mvcc/map-backend.js';
-import { ByteWriter, encodeUtf8, joinPieces, type Piece, PieceWriter, Prng } from '../../stdx/index.js';
+import { ByteWriter, encodeUtf8, joinPieces, type MemoryPiece, PieceWriter, Prng } from '../../stdx/index.js';
 import { LENT_BYTES_MIN, SLAB_BYTES } from '../limits.js';
 import { Store } from '../store.js';
 import { RangePage } from './range-page.js';
@@ -33,7 +33,7 @@ class Fixture {
   }
 
   /** Returns the response and how many records came from the backend. */
-  list(prefix: string): { pieces: readonly Piece[]; reads: number } {
+  list(prefix: string): { pieces: readonly MemoryPiece[]; reads: number } {
     const [keyBuf, rangeEndBuf] = [encodeUtf8(`${prefix}/`), encodeUtf8(`${prefix}0`)];
     const bounds = { keyBuf, keyEnd: keyBuf.length, rangeEndBuf, rangeEndEnd: rangeEndBuf.length };
     const before = this.backend.reads;
@@ -43,7 +43,7 @@ class Fixture {
     const pieces = new PieceWriter();
     pieces.refer(first.buf, 0, first.len);
     while (!run.step(page, pieces.out, pieces));
-    return { pieces: pieces.finish(), reads: this.backend.reads - before };
+    return { pieces: pieces.finish() as MemoryPiece[], reads: this.backend.reads - before };
   }
 }
 

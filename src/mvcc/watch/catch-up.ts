@@ -133,6 +133,7 @@ export class CatchUp {
     this.#phase = IDLE;
     this.#serving = [];
     this.#matched.clear();
+    this.#long?.close();
     this.#long = undefined;
     const { count, buf } = this.#scratch;
     // Readers may still hold references to a batch with this many events.
@@ -355,6 +356,7 @@ export class CatchUp {
   /** Runs a slice of {@link #serveOne}. Returns false if more remains. */
   #serveLong(long: LongDelivery): boolean {
     if (!long.step()) return false;
+    long.close();
     this.#long = undefined;
     this.deliveredEventCount += long.deliveredEventCount;
     this.#moveOn(long.watcher);

@@ -8,6 +8,7 @@ import {
   encodeUtf8,
   joinPieces,
   lengthOfPieces,
+  type MemoryPiece,
   type Piece,
   Prng,
 } from '../../stdx/index.js';
@@ -243,7 +244,8 @@ test('watchers of the same events share their memory', () => {
     const sink: WatchSink = {
       reader: { ready: true },
       deliver: () => assert.fail('there is more than can be delivered at once'),
-      deliverLong: (_revision, { parts }) => given.push(parts.flat().map(({ bytes }) => bytes)),
+      deliverLong: (_revision, { parts }) =>
+        given.push((parts.flat() as MemoryPiece[]).map(({ bytes }) => bytes)),
       compacted: () => assert.fail('nothing was compacted'),
     };
     scene.watchable.watch(

@@ -1,9 +1,16 @@
 /**
  * Delivers a very large number of events to one lagging watcher, such as those from deleting a million keys. All events
  * of a revision belong in one response, which is assembled in slices from pieces that need no further copying. Events
- * that several watchers receive are held in memory once.
+ * that several watchers receive are held in memory once. A response for which memory is short moves to a file.
  */
-import { lengthOfPieces, type Piece, PieceWriter } from '../../stdx/index.js';
+import {
+  heldBytesOfPieces,
+  lengthOfPieces,
+  movePieces,
+  type Piece,
+  type PieceFile,
+  PieceWriter,
+} from '../../stdx/index.js';
 import { EventPieces } from './event-pieces.js';
 import type { EventSegment } from './event-segment.js';
 import type { WatchHistory } from './history.js';
@@ -30,6 +37,8 @@ export class LongDelivery {
   /** The current response: its finished parts, the part being written, and its first event. */
   #parts: (readonly Piece[])[] = [];
   #partsBytes = 0;
+  #partsHeldBytes = 0;
+  #file: PieceFile | undefined;
   #writer = new PieceWriter();
   #from = 0;
 
@@ -71,7 +80,7 @@ export class LongDelivery {
       if (revision !== this.#revision) {
         if (this.#bytes + pieces.bytes >= RESPONSE_BYTES_TARGET) {
           this.#append(pieces);
-          if (!this.#isAdmitted) return true;
+          if (!this.#admit()) return true;
           watcher.next = revision;
           if (!this.#deliver()) return true;
           pieces.clear();
@@ -83,15 +92,31 @@ export class LongDelivery {
       this.#at++;
     }
     this.#append(pieces);
-    if (!this.#isAdmitted) return true;
+    if (!this.#admit()) return true;
     if (this.#at < watcher.pendingCount) return false;
     watcher.clearPending();
     this.#deliver();
     return true;
   }
 
-  get #isAdmitted(): boolean {
-    return this.watcher.sink.reader.admits?.(this.#bytes) !== false;
+  /** Frees the response that has not been delivered. */
+  close(): void {
+    this.#file?.close();
+  }
+
+  /** Finds room for the current response. Returns false if there is none. */
+  #admit(): boolean {
+    const { sink } = this.watcher;
+    this.#file ??= sink.newFile?.();
+    const file = this.#file;
+    if (file?.isNeededFor(this.#partsHeldBytes + this.#writer.heldBytes) === true) {
+      if (this.#partsHeldBytes > 0) {
+        this.#parts = this.#parts.map((part) => movePieces(part, file));
+        this.#partsHeldBytes = heldBytesOfPieces(this.#parts.flat());
+      }
+      this.#writer.moveTo(file);
+    }
+    return sink.admitsLong?.(this.#partsHeldBytes + this.#writer.heldBytes, this.#revision) !== false;
   }
 
   /** The size of the current response. */
@@ -121,6 +146,7 @@ export class LongDelivery {
     const part = this.#writer.finish();
     this.#parts.push(part);
     this.#partsBytes += lengthOfPieces(part);
+    this.#partsHeldBytes += heldBytesOfPieces(part);
     this.#writer = new PieceWriter();
   }
 
@@ -132,6 +158,8 @@ export class LongDelivery {
     const parts = this.#parts;
     this.#parts = [];
     this.#partsBytes = 0;
+    this.#partsHeldBytes = 0;
+    this.#file = undefined;
     this.#from = this.#at;
     this.deliveredEventCount += count;
     watcher.sink.deliverLong!(this.#history.revision, { count, parts });

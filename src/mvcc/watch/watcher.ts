@@ -1,4 +1,4 @@
-import type { Piece } from '../../stdx/index.js';
+import type { Piece, PieceFile } from '../../stdx/index.js';
 import type { EventPieces } from './event-pieces.js';
 
 /**
@@ -23,8 +23,7 @@ export interface WatchReader {
   readonly roomBytes?: number;
   readonly remoteAddress?: string;
   /**
-   * Asks for the memory of a response, or of the part that has been assembled. After false the reader is not ready, and
-   * it has cancelled its watchers if there can never be that much.
+   * Asks for the memory of a response, or of the part that has been assembled. After false the reader is not ready.
    */
   admits?(bytes: number): boolean;
 }
@@ -51,6 +50,13 @@ export interface WatchSink {
    * may have become congested in the meantime. If this method is absent, {@link deliver} is used.
    */
   deliverLong?(revision: number, events: LongEvents): void;
+  /** Returns the file to which a very large response moves if memory is short. */
+  newFile?(): PieceFile | undefined;
+  /**
+   * Replaces {@link WatchReader.admits} for such a response, which has reached `revision`. After false the reader is not
+   * ready, or the watcher is cancelled because it can never be served.
+   */
+  admitsLong?(heldBytes: number, revision: number): boolean;
   /** The watcher needs revisions below `compactRevision`, which are compacted. This is the last call. */
   compacted(compactRevision: number): void;
 }

@@ -98,7 +98,10 @@ function* executeOpDelete(store: Store, request: DeleteRangeRequest, answer: Ans
   const { out } = answer;
   out.byte(0x1a);
   const mark = answer.begin();
-  const prev = request.prevKv ? new Answer(new ByteWriter(256), answer.bytesMax - answer.bytes) : undefined;
+  const prev = request.prevKv
+    ? new Answer(new ByteWriter(256), answer.bytesMax - answer.heldBytes)
+    : undefined;
+  if (prev !== undefined) prev.file = answer.file;
   const deleted = yield* executeDeleteRange(store, intervalOf(request), prev);
   writeInnerHeader(out, store.writeRevision);
   out.intField(2, deleted);

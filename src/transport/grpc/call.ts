@@ -37,6 +37,8 @@ export interface ServerCall {
   reply(message: Uint8Array, start: number, end: number): void;
   /** {@link reply} of a long message in pieces, which are not copied: they must not change any more. */
   replyPieces(pieces: readonly Piece[]): void;
+  /** True if the caller joins the pieces, so that a file would save no memory. */
+  readonly joinsPieces?: boolean;
   /**
    * True if the connection has room for a large response, that is, if little earlier data is still unsent.
    */

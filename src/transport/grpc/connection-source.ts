@@ -1,5 +1,6 @@
 /** A server connection as the services and the count of unsent bytes see it. */
 import type { Http2Connection } from '../http2/connection.js';
+import { ErrorCode } from '../http2/frame.js';
 import type { Outlet, UnsentBytes } from '../unsent-bytes.js';
 import type { CallSource } from './call.js';
 import type { RequestHead } from './request-head.js';
@@ -15,6 +16,7 @@ export class ConnectionSource implements CallSource, Outlet {
   constructor(connection: Http2Connection<GrpcServerCall, RequestHead>, unsent: UnsentBytes | undefined) {
     this.#connection = connection;
     this.#unsent = unsent;
+    connection.sender.onLoaded = (bytes) => unsent?.add(this, bytes);
   }
 
   get unsentBytes(): number {
@@ -27,6 +29,11 @@ export class ConnectionSource implements CallSource, Outlet {
 
   evict(): void {
     this.#connection.destroy('the client does not read its responses, and memory is short');
+  }
+
+  /** Clients report this code as INTERNAL, after which they resume a watch. */
+  reset(call: GrpcServerCall): void {
+    this.#connection.reset(call, ErrorCode.INTERNAL_ERROR);
   }
 
   noteSent(call: GrpcServerCall, bytes: number): void {

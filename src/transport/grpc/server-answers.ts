@@ -5,7 +5,7 @@
  * ended its side by then, the stream is reset, but only just before the next flush, because END_STREAM often
  * arrives in the same event-loop iteration.
  */
-import { copyBytes, lengthOfPieces, type Piece, Status } from '../../stdx/index.js';
+import { copyBytes, heldBytesOfPieces, type Piece, Status } from '../../stdx/index.js';
 import type { Http2Connection } from '../http2/connection.js';
 import { ErrorCode, Flag, FRAME_HEADER_BYTES, FrameType, putFrameHeader } from '../http2/frame.js';
 import { QueueContent } from '../http2/send-queue.js';
@@ -42,6 +42,8 @@ export class ServerAnswers {
 
   close(): void {
     this.#lateEnds = [];
+    // This closes the files of unsent messages.
+    for (const call of this.#connection.streams()) this.#sender.drop(call);
     this.#source.close();
   }
 
@@ -78,7 +80,7 @@ export class ServerAnswers {
   replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void {
     this.#sendHead(call);
     this.#sender.pieces(call, pieces, QueueContent.LONG_ANSWER);
-    this.#source.noteSent(call, lengthOfPieces(pieces));
+    this.#source.noteSent(call, heldBytesOfPieces(pieces));
     if (call.queuedBytes > 0) call.endPending = true;
     else this.trailers(call);
   }
@@ -95,7 +97,7 @@ export class ServerAnswers {
   sendPieces(call: GrpcServerCall, pieces: readonly Piece[]): boolean {
     this.#sendHead(call);
     this.#sender.pieces(call, pieces, QueueContent.LONG_MESSAGE);
-    this.#source.noteSent(call, lengthOfPieces(pieces));
+    this.#source.noteSent(call, heldBytesOfPieces(pieces));
     return !this.#sender.shouldWait(call);
   }
 

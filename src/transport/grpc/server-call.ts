@@ -1,5 +1,5 @@
 /** One RPC on the server: the stream and its call in one object, as nearly every stream is a short call. */
-import type { Piece } from '../../stdx/index.js';
+import { discardPieces, type Piece } from '../../stdx/index.js';
 import { Http2Stream } from '../http2/stream.js';
 import type { Outlet } from '../unsent-bytes.js';
 import type { CallSource, StreamCall } from './call.js';
@@ -11,7 +11,7 @@ import type { RequestHead } from './request-head.js';
 export interface ServerCallOwner {
   readonly remoteAddress: string;
   readonly certifiedName: string | undefined;
-  readonly source: CallSource & Outlet;
+  readonly source: CallSource & Outlet & { reset(call: GrpcServerCall): void };
   reply(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void;
   readonly hasRoom: boolean;
   replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void;
@@ -23,6 +23,7 @@ export interface ServerCallOwner {
   writeTrailers(call: GrpcServerCall): void;
   callDrained(call: GrpcServerCall): void;
   resumeCall(call: GrpcServerCall): void;
+  onReset(call: GrpcServerCall): void;
 }
 
 export class GrpcServerCall extends Http2Stream implements StreamCall {
@@ -103,7 +104,8 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   }
 
   replyPieces(pieces: readonly Piece[]): void {
-    if (!this.finished) this.owner.replyPieces(this, pieces);
+    if (this.finished) discardPieces(pieces);
+    else this.owner.replyPieces(this, pieces);
   }
 
   get hasRoom(): boolean {
@@ -119,7 +121,9 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   }
 
   sendPieces(pieces: readonly Piece[]): boolean {
-    return this.finished ? true : this.owner.sendPieces(this, pieces);
+    if (!this.finished) return this.owner.sendPieces(this, pieces);
+    discardPieces(pieces);
+    return true;
   }
 
   finish(code: number, message: string): void {
@@ -139,6 +143,11 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   override writeEnd(): void {
     this.endPending = false;
     this.owner.writeTrailers(this);
+  }
+
+  override abort(): void {
+    this.owner.source.reset(this);
+    this.owner.onReset(this);
   }
 
   override drained(): void {

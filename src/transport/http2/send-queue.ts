@@ -1,8 +1,8 @@
 /**
  * Bytes of one stream that flow control or a slow peer holds back, first in first out. Short ones are copied
- * in; long ones have memory of their own, and are passed on by reference.
+ * in; long ones have memory of their own, and are passed on by reference. Those in a file are loaded when it is their turn.
  */
-import { assert, copyBytes, copyOf } from '../../stdx/index.js';
+import { assert, copyBytes, copyOf, EMPTY_BYTES, type FilePiece, loadPiece } from '../../stdx/index.js';
 import type { OutBuffer } from './out-buffer.js';
 
 const CHUNK_BYTES = 16_384;
@@ -41,15 +41,27 @@ interface Chunk {
   readonly isOwn: boolean;
   /** The block to give back once it has been sent. */
   readonly block: Uint8Array | undefined;
+  /** Bytes that have not been loaded yet. `bytes` is empty then. */
+  readonly stored?: FilePiece;
+}
+
+function storedChunk(stored: FilePiece): Chunk {
+  return { bytes: EMPTY_BYTES, isOwn: false, block: undefined, stored };
 }
 
 export class SendQueue {
   bytes = 0;
+  /** The part of `bytes` that lies in files. */
+  fileBytes = 0;
   content: QueueContent = QueueContent.SHORT;
   readonly #chunks: Chunk[] = [];
   /** Read position in the first chunk, write position in the last. */
   #head = 0;
   #tail = 0;
+
+  get heldBytes(): number {
+    return this.bytes - this.fileBytes;
+  }
 
   /**
    * Appends a copy. `more` is the number of bytes that follow immediately, and is used to size a small chunk.
@@ -75,15 +87,46 @@ export class SendQueue {
   /** Appends bytes that do not change any more; `block` is given back once they have been sent. */
   give(bytes: Uint8Array, block?: Uint8Array): void {
     if (bytes.length === 0) return;
+    this.#append({ bytes, isOwn: false, block });
+    this.bytes += bytes.length;
+  }
+
+  giveStored(stored: FilePiece): void {
+    this.#append(storedChunk(stored));
+    this.bytes += stored.length;
+    this.fileBytes += stored.length;
+  }
+
+  /** Returns how many of the first `count` bytes are in memory, after loading some if none are. Returns 0 if they are lost. */
+  load(count: number): number {
+    const chunks = this.#chunks;
+    const { stored } = chunks[0]!;
+    if (stored !== undefined) {
+      const [loaded, rest] = loadPiece(stored) ?? [];
+      if (loaded === undefined) return 0;
+      chunks[0] = { bytes: loaded.bytes, isOwn: false, block: loaded.block };
+      if (rest !== undefined) chunks.splice(1, 0, storedChunk(rest));
+      if (chunks.length === 1) this.#tail = loaded.bytes.length;
+      this.fileBytes -= loaded.bytes.length;
+    }
+    let bytes = -this.#head;
+    for (const chunk of chunks) {
+      if (chunk.stored !== undefined) return Math.min(count, bytes);
+      bytes += chunk.bytes.length;
+      if (bytes >= count) break;
+    }
+    return count;
+  }
+
+  #append(chunk: Chunk): void {
     // Trim the previous chunk to its filled length.
     const last = this.#chunks[this.#chunks.length - 1];
     if (last !== undefined && this.#tail < last.bytes.length) last.bytes = last.bytes.subarray(0, this.#tail);
-    this.bytes += bytes.length;
-    this.#chunks.push({ bytes, isOwn: false, block });
-    this.#tail = bytes.length;
+    this.#chunks.push(chunk);
+    this.#tail = chunk.bytes.length;
   }
 
-  /** Moves the first `count` bytes to the end of `out`. */
+  /** Moves the first `count` bytes, which must be in memory, to the end of `out`. */
   moveTo(out: OutBuffer, count: number): void {
     assert(count <= this.bytes, 'as many bytes as are queued');
     this.bytes -= count;
@@ -112,10 +155,12 @@ export class SendQueue {
   clear(): void {
     while (this.#chunks.length > 0) this.#dropFirst();
     this.bytes = 0;
+    this.fileBytes = 0;
   }
 
   #dropFirst(): void {
-    const { bytes, isOwn } = this.#chunks.shift()!;
+    const { bytes, isOwn, stored } = this.#chunks.shift()!;
+    stored?.file.close();
     if (isOwn && bytes.length === CHUNK_BYTES && freeChunks.length < FREE_CHUNKS_MAX) freeChunks.push(bytes);
     this.#head = 0;
     if (this.#chunks.length === 0) this.#tail = 0;

@@ -25,10 +25,12 @@ export class Sender {
   window = WINDOW_BYTES_DEFAULT;
   /** The peer's SETTINGS_MAX_FRAME_SIZE. */
   frameBytesMax = 16_384;
-  /** Bytes of all streams' queues together, by {@link QueueContent}. */
+  /** The bytes that all streams' queues hold in memory, by {@link QueueContent}. */
   readonly #queued = [0, 0, 0];
   /** HEADERS or DATA were sent; the ping policy clears it. */
   active = false;
+  /** Called when bytes of a message have moved from its file into memory. */
+  onLoaded: ((bytes: number) => void) | undefined = undefined;
   readonly #sendable = new SendOrder<Http2Stream>();
   readonly #prefix = new Uint8Array(MESSAGE_PREFIX_BYTES);
   #pumping = false;
@@ -120,13 +122,15 @@ export class Sender {
     putUint32BE(prefix, 1, bytes);
     stream.queue ??= new SendQueue();
     const { queue } = stream;
-    this.#countMore(queue, -queue.bytes);
+    this.#countMore(queue, -queue.heldBytes);
     queue.content = content;
-    this.#countMore(queue, queue.bytes);
     // Passed by reference, because a chunk allocated for these few bytes would be trimmed right after them.
     queue.give(prefix.slice(0, MESSAGE_PREFIX_BYTES));
-    for (const piece of pieces) queue.give(piece.bytes, piece.block);
-    this.#countMore(queue, MESSAGE_PREFIX_BYTES + bytes);
+    for (const piece of pieces) {
+      if ('file' in piece) queue.giveStored(piece);
+      else queue.give(piece.bytes, piece.block);
+    }
+    this.#countMore(queue, queue.heldBytes);
     this.streamOpened(stream);
   }
 
@@ -171,7 +175,7 @@ export class Sender {
   /** Forgets what is queued for a stream that is over. */
   drop(stream: Http2Stream): void {
     if (stream.queue === undefined) return;
-    this.#countMore(stream.queue, -stream.queue.bytes);
+    this.#countMore(stream.queue, -stream.queue.heldBytes);
     stream.queue.clear();
     stream.queue = undefined;
     this.#sendable.delete(stream);
@@ -194,7 +198,11 @@ export class Sender {
       this.#sendable.delete(stream);
       const queue = stream.queue;
       if (queue === undefined || stream.sendWindow <= 0) continue;
-      this.#queuedFrame(stream, queue);
+      if (!this.#queuedFrame(stream, queue)) {
+        this.drop(stream);
+        stream.abort();
+        continue;
+      }
       if (queue.bytes === 0) stream.queue = undefined;
       else if (stream.sendWindow > 0) this.#sendable.add(stream);
       if (stream.queue === undefined && stream.endPending) stream.writeEnd();
@@ -205,9 +213,17 @@ export class Sender {
     }
   }
 
-  #queuedFrame(stream: Http2Stream, queue: SendQueue): void {
+  /** Returns false if the message has lost its file. */
+  #queuedFrame(stream: Http2Stream, queue: SendQueue): boolean {
     const out = this.out;
-    const n = Math.min(queue.bytes, stream.sendWindow, this.window, this.frameBytesMax);
+    let n = Math.min(queue.bytes, stream.sendWindow, this.window, this.frameBytesMax);
+    const { fileBytes } = queue;
+    if (fileBytes > 0) {
+      n = queue.load(n);
+      if (n === 0) return false;
+      this.#countMore(queue, fileBytes - queue.fileBytes);
+      this.onLoaded?.(fileBytes - queue.fileBytes);
+    }
     out.reserve(FRAME_HEADER_BYTES);
     out.len = putFrameHeader(out.buf, out.len, n, FrameType.DATA, 0, stream.id);
     queue.moveTo(out, n);
@@ -215,6 +231,7 @@ export class Sender {
     stream.sendWindow -= n;
     this.#countMore(queue, -n);
     this.active = true;
+    return true;
   }
 
   #countMore(queue: SendQueue, bytes: number): void {

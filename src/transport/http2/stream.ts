@@ -42,6 +42,9 @@ export abstract class Http2Stream {
   /** Sends what ends our side (trailers, or an empty frame with END_STREAM). */
   abstract writeEnd(): void;
 
+  /** The rest of a message is lost. Only a server sends messages from files, so only its calls need this. */
+  abort(): void {}
+
   /** There is room in the queue again. */
   abstract drained(): void;
 }

@@ -2,7 +2,7 @@
 import { RangePage, type RangeRun } from '../../../mvcc/index.js';
 import { endRange } from '../../../state-machine/index.js';
 import { PieceWriter } from '../../../stdx/index.js';
-import { type ReadContext, tooLongFor } from '../context.js';
+import type { ReadContext } from '../context.js';
 import { RANGE_SLICE_BYTES, RANGE_SLICE_VISITS } from '../limits.js';
 import { type Reading, SlicedRead } from './sliced-read.js';
 
@@ -30,6 +30,7 @@ export class LongRange extends SlicedRead {
     again: (isOvertaken: boolean) => () => void,
   ) {
     super(context, reading, again(false));
+    this.file = context.traffic.fileForRead(reading.call);
     this.#run = run;
     this.#again = again(true);
     this.#pieces.makeRoom(beginning.length);
@@ -47,24 +48,26 @@ export class LongRange extends SlicedRead {
   }
 
   protected get heldBytes(): number {
-    return this.#pieces.bytes + this.#run.heldBytes;
+    return this.#pieces.heldBytes + this.#run.heldBytes;
   }
 
   protected advance(): boolean {
     const run = this.#run;
     const isOver = run.step(slice, this.#pieces.out, this.#pieces);
-    const { rangeBytesMax, room } = this.context.traffic;
-    if (this.heldBytes > rangeBytesMax) return this.refuse(tooLongFor(rangeBytesMax));
-    if (!isOver) return true;
-    room.release(this.call);
     if (run.isOvertaken) {
+      this.drop();
       this.#again();
       return false;
     }
-    this.#pieces.makeRoom(OUTCOME_BYTES_MAX);
-    const refusal = endRange(run.query, this.#pieces.out);
-    if (refusal !== undefined) return this.refuse(refusal);
-    this.call.replyPieces(this.#pieces.finish());
-    return false;
+    const { file } = this;
+    if (isOver) {
+      this.#pieces.makeRoom(OUTCOME_BYTES_MAX);
+      const refusal = endRange(run.query, this.#pieces.out);
+      if (refusal !== undefined) return this.refuse(refusal);
+    }
+    if (file?.isNeededFor(this.heldBytes) === true) this.#pieces.moveTo(file);
+    const { rangeBytesMax } = this.context.traffic;
+    if (this.heldBytes > rangeBytesMax) return this.onTooLong(rangeBytesMax);
+    return !isOver || this.reply(this.#pieces.finish());
   }
 }

@@ -23,6 +23,12 @@ import { surveyTxn } from './txn-survey.js';
 
 const OWN_BYTES = 4096;
 
+/** The reads of a transaction that writes, which are run to measure its response. */
+export interface Trial {
+  readonly write: TxnRequest;
+  readonly done: (responseBytes: number, cost: number) => void;
+}
+
 export function readTxn(
   context: ReadContext,
   call: ServerCall,
@@ -30,12 +36,12 @@ export function readTxn(
   requestBytes: number,
 ): void {
   whenReadable(context, call, isSerializableTxn(request), (caller) =>
-    readInTurn(context, call, caller, request, requestBytes, (answer) => call.replyPieces(answer.finish())),
+    readInTurn(context, call, caller, request, requestBytes),
   );
 }
 
 /**
- * Reads when the caller has its turn and there is memory. With `asWrite`, the permissions are those of that transaction,
+ * Reads when the caller has its turn and there is memory. In a trial, the permissions are those of the write,
  * and the call goes on whatever the read's outcome is, unless the response is too large.
  */
 export function readInTurn(
@@ -44,9 +50,9 @@ export function readInTurn(
   caller: Credentials | undefined,
   request: TxnRequest,
   requestBytes: number,
-  done: (answer: Answer, cost: number) => void,
-  asWrite?: TxnRequest,
+  trial?: Trial,
 ): void {
+  const asWrite = trial?.write;
   const { traffic, machine } = context;
   const share = traffic.shares.of(call, caller?.user);
   const { items, hasIntervals } = surveyTxn(machine.store, request);
@@ -57,7 +63,7 @@ export function readInTurn(
       permissions.txn(caller, asWrite ?? request) ?? (asWrite ? undefined : permissions.upToDate(caller));
     if (authRefusal !== undefined && asWrite === undefined) return refuse(call, authReason(authRefusal));
     // The size of a response must not be revealed to a caller who may not read it.
-    if (authRefusal !== undefined) return done(newAnswer(context), 0);
+    if (authRefusal !== undefined) return trial!.done(0, 0);
     const { valueBytes } = surveyTxn(machine.store, request);
     const isShort = !hasIntervals && asWrite === undefined && valueBytes <= SMALL_RESPONSE_BYTES;
     const bytes = isShort
@@ -72,7 +78,7 @@ export function readInTurn(
         run: begin,
       });
     if (isShort) return answerAtOnce(context, reading, request);
-    new LongTxn(context, reading, begin, request, done, asWrite !== undefined).begin();
+    new LongTxn(context, reading, begin, request, trial).begin();
   };
   if (traffic.reads.admits(share, !hasIntervals)) begin();
   else traffic.reads.postpone(call, share, reading.requestBytes, !hasIntervals, begin);
@@ -93,8 +99,7 @@ function newAnswer({ traffic }: ReadContext, out = new ByteWriter(OWN_BYTES)): A
 
 class LongTxn extends SlicedRead {
   readonly #request: TxnRequest;
-  readonly #done: (answer: Answer, cost: number) => void;
-  readonly #isTrial: boolean;
+  readonly #trial: Trial | undefined;
   #attempts = 0;
   #cost = 0;
   #answer!: Answer;
@@ -106,13 +111,11 @@ class LongTxn extends SlicedRead {
     reading: Reading,
     restart: () => void,
     request: TxnRequest,
-    done: (answer: Answer, cost: number) => void,
-    isTrial: boolean,
+    trial: Trial | undefined,
   ) {
     super(context, reading, restart);
     this.#request = request;
-    this.#done = done;
-    this.#isTrial = isTrial;
+    this.#trial = trial;
     this.#reset();
   }
 
@@ -124,7 +127,7 @@ class LongTxn extends SlicedRead {
   }
 
   protected get heldBytes(): number {
-    return this.#answer.peakBytes * TXN_COPIES;
+    return this.#answer.peakBytes * (this.#answer.isInFile ? 1 : TXN_COPIES);
   }
 
   protected advance(): boolean {
@@ -134,20 +137,19 @@ class LongTxn extends SlicedRead {
     const step = this.#work.next();
     // A key of a slice takes about a microsecond.
     this.#cost += store.slice.keys - store.slice.left;
-    if (!this.#answer.fits()) return this.refuse(tooLongFor(this.#answer.bytesMax));
+    if (!this.#answer.fits()) return this.onTooLong(this.#answer.bytesMax);
     if (step.done !== true) return true;
     if (step.value === OVERTAKEN) return this.#beginAgain();
-    if (step.value !== undefined && !this.#isTrial) return this.refuse(step.value);
-    this.context.traffic.room.release(this.call);
-    this.#done(this.#answer, this.#cost);
+    if (this.#trial === undefined)
+      return step.value === undefined ? this.reply(this.#answer.finish()) : this.refuse(step.value);
+    this.drop();
+    this.#trial.done(this.#answer.bytes, this.#cost);
     return false;
   }
 
   /** A trial shows its caller nothing, and must not fail the write. */
   protected override onAuthChanged(): false {
-    if (!this.#isTrial) return super.onAuthChanged();
-    this.restart();
-    return false;
+    return this.#trial === undefined ? super.onAuthChanged() : this.restart();
   }
 
   #beginAgain(): boolean {
@@ -156,8 +158,16 @@ class LongTxn extends SlicedRead {
   }
 
   #reset(): void {
-    const { machine } = this.context;
+    const { machine, traffic } = this.context;
     this.#answer = newAnswer(this.context);
+    this.file?.close();
+    if (this.#trial === undefined) {
+      // It moves at half of its limit, and the other half is for the operation during which it does.
+      this.file = traffic.fileForRead(this.call, 2 * TXN_COPIES);
+      this.#answer.file = this.file;
+    } else if (!machine.isPlainTxn(this.#trial.write)) {
+      this.#answer.file = traffic.fileForTrial(this.call);
+    }
     this.#work = machine.readTxn(this.#request, this.#answer);
     this.#compactedRevision = machine.store.compactedRevision;
   }

@@ -1,9 +1,11 @@
-/** A read that takes several event-loop iterations, and claims memory as its response grows. */
+/** A read that takes several event-loop iterations, and claims memory as its response grows or moves it to a file. */
+import { BLOCK_BYTES, type Piece } from '../../../stdx/index.js';
 import type { ServerCall } from '../../../transport/index.js';
 import { Reason, type Refusal } from '../../../wire/index.js';
 import type { LongRead } from '../../fairness/read-queue.js';
+import type { ResponseFile } from '../../fairness/response-files.js';
 import type { Share } from '../../fairness/shares.js';
-import { authRevisionOf, type ReadContext, refuse } from '../context.js';
+import { authRevisionOf, type ReadContext, refuse, tooLongFor } from '../context.js';
 
 export interface Reading {
   readonly call: ServerCall;
@@ -17,11 +19,12 @@ export abstract class SlicedRead implements LongRead {
   readonly call: ServerCall;
   readonly #requestBytes: number;
   readonly #authRevision: number;
-  protected readonly restart: () => void;
+  readonly #restart: () => void;
+  protected file: ResponseFile | undefined;
 
   /** The caller's permissions must have been checked. `restart` begins the read anew, and must not refer to this object. */
   constructor(context: ReadContext, { call, share, requestBytes }: Reading, restart: () => void) {
-    this.restart = restart;
+    this.#restart = restart;
     this.context = context;
     this.call = call;
     this.share = share;
@@ -37,22 +40,29 @@ export abstract class SlicedRead implements LongRead {
 
   step(): boolean {
     const { call, context } = this;
-    if (call.finished) return false;
+    const { room, reads, files } = context.traffic;
+    if (call.finished) return this.drop();
     if (authRevisionOf(context) !== this.#authRevision) return this.onAuthChanged();
     if (!this.advance()) return false;
-    if (context.traffic.room.claim(call, this.heldBytes, true)) return true;
-    this.#waitForMemory();
+    const isInFile = (this.file?.sizeBytes ?? 0) > 0;
+    if (isInFile) room.lower(call, BLOCK_BYTES + this.#requestBytes + this.heldBytes);
+    if (!room.claim(call, this.heldBytes, true)) return this.#waitForMemory();
+    if (!isInFile || !files!.isDiskBehind) return true;
+    files!.whenFlushed(() => reads.add(this));
     return false;
   }
 
-  #waitForMemory(): void {
+  #waitForMemory(): false {
     const { call, share, heldBytes } = this;
     const { room, reads, rangeBytesMax } = this.context.traffic;
     const waiting = { call, requestBytes: this.#requestBytes, mayGrow: true };
-    if (room.isLargest(call))
-      return room.wait(share, { ...waiting, bytes: heldBytes, run: () => reads.add(this) });
-    room.release(call);
-    room.wait(share, { ...waiting, bytes: Math.min(2 * heldBytes, rangeBytesMax), run: this.restart });
+    if (room.isLargest(call)) {
+      room.wait(share, { ...waiting, bytes: heldBytes, run: () => reads.add(this) });
+      return false;
+    }
+    this.drop();
+    room.wait(share, { ...waiting, bytes: Math.min(2 * heldBytes, rangeBytesMax), run: this.#restart });
+    return false;
   }
 
   /** Runs all remaining slices now, so that continuous compactions cannot keep the read from finishing. */
@@ -68,9 +78,40 @@ export abstract class SlicedRead implements LongRead {
     return this.refuse(Reason.AUTH_OLD_REVISION);
   }
 
-  protected refuse(refusal: Refusal): false {
+  /** The response needs more than `bytesMax` of memory. It is read again later if other responses have the disk. */
+  protected onTooLong(bytesMax: number): false {
+    const { call, share, file } = this;
+    const bytes = bytesMax + (file?.sizeBytes ?? 0);
+    if (file?.isCrowdedOut !== true) return this.refuse(tooLongFor(bytes));
+    this.drop();
+    const waiting = { call, requestBytes: this.#requestBytes, bytes: 2 * bytes, run: this.#restart };
+    this.context.traffic.files!.wait(share, waiting);
+    return false;
+  }
+
+  protected reply(pieces: readonly Piece[]): false {
     this.context.traffic.room.release(this.call);
+    this.file?.detach();
+    this.call.replyPieces(pieces);
+    return false;
+  }
+
+  protected restart(): false {
+    this.drop();
+    this.#restart();
+    return false;
+  }
+
+  protected refuse(refusal: Refusal): false {
+    this.drop();
     refuse(this.call, refusal);
+    return false;
+  }
+
+  /** Frees what has been read. */
+  protected drop(): false {
+    this.context.traffic.room.release(this.call);
+    this.file?.close();
     return false;
   }
 }

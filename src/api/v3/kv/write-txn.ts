@@ -37,14 +37,20 @@ export function proposeSurveyed(
     const isAllowed = context.machine.permissions.txn(caller, request) === undefined;
     if (!isAllowed) return go(0, 0);
     if (keptBytes * KEPT_VALUE_COPIES > txnBytesMax) return refuse(call, tooLongFor(txnBytesMax));
-    readInTurn(
-      context,
-      call,
-      caller,
-      readsOf(request),
-      body.length,
-      (answer, readCost) => go(answer.bytes, readCost),
-      request,
-    );
+    const done = (responseBytes: number, readCost: number): void => {
+      const { files, fileBytesMax, shares } = context.traffic;
+      if (files === undefined || responseBytes <= txnBytesMax) return go(responseBytes, readCost);
+      if (responseBytes > fileBytesMax) return refuse(call, tooLongFor(Math.max(txnBytesMax, fileBytesMax)));
+      if (files.hasRoomFor(responseBytes)) return go(responseBytes, readCost);
+      if (files.usedBytes === 0) return refuse(call, tooLongFor(txnBytesMax));
+      const run = (): void => done(responseBytes, readCost);
+      files.wait(shares.of(call, caller?.user), {
+        call,
+        requestBytes: body.length,
+        bytes: responseBytes,
+        run,
+      });
+    };
+    readInTurn(context, call, caller, readsOf(request), body.length, { write: request, done });
   });
 }

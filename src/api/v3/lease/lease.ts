@@ -2,7 +2,7 @@
 
 import type { Credentials } from '../../../auth/index.js';
 import { authReason, LEASE_GRANT_COST } from '../../../state-machine/index.js';
-import { lengthOfPieces } from '../../../stdx/index.js';
+import { joinPieces, lengthOfPieces } from '../../../stdx/index.js';
 import type { MethodHandler, ServerCall } from '../../../transport/index.js';
 import {
   LeaseGrantRequest,
@@ -62,7 +62,7 @@ function replyWithKeys(
     LeaseTimeToLiveResponse.encode(scratch, { header: headerOf(context), id, ...answer, keys: [] });
     if (keysBytes > COPIED_BYTES_MAX)
       return call.replyPieces([{ bytes: scratch.finish(), block: undefined }, ...keys]);
-    for (const piece of keys) scratch.raw(piece.bytes);
+    scratch.raw(joinPieces(keys));
     call.reply(scratch.buf, 0, scratch.len);
   });
 }

@@ -7,7 +7,14 @@
 import { SnapshotFileWriter } from '../../../formats/index.js';
 import type { BackendSnapshot } from '../../../mvcc/index.js';
 import type { Clock, Timer } from '../../../platform/index.js';
-import { BLOCK_BYTES, ByteWriter, copyBytes, copyOf, type Piece, takeBlock } from '../../../stdx/index.js';
+import {
+  BLOCK_BYTES,
+  ByteWriter,
+  copyBytes,
+  copyOf,
+  type MemoryPiece,
+  takeBlock,
+} from '../../../stdx/index.js';
 import { Status, type StreamCall } from '../../../transport/index.js';
 import {
   SNAPSHOT_BLOB_BYTES,
@@ -53,7 +60,7 @@ export class SnapshotStream {
   /** Pages are gathered in blocks, from which they go to the system without another copy. */
   #block = takeBlock();
   #blockFill = 0;
-  readonly #unsent: Piece[] = [];
+  readonly #unsent: MemoryPiece[] = [];
   readonly #envelope = new ByteWriter(32);
   #isWritten = false;
   #sentBytes = 0;
@@ -163,7 +170,7 @@ export class SnapshotStream {
     }
   }
 
-  #send(blob: Piece): void {
+  #send(blob: MemoryPiece): void {
     const envelope = this.#envelope;
     envelope.reset();
     envelope.intField(FIELD_REMAINING_BYTES, this.#writer.fileBytes - this.#sentBytes);

@@ -2,6 +2,7 @@
 import type { Clock, Timer } from '../../../platform/index.js';
 import type { ServerCall } from '../../../transport/index.js';
 import { READ_BYTES_PER_COST, SMALL_RESPONSE_BYTES } from '../../fairness/limits.js';
+import type { ResponseFile } from '../../fairness/response-files.js';
 import type { Share } from '../../fairness/shares.js';
 import type { Traffic } from '../../fairness/traffic.js';
 import { WATCH_CLAIM_MS } from '../limits.js';
@@ -40,6 +41,37 @@ export class WatchMemory {
     if (!isSmall) this.#keepClaim();
     this.#admittedBytes = bytes;
     return true;
+  }
+
+  /** Like {@link admits}, for the part of a long response that is not in its file. */
+  admitsLong(heldBytes: number, file: ResponseFile | undefined): boolean {
+    if (this.isWaiting) return false;
+    const { room, files, rangeBytesMax } = this.#traffic;
+    if (file === undefined || files === undefined) return this.admits(heldBytes);
+    if (heldBytes > rangeBytesMax) {
+      const waiting = { call: this.#call, requestBytes: undefined, bytes: 2 * (heldBytes + file.sizeBytes) };
+      files.wait(this.#share, { ...waiting, run: this.#pause() });
+      return false;
+    }
+    if (file.sizeBytes === 0 && files.isDiskFarBehind) {
+      // A response cannot pause once it has begun, because other watchers wait for it.
+      files.whenFlushed(this.#pause());
+      return false;
+    }
+    if (file.sizeBytes > 0) room.lower(this.#call, heldBytes);
+    const isAdmitted = heldBytes === 0 || this.admits(heldBytes);
+    this.#admittedBytes = heldBytes + file.sizeBytes;
+    return isAdmitted;
+  }
+
+  /** Returns the function that ends the pause. */
+  #pause(): () => void {
+    this.release();
+    this.isWaiting = true;
+    return () => {
+      this.isWaiting = false;
+      this.#onRoom();
+    };
   }
 
   noteSent(): void {

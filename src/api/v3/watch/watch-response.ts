@@ -79,10 +79,11 @@ export class WatchResponses {
   }
 
   /** Reports that the watcher needs compacted revisions. As in etcd, the header carries no revision. */
-  compacted(call: ServerCall, watchIdField: Uint8Array, compactRevision: number): boolean {
+  compacted(call: ServerCall, watchIdField: Uint8Array, compactRevision: number, reason = ''): boolean {
     const out = this.#begin(watchIdField, 0);
     out.boolField(FIELD_CANCELED, true);
     out.intField(FIELD_COMPACT_REVISION, compactRevision);
+    out.stringField(FIELD_CANCEL_REASON, reason);
     this.#times?.noteControl();
     return this.#send(call);
   }

@@ -13,13 +13,14 @@ import type {
 } from '../../../mvcc/index.js';
 import { EVENT_DELETE, EVENT_PUT } from '../../../mvcc/index.js';
 import type { Clock, Random, Timer } from '../../../platform/index.js';
-import { compareBytes, copyOf, MalformedError } from '../../../stdx/index.js';
+import { compareBytes, copyOf, MalformedError, type PieceFile } from '../../../stdx/index.js';
 import type { StreamCall } from '../../../transport/index.js';
 import { Status } from '../../../transport/index.js';
 import type { WatchCreateRequest } from '../../../wire/index.js';
 import { FilterType } from '../../../wire/index.js';
+import type { ResponseFile } from '../../fairness/response-files.js';
 import type { Traffic } from '../../fairness/traffic.js';
-import { refuse, tooLongFor } from '../context.js';
+import { tooLongFor } from '../context.js';
 import type { LeaderDependent, LeaderMonitor } from '../leader-monitor.js';
 import { WATCH_QUEUE_BYTES_HIGH } from '../limits.js';
 import { WatchMemory } from './watch-memory.js';
@@ -58,15 +59,19 @@ export interface WatchStreamParts {
 /** A watcher as its client knows it. */
 class StreamWatcher implements WatchSink {
   readonly reader: WatchStream;
+  readonly id: bigint;
   readonly idField: Uint8Array;
   readonly mayFragment: boolean;
   readonly progressNotify: boolean;
   /** Has had no events since the last progress tick. */
   quiet = true;
   watcher: Watcher | undefined;
+  /** The file of the long response that is being assembled. */
+  file: ResponseFile | undefined;
 
   constructor(reader: WatchStream, id: bigint, request: WatchCreateRequest) {
     this.reader = reader;
+    this.id = id;
     this.idField = encodeWatchIdField(id);
     this.mayFragment = request.fragment;
     this.progressNotify = request.progressNotify;
@@ -81,7 +86,18 @@ class StreamWatcher implements WatchSink {
     return this.mayFragment ? this.reader.partBytes : undefined;
   }
 
+  newFile(): PieceFile | undefined {
+    this.file = this.reader.newFile();
+    return this.file;
+  }
+
+  admitsLong(heldBytes: number, revision: number): boolean {
+    return this.reader.admitsLong(this, heldBytes, revision);
+  }
+
   deliverLong(revision: number, events: LongEvents): void {
+    this.file?.detach();
+    this.file = undefined;
     this.quiet = false;
     this.reader.sendLongEvents(this, revision, events);
   }
@@ -149,10 +165,25 @@ export class WatchStream implements WatchReader, LeaderDependent {
   }
 
   admits(bytes: number): boolean {
-    const { rangeBytesMax } = this.#parts.traffic;
-    if (bytes <= rangeBytesMax) return this.#memory.admits(bytes);
-    this.#end();
-    refuse(this.#call, tooLongFor(rangeBytesMax, 'watch fewer keys, or do without prev_kv'));
+    return this.#memory.admits(bytes);
+  }
+
+  newFile(): ResponseFile | undefined {
+    return this.#parts.traffic.fileForRead(this.#call);
+  }
+
+  admitsLong(watcher: StreamWatcher, heldBytes: number, revision: number): boolean {
+    const { store, responses, traffic } = this.#parts;
+    const { file } = watcher;
+    if (heldBytes <= traffic.rangeBytesMax || file?.isCrowdedOut === true)
+      return this.#memory.admitsLong(heldBytes, file);
+    this.#memory.release();
+    this.#watchers.delete(watcher.id);
+    store.cancel(watcher.watcher!);
+    // Clients know one way to learn that they have missed events and must list again: a compaction.
+    const bytesMax = traffic.rangeBytesMax + (file?.sizeBytes ?? 0);
+    const { message } = tooLongFor(bytesMax, 'watch fewer keys, or do without prev_kv');
+    this.#sent(responses.compacted(this.#call, watcher.idField, revision + 1, message));
     return false;
   }
 

@@ -1,0 +1,19 @@
+/** Files without a name, which disappear when they are closed or the process ends. No method throws. */
+
+export interface TemporaryFile {
+  /** Writes into the system's cache. Returns false if that failed. */
+  write(bytes: Uint8Array, position: number): boolean;
+  /** Fills `target`. Returns false if that failed. */
+  read(target: Uint8Array, position: number): boolean;
+  /** Writes the cached bytes to the disk, so that the system can reuse their memory. Calls do not overlap. */
+  flush(done: (isOk: boolean) => void): void;
+  /** May be called during a flush. */
+  close(): void;
+}
+
+export interface TemporaryFiles {
+  /** Returns undefined if that failed. */
+  open(): TemporaryFile | undefined;
+  /** The free space of the volume, or 0 if it is unknown or is memory. */
+  freeBytes(): number;
+}
