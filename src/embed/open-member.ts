@@ -140,10 +140,11 @@ function keepImage(member: Member, file: IndexImageFile, sink: LogSink, closing:
   keeper.start();
 }
 
-function openWatchable(member: Member, store: Store): WatchableStore {
+function openWatchable(member: Member, store: Store, { room }: Traffic): WatchableStore {
   const background = backgroundOf(member);
   return new WatchableStore(store, {
     defer: (fn) => serverClock.defer(fn),
+    batchBytesMax: () => room.bytesMax / 4,
     logBytes: cacheBytes(EVENT_LOG_BYTES, 1 / 2),
     background: (slice, isUrgent) => background.run(slice, isUrgent),
   });
@@ -215,7 +216,7 @@ export async function openMember(
   closing.add(() => traffic.files?.close());
   // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
   backend.mayPack = () => member.machine.protocol.usesEtcdFormat;
-  const watchable = openWatchable(member, store);
+  const watchable = openWatchable(member, store, traffic);
   member.guard.memory.watcherBytes = () => watchable.watcherBytes;
   // This must exist before any entry is applied, because the log contains logins.
   const logins = new Logins(member, {

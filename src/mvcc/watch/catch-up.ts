@@ -6,7 +6,7 @@
  * reaches back far enough and otherwise from the store's history. Events that some watcher of the cohort wants are
  * encoded once and kept, until the batch has as many revisions or bytes as a response should. Each watcher that the
  * batch covers then gets its share as one response, and its cursor moves past the batch. A batch holds only whole
- * revisions.
+ * revisions. If one of them is too large for that, the watchers that want much of it each read it again by themselves.
  */
 import { assert } from '../../stdx/index.js';
 import type { RevisionRecord } from '../commit-listener.js';
@@ -20,6 +20,7 @@ import {
   DELIVERIES_PER_STEP_MAX,
   DELIVERY_BYTES_PER_STEP_MAX,
   DISMISSALS_PER_STEP_MAX,
+  EVENT_OVERHEAD_BYTES,
   EVENTS_AT_ONCE_MAX,
   LOG_EVENTS_PER_STEP_MAX,
   NEAR_WATCHERS_MAX,
@@ -39,6 +40,7 @@ import type { PreviousValues } from './previous-values.js';
 import type { Watcher, WatchReader } from './watcher.js';
 import { WatcherState } from './watcher.js';
 import { WatcherIndex } from './watcher-index.js';
+import { WatcherScan } from './watcher-scan.js';
 
 /** Receives the watchers that leave the catch-up, after they are removed from all its lists. */
 export interface CatchUpExits {
@@ -59,6 +61,7 @@ export class CatchUp {
   readonly #log: EventLog;
   readonly #previous: PreviousValues;
   readonly #exits: CatchUpExits;
+  readonly #batchBytesMax: () => number;
   /** The lagging watchers, in the order in which they are served. */
   readonly #queue = new Set<Watcher>();
   readonly #index = new WatcherIndex();
@@ -86,6 +89,9 @@ export class CatchUp {
   #keptRevisions = 0;
   #keptBytes = 0;
   #lastKept = 0;
+  /** True if the batch has used up its memory, and the watchers whose events it has not kept since. */
+  #isOversized = false;
+  readonly #scanning = new Set<Watcher>();
   #serving: Watcher[] = [];
   #servingAt = 0;
   /** The long response that is being assembled for the last watcher served. */
@@ -93,7 +99,14 @@ export class CatchUp {
   /** Events handed to readers so far. */
   deliveredEventCount = 0;
 
-  constructor(history: WatchHistory, log: EventLog, previous: PreviousValues, exits: CatchUpExits) {
+  constructor(
+    history: WatchHistory,
+    log: EventLog,
+    previous: PreviousValues,
+    exits: CatchUpExits,
+    batchBytesMax: () => number,
+  ) {
+    this.#batchBytesMax = batchBytesMax;
     this.#history = history;
     this.#log = log;
     this.#previous = previous;
@@ -131,6 +144,8 @@ export class CatchUp {
   abandon(): void {
     for (const watcher of this.#queue) watcher.clearPending();
     this.#phase = IDLE;
+    this.#isOversized = false;
+    this.#scanning.clear();
     this.#serving = [];
     this.#matched.clear();
     this.#long?.close();
@@ -272,6 +287,7 @@ export class CatchUp {
       scratch.base = index;
       this.#scratchEnd.next = scratch;
       this.#scratchEnd = scratch;
+      this.#isOversized ||= this.#keptBytes + index * EVENT_OVERHEAD_BYTES > this.#batchBytesMax();
     }
     const before = scratch.length;
     scratch.append(record);
@@ -306,6 +322,14 @@ export class CatchUp {
       const watcher = matched.watchers[i]!;
       if (watcher.cohort !== this.#batch || watcher.next > revision) continue;
       if ((watcher.spec.eventMask & kind) === 0) continue;
+      if (
+        this.#isOversized &&
+        watcher.pendingCount > EVENTS_AT_ONCE_MAX &&
+        watcher.sink.deliverLong !== undefined
+      ) {
+        this.#scanning.add(watcher);
+        continue;
+      }
       watcher.addPending(index);
       wanted = true;
     }
@@ -335,7 +359,10 @@ export class CatchUp {
       if (watcher.state !== WatcherState.LAGGING || watcher.cohort !== this.#batch) continue;
       const { sink } = watcher;
       if (watcher.pendingCount > EVENTS_AT_ONCE_MAX && sink.deliverLong !== undefined && sink.reader.ready) {
-        this.#long = new LongDelivery(watcher, this.#segment, this.#history, this.#previous);
+        const scan = this.#scanning.has(watcher)
+          ? new WatcherScan(watcher, this.#history, this.#to)
+          : undefined;
+        this.#long = new LongDelivery(watcher, this.#segment, this.#history, this.#previous, 0, scan);
         return;
       }
       bytes += this.#serveOne(watcher);
@@ -349,7 +376,7 @@ export class CatchUp {
   /** Delivers a watcher's share and moves its cursor. Returns the bytes delivered. */
   #serveOne(watcher: Watcher): number {
     const bytes = watcher.pendingCount === 0 ? 0 : this.#deliver(watcher);
-    if (this.#long === undefined) this.#moveOn(watcher);
+    if (this.#long === undefined) this.#moveOn(watcher, watcher.pendingCount === 0);
     return bytes;
   }
 
@@ -359,13 +386,15 @@ export class CatchUp {
     long.close();
     this.#long = undefined;
     this.deliveredEventCount += long.deliveredEventCount;
-    this.#moveOn(long.watcher);
+    this.#moveOn(long.watcher, long.isComplete);
     return true;
   }
 
-  #moveOn(watcher: Watcher): void {
+  #moveOn(watcher: Watcher, isServed: boolean): void {
     if (watcher.state !== WatcherState.LAGGING) return;
-    if (watcher.pendingCount > 0) {
+    if (!isServed) {
+      // Its scan was compacted, which the next batch reports.
+      if (watcher.sink.reader.ready) return watcher.clearPending();
       this.remove(watcher);
       this.#exits.stalled(watcher);
       return;

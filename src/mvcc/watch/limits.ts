@@ -41,6 +41,9 @@ export const RESPONSE_ENVELOPE_BYTES = 256;
 export const EVENTS_AT_ONCE_MAX = 4096;
 export const BYTES_AT_ONCE_MAX = 2 * 1024 * 1024;
 
+/** The memory that an event takes in a segment besides its bytes. */
+export const EVENT_OVERHEAD_BYTES = 32;
+
 /** Such a slice takes well under a millisecond. An uncached previous value takes a few microseconds. */
 export const LONG_EVENTS_PER_STEP_MAX = 4096;
 export const PREVIOUS_VALUES_PER_STEP_MAX = 256;

@@ -37,7 +37,11 @@ class Scene {
   readonly backend = new MapBackend();
   readonly store = new Store(this.backend);
   readonly turns: (() => void)[] = [];
-  readonly watchable = new WatchableStore(this.store, { defer: (turn) => void this.turns.push(turn) });
+  batchBytesMax = Number.POSITIVE_INFINITY;
+  readonly watchable = new WatchableStore(this.store, {
+    defer: (turn) => void this.turns.push(turn),
+    batchBytesMax: () => this.batchBytesMax,
+  });
   readonly changes: Change[] = [];
   readonly #values = new Map<string, string>();
 
@@ -260,6 +264,56 @@ test('watchers of the same events share their memory', () => {
   assert.ok(buffers[0]!.size > 0);
   assert.deepEqual(buffers[1], buffers[0]);
   assert.deepEqual(buffers[2], buffers[0]);
+});
+
+/** Its second revision has 30,000 events, of which a batch holds a fraction. */
+function sceneWithoutMemory(): Scene {
+  const scene = new Scene();
+  scene.batchBytesMax = 0;
+  scene.write([keyOf(7)], 'first');
+  scene.write(
+    Array.from({ length: 30_000 }, (_, i) => keyOf(i)),
+    'second',
+  );
+  return scene;
+}
+
+test('a revision that is too large for a batch is read again by each watcher that wants much of it', () => {
+  const scene = sceneWithoutMemory();
+  const spec = { key: ALL, rangeEnd: ALL, startRevision: 2, eventMask: BOTH, prevKv: false };
+  const sinks = [
+    new Sink(scene, spec),
+    new Sink(scene, { ...spec, prevKv: true }, 100_000),
+    new Sink(scene, { ...spec, key: encodeUtf8(keyOf(5)), rangeEnd: encodeUtf8(keyOf(20_000)) }),
+    new Sink(scene, { ...spec, key: encodeUtf8(keyOf(29_000)), rangeEnd: NO_END }),
+    new Sink(scene, { ...spec, eventMask: EVENT_DELETE }),
+  ];
+  scene.write([keyOf(1)], 'third', { from: keyOf(2), to: keyOf(29_500) });
+  scene.write([keyOf(9)], 'fourth');
+  scene.settle();
+  for (const [index, sink] of sinks.entries()) sink.check(`watcher ${index}`);
+  assert.ok(sinks.every(({ watcher }) => scene.watchable.isCaughtUp(watcher)));
+});
+
+test('a watcher that reads a revision again learns that it was compacted meanwhile', () => {
+  const scene = sceneWithoutMemory();
+  const seen: number[] = [];
+  let hasBegun = false;
+  scene.watchable.watch(
+    { key: ALL, rangeEnd: ALL, startRevision: 3, eventMask: BOTH, prevKv: false },
+    {
+      reader: { ready: true },
+      admitsLong: () => (hasBegun = true),
+      deliver: () => assert.fail('no part of a revision is delivered'),
+      deliverLong: () => assert.fail('no part of a revision is delivered'),
+      compacted: (revision) => void seen.push(revision),
+    },
+  );
+  while (!hasBegun && scene.turn());
+  scene.write([keyOf(1)], 'third');
+  scene.compact(4);
+  scene.settle();
+  assert.deepEqual(seen, [4]);
 });
 
 test('a few very large changes arrive whole, too', () => {

@@ -22,10 +22,14 @@ import {
 } from './limits.js';
 import type { PreviousValues } from './previous-values.js';
 import { type Watcher, WatcherState } from './watcher.js';
+import type { WatcherScan } from './watcher-scan.js';
 
 export class LongDelivery {
   readonly watcher: Watcher;
   deliveredEventCount = 0;
+  /** True once the watcher has got all its events. */
+  isComplete = false;
+  readonly #scan: WatcherScan | undefined;
   readonly #history: WatchHistory;
   readonly #previous: PreviousValues;
   readonly #pieces = new EventPieces();
@@ -34,24 +38,29 @@ export class LongDelivery {
   #at = 0;
   /** The revision of the last event. */
   #revision = 0;
-  /** The current response: its finished parts, the part being written, and its first event. */
+  /** The current response: its finished parts, the part being written, and the number of its events. */
   #parts: (readonly Piece[])[] = [];
   #partsBytes = 0;
   #partsHeldBytes = 0;
   #file: PieceFile | undefined;
   #writer = new PieceWriter();
-  #from = 0;
+  #count = 0;
 
-  /** `segment` has the first of the pending events, or one before it. The first `sent` of them have been delivered. */
+  /**
+   * `segment` has the first of the pending events, or one before it. The first `sent` of them have been delivered. With
+   * `scan`, the events come from that instead.
+   */
   constructor(
     watcher: Watcher,
     segment: EventSegment,
     history: WatchHistory,
     previous: PreviousValues,
     sent = 0,
+    scan?: WatcherScan,
   ) {
     this.#at = sent;
-    this.#from = sent;
+    this.#scan = scan;
+    if (scan !== undefined) watcher.clearPending();
     this.watcher = watcher;
     this.#segment = segment;
     this.#history = history;
@@ -59,12 +68,18 @@ export class LongDelivery {
   }
 
   /**
-   * Runs a slice. Returns true when the watcher is gone, everything is delivered, or the reader is congested. In the
-   * last case events remain pending, and they begin at `watcher.next`.
+   * Runs a slice. Returns true when the watcher is gone, everything is delivered, the reader is congested, or the scan
+   * is compacted. In the last two cases the undelivered events begin at `watcher.next`.
    */
   step(): boolean {
     const { watcher } = this;
     if (watcher.state !== WatcherState.LAGGING) return true;
+    if (this.#scan !== undefined && this.#at === watcher.pendingCount) {
+      const segment = this.#scan.next();
+      if (segment === undefined) return true;
+      this.#segment = segment;
+      this.#at = 0;
+    }
     const { prevKv } = watcher.spec;
     const pieces = this.#pieces;
     const eventsMax = prevKv ? PREVIOUS_VALUES_PER_STEP_MAX : LONG_EVENTS_PER_STEP_MAX;
@@ -90,11 +105,13 @@ export class LongDelivery {
       if (prevKv) this.#previous.push(pieces, segment, place);
       else pieces.push(segment.buf, segment.starts[place]!, segment.starts[place + 1]!);
       this.#at++;
+      this.#count++;
     }
     this.#append(pieces);
     if (!this.#admit()) return true;
-    if (this.#at < watcher.pendingCount) return false;
+    if (this.#at < watcher.pendingCount || this.#scan?.isOver === false) return false;
     watcher.clearPending();
+    this.isComplete = true;
     this.#deliver();
     return true;
   }
@@ -154,13 +171,13 @@ export class LongDelivery {
   #deliver(): boolean {
     const { watcher } = this;
     this.#endPart();
-    const count = this.#at - this.#from;
+    const count = this.#count;
     const parts = this.#parts;
     this.#parts = [];
     this.#partsBytes = 0;
     this.#partsHeldBytes = 0;
     this.#file = undefined;
-    this.#from = this.#at;
+    this.#count = 0;
     this.deliveredEventCount += count;
     watcher.sink.deliverLong!(this.#history.revision, { count, parts });
     return watcher.state === WatcherState.LAGGING && watcher.sink.reader.ready;

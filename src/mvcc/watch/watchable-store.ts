@@ -41,6 +41,8 @@ export interface WatchableStoreOptions {
   readonly background?: (slice: () => void, isUrgent: boolean) => void;
   /** Bytes that the event log may hold for readers that fall behind a little. */
   readonly logBytes?: number;
+  /** The memory for the events of a very large revision that watchers share. The default is no limit. */
+  readonly batchBytesMax?: () => number;
 }
 
 export class WatchableStore implements CommitListener {
@@ -81,11 +83,17 @@ export class WatchableStore implements CommitListener {
     this.#logBytes = options.logBytes ?? LOG_BYTES_DEFAULT;
     this.#previous = new PreviousValues(history);
     this.#nextLive = history.revision + 1;
-    this.#catchUp = new CatchUp(history, this.#log, this.#previous, {
-      isLive: (revision) => revision >= this.#nextLive,
-      synced: (watcher) => this.#sync(watcher),
-      stalled: (watcher) => this.#park(watcher),
-    });
+    this.#catchUp = new CatchUp(
+      history,
+      this.#log,
+      this.#previous,
+      {
+        isLive: (revision) => revision >= this.#nextLive,
+        synced: (watcher) => this.#sync(watcher),
+        stalled: (watcher) => this.#park(watcher),
+      },
+      options.batchBytesMax ?? (() => Number.POSITIVE_INFINITY),
+    );
     history.listenToCommits(this);
   }
 
