@@ -253,7 +253,7 @@ export class ResponseFiles {
     let startedBytes = 0;
     this.#queue.serve(({ bytes }) => {
       const isFirst = startedBytes === 0 && this.#open.size === 0;
-      const mayRun = isFirst || this.hasRoomFor(startedBytes + bytes);
+      const mayRun = isFirst || this.hasRoomFor(startedBytes + Math.min(bytes, this.bytesMax / 2));
       if (mayRun) startedBytes += bytes;
       return mayRun;
     });

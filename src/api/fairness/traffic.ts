@@ -74,7 +74,8 @@ export class Traffic {
   fileForRead(call: ServerCall, copies = 1): ResponseFile | undefined {
     if (this.files === undefined || call.joinsPieces === true) return undefined;
     const isShort = (bytes: number): boolean =>
-      bytes >= FILE_BYTES_MIN && this.room.isShortFor(call, bytes * copies);
+      bytes >= Math.min(FILE_BYTES_MIN, this.rangeBytesMax / copies) &&
+      this.room.isShortFor(call, bytes * copies);
     return new ResponseFile(this.files, { call, bytesMax: this.fileBytesMax, isShort });
   }
 

@@ -1,10 +1,11 @@
 /** The gateway over services that the tests play: what HTTP sees of calls, and what calls see of HTTP. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { fakePieceFile } from '../../../tests/support/api/fake-temporary-files.js';
 import { Exchange, roomyIntake } from '../../../tests/support/api/gateway-exchange.js';
-import { MalformedError } from '../../stdx/index.js';
+import { MalformedError, movePieces } from '../../stdx/index.js';
 import type { MethodHandler, ServerCall, StreamCall } from '../../transport/index.js';
-import { PutRequest, PutResponse, WatchRequest, WatchResponse } from '../../wire/index.js';
+import { KeyValue, PutRequest, PutResponse, WatchRequest, WatchResponse } from '../../wire/index.js';
 
 const PUT = '/etcdserverpb.KV/Put';
 const WATCH = '/etcdserverpb.Watch/Watch';
@@ -382,4 +383,26 @@ test('bodies on their way in share what all connections may hold', () => {
   assert.equal(intake.heldBytes, 0);
   begin().request.onGone?.();
   assert.equal(intake.heldBytes, 0);
+});
+
+test('a response in a file is converted as it is read, and the file is freed however that ends', () => {
+  const value = new Uint8Array(300_000).map((_, i) => i % 251);
+  const bytes = PutResponse.toBytes(PutResponse.create({ prevKv: KeyValue.create({ value }) }));
+  for (const end of ['read', 'client gone', 'file lost']) {
+    const { file, disk } = fakePieceFile();
+    const handler = unary((call) => call.replyPieces(movePieces([{ bytes, block: undefined }], file)));
+    const exchange = Object.assign(new Exchange({ [PUT]: handler }, '/v3/kv/put'), {
+      destroy: () => exchange.lines.push('destroyed'),
+    });
+    exchange.send('{}');
+    if (end === 'client gone') exchange.request.onGone!();
+    if (end === 'file lost') file.close();
+    exchange.clock.settle();
+    const json = JSON.stringify({ prev_kv: { value: Buffer.from(value).toString('base64') } });
+    assert.ok(
+      exchange.lines.join('') === { read: json, 'client gone': '', 'file lost': 'destroyed' }[end],
+      end,
+    );
+    assert.equal(disk.openCount, 0, end);
+  }
 });

@@ -2,8 +2,12 @@
 import type { Traffic } from '../fairness/traffic.js';
 import type { Exposition } from './exposition.js';
 
-export function writeTrafficMetrics(out: Exposition, { shares, reads, writes, room, unsent }: Traffic): void {
+export function writeTrafficMetrics(
+  out: Exposition,
+  { shares, reads, writes, room, files, unsent }: Traffic,
+): void {
   out.series('quoin_requests_waiting', 'gauge', 'The number of requests that wait, by what they wait for.', [
+    [{ for: 'disk' }, files?.waitingCount ?? 0],
     [{ for: 'memory' }, room.waitingCount],
     [{ for: 'read' }, reads.waitingCount],
     [{ for: 'write' }, writes.waitingCount],
@@ -24,6 +28,11 @@ export function writeTrafficMetrics(out: Exposition, { shares, reads, writes, ro
     room.usedBytes,
   );
   out.gauge('quoin_response_memory_limit_bytes', 'The limit of quoin_response_memory_bytes.', room.bytesMax);
+  out.gauge(
+    'quoin_response_file_bytes',
+    'The bytes of responses that lie in temporary files.',
+    files?.usedBytes ?? 0,
+  );
   out.counter(
     'quoin_stalled_clients_closed_total',
     'The total number of connections closed to free the memory of unread responses.',

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { fakePieceFile } from '../../../tests/support/api/fake-temporary-files.js';
 import { frame, type RawFrame, uint32 } from '../../../tests/support/transport/raw-peer.js';
-import { ServerFixture } from '../../../tests/support/transport/server-fixture.js';
-import { concatBytes, equalBytes, PieceWriter, Prng } from '../../stdx/index.js';
+import { resets, ServerFixture } from '../../../tests/support/transport/server-fixture.js';
+import { concatBytes, equalBytes, movePieces, PieceWriter, Prng } from '../../stdx/index.js';
 import type { StreamCall } from '../grpc/call.js';
-import { FrameType } from './frame.js';
+import { UnsentBytes } from '../unsent-bytes.js';
+import { ErrorCode, FrameType } from './frame.js';
 import { UNSENT_BYTES_MAX, WINDOW_BYTES_LIMIT } from './limits.js';
 
 const LATER = '/test.Echo/Later';
@@ -107,7 +109,11 @@ test('a stream has long messages among short ones, and holds up no other call', 
     for (let i = 0; i < 20; i++) {
       const parts: Uint8Array[] = [];
       if (prng.chance(0.5)) {
-        stream.sendPieces(write(prng, parts).finish());
+        const pieces = write(prng, parts).finish();
+        // Every other message begins in a file.
+        const stored = i % 2 === 0 ? 0 : prng.between(1, pieces.length);
+        const inFile = pieces.slice(0, stored).map((piece) => ({ ...piece, block: undefined }));
+        stream.sendPieces([...movePieces(inFile, fakePieceFile().file), ...pieces.slice(stored)]);
       } else {
         parts.push(prng.bytes(prng.pick([1, 3000, 100_000])));
         stream.send(parts[0]!, 0, parts[0]!.length);
@@ -127,4 +133,42 @@ test('a stream has long messages among short ones, and holds up no other call', 
     for (let frames = f.frames(); frames.length > 0; frames = f.frames()) received.take(frames);
     assert.ok(equalBytes(received.of(1), concatBytes(expected)), `round ${round}`);
   }
+});
+
+/** The first window of a response of 1 MB has been sent from its file. */
+function replyFromFile() {
+  const unsent = new UnsentBytes();
+  const f = new ServerFixture({ unsent });
+  f.send(f.peer.opening(WIDE));
+  f.send(f.peer.call(1, new Uint8Array(1), LATER));
+  const { file, disk } = fakePieceFile();
+  f.log.later[0]!.replyPieces(movePieces([{ bytes: new Uint8Array(1_000_000), block: undefined }], file));
+  f.frames();
+  return { f, file, disk, unsent };
+}
+
+test('a response in a file holds one block of memory, and its reader counts as moving', () => {
+  const { f, disk, unsent } = replyFromFile();
+  for (let seconds = 0; seconds < 9; seconds++) {
+    assert.ok(unsent.recount() <= 65_536);
+    unsent.evictStalled(seconds * 1000);
+    f.send(windowUpdate(100_000));
+  }
+  f.send(windowUpdate(100_000));
+  assert.deepEqual([unsent.recount(), unsent.evictedCount, disk.openCount], [0, 0, 0]);
+});
+
+test('the file is closed when the stream is reset or the connection is lost', () => {
+  const [reset, lost] = [replyFromFile(), replyFromFile()];
+  reset.f.send(frame(FrameType.RST_STREAM, 0, 1, uint32(ErrorCode.CANCEL)));
+  lost.f.serverEnd.handlers.onClose('lost');
+  assert.deepEqual([reset.disk.openCount, lost.disk.openCount], [0, 0]);
+});
+
+test('a response that has lost its file resets its stream, and the connection goes on', () => {
+  const { f, file } = replyFromFile();
+  file.close();
+  assert.deepEqual(resets(f.send(windowUpdate(1_000_000))), [`1: ${ErrorCode.INTERNAL_ERROR}`]);
+  f.send(f.peer.call(3, new Uint8Array(1), LATER));
+  assert.equal(f.log.later.length, 2);
 });

@@ -1,19 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { FakeTemporaryFiles } from '../../../../tests/support/api/fake-temporary-files.js';
 import { FakeConnection } from '../../../../tests/support/api/traffic-fixture.js';
 import { key, WatchFixture } from '../../../../tests/support/api/watch-fixture.js';
 import { Traffic } from '../../fairness/traffic.js';
 
 const MB = 1_000_000;
 
-/** A response may have 6 MB. */
-function setUp() {
+/** A response may have 6 MB in memory, and half of `fileBytes` in a file. */
+function setUp(fileBytes?: number) {
   const fixture = new WatchFixture();
-  const traffic = new Traffic(fixture, { responseBytesMax: 8 * MB });
+  const disk = new FakeTemporaryFiles();
+  const files = fileBytes === undefined ? {} : { files: { disk, bytesMax: fileBytes } };
+  const traffic = new Traffic(fixture, { responseBytesMax: 8 * MB, ...files });
   Object.assign(fixture.parts, { traffic });
-  const watch = (prefix: string, prevKv: boolean) => {
+  const watch = (prefix: string, prevKv: boolean, fragment = false) => {
     const call = fixture.open();
-    fixture.create(call, { key: key(prefix), rangeEnd: key(`${prefix}~`), prevKv });
+    fixture.create(call, { key: key(prefix), rangeEnd: key(`${prefix}~`), prevKv, fragment });
     call.take();
     return call;
   };
@@ -25,7 +28,7 @@ function setUp() {
         value: new Uint8Array(bytes),
       })),
     );
-  return { fixture, traffic, watch, putAll };
+  return { fixture, disk, traffic, watch, putAll };
 }
 
 test('without memory a watch of large values falls behind and loses nothing, and one of small values goes on', () => {
@@ -51,13 +54,74 @@ test('without memory a watch of large values falls behind and loses nothing, and
   assert.equal(traffic.room.usedBytes, 0);
 });
 
-test('a revision whose previous values exceed the limit ends the stream that asks for them, and no other', () => {
-  const { fixture, traffic, watch, putAll } = setUp();
-  putAll(7, MB);
-  const [withValues, without] = [watch('k', true), watch('k', false)];
-  putAll(7, 1);
+test('a watcher whose revision exceeds the limit is cancelled as if compacted, and the others on its stream go on', () => {
+  for (const fileBytes of [undefined, 2 * MB]) {
+    const { fixture, disk, traffic, watch, putAll } = setUp(fileBytes);
+    putAll(8, MB);
+    const call = watch('k', true);
+    fixture.create(call, { key: key('k'), rangeEnd: key('l') });
+    call.take();
+    putAll(8, 1);
+    fixture.clock.turns();
+    fixture.progress(call);
+    const [events, cancelled, progress] = call.take();
+    assert.deepEqual([events!.watchId, events!.events.length, progress!.watchId], [1, 8, -1]);
+    assert.deepEqual([cancelled!.watchId, cancelled!.canceled, cancelled!.compactRevision], [0, true, 4]);
+    assert.match(cancelled!.cancelReason, /watch fewer keys/);
+    assert.deepEqual(
+      [call.status, traffic.room.usedBytes, fixture.store.watcherCount, disk.openCount],
+      [undefined, 0, 1, 0],
+    );
+  }
+});
+
+test('a revision that exceeds the memory comes from files, whole or in fragments, live or later', () => {
+  const { fixture, disk, traffic, watch, putAll } = setUp(100 * MB);
+  putAll(9, MB);
+  const calls = [watch('k', true), watch('k', true, true), fixture.open()];
+  putAll(9, 1);
   fixture.clock.turns();
-  assert.match(withValues.status!.join(' '), /^8 .* 6000000 bytes; watch fewer keys/);
-  assert.deepEqual([withValues.responses.length, without.take()[0]!.events.length], [0, 7]);
-  assert.deepEqual([traffic.room.usedBytes, fixture.store.watcherCount], [0, 1]);
+  fixture.create(calls[2]!, { key: key('k'), rangeEnd: key('l'), prevKv: true, startRevision: 3 });
+  calls[2]!.take();
+  fixture.clock.turns();
+  const shapes = calls.map((call) =>
+    call
+      .take()
+      .map(
+        ({ events, fragment }) =>
+          `${events.filter(({ prevKv }) => prevKv!.value.length === MB).length}${fragment ? '+' : ''}`,
+      ),
+  );
+  assert.deepEqual(shapes, [['9'], ['2+', '2+', '2+', '2+', '1'], ['9']]);
+  assert.deepEqual([disk.openedCount, disk.openCount, traffic.room.usedBytes], [3, 0, 0]);
+});
+
+test('a watcher waits while other responses fill the disk or are being flushed, and loses nothing', () => {
+  for (const fileBytes of [26 * MB, 100 * MB]) {
+    const { fixture, disk, traffic, watch, putAll } = setUp(fileBytes);
+    putAll(9, MB);
+    const call = watch('k', true);
+    const others = [traffic.fileForWrite()!, traffic.fileForWrite()!];
+    for (const file of others) assert.ok(file.append(new Uint8Array(13 * MB)));
+    if (fileBytes < 100 * MB) disk.endFlushes();
+    putAll(9, 1);
+    fixture.clock.turns();
+    fixture.clock.advance(1000);
+    assert.equal(call.responses.length, 0);
+    for (const file of others) file.close();
+    disk.endFlushes();
+    fixture.clock.advance(1000);
+    fixture.clock.turns();
+    assert.deepEqual([call.take().map(({ events }) => events.length), disk.openCount], [[9], 0]);
+  }
+});
+
+test('the file of a watcher that leaves is freed at once', () => {
+  const { fixture, disk, watch, putAll } = setUp(100 * MB);
+  putAll(9, MB);
+  const call = watch('k', true);
+  putAll(9, 1);
+  for (let i = 0; i < 100 && disk.openCount === 0; i++) fixture.clock.turns(1);
+  call.cancel();
+  assert.deepEqual([disk.openedCount, disk.openCount], [1, 0]);
 });
