@@ -68,6 +68,8 @@ test('a watcher whose revision exceeds the limit is cancelled as if compacted, a
     assert.deepEqual([events!.watchId, events!.events.length, progress!.watchId], [1, 8, -1]);
     assert.deepEqual([cancelled!.watchId, cancelled!.canceled, cancelled!.compactRevision], [0, true, 4]);
     assert.match(cancelled!.cancelReason, /watch fewer keys/);
+    fixture.cancel(call, 0);
+    assert.equal(call.take()[0]!.canceled, true);
     assert.deepEqual(
       [call.status, traffic.room.usedBytes, fixture.store.watcherCount, disk.openCount],
       [undefined, 0, 1, 0],

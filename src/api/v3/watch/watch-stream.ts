@@ -59,19 +59,19 @@ export interface WatchStreamParts {
 /** A watcher as its client knows it. */
 class StreamWatcher implements WatchSink {
   readonly reader: WatchStream;
-  readonly id: bigint;
   readonly idField: Uint8Array;
   readonly mayFragment: boolean;
   readonly progressNotify: boolean;
   /** Has had no events since the last progress tick. */
   quiet = true;
+  /** Could not be served. Like a compacted one it stays registered, because proxies wait for a response to its cancel. */
+  isDropped = false;
   watcher: Watcher | undefined;
   /** The file of the long response that is being assembled. */
   file: ResponseFile | undefined;
 
   constructor(reader: WatchStream, id: bigint, request: WatchCreateRequest) {
     this.reader = reader;
-    this.id = id;
     this.idField = encodeWatchIdField(id);
     this.mayFragment = request.fragment;
     this.progressNotify = request.progressNotify;
@@ -178,7 +178,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     if (heldBytes <= traffic.rangeBytesMax || file?.isCrowdedOut === true)
       return this.#memory.admitsLong(heldBytes, file);
     this.#memory.release();
-    this.#watchers.delete(watcher.id);
+    watcher.isDropped = true;
     store.cancel(watcher.watcher!);
     // Clients know one way to learn that they have missed events and must list again: a compaction.
     const bytesMax = traffic.rangeBytesMax + (file?.sizeBytes ?? 0);
@@ -278,7 +278,8 @@ export class WatchStream implements WatchReader, LeaderDependent {
     const { store, responses } = this.#parts;
     if (this.#watchers.size === 0) return;
     store.flush();
-    for (const watcher of this.#watchers.values()) if (!store.isCaughtUp(watcher.watcher!)) return;
+    for (const watcher of this.#watchers.values())
+      if (!watcher.isDropped && !store.isCaughtUp(watcher.watcher!)) return;
     this.#sent(responses.streamProgress(this.#call, store.revision));
   }
 
