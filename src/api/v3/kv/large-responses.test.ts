@@ -242,3 +242,31 @@ test('the file is freed if the client leaves or a compaction restarts the read',
     assert.deepEqual([call.status, scene.disk.openedCount, scene.disk.openCount], ['0', 3, 0]);
   }
 });
+
+test('a transaction is not restarted by a compaction that leaves its revision', () => {
+  const scene = new Scene();
+  const call = txn(rangeOp(ALL))(scene);
+  for (let i = 0; i < 100 && scene.disk.openCount === 0; i++) scene.turn();
+  accepted(scene.fixture.state.compact(scene.fixture.state.store.revision));
+  scene.settle();
+  assert.deepEqual([call.status, scene.disk.openedCount], ['0', 1]);
+});
+
+test('under continuous compactions a read is finished in one step, unless that would take too long', () => {
+  const scene = new Scene();
+  const { state } = scene.fixture;
+  const calls = [
+    scene.list(),
+    txn(rangeOp(ALL))(scene),
+    txn(...Array.from({ length: 5 }, () => rangeOp(ALL)))(scene),
+  ];
+  for (let i = 0; i < 500; i++) {
+    accepted(state.put({ key: 'a', value: 'b' }));
+    accepted(state.compact(state.store.revision));
+    scene.turn();
+  }
+  assert.deepEqual(
+    [calls.map(({ status }) => status), scene.disk.openCount],
+    [['0', '0', '2 etcdserver: too many requests'], 0],
+  );
+});

@@ -104,7 +104,8 @@ class LongTxn extends SlicedRead {
   #cost = 0;
   #answer!: Answer;
   #work!: Slices<Refusal | undefined>;
-  #compactedRevision = 0;
+  /** A compaction beyond this revision invalidates the read. */
+  #neededRevision = 0;
 
   constructor(
     context: ReadContext,
@@ -130,9 +131,13 @@ class LongTxn extends SlicedRead {
     return this.#answer.peakBytes * (this.#answer.isInFile ? 1 : TXN_COPIES);
   }
 
+  protected override get fileBytes(): number {
+    return this.#answer.file?.sizeBytes ?? 0;
+  }
+
   protected advance(): boolean {
     const { store } = this.context.machine;
-    if (store.compactedRevision !== this.#compactedRevision) return this.#beginAgain();
+    if (store.compactedRevision > this.#neededRevision) return this.#beginAgain();
     store.slice.begin();
     const step = this.#work.next();
     // A key of a slice takes about a microsecond.
@@ -169,6 +174,8 @@ class LongTxn extends SlicedRead {
       this.#answer.file = traffic.fileForTrial(this.call);
     }
     this.#work = machine.readTxn(this.#request, this.#answer);
-    this.#compactedRevision = machine.store.compactedRevision;
+    // A revision that is compacted already fails the read's own check, if its branch is taken.
+    const { store } = machine;
+    this.#neededRevision = Math.max(store.compactedRevision, surveyTxn(store, this.#request).oldestRevision);
   }
 }

@@ -44,7 +44,7 @@ export abstract class SlicedRead implements LongRead {
     if (call.finished) return this.drop();
     if (authRevisionOf(context) !== this.#authRevision) return this.onAuthChanged();
     if (!this.advance()) return false;
-    const isInFile = (this.file?.sizeBytes ?? 0) > 0;
+    const isInFile = this.fileBytes > 0;
     if (isInFile) room.lower(call, BLOCK_BYTES + this.#requestBytes + this.heldBytes);
     if (!room.claim(call, this.heldBytes, true)) return this.#waitForMemory();
     if (!isInFile || !files!.isDiskBehind) return true;
@@ -65,10 +65,18 @@ export abstract class SlicedRead implements LongRead {
     return false;
   }
 
-  /** Runs all remaining slices now, so that continuous compactions cannot keep the read from finishing. */
+  protected get fileBytes(): number {
+    return this.file?.sizeBytes ?? 0;
+  }
+
+  /**
+   * Runs all remaining slices now, so that continuous compactions cannot keep the read from finishing. Everything else
+   * waits meanwhile, so it gives up at half the size of a file.
+   */
   finishAtOnce(): false {
+    const { room, fileBytesMax } = this.context.traffic;
     while (this.advance()) {
-      if (!this.context.traffic.room.claim(this.call, this.heldBytes))
+      if (this.fileBytes > fileBytesMax / 2 || !room.claim(this.call, this.heldBytes))
         return this.refuse(Reason.TOO_MANY_REQUESTS);
     }
     return false;
@@ -81,7 +89,7 @@ export abstract class SlicedRead implements LongRead {
   /** The response needs more than `bytesMax` of memory. It is read again later if other responses have the disk. */
   protected onTooLong(bytesMax: number): false {
     const { call, share, file } = this;
-    const bytes = bytesMax + (file?.sizeBytes ?? 0);
+    const bytes = bytesMax + this.fileBytes;
     if (file?.isCrowdedOut !== true) return this.refuse(tooLongFor(bytes));
     this.drop();
     const waiting = { call, requestBytes: this.#requestBytes, bytes: 2 * bytes, run: this.#restart };

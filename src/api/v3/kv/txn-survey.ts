@@ -13,10 +13,19 @@ export interface TxnSurvey {
   valueBytes: number;
   /** The size of the values that it may write again without sending them. */
   keptBytes: number;
+  /** The oldest revision that it may read. */
+  oldestRevision: number;
 }
 
 export function surveyTxn(store: Store, request: TxnRequest): TxnSurvey {
-  const survey = { items: 0, hasIntervals: false, deletedRanges: 0, valueBytes: 0, keptBytes: 0 };
+  const survey = {
+    items: 0,
+    hasIntervals: false,
+    deletedRanges: 0,
+    valueBytes: 0,
+    keptBytes: 0,
+    oldestRevision: store.revision,
+  };
   addTxn(store, request, survey);
   return survey;
 }
@@ -35,6 +44,8 @@ function addOp(store: Store, op: RequestOp, survey: TxnSurvey): void {
   if (put?.ignoreValue === true) survey.keptBytes += store.lengthOf(put.key, 0, put.key.length);
   const read = range ?? ((put ?? deletion)?.prevKv === true ? (put ?? deletion) : undefined);
   if (read === undefined) return;
+  if (range !== undefined && range.revision > 0)
+    survey.oldestRevision = Math.min(survey.oldestRevision, range.revision);
   if (((range ?? deletion)?.rangeEnd.length ?? 0) > 0 || (range?.revision ?? 0) > 0)
     survey.hasIntervals = true;
   else survey.valueBytes += store.lengthOf(read.key, 0, read.key.length);
