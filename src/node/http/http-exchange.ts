@@ -76,13 +76,25 @@ export class HttpExchange implements HttpRequest {
       reader.onChunk(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));
     });
     request.on('end', () => reader.onEnd());
-    return { pause: () => void request.pause(), resume: () => void request.resume() };
+    return { pause: () => pauseBody(request), resume: () => void request.resume() };
   }
 
   /** Called after the handler has seen the request. An unread body would block the next request. */
   dropBodyUnlessTaken(): void {
     if (!this.#isTaken) this.#request.resume();
   }
+}
+
+const ignoreChunk = (): void => {};
+
+/**
+ * In Node.js 20 the parser goes on reading a paused socket into which bytes were put back. With a listener for data, it
+ * reads through the socket's stream instead, which does stop.
+ */
+function pauseBody(request: IncomingMessage): void {
+  const { socket } = request;
+  request.pause();
+  if (!socket.listeners('data').includes(ignoreChunk)) socket.on('data', ignoreChunk);
 }
 
 function isTls(socket: Socket): boolean {

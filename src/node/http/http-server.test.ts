@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { describe, test } from 'node:test';
 import { WebSocket } from 'ws';
 import type { HttpRequest, HttpResponse } from '../../platform/index.js';
@@ -47,6 +47,38 @@ test('a request is seen with path, query and headers; the answer has its length 
   assert.match(answer, /\r\nX-Test: yes\r\n/);
   assert.match(answer, /\r\nContent-Length: 8\r\n/);
   assert.ok(answer.endsWith('\r\n\r\ngrüße\n'));
+});
+
+test('a paused body is not read, although its beginning was put back into the socket', async (t) => {
+  const BODY_BYTES = 2_000_000;
+  let readWhilePaused = 0;
+  let received = 0;
+  const http = createHttpServer(async (request, respond) => {
+    const flow = request.readBody({
+      onChunk: ({ length }) => void (received += length),
+      onEnd: () => respond(OK),
+    });
+    flow.pause();
+    for (let turn = 0; turn < 200; turn++) await new Promise(setImmediate);
+    readWhilePaused = (request.connection as Socket).bytesRead;
+    flow.resume();
+  });
+  const listener = createServer((socket) =>
+    socket.once('data', (head) => {
+      socket.pause().unshift(head);
+      http.emit('connection', socket);
+      socket.resume();
+    }),
+  );
+  t.after(() => listener.close());
+  await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
+  const client = connect((listener.address() as AddressInfo).port, '127.0.0.1');
+  client.write(
+    `POST / HTTP/1.1\r\nHost: h\r\nConnection: close\r\nContent-Length: ${BODY_BYTES}\r\n\r\n${'x'.repeat(BODY_BYTES)}`,
+  );
+  await new Promise((resolve) => client.resume().on('close', resolve));
+  assert.ok(readWhilePaused < BODY_BYTES / 4, `${readWhilePaused} bytes`);
+  assert.equal(received, BODY_BYTES);
 });
 
 test('a target may be a whole URL', async () => {
