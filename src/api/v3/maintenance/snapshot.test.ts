@@ -180,14 +180,14 @@ test('the file holds what was applied before the call', async () => {
   assert.ok(call.messages.length >= 2);
 });
 
-test('so many at a time, also counting those that wait; whoever goes away makes room', async () => {
-  const { begin, pass, commit } = await service(true);
+test('a snapshot beyond the limit waits until another one ends', async () => {
+  const { begin, pass, commit, maintenance } = await service(true);
   const calls = Array.from({ length: SNAPSHOT_STREAMS_MAX }, begin);
-  assert.match(begin().status!, /etcdserver: too many requests/);
+  const late = begin();
+  assert.deepEqual([late.status, maintenance.commitBackend.mock.callCount()], [undefined, calls.length]);
   calls[0]!.finished = true;
   pass();
-  const late = begin();
-  assert.equal(late.status, undefined);
+  assert.equal(maintenance.commitBackend.mock.callCount(), calls.length + 1);
   await commit(5);
   pass();
   pass();

@@ -3,11 +3,12 @@ import type { Backend } from '../../../mvcc/index.js';
 import { bytesText, durationText } from '../../../platform/index.js';
 import { readStatePoint } from '../../../state-machine/index.js';
 import type { MethodHandler, StreamCall } from '../../../transport/index.js';
-import { Reason, SnapshotRequest } from '../../../wire/index.js';
+import { SnapshotRequest } from '../../../wire/index.js';
 import { identify, refusalOf } from '../auth/credentials.js';
 import { type ApiContext, admit, refuse, refuseMalformedMessage } from '../context.js';
 import { RESPONSE_BYTES_PER_SNAPSHOT, SNAPSHOT_STREAMS_MAX, SNAPSHOT_VIEW_POLL_MS } from '../limits.js';
 import { type Digest, SnapshotStream } from './snapshot-stream.js';
+import { SnapshotTurns } from './snapshot-turns.js';
 
 export interface SnapshotServiceParts {
   readonly backend: Backend;
@@ -21,13 +22,12 @@ const sizeFields = (bytes: number): Readonly<Record<string, unknown>> => ({
 
 export function snapshotService(context: ApiContext, parts: SnapshotServiceParts): [string, MethodHandler][] {
   const { clock, counters } = context.member;
-  let streams = 0;
+  const turns = new SnapshotTurns(clock, () =>
+    Math.min(SNAPSHOT_STREAMS_MAX, Math.max(1, context.traffic.room.bytesMax / RESPONSE_BYTES_PER_SNAPSHOT)),
+  );
   /** All writes acknowledged before the call are in the file: waits until the backend has committed that much. */
   const begin = (call: StreamCall, index: number): void => {
-    if (call.finished) {
-      streams--;
-      return;
-    }
+    if (call.finished) return turns.end();
     const committed = readStatePoint(parts.backend)?.index ?? 0;
     if (committed < index) {
       clock.setTimer(SNAPSHOT_VIEW_POLL_MS, () => begin(call, index));
@@ -40,10 +40,10 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
       onEnd: (sentBytes, isWhole) => {
         const tookMs = clock.now() - began;
         counters.snapshotSeconds.observe(tookMs / 1000);
-        streams--;
         const fields = { ...sizeFields(sentBytes), took: durationText(tookMs) };
         if (isWhole) context.log.log('info', 'successfully sent database snapshot to client', fields);
         else context.log.log('warn', 'failed to send database snapshot to client', fields);
+        turns.end();
       },
     });
   };
@@ -59,14 +59,10 @@ export function snapshotService(context: ApiContext, parts: SnapshotServiceParts
       identify(context, call, (caller) => {
         const refusal = refusalOf(context, caller, 'root');
         if (refusal !== undefined) return refuse(call, refusal);
-        if (
-          streams >=
-          Math.min(SNAPSHOT_STREAMS_MAX, context.traffic.room.bytesMax / RESPONSE_BYTES_PER_SNAPSHOT)
-        )
-          return refuse(call, Reason.TOO_MANY_REQUESTS);
-        streams++;
-        context.member.maintenance.commitBackend();
-        begin(call, context.machine.appliedIndex);
+        turns.wait(call, () => {
+          context.member.maintenance.commitBackend();
+          begin(call, context.machine.appliedIndex);
+        });
       });
     };
   };
