@@ -176,7 +176,7 @@ function serveClients(
   const shared = {
     services,
     maxRecvMessageBytes: config.maxRequestBytes + RECEIVE_OVERHEAD_BYTES,
-    intake: newIntake(),
+    intake: newIntake(serverClock),
     unsent: context.traffic.unsent,
     // An exception in a handler is a bug, and the member must not continue from an unknown state.
     onHandlerError: (error: unknown) => fatal(error as Error),

@@ -1,8 +1,8 @@
 /** Sizes the gates in front of the services by the memory that this process has. */
 import { Traffic } from '../api/index.js';
 import { memoryBytes, requestBytesMax, responseBytesMax } from '../node/memory-limit.js';
-import type { TemporaryFiles } from '../platform/index.js';
-import type { Intake } from '../transport/index.js';
+import type { Clock, TemporaryFiles } from '../platform/index.js';
+import { Intake } from '../transport/index.js';
 import { Reason } from '../wire/index.js';
 
 export function newTraffic(member: ConstructorParameters<typeof Traffic>[0], disk?: TemporaryFiles): Traffic {
@@ -16,6 +16,6 @@ export function newTraffic(member: ConstructorParameters<typeof Traffic>[0], dis
 }
 
 /** A large request counts until it is answered, so this has room for those that arrive and for those that wait. */
-export function newIntake(): Intake {
-  return { heldBytes: 0, bytesMax: requestBytesMax() * 1.5, refusal: Reason.TOO_MANY_REQUESTS };
+export function newIntake(clock: Clock): Intake {
+  return new Intake({ clock, bytesMax: requestBytesMax() * 1.5, refusal: Reason.TOO_MANY_REQUESTS });
 }

@@ -24,5 +24,5 @@ export { type AnswerHandlers, AnswerReader } from './http1/answer-reader.js';
 export { refusalFrames } from './http2/control-frames.js';
 export { type Flushable, FlushQueue } from './http2/flush-queue.js';
 export type { KeepaliveOptions } from './http2/keepalive.js';
-export { type Intake, mayHold } from './intake.js';
+export { type Claim, Intake, UNGRANTED_MESSAGE_BYTES_MAX } from './intake.js';
 export { type Outlet, UnsentBytes } from './unsent-bytes.js';

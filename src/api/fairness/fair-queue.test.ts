@@ -6,10 +6,16 @@ import { QUANTUM_COST } from './limits.js';
 
 const TOO_MANY = '2 etcdserver: too many requests';
 
-function setUp({ bytesMax = Number.POSITIVE_INFINITY, isPatient = false } = {}) {
+function setUp({ bytesMax = Number.POSITIVE_INFINITY } = {}) {
   const fixture = new TrafficFixture();
   const { shares } = fixture.traffic;
-  const queue = new FairQueue({ clock: fixture.clock, shares, bytesMax, waitMsMax: 1000, isPatient });
+  const queue = new FairQueue({
+    clock: fixture.clock,
+    shares,
+    bytesMax,
+    waitMsMax: 3000,
+    standstillMsMax: 1000,
+  });
   const ran: string[] = [];
   const add = (client: FakeClient, name: string, requestBytes = 100) => {
     const call = client.call();
@@ -73,17 +79,35 @@ test('a full queue refuses the newest request of the client that fills it', () =
   assert.deepEqual([heavy.connection.withheldBytes, heavy.share.refused], [20_000, 1]);
 });
 
-test('a request is refused when it has waited too long, unless its patient queue moves', () => {
-  for (const isPatient of [false, true]) {
-    const { fixture, add, serve } = setUp({ isPatient });
-    const client = fixture.client();
-    const last = Array.from({ length: 10 }, () => add(client, '')).at(-1)!;
-    for (let i = 0; i < 3; i++) {
+test('a request is refused when the queue stands still, or when only others are served for long', () => {
+  const { fixture, add, serve } = setUp();
+  const [heavy, light] = [fixture.client(), fixture.client()];
+  fixture.traffic.shares.charge(heavy.share, 100 * QUANTUM_COST);
+  const starved = add(heavy, '');
+  const last = Array.from({ length: 10 }, () => add(light, '')).at(-1)!;
+  const statusesAfter = (rounds: number) => {
+    for (let i = 0; i < rounds; i++) {
       fixture.clock.advance(600);
       serve(1);
     }
-    assert.equal(last.status, isPatient ? undefined : TOO_MANY);
-    fixture.clock.advance(1500);
-    assert.deepEqual([last.status, fixture.clock.timerCount], [TOO_MANY, 0]);
-  }
+    return [starved.status, last.status];
+  };
+  assert.deepEqual(statusesAfter(4), [undefined, undefined]);
+  assert.deepEqual(statusesAfter(2), [TOO_MANY, undefined]);
+  fixture.clock.advance(1500);
+  assert.deepEqual([last.status, fixture.clock.timerCount], [TOO_MANY, 0]);
+});
+
+test('requests that the intake counts neither fill the queue nor stay in it once cancelled', () => {
+  const { fixture, queue, ran, serve } = setUp({ bytesMax: 35_000 });
+  const client = fixture.client();
+  const calls = Array.from({ length: 10 }, (_, n) => {
+    const call = Object.assign(client.call(), { isMetered: true });
+    queue.add(client.share, { call, requestBytes: 20_000, run: () => void ran.push(String(n)) });
+    if (n % 3 !== 0) call.finish(1, '');
+    return call;
+  });
+  assert.deepEqual([queue.count, client.connection.withheldBytes, calls[9]!.status], [4, 0, undefined]);
+  serve(10);
+  assert.deepEqual(ran, ['0', '3', '6', '9']);
 });

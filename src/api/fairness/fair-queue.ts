@@ -5,7 +5,7 @@
 import type { Clock } from '../../platform/index.js';
 import type { ServerCall } from '../../transport/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
-import { EXPIRY_CHECK_MS, QUANTUM_COST, WAITING_CALL_BYTES } from './limits.js';
+import { EXPIRY_CHECK_MS, QUANTUM_COST, UNSWEPT_SHARE, WAITING_CALL_BYTES } from './limits.js';
 import { leadOf, type Share, type Shares } from './shares.js';
 
 export interface Waiting {
@@ -20,9 +20,9 @@ export interface FairQueueOptions {
   readonly shares: Shares;
   /** Above this, the newest request of the client with most bytes waiting is refused. */
   readonly bytesMax: number;
+  /** A request is refused when its client has not been served for this long, or nobody for the second time. */
   readonly waitMsMax: number;
-  /** True if the wait counts from when the client was last served, and not from the request's arrival. */
-  readonly isPatient: boolean;
+  readonly standstillMsMax?: number;
   readonly lateRefusal?: () => Refusal;
 }
 
@@ -36,8 +36,9 @@ interface Line<T> {
   servedAt: number;
 }
 
-const bytesOf = ({ requestBytes }: Waiting): number =>
-  requestBytes === undefined ? 0 : requestBytes + WAITING_CALL_BYTES;
+/** A request that the intake counts is bounded there. */
+const bytesOf = ({ call, requestBytes }: Waiting): number =>
+  requestBytes === undefined ? 0 : (call.isMetered === true ? 0 : requestBytes) + WAITING_CALL_BYTES;
 
 export class FairQueue<T extends Waiting = Waiting> {
   readonly #options: FairQueueOptions;
@@ -45,6 +46,9 @@ export class FairQueue<T extends Waiting = Waiting> {
   #count = 0;
   #bytes = 0;
   #checks = 0;
+  #servedAt = 0;
+  /** The bytes of requests that the intake counts, and that were added since the last sweep. */
+  #unsweptBytes = 0;
   #isChecking = false;
   /** The line that was last found to have most bytes. */
   #longest: Line<T> | undefined;
@@ -62,6 +66,7 @@ export class FairQueue<T extends Waiting = Waiting> {
   }
 
   add(share: Share, item: T): void {
+    if (item.call.isMetered === true) this.#sweep(item.requestBytes ?? 0);
     const line = this.#lines.get(share) ?? this.#open(share);
     line.items.push(item);
     line.arrivals.push(this.#checks);
@@ -89,7 +94,7 @@ export class FairQueue<T extends Waiting = Waiting> {
             return;
           }
           this.#shift(line);
-          line.servedAt = this.#checks;
+          line.servedAt = this.#servedAt = this.#checks;
           if (!item.call.finished) item.run();
           if (--left === 0) return;
           if (next !== undefined && leadOf(line.share, next) >= QUANTUM_COST) break;
@@ -109,7 +114,8 @@ export class FairQueue<T extends Waiting = Waiting> {
     this.#bytes += sign * bytesOf(item);
     line.bytes += sign * bytesOf(item);
     if (line.head === line.items.length) this.#lines.delete(line.share);
-    if (item.requestBytes !== undefined) item.call.source?.withhold?.(sign * item.requestBytes);
+    if (item.requestBytes !== undefined)
+      item.call.source?.withhold?.(sign * (bytesOf(item) - WAITING_CALL_BYTES));
   }
 
   #shift(line: Line<T>): void {
@@ -121,6 +127,22 @@ export class FairQueue<T extends Waiting = Waiting> {
       line.head = 0;
     }
     this.#account(line, item, -1);
+  }
+
+  /** The intake forgets a request when its call is cancelled, so the queue must not keep many of those. */
+  #sweep(addedBytes: number): void {
+    this.#unsweptBytes += addedBytes;
+    if (this.#unsweptBytes < this.#options.bytesMax * UNSWEPT_SHARE) return;
+    this.#unsweptBytes = 0;
+    for (const line of this.#lines.values()) {
+      const ended = line.items.filter((item) => item?.call.finished === true);
+      if (ended.length === 0) continue;
+      const isKept = (_: unknown, at: number): boolean => line.items[at]?.call.finished === false;
+      line.arrivals = line.arrivals.filter(isKept);
+      line.items = line.items.filter(isKept);
+      line.head = 0;
+      for (const item of ended) this.#account(line, item!, -1);
+    }
   }
 
   #shed(newest: Line<T>): void {
@@ -154,11 +176,12 @@ export class FairQueue<T extends Waiting = Waiting> {
   }
 
   #expire(line: Line<T>): void {
-    const { waitMsMax, isPatient, lateRefusal } = this.#options;
-    const oldest = this.#checks - waitMsMax / EXPIRY_CHECK_MS;
+    const { waitMsMax, standstillMsMax = waitMsMax, lateRefusal } = this.#options;
+    const msSince = (check: number): number =>
+      (this.#checks - Math.max(check, line.arrivals[line.head]!)) * EXPIRY_CHECK_MS;
     for (let item = line.items[line.head]; item !== undefined; item = line.items[line.head]) {
-      const since = Math.max(line.arrivals[line.head]!, isPatient ? line.servedAt : 0);
-      if (!item.call.finished && (since >= oldest || item.requestBytes === undefined)) return;
+      const isLate = msSince(line.servedAt) > waitMsMax || msSince(this.#servedAt) > standstillMsMax;
+      if (!item.call.finished && (!isLate || item.requestBytes === undefined)) return;
       this.#shift(line);
       this.#refuse(line, item, lateRefusal?.() ?? Reason.TOO_MANY_REQUESTS);
     }

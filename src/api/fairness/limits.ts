@@ -51,9 +51,15 @@ export const SLICES_IN_A_ROW = 48;
 export const QUANTUM_COST = 250;
 /** The memory of a waiting call without its request. */
 export const WAITING_CALL_BYTES = 512;
-/** A waiting request is refused after this time. For a read, the time counts from when its client was last served. */
-export const WRITE_WAIT_MS_MAX = 5000;
+/** A queue drops its cancelled requests whenever large ones of this share of its size have been added. */
+export const UNSWEPT_SHARE = 1 / 4;
+/** The least room for waiting writes: several hundred connections may each send their first window of 64 KiB. */
+export const WAITING_WRITE_BYTES_MIN = 36 * 1024 * 1024;
+/** A waiting request is refused if its client has not been served for this long. */
+export const WRITE_WAIT_MS_MAX = 30_000;
 export const READ_WAIT_MS_MAX = 10_000;
+/** A waiting write is also refused if no write has left the queue for this long. */
+export const WRITE_STANDSTILL_MS_MAX = 5000;
 export const EXPIRY_CHECK_MS = 250;
 
 /** A response up to this size never waits for memory, unless its connection has more than the second size unsent. */

@@ -59,7 +59,6 @@ export class ReadQueue {
       shares,
       bytesMax: requestBytesMax / 2,
       waitMsMax: READ_WAIT_MS_MAX,
-      isPatient: true,
     };
     this.#keys = new FairQueue(options);
     this.#ranges = new FairQueue(options);

@@ -65,7 +65,7 @@ export class ResponseRoom {
   constructor(parts: ResponseRoomParts) {
     const { clock, shares, requestBytesMax: bytesMax } = parts;
     this.#parts = parts;
-    this.#queue = new FairQueue({ clock, shares, bytesMax, waitMsMax: READ_WAIT_MS_MAX, isPatient: true });
+    this.#queue = new FairQueue({ clock, shares, bytesMax, waitMsMax: READ_WAIT_MS_MAX });
   }
 
   get bytesMax(): number {

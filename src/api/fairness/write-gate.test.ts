@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type FakeClient, TrafficFixture } from '../../../tests/support/api/traffic-fixture.js';
 import type { Waiter } from '../../server/index.js';
-import { PROTECTED_WRITE_LOAD_MIN, WRITE_COST, WRITE_LOAD_MAX, WRITE_WAIT_MS_MAX } from './limits.js';
+import { PROTECTED_WRITE_LOAD_MIN, WRITE_COST, WRITE_LOAD_MAX, WRITE_STANDSTILL_MS_MAX } from './limits.js';
 
 const WIDE = WRITE_LOAD_MAX / WRITE_COST;
 
@@ -61,6 +61,13 @@ test('a write that waits too long is never proposed, and times out if there is n
     const { fixture, write, answerAfter } = setUp();
     fixture.hasLeader = hasLeader;
     const last = write(fixture.client(), WIDE + 1).at(-1)!;
-    assert.deepEqual([answerAfter(WRITE_WAIT_MS_MAX + 500), last.status], [0, status]);
+    assert.deepEqual([answerAfter(WRITE_STANDSTILL_MS_MAX + 500), last.status], [0, status]);
   }
+});
+
+test('a write is not refused while the burst before it moves', () => {
+  const { fixture, write, answerAfter } = setUp();
+  const calls = write(fixture.client(), 1.9 * WIDE);
+  while (answerAfter(WRITE_STANDSTILL_MS_MAX / 2) > 0);
+  assert.ok(calls.every(({ status }) => status === '0'));
 });

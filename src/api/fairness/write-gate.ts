@@ -12,8 +12,10 @@ import {
   LIGHT_WRITE_LOAD_MAX,
   PROTECTED_LATENCY_SHARE,
   PROTECTED_WRITE_LOAD_MIN,
+  WAITING_WRITE_BYTES_MIN,
   WRITE_LATENCY_MS_MAX,
   WRITE_LOAD_MAX,
+  WRITE_STANDSTILL_MS_MAX,
   WRITE_WAIT_MS_MAX,
   WRITTEN_BYTES_PER_COST,
 } from './limits.js';
@@ -24,7 +26,7 @@ export interface WriteGateParts {
   readonly clock: Clock;
   readonly shares: Shares;
   readonly room: ResponseRoom;
-  /** The most bytes of requests that may wait. Half as many may be in progress. */
+  /** The most bytes of requests that may wait, if that is above the minimum. Half as many may be in progress. */
   readonly requestBytesMax: number;
   readonly hasLeader: () => boolean;
 }
@@ -82,8 +84,13 @@ export class WriteGate {
     this.#wide = this.#loadMax;
     // Without a leader another member may do better, and this error makes clients try one.
     const lateRefusal = () => (parts.hasLeader() ? Reason.TOO_MANY_REQUESTS : Reason.TIMEOUT);
-    const waiting = { waitMsMax: WRITE_WAIT_MS_MAX, isPatient: false, lateRefusal };
-    this.#queue = new FairQueue({ clock, shares, bytesMax, ...waiting });
+    const waiting = { waitMsMax: WRITE_WAIT_MS_MAX, standstillMsMax: WRITE_STANDSTILL_MS_MAX, lateRefusal };
+    this.#queue = new FairQueue({
+      clock,
+      shares,
+      bytesMax: Math.max(bytesMax, WAITING_WRITE_BYTES_MIN),
+      ...waiting,
+    });
   }
 
   get waitingCount(): number {

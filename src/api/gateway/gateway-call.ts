@@ -49,6 +49,7 @@ export class GatewayCall implements StreamCall {
   /** Called when the service accepts messages again. */
   onResume: (() => void) | undefined;
   paused = false;
+  isMetered = false;
   readonly #parts: CallParts;
   #deadline: Timer | undefined;
   readonly #startedAt: number;

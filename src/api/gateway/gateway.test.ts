@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { fakePieceFile } from '../../../tests/support/api/fake-temporary-files.js';
-import { Exchange, roomyIntake } from '../../../tests/support/api/gateway-exchange.js';
+import { Exchange, intakeOf } from '../../../tests/support/api/gateway-exchange.js';
 import { MalformedError, movePieces } from '../../stdx/index.js';
 import type { MethodHandler, ServerCall, StreamCall } from '../../transport/index.js';
 import { KeyValue, PutRequest, PutResponse, WatchRequest, WatchResponse } from '../../wire/index.js';
@@ -371,7 +371,7 @@ test('a long message is converted as the client reads, and later messages and th
 
 test('bodies on their way in share what all connections may hold', () => {
   const handlers = { [PUT]: unary((call) => call.reply(new Uint8Array(0), 0, 0)) };
-  const intake = { ...roomyIntake(), bytesMax: 100 };
+  const intake = intakeOf(0, 100);
   const begin = (): Exchange =>
     new Exchange(handlers, '/v3/kv/put', { intake }).send(`{"key":"${'x'.repeat(60)}`);
   const first = begin();
@@ -405,4 +405,24 @@ test('a response in a file is converted as it is read, and the file is freed how
     );
     assert.equal(disk.openCount, 0, end);
   }
+});
+
+test('a large body is not read until there is room for it', () => {
+  const calls: ServerCall[] = [];
+  const handlers = { [PUT]: unary((call) => void calls.push(call)) };
+  const intake = intakeOf(100_000, 100_000);
+  const body = `{"key":"${'x'.repeat(60_000)}"}`;
+  const begin = (headers: Record<string, string>): Exchange =>
+    new Exchange(handlers, '/v3/kv/put', { intake, headers, maxRecvMessageBytes: 60_000 });
+  const sized = { 'content-length': String(body.length) };
+  const [first, gone, unsized] = [begin(sized), begin(sized), begin({}).send(body.slice(0, 20_000))];
+  assert.deepEqual([first.isPaused, gone.isPaused, unsized.isPaused], [false, true, true]);
+  first.send(body);
+  gone.request.onGone?.();
+  assert.deepEqual([unsized.isPaused, intake.waitingCount, calls[0]!.isMetered], [true, 1, true]);
+  calls[0]!.reply(new Uint8Array(0), 0, 0);
+  assert.equal(unsized.isPaused, false);
+  unsized.send(body.slice(20_000));
+  calls[1]!.reply(new Uint8Array(0), 0, 0);
+  assert.deepEqual([first.answer[0], unsized.answer[0], intake.heldBytes], [200, 200, 0]);
 });

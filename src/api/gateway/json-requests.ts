@@ -1,17 +1,17 @@
 /**
  * Reads a call's requests from an HTTP body: one JSON value for a method that takes one message, or a sequence of them
  * for a bidirectional stream. They are delivered as they arrive, so that client and server can take turns. While the
- * service is paused, the client is held back.
+ * service is paused, or a large request waits for memory, the client is held back.
  */
 import type { BodyFlow, BodyReader, HttpRequest } from '../../platform/index.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';
-import { type Intake, mayHold, Status } from '../../transport/index.js';
+import { type Claim, type Intake, Status, UNGRANTED_MESSAGE_BYTES_MAX } from '../../transport/index.js';
 import { Reason, type RpcMethod } from '../../wire/index.js';
 import type { GatewayCall } from './gateway-call.js';
 import { readJson, TooManyElements } from './json-reader.js';
 import { JsonSplitter, Split } from './json-splitter.js';
 import { JsonError } from './json-tokens.js';
-import { JSON_BYTES_PER_MESSAGE_BYTE } from './limits.js';
+import { BASE64_BYTES_PER_BYTE, JSON_BYTES_PER_MESSAGE_BYTE } from './limits.js';
 
 export interface RequestLimits {
   /** Largest request message, as over gRPC. */
@@ -30,7 +30,11 @@ export class JsonRequests implements BodyReader {
   readonly #splitter: JsonSplitter;
   readonly #refuse: (code: number, message: string) => void;
   readonly #intake: Intake | undefined;
-  #heldBytes = 0;
+  #claim: Claim | undefined;
+  #sender: object = this;
+  /** The size that a large request is expected to have. */
+  #expectedBytes: number;
+  #pendingBytes = 0;
   #flow: BodyFlow | undefined;
   /** True once all requests have been delivered. */
   #isDone = false;
@@ -49,25 +53,33 @@ export class JsonRequests implements BodyReader {
     this.#method = method;
     this.#messageBytesMax = messageBytesMax;
     this.#splitter = new JsonSplitter(messageBytesMax * JSON_BYTES_PER_MESSAGE_BYTE);
+    this.#expectedBytes = Math.ceil(messageBytesMax * BASE64_BYTES_PER_BYTE);
     this.#refuse = refuse;
     call.onResume = () => this.#resume();
     call.onOver = () => this.#drop(0);
   }
 
   begin(request: HttpRequest): void {
+    this.#sender = request.connection ?? this;
+    const bodyBytes = Number(request.header('content-length'));
+    const isKnownLarge = bodyBytes > UNGRANTED_MESSAGE_BYTES_MAX && this.#method.kind !== 'bidiStream';
+    if (isKnownLarge) {
+      this.#expectedBytes = Math.min(bodyBytes, this.#messageBytesMax * JSON_BYTES_PER_MESSAGE_BYTE);
+      this.#hold(0, 0, true);
+    }
     this.#flow = request.readBody(this);
+    if (this.#mustWait) this.#flow.pause();
   }
 
   onChunk(bytes: Uint8Array): void {
     if (this.#isOver) return;
     this.#splitter.feed(bytes);
     this.#pump();
-    this.onPending(0);
-    if (this.#call.paused && !this.#isOver) this.#flow?.pause();
+    this.#noteInput(0, bytes.length);
   }
 
   onPending(bytes: number): void {
-    if (!this.#isOver) this.#hold(this.#splitter.heldBytes + bytes);
+    this.#noteInput(bytes, Math.max(0, bytes - this.#pendingBytes));
   }
 
   onEnd(): void {
@@ -76,20 +88,53 @@ export class JsonRequests implements BodyReader {
     this.#pump();
   }
 
-  /** Counts the buffered bytes against the limit that all connections share, and rejects any excess. */
-  #hold(bytes: number): void {
+  #noteInput(pendingBytes: number, arrivedBytes: number): void {
+    if (this.#isOver) return;
+    this.#pendingBytes = pendingBytes;
+    const bytes = this.#splitter.heldBytes + pendingBytes;
+    // The backlog of a paused service may stay for long, so it gets no grant.
+    this.#hold(bytes, arrivedBytes, bytes > UNGRANTED_MESSAGE_BYTES_MAX && !this.#call.paused);
+    if (this.#mustWait) this.#flow?.pause();
+  }
+
+  /** Counts the buffered bytes against the limit that all connections share. */
+  #hold(bytes: number, arrivedBytes: number, needsGrant: boolean): void {
     const intake = this.#intake;
-    if (intake === undefined) return;
-    intake.heldBytes += bytes - this.#heldBytes;
-    this.#heldBytes = bytes;
-    if (bytes === 0 || this.#isDone || mayHold(intake, bytes, bytes)) return;
-    this.#call.fail(intake.refusal.code, intake.refusal.message);
+    if (intake === undefined || (bytes === 0 && !needsGrant && this.#claim === undefined)) return;
+    this.#claim ??= this.#openClaim(intake);
+    if (needsGrant) intake.ask(this.#claim, this.#expectedBytes);
+    intake.hold(this.#claim, bytes, arrivedBytes);
+  }
+
+  #openClaim(intake: Intake): Claim {
+    return intake.open(this.#sender, {
+      onGranted: () => this.#resumeFlow(),
+      onLapsed: () => this.#splitter.heldBytes + this.#pendingBytes,
+      onRefused: (code, message) => this.#call.fail(code, message),
+    });
   }
 
   /** Forgets the input. The HTTP request keeps this object for as long as its response is sent. */
   #drop(keptBytes: number): void {
     this.#splitter.clear();
-    this.#hold(keptBytes);
+    this.#complete(keptBytes);
+  }
+
+  #complete(keptBytes: number): void {
+    const claim = this.#claim;
+    if (claim === undefined) return;
+    const hasWaited = claim.state === 'waiting';
+    if (keptBytes > 0) this.#call.isMetered = true;
+    this.#intake!.complete(claim, keptBytes);
+    if (hasWaited) this.#resumeFlow();
+  }
+
+  get #mustWait(): boolean {
+    return !this.#isOver && (this.#call.paused || this.#claim?.state === 'waiting');
+  }
+
+  #resumeFlow(): void {
+    if (!this.#mustWait) this.#flow?.resume();
   }
 
   get #isOver(): boolean {
@@ -98,7 +143,8 @@ export class JsonRequests implements BodyReader {
 
   #resume(): void {
     this.#pump();
-    if (!this.#call.paused || this.#isOver) this.#flow?.resume();
+    this.#noteInput(this.#pendingBytes, 0);
+    this.#resumeFlow();
   }
 
   #pump(): void {
@@ -146,6 +192,7 @@ export class JsonRequests implements BodyReader {
     if (this.#method.kind !== 'bidiStream') this.#isDone = true;
     // A unary request stays in memory until it is answered.
     if (this.#isDone) this.#drop(this.#method.kind === 'unary' ? message.length : 0);
+    else this.#complete(0);
     this.#deliver(message);
   }
 
@@ -157,7 +204,7 @@ export class JsonRequests implements BodyReader {
   /** A method that takes one message treats an empty body as an empty message. */
   #ended(): void {
     this.#isDone = true;
-    this.#hold(0);
+    this.#complete(0);
     if (this.#method.kind === 'bidiStream') this.#call.halfClose();
     else this.#deliver(EMPTY_BYTES);
   }

@@ -15,6 +15,9 @@ export const JSON_MESSAGE_DEPTH_MAX = 502;
  */
 export const JSON_BYTES_PER_MESSAGE_BYTE = 6;
 
+/** What a body of unknown length is expected to have for each byte of the largest message. */
+export const BASE64_BYTES_PER_BYTE = 4 / 3;
+
 /** Digits of an integer: 64 bits have twenty. */
 export const INTEGER_DIGITS_MAX = 20;
 

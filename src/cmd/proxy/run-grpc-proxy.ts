@@ -11,7 +11,7 @@ import { requestBytesMax } from '../../node/memory-limit.js';
 import type { LogSink } from '../../platform/index.js';
 import { GrpcProxy, ListedProxies, ProxyCounters, Registration, Upstream } from '../../proxy/index.js';
 import { encodeUtf8 } from '../../stdx/index.js';
-import { CallCounters, type ServiceTable } from '../../transport/index.js';
+import { CallCounters, Intake, type ServiceTable } from '../../transport/index.js';
 import { Reason } from '../../wire/index.js';
 import { CommandLineError, type Settings } from './command-line.js';
 import { parseHostPort } from './host-port.js';
@@ -88,7 +88,11 @@ function servingOf(
       services,
       counters: calls,
       maxRecvMessageBytes: Math.max(RECEIVE_BYTES, sendBytesMax + RECEIVE_OVERHEAD_BYTES),
-      intake: { heldBytes: 0, bytesMax: requestBytesMax(), refusal: Reason.TOO_MANY_REQUESTS },
+      intake: new Intake({
+        clock: systemClock,
+        bytesMax: requestBytesMax(),
+        refusal: Reason.TOO_MANY_REQUESTS,
+      }),
       gunzip,
       // An error in a handler is a bug. Exit rather than continue in an unknown state.
       onHandlerError: (error: unknown) => {

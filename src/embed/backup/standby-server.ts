@@ -75,7 +75,7 @@ export class StandbyServer {
       options: {
         services: this.#services.table,
         maxRecvMessageBytes: config.maxRequestBytes,
-        intake: newIntake(),
+        intake: newIntake(systemClock),
         unsent: this.#traffic.unsent,
         gunzip,
         onHandlerError: (error) => onFatal(error as Error),

@@ -29,6 +29,8 @@ export interface ServerCall {
    * asked for.
    */
   readonly certifiedName?: string | undefined;
+  /** True if the intake counts the request until it is answered, and so holds its sender back. */
+  readonly isMetered?: boolean;
   /** True once the call was finished, cancelled, or its connection is gone; replies are then ignored. */
   readonly finished: boolean;
   /** The first value of a metadata key (lower case), or undefined. */

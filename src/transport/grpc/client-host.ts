@@ -262,14 +262,14 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
     ) {
       this.#answer(call, buf, start + MESSAGE_PREFIX_BYTES, end);
       if (!endStream) {
-        this.#connection.consume(call, end - start);
+        this.#connection.windows.consume(call, end - start);
         return;
       }
     } else {
       call.assembler ??= new MessageAssembler(this.#maxRecvMessageBytes);
       call.assembler.feed(buf, start, end);
       if (call.paused) call.uncreditedBytes += end - start;
-      else this.#connection.consume(call, end - start);
+      else this.#connection.windows.consume(call, end - start);
       this.#deliver(call, call.assembler);
     }
     if (endStream) this.#complete(call, Status.INTERNAL, 'server closed the stream without sending trailers');
@@ -311,7 +311,7 @@ export class ClientHost implements ConnectionHost<GrpcClientCall, ResponseHead>,
       const delivered = call.uncreditedBytes - (call.paused ? assembler.unreadBytes : 0);
       if (delivered > 0) {
         call.uncreditedBytes -= delivered;
-        this.#connection.consume(call, delivered);
+        this.#connection.windows.consume(call, delivered);
       }
     }
     if (call.heldStatus >= 0 && !call.paused) this.#complete(call, call.heldStatus, call.heldMessage);

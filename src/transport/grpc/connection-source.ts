@@ -24,7 +24,7 @@ export class ConnectionSource implements CallSource, Outlet {
   }
 
   withhold(bytes: number): void {
-    if (!this.#connection.closed) this.#connection.withhold(bytes);
+    if (!this.#connection.closed) this.#connection.windows.withhold(bytes);
   }
 
   evict(): void {

@@ -38,7 +38,7 @@ export class HeldCalls {
   park(call: GrpcServerCall, buf: Uint8Array, start: number, end: number): boolean {
     if (this.#parked.length === 0 && this.#hasRoomBelow(UNSENT_BYTES_MAX)) return false;
     this.#parked.push({ call, buf, start, end });
-    this.#connection.withhold(end - start);
+    this.#connection.windows.withhold(end - start);
     return true;
   }
 
@@ -81,7 +81,7 @@ export class HeldCalls {
     while (next < parked.length && !this.#connection.closed) {
       if (!this.#hasRoomBelow(UNSENT_BYTES_MAX / 2)) break;
       const { call, buf, start, end } = parked[next++]!;
-      this.#connection.withhold(start - end);
+      this.#connection.windows.withhold(start - end);
       if (!call.finished) this.#handle(call, buf, start, end);
     }
     this.#parked = parked.slice(next);

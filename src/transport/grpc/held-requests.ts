@@ -1,31 +1,121 @@
-/** Accounts for the request bytes that one connection holds, against its own limit and the server's. */
-import { type Intake, mayHold } from '../intake.js';
+/**
+ * Accounts for the request bytes that one connection holds, and holds its large messages back until the intake has room for
+ * them. Clients interleave their streams, so the connection's window cannot do that: it would fill with the halves of
+ * messages. Instead the window of all streams is narrowed, and opened for those whose message is granted.
+ */
+import type { Http2Connection } from '../http2/connection.js';
+import { type Claim, type Intake, UNGRANTED_MESSAGE_BYTES_MAX } from '../intake.js';
+import { GRANTED_AHEAD_BYTES } from './limits.js';
+import type { RequestHead } from './request-head.js';
 import type { GrpcServerCall } from './server-call.js';
 import { assemblyBytesMaxOf, type ServerOptions } from './server-options.js';
 
 export class HeldRequests {
+  readonly #connection: Http2Connection<GrpcServerCall, RequestHead>;
   readonly #intake: Intake | undefined;
   readonly #bytesMax: number;
   #bytes = 0;
 
-  constructor(options: ServerOptions) {
+  constructor(connection: Http2Connection<GrpcServerCall, RequestHead>, options: ServerOptions) {
+    this.#connection = connection;
     this.#intake = options.intake;
     this.#bytesMax = assemblyBytesMaxOf(options);
   }
 
-  set(call: GrpcServerCall, bytes: number): void {
+  /** True if the connection holds too much without a grant. */
+  get isExcessive(): boolean {
+    return this.#bytes > this.#bytesMax;
+  }
+
+  /** Accounts for the input that the call's assembler has left, and gives the caller credit unless it has to wait. */
+  noteInput(call: GrpcServerCall, arrivedBytes: number): void {
+    const assembler = call.assembler!;
+    const intake = this.#intake;
+    if (intake !== undefined && (assembler.heldBytes > 0 || call.claim !== undefined)) {
+      const claim = (call.claim ??= this.#open(intake, call));
+      if (
+        !call.paused &&
+        assembler.missingBytes > 0 &&
+        assembler.announcedBytes > UNGRANTED_MESSAGE_BYTES_MAX
+      )
+        intake.ask(claim, assembler.announcedBytes);
+      if (claim.state !== 'none' && intake.waitingCount > 0) this.#narrow(intake);
+      intake.hold(claim, assembler.heldBytes, arrivedBytes);
+      if (call.finished) return;
+    }
+    this.#set(call, call.claim?.state === 'granted' ? 0 : assembler.heldBytes);
+    this.#credit(call);
+  }
+
+  /** A message is complete. That of a unary call stays in memory until it is answered. */
+  noteMessage(call: GrpcServerCall, keptBytes: number): void {
+    const { claim } = call;
+    if (claim === undefined || claim.state === 'none' || claim.state === 'handled') return;
+    // The intake has not seen the inflated size of a compressed message.
+    call.isMetered = keptBytes > 0 && call.assembler!.flag === 0;
+    this.#intake!.complete(claim, keptBytes);
+  }
+
+  /** The reader of a plain HTTP body asks the intake itself, and pauses the call while it waits. */
+  noteBody(call: GrpcServerCall): void {
+    if (!call.paused) this.#credit(call);
+    else if (this.#intake !== undefined && this.#intake.waitingCount > 0) this.#narrow(this.#intake);
+  }
+
+  release(call: GrpcServerCall): void {
+    call.assembler = undefined;
+    if (call.heldBytes > 0) this.#set(call, 0);
+    if (call.claim !== undefined) this.#intake!.release(call.claim);
+  }
+
+  #set(call: GrpcServerCall, bytes: number): void {
     this.#bytes += bytes - call.heldBytes;
-    if (this.#intake !== undefined) this.#intake.heldBytes += bytes - call.heldBytes;
     call.heldBytes = bytes;
   }
 
-  /** Returns the error for the call if the server has no room for it. */
-  refusalOf(call: GrpcServerCall): Intake['refusal'] | undefined {
-    const intake = this.#intake;
-    return intake === undefined || mayHold(intake, this.#bytes, call.heldBytes) ? undefined : intake.refusal;
+  #open(intake: Intake, call: GrpcServerCall): Claim {
+    return intake.open(this, {
+      onGranted: () => {
+        this.#set(call, 0);
+        this.#credit(call);
+      },
+      onLapsed: () => {
+        const assembler = call.assembler!;
+        assembler.shrink();
+        return assembler.heldBytes;
+      },
+      onRefused: (code, message) => call.owner.abort(call, code, message),
+    });
   }
 
-  get isExcessive(): boolean {
-    return this.#bytes > this.#bytesMax;
+  #credit(call: GrpcServerCall): void {
+    const { windows, closed } = this.#connection;
+    const { assembler, claim } = call;
+    if (closed || claim?.state === 'waiting') return;
+    if (claim?.state === 'granted' && !call.paused) {
+      const { missingBytes } = assembler!;
+      assembler!.expectRest();
+      // A sender that stalls and loses its grant keeps its credit, so it gets little at a time while memory is short.
+      return windows.invite(call, missingBytes, windows.isNarrow ? GRANTED_AHEAD_BYTES : 2 * missingBytes);
+    }
+    windows.consume(call, 0);
+    if (!windows.isNarrow || call.paused) return;
+    if (call.head.isHttp) {
+      const aheadBytes = call.hasLargeBody ? GRANTED_AHEAD_BYTES : UNGRANTED_MESSAGE_BYTES_MAX;
+      windows.invite(call, aheadBytes, aheadBytes);
+    } else if (assembler !== undefined && assembler.missingBytes > 0) {
+      windows.invite(call, assembler.missingBytes, 2 * UNGRANTED_MESSAGE_BYTES_MAX);
+    }
+  }
+
+  #narrow(intake: Intake): void {
+    const connection = this.#connection;
+    if (connection.windows.isNarrow) return;
+    connection.windows.narrow(() => {
+      for (const call of connection.streams()) this.#credit(call);
+    });
+    intake.whenCalm(() => {
+      if (!connection.closed) connection.windows.widen();
+    });
   }
 }

@@ -3,6 +3,7 @@
  * HTTP/2 for any kind of request. The request and response bodies have no gRPC message prefix.
  */
 import type { HeaderField } from '../http2/hpack-table.js';
+import { UNGRANTED_MESSAGE_BYTES_MAX } from '../intake.js';
 import type { Outlet } from '../unsent-bytes.js';
 import type { CallSource } from './call.js';
 import type { RequestHead } from './request-head.js';
@@ -40,11 +41,11 @@ export interface HttpCallAnswers {
   httpHead(call: GrpcServerCall, status: number, fields: readonly (readonly [string, string])[]): void;
   data(call: GrpcServerCall, bytes: Uint8Array): boolean;
   endData(call: GrpcServerCall): void;
-  consume(call: GrpcServerCall, count: number): void;
 }
 
 export class HttpServerCall extends GrpcServerCall implements HttpCall {
   readonly #answers: HttpCallAnswers;
+  #bodyBytes = 0;
 
   constructor(
     id: number,
@@ -61,20 +62,25 @@ export class HttpServerCall extends GrpcServerCall implements HttpCall {
     return this.head.fields;
   }
 
+  override get hasLargeBody(): boolean {
+    return this.#bodyBytes > UNGRANTED_MESSAGE_BYTES_MAX;
+  }
+
   /** A piece of the body has come. */
   takeBody(buf: Uint8Array, start: number, end: number, isLast: boolean): void {
     if (this.finished) return;
     if (this.paused) this.uncreditedBytes += end - start;
-    else this.#answers.consume(this, end - start);
+    else this.recvConsumed += end - start;
+    this.#bodyBytes += end - start;
     if (end > start) this.onMessage?.(buf, start, end);
     if (isLast && !this.finished) this.onHalfClose?.();
   }
 
   override resume(): void {
     this.paused = false;
-    const count = this.uncreditedBytes;
+    this.recvConsumed += this.uncreditedBytes;
     this.uncreditedBytes = 0;
-    if (count > 0 && !this.gone) this.#answers.consume(this, count);
+    this.owner.resumeCall(this);
   }
 
   respond(status: number, fields: readonly (readonly [name: string, value: string])[]): void {

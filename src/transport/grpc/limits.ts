@@ -6,6 +6,9 @@ export const RECV_MESSAGE_BYTES_DEFAULT = 2_097_152;
 /** First buffer of a message that spans frames: memory follows what has come, not what was announced. */
 export const ASSEMBLY_BYTES_INITIAL = 65_536;
 
+/** The credit of a granted message while others wait. Several messages are granted at once, which fills a long link. */
+export const GRANTED_AHEAD_BYTES = 262_144;
+
 /** Longer time-outs count as unlimited, because timers hold 31 bits of milliseconds. */
 export const TIMEOUT_MS_MAX = 2_000_000_000;
 

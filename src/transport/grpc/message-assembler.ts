@@ -2,7 +2,7 @@
  * Cuts a stream's bytes into gRPC messages: one byte that says whether the message is compressed, four of length, the
  * message. A message that lies in one DATA frame is handed on where it is; others are collected.
  */
-import { ByteWriter, copyBytes, EMPTY_BYTES, readUint32BE } from '../../stdx/index.js';
+import { allocateBytes, ByteWriter, copyBytes, EMPTY_BYTES, readUint32BE } from '../../stdx/index.js';
 import { MESSAGE_PREFIX_BYTES } from '../http2/sender.js';
 import { ASSEMBLY_BYTES_INITIAL } from './limits.js';
 
@@ -27,8 +27,12 @@ export class MessageAssembler {
   #prefixFill = 0;
   #partial: Uint8Array | undefined;
   #fill = 0;
+  readonly #isFrugal: boolean;
+  #expectsRest = false;
 
-  constructor(bytesMax: number) {
+  /** A frugal assembler takes little more memory than has arrived, until it is told to {@link expectRest}. */
+  constructor(bytesMax: number, isFrugal = false) {
+    this.#isFrugal = isFrugal;
     this.#bytesMax = bytesMax;
   }
 
@@ -42,6 +46,11 @@ export class MessageAssembler {
     return this.#inputEnd - this.#at;
   }
 
+  /** Bytes that the message begun still lacks; 0 until its prefix has come. */
+  get missingBytes(): number {
+    return this.#partial === undefined ? 0 : this.announcedBytes - this.#fill;
+  }
+
   /** True once the prefix of the message begun has come whole. */
   get prefixRead(): boolean {
     return this.#partial !== undefined;
@@ -50,6 +59,17 @@ export class MessageAssembler {
   /** True if a message has begun and not ended. */
   get midMessage(): boolean {
     return this.#prefixFill > 0 || this.#partial !== undefined || this.#at < this.#inputEnd;
+  }
+
+  /** Lets the message begun have its whole buffer at once, which saves copying it as it grows. */
+  expectRest(): void {
+    this.#expectsRest = true;
+  }
+
+  /** Undoes {@link expectRest}. */
+  shrink(): void {
+    this.#expectsRest = false;
+    this.#partial = this.#partial?.slice(0, this.#fill);
   }
 
   feed(buf: Uint8Array, start: number, end: number): void {
@@ -85,7 +105,8 @@ export class MessageAssembler {
         this.#at = this.end;
         return Assembly.MESSAGE;
       }
-      this.#partial = new Uint8Array(Math.min(length, ASSEMBLY_BYTES_INITIAL));
+      this.#partial = this.#isFrugal ? EMPTY_BYTES : new Uint8Array(Math.min(length, ASSEMBLY_BYTES_INITIAL));
+      this.#expectsRest = false;
       this.#fill = 0;
     }
     return this.#collect(this.#partial);
@@ -107,7 +128,8 @@ export class MessageAssembler {
     const length = this.announcedBytes;
     const n = Math.min(length - this.#fill, this.#inputEnd - this.#at);
     if (this.#fill + n > partial.length) {
-      const grown = new Uint8Array(Math.min(length, Math.max(2 * partial.length, this.#fill + n)));
+      const wanted = this.#expectsRest ? length : Math.floor(partial.length * (this.#isFrugal ? 1.5 : 2));
+      const grown = allocateBytes(Math.min(length, Math.max(wanted, this.#fill + n)));
       grown.set(partial.subarray(0, this.#fill));
       partial = grown;
       this.#partial = grown;
@@ -115,7 +137,12 @@ export class MessageAssembler {
     copyBytes(partial, this.#fill, this.#input, this.#at, this.#at + n);
     this.#fill += n;
     this.#at += n;
-    if (this.#fill < length) return Assembly.NONE;
+    if (this.#fill < length) {
+      // A message that waits must not keep the socket's whole chunk alive.
+      this.#input = EMPTY_BYTES;
+      this.#backlog = undefined;
+      return Assembly.NONE;
+    }
     this.message = partial;
     this.start = 0;
     this.end = length;

@@ -137,11 +137,6 @@ export class ServerAnswers {
     this.#closeLocal(call);
   }
 
-  /** Bytes of a body have been taken. */
-  consume(call: GrpcServerCall, count: number): void {
-    this.#connection.consume(call, count);
-  }
-
   #sendHead(call: GrpcServerCall): void {
     if (call.headersSent) return;
     call.headersSent = true;

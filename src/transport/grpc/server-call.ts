@@ -1,6 +1,7 @@
 /** One RPC on the server: the stream and its call in one object, as nearly every stream is a short call. */
 import { discardPieces, type Piece } from '../../stdx/index.js';
 import { Http2Stream } from '../http2/stream.js';
+import type { Claim } from '../intake.js';
 import type { Outlet } from '../unsent-bytes.js';
 import type { CallSource, StreamCall } from './call.js';
 import type { MessageAssembler } from './message-assembler.js';
@@ -19,6 +20,8 @@ export interface ServerCallOwner {
   send(call: GrpcServerCall, message: Uint8Array, start: number, end: number): boolean;
   sendPieces(call: GrpcServerCall, pieces: readonly Piece[]): boolean;
   finish(call: GrpcServerCall, code: number, message: string): void;
+  /** Ends the call from outside, and tells its handler. */
+  abort(call: GrpcServerCall, code: number, message: string): void;
   /** Sends the trailers that were waiting for the queue. */
   writeTrailers(call: GrpcServerCall): void;
   callDrained(call: GrpcServerCall): void;
@@ -46,8 +49,10 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   requestBytes = 0;
   /** Received while paused and not credited to the caller yet. */
   uncreditedBytes = 0;
-  /** Bytes that the connection holds for this call. */
+  /** Bytes of unhandled input that the connection holds for this call without a grant. */
   heldBytes = 0;
+  claim: Claim | undefined = undefined;
+  isMetered = false;
   assembler: MessageAssembler | undefined = undefined;
   endCode = 0;
   endMessage = '';
@@ -80,6 +85,11 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
 
   get source(): CallSource & Outlet {
     return this.owner.source;
+  }
+
+  /** True for a plain HTTP request of which more than one frame has arrived. */
+  get hasLargeBody(): boolean {
+    return false;
   }
 
   get bufferedBytes(): number {

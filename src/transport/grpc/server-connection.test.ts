@@ -369,18 +369,3 @@ test('streams above the limit are refused, and only they', () => {
   f.log.later[0]!.reply(HELLO, 0, 2);
   assert.deepEqual(lines(f.send(f.peer.call(7, HELLO)), 7), OK);
 });
-
-test('messages on their way in share what all connections may hold', () => {
-  const refusal = { code: 2, message: 'too many' };
-  const intake = { heldBytes: 0, bytesMax: 100_000, refusal };
-  const [one, two] = [new ServerFixture({ intake }).open(), new ServerFixture({ intake }).open()];
-  const part = grpcMessage(new Uint8Array(80_000)).subarray(0, 10_000);
-  // Memory for a message is taken as it comes, at first 64 KiB.
-  assert.deepEqual(lines(one.send(one.peer.request(1), one.peer.data(1, part, false)), 1), []);
-  assert.equal(intake.heldBytes, 65_536);
-  const refused = two.send(two.peer.request(1), two.peer.data(1, part, false));
-  assert.deepEqual(lines(refused, 1).slice(0, 1), failure(2, 'too many'));
-  assert.deepEqual(lines(two.send(two.peer.call(3, HELLO)), 3), OK, 'what comes whole holds nothing');
-  one.send(frame(FrameType.RST_STREAM, 0, 1, uint32(8)));
-  assert.equal(intake.heldBytes, 0);
-});

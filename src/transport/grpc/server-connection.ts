@@ -34,6 +34,7 @@ export class ServerConnection {
         onConnectionClose: () => {
           keepalive?.stop();
           handshake.cancel();
+          options.intake?.windows.close();
           this.#goAwayTimer?.cancel();
           options.onConnectionClose?.();
         },
@@ -50,6 +51,7 @@ export class ServerConnection {
       maxConcurrentStreams: options.maxConcurrentStreams,
       pingPolicy: new PingPolicy(options.clock, options.keepalive),
       streamWindowBytes: streamWindowBytesOf(options),
+      windowSizer: options.intake?.windows.open(),
     });
     host.attach(this.#connection);
     const handshake = options.clock.setTimer(HANDSHAKE_MS_MAX, () => {

@@ -38,7 +38,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   #connection!: Http2Connection<GrpcServerCall, RequestHead>;
   #answers!: ServerAnswers;
   #held!: HeldCalls;
-  readonly #requests: HeldRequests;
+  #requests!: HeldRequests;
   source!: ConnectionSource;
   #lastHead: RequestHead | undefined;
 
@@ -46,7 +46,6 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     this.#options = options;
     this.#counters = options.counters ?? new CallCounters();
     this.#slowCalls = options.slowCalls;
-    this.#requests = new HeldRequests(options);
     this.#onPong = onPong;
     this.#onIdle = onIdle;
     this.#deadlines = new Deadlines(
@@ -59,6 +58,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   /** The connection is constructed with its host, so it is attached afterwards, before any event. */
   attach(connection: Http2Connection<GrpcServerCall, RequestHead>): void {
     this.#connection = connection;
+    this.#requests = new HeldRequests(connection, this.#options);
     this.source = new ConnectionSource(connection, this.#options.unsent);
     this.#answers = new ServerAnswers(connection, this.source, this.#onIdle);
     this.#held = new HeldCalls(connection, (call, buf, start, end) => this.#handle(call, buf, start, end));
@@ -173,6 +173,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     }
     if (call instanceof HttpServerCall) {
       this.#guard(call, () => call.takeBody(buf, start, end, endStream));
+      this.#requests.noteBody(call);
       return;
     }
     this.#assemble(call, buf, start, end);
@@ -217,15 +218,18 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   }
 
   #assemble(call: GrpcServerCall, buf: Uint8Array, start: number, end: number): void {
-    call.assembler ??= new MessageAssembler(this.#options.maxRecvMessageBytes);
+    call.assembler ??= new MessageAssembler(
+      this.#options.maxRecvMessageBytes,
+      this.#options.intake !== undefined,
+    );
     call.assembler.feed(buf, start, end);
     if (call.paused) call.uncreditedBytes += end - start;
-    else this.#connection.consume(call, end - start);
-    this.#deliver(call, call.assembler);
+    else call.recvConsumed += end - start;
+    this.#deliver(call, call.assembler, end - start);
   }
 
   /** Hands on the whole messages there are, as long as the call takes them. */
-  #deliver(call: GrpcServerCall, assembler: MessageAssembler): void {
+  #deliver(call: GrpcServerCall, assembler: MessageAssembler, arrivedBytes: number): void {
     while (!call.finished && !call.paused && !this.#connection.closed) {
       const result = assembler.next();
       if (result === Assembly.NONE) break;
@@ -237,9 +241,11 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       }
       this.#message(call, assembler);
     }
-    // A unary request stays in memory until it is answered.
-    const bytes = assembler.heldBytes + (call.dispatched ? assembler.end - assembler.start : 0);
-    this.#hold(call, call.finished || call.gone ? 0 : bytes);
+    if (call.finished || call.gone) return;
+    this.#requests.noteInput(call, arrivedBytes);
+    if (call.heldBytes === 0 || !this.#requests.isExcessive) return;
+    this.#connection.reset(call, ErrorCode.ENHANCE_YOUR_CALM);
+    this.#cancel(call);
   }
 
   #message(call: GrpcServerCall, assembler: MessageAssembler): void {
@@ -248,6 +254,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     // Further messages on a unary call are ignored, as by grpc-go.
     if (handler.kind === 'unary' && call.dispatched) return;
     let { message, start, end } = assembler;
+    this.#requests.noteMessage(call, handler.kind === 'unary' ? end - start : 0);
     const encoding = call.head.encoding;
     const refusal = assembler.flag === 0 ? undefined : refuseFlag(assembler.flag, encoding);
     if (refusal !== undefined) {
@@ -277,17 +284,6 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     }
   }
 
-  /** Accounts for the bytes held for a call, which fails if they exceed the server's limit or the connection's. */
-  #hold(call: GrpcServerCall, bytes: number): void {
-    this.#requests.set(call, bytes);
-    if (bytes === 0 || call.dispatched) return;
-    const refusal = this.#requests.refusalOf(call);
-    if (refusal !== undefined) return this.finish(call, refusal.code, refusal.message);
-    if (!this.#requests.isExcessive) return;
-    this.#connection.reset(call, ErrorCode.ENHANCE_YOUR_CALM);
-    this.#cancel(call);
-  }
-
   /** The caller has ended its side and all its messages were delivered. */
   #ended(call: GrpcServerCall): void {
     if (call.finished) {
@@ -311,9 +307,10 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   resumeCall(call: GrpcServerCall): void {
     if (call.finished || call.gone) return;
+    if (call.head.isHttp) return this.#requests.noteBody(call);
     const assembler = call.assembler;
     if (assembler !== undefined) {
-      this.#deliver(call, assembler);
+      this.#deliver(call, assembler, 0);
       if (call.finished) return;
       this.#creditDelivered(call, assembler);
     }
@@ -328,7 +325,8 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     const delivered = call.uncreditedBytes - (call.paused ? assembler.unreadBytes : 0);
     if (delivered <= 0) return;
     call.uncreditedBytes -= delivered;
-    this.#connection.consume(call, delivered);
+    call.recvConsumed += delivered;
+    this.#requests.noteInput(call, 0);
   }
 
   // --- responses
@@ -346,8 +344,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   #replied(call: GrpcServerCall, bytes: number): void {
     call.finished = true;
-    if (call.heldBytes > 0) this.#hold(call, 0);
-    call.assembler = undefined;
+    if (call.assembler !== undefined) this.#requests.release(call);
     this.#countSent(call, bytes);
     this.#countEnd(call, Status.OK);
     if (call.dispatchedAt !== 0) this.#slowCalls!.end(call, Status.OK, bytes);
@@ -382,8 +379,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     this.#countEnd(call, code);
     if (call.dispatchedAt !== 0) this.#slowCalls!.end(call, code, 0);
     call.endMessage = message;
-    this.#hold(call, 0);
-    call.assembler = undefined;
+    this.#requests.release(call);
     if (call.queuedBytes > 0) call.endPending = true;
     else this.#answers.trailers(call);
   }
@@ -457,8 +453,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   }
 
   #cancel(call: GrpcServerCall): void {
-    this.#hold(call, 0);
-    call.assembler = undefined;
+    this.#requests.release(call);
     if (call.finished) return;
     call.finished = true;
     if (!call.head.isHttp) this.#countEnd(call, Status.CANCELLED);
@@ -472,7 +467,11 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       return;
     }
     this.#connection.sender.drop(call);
-    this.finish(call, Status.DEADLINE_EXCEEDED, 'context deadline exceeded');
+    this.abort(call, Status.DEADLINE_EXCEEDED, 'context deadline exceeded');
+  }
+
+  abort(call: GrpcServerCall, code: number, message: string): void {
+    this.finish(call, code, message);
     this.#notifyCancel(call);
   }
 

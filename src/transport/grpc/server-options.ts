@@ -54,8 +54,12 @@ export interface ServerOptions {
   readonly onHandlerError?: (error: unknown, path: string) => void;
 }
 
-export function streamWindowBytesOf({ servesMembers }: Pick<ServerOptions, 'servesMembers'>): number {
-  return servesMembers === true ? FAR_STREAM_WINDOW_BYTES : STREAM_WINDOW_BYTES;
+export function streamWindowBytesOf({
+  servesMembers,
+  intake,
+}: Pick<ServerOptions, 'servesMembers' | 'intake'>): number {
+  if (servesMembers === true) return FAR_STREAM_WINDOW_BYTES;
+  return intake?.windows.streamBytes ?? STREAM_WINDOW_BYTES;
 }
 
 /**

@@ -25,6 +25,7 @@ import { HpackEncoder } from './hpack-encoder.js';
 import * as limits from './limits.js';
 import { OutBuffer } from './out-buffer.js';
 import type { PingPolicy } from './ping-policy.js';
+import { ReceiveWindows, type WindowSizer } from './receive-windows.js';
 import { RecentIds } from './recent-ids.js';
 import { Sender } from './sender.js';
 import { defaultSettings, openingFrames, type PeerSettings, readSettings, type Side } from './settings.js';
@@ -40,10 +41,13 @@ export interface ConnectionOptions {
   readonly pingPolicy: PingPolicy | undefined;
   /** Bytes that the peer may send on one stream beyond those we consumed. */
   readonly streamWindowBytes: number;
+  /** Without it the connection's window has a fixed size. */
+  readonly windowSizer?: WindowSizer | undefined;
 }
 
 export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   readonly sender: Sender;
+  readonly windows: ReceiveWindows;
   readonly encoder = new HpackEncoder();
   readonly peer: PeerSettings = defaultSettings();
   closed = false;
@@ -62,7 +66,6 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   readonly #role: Side;
   readonly #streamsMax: number;
   readonly streamWindowBytes: number;
-  readonly #windowBytes: number;
   readonly #pingPolicy: PingPolicy | undefined;
   readonly #reader: FrameReader;
   readonly #decoder = new HpackDecoder();
@@ -72,9 +75,6 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   readonly #resetByUs = new RecentIds(limits.RESET_STREAMS_REMEMBERED);
   readonly #floods: FloodGuard;
   #prefaceLeft: number;
-  #recvWindow: number;
-  /** Received and not yet given back to the peer's window. */
-  #recvConsumed = 0;
 
   constructor(stream: ByteStream, host: ConnectionHost<S, H>, options: ConnectionOptions) {
     this.#stream = stream;
@@ -83,20 +83,19 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
     this.#streamsMax = Math.min(options.maxConcurrentStreams, limits.STREAMS_MAX);
     this.#pingPolicy = options.pingPolicy;
     this.streamWindowBytes = options.streamWindowBytes;
-    this.#windowBytes = Math.max(limits.CONNECTION_WINDOW_BYTES, this.streamWindowBytes);
-    this.#recvWindow = this.#windowBytes;
     this.#floods = new FloodGuard(options.clock);
     this.#reader = new FrameReader(this);
     this.#prefaceLeft = options.role === 'server' ? PREFACE.length : 0;
     const out = new OutBuffer(stream, options.flushQueue, () => this.#drained());
     this.sender = new Sender(out);
+    this.windows = new ReceiveWindows(this.sender, this.streamWindowBytes, options.windowSizer);
     stream.handlers = {
       onData: (bytes) => this.#receive(bytes),
       onDrain: () => this.#drained(),
       onClose: (reason) => this.#close(reason ?? 'connection closed'),
     };
     if (options.role === 'client') writeRaw(out, PREFACE);
-    writeRaw(out, openingFrames(options, this.#windowBytes));
+    writeRaw(out, openingFrames(options, this.windows.sizeBytes));
   }
 
   get remoteAddress(): string {
@@ -137,30 +136,6 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
   refuse(streamId: number, errorCode: number): void {
     this.#resetByUs.add(streamId);
     this.sender.resetStream(streamId, errorCode);
-  }
-
-  // --- receive windows -------------------------------------------------------------------------------------------
-
-  /** Bytes of a stream have been consumed: the peer may send as many more. */
-  consume(stream: S, count: number): void {
-    stream.recvConsumed += count;
-    if (stream.recvConsumed < this.streamWindowBytes / 2 || stream.remoteClosed || stream.gone) return;
-    stream.recvWindow += stream.recvConsumed;
-    this.sender.windowUpdate(stream.id, stream.recvConsumed);
-    stream.recvConsumed = 0;
-  }
-
-  /** Keeps back, or with a negative count gives back, credit that receiving DATA has earned on the connection. */
-  withhold(count: number): void {
-    this.#recvConsumed -= count;
-    this.#credit();
-  }
-
-  #credit(): void {
-    if (this.#recvConsumed < this.#windowBytes / 2) return;
-    this.#recvWindow += this.#recvConsumed;
-    this.sender.windowUpdate(0, this.#recvConsumed);
-    this.#recvConsumed = 0;
   }
 
   // --- ends ------------------------------------------------------------------------------------------------------
@@ -307,9 +282,8 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
 
   #onData(flags: number, id: number, buf: Uint8Array, start: number, end: number): boolean {
     const length = end - start;
-    this.#recvWindow -= length;
-    if (this.#recvWindow < 0) return this.fail(ErrorCode.FLOW_CONTROL_ERROR, 'connection window exceeded');
-    this.#recvConsumed += length;
+    if (!this.windows.take(length))
+      return this.fail(ErrorCode.FLOW_CONTROL_ERROR, 'connection window exceeded');
     if ((flags & Flag.PADDED) !== 0) {
       const padding = length === 0 ? 0 : buf[start]!;
       if (padding >= length) return this.fail(ErrorCode.PROTOCOL_ERROR, 'padding exceeds the frame');
@@ -327,10 +301,10 @@ export class Http2Connection<S extends Http2Stream, H> implements FrameSink {
       const endStream = (flags & Flag.END_STREAM) !== 0;
       if (endStream) stream.remoteClosed = true;
       else if (start === end && !this.#idleFrame()) return false;
-      if (length !== end - start) this.consume(stream, length - (end - start));
+      if (length !== end - start) this.windows.consume(stream, length - (end - start));
       this.#host.onData(stream, buf, start, end, endStream);
     }
-    this.#credit();
+    this.windows.refill();
     return true;
   }
 

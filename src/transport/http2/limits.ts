@@ -21,6 +21,12 @@ export const WINDOW_BYTES_DEFAULT = 65_535;
  */
 export const STREAM_WINDOW_BYTES = 1_048_576;
 
+/**
+ * Replaces that window while large messages wait for memory. Most keys and all lease renewals fit, and ten thousand
+ * waiting calls hold 10 MiB.
+ */
+export const NARROW_STREAM_WINDOW_BYTES = 1024;
+
 /** Bytes that a peer may send on the connection beyond those we consumed: several streams at full window. */
 export const CONNECTION_WINDOW_BYTES = 8_388_608;
 

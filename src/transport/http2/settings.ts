@@ -110,3 +110,12 @@ export function openingFrames(own: OwnSettings, windowBytes: number): Uint8Array
   putUint32BE(frames, at, windowBytes - WINDOW_BYTES_DEFAULT);
   return frames;
 }
+
+/** SETTINGS that change the window of all streams. */
+export function streamWindowFrame(windowBytes: number): Uint8Array {
+  const frame = new Uint8Array(FRAME_HEADER_BYTES + SETTING_BYTES);
+  const at = putFrameHeader(frame, 0, SETTING_BYTES, FrameType.SETTINGS, 0, 0);
+  frame[at + 1] = SettingId.INITIAL_WINDOW_SIZE;
+  putUint32BE(frame, at + 2, windowBytes);
+  return frame;
+}

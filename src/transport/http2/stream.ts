@@ -10,7 +10,7 @@ export abstract class Http2Stream {
   sendWindow: number;
   /** Bytes the peer may still send. */
   recvWindow: number;
-  /** Bytes consumed since the last WINDOW_UPDATE. */
+  /** Bytes consumed and not credited yet; negative if credit was given in advance. */
   recvConsumed = 0;
   /** The peer has sent END_STREAM. */
   remoteClosed = false;

@@ -10,7 +10,7 @@ import type {
   Timer,
 } from '../../../src/platform/index.js';
 import { encodeUtf8 } from '../../../src/stdx/index.js';
-import { CallCounters, type Intake, type MethodHandler } from '../../../src/transport/index.js';
+import { CallCounters, Intake, type MethodHandler } from '../../../src/transport/index.js';
 
 class FakeClock implements Clock {
   readonly timers: { ms: number; fn: () => void; live: boolean }[] = [];
@@ -34,8 +34,8 @@ class FakeClock implements Clock {
   }
 }
 
-export function roomyIntake(): Intake {
-  return { heldBytes: 0, bytesMax: 10_000, refusal: { code: 2, message: 'too many' } };
+export function intakeOf(bytesMax = 10_000, overdraftBytes = 10_000, clock: Clock = new FakeClock()): Intake {
+  return new Intake({ clock, bytesMax, overdraftBytes, refusal: { code: 2, message: 'too many' } });
 }
 
 /** One request, and all that becomes of it. */
@@ -62,7 +62,8 @@ export class Exchange implements BodyWriter {
       headers = {} as Record<string, string>,
       certificateName = '',
       auth = true,
-      intake = roomyIntake(),
+      maxRecvMessageBytes = 1000,
+      intake = intakeOf(),
     } = {},
   ) {
     this.intake = intake;
@@ -71,7 +72,7 @@ export class Exchange implements BodyWriter {
       services: new Map(Object.entries(handlers)),
       clock: this.clock,
       counters: this.counters,
-      maxRecvMessageBytes: 1000,
+      maxRecvMessageBytes,
       isAuthEnabled: () => auth,
       onHandlerError: (error) => void this.errors.push(error),
     });
