@@ -59,7 +59,6 @@ import { closingFields, noteServing, noteStart } from './start-note.js';
 import { startPatiently } from './start-patiently.js';
 import { type MemberStorage, type OpenStorage, openOnDisk } from './storage.js';
 import { bindListeners, listenWithoutMember, SYSTEM, supervisorSettingsOf } from './supervision.js';
-import { newIntake } from './traffic.js';
 
 /** grpc-go's receive limit is the largest request plus this much for its envelope. */
 const RECEIVE_OVERHEAD_BYTES = 512 * 1024;
@@ -176,7 +175,7 @@ function serveClients(
   const shared = {
     services,
     maxRecvMessageBytes: config.maxRequestBytes + RECEIVE_OVERHEAD_BYTES,
-    intake: newIntake(serverClock),
+    intake: context.traffic.intake,
     unsent: context.traffic.unsent,
     // An exception in a handler is a bug, and the member must not continue from an unknown state.
     onHandlerError: (error: unknown) => fatal(error as Error),

@@ -1,9 +1,7 @@
 /** Sizes the gates in front of the services by the memory that this process has. */
 import { Traffic } from '../api/index.js';
 import { memoryBytes, requestBytesMax, responseBytesMax } from '../node/memory-limit.js';
-import type { Clock, TemporaryFiles } from '../platform/index.js';
-import { Intake } from '../transport/index.js';
-import { Reason } from '../wire/index.js';
+import type { TemporaryFiles } from '../platform/index.js';
 
 export function newTraffic(member: ConstructorParameters<typeof Traffic>[0], disk?: TemporaryFiles): Traffic {
   // etcd holds all its responses in memory, so this is more than it can serve at once.
@@ -13,9 +11,4 @@ export function newTraffic(member: ConstructorParameters<typeof Traffic>[0], dis
     responseBytesMax: responseBytesMax(),
     ...files,
   });
-}
-
-/** A large request counts until it is answered, so this has room for those that arrive and for those that wait. */
-export function newIntake(clock: Clock): Intake {
-  return new Intake({ clock, bytesMax: requestBytesMax() * 1.5, refusal: Reason.TOO_MANY_REQUESTS });
 }

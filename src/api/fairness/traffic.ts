@@ -4,7 +4,8 @@
  */
 import type { Clock, TemporaryFiles } from '../../platform/index.js';
 import type { PieceFile } from '../../stdx/index.js';
-import { type ServerCall, UnsentBytes } from '../../transport/index.js';
+import { Intake, type ServerCall, UnsentBytes } from '../../transport/index.js';
+import { Reason } from '../../wire/index.js';
 import { ANSWER_BYTES_MAX, TXN_ITEM_BYTES } from '../v3/limits.js';
 import { COMMON_ROOM_SHARE, FILE_BYTES_MIN } from './limits.js';
 import { ReadQueue } from './read-queue.js';
@@ -35,6 +36,8 @@ export class Traffic {
   readonly room: ResponseRoom;
   readonly reads: ReadQueue;
   readonly writes: WriteGate;
+  /** The transports ask this before they receive a large request. */
+  readonly intake: Intake;
   /** Undefined without a disk. */
   readonly files: ResponseFiles | undefined;
   /** {@link txnBytesMax} at its highest. It limits a write that is being applied, which was admitted under an earlier limit. */
@@ -49,6 +52,9 @@ export class Traffic {
     const bytesMax = limits.responseBytesNow ?? (() => responseBytesMax);
     this.room = new ResponseRoom({ ...parts, unsent: this.unsent, bytesMax });
     this.files = limits.files && new ResponseFiles({ ...parts, ...limits.files });
+    // A large request counts until it is answered, so this has room for those that arrive and for those that wait.
+    const intakeBytes = requestBytesMax * 1.5;
+    this.intake = new Intake({ clock: member.clock, bytesMax: intakeBytes, refusal: Reason.TOO_MANY_REQUESTS });
     this.reads = new ReadQueue({ ...parts, room: this.room });
     this.writes = new WriteGate({ ...parts, room: this.room, hasLeader: () => member.hasLeader });
     this.appliedBytesMax = largestResponse(responseBytesMax, TXN_COPIES);

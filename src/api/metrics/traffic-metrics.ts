@@ -4,11 +4,11 @@ import type { Exposition } from './exposition.js';
 
 export function writeTrafficMetrics(
   out: Exposition,
-  { shares, reads, writes, room, files, unsent }: Traffic,
+  { shares, reads, writes, room, files, unsent, intake }: Traffic,
 ): void {
   out.series('quoin_requests_waiting', 'gauge', 'The number of requests that wait, by what they wait for.', [
     [{ for: 'disk' }, files?.waitingCount ?? 0],
-    [{ for: 'memory' }, room.waitingCount],
+    [{ for: 'memory' }, room.waitingCount + intake.waitingCount],
     [{ for: 'read' }, reads.waitingCount],
     [{ for: 'write' }, writes.waitingCount],
   ]);

@@ -24,7 +24,7 @@ import { answerHttp2 } from '../listeners/http2-exchange.js';
 import { MetricsListeners } from '../listeners/metrics-listeners.js';
 import { openTls } from '../listeners/tls-files.js';
 import { passwordHasher } from '../password-hasher.js';
-import { newIntake, newTraffic } from '../traffic.js';
+import { newTraffic } from '../traffic.js';
 
 export interface StandbyServerParts {
   readonly config: ServerConfig;
@@ -75,7 +75,7 @@ export class StandbyServer {
       options: {
         services: this.#services.table,
         maxRecvMessageBytes: config.maxRequestBytes,
-        intake: newIntake(systemClock),
+        intake: this.#traffic.intake,
         unsent: this.#traffic.unsent,
         gunzip,
         onHandlerError: (error) => onFatal(error as Error),
