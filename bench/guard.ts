@@ -19,7 +19,7 @@ import { connectForLoad } from '../src/cmd/bench-connect.js';
 import { encodeUtf8 } from '../src/stdx/index.js';
 import { findInPath, findServer } from '../tests/harness/index.js';
 import { Contender } from './contender.js';
-import { LOADS, type LoadTarget } from './loads.js';
+import { LARGE_PUTS, LOADS, type LoadTarget } from './loads.js';
 import { formatColumns, median } from './samples.js';
 
 const { values: flags } = parseArgs({
@@ -41,6 +41,7 @@ const BOUNDS: readonly Bound[] = [
   { load: 'h2load serializable range', cpuMicrosMax: 12, ratioMax: 4 },
   { load: 'h2load linearizable range', cpuMicrosMax: 12, ratioMax: 4 },
   { load: 'h2load put', cpuMicrosMax: 30, ratioMax: 12 },
+  { load: LARGE_PUTS.name, cpuMicrosMax: 16_000, ratioMax: 20 },
 ];
 
 const KEY = encodeUtf8('abcdefgh');
@@ -85,7 +86,7 @@ async function main(): Promise<void> {
 }
 
 async function judge(bound: Bound, targets: readonly LoadTarget[], work: string): Promise<string[]> {
-  const load = LOADS.find(({ name }) => name === bound.load)!;
+  const load = [...LOADS, LARGE_PUTS].find(({ name }) => name === bound.load)!;
   const micros: number[][] = targets.map(() => []);
   for (let round = 0; round <= Number(flags.rounds); round++) {
     for (const [i, contender] of targets.entries()) {

@@ -12,7 +12,7 @@ import {
   RANGE_PATH,
   TXN_PATH,
 } from '../src/bench/index.js';
-import { EMPTY_BYTES } from '../src/stdx/index.js';
+import { EMPTY_BYTES, encodeUtf8, Prng } from '../src/stdx/index.js';
 import {
   Compare,
   CompareResult,
@@ -65,6 +65,11 @@ const PUTS_PER_SECOND = 30_000;
 const MANY_CLIENTS_PER_SECOND = 20_000;
 const ONE_CLIENT_PER_SECOND = 1_500;
 
+/** Fewer than etcd answers in a second, because each stays in the database. */
+const LARGE_PUTS_PER_SECOND = 50;
+const LARGE_VALUE_BYTES = 1_000_000;
+const LARGE_CONNECTIONS = 4;
+
 const BENCH_PROGRAM = fileURLToPath(new URL('../src/cmd/quoin-bench.js', import.meta.url));
 
 type RequestKind = 'serializable range' | 'linearizable range' | 'put' | 'compare and put';
@@ -111,7 +116,12 @@ function compareAndPut(key: Uint8Array, value: Uint8Array): Uint8Array {
   );
 }
 
-function h2loadOf(kind: RequestKind): Load {
+function h2loadOf(
+  kind: RequestKind,
+  connections = CONNECTIONS,
+  streams = STREAMS,
+  writesPerSecond = PUTS_PER_SECOND,
+): Load {
   return {
     name: `h2load ${kind}`,
     async run(context) {
@@ -119,18 +129,18 @@ function h2loadOf(kind: RequestKind): Load {
       const bodyPath = join(context.work, `${kind.replace(' ', '-')}.bin`);
       writeFileSync(bodyPath, grpcFrame(bytes));
       const amount: Pick<H2loadRun, 'requests' | 'seconds'> = isWrite(kind)
-        ? { requests: Math.ceil(PUTS_PER_SECOND * context.seconds) }
+        ? { requests: Math.max(connections, Math.ceil(writesPerSecond * context.seconds)) }
         : { seconds: Math.ceil(context.seconds) };
       const url = `http://${context.contender.leaderEndpoint}${path}`;
       const lengthBefore = await answerLength(context.contender, path, bytes);
       const { result, charge } = await charged(context.contender, () =>
-        runH2load({ url, bodyPath, connections: CONNECTIONS, streams: STREAMS, ...amount }),
+        runH2load({ url, bodyPath, connections, streams, ...amount }),
       );
       const lengthAfter = await answerLength(context.contender, path, bytes);
       // Revisions grow under puts, so an answer's length lies between those of the calls before and after. What was
       // in flight at the end may have been counted in part.
       const bytesMin = result.done * lengthBefore;
-      const bytesMax = (result.done + CONNECTIONS * STREAMS) * lengthAfter;
+      const bytesMax = (result.done + connections * streams) * lengthAfter;
       const complete = result.answerBytes >= bytesMin && result.answerBytes <= bytesMax;
       if (result.failed > 0 || result.done === 0 || !complete) {
         throw new Error(
@@ -209,3 +219,14 @@ export const LOADS: readonly Load[] = [
   quoinBenchOf('serializable range', 1000, 100),
   quoinBenchOf('put', 1000, 100),
 ];
+
+/** It leaves a large database behind, so it runs after the others. */
+export const LARGE_PUTS: Load = {
+  name: 'h2load put of 1 MB',
+  run: (context) =>
+    h2loadOf('put', LARGE_CONNECTIONS, 1, LARGE_PUTS_PER_SECOND).run({
+      ...context,
+      key: encodeUtf8('large'),
+      value: new Prng(1).bytes(LARGE_VALUE_BYTES),
+    }),
+};

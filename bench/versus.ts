@@ -21,7 +21,7 @@ import { call, PUT, RANGE } from '../src/bench/index.js';
 import { encodeUtf8, equalBytes } from '../src/stdx/index.js';
 import { findEtcdProgram, findInPath, findServer } from '../tests/harness/index.js';
 import { Contender } from './contender.js';
-import { LOADS } from './loads.js';
+import { LARGE_PUTS, LOADS, type Load } from './loads.js';
 import {
   formatVersus,
   type LoadSamples,
@@ -82,8 +82,9 @@ async function main(): Promise<void> {
     const pair = [launched[0]!, launched[1]!] as const;
     const processes: ProcessFigures[] = [];
     if (flags.debian) processes.push(...(await loadDebian(pair)));
-    const samples = await measure(pair, rounds, work);
+    const samples = [...(await measure(pair, LOADS, rounds, work))];
     for (const contender of pair) processes.push(await processFigures(contender, 'after the loads'));
+    samples.push(...(await measure(pair, [LARGE_PUTS], rounds, work)));
     const report = { members, rounds, samples, processes };
     console.log(formatVersus(report));
     if (flags.json !== undefined)
@@ -114,8 +115,13 @@ async function loadDebian(pair: Pair): Promise<readonly ProcessFigures[]> {
   return figures;
 }
 
-async function measure(pair: Pair, rounds: number, work: string): Promise<readonly LoadSamples[]> {
-  const loads = LOADS.filter(({ name }) => name.includes(flags.only));
+async function measure(
+  pair: Pair,
+  all: readonly Load[],
+  rounds: number,
+  work: string,
+): Promise<readonly LoadSamples[]> {
+  const loads = all.filter(({ name }) => name.includes(flags.only));
   const samples: LoadSamples[] = loads.map(({ name }) => ({ name, results: [[], []] }));
   const seconds = countOf('seconds');
   for (const contender of pair) await preload(contender);
