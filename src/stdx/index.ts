@@ -8,7 +8,14 @@ export {
   encodeRawBase64,
   writeBase64,
 } from './base64.js';
-export { BLOCK_BYTES, dropFreeBlocks, giveBlockBack, limitFreeBlocks, takeBlock } from './block-pool.js';
+export {
+  BLOCK_BYTES,
+  dropFreeBlocks,
+  giveBlockBack,
+  limitFreeBlocks,
+  takeBlock,
+  takeLargeBlock,
+} from './block-pool.js';
 export { BucketHistogram, exponentialBounds } from './bucket-histogram.js';
 export { ByteReader, MalformedError } from './byte-reader.js';
 export { ByteWriter, varintLength } from './byte-writer.js';
@@ -35,6 +42,7 @@ export {
   readUint64LE,
 } from './fixed-width.js';
 export { Status } from './grpc-status.js';
+export { allocateWithHeadroom, HEADROOM_CONTENT_BYTES_MIN, prependInPlace } from './headroom.js';
 export {
   afterSeparator,
   clipSpans,

@@ -2,7 +2,15 @@
  * Encodes requests in etcd's entry format: an InternalRaftRequest with a header and one body. The header comes first,
  * which identifies a Quoin request. An empty `range_end` is omitted, because etcd reads it as "all following keys".
  */
-import { assert, ByteWriter, encodeLossless, encodeUtf8, type Slab } from '../../stdx/index.js';
+import {
+  assert,
+  ByteWriter,
+  encodeLossless,
+  encodeUtf8,
+  HEADROOM_CONTENT_BYTES_MIN,
+  prependInPlace,
+  type Slab,
+} from '../../stdx/index.js';
 import {
   beginLength,
   ClusterVersion,
@@ -77,6 +85,14 @@ function writeFields(
   start: number,
   end: number,
 ): Uint8Array {
+  if (end - start >= HEADROOM_CONTENT_BYTES_MIN && end - start === buf.length) {
+    const header = new ByteWriter(OVERHEAD_BYTES);
+    writeHeader(header, head);
+    header.tag(field, 2);
+    header.varint(buf.length);
+    const entry = prependInPlace(header.view(), buf);
+    if (entry !== undefined) return entry;
+  }
   const out = slab.begin(end - start + (head.credentials?.username.length ?? 0) + OVERHEAD_BYTES);
   writeHeader(out, head);
   out.bytesFieldAlways(field, buf, start, end);

@@ -2,7 +2,14 @@
  * Cuts a stream's bytes into gRPC messages: one byte that says whether the message is compressed, four of length, the
  * message. A message that lies in one DATA frame is handed on where it is; others are collected.
  */
-import { allocateBytes, ByteWriter, copyBytes, EMPTY_BYTES, readUint32BE } from '../../stdx/index.js';
+import {
+  allocateBytes,
+  allocateWithHeadroom,
+  ByteWriter,
+  copyBytes,
+  EMPTY_BYTES,
+  readUint32BE,
+} from '../../stdx/index.js';
 import { MESSAGE_PREFIX_BYTES } from '../http2/sender.js';
 import { ASSEMBLY_BYTES_INITIAL } from './limits.js';
 
@@ -129,7 +136,8 @@ export class MessageAssembler {
     const n = Math.min(length - this.#fill, this.#inputEnd - this.#at);
     if (this.#fill + n > partial.length) {
       const wanted = this.#expectsRest ? length : Math.floor(partial.length * (this.#isFrugal ? 1.5 : 2));
-      const grown = allocateBytes(Math.min(length, Math.max(wanted, this.#fill + n)));
+      const capacity = Math.max(wanted, this.#fill + n);
+      const grown = capacity < length ? allocateBytes(capacity) : allocateWithHeadroom(length);
       grown.set(partial.subarray(0, this.#fill));
       partial = grown;
       this.#partial = grown;

@@ -11,7 +11,7 @@ import {
   subOfRevisionKey,
   type Table,
 } from '../../../mvcc/index.js';
-import { allocateBytes, BLOCK_BYTES, decodeLatin1, EMPTY_BYTES, takeBlock } from '../../../stdx/index.js';
+import { BLOCK_BYTES, decodeLatin1, EMPTY_BYTES, takeBlock, takeLargeBlock } from '../../../stdx/index.js';
 import { PackedContent, type Packs } from '../packs/packed-content.js';
 import { ChecksumReader, readManifest } from './checksum-reader.js';
 import { convertSlice } from './conversion.js';
@@ -141,7 +141,10 @@ export class VerifiedContent {
   }
 
   #take(bytes: number, blocks: Uint8Array[]): Uint8Array {
-    if (bytes > BLOCK_BYTES) return allocateBytes(bytes);
+    if (bytes > BLOCK_BYTES) {
+      blocks.push(takeLargeBlock(bytes));
+      return blocks.at(-1)!.subarray(0, bytes);
+    }
     if (this.#roomAt + bytes > this.#room.length) {
       this.#room = takeBlock();
       this.#roomAt = 0;

@@ -1,0 +1,28 @@
+/** Large buffers with free room before them, so that a header can be added without copying the content. */
+import { allocateBytes } from './activity.js';
+
+/** Enough for the header of a log entry, unless its user's name is very long. */
+const HEADROOM_BYTES = 256;
+/** A smaller buffer is cheap to copy. */
+export const HEADROOM_CONTENT_BYTES_MIN = 64 * 1024;
+
+const unused = new WeakSet<Uint8Array>();
+
+export function allocateWithHeadroom(length: number): Uint8Array {
+  if (length < HEADROOM_CONTENT_BYTES_MIN) return new Uint8Array(length);
+  const bytes = allocateBytes(HEADROOM_BYTES + length).subarray(HEADROOM_BYTES);
+  unused.add(bytes);
+  return bytes;
+}
+
+/** Returns `header` and `content` as one view, or undefined if there is no room for that. The room is used only once. */
+export function prependInPlace(header: Uint8Array, content: Uint8Array): Uint8Array | undefined {
+  if (header.length > HEADROOM_BYTES || !unused.delete(content)) return undefined;
+  const whole = new Uint8Array(
+    content.buffer,
+    HEADROOM_BYTES - header.length,
+    header.length + content.length,
+  );
+  whole.set(header);
+  return whole;
+}
