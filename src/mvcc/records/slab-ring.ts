@@ -7,7 +7,7 @@
  * is reused, so views of the ring must not outlive the call that returned them, unless the slab was lent. A lent slab
  * is left to the garbage collector. Bytes never change while their slab is in the ring.
  */
-import { allocateBytes, assert } from '../../stdx/index.js';
+import { allocateBytes, assert, giveBlockBack, takeLargeBlock } from '../../stdx/index.js';
 import { SLAB_BYTES, SPARE_SLABS_MAX } from '../limits.js';
 
 export class SlabRing {
@@ -50,7 +50,7 @@ export class SlabRing {
     if (this.slab !== 0 && this.len + bytes <= this.buf.length) return;
     if (this.#slabs.length > 0) this.#ends[this.#ends.length - 1] = seq;
     const spare = bytes <= SLAB_BYTES ? this.#spares.pop() : undefined;
-    this.buf = spare ?? allocateBytes(Math.max(bytes, SLAB_BYTES));
+    this.buf = spare ?? (bytes <= SLAB_BYTES ? takeLargeBlock(SLAB_BYTES) : allocateBytes(bytes));
     this.len = 0;
     this.#slabs.push(this.buf);
     this.#ends.push(Number.POSITIVE_INFINITY);
@@ -81,8 +81,10 @@ export class SlabRing {
       const slab = this.#slabs[gone]!;
       this.#bytes -= slab.length;
       const isFree = !this.#lent.delete(slab);
-      if (isFree && slab.length === SLAB_BYTES && this.#spares.length < SPARE_SLABS_MAX)
-        this.#spares.push(slab);
+      if (isFree && slab.length === SLAB_BYTES) {
+        if (this.#spares.length < SPARE_SLABS_MAX) this.#spares.push(slab);
+        else giveBlockBack(slab);
+      }
       gone++;
     }
     if (gone === 0) return;
