@@ -211,7 +211,7 @@ export async function openMember(
     },
   );
   running = member;
-  const traffic = newTraffic(member, storage.temporaryFiles);
+  const traffic = newTraffic(member, storage.temporaryFiles, member.guard.memory);
   member.machine.limitResponses(traffic.appliedBytesMax, () => traffic.fileForWrite());
   closing.add(() => traffic.files?.close());
   // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.

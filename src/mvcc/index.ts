@@ -58,4 +58,4 @@ export type {
   WatchSink,
   WatchSpec,
 } from './watch/index.js';
-export { EVENT_DELETE, EVENT_PUT, WatchableStore } from './watch/index.js';
+export { bytesOfWatcher, EVENT_DELETE, EVENT_PUT, WatchableStore } from './watch/index.js';

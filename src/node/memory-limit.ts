@@ -14,6 +14,9 @@ const REQUEST_BYTES_MIN = 8 * MIB;
 const BASE_BYTES = 192 * MIB;
 const SPARE_BYTES_MIN = 64 * MIB;
 const RESPONSE_SHARE = 1 / 2;
+/** Responses borrow most of what the data has not taken yet. With this much they still move, through temporary files. */
+const BORROWED_SHARE = 0.8;
+const RESPONSE_BYTES_MIN = 8 * MIB;
 const CACHE_SHARE = 1 / 16;
 
 /** The machine's memory, or the limit of the process's control group. */
@@ -35,6 +38,11 @@ export function requestBytesMax(memory = memoryBytes()): number {
 /** The memory of all responses together. */
 export function responseBytesMax(memory = memoryBytes()): number {
   return Math.floor(spareBytes(memory) * RESPONSE_SHARE);
+}
+
+/** The memory of all responses while the data is `freeBytes` below its limit. */
+export function responseBytesBeside(freeBytes: number): number {
+  return RESPONSE_BYTES_MIN + Math.floor(freeBytes * BORROWED_SHARE);
 }
 
 /** The size of a cache or buffer that has `bytesMax` if there is plenty of memory. `weight` is its relative claim. */

@@ -129,7 +129,7 @@ export class ResponseFiles {
     const { clock, shares, requestBytesMax: bytesMax } = parts;
     this.#parts = parts;
     this.bytesMax = parts.bytesMax;
-    this.#queue = new FairQueue({ clock, shares, bytesMax, waitMsMax: READ_WAIT_MS_MAX, isPatient: true });
+    this.#queue = new FairQueue({ clock, shares, bytesMax, waitMsMax: READ_WAIT_MS_MAX });
   }
 
   get waitingCount(): number {

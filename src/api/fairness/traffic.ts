@@ -54,7 +54,11 @@ export class Traffic {
     this.files = limits.files && new ResponseFiles({ ...parts, ...limits.files });
     // A large request counts until it is answered, so this has room for those that arrive and for those that wait.
     const intakeBytes = requestBytesMax * 1.5;
-    this.intake = new Intake({ clock: member.clock, bytesMax: intakeBytes, refusal: Reason.TOO_MANY_REQUESTS });
+    this.intake = new Intake({
+      clock: member.clock,
+      bytesMax: intakeBytes,
+      refusal: Reason.TOO_MANY_REQUESTS,
+    });
     this.reads = new ReadQueue({ ...parts, room: this.room });
     this.writes = new WriteGate({ ...parts, room: this.room, hasLeader: () => member.hasLeader });
     this.appliedBytesMax = largestResponse(responseBytesMax, TXN_COPIES);

@@ -78,6 +78,8 @@ export class MemoryBudget {
   isFull = false;
   memoryBytes = Number.POSITIVE_INFINITY;
   limitBytes = Number.POSITIVE_INFINITY;
+  /** What was left of the limit at the last update. */
+  freeBytes = Number.POSITIVE_INFINITY;
   readonly #parts: MemoryBudgetParts;
   #readAt = Number.NEGATIVE_INFINITY;
   #warnedAt = Number.NEGATIVE_INFINITY;
@@ -95,11 +97,6 @@ export class MemoryBudget {
     const leases =
       count * LEASE_BYTES + Math.min(count, attachedCount) * KEY_SET_BYTES + attachedCount * LEASED_KEY_BYTES;
     return store.neededBytes + leases + this.watcherBytes();
-  }
-
-  /** What is left of the limit. It is negative if the data exceeds it. */
-  get freeBytes(): number {
-    return this.limitBytes - this.dataBytes;
   }
 
   get fields(): Record<string, string> {
@@ -129,6 +126,7 @@ export class MemoryBudget {
     const { dataBytes, limitBytes } = this;
     if (store.finishedCompactRevision !== this.#compacted.revision)
       this.#compacted = { revision: store.finishedCompactRevision, dataBytes };
+    this.freeBytes = Math.max(0, limitBytes - dataBytes);
     this.isFull = dataBytes > limitBytes && !this.#isExcused(dataBytes);
     if (dataBytes < limitBytes * WARNING_SHARE) return;
     if (now - this.#warnedAt < WARNING_MS) return;

@@ -440,3 +440,21 @@ test('an empty request is ignored; unpacked filters and 64-bit ids are understoo
   call.onMessage!(cancelRequest.finish(), 0, cancelRequest.len);
   assert.equal(f.store.watcherCount, 0);
 });
+
+test('a watcher for which there is no memory is refused alone, and a cancelled one makes room', () => {
+  const f: WatchFixture = new WatchFixture({
+    hasRoomForWatcher: (bytes) => f.store.watcherBytes + bytes < 15_000,
+  });
+  const call = f.open();
+  const long = { key: new Uint8Array(10_000).fill(1) };
+  f.create(call, long);
+  f.create(call, long);
+  f.request(call, { cancelRequest: { watchId: 0 } });
+  f.create(call, long);
+  assert.deepEqual(taken(f, call), [
+    { rev: 1, id: 0, created: true },
+    { rev: 1, id: -1, created: true, canceled: true, reason: 'etcdserver: too many requests' },
+    { rev: 1, id: 0, canceled: true },
+    { rev: 1, id: 1, created: true },
+  ]);
+});

@@ -11,13 +11,13 @@ import type {
   WatchReader,
   WatchSink,
 } from '../../../mvcc/index.js';
-import { EVENT_DELETE, EVENT_PUT } from '../../../mvcc/index.js';
+import { bytesOfWatcher, EVENT_DELETE, EVENT_PUT } from '../../../mvcc/index.js';
 import type { Clock, Random, Timer } from '../../../platform/index.js';
 import { compareBytes, copyOf, MalformedError, type PieceFile } from '../../../stdx/index.js';
 import type { StreamCall } from '../../../transport/index.js';
 import { Status } from '../../../transport/index.js';
 import type { WatchCreateRequest } from '../../../wire/index.js';
-import { FilterType } from '../../../wire/index.js';
+import { FilterType, Reason } from '../../../wire/index.js';
 import type { ResponseFile } from '../../fairness/response-files.js';
 import type { Traffic } from '../../fairness/traffic.js';
 import { tooLongFor } from '../context.js';
@@ -54,6 +54,8 @@ export interface WatchStreamParts {
    * in the request: empty, or a single zero byte for no upper bound.
    */
   readonly authorizeWatch: (call: StreamCall, key: Uint8Array, rangeEnd: Uint8Array) => string | undefined;
+  /** False if the member has no memory for another watcher of this size. By default it always has. */
+  readonly hasRoomForWatcher?: (bytes: number) => boolean;
 }
 
 /** A watcher as its client knows it. */
@@ -256,7 +258,9 @@ export class WatchStream implements WatchReader, LeaderDependent {
     if (request.startRevision < 0) return REASON_COMPACTED;
     const isOpen = rangeEnd.length === 1 && rangeEnd[0] === 0;
     if (rangeEnd.length > 0 && !isOpen && compareBytes(key, rangeEnd) >= 0) return REASON_EMPTY_RANGE;
-    return id !== 0n && this.#watchers.has(id) ? REASON_DUPLICATE_ID : undefined;
+    if (id !== 0n && this.#watchers.has(id)) return REASON_DUPLICATE_ID;
+    const hasRoom = this.#parts.hasRoomForWatcher?.(bytesOfWatcher({ key, rangeEnd })) ?? true;
+    return hasRoom ? undefined : Reason.TOO_MANY_REQUESTS.message;
   }
 
   /** Ids ascend and are never reused, except for those that clients choose. */
