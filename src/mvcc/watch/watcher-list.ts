@@ -4,7 +4,7 @@ import type { Watcher } from './watcher.js';
 
 /** The watchers of one key or one range, in no order. A watcher is in one list at a time. */
 export class WatcherList {
-  readonly watchers: Watcher[] = [];
+  watchers: Watcher[] = [];
 
   get empty(): boolean {
     return this.watchers.length === 0;
@@ -13,7 +13,9 @@ export class WatcherList {
   add(watcher: Watcher): void {
     assert(watcher.slot === -1, 'a watcher is in one list at a time');
     watcher.slot = this.watchers.length;
-    this.watchers.push(watcher);
+    // Most lists have one watcher, and a first push would reserve room for 17.
+    if (this.empty) this.watchers = [watcher];
+    else this.watchers.push(watcher);
   }
 
   remove(watcher: Watcher): void {

@@ -73,8 +73,8 @@ export interface WatchSpec {
   readonly prevKv: boolean;
 }
 
-/** The heap that a watcher takes here and in its stream, with room for the collector. */
-const WATCHER_BYTES = 1200;
+/** What a watcher adds to the RSS, here and in its stream. */
+const WATCHER_BYTES = 1000;
 
 export function bytesOfWatcher({ key, rangeEnd }: Pick<WatchSpec, 'key' | 'rangeEnd'>): number {
   return WATCHER_BYTES + key.length + rangeEnd.length;

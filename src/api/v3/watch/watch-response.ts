@@ -3,7 +3,7 @@
  * 11 events. Written by hand into one scratch buffer for all streams; events are copied as they were encoded once.
  */
 import type { EventPieces, LongEvents } from '../../../mvcc/index.js';
-import { ByteWriter } from '../../../stdx/index.js';
+import { ByteWriter, copyOf } from '../../../stdx/index.js';
 import type { ServerCall, StreamCall } from '../../../transport/index.js';
 import type { WatchTimes } from './watch-times.js';
 
@@ -29,7 +29,8 @@ export const NO_WATCH_ID = -1n;
 export function encodeWatchIdField(watchId: bigint): Uint8Array {
   const out = new ByteWriter(16);
   out.int64Field(FIELD_WATCH_ID, watchId);
-  return out.finish();
+  // A small array stays on V8's heap, whereas a view would give each watcher a buffer outside it.
+  return copyOf(out.buf, 0, out.len);
 }
 
 const NO_WATCH_ID_FIELD = encodeWatchIdField(NO_WATCH_ID);

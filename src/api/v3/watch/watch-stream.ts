@@ -13,7 +13,7 @@ import type {
 } from '../../../mvcc/index.js';
 import { bytesOfWatcher, EVENT_DELETE, EVENT_PUT } from '../../../mvcc/index.js';
 import type { Clock, Random, Timer } from '../../../platform/index.js';
-import { compareBytes, copyOf, MalformedError, type PieceFile } from '../../../stdx/index.js';
+import { compareBytes, copyOf, EMPTY_BYTES, MalformedError, type PieceFile } from '../../../stdx/index.js';
 import type { StreamCall } from '../../../transport/index.js';
 import { Status } from '../../../transport/index.js';
 import type { WatchCreateRequest } from '../../../wire/index.js';
@@ -222,7 +222,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     const { store, responses } = this.#parts;
     // Copied: a view would keep the connection's whole input chunk alive.
     const key = request.key.length === 0 ? FIRST_KEY : copyOf(request.key);
-    const rangeEnd = copyOf(request.rangeEnd);
+    const rangeEnd = request.rangeEnd.length === 0 ? EMPTY_BYTES : copyOf(request.rangeEnd);
     const refusal = this.#refusalOf(request, requestedId, key, rangeEnd);
     if (refusal !== undefined) {
       this.#sent(responses.refused(this.#call, store.revision, refusal));
