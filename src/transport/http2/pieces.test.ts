@@ -147,15 +147,16 @@ function replyFromFile() {
   return { f, file, disk, unsent };
 }
 
-test('a response in a file holds one block of memory, and its reader counts as moving', () => {
+test('a response in a file holds one block of memory, and reports each block that it loads', () => {
   const { f, disk, unsent } = replyFromFile();
-  for (let seconds = 0; seconds < 9; seconds++) {
-    assert.ok(unsent.recount() <= 65_536);
-    unsent.evictStalled(seconds * 1000);
+  for (let i = 0; i < 9; i++) {
+    const heldBytes = unsent.recount();
     f.send(windowUpdate(100_000));
+    // Without these reports a client that reads would count as stalled.
+    assert.ok(heldBytes <= 65_536 && unsent.bound > heldBytes);
   }
   f.send(windowUpdate(100_000));
-  assert.deepEqual([unsent.recount(), unsent.evictedCount, disk.openCount], [0, 0, 0]);
+  assert.deepEqual([unsent.recount(), disk.openCount], [0, 0]);
 });
 
 test('the file is closed when the stream is reset or the connection is lost', () => {
