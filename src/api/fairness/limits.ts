@@ -30,6 +30,8 @@ export const PROTECTED_LATENCY_SHARE = 1 / 8;
 export const PROTECTED_WRITE_LOAD_MIN = 1000;
 /** A light client passes the others with this much: a few dozen small writes, or 100 kB. */
 export const LIGHT_WRITE_LOAD_MAX = 500;
+/** Light clients pass only up to this multiple of the widest limit, because at twice that the member refuses proposals. */
+export const LIGHT_LOAD_FACTOR = 1.75;
 /** The load is halved whenever a write takes longer than this, so that a slow disk causes no timeouts. */
 export const WRITE_LATENCY_MS_MAX = 500;
 

@@ -47,6 +47,15 @@ test('a light client passes the queue, and narrows the gate to what the latency 
   assert.equal(answerAfter(1), PROTECTED_WRITE_LOAD_MIN / WRITE_COST);
 });
 
+test('hundreds of light clients cannot pass without limit', () => {
+  const { fixture, proposed, write } = setUp();
+  const heavy = fixture.client();
+  for (let period = 0; period < 3; period++) fixture.load(heavy);
+  write(heavy, WIDE);
+  for (let n = 0; n < 500; n++) write(fixture.client(), 40);
+  assert.ok(proposed.length > WIDE && proposed.length < 2 * WIDE, `${proposed.length} writes`);
+});
+
 test('a slow disk narrows the gate for everybody', () => {
   const { fixture, write, answerAfter } = setUp();
   write(fixture.client(), 2 * WIDE);

@@ -9,6 +9,7 @@ import type { ServerCall } from '../../transport/index.js';
 import { Reason } from '../../wire/index.js';
 import { FairQueue } from './fair-queue.js';
 import {
+  LIGHT_LOAD_FACTOR,
   LIGHT_WRITE_LOAD_MAX,
   PROTECTED_LATENCY_SHARE,
   PROTECTED_WRITE_LOAD_MIN,
@@ -101,6 +102,7 @@ export class WriteGate {
   admits(share: Share, cost: number): boolean {
     const isLight = this.#parts.shares.noteRequest(share);
     if (this.#queue.count === 0 && this.#hasRoom()) return true;
+    if (this.#load >= this.#loadMax * LIGHT_LOAD_FACTOR) return false;
     return isLight && share.writeLoad + cost <= LIGHT_WRITE_LOAD_MAX && !this.#queue.has(share);
   }
 
