@@ -41,7 +41,7 @@ const BOUNDS: readonly Bound[] = [
   { load: 'h2load serializable range', cpuMicrosMax: 12, ratioMax: 4 },
   { load: 'h2load linearizable range', cpuMicrosMax: 12, ratioMax: 4 },
   { load: 'h2load put', cpuMicrosMax: 30, ratioMax: 12 },
-  { load: LARGE_PUTS.name, cpuMicrosMax: 16_000, ratioMax: 20 },
+  { load: LARGE_PUTS.name, cpuMicrosMax: 20_000, ratioMax: 12 },
 ];
 
 const KEY = encodeUtf8('abcdefgh');
