@@ -1,6 +1,12 @@
 /** Sizes the gates in front of the services by the memory that this process has. */
 import { Traffic } from '../api/index.js';
-import { memoryBytes, requestBytesMax, responseBytesBeside, responseBytesMax } from '../node/memory-limit.js';
+import {
+  memoryBytes,
+  requestBytesMax,
+  responseBytesBeside,
+  responseBytesMax,
+  waitingBytesBeside,
+} from '../node/memory-limit.js';
 import type { TemporaryFiles } from '../platform/index.js';
 import type { MemoryBudget } from '../server/index.js';
 
@@ -13,7 +19,10 @@ export function newTraffic(
   return new Traffic(member, {
     requestBytesMax: requestBytesMax(),
     responseBytesMax: bytesMax,
-    ...(data && { responseBytesNow: () => Math.min(bytesMax, responseBytesBeside(data.freeBytes)) }),
+    ...(data && {
+      responseBytesNow: () => Math.min(bytesMax, responseBytesBeside(data.freeBytes)),
+      waitingBytesNow: () => waitingBytesBeside(data.freeBytes),
+    }),
     // etcd holds all its responses in memory, so this is more than it can serve at once.
     ...(disk && { files: { disk, bytesMax: memoryBytes() } }),
   });

@@ -14,9 +14,11 @@ const REQUEST_BYTES_MIN = 8 * MIB;
 const BASE_BYTES = 192 * MIB;
 const SPARE_BYTES_MIN = 64 * MIB;
 const RESPONSE_SHARE = 1 / 2;
-/** Responses borrow most of what the data has not taken yet. With this much they still move, through temporary files. */
-const BORROWED_SHARE = 0.8;
+/** Responses and waiting requests borrow what the data has not taken yet. With the minimum they still move. */
+const BORROWED_RESPONSE_SHARE = 0.65;
 const RESPONSE_BYTES_MIN = 8 * MIB;
+const BORROWED_WAITING_SHARE = 1 / 4;
+const WAITING_BYTES_MIN = 12 * MIB;
 const CACHE_SHARE = 1 / 16;
 
 /** The machine's memory, or the limit of the process's control group. */
@@ -42,7 +44,12 @@ export function responseBytesMax(memory = memoryBytes()): number {
 
 /** The memory of all responses while the data is `freeBytes` below its limit. */
 export function responseBytesBeside(freeBytes: number): number {
-  return RESPONSE_BYTES_MIN + Math.floor(freeBytes * BORROWED_SHARE);
+  return RESPONSE_BYTES_MIN + Math.floor(freeBytes * BORROWED_RESPONSE_SHARE);
+}
+
+/** The same for requests that have been received and wait. */
+export function waitingBytesBeside(freeBytes: number): number {
+  return WAITING_BYTES_MIN + Math.floor(freeBytes * BORROWED_WAITING_SHARE);
 }
 
 /** The size of a cache or buffer that has `bytesMax` if there is plenty of memory. `weight` is its relative claim. */

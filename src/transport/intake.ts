@@ -28,6 +28,8 @@ export interface IntakeOptions {
   readonly bytesMax: number;
   /** The most bytes beyond that. */
   readonly overdraftBytes?: number;
+  /** Lowers the overdraft while memory is needed elsewhere. */
+  readonly overdraftBytesNow?: (() => number) | undefined;
   /** The status of a call that would exceed both. */
   readonly refusal: { readonly code: number; readonly message: string };
 }
@@ -137,7 +139,11 @@ export class Intake {
     this.#recount(claim);
     if (claim.looseBytes <= looseBefore) return;
     const reserve = this.#isModest(account.looseBytes) && claim.state !== 'waiting' ? RESERVE_SHARE : 0;
-    const bytesMax = this.#bytesMax * (1 + reserve) + this.#overdraftBytes;
+    const overdraft = Math.min(
+      this.#overdraftBytes,
+      this.#options.overdraftBytesNow?.() ?? Number.POSITIVE_INFINITY,
+    );
+    const bytesMax = this.#bytesMax * (1 + reserve) + overdraft;
     const isOverShare = (): boolean => account.looseBytes > this.#overdraftBytes * SENDER_SHARE_MAX;
     for (const stalled of this.#claims.lapsed) {
       if (this.heldBytes <= bytesMax && !isOverShare()) return;

@@ -6,13 +6,14 @@ import { QUANTUM_COST } from './limits.js';
 
 const TOO_MANY = '2 etcdserver: too many requests';
 
-function setUp({ bytesMax = Number.POSITIVE_INFINITY } = {}) {
+function setUp({ bytesMax = Number.POSITIVE_INFINITY, bytesNow = () => Number.POSITIVE_INFINITY } = {}) {
   const fixture = new TrafficFixture();
   const { shares } = fixture.traffic;
   const queue = new FairQueue({
     clock: fixture.clock,
     shares,
     bytesMax,
+    bytesNow,
     waitMsMax: 3000,
     standstillMsMax: 1000,
   });
@@ -110,4 +111,15 @@ test('requests that the intake counts neither fill the queue nor stay in it once
   assert.deepEqual([queue.count, client.connection.withheldBytes, calls[9]!.status], [4, 0, undefined]);
   serve(10);
   assert.deepEqual(ran, ['0', '3', '6', '9']);
+});
+
+test('when the memory shrinks, the requests that wait stay and no more are added', () => {
+  let bytes = 100_000;
+  const { fixture, ran, add, serve } = setUp({ bytesNow: () => bytes });
+  const client = fixture.client();
+  for (const name of ['a', 'b', 'c']) add(client, name, 10_000);
+  bytes = 15_000;
+  add(client, 'd', 10_000);
+  serve(10);
+  assert.deepEqual(ran, ['a', 'b', 'c']);
 });

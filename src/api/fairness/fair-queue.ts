@@ -20,6 +20,8 @@ export interface FairQueueOptions {
   readonly shares: Shares;
   /** Above this, the newest request of the client with most bytes waiting is refused. */
   readonly bytesMax: number;
+  /** Lowers that limit while memory is needed elsewhere. */
+  readonly bytesNow?: (() => number) | undefined;
   /** A request is refused when its client has not been served for this long, or nobody for the second time. */
   readonly waitMsMax: number;
   readonly standstillMsMax?: number;
@@ -72,7 +74,10 @@ export class FairQueue<T extends Waiting = Waiting> {
     line.arrivals.push(this.#checks);
     this.#account(line, item, 1);
     this.#options.shares.noteDelayed(share);
-    while (this.#bytes > this.#options.bytesMax) this.#shed(line);
+    const { bytesMax, bytesNow } = this.#options;
+    // If the limit has shrunk, those that wait already may stay.
+    const limit = Math.min(bytesMax, Math.max(bytesNow?.() ?? bytesMax, this.#bytes - bytesOf(item)));
+    while (this.#bytes > limit) this.#shed(line);
     if (!this.#isChecking) this.#armCheck();
   }
 

@@ -22,6 +22,8 @@ export interface TrafficLimits {
   readonly responseBytesMax?: number;
   /** A lower limit that may change. It is asked for each response, so it must be cheap. */
   readonly responseBytesNow?: () => number;
+  /** The same for the writes that wait, and for what clients have sent before their turn. */
+  readonly waitingBytesNow?: () => number;
   /** Where responses go when memory is short, and the most bytes of all of them there. */
   readonly files?: { readonly disk: TemporaryFiles; readonly bytesMax: number };
 }
@@ -57,10 +59,16 @@ export class Traffic {
     this.intake = new Intake({
       clock: member.clock,
       bytesMax: intakeBytes,
+      overdraftBytesNow: limits.waitingBytesNow,
       refusal: Reason.TOO_MANY_REQUESTS,
     });
     this.reads = new ReadQueue({ ...parts, room: this.room });
-    this.writes = new WriteGate({ ...parts, room: this.room, hasLeader: () => member.hasLeader });
+    this.writes = new WriteGate({
+      ...parts,
+      waitingBytesNow: limits.waitingBytesNow,
+      room: this.room,
+      hasLeader: () => member.hasLeader,
+    });
     this.appliedBytesMax = largestResponse(responseBytesMax, TXN_COPIES);
     this.txnItemsMax = this.appliedBytesMax / TXN_ITEM_BYTES;
   }

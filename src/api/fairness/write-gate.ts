@@ -29,6 +29,7 @@ export interface WriteGateParts {
   readonly room: ResponseRoom;
   /** The most bytes of requests that may wait, if that is above the minimum. Half as many may be in progress. */
   readonly requestBytesMax: number;
+  readonly waitingBytesNow?: (() => number) | undefined;
   readonly hasLeader: () => boolean;
 }
 
@@ -90,6 +91,7 @@ export class WriteGate {
       clock,
       shares,
       bytesMax: Math.max(bytesMax, WAITING_WRITE_BYTES_MIN),
+      bytesNow: parts.waitingBytesNow,
       ...waiting,
     });
   }
