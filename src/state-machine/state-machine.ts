@@ -349,7 +349,7 @@ export class StateMachine {
     if (refusal !== undefined || out === undefined) return refusal;
     this.#context.writeHeader(out);
     if (kind !== RequestKind.AUTHENTICATE) return undefined;
-    out.stringField(2, loginToken(TokenIssue.decodeUnchecked(buf, start, end).token, index));
+    out.stringField(2, loginToken(TokenIssue.decode(buf, start, end).token, index));
     return undefined;
   }
 

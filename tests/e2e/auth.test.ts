@@ -143,7 +143,7 @@ describe('auth', { skip: skipWithoutServer(program) }, () => {
   });
 });
 
-test('a password may be any bytes, but a new name must be UTF-8', { skip: program !== 'quoin' }, () =>
+test('a password may be any bytes, but a name must be UTF-8', { skip: program !== 'quoin' }, () =>
   withMember([], async (member) => {
     const client = new RawClient(member.endpoint);
     const codeOf = async (method: string, ...texts: string[]): Promise<number> => {
@@ -159,6 +159,7 @@ test('a password may be any bytes, but a new name must be UTF-8', { skip: progra
       assert.equal(await codeOf('AuthEnable'), 0);
       assert.equal(await codeOf('Authenticate', 'root', 'gr\xfcn'), 0);
       assert.equal(await codeOf('Authenticate', 'root', 'gr\xf6n'), 3);
+      assert.equal(await codeOf('Authenticate', 'j\xf6rg', 'secret'), 13);
     } finally {
       client.close();
     }

@@ -36,7 +36,7 @@ function expectedText(method: RpcMethod, body: Uint8Array): string | undefined {
     return sortTarget !== undefined && (sortTarget < 0 || sortTarget > 4) ? undefined : '';
   } catch (error) {
     assert.ok(error instanceof MalformedError);
-    // etcd 3.5 takes any bytes for a string, and Quoin does so for names and passwords.
+    // etcd 3.5 takes any bytes for a string, and Quoin does so for passwords.
     const takesAnyBytes = program === 'etcd' || method.path.startsWith('/etcdserverpb.Auth/');
     return error.message.includes('UTF-8') && takesAnyBytes ? undefined : error.message;
   }

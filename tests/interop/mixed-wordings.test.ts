@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ByteWriter, concatBytes, encodeUtf8 } from '../../src/stdx/index.js';
-import { AuthenticateResponse, MESSAGE_DEPTH_MAX } from '../../src/wire/index.js';
+import { MESSAGE_DEPTH_MAX } from '../../src/wire/index.js';
 import { connect } from '../harness/clients/client.js';
 import { ClusterProcess, RawClient, skipWithoutServer } from '../harness/index.js';
 
@@ -72,18 +72,5 @@ test('requests in odd words', { skip }, async (t) => {
       const { body } = await again.unary(`/etcdserverpb.Auth/${method}`, new Uint8Array(0));
       assert.deepEqual([...body!.subarray(-listed.length)], [...listed]);
     }
-    const [first, second] = names.map((name) => field(1, name)) as [Uint8Array, Uint8Array];
-    const codeOf = async (method: string, ...parts: Uint8Array[]): Promise<number> =>
-      (await again.unary(`/etcdserverpb.Auth/${method}`, concatBytes(parts))).code;
-    assert.equal(await codeOf('UserDelete', second), 0);
-    assert.equal(await codeOf('UserGet', second), 9);
-    await etcd.auth.userAdd({ name: 'root', password: 'secret' });
-    await etcd.auth.userGrantRole({ user: 'root', role: 'root' });
-    const password = field(2, Uint8Array.of(0x70, 0xe4));
-    await etcd.raw('/etcdserverpb.Auth/UserChangePassword', concatBytes([first, password]));
-    await etcd.auth.enable();
-    const login = await again.unary('/etcdserverpb.Auth/Authenticate', concatBytes([first, password]));
-    const { token } = AuthenticateResponse.decode(login.body!);
-    assert.equal((await again.unary('/etcdserverpb.Auth/UserGet', first, { token })).code, 0);
   });
 });

@@ -16,7 +16,7 @@ import {
   TokenIssue,
 } from '../../wire/index.js';
 import type { Traffic } from '../fairness/traffic.js';
-import { authMethod } from './auth/auth.js';
+import { passwordMethod } from './auth/auth.js';
 import { type ApiOptions, type ReadContext, refuse, refuseMalformed } from './context.js';
 import { decodeTxn } from './kv/kv.js';
 import { RangeMethod } from './kv/range.js';
@@ -96,7 +96,7 @@ function contextOf(
   const readBarrier: Member['readBarrier'] = (read) => read(READ_ONLY);
   // The only proposal is a login. Its token is valid on this standby alone.
   const propose: Member['propose'] = (_kind, body, start, end, waiter) => {
-    const issue = TokenIssue.decodeUnchecked(body, start, end);
+    const issue = TokenIssue.decode(body, start, end);
     const token = `${issue.token}.${machine.appliedIndex}`;
     logins.onLogin(token, issue.name);
     const response = AuthenticateResponse.toBytes({ header: undefined, token });
@@ -132,7 +132,7 @@ function handlersOf(context: ReadContext, { clusterId, backend }: StandbyCopy): 
     if (refusal !== undefined) refuse(call, refusal);
     else readTxn(context, call, request, end - start);
   };
-  const authenticate = authMethod(context, AuthenticateRequest, (call, { name, password }) => {
+  const authenticate = passwordMethod(context, AuthenticateRequest, (call, { name, password }) => {
     void context.logins.logIn(name, password, (outcome) => {
       if (call.finished) return;
       if (typeof outcome !== 'string') refuse(call, outcome);

@@ -20,7 +20,7 @@ export interface MethodAccess {
   readonly servesLearner?: boolean;
   /** The caller that the method requires while auth is enabled. */
   readonly needs?: Needed;
-  /** True if the request's strings need not be UTF-8, like names and passwords up to etcd 3.6. */
+  /** True if the request's strings need not be UTF-8, like passwords up to etcd 3.6. */
   readonly takesAnyBytes?: boolean;
 }
 

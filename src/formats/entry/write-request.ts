@@ -5,7 +5,6 @@
 import {
   assert,
   ByteWriter,
-  encodeLossless,
   encodeUtf8,
   HEADROOM_CONTENT_BYTES_MIN,
   prependInPlace,
@@ -134,7 +133,7 @@ function bodyOf(
       return [Field.LEASE_CHECKPOINT, LeaseCheckpointRequest.toBytes({ checkpoints })];
     }
     case RequestKind.AUTHENTICATE:
-      return [Field.AUTHENTICATE, loginBody(TokenIssue.decodeUnchecked(buf, start, end))];
+      return [Field.AUTHENTICATE, loginBody(TokenIssue.decode(buf, start, end))];
     case RequestKind.CLUSTER_VERSION: {
       const { version } = ClusterVersion.decode(buf, start, end);
       assert(/^\d+\.\d+\.\d+$/.test(version), 'a member of etcd ends at a version that is not semantic');
@@ -152,7 +151,7 @@ function bodyOf(
 /** {1 name, 2 password, 3 simple token}: the password was checked. */
 function loginBody({ name, token }: TokenIssue): Uint8Array {
   const out = new ByteWriter(64);
-  out.bytesFieldAlways(1, encodeLossless(name));
+  out.stringField(1, name);
   out.stringField(3, token);
   return out.finish();
 }

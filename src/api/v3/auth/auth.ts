@@ -55,23 +55,24 @@ export function authService(context: ApiContext): Methods {
   return [...changes(context), ...reads(context), ...passwords(context)];
 }
 
-/** Wraps a handler whose names and passwords may be any bytes, because a cluster of etcd 3.5 or 3.6 can have such. */
-export function authMethod<T>(
+/**
+ * Wraps a handler whose password may be any bytes, as in etcd 3.5 and 3.6. Its other strings enter the log, where one that is
+ * not UTF-8 crashes etcd 3.7.
+ */
+export function passwordMethod<T extends { readonly password: string }>(
   context: ReadContext,
   type: MessageType<T>,
   handle: (call: ServerCall, request: T) => void,
 ): MethodHandler {
-  return unaryMethod(context, type, handle, { takesAnyBytes: true });
-}
-
-/** A string that is not UTF-8 crashes etcd 3.7, so it enters the log only as a name that the cluster already has. */
-function hasNewInvalidText(context: ApiContext, request: unknown): boolean {
-  const { auth } = context.machine;
-  return Object.values(request as object).some((text) => {
-    if (typeof text !== 'string') return false;
-    const bytes = encodeLossless(text);
-    return !isUtf8(bytes, 0, bytes.length) && (auth.user(text) ?? auth.role(text)) === undefined;
-  });
+  const check = (call: ServerCall, request: T): void => {
+    for (const text of Object.values({ ...request, password: '' })) {
+      const bytes = typeof text === 'string' ? encodeLossless(text) : EMPTY_BYTES;
+      if (!isUtf8(bytes, 0, bytes.length))
+        return refuseMalformed(call, new MalformedError('string field contains invalid UTF-8'));
+    }
+    handle(call, request);
+  };
+  return unaryMethod(context, type, check, { takesAnyBytes: true });
 }
 
 function headerOf(context: ApiContext): ResponseHeader {
@@ -88,8 +89,6 @@ function proposeAs<T>(
   type: MessageType<T>,
   request: T,
 ): void {
-  if (hasNewInvalidText(context, request))
-    return refuseMalformed(call, new MalformedError('string field contains invalid UTF-8'));
   const body = type.toBytes(request);
   propose(context, call, kind, body, 0, body.length);
 }
@@ -109,8 +108,8 @@ function proposeNamed<T extends { readonly name: string }>(
 
 function changes(context: ApiContext): Methods {
   const change = <T>(kind: RequestKind, type: MessageType<T>): MethodHandler =>
-    authMethod(context, type, (call, request) => proposeAs(context, call, kind, type, request));
-  const roleAdd = authMethod(context, AuthRoleAddRequest, (call, request) =>
+    unaryMethod(context, type, (call, request) => proposeAs(context, call, kind, type, request));
+  const roleAdd = unaryMethod(context, AuthRoleAddRequest, (call, request) =>
     proposeNamed(context, call, RequestKind.AUTH_ROLE_ADD, AuthRoleAddRequest, request),
   );
   return [
@@ -169,7 +168,7 @@ function reads(context: ApiContext): Methods {
     give: (request: Q, caller: Credentials | undefined) => A | Refusal,
     isAnswer: (given: A | Refusal) => given is A,
   ): MethodHandler =>
-    authMethod(context, query, (call, request) =>
+    unaryMethod(context, query, (call, request) =>
       afterBarrier(context, call, (caller) => {
         const given = give(request, caller);
         if (isAnswer(given)) replyWith(context, call, answer, given);
@@ -177,7 +176,7 @@ function reads(context: ApiContext): Methods {
       }),
     );
   const isAnswer = <A extends object>(given: A | Refusal): given is A => 'header' in given;
-  const status = authMethod(context, AuthStatusRequest, (call) =>
+  const status = unaryMethod(context, AuthStatusRequest, (call) =>
     afterBarrier(context, call, () => {
       const { enabled, revision: authRevision } = auth;
       replyWith(context, call, AuthStatusResponse, { header: header(), enabled, authRevision });
@@ -242,20 +241,20 @@ function passwords(context: ApiContext): Methods {
     refuse(call, hashedPassword);
     return undefined;
   };
-  const userAdd = authMethod(context, AuthUserAddRequest, async (call, request) => {
+  const userAdd = passwordMethod(context, AuthUserAddRequest, async (call, request) => {
     const ready =
       request.options?.noPassword === true ? { ...request, password: '' } : await hashed(call, request);
     if (ready === undefined || call.finished) return;
     proposeNamed(context, call, RequestKind.AUTH_USER_ADD, AuthUserAddRequest, ready);
   });
-  const userChangePassword = authMethod(context, AuthUserChangePasswordRequest, async (call, request) => {
+  const userChangePassword = passwordMethod(context, AuthUserChangePasswordRequest, async (call, request) => {
     // Without a password, what the client says is its hash is taken for it, as in etcd.
     const ready = request.password === '' ? request : await hashed(call, request);
     if (ready === undefined || call.finished) return;
     const kind = RequestKind.AUTH_USER_CHANGE_PASSWORD;
     proposeAs(context, call, kind, AuthUserChangePasswordRequest, ready);
   });
-  const authenticate = authMethod(context, AuthenticateRequest, (call, { name, password }) => {
+  const authenticate = passwordMethod(context, AuthenticateRequest, (call, { name, password }) => {
     context.member.readBarrier((refusal) => {
       if (call.finished) return;
       if (refusal !== undefined) return refuse(call, refusal);
