@@ -3,11 +3,12 @@
  * unless it is a tombstone below r (one exactly at r stays, so that a watch from r still shows that delete); all older
  * entries go.
  *
- * Revisions below r are unreadable at once. The work follows in slices of a pass with three phases:
+ * Revisions below r are unreadable at once. The work follows in slices of a pass with four phases:
  * 1. mark: from the newest entry up to r backwards; the first entry seen of a key is its newest, all others are dropped.
  * 2. purge: from the oldest chunk forwards, dropped entries leave the log and their backend records are deleted with
  *    the next flush. Forwards, so that after a crash in between a key never shows an old value whose tombstone is gone.
  * 3. forget: keys left without an entry leave the index.
+ * 4. evacuate: if that has left the arena sparse, keys move so that its segments can be released.
  *
  * r is written to the backend as scheduled with or before the first delete, as finished with the last one: a restart
  * in between begins the pass again.
@@ -25,7 +26,7 @@ function latin1(text: string): Uint8Array {
   return Uint8Array.from(text, (c) => c.charCodeAt(0));
 }
 
-type Phase = 'idle' | 'mark' | 'purge' | 'forget';
+type Phase = 'idle' | 'mark' | 'purge' | 'forget' | 'evacuate';
 
 export class Compaction {
   readonly #state: StoreState;
@@ -108,7 +109,8 @@ export class Compaction {
           break;
         }
         case 'forget':
-          budget -= this.#forget(budget);
+        case 'evacuate':
+          budget -= this.#phase === 'forget' ? this.#forget(budget) : this.#evacuate(budget);
           if (this.isBetweenPasses) return !this.isIdle;
           break;
       }
@@ -249,11 +251,28 @@ export class Compaction {
     }
     if (this.#cursor === forgettable.length) {
       this.#forgettable = new Uint32Array(0);
-      this.#phase = 'idle';
-      this.#passed = this.#target;
-      this.#isPassedDirty = true;
+      this.#evacuateOrEnd();
     }
     return work;
+  }
+
+  #evacuate(budget: number): number {
+    const { index } = this.#state;
+    let work = 1;
+    // Keys that are added meanwhile get blocks in other segments.
+    for (; this.#cursor < index.table.idBound && work < budget; this.#cursor++) {
+      work += index.evacuate(this.#cursor) ? SCANS_PER_DELETE : 1;
+    }
+    if (this.#cursor === index.table.idBound) this.#evacuateOrEnd();
+    return work;
+  }
+
+  #evacuateOrEnd(): void {
+    this.#cursor = 0;
+    this.#phase = this.#state.index.arena.beginEvacuation() ? 'evacuate' : 'idle';
+    if (this.#phase === 'evacuate') return;
+    this.#passed = this.#target;
+    this.#isPassedDirty = true;
   }
 }
 

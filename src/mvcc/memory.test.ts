@@ -91,3 +91,34 @@ test('an old revision takes 16 bytes once its record has left the ring, and can 
   const found = store.find(encodeUtf8(keys[7]!), 0, 200, 5)!;
   assert.deepEqual([found.modRevision, found.version], [5, 4]);
 });
+
+test('the memory of deleted keys is also released if others lay between them', async () => {
+  const { store, write, put, compact } = open();
+  const keys = Array.from({ length: 30_000 }, (_, i) => `${i % 4}/${i}`.padEnd(500 + (i % 7), '.'));
+  await put(keys);
+  const full = store.neededBytes;
+  await write(() => store.deleteRange(encodeUtf8('1'), 0, 1, ALL, 0, 1));
+  await put(['next']);
+  await compact();
+  assert.ok(store.neededBytes < full * 0.5, `${store.neededBytes} of ${full}`);
+  const isLive = (key: string): boolean => store.find(encodeUtf8(key), 0, key.length) !== undefined;
+  assert.deepEqual(
+    keys.filter(isLive),
+    keys.filter((key) => key < '1'),
+  );
+});
+
+test('work that outlasts a postponed replacement finds the old index empty, and goes on', async () => {
+  const { store, put } = open();
+  await put(keysOf(5000, 20));
+  const [hash, view, expected] = [store.hashKv(0), store.snapshot(), store.hashKv(0)];
+  while (!expected.step(1000));
+  hash.step(10);
+  store.reload();
+  assert.equal(
+    view.known!.showMore(() => {}),
+    undefined,
+  );
+  while (!hash.step(1000));
+  assert.equal(hash.hash, expected.hash);
+});

@@ -141,7 +141,7 @@ export class StoreBuilder {
    *
    * @throws CorruptStoreError if the marks do not match the records.
    */
-  finish(meta: Pick<BackendReader, 'get'>): StoreParts {
+  finish(meta: BackendReader): StoreParts {
     while (this.load());
     const state = this.#state;
     const scheduled = metaRevision(meta, SCHEDULED_COMPACT_KEY);
@@ -225,7 +225,7 @@ export class StoreBuilder {
   }
 }
 
-function metaRevision(meta: Pick<BackendReader, 'get'>, name: Uint8Array): number {
+function metaRevision(meta: BackendReader, name: Uint8Array): number {
   const value = meta.get('meta', name);
   if (value === undefined) return -1;
   const copy = copyOf(value);

@@ -15,7 +15,7 @@
  * the maintenance; the reads are in `readable-store.ts`.
  */
 import { assert } from '../stdx/index.js';
-import type { Backend, BackendReader, BackendSnapshot, BackendTransaction } from './backend.js';
+import type { Backend, BackendSnapshot, BackendTransaction } from './backend.js';
 import type { CommitListener } from './commit-listener.js';
 import { Compaction } from './compaction.js';
 import { type CompactionHash, CompactionHashes } from './compaction-hashes.js';
@@ -73,7 +73,7 @@ export class Store extends ReadableStore {
   restore(builder = this.builder()): void {
     assert(this.#state.log.end === 0, 'a store is restored before its first write');
     builder.addRest();
-    this.#adopt(builder, this.#backend);
+    this.#adopt(builder);
   }
 
   /** Like {@link restore}, after the content of the backend was replaced. */
@@ -97,19 +97,22 @@ export class Store extends ReadableStore {
     assert(!this.#state.isTxnOpen || this.isSuspended, 'a store is replaced between transactions');
     const before = this.#state.revision;
     if (builder.isPostponed) {
-      // The empty state takes the place of the old one, so that its memory is free for the new one.
-      this.#adopt(builder, { get: () => undefined });
-      this.restore();
+      // Reads that wait for their clients still refer to the old state, and will only find that it was replaced.
+      this.#state.index.dispose();
+      this.#state.log.dispose();
+      const rebuilt = this.builder();
+      rebuilt.addRest();
+      this.#adopt(rebuilt);
     } else {
-      this.#adopt(builder, this.#backend);
+      this.#adopt(builder);
     }
     assert(this.#state.revision >= before, 'a store is replaced by a later one');
     this.#commitListener?.onReplaced?.();
   }
 
   /** Every part references the state, so all are recreated. Work in progress elsewhere continues with the old ones. */
-  #adopt(builder: StoreBuilder, meta: Pick<BackendReader, 'get'>): void {
-    const { state, compaction, images } = builder.finish(meta);
+  #adopt(builder: StoreBuilder): void {
+    const { state, compaction, images } = builder.finish(this.#backend);
     this.#state = state;
     this.#compaction = compaction;
     this.#images = images;

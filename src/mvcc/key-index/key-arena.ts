@@ -4,7 +4,7 @@
  * An address counts units of 4 bytes, so that 32 bits reach 16 GiB of keys; 0 is no address. A freed block goes to the
  * segment's free list of its exact size (keys of one application have few distinct lengths), linked through the blocks
  * themselves; blocks above 1 KiB are rounded up to a power of two to keep those lists few. A segment without keys is
- * released. A key longer than a segment has a segment of its own size, which takes up as many segment numbers as its
+ * released, and sparse ones can be evacuated. A key longer than a segment has a segment of its own size, which takes up as many segment numbers as its
  * addresses need, and is kept for the next key of that size.
  */
 import {
@@ -23,6 +23,11 @@ const SEGMENT_BYTES = SEGMENT_UNITS << UNIT_BYTES_LOG2;
 const UNIT_MASK = SEGMENT_UNITS - 1;
 /** Blocks of up to this many units have a free list of their exact size. */
 const EXACT_UNITS_MAX = 256;
+/** Segments are evacuated if this share of them, and of the whole arena, is free, but not for less than the minimum. */
+const SPARSE_SHARE = 1 / 8;
+const SPARSE_UNITS_MIN = 8 * SEGMENT_UNITS;
+/** Keys that are being moved take memory twice, so only this share of the arena is moved at a time, or the minimum above. */
+const MOVED_SHARE_MAX = 1 / 16;
 const ADDRESS_MAX = 2 ** 32;
 
 function blockUnits(bytes: number): number {
@@ -38,7 +43,9 @@ export class KeyArena {
   bytes = 0;
   /** For each block size, the first free block of each segment that has one. */
   readonly #free = new Map<number, Map<number, number>>();
-  readonly #keyCounts: number[] = [];
+  readonly #usedUnits: number[] = [];
+  /** The segments whose keys are being moved out. None of their blocks is on a free list. */
+  readonly #evacuating = new Set<number>();
   /** The numbers of the released segments. */
   readonly #released: number[] = [];
   /** The first address that was never used. The first unit stays unused so that no block has address 0. */
@@ -50,7 +57,7 @@ export class KeyArena {
     const units = blockUnits(end - start);
     const heads = this.#free.get(units);
     const address = heads === undefined || heads.size === 0 ? this.#extend(units) : this.#reuse(heads);
-    this.#keyCounts[address >>> SEGMENT_UNITS_LOG2]!++;
+    this.#usedUnits[address >>> SEGMENT_UNITS_LOG2]! += units;
     const segment = this.segments[address >>> SEGMENT_UNITS_LOG2]!;
     copyBytes(segment, (address & UNIT_MASK) << UNIT_BYTES_LOG2, buf, start, end);
     return address;
@@ -60,15 +67,56 @@ export class KeyArena {
   remove(address: number, bytes: number): void {
     assert(address !== 0, 'only a stored key can be freed');
     const number = address >>> SEGMENT_UNITS_LOG2;
-    const segment = this.segments[number]!;
-    const isBeingFilled = (number + 1) * SEGMENT_UNITS === this.#limit;
-    // Segment 0 stays, because a new block at its start would have no address.
-    if (--this.#keyCounts[number]! === 0 && number > 0 && !isBeingFilled && segment.length === SEGMENT_BYTES)
-      return this.#release(number);
     const units = blockUnits(bytes);
+    this.#usedUnits[number]! -= units;
+    if (this.#usedUnits[number] === 0 && this.#mayRelease(number)) return this.#release(number);
+    if (this.#evacuating.has(number)) return;
     const heads = this.#free.get(units) ?? new Map<number, number>();
-    putUint32LE(segment, this.offsetOf(address), heads.get(number) ?? 0);
+    putUint32LE(this.segments[number]!, this.offsetOf(address), heads.get(number) ?? 0);
     this.#free.set(units, heads.set(number, address));
+  }
+
+  /** Chooses the sparsest segments, whose keys the caller must then all {@link move}. Returns false if that is not worthwhile. */
+  beginEvacuation(): boolean {
+    const used = this.#usedUnits;
+    const allUnits = this.bytes / 2 ** UNIT_BYTES_LOG2;
+    const sparse = [...used.keys()].filter(
+      (number) => used[number]! <= SEGMENT_UNITS * (1 - SPARSE_SHARE) && this.#mayRelease(number),
+    );
+    const freeUnits = sparse.reduce((sum, number) => sum + SEGMENT_UNITS - used[number]!, 0);
+    if (freeUnits < Math.max(SPARSE_UNITS_MIN, allUnits * SPARSE_SHARE)) return false;
+    let left = Math.max(SPARSE_UNITS_MIN, allUnits * MOVED_SHARE_MAX);
+    for (const number of sparse.sort((a, b) => used[a]! - used[b]!)) {
+      if (left <= 0) break;
+      left -= used[number]!;
+      for (const heads of this.#free.values()) heads.delete(number);
+      if (used[number] === 0) this.#release(number);
+      else this.#evacuating.add(number);
+    }
+    return true;
+  }
+
+  isEvacuating(address: number): boolean {
+    return this.#evacuating.has(address >>> SEGMENT_UNITS_LOG2);
+  }
+
+  /** Returns the key's new address. */
+  move(address: number, bytes: number): number {
+    const start = this.offsetOf(address);
+    const moved = this.add(this.segmentOf(address), start, start + bytes);
+    this.remove(address, bytes);
+    return moved;
+  }
+
+  /** Segment 0 stays, because a new block at its start would have no address. So does the one that is being filled. */
+  #mayRelease(number: number): boolean {
+    const isBeingFilled = (number + 1) * SEGMENT_UNITS === this.#limit;
+    return number > 0 && !isBeingFilled && this.segments[number]!.length === SEGMENT_BYTES;
+  }
+
+  /** Drops all memory. The arena cannot be used afterwards. */
+  dispose(): void {
+    this.segments.length = 0;
   }
 
   segmentOf(address: number): Uint8Array {
@@ -112,6 +160,7 @@ export class KeyArena {
 
   #release(number: number): void {
     for (const heads of this.#free.values()) heads.delete(number);
+    this.#evacuating.delete(number);
     this.segments[number] = EMPTY_BYTES;
     this.#released.push(number);
     this.bytes -= SEGMENT_BYTES;
@@ -132,7 +181,7 @@ export class KeyArena {
     this.bytes += bytes.length;
     for (let number = first; number < first + count; number++) {
       this.segments[number] = bytes;
-      this.#keyCounts[number] = 0;
+      this.#usedUnits[number] = 0;
     }
     if (first > 0) this.#next = first * SEGMENT_UNITS;
     this.#limit = (first + count) * SEGMENT_UNITS;

@@ -99,6 +99,11 @@ export class KeyHash {
     if (isSparse && slots.length > SHARD_SLOTS_MIN * 2) this.#resize(shard, slots.length / 2);
   }
 
+  /** Drops all memory. The table cannot be used afterwards. */
+  dispose(): void {
+    this.#shards.length = 0;
+  }
+
   #resize(shard: number, length: number): void {
     const slots = this.#shards[shard]!;
     noteActivity(length * 4);

@@ -83,6 +83,19 @@ export class KeyIndex {
     );
   }
 
+  /** Drops all memory, although others may still refer to the index. It cannot be used afterwards. */
+  dispose(): void {
+    for (const part of [this.arena, this.table, this.tree, this.#hash]) part.dispose();
+  }
+
+  /** Moves the key out of its segment if the arena is evacuating that. Returns true if it did. */
+  evacuate(id: number): boolean {
+    const address = this.table.address(id);
+    if (address === 0 || !this.arena.isEvacuating(address)) return false;
+    this.table.setAddress(id, this.arena.move(address, this.table.keyLength(id)));
+    return true;
+  }
+
   /** Forgets a key. */
   remove(id: number): void {
     const address = this.table.address(id);

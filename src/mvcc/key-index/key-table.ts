@@ -71,6 +71,12 @@ export class KeyTable {
     this.#released.push(page);
   }
 
+  /** Drops all memory. The table cannot be used afterwards. */
+  dispose(): void {
+    this.#words.length = 0;
+    this.#doubles.length = 0;
+  }
+
   #free(id: number): void {
     const page = id >>> PAGE_RECORDS_LOG2;
     const words = this.#words[page]!;
@@ -108,6 +114,10 @@ export class KeyTable {
 
   address(id: number): number {
     return this.#words[id >>> PAGE_RECORDS_LOG2]![(id & RECORD_MASK) << 4]!;
+  }
+
+  setAddress(id: number, address: number): void {
+    this.#words[id >>> PAGE_RECORDS_LOG2]![(id & RECORD_MASK) << 4] = address;
   }
 
   keyLength(id: number): number {

@@ -98,6 +98,10 @@ export class OrderedIndex {
     return this.#pages.bytes;
   }
 
+  dispose(): void {
+    this.#pages.dispose();
+  }
+
   /** Adds an id whose key is in the arena and not in the tree; it counts as live if its version is above 0. */
   insert(id: number): void {
     const table = this.#table;

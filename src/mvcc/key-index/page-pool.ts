@@ -31,6 +31,12 @@ export class PagePool {
     return this.#words.length * 2 * (POOL_PAGES << PAGE_WORDS_LOG2) * 4;
   }
 
+  /** Drops all memory. The pool cannot be used afterwards. */
+  dispose(): void {
+    this.#words.length = 0;
+    this.#heads.length = 0;
+  }
+
   /** Allocates an empty page. */
   add(): number {
     const free = this.#free.pop();

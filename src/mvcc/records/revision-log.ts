@@ -254,6 +254,11 @@ export class RevisionLog {
     this.#wideFrom = this.#chunkBase + index;
   }
 
+  /** Drops all entries. Scans that are in progress find no more. */
+  dispose(): void {
+    this.#chunks = [];
+  }
+
   #narrow(chunk: LogChunk): void {
     this.bytes -= chunk.bytes;
     chunk.narrow();
