@@ -91,12 +91,12 @@ groups:
           summary: The data of {{ $labels.job }} takes {{ $value | humanizePercentage }} of the quota.
           runbook: docs/OPERATING.md#alarms
       - alert: QuoinMemoryNearlyUsed
-        expr: quoin_memory_needed_bytes and quoin_data_memory_bytes / quoin_data_memory_limit_bytes > 0.75
+        expr: quoin_memory_needed_bytes and (quoin_data_memory_bytes + quoin_watcher_memory_bytes) / quoin_data_memory_limit_bytes > 0.75
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: The data is outgrowing the memory of {{ $labels.instance }}, which needs {{ $value | humanize1024 }}B.
+          summary: Data and watchers are outgrowing the memory of {{ $labels.instance }}, which needs {{ $value | humanize1024 }}B.
           runbook: docs/OPERATING.md#memory
       - alert: QuoinFilesRepaired
         expr: time() - quoin_automatic_action_last_timestamp_seconds{action=~"repair-.+"} < 3600

@@ -4,6 +4,7 @@ import { type Facts, leaderOf, type MemberFacts, nameOf, responding } from './fa
 
 /** Defragmenting a larger file may outlast the default timeout of five seconds. */
 const QUICK_DEFRAGMENTATION_BYTES_MAX = 100_000_000;
+const LONG_TIMEOUT = ' --command-timeout=30m';
 
 export function answeringAt({ id, endpoints }: MemberFacts): string {
   return endpoints.find(({ status }) => status?.header?.memberId === id)?.endpoint ?? 'ENDPOINT';
@@ -52,12 +53,14 @@ export function replacement(facts: Facts, members: readonly MemberFacts[]): stri
 }
 
 /** Returns no command if the history is already compacted, because compacting it again would fail. */
-export function compaction(facts: Facts): string[] {
+export function compaction(facts: Facts, { isSlow = false } = {}): string[] {
   const members = responding(facts);
   const revision = Math.max(...members.map(({ status }) => status!.header?.revision ?? 0));
   const compacted = members.map(({ metrics }) => metrics?.sum('etcd_debugging_mvcc_compact_revision') ?? 0);
   if (Math.max(...compacted) >= revision) return [];
-  return [`compaction ${revision} --physical${patience(members)}${throughSoundMembers(facts)}`];
+  return [
+    `compaction ${revision} --physical${isSlow ? LONG_TIMEOUT : patience(members)}${throughSoundMembers(facts)}`,
+  ];
 }
 
 /** Names the members, because `--cluster` fails if one is down, is a learner, or advertises an unreachable URL. */
@@ -68,5 +71,5 @@ export function defragmentation(members: readonly MemberFacts[]): string {
 
 function patience(members: readonly MemberFacts[]): string {
   const isLarge = members.some(({ status }) => status!.dbSize > QUICK_DEFRAGMENTATION_BYTES_MAX);
-  return isLarge ? ' --command-timeout=30m' : '';
+  return isLarge ? LONG_TIMEOUT : '';
 }

@@ -217,7 +217,7 @@ export async function openMember(
   // Release 0.1 can read neither packs nor etcd's entry format, so packs are allowed once the log has switched.
   backend.mayPack = () => member.machine.protocol.usesEtcdFormat;
   const watchable = openWatchable(member, store, traffic);
-  member.guard.memory.watcherBytes = () => watchable.watcherBytes;
+  member.guard.memory.watchers = watchable;
   // This must exist before any entry is applied, because the log contains logins.
   const logins = new Logins(member, {
     hasher: passwordHasher(config.bcryptCost),

@@ -15,15 +15,16 @@ export function newTraffic(
   disk?: TemporaryFiles,
   data?: Pick<MemoryBudget, 'freeBytes'>,
 ): Traffic {
-  const bytesMax = responseBytesMax();
+  const memory = memoryBytes();
+  const bytesMax = responseBytesMax(memory);
   return new Traffic(member, {
     requestBytesMax: requestBytesMax(),
     responseBytesMax: bytesMax,
     ...(data && {
-      responseBytesNow: () => Math.min(bytesMax, responseBytesBeside(data.freeBytes)),
+      responseBytesNow: () => Math.min(bytesMax, responseBytesBeside(data.freeBytes, memory)),
       waitingBytesNow: () => waitingBytesBeside(data.freeBytes),
     }),
     // etcd holds all its responses in memory, so this is more than it can serve at once.
-    ...(disk && { files: { disk, bytesMax: memoryBytes() } }),
+    ...(disk && { files: { disk, bytesMax: memory } }),
   });
 }

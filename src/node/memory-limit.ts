@@ -16,7 +16,9 @@ const SPARE_BYTES_MIN = 64 * MIB;
 const RESPONSE_SHARE = 1 / 2;
 /** Responses and waiting requests borrow what the data has not taken yet. With the minimum they still move. */
 const BORROWED_RESPONSE_SHARE = 0.65;
-const RESPONSE_BYTES_MIN = 8 * MIB;
+const RESPONSE_BYTES_MIN = 12 * MIB;
+/** A larger member keeps up to this much more for its responses. */
+const RESPONSE_BYTES_KEPT_MAX = 512 * MIB;
 const BORROWED_WAITING_SHARE = 1 / 4;
 const WAITING_BYTES_MIN = 12 * MIB;
 const CACHE_SHARE = 1 / 16;
@@ -43,8 +45,12 @@ export function responseBytesMax(memory = memoryBytes()): number {
 }
 
 /** The memory of all responses while the data is `freeBytes` below its limit. */
-export function responseBytesBeside(freeBytes: number): number {
-  return RESPONSE_BYTES_MIN + Math.floor(freeBytes * BORROWED_RESPONSE_SHARE);
+export function responseBytesBeside(freeBytes: number, memory: number): number {
+  return (
+    RESPONSE_BYTES_MIN +
+    cacheBytes(RESPONSE_BYTES_KEPT_MAX, 1, memory) +
+    Math.floor(freeBytes * BORROWED_RESPONSE_SHARE)
+  );
 }
 
 /** The same for requests that have been received and wait. */

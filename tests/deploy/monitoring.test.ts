@@ -61,7 +61,8 @@ const CASES: Readonly<Record<string, Readonly<Record<string, readonly [good: str
   },
   QuoinMemoryNearlyUsed: {
     quoin_memory_needed_bytes: ['300x40', '300x40'],
-    quoin_data_memory_bytes: ['70x40', '80x40'],
+    quoin_data_memory_bytes: ['70x40', '70x40'],
+    quoin_watcher_memory_bytes: ['0x40', '10x40'],
     quoin_data_memory_limit_bytes: ['100x40', '100x40'],
   },
   QuoinFilesRepaired: {

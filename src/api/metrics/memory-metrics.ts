@@ -4,11 +4,11 @@ import type { Exposition } from './exposition.js';
 
 export function writeMemoryMetrics(
   out: Exposition,
-  { dataBytes, limitBytes, memoryBytes }: MemoryBudget,
+  { dataBytes, usedBytes, limitBytes, memoryBytes }: MemoryBudget,
 ): void {
   out.gauge(
     'quoin_data_memory_bytes',
-    'The memory of the index, leases and watchers, with the room to delete all keys.',
+    'The memory of the index and the leases, with the room to delete all keys.',
     dataBytes,
   );
   out.gauge(
@@ -16,10 +16,11 @@ export function writeMemoryMetrics(
     'The value of quoin_data_memory_bytes above which a voter raises NOSPACE.',
     limitBytes,
   );
+  out.gauge('quoin_watcher_memory_bytes', 'The memory of the watchers.', usedBytes - dataBytes);
   out.gauge('quoin_memory_bytes', 'The memory of the container, or else of the machine.', memoryBytes);
   out.gauge(
     'quoin_memory_needed_bytes',
-    'The memory with which the member would hold its data without a warning.',
-    memoryNeededFor(dataBytes),
+    'The memory with which the member would hold its data and watchers without a warning.',
+    memoryNeededFor(usedBytes),
   );
 }

@@ -7,21 +7,24 @@ const MIB = 2 ** 20;
 /** Members log a warning from the same share on. */
 const MEMORY_PART_MAX = 0.75;
 
-/** The share of its limit that the member's data takes, or 0 if it does not say. */
-function memoryPart({ metrics }: MemberFacts): number {
+const DATA = ['quoin_data_memory_bytes'];
+const ALL = [...DATA, 'quoin_watcher_memory_bytes'];
+
+/** The share of the member's limit that these metrics take together, or 0 if it does not say. */
+function partOf({ metrics }: MemberFacts, names: readonly string[]): number {
   const limit = metrics?.sum('quoin_data_memory_limit_bytes') ?? 0;
-  return limit > 0 ? (metrics?.sum('quoin_data_memory_bytes') ?? 0) / limit : 0;
+  return limit > 0 ? names.reduce((sum, name) => sum + (metrics?.sum(name) ?? 0), 0) / limit : 0;
 }
 
 /** The voters that would raise NOSPACE again after a few writes, unless they can release keys that were deleted. */
 export function shortOfMemory(facts: Facts): MemberFacts[] {
-  return fullestFirst(facts, 0.97).filter(({ isLearner }) => !isLearner);
+  return fullestFirst(facts, DATA, 0.97).filter(({ isLearner }) => !isLearner);
 }
 
-function fullestFirst(facts: Facts, partMin: number): MemberFacts[] {
+function fullestFirst(facts: Facts, names: readonly string[], partMin: number): MemberFacts[] {
   return responding(facts)
-    .filter((member) => memoryPart(member) >= partMin)
-    .sort((a, b) => memoryPart(b) - memoryPart(a));
+    .filter((member) => partOf(member, names) >= partMin)
+    .sort((a, b) => partOf(b, names) - partOf(a, names));
 }
 
 /** Says what the fullest of `members` uses and needs. With a compaction to advise, the remedy ends with a colon. */
@@ -31,25 +34,29 @@ export function memoryAdvice(
 ): Pick<Finding, 'subjects' | 'problem' | 'remedy' | 'commands'> {
   const [fullest] = members as [MemberFacts];
   const mebibytes = (name: string): string => `${Math.round((fullest.metrics?.sum(name) ?? 0) / MIB)} MiB`;
-  const commands = compaction(facts);
+  const data = Math.round(100 * partOf(fullest, DATA));
+  const watchers = Math.round(100 * partOf(fullest, ALL)) - data;
+  const commands = compaction(facts, { isSlow: true });
   const cleanUp =
     commands.length > 0
-      ? 'delete what you do not need and compact, which discards all old revisions:'
-      : 'delete what you do not need and compact. Keys that were deleted at the compacted revision are released by the next compaction.';
+      ? 'A compaction frees old revisions, and keys that were deleted before the last write:'
+      : 'The history is compacted. Keys that were deleted by the last write are freed by the next compaction.';
   return {
     subjects: members.map(nameOf),
-    problem: `keys, revisions, leases and watchers take ${Math.round(100 * memoryPart(fullest))}% of what fits in ${mebibytes('quoin_memory_bytes')} of memory`,
-    remedy: `Give each member at least ${mebibytes('quoin_memory_needed_bytes')}, or ${cleanUp}`,
+    problem: `keys, revisions and leases take ${data}% of what fits in ${mebibytes('quoin_memory_bytes')} of memory${watchers > 1 ? `, and watchers ${watchers}%` : ''}`,
+    remedy: `Give each member at least ${mebibytes('quoin_memory_needed_bytes')}, or delete what you do not need and run doctor again. ${cleanUp}`,
     commands,
   };
 }
 
 /** Leaves out the members in `reported`. */
 export function nearMemoryLimit(facts: Facts, reported: readonly string[]): Finding[] {
-  const members = fullestFirst(facts, MEMORY_PART_MAX).filter((member) => !reported.includes(nameOf(member)));
+  const members = fullestFirst(facts, ALL, MEMORY_PART_MAX).filter(
+    (member) => !reported.includes(nameOf(member)),
+  );
   if (members.length === 0) return [];
   const reason = members.every(({ isLearner }) => isLearner)
     ? 'A learner raises no alarm, and may be killed for lack of memory. Do not promote it as it is.'
-    : 'At 100% a voter raises the alarm NOSPACE, and the cluster refuses writes.';
+    : 'When the data takes 100%, a voter raises NOSPACE and the cluster refuses writes. Watchers that do not fit are cancelled.';
   return [{ severity: 'warning', code: 'memory-nearly-used', reason, ...memoryAdvice(facts, members) }];
 }

@@ -177,6 +177,15 @@ export class WatchableStore implements CommitListener {
     this.#forgetEvents();
   }
 
+  /** Cancels watchers of about this size, the newest first, as far as they can be told. */
+  shed(bytes: number): void {
+    const wantedBytes = this.watcherBytes - bytes;
+    for (const watcher of [...this.#watchers].reverse()) {
+      if (this.watcherBytes <= wantedBytes) return;
+      if (watcher.sink.reader.ready) watcher.sink.shed?.(this.revision);
+    }
+  }
+
   /** Resumes the parked watchers of a reader that has room again. */
   resume(reader: WatchReader): void {
     const parked = this.#parked.get(reader);

@@ -58,6 +58,8 @@ export class StorageGuard {
       sink: parts.sink,
       memoryBytes: options.memoryBytes,
     });
+    // With the alarm raised, a restart must not make room.
+    if (machine.alarms.list(AlarmType.NOSPACE).length === 0) this.memory.tolerate();
     this.comparison = new PeerComparison({
       ...parts,
       memberId: options.memberId,

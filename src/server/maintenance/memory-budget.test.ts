@@ -43,7 +43,7 @@ test('a member warns well before it is full, and seldom', () => {
   assert.equal(warnings.length, 2);
 });
 
-test('a compaction that is running excuses a tenth more', () => {
+test('a compaction that is running excuses a little more', () => {
   const { isFullAt, store, budget } = smallMember();
   store.compactedRevision = 2;
   assert.deepEqual([isFullAt(109), budget.isBelow(0.9), isFullAt(111)], [false, false, true]);
@@ -66,15 +66,40 @@ test('a container that is enlarged has room at once', () => {
   assert.equal(isFullAt(101), false);
 });
 
-test('leases and watchers count, but new watchers are refused before they fill the memory', () => {
-  const { isFullAt, lessor, budget } = smallMember();
+test('leases count', () => {
+  const { isFullAt, lessor } = smallMember();
   lessor.count = 300_000;
   assert.equal(isFullAt(0), true);
-  lessor.count = 0;
-  budget.watcherBytes = () => 39 * MIB;
-  assert.deepEqual([isFullAt(50), budget.hasRoomForWatcher(1000)], [false, true]);
-  assert.deepEqual([isFullAt(52), budget.hasRoomForWatcher(1000)], [false, false]);
-  assert.equal(isFullAt(62), true);
-  budget.watcherBytes = () => MIB;
-  assert.deepEqual([isFullAt(105), budget.hasRoomForWatcher(1000)], [true, true]);
+});
+
+test('watchers raise no alarm: new ones are refused, and then old ones cancelled, as the data grows', () => {
+  const { isFullAt, budget } = smallMember();
+  const watchers = {
+    watcherBytes: 100 * MIB,
+    shed: (bytes: number) => void (watchers.watcherBytes -= bytes),
+  };
+  budget.watchers = watchers;
+  const stateAt = (mebibytes: number) => [
+    isFullAt(mebibytes),
+    budget.hasRoomForWatcher(1000),
+    Math.round(watchers.watcherBytes / MIB),
+  ];
+  assert.deepEqual(stateAt(20), [false, true, 100]);
+  assert.deepEqual(stateAt(30), [false, false, 100]);
+  assert.deepEqual(stateAt(99), [false, false, 32]);
+  watchers.watcherBytes = MIB;
+  assert.deepEqual(stateAt(140), [true, true, 1]);
+});
+
+test('data that was found at the start may grow a little, up to a fixed ceiling', () => {
+  for (const [found, limit] of [
+    [50, 100],
+    [107, 117],
+    [200, 131],
+  ] as const) {
+    const { isFullAt, budget } = smallMember();
+    isFullAt(found);
+    budget.tolerate();
+    assert.deepEqual([isFullAt(limit), isFullAt(limit + 1)], [false, true], `${found}`);
+  }
 });

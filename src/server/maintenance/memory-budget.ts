@@ -1,6 +1,7 @@
 /**
  * Compares the memory that a member's data needs with the memory that it has. The data is what stays until somebody
- * removes it: the index, with room for the tombstones of all keys, leases and watchers (docs/decisions/0016-memory-for-data.md).
+ * removes it: the index, with room for the tombstones of all keys, and the leases. Watchers take what the data leaves
+ * (docs/decisions/0016-memory-for-data.md).
  */
 import type { Lessor } from '../../lease/index.js';
 import type { Store } from '../../mvcc/index.js';
@@ -18,10 +19,12 @@ const DATA_SHARE_MIN = 1 / 4;
 
 /** The member warns from this share of the limit on. */
 const WARNING_SHARE = 0.75;
-/** By this share the data may exceed the limit while a compaction is about to reduce it. */
-const GRACE_SHARE = 0.1;
-/** Watchers may take the data up to this share, so that they alone never stop the cluster's writes. They always get the rest. */
-const WATCHED_SHARE_MAX = 0.9;
+/**
+ * In ordinary operation a part of the overhead is idle, and these shares of it are lent. The grace is for data that a
+ * compaction is about to reduce, and for the first watchers. The stretch is the most for watchers and for data found at a start.
+ */
+const GRACE_SHARE = 1 / 15;
+const STRETCH_SHARE = 1 / 5;
 
 /** These follow the RSS of a member that has started with 100,000 leases, which includes the collector's room. */
 const LEASE_BYTES = 380;
@@ -71,16 +74,26 @@ export interface MemoryBudgetParts {
   readonly memoryBytes?: (() => number) | undefined;
 }
 
+export interface CountedWatchers {
+  readonly watcherBytes: number;
+  /** Cancels watchers of about this size. */
+  shed(bytes: number): void;
+}
+
 export class MemoryBudget {
   /** The owner of the watchers sets this. */
-  watcherBytes: () => number = () => 0;
-  /** True if the data must not grow, as of the last {@link update}. */
+  watchers: CountedWatchers = { watcherBytes: 0, shed: () => {} };
+  /** True if the stored data must not grow, as of the last {@link update}. */
   isFull = false;
   memoryBytes = Number.POSITIVE_INFINITY;
+  /** The limit of the stored data. */
   limitBytes = Number.POSITIVE_INFINITY;
-  /** What was left of the limit at the last update. */
+  /** What the data and the watchers left of the regular limit at the last update. */
   freeBytes = Number.POSITIVE_INFINITY;
   readonly #parts: MemoryBudgetParts;
+  #regularBytes = Number.POSITIVE_INFINITY;
+  #overheadBytes = 0;
+  #foundBytes = 0;
   #readAt = Number.NEGATIVE_INFINITY;
   #warnedAt = Number.NEGATIVE_INFINITY;
   /** The last finished compaction, and the size of the data when this member first saw it. */
@@ -91,16 +104,28 @@ export class MemoryBudget {
     this.update();
   }
 
+  /** The index and the leases. */
   get dataBytes(): number {
     const { store, lessor } = this.#parts;
     const { count, attachedCount } = lessor;
     const leases =
       count * LEASE_BYTES + Math.min(count, attachedCount) * KEY_SET_BYTES + attachedCount * LEASED_KEY_BYTES;
-    return store.neededBytes + leases + this.watcherBytes();
+    return store.neededBytes + leases;
+  }
+
+  /** The data and the watchers. */
+  get usedBytes(): number {
+    return this.dataBytes + this.watchers.watcherBytes;
   }
 
   get fields(): Record<string, string> {
-    return memoryFields(this.dataBytes, this.memoryBytes);
+    return memoryFields(this.usedBytes, this.memoryBytes);
+  }
+
+  /** Raises the limit a little above the present data, so that a store that release 0.3 has filled stays writable. */
+  tolerate(): void {
+    this.#foundBytes = this.dataBytes;
+    this.update();
   }
 
   /** True if the data stays below this share of the limit once the keys that were deleted and compacted are gone. */
@@ -109,9 +134,7 @@ export class MemoryBudget {
   }
 
   hasRoomForWatcher(bytes: number): boolean {
-    const { limitBytes } = this;
-    if (this.watcherBytes() + bytes <= limitBytes * (1 - WATCHED_SHARE_MAX)) return true;
-    return this.dataBytes + bytes <= limitBytes * WATCHED_SHARE_MAX;
+    return bytes <= this.#roomForWatchers(STRETCH_SHARE - GRACE_SHARE);
   }
 
   update(): void {
@@ -121,17 +144,36 @@ export class MemoryBudget {
     if (now - this.#readAt >= MEMORY_READ_MS || this.isFull) {
       this.#readAt = now;
       this.memoryBytes = memoryBytes();
-      this.limitBytes = dataBytesMax(this.memoryBytes);
+      this.#regularBytes = dataBytesMax(this.memoryBytes);
+      this.#overheadBytes = this.memoryBytes - this.#regularBytes;
     }
-    const { dataBytes, limitBytes } = this;
+    const { dataBytes } = this;
+    const regular = this.#regularBytes;
+    const tolerated = Math.min(
+      this.#foundBytes + this.#overheadBytes * GRACE_SHARE,
+      regular + this.#overheadBytes * STRETCH_SHARE,
+    );
+    this.limitBytes =
+      this.#foundBytes > regular * WARNING_SHARE ? Math.floor(Math.max(regular, tolerated)) : regular;
     if (store.finishedCompactRevision !== this.#compacted.revision)
       this.#compacted = { revision: store.finishedCompactRevision, dataBytes };
-    this.freeBytes = Math.max(0, limitBytes - dataBytes);
-    this.isFull = dataBytes > limitBytes && !this.#isExcused(dataBytes);
-    if (dataBytes < limitBytes * WARNING_SHARE) return;
-    if (now - this.#warnedAt < WARNING_MS) return;
+    this.isFull = dataBytes > this.limitBytes && !this.#isExcused(dataBytes);
+    const excessBytes = -this.#roomForWatchers(STRETCH_SHARE);
+    if (excessBytes > 0) {
+      sink.log('warn', 'cancelling watchers, because the data needs their memory', this.fields);
+      this.watchers.shed(excessBytes);
+    }
+    const { usedBytes } = this;
+    this.freeBytes = Math.max(0, regular - usedBytes);
+    if (usedBytes < regular * WARNING_SHARE || now - this.#warnedAt < WARNING_MS) return;
     this.#warnedAt = now;
     sink.log('warn', 'memory is running short; add memory, or delete keys and compact', this.fields);
+  }
+
+  /** Watchers get what the data leaves of the regular limit and of a share of the overhead, but at least the grace. */
+  #roomForWatchers(share: number): number {
+    const left = this.#regularBytes + this.#overheadBytes * share - this.dataBytes;
+    return Math.max(left, this.#overheadBytes * GRACE_SHARE) - this.watchers.watcherBytes;
   }
 
   /**
@@ -141,7 +183,7 @@ export class MemoryBudget {
   #isExcused(dataBytes: number): boolean {
     const { store } = this.#parts;
     const { limitBytes } = this;
-    const graceBytes = limitBytes * GRACE_SHARE;
+    const graceBytes = this.#overheadBytes * GRACE_SHARE;
     if (store.finishedCompactRevision < store.compactedRevision && dataBytes <= limitBytes + graceBytes)
       return true;
     const ceiling = Math.max(limitBytes, this.#compacted.dataBytes) + graceBytes;

@@ -458,3 +458,13 @@ test('a watcher for which there is no memory is refused alone, and a cancelled o
     { rev: 1, id: 1, created: true },
   ]);
 });
+
+test('to free memory, the newest watchers are cancelled as if compacted', () => {
+  const f = new WatchFixture();
+  const call = f.open();
+  for (const name of ['a', 'b', 'c']) f.create(call, { key: key(name) });
+  taken(f, call);
+  f.store.shed(1500);
+  const cancelled = (taken(f, call) as { id: number }[]).map(({ id }) => id);
+  assert.deepEqual([cancelled, f.store.watcherCount], [[2, 1], 1]);
+});

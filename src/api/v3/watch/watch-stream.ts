@@ -88,6 +88,10 @@ class StreamWatcher implements WatchSink {
     return this.mayFragment ? this.reader.partBytes : undefined;
   }
 
+  shed(revision: number): void {
+    this.reader.drop(this, revision, Reason.TOO_MANY_REQUESTS.message);
+  }
+
   newFile(): PieceFile | undefined {
     this.file = this.reader.newFile();
     return this.file;
@@ -175,18 +179,22 @@ export class WatchStream implements WatchReader, LeaderDependent {
   }
 
   admitsLong(watcher: StreamWatcher, heldBytes: number, revision: number): boolean {
-    const { store, responses, traffic } = this.#parts;
+    const { traffic } = this.#parts;
     const { file } = watcher;
     if (heldBytes <= traffic.rangeBytesMax || file?.isCrowdedOut === true)
       return this.#memory.admitsLong(heldBytes, file);
     this.#memory.release();
+    const bytesMax = traffic.rangeBytesMax + (file?.sizeBytes ?? 0);
+    this.drop(watcher, revision, tooLongFor(bytesMax, 'watch fewer keys, or do without prev_kv').message);
+    return false;
+  }
+
+  /** Clients know one way to learn that they have missed events and must list again: a compaction. */
+  drop(watcher: StreamWatcher, revision: number, reason: string): void {
+    const { store, responses } = this.#parts;
     watcher.isDropped = true;
     store.cancel(watcher.watcher!);
-    // Clients know one way to learn that they have missed events and must list again: a compaction.
-    const bytesMax = traffic.rangeBytesMax + (file?.sizeBytes ?? 0);
-    const { message } = tooLongFor(bytesMax, 'watch fewer keys, or do without prev_kv');
-    this.#sent(responses.compacted(this.#call, watcher.idField, revision + 1, message));
-    return false;
+    this.#sent(responses.compacted(this.#call, watcher.idField, revision + 1, reason));
   }
 
   get partBytes(): number {
