@@ -28,6 +28,7 @@ import {
   GONE_ELECTIONS,
   LEADERLESS_ELECTIONS,
   MISSING_ELECTIONS,
+  ROOM_SHARE,
 } from './limits.js';
 import { isMarked } from './member-id.js';
 import { type AutopilotSettings, hasUrlIn, isWanted, labelOf, type MemberList, urlsOf } from './settings.js';
@@ -152,8 +153,9 @@ export class Autopilot {
     // A voter must be reachable at its own address, too.
     if (member.connectedSince(member.leader) === undefined || !(await this.#isCurrent())) return;
     const { memory } = member.guard;
-    // As a voter it would raise NOSPACE. If the alarm is raised already, the cluster gains a voter and loses nothing.
-    if (memory.isFull && member.machine.alarms.list(AlarmType.NOSPACE).length === 0)
+    // As a voter it would raise NOSPACE. That costs nothing if the alarm is raised, and this member is about as full as the others.
+    const isAlarmed = member.machine.alarms.list(AlarmType.NOSPACE).length > 0;
+    if (memory.isFull && !(isAlarmed && memory.dataBytes < memory.limitBytes / ROOM_SHARE))
       return `this learner is not promoted, because it has too little memory for the data: give it ${memory.fields['memory-needed']}`;
     await this.#change(
       'promote-learner',
