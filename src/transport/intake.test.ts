@@ -163,6 +163,44 @@ test('a sender that stalls makes way, and may go on later', () => {
   assert.ok(frames.some(({ type }) => type === FrameType.DATA));
 });
 
+test('slow senders do not hold up a fast one, and finish too', () => {
+  const rig = new Rig(2 * MB, 5 * MB);
+  const message = grpcMessage(new Uint8Array(MB));
+  const slow = [rig.stall(MB, 16_000), rig.stall(MB, 16_000)];
+  rig.pass(500);
+  rig.call(rig.connect(), 'fast', 200_000, ECHO);
+  rig.settle();
+  assert.deepEqual(rig.results, ['fast']);
+  for (let at = 16_000; at < MB; at += 16_000) {
+    rig.pass(400);
+    for (const each of slow) {
+      const frames = sendPart(each, 1, message, at, Math.min(at + 16_000, message.length));
+      assert.equal(
+        frames.some(({ type }) => type === FrameType.DATA),
+        at + 16_000 > MB,
+      );
+    }
+  }
+  assert.equal(rig.intake.heldBytes, 0);
+});
+
+test('slow senders with a backlog leave half of the room to others, and memory stays bounded', () => {
+  const { intake, clock } = new Rig(4 * MB, 8 * MB);
+  const ask = (sender: object) => {
+    const claim = intake.open(sender, { onGranted() {}, onLapsed: () => 0, onRefused: () => assert.fail() });
+    intake.ask(claim, MB);
+    return claim;
+  };
+  const senders = [{}, {}];
+  const claims = Array.from({ length: 40 }, (_, n) => ask(senders[n % 2]!));
+  for (let check = 1; check <= 10; check++) {
+    for (const claim of claims) if (claim.state === 'granted') intake.hold(claim, check * 9000, 9000);
+    clock.advance(500);
+  }
+  assert.equal(intake.heldBytes, 6 * MB);
+  assert.deepEqual([ask({}).state, ask({}).state, ask({}).state], ['granted', 'granted', 'waiting']);
+});
+
 test('stalled messages are refused first when memory runs out, and then the one that brings more', () => {
   const rig = new Rig(MB, 100_000);
   const first = rig.stall(MB, 96_000);

@@ -19,6 +19,10 @@ const OVERDRAFT_BYTES_MIN = 36 * 1024 * 1024;
 /** While others wait, a sender loses its grants if it delivers less than this between two checks. */
 const MOVED_BYTES_MIN = 8192;
 const CHECK_MS = 500;
+/** A message is slow if it is still arriving so long after its grant. */
+const SLOW_MS = 500;
+/** Slow messages may move to this share of the overdraft, and their senders get further grants within this share of the room. */
+const SLOW_SHARE = 1 / 2;
 /** After so many checks without a grant, requests that are being handled make way. A campaign may last for days. */
 const BLOCKED_CHECKS_MAX = 10;
 
@@ -50,6 +54,7 @@ interface Account {
   looseBytes: number;
   /** The bytes of granted messages that have arrived since the last check. */
   movedBytes: number;
+  slowCount: number;
   readonly waiting: Set<Claim>;
 }
 
@@ -58,6 +63,10 @@ export interface Claim {
   readonly account: Account;
   readonly claimant: Claimant;
   state: 'none' | 'waiting' | 'granted' | 'lapsed' | 'handled';
+  /** When it began to wait, or was granted. */
+  since: number;
+  /** A slow message that is set aside keeps its grant, but counts towards the overdraft. */
+  isAside: boolean;
   /** The size of the message, and how much of the call's input is in memory. */
   messageBytes: number;
   heldBytes: number;
@@ -75,6 +84,8 @@ export class Intake {
   /** The accounts with waiting messages, in the order of their turns. */
   readonly #turns = new Set<Account>();
   readonly #claims = { granted: new Set<Claim>(), lapsed: new Set<Claim>(), handled: new Set<Claim>() };
+  /** The granted messages that were found to be slow. */
+  readonly #slow = new Set<Claim>();
   #whenCalm: (() => void)[] = [];
   #reservedBytes = 0;
   #looseBytes = 0;
@@ -107,6 +118,8 @@ export class Intake {
       account,
       claimant,
       state: 'none',
+      since: 0,
+      isAside: false,
       messageBytes: 0,
       heldBytes: 0,
       reservedBytes: 0,
@@ -126,6 +139,7 @@ export class Intake {
     if (this.#turns.size === 0 && this.#fitsShare(claim) && this.#fits(claim)) return this.#grant(claim);
     this.#move(claim, 'waiting');
     this.#armCheck();
+    if (account.waiting.size === 1) this.#setSlowAside();
     // Those who wait may only have used up their own shares.
     this.#grantWaiting();
   }
@@ -139,11 +153,7 @@ export class Intake {
     this.#recount(claim);
     if (claim.looseBytes <= looseBefore) return;
     const reserve = this.#isModest(account.looseBytes) && claim.state !== 'waiting' ? RESERVE_SHARE : 0;
-    const overdraft = Math.min(
-      this.#overdraftBytes,
-      this.#options.overdraftBytesNow?.() ?? Number.POSITIVE_INFINITY,
-    );
-    const bytesMax = this.#bytesMax * (1 + reserve) + overdraft;
+    const bytesMax = this.#bytesMax * (1 + reserve) + this.#overdraftBytesNow();
     const isOverShare = (): boolean => account.looseBytes > this.#overdraftBytes * SENDER_SHARE_MAX;
     for (const stalled of this.#claims.lapsed) {
       if (this.heldBytes <= bytesMax && !isOverShare()) return;
@@ -174,17 +184,22 @@ export class Intake {
   #accountOf(sender: object): Account {
     let account = this.#accounts.get(sender);
     if (account === undefined) {
-      account = { reservedBytes: 0, looseBytes: 0, movedBytes: 0, waiting: new Set() };
+      account = { reservedBytes: 0, looseBytes: 0, movedBytes: 0, slowCount: 0, waiting: new Set() };
       this.#accounts.set(sender, account);
     }
     return account;
+  }
+
+  #overdraftBytesNow(): number {
+    return Math.min(this.#overdraftBytes, this.#options.overdraftBytesNow?.() ?? Number.POSITIVE_INFINITY);
   }
 
   #isModest(bytes: number): boolean {
     return bytes <= Math.min(MODEST_BYTES_MAX, this.#bytesMax / 16);
   }
 
-  #fitsShare({ account: { reservedBytes }, messageBytes }: Claim): boolean {
+  #fitsShare({ account: { reservedBytes, slowCount }, messageBytes }: Claim): boolean {
+    if (slowCount > 0 && this.#reservedBytes + messageBytes > this.#bytesMax * SLOW_SHARE) return false;
     return reservedBytes === 0 || reservedBytes + messageBytes <= this.#bytesMax * SENDER_SHARE_MAX;
   }
 
@@ -201,7 +216,10 @@ export class Intake {
       account.waiting.delete(claim);
       if (account.waiting.size === 0) this.#turns.delete(account);
     } else if (before !== 'none') this.#claims[before].delete(claim);
+    if (this.#slow.delete(claim)) account.slowCount--;
     claim.state = state;
+    claim.isAside = false;
+    if (state === 'waiting' || state === 'granted') claim.since = this.#options.clock.now();
     if (state === 'waiting') {
       this.#waitingCount++;
       this.#hasWaited = true;
@@ -213,10 +231,10 @@ export class Intake {
 
   #recount(claim: Claim): void {
     const { account, state, messageBytes, heldBytes } = claim;
-    const isReserved = state === 'granted' || this.#claims.handled.has(claim);
+    const isReserved = (state === 'granted' && !claim.isAside) || this.#claims.handled.has(claim);
     const reserved = isReserved ? messageBytes : 0;
     let loose = heldBytes;
-    if (state === 'granted') loose = Math.max(0, heldBytes - messageBytes);
+    if (state === 'granted') loose = Math.max(messageBytes, heldBytes) - reserved;
     else if (state === 'handled' && !isReserved) loose += messageBytes;
     account.reservedBytes += reserved - claim.reservedBytes;
     this.#reservedBytes += reserved - claim.reservedBytes;
@@ -257,11 +275,11 @@ export class Intake {
     if (this.#isChecking) return;
     this.#isChecking = true;
     this.#options.clock.setTimer(CHECK_MS, () => {
-      if (this.#turns.size > 0) this.#unblock();
-      else if (!this.#hasWaited) for (const next of this.#whenCalm.splice(0)) next();
+      if (this.#turns.size > 0 || this.#slow.size > 0) this.#unblock();
+      if (!this.#hasWaited) for (const next of this.#whenCalm.splice(0)) next();
       this.#hasWaited = this.#turns.size > 0;
       this.#isChecking = false;
-      if (this.#turns.size > 0 || this.#whenCalm.length > 0) this.#armCheck();
+      if (this.#turns.size > 0 || this.#slow.size > 0 || this.#whenCalm.length > 0) this.#armCheck();
     });
   }
 
@@ -273,7 +291,8 @@ export class Intake {
       claim.heldBytes = claim.claimant.onLapsed();
       this.#move(claim, 'lapsed');
     }
-    if (++this.#blockedChecks > BLOCKED_CHECKS_MAX) {
+    if (this.#turns.size > 0) this.#setSlowAside();
+    if (this.#turns.size > 0 && ++this.#blockedChecks > BLOCKED_CHECKS_MAX) {
       for (const claim of handled) {
         handled.delete(claim);
         this.#recount(claim);
@@ -281,5 +300,18 @@ export class Intake {
     }
     this.#grantWaiting();
     for (const { account } of granted) account.movedBytes = 0;
+  }
+
+  /** Keeps slow links from holding up fast ones. Their grants do not lapse, because then they might never finish. */
+  #setSlowAside(): void {
+    const grantedBy = this.#options.clock.now() - SLOW_MS;
+    const looseMax = this.#overdraftBytesNow() * SLOW_SHARE;
+    for (const claim of this.#claims.granted) {
+      if (claim.since > grantedBy) return;
+      if (!this.#slow.has(claim)) claim.account.slowCount++;
+      this.#slow.add(claim);
+      claim.isAside ||= this.#looseBytes + claim.messageBytes <= looseMax;
+      this.#recount(claim);
+    }
   }
 }
