@@ -26,6 +26,8 @@ export interface FairQueueOptions {
   readonly waitMsMax: number;
   readonly standstillMsMax?: number;
   readonly lateRefusal?: () => Refusal;
+  /** Called regularly while requests wait. */
+  readonly onCheck?: () => void;
 }
 
 /** The requests of one client. Times are counted in checks, because reading the clock costs more than a small request. */
@@ -174,6 +176,7 @@ export class FairQueue<T extends Waiting = Waiting> {
     this.#isChecking = true;
     this.#options.clock.setTimer(EXPIRY_CHECK_MS, () => {
       this.#checks++;
+      this.#options.onCheck?.();
       for (const line of [...this.#lines.values()]) this.#expire(line);
       this.#isChecking = false;
       if (this.#count > 0) this.#armCheck();

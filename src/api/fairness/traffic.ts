@@ -12,7 +12,7 @@ import { ReadQueue } from './read-queue.js';
 import { countingFile, ResponseFile, ResponseFiles } from './response-files.js';
 import { ResponseRoom } from './response-room.js';
 import { Shares } from './shares.js';
-import { WriteGate } from './write-gate.js';
+import { type LeaderView, WriteGate } from './write-gate.js';
 
 /** By default memory is not limited. */
 export interface TrafficLimits {
@@ -47,7 +47,7 @@ export class Traffic {
   /** The most compares and operations of a transaction, with those that are nested. */
   readonly txnItemsMax: number;
 
-  constructor(member: { readonly clock: Clock; readonly hasLeader: boolean }, limits: TrafficLimits = {}) {
+  constructor(member: LeaderView & { readonly clock: Clock }, limits: TrafficLimits = {}) {
     const { requestBytesMax = Number.POSITIVE_INFINITY, responseBytesMax = Number.POSITIVE_INFINITY } =
       limits;
     const parts = { clock: member.clock, shares: this.shares, requestBytesMax };
@@ -67,7 +67,7 @@ export class Traffic {
       ...parts,
       waitingBytesNow: limits.waitingBytesNow,
       room: this.room,
-      hasLeader: () => member.hasLeader,
+      member,
     });
     this.appliedBytesMax = largestResponse(responseBytesMax, TXN_COPIES);
     this.txnItemsMax = this.appliedBytesMax / TXN_ITEM_BYTES;

@@ -74,6 +74,22 @@ test('a write that waits too long is never proposed, and times out if there is n
   }
 });
 
+test('writes that were lost with the old leader do not hold up those for the new one', () => {
+  const { fixture, proposed, write, answerAfter } = setUp();
+  const client = fixture.client();
+  write(client, WIDE + 5);
+  const lost = proposed.splice(0);
+  fixture.hasLeader = false;
+  fixture.term++;
+  assert.equal(answerAfter(1000), 0);
+  fixture.hasLeader = true;
+  assert.equal(answerAfter(1000), 5);
+  // Their timeouts free no room a second time.
+  for (const waiter of lost) waiter.finish(14, 'timed out');
+  write(client, 2 * WIDE);
+  assert.equal(proposed.length, WIDE);
+});
+
 test('a write is not refused while the burst before it moves', () => {
   const { fixture, write, answerAfter } = setUp();
   const calls = write(fixture.client(), 1.9 * WIDE);

@@ -23,6 +23,12 @@ import {
 import type { ResponseRoom } from './response-room.js';
 import type { Share, Shares } from './shares.js';
 
+/** What the gate knows of Raft. A standby has no term. */
+export interface LeaderView {
+  readonly hasLeader: boolean;
+  readonly term?: number;
+}
+
 export interface WriteGateParts {
   readonly clock: Clock;
   readonly shares: Shares;
@@ -30,7 +36,7 @@ export interface WriteGateParts {
   /** The most bytes of requests that may wait, if that is above the minimum. Half as many may be in progress. */
   readonly requestBytesMax: number;
   readonly waitingBytesNow?: (() => number) | undefined;
-  readonly hasLeader: () => boolean;
+  readonly member: LeaderView;
 }
 
 /** A write that has passed the gate. */
@@ -39,12 +45,14 @@ class Passed implements Waiter {
   readonly call: ServerCall;
   readonly share: Share;
   readonly cost: number;
+  readonly term: number | undefined;
 
-  constructor(gate: WriteGate, call: ServerCall, share: Share, cost: number) {
+  constructor(gate: WriteGate, call: ServerCall, share: Share, cost: number, term: number | undefined) {
     this.#gate = gate;
     this.call = call;
     this.share = share;
     this.cost = cost;
+    this.term = term;
   }
 
   get finished(): boolean {
@@ -73,6 +81,8 @@ export class WriteGate {
   /** The wide limit, which shrinks while writes are slow, and the narrow one. */
   #wide: number;
   #narrow = PROTECTED_WRITE_LOAD_MIN;
+  /** The load counts the writes that have passed since the leader of this term is known. */
+  #term: number | undefined;
   #load = 0;
   /** The one write whose latency is being measured, and when it passed. */
   #timed: Passed | undefined;
@@ -82,16 +92,18 @@ export class WriteGate {
   constructor(parts: WriteGateParts) {
     const { clock, shares, requestBytesMax: bytesMax } = parts;
     this.#parts = parts;
+    this.#term = parts.member.term;
     this.#loadMax = Math.min(WRITE_LOAD_MAX, bytesMax / 2 / WRITTEN_BYTES_PER_COST);
     this.#wide = this.#loadMax;
     // Without a leader another member may do better, and this error makes clients try one.
-    const lateRefusal = () => (parts.hasLeader() ? Reason.TOO_MANY_REQUESTS : Reason.TIMEOUT);
+    const lateRefusal = () => (parts.member.hasLeader ? Reason.TOO_MANY_REQUESTS : Reason.TIMEOUT);
     const waiting = { waitMsMax: WRITE_WAIT_MS_MAX, standstillMsMax: WRITE_STANDSTILL_MS_MAX, lateRefusal };
     this.#queue = new FairQueue({
       clock,
       shares,
       bytesMax: Math.max(bytesMax, WAITING_WRITE_BYTES_MIN),
       bytesNow: parts.waitingBytesNow,
+      onCheck: () => this.#noteTerm(),
       ...waiting,
     });
   }
@@ -102,6 +114,7 @@ export class WriteGate {
 
   /** Counts a write, and returns whether it may {@link pass} now. Otherwise it must {@link wait}. */
   admits(share: Share, cost: number): boolean {
+    this.#noteTerm();
     const isLight = this.#parts.shares.noteRequest(share);
     if (this.#queue.count === 0 && this.#hasRoom()) return true;
     if (this.#load >= this.#loadMax * LIGHT_LOAD_FACTOR) return false;
@@ -110,7 +123,7 @@ export class WriteGate {
 
   /** `cost` must be a whole number. Returns the waiter for the proposal. */
   pass(call: ServerCall, share: Share, cost: number): Waiter {
-    const passed = new Passed(this, call, share, cost);
+    const passed = new Passed(this, call, share, cost, this.#term);
     this.#load += cost;
     share.writeLoad += cost;
     this.#parts.shares.charge(share, cost);
@@ -129,14 +142,27 @@ export class WriteGate {
   /** Ends a write. Returns false if its response had to be dropped for lack of memory. */
   leave(passed: Passed, responseBytes: number): boolean {
     const { call, share, cost } = passed;
-    this.#load -= cost;
+    if (passed.term === this.#term) this.#load -= cost;
     share.writeLoad -= cost;
     if (passed === this.#timed) this.#noteLatency(this.#parts.clock.now() - this.#timedAt);
-    if (this.#queue.count > 0 && !this.#isScheduled) {
-      this.#isScheduled = true;
-      this.#parts.clock.defer(this.#serve);
-    }
+    this.#schedule();
     return this.#parts.room.endWrite(call, responseBytes);
+  }
+
+  /** Proposals that were lost with the old leader only end when they time out, and must not close the gate until then. */
+  #noteTerm(): void {
+    const { member } = this.#parts;
+    if (member.term === this.#term || !member.hasLeader) return;
+    this.#term = member.term;
+    this.#load = 0;
+    this.#timed = undefined;
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    if (this.#queue.count === 0 || this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#parts.clock.defer(this.#serve);
   }
 
   #noteLatency(ms: number): void {

@@ -33,6 +33,7 @@ export interface FakeClient {
 export class TrafficFixture {
   readonly clock = new ManualClock();
   hasLeader = true;
+  term = 1;
   readonly traffic: Traffic;
 
   constructor(limits?: TrafficLimits) {
