@@ -24,6 +24,7 @@ class Rig {
   /** The names of the calls that have ended, each with its error if it has one. */
   readonly results: string[] = [];
   peakBytes = 0;
+  hasOutage = false;
   readonly #wires: [MemoryStream, MemoryStream][] = [];
 
   constructor(bytesMax: number, overdraftBytes: number) {
@@ -32,6 +33,7 @@ class Rig {
       bytesMax,
       overdraftBytes,
       refusal: { code: 2, message: 'full' },
+      outage: () => (this.hasOutage ? { code: 14, message: 'timed out' } : undefined),
     });
   }
 
@@ -224,6 +226,23 @@ test('a request that is never answered does not block others for ever', () => {
   rig.call(client, 'next', MB, ECHO);
   rig.pass(6000);
   assert.deepEqual(rig.results, ['next']);
+});
+
+test('all messages that wait fail together when an outage lasts, and none in a short one', () => {
+  const rig = new Rig(MB, 3 * MB);
+  const client = rig.connect();
+  for (let n = 0; n < 20; n++) rig.call(client, n, MB);
+  rig.pass(8000);
+  rig.hasOutage = true;
+  rig.pass(6500);
+  assert.equal(rig.results.length, 0);
+  rig.pass(500);
+  assert.equal(
+    rig.results.filter((result) => result.endsWith('timed out')).length,
+    20 - rig.log.later.length,
+  );
+  rig.answerAll();
+  assert.deepEqual([rig.results.length, rig.intake.heldBytes], [20, 0]);
 });
 
 test('the window of the streams is wide again once nothing waits', () => {

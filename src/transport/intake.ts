@@ -25,6 +25,13 @@ const SLOW_MS = 500;
 const SLOW_SHARE = 1 / 2;
 /** After so many checks without a grant, requests that are being handled make way. A campaign may last for days. */
 const BLOCKED_CHECKS_MAX = 10;
+/** A message fails after it has waited so long during an outage, like a request that etcd has received. */
+const OUTAGE_WAIT_MS_MAX = 7000;
+
+interface Refusal {
+  readonly code: number;
+  readonly message: string;
+}
 
 export interface IntakeOptions {
   readonly clock: Clock;
@@ -35,7 +42,9 @@ export interface IntakeOptions {
   /** Lowers the overdraft while memory is needed elsewhere. */
   readonly overdraftBytesNow?: (() => number) | undefined;
   /** The status of a call that would exceed both. */
-  readonly refusal: { readonly code: number; readonly message: string };
+  readonly refusal: Refusal;
+  /** While the server cannot get its requests done, returns the status for those that have waited too long. */
+  readonly outage?: () => Refusal | undefined;
 }
 
 /** The receiver of a call's messages. */
@@ -91,6 +100,8 @@ export class Intake {
   #looseBytes = 0;
   #waitingCount = 0;
   #blockedChecks = 0;
+  /** The time of the last check that saw no outage. */
+  #servingAt = 0;
   #hasWaited = false;
   #isChecking = false;
   #isGranting = false;
@@ -266,8 +277,7 @@ export class Intake {
     this.#isGranting = false;
   }
 
-  #refuse(claim: Claim): void {
-    const { code, message } = this.#options.refusal;
+  #refuse(claim: Claim, { code, message } = this.#options.refusal): void {
     claim.claimant.onRefused(code, message);
   }
 
@@ -275,12 +285,25 @@ export class Intake {
     if (this.#isChecking) return;
     this.#isChecking = true;
     this.#options.clock.setTimer(CHECK_MS, () => {
+      this.#expire();
       if (this.#turns.size > 0 || this.#slow.size > 0) this.#unblock();
       if (!this.#hasWaited) for (const next of this.#whenCalm.splice(0)) next();
       this.#hasWaited = this.#turns.size > 0;
       this.#isChecking = false;
       if (this.#turns.size > 0 || this.#slow.size > 0 || this.#whenCalm.length > 0) this.#armCheck();
     });
+  }
+
+  /** Without this, a backlog would fail one roomful at a time. */
+  #expire(): void {
+    const now = this.#options.clock.now();
+    const refusal = this.#options.outage?.();
+    if (refusal === undefined) this.#servingAt = now;
+    const isLate = ({ since }: Claim): boolean =>
+      now - Math.max(since, this.#servingAt) >= OUTAGE_WAIT_MS_MAX;
+    if (now - this.#servingAt < OUTAGE_WAIT_MS_MAX) return;
+    for (const claim of [...this.#turns].flatMap(({ waiting }) => [...waiting].filter(isLate)))
+      if (claim.state === 'waiting') this.#refuse(claim, refusal);
   }
 
   /** Takes the room back from those who do not use it. What they hold counts towards the overdraft from then on. */

@@ -61,6 +61,7 @@ export class Traffic {
       bytesMax: intakeBytes,
       overdraftBytesNow: limits.waitingBytesNow,
       refusal: Reason.TOO_MANY_REQUESTS,
+      outage: () => (member.hasLeader ? undefined : Reason.TIMEOUT),
     });
     this.reads = new ReadQueue({ ...parts, room: this.room });
     this.writes = new WriteGate({
