@@ -201,6 +201,8 @@ test('slow senders with a backlog leave half of the room to others, and memory s
   }
   assert.equal(intake.heldBytes, 6 * MB);
   assert.deepEqual([ask({}).state, ask({}).state, ask({}).state], ['granted', 'granted', 'waiting']);
+  // The whole overdraft is still there for what new connections send unasked.
+  for (let n = 0; n < 125; n++) intake.hold(ask({}), 64_000, 64_000);
 });
 
 test('stalled messages are refused first when memory runs out, and then the one that brings more', () => {

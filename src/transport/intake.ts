@@ -21,7 +21,7 @@ const MOVED_BYTES_MIN = 8192;
 const CHECK_MS = 500;
 /** A message is slow if it is still arriving so long after its grant. */
 const SLOW_MS = 500;
-/** Slow messages may move to this share of the overdraft, and their senders get further grants within this share of the room. */
+/** The room for slow messages, as a share of the overdraft. Their senders get further grants within this share of the limit. */
 const SLOW_SHARE = 1 / 2;
 /** After so many checks without a grant, requests that are being handled make way. A campaign may last for days. */
 const BLOCKED_CHECKS_MAX = 10;
@@ -74,8 +74,8 @@ export interface Claim {
   state: 'none' | 'waiting' | 'granted' | 'lapsed' | 'handled';
   /** When it began to wait, or was granted. */
   since: number;
-  /** A slow message that is set aside keeps its grant, but counts towards the overdraft. */
-  isAside: boolean;
+  /** What a slow message has of the room for those, instead of `reservedBytes`, until it is answered or lapses. */
+  asideBytes: number;
   /** The size of the message, and how much of the call's input is in memory. */
   messageBytes: number;
   heldBytes: number;
@@ -98,6 +98,7 @@ export class Intake {
   #whenCalm: (() => void)[] = [];
   #reservedBytes = 0;
   #looseBytes = 0;
+  #asideBytes = 0;
   #waitingCount = 0;
   #blockedChecks = 0;
   /** The time of the last check that saw no outage. */
@@ -114,7 +115,7 @@ export class Intake {
   }
 
   get heldBytes(): number {
-    return this.#reservedBytes + this.#looseBytes;
+    return this.#reservedBytes + this.#looseBytes + this.#asideBytes;
   }
 
   /** The messages that wait for a grant. */
@@ -130,7 +131,7 @@ export class Intake {
       claimant,
       state: 'none',
       since: 0,
-      isAside: false,
+      asideBytes: 0,
       messageBytes: 0,
       heldBytes: 0,
       reservedBytes: 0,
@@ -165,13 +166,13 @@ export class Intake {
     if (claim.looseBytes <= looseBefore) return;
     const reserve = this.#isModest(account.looseBytes) && claim.state !== 'waiting' ? RESERVE_SHARE : 0;
     const bytesMax = this.#bytesMax * (1 + reserve) + this.#overdraftBytesNow();
+    const isOver = (): boolean => this.#reservedBytes + this.#looseBytes > bytesMax;
     const isOverShare = (): boolean => account.looseBytes > this.#overdraftBytes * SENDER_SHARE_MAX;
     for (const stalled of this.#claims.lapsed) {
-      if (this.heldBytes <= bytesMax && !isOverShare()) return;
-      if (stalled !== claim && (this.heldBytes > bytesMax || stalled.account === account))
-        this.#refuse(stalled);
+      if (!isOver() && !isOverShare()) return;
+      if (stalled !== claim && (isOver() || stalled.account === account)) this.#refuse(stalled);
     }
-    if (this.heldBytes > bytesMax || isOverShare()) this.#refuse(claim);
+    if (isOver() || isOverShare()) this.#refuse(claim);
   }
 
   /** The message is complete, with or without a grant. `keptBytes` stay in memory until the claim is released. */
@@ -229,7 +230,10 @@ export class Intake {
     } else if (before !== 'none') this.#claims[before].delete(claim);
     if (this.#slow.delete(claim)) account.slowCount--;
     claim.state = state;
-    claim.isAside = false;
+    if (state !== 'handled') {
+      this.#asideBytes -= claim.asideBytes;
+      claim.asideBytes = 0;
+    }
     if (state === 'waiting' || state === 'granted') claim.since = this.#options.clock.now();
     if (state === 'waiting') {
       this.#waitingCount++;
@@ -242,11 +246,11 @@ export class Intake {
 
   #recount(claim: Claim): void {
     const { account, state, messageBytes, heldBytes } = claim;
-    const isReserved = (state === 'granted' && !claim.isAside) || this.#claims.handled.has(claim);
-    const reserved = isReserved ? messageBytes : 0;
+    const isReserved = state === 'granted' || this.#claims.handled.has(claim);
+    const reserved = isReserved && claim.asideBytes === 0 ? messageBytes : 0;
     let loose = heldBytes;
-    if (state === 'granted') loose = Math.max(messageBytes, heldBytes) - reserved;
-    else if (state === 'handled' && !isReserved) loose += messageBytes;
+    if (state === 'granted') loose = Math.max(0, heldBytes - messageBytes);
+    else if (state === 'handled' && !isReserved && claim.asideBytes === 0) loose += messageBytes;
     account.reservedBytes += reserved - claim.reservedBytes;
     this.#reservedBytes += reserved - claim.reservedBytes;
     account.looseBytes += loose - claim.looseBytes;
@@ -328,12 +332,15 @@ export class Intake {
   /** Keeps slow links from holding up fast ones. Their grants do not lapse, because then they might never finish. */
   #setSlowAside(): void {
     const grantedBy = this.#options.clock.now() - SLOW_MS;
-    const looseMax = this.#overdraftBytesNow() * SLOW_SHARE;
+    // The two rooms are rarely full together, because none is set aside while the overdraft is in demand.
+    const asideMax = this.#overdraftBytesNow() * SLOW_SHARE - this.#looseBytes;
     for (const claim of this.#claims.granted) {
       if (claim.since > grantedBy) return;
       if (!this.#slow.has(claim)) claim.account.slowCount++;
       this.#slow.add(claim);
-      claim.isAside ||= this.#looseBytes + claim.messageBytes <= looseMax;
+      if (claim.asideBytes > 0 || this.#asideBytes + claim.messageBytes > asideMax) continue;
+      claim.asideBytes = claim.messageBytes;
+      this.#asideBytes += claim.asideBytes;
       this.#recount(claim);
     }
   }
