@@ -39,6 +39,8 @@ export class Compaction {
   #seen = new Uint32Array(0);
   /** A bit for each key id whose newest entry up to the target was a tombstone that is dropped. */
   #forgettable = new Uint32Array(0);
+  /** The size of the arena before the current round of the evacuation. */
+  #arenaBytes = 0;
   /** Revision keys to delete, in slots of 18 bytes, and the length of each. */
   #deletes = new Uint8Array(0);
   readonly #deleteLengths = new Uint8Array(PENDING_DELETES_MAX);
@@ -269,7 +271,11 @@ export class Compaction {
 
   #evacuateOrEnd(): void {
     this.#cursor = 0;
-    this.#phase = this.#state.index.arena.beginEvacuation() ? 'evacuate' : 'idle';
+    const { arena } = this.#state.index;
+    // Very long keys leave gaps wherever they are moved, so a round that has freed nothing is the last.
+    const isFutile = this.#phase === 'evacuate' && arena.bytes >= this.#arenaBytes;
+    this.#arenaBytes = arena.bytes;
+    this.#phase = !isFutile && arena.beginEvacuation() ? 'evacuate' : 'idle';
     if (this.#phase === 'evacuate') return;
     this.#passed = this.#target;
     this.#isPassedDirty = true;

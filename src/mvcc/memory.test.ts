@@ -122,3 +122,11 @@ test('work that outlasts a postponed replacement finds the old index empty, and 
   while (!hash.step(1000));
   assert.equal(hash.hash, expected.hash);
 });
+
+test('a compaction ends although moving very long keys frees nothing', async () => {
+  const { store, put } = open();
+  await put(keysOf(200, 40_000).flatMap((key, i) => [key, `short ${i}`]));
+  store.compact(store.revision);
+  let steps = 0;
+  while (store.compactSome(1000)) assert.ok(++steps < 1000);
+});
