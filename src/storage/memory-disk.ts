@@ -321,8 +321,8 @@ class MemoryFile implements DiskFile {
       error = new DiskError('ENOSPC', 'write', this.path, 'no space left on device');
     }
     if (error !== undefined) {
-      // A failed write has often done a part of its work.
-      if (error.code === 'EIO') this.#inode.write(bytes.subarray(0, bytes.length >> 1), offset);
+      // A failed write has often done a part of its work. A real one ends at a page, so never within a word.
+      if (error.code === 'EIO') this.#inode.write(bytes.subarray(0, (bytes.length >> 4) << 3), offset);
       const failure = error;
       this.#disk.later('write', bytes.length, () => done(failure));
       return;
