@@ -7,6 +7,7 @@ import { connectForLoad } from '../../src/cmd/bench-connect.js';
 import { encodeUtf8, equalBytes, MalformedError, Prng } from '../../src/stdx/index.js';
 import { Status } from '../../src/transport/index.js';
 import {
+  type MessageType,
   PutResponse,
   RangeRequest,
   RangeResponse,
@@ -65,7 +66,10 @@ function bodyOf(prng: Prng, method: RpcMethod): Uint8Array {
 
 function isMessage(method: RpcMethod, body: Uint8Array): boolean {
   try {
-    method.request.decode(body);
+    const request = method.request as MessageType<object>;
+    if (!('password' in request.create({}))) request.decode(body);
+    // A password may be any bytes.
+    else request.decode(request.toBytes({ ...request.decodeUnchecked(body), password: '' }));
     return true;
   } catch (error) {
     if (error instanceof MalformedError) return false;
