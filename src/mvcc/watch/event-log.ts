@@ -88,6 +88,8 @@ export class EventLog {
       if (head === this.#tail || head.revisions[head.count - 1]! >= keepFrom) return;
       this.#bytes -= head.length;
       this.#head = head.next;
+      // A reader that still refers to this segment must not keep all later ones alive.
+      head.next = undefined;
     }
   }
 }
