@@ -44,7 +44,7 @@ export function memoryAdvice(
   return {
     subjects: members.map(nameOf),
     problem: `keys, revisions and leases take ${data}% of what fits in ${mebibytes('quoin_memory_bytes')} of memory${watchers > 1 ? `, and watchers ${watchers}%` : ''}`,
-    remedy: `Give each member at least ${mebibytes('quoin_memory_needed_bytes')}, or delete what you do not need and run doctor again. ${cleanUp}`,
+    remedy: `Give each member at least ${mebibytes('quoin_memory_needed_bytes')}, or ${watchers > data ? 'spread the watchers over more members' : 'delete what you do not need'} and run doctor again. ${cleanUp}`,
     commands,
   };
 }

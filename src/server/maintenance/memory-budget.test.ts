@@ -93,7 +93,7 @@ test('watchers raise no alarm: new ones are refused, and then old ones cancelled
 
 test('data that was found at the start may grow a little, up to a fixed ceiling', () => {
   for (const [found, limit] of [
-    [50, 100],
+    [99, 100],
     [107, 117],
     [200, 131],
   ] as const) {

@@ -122,7 +122,7 @@ export class MemoryBudget {
     return memoryFields(this.usedBytes, this.memoryBytes);
   }
 
-  /** Raises the limit a little above the present data, so that a store that release 0.3 has filled stays writable. */
+  /** If the data exceeds the limit already, raises that a little above it, so that a store that release 0.3 has filled stays writable. */
   tolerate(): void {
     this.#foundBytes = this.dataBytes;
     this.update();
@@ -153,16 +153,15 @@ export class MemoryBudget {
       this.#foundBytes + this.#overheadBytes * GRACE_SHARE,
       regular + this.#overheadBytes * STRETCH_SHARE,
     );
-    this.limitBytes =
-      this.#foundBytes > regular * WARNING_SHARE ? Math.floor(Math.max(regular, tolerated)) : regular;
+    this.limitBytes = this.#foundBytes > regular ? Math.floor(Math.max(regular, tolerated)) : regular;
     if (store.finishedCompactRevision !== this.#compacted.revision)
       this.#compacted = { revision: store.finishedCompactRevision, dataBytes };
     this.isFull = dataBytes > this.limitBytes && !this.#isExcused(dataBytes);
     const excessBytes = -this.#roomForWatchers(STRETCH_SHARE);
-    if (excessBytes > 0) {
-      sink.log('warn', 'cancelling watchers, because the data needs their memory', this.fields);
-      this.watchers.shed(excessBytes);
-    }
+    const { watcherBytes } = this.watchers;
+    if (excessBytes > 0) this.watchers.shed(excessBytes);
+    if (this.watchers.watcherBytes < watcherBytes)
+      sink.log('warn', 'cancelled watchers, because the data needs their memory', this.fields);
     const { usedBytes } = this;
     this.freeBytes = Math.max(0, regular - usedBytes);
     if (usedBytes < regular * WARNING_SHARE || now - this.#warnedAt < WARNING_MS) return;
