@@ -14,6 +14,9 @@ const GUARDED_BYTES_MAX = 1024 * MIB;
 /** The rest is left for the kernel, and for the pages of the program and the database. */
 const USABLE_SHARE = 0.8;
 const GROWTH_BYTES_MIN = 6 * MIB;
+/** Above this share, a collection is repeated thoroughly if the last such one left this much less. */
+const THOROUGH_SHARE = 0.65;
+const THOROUGH_GROWTH_BYTES = 24 * MIB;
 /** A byte of activity may allocate this many. */
 const BYTES_PER_ACTIVITY = 8;
 /** glibc's parameter, and its initial value. Setting it keeps it from growing, so that large buffers are unmapped when freed. */
@@ -22,7 +25,8 @@ const MMAP_BYTES_MIN = 128 * 1024;
 
 export interface GuardedProcess {
   usedBytes(): number;
-  collect(): void;
+  /** A thorough collection also makes V8 return its empty pages, but takes ten times as long. */
+  collect(isThorough?: boolean): void;
 }
 
 /** Returns the check, which collects whenever half of the room that the last collection left has been used. */
@@ -30,11 +34,17 @@ export function guardOf(process: GuardedProcess, memory: number): () => number {
   const limitAfter = (used: number): number =>
     used + Math.max(GROWTH_BYTES_MIN, (memory * USABLE_SHARE - used) / 2);
   let limit = limitAfter(process.usedBytes());
+  let thoroughAt = memory * THOROUGH_SHARE;
   return () => {
     let used = process.usedBytes();
     if (used >= limit) {
       process.collect();
       used = process.usedBytes();
+      if (used >= thoroughAt) {
+        process.collect(true);
+        used = process.usedBytes();
+        thoroughAt = Math.max(memory * THOROUGH_SHARE, used + THOROUGH_GROWTH_BYTES);
+      }
       limit = limitAfter(used);
     }
     return (limit - used) / BYTES_PER_ACTIVITY;
@@ -72,10 +82,11 @@ export async function guardMemory(memory = memoryBytes()): Promise<void> {
   setFlagsFromString('--expose-gc');
   // Otherwise dead buffers would be freed only some time after the collection.
   setFlagsFromString('--no-concurrent-array-buffer-sweeping');
-  const gc = runInNewContext('gc') as () => void;
+  const gc = runInNewContext('gc') as (options?: object) => void;
   const trim = await tuneAllocator();
-  const collect = (): void => {
-    gc();
+  const collect = (isThorough = false): void => {
+    if (isThorough) gc({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+    else gc();
     trim();
   };
   listenToActivity(guardOf({ usedBytes, collect }, memory));
