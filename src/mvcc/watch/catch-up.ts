@@ -157,6 +157,7 @@ export class CatchUp {
       this.#scratch = new EventSegment();
       this.#scratchEnd = this.#scratch;
     }
+    this.#segment = this.#scratch;
   }
 
   /** Does one slice of work, if there is any. */

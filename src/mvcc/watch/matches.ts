@@ -11,6 +11,11 @@ export class Matches {
     this.watchers[this.count++] = watcher;
   }
 
+  /** Drops the references that earlier uses have left behind. */
+  trim(): void {
+    this.watchers.length = this.count;
+  }
+
   /** Drops all references to watchers. */
   clear(): void {
     this.watchers.length = 0;

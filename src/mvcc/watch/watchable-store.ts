@@ -172,17 +172,19 @@ export class WatchableStore implements CommitListener {
         break;
     }
     watcher.state = WatcherState.CANCELLED;
+    this.#touched.trim();
+    this.#matched.clear();
     if (this.#watchers.size > 0) return;
     this.#catchUp.abandon();
     this.#forgetEvents();
   }
 
-  /** Cancels watchers of about this size, the newest first, as far as they can be told. */
+  /** Cancels watchers of about this size, the newest first. */
   shed(bytes: number): void {
     const wantedBytes = this.watcherBytes - bytes;
     for (const watcher of [...this.#watchers].reverse()) {
       if (this.watcherBytes <= wantedBytes) return;
-      if (watcher.sink.reader.ready) watcher.sink.shed?.(this.revision);
+      watcher.sink.shed?.(this.revision);
     }
   }
 

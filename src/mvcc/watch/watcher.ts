@@ -57,7 +57,7 @@ export interface WatchSink {
    * ready, or the watcher is cancelled because it can never be served.
    */
   admitsLong?(heldBytes: number, revision: number): boolean;
-  /** Must cancel the watcher, and tell its client that it may have missed events up to `revision`. */
+  /** Must cancel the watcher, and tell its client that it may have missed events up to `revision`. The reader may be congested. */
   shed?(revision: number): void;
   /** The watcher needs revisions below `compactRevision`, which are compacted. This is the last call. */
   compacted(compactRevision: number): void;

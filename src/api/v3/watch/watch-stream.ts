@@ -66,8 +66,7 @@ class StreamWatcher implements WatchSink {
   readonly progressNotify: boolean;
   /** Has had no events since the last progress tick. */
   quiet = true;
-  /** Could not be served. Like a compacted one it stays registered, because proxies wait for a response to its cancel. */
-  isDropped = false;
+  /** Undefined once it has been dropped. Like a compacted one it stays registered, because proxies wait for a response to its cancel. */
   watcher: Watcher | undefined;
   /** The file of the long response that is being assembled. */
   file: ResponseFile | undefined;
@@ -192,8 +191,8 @@ export class WatchStream implements WatchReader, LeaderDependent {
   /** Clients know one way to learn that they have missed events and must list again: a compaction. */
   drop(watcher: StreamWatcher, revision: number, reason: string): void {
     const { store, responses } = this.#parts;
-    watcher.isDropped = true;
     store.cancel(watcher.watcher!);
+    watcher.watcher = undefined;
     this.#sent(responses.compacted(this.#call, watcher.idField, revision + 1, reason));
   }
 
@@ -281,7 +280,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     const watcher = this.#watchers.get(id);
     if (watcher === undefined) return;
     this.#watchers.delete(id);
-    this.#parts.store.cancel(watcher.watcher!);
+    if (watcher.watcher !== undefined) this.#parts.store.cancel(watcher.watcher);
     this.#sent(this.#parts.responses.canceled(this.#call, watcher.idField, this.#parts.store.revision));
   }
 
@@ -291,7 +290,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     if (this.#watchers.size === 0) return;
     store.flush();
     for (const watcher of this.#watchers.values())
-      if (!watcher.isDropped && !store.isCaughtUp(watcher.watcher!)) return;
+      if (watcher.watcher !== undefined && !store.isCaughtUp(watcher.watcher)) return;
     this.#sent(responses.streamProgress(this.#call, store.revision));
   }
 
@@ -317,7 +316,12 @@ export class WatchStream implements WatchReader, LeaderDependent {
     for (const watcher of this.#watchers.values()) {
       if (!watcher.progressNotify) continue;
       wanted = true;
-      if (this.#ready && watcher.quiet && store.isCaughtUp(watcher.watcher!)) {
+      if (
+        this.#ready &&
+        watcher.quiet &&
+        watcher.watcher !== undefined &&
+        store.isCaughtUp(watcher.watcher)
+      ) {
         this.#sent(responses.progress(this.#call, watcher.idField, store.revision));
       }
       watcher.quiet = true;
@@ -346,7 +350,8 @@ export class WatchStream implements WatchReader, LeaderDependent {
     this.#progressTimer?.cancel();
     this.#memory.release();
     this.#parts.leaderMonitor.remove(this);
-    for (const watcher of this.#watchers.values()) this.#parts.store.cancel(watcher.watcher!);
+    for (const { watcher } of this.#watchers.values())
+      if (watcher !== undefined) this.#parts.store.cancel(watcher);
     this.#watchers.clear();
   }
 }
