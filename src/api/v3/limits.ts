@@ -65,5 +65,8 @@ export const WATCH_CLAIM_MS = 500;
 /** How often compactions may restart a sliced range before it is read in one step. */
 export const RANGE_SLICED_ATTEMPTS = 3;
 
+/** How long that step may take for a response in a file. It is well below the default election timeout. */
+export const AT_ONCE_MS_MAX = 400;
+
 /** gRPC encodes the length of a message in 32 bits, and its libraries accept half of that range. */
 export const ANSWER_BYTES_MAX = 2 ** 31 - 1;

@@ -270,3 +270,17 @@ test('under continuous compactions a read is finished in one step, unless that w
     [['0', '0', '2 etcdserver: too many requests'], 0],
   );
 });
+
+test('a response in a file that is finished in one step gives up when its time is over', () => {
+  const scene = new Scene();
+  const { state, context } = scene.fixture;
+  let now = 0;
+  Object.assign(context.member.clock, { now: () => (now += 300) });
+  const call = scene.list();
+  for (let i = 0; i < 500; i++) {
+    accepted(state.put({ key: 'a', value: 'b' }));
+    accepted(state.compact(state.store.revision));
+    scene.turn();
+  }
+  assert.deepEqual([call.status, scene.disk.openCount], ['2 etcdserver: too many requests', 0]);
+});

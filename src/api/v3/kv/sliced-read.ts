@@ -6,6 +6,7 @@ import type { LongRead } from '../../fairness/read-queue.js';
 import type { ResponseFile } from '../../fairness/response-files.js';
 import type { Share } from '../../fairness/shares.js';
 import { authRevisionOf, type ReadContext, refuse, tooLongFor } from '../context.js';
+import { AT_ONCE_MS_MAX } from '../limits.js';
 
 export interface Reading {
   readonly call: ServerCall;
@@ -71,12 +72,15 @@ export abstract class SlicedRead implements LongRead {
 
   /**
    * Runs all remaining slices now, so that continuous compactions cannot keep the read from finishing. Everything else
-   * waits meanwhile, so it gives up at half the size of a file.
+   * waits meanwhile, so a response that has outgrown its memory gives up after a while, or at half the size of a file.
    */
   finishAtOnce(): false {
     const { room, fileBytesMax } = this.context.traffic;
+    const { clock } = this.context.member;
+    const deadline = clock.now() + AT_ONCE_MS_MAX;
     while (this.advance()) {
-      if (this.fileBytes > fileBytesMax / 2 || !room.claim(this.call, this.heldBytes))
+      const bytesMax = clock.now() < deadline ? fileBytesMax / 2 : 0;
+      if (this.fileBytes > bytesMax || !room.claim(this.call, this.heldBytes))
         return this.refuse(Reason.TOO_MANY_REQUESTS);
     }
     return false;
