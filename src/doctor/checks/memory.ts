@@ -36,17 +36,24 @@ export function memoryAdvice(
   const mebibytes = (name: string): string => `${Math.round((fullest.metrics?.sum(name) ?? 0) / MIB)} MiB`;
   const data = Math.round(100 * partOf(fullest, DATA));
   const watchers = Math.round(100 * partOf(fullest, ALL)) - data;
+  const subjects = members.map(nameOf);
+  const problem = `keys, revisions and leases take ${data}% of what fits in ${mebibytes('quoin_memory_bytes')} of memory${watchers > 1 ? `, and watchers ${watchers}%` : ''}`;
+  const enlarge = `Give each member at least ${mebibytes('quoin_memory_needed_bytes')}`;
+  // A compaction would discard the history and free little.
+  if (watchers > data)
+    return {
+      subjects,
+      problem,
+      remedy: `${enlarge}, or spread the watchers over more members.`,
+      commands: [],
+    };
   const commands = compaction(facts, { isSlow: true });
   const cleanUp =
     commands.length > 0
-      ? 'A compaction frees old revisions, and keys that were deleted before the last write:'
+      ? 'A compaction discards all old revisions, and frees the keys that were deleted before the last write:'
       : 'The history is compacted. Keys that were deleted by the last write are freed by the next compaction.';
-  return {
-    subjects: members.map(nameOf),
-    problem: `keys, revisions and leases take ${data}% of what fits in ${mebibytes('quoin_memory_bytes')} of memory${watchers > 1 ? `, and watchers ${watchers}%` : ''}`,
-    remedy: `Give each member at least ${mebibytes('quoin_memory_needed_bytes')}, or ${watchers > data ? 'spread the watchers over more members' : 'delete what you do not need'} and run doctor again. ${cleanUp}`,
-    commands,
-  };
+  const remedy = `${enlarge}, or delete what you do not need and run doctor again. ${cleanUp}`;
+  return { subjects, problem, remedy, commands };
 }
 
 /** Leaves out the members in `reported`. */

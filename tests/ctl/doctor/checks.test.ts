@@ -342,3 +342,8 @@ test('NOSPACE for lack of memory is not called stale, and the advice gives the m
   assert.match(findings[0]!.remedy, /at least 320 MiB/);
   assert.match(findings[0]!.commands.join('; '), /^compaction .*; alarm disarm/);
 });
+
+test('no compaction is advised if it is the watchers that take the memory', () => {
+  const [finding] = diagnose(withCounters({ ...memoryUse(13), quoin_watcher_memory_bytes: 90 * 2 ** 20 }));
+  assert.deepEqual([finding?.code, finding?.commands], ['memory-nearly-used', []]);
+});
