@@ -143,25 +143,28 @@ describe('auth', { skip: skipWithoutServer(program) }, () => {
   });
 });
 
-test('a password may be any bytes, but a name must be UTF-8', { skip: program !== 'quoin' }, () =>
-  withMember([], async (member) => {
-    const client = new RawClient(member.endpoint);
-    const codeOf = async (method: string, ...texts: string[]): Promise<number> => {
-      const fields = texts.map((text, i) => lengthDelimited(i + 1, Buffer.from(text, 'latin1')));
-      return (await client.unary(`/etcdserverpb.Auth/${method}`, Buffer.concat(fields))).code;
-    };
-    try {
-      assert.equal(await codeOf('UserAdd', 'j\xf6rg', 'secret'), 13);
-      assert.equal(await codeOf('RoleAdd', 'b\xfcro'), 13);
-      assert.equal(await codeOf('UserAdd', 'root', 'gr\xfcn'), 0);
-      assert.equal(await codeOf('UserGrantRole', 'root', 'b\xfcro'), 13);
-      assert.equal(await codeOf('UserGrantRole', 'root', 'root'), 0);
-      assert.equal(await codeOf('AuthEnable'), 0);
-      assert.equal(await codeOf('Authenticate', 'root', 'gr\xfcn'), 0);
-      assert.equal(await codeOf('Authenticate', 'root', 'gr\xf6n'), 3);
-      assert.equal(await codeOf('Authenticate', 'j\xf6rg', 'secret'), 13);
-    } finally {
-      client.close();
-    }
-  }),
+test(
+  'a password may be any bytes, but a name must be UTF-8',
+  { skip: program !== 'quoin' && 'the releases of etcd differ here' },
+  () =>
+    withMember([], async (member) => {
+      const client = new RawClient(member.endpoint);
+      const codeOf = async (method: string, ...texts: string[]): Promise<number> => {
+        const fields = texts.map((text, i) => lengthDelimited(i + 1, Buffer.from(text, 'latin1')));
+        return (await client.unary(`/etcdserverpb.Auth/${method}`, Buffer.concat(fields))).code;
+      };
+      try {
+        assert.equal(await codeOf('UserAdd', 'j\xf6rg', 'secret'), 13);
+        assert.equal(await codeOf('RoleAdd', 'b\xfcro'), 13);
+        assert.equal(await codeOf('UserAdd', 'root', 'gr\xfcn'), 0);
+        assert.equal(await codeOf('UserGrantRole', 'root', 'b\xfcro'), 13);
+        assert.equal(await codeOf('UserGrantRole', 'root', 'root'), 0);
+        assert.equal(await codeOf('AuthEnable'), 0);
+        assert.equal(await codeOf('Authenticate', 'root', 'gr\xfcn'), 0);
+        assert.equal(await codeOf('Authenticate', 'root', 'gr\xf6n'), 3);
+        assert.equal(await codeOf('Authenticate', 'j\xf6rg', 'secret'), 13);
+      } finally {
+        client.close();
+      }
+    }),
 );
