@@ -38,3 +38,17 @@ export function fillSlice(file: DiskFile, from: number, to: number, filler: Uint
     });
   });
 }
+
+/** Fills `[from, to)` with concurrent writes. It settles only after all of them, so that the file may be closed then. */
+export async function fillAtOnce(
+  file: DiskFile,
+  from: number,
+  to: number,
+  filler: Uint8Array,
+): Promise<number> {
+  const writes: Promise<number>[] = [];
+  for (let at = from; at < to; at += filler.length) writes.push(fillSlice(file, at, to, filler));
+  for (const result of await Promise.allSettled(writes))
+    if (result.status === 'rejected') throw result.reason;
+  return to;
+}

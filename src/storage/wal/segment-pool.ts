@@ -14,7 +14,7 @@ import {
   RECYCLE_FRACTION_MIN,
   SPARES_MAX,
 } from './limits.js';
-import { fillSlice, PREPARING_NAME, type Segment, segmentName, ZEROS } from './segment-file.js';
+import { fillAtOnce, fillSlice, PREPARING_NAME, type Segment, segmentName, ZEROS } from './segment-file.js';
 import { UnwrittenPattern } from './unwritten.js';
 
 interface Preparation {
@@ -142,12 +142,7 @@ export class SegmentPool {
       const preparation = this.#preparation;
       while (preparation.prepared < preparation.bytes) {
         if (preparation.prepared >= this.#targetBytes || this.#closing) return;
-        preparation.prepared = await fillSlice(
-          preparation.file,
-          preparation.prepared,
-          preparation.bytes,
-          preparation.filler,
-        );
+        preparation.prepared = await this.#fillMore(preparation);
         if (preparation.prepared % PREPARE_SYNC_BYTES === 0) await preparation.file.sync();
       }
       await preparation.file.sync();
@@ -158,6 +153,17 @@ export class SegmentPool {
       await this.#discardPreparation();
       throw error;
     }
+  }
+
+  /**
+   * Resolves to where the file is filled. Each write takes an event-loop iteration, which is long under overload, so a
+   * preparation that is far behind writes all slices up to its next sync at once.
+   */
+  #fillMore({ file, bytes, filler, prepared }: Preparation): Promise<number> {
+    const isBehind = this.#salt !== undefined && this.#targetBytes - prepared > PREPARE_SYNC_BYTES;
+    if (!isBehind) return fillSlice(file, prepared, bytes, filler);
+    const nextSync = prepared - (prepared % PREPARE_SYNC_BYTES) + PREPARE_SYNC_BYTES;
+    return fillAtOnce(file, prepared, Math.min(nextSync, bytes), filler);
   }
 
   async #beginPreparation(bytes: number): Promise<Preparation> {

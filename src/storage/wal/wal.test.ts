@@ -218,6 +218,27 @@ test('the next segment is ready before it is needed, also when one append follow
   assert.equal(ready[54], true, 'but before it is full');
 });
 
+test('an append that overtakes the preparation of a segment waits for few event-loop iterations', async () => {
+  const MIB = 1024 * 1024;
+  let iterations = 0;
+  const due: (() => void)[] = [];
+  const iterate = (): void => {
+    iterations++;
+    for (const complete of due.splice(0)) complete();
+  };
+  const disk = new MemoryDisk({
+    schedule: (_operation, _bytes, complete) => {
+      if (due.push(complete) === 1) setImmediate(iterate);
+    },
+  });
+  const wal = await createWal(disk, { ...OPTIONS, segmentBytesFirst: 16 * MIB, segmentBytesMax: 32 * MIB });
+  await append(wal, [entry(1, 1, 7 * MIB)]);
+  iterations = 0;
+  await append(wal, [entry(2, 1, 10 * MIB)]);
+  assert.ok(iterations < 32, `${iterations} iterations for 128 slices`);
+  assert.equal(positions((await reopen(disk)).recovered), '1/1 2/1');
+});
+
 test('nothing beyond the snapshot marker is released', async () => {
   const disk = new MemoryDisk();
   const wal = await createWal(disk);
