@@ -12,6 +12,7 @@ import { cacheBytes, memoryBytes, requestBytesMax } from '../node/memory-limit.j
 import { resolveHost } from '../node/net/host-resolver.js';
 import { NodeServiceResolver } from '../node/net/service-resolver.js';
 import { hashPasswordSync } from '../node/password-hash-sync.js';
+import { systemProcessor } from '../node/processor.js';
 import { systemRandom } from '../node/random.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import {
@@ -194,6 +195,7 @@ export async function openMember(
       checksum: NODE_CRC32,
       sha1,
       clock: serverClock,
+      processor: systemProcessor,
       random: systemRandom,
       sink: log,
       ...ports,

@@ -18,6 +18,7 @@ export { SlowRequestLines } from './log-limit.js';
 export type { LogLevel, LogSink, Progress } from './log-sink.js';
 export { bytesText, databaseSizeFields, defragmentationFields, durationText } from './log-text.js';
 export type { PasswordHasher } from './password-hasher.js';
+export type { Processor } from './processor.js';
 export type { Random } from './random.js';
 export type { TemporaryFile, TemporaryFiles } from './temporary-files.js';
 export { parseTime, TimeTextError, timeText } from './time-text.js';

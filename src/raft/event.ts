@@ -9,8 +9,11 @@ export type RaftEvent =
   | { readonly kind: 'tick' }
   /** A message came from a peer (or, delivered one by one, an {@link AppendWork} response addressed to itself). */
   | { readonly kind: 'receive'; readonly message: Message }
-  /** Appends the batch at the leader, or forwards it to the leader. The arrays and bytes must not change afterwards. */
-  | { readonly kind: 'propose'; readonly entries: readonly ProposedEntry[] }
+  /**
+   * Appends the batch at the leader, or forwards it to the leader. The arrays and bytes must not change afterwards. With
+   * `isBound` it is appended in the current term or never, provided that the leader knows this rule.
+   */
+  | { readonly kind: 'propose'; readonly entries: readonly ProposedEntry[]; readonly isBound?: boolean }
   /**
    * Proposes a conf change: as V1 (exactly one change, `auto`) if old readers must understand it, otherwise
    * as V2.
@@ -32,6 +35,8 @@ export type RaftEvent =
   | { readonly kind: 'transfer-leader'; readonly to: NodeId }
   /** A follower forgets its leader, so that it may grant pre-votes (not with lease reads). */
   | { readonly kind: 'forget-leader' }
+  /** The owner is about to arrange an election itself. The randomized timeout is moved to at least `ticks`, within its range. */
+  | { readonly kind: 'postpone-election'; readonly ticks: number }
   /** The last message to this peer was definitely lost. */
   | { readonly kind: 'report-unreachable'; readonly peer: NodeId }
   /**
@@ -47,6 +52,7 @@ export type RaftEvent =
  * - `transferring`: proposals are refused while the leadership is being handed over (thesis 3.10);
  * - `uncommitted-full`: {@link RaftConfig.uncommittedBytesMax} is reached;
  * - `forwarding-disabled`: this follower may not forward proposals;
+ * - `other-term`: a forwarded proposal is bound to a term in which this node does not lead;
  * - `reads-full`: too many reads are waiting already;
  * - `unknown-peer`: a response from a node outside the configuration.
  */
@@ -57,5 +63,6 @@ export type StepResult =
   | 'transferring'
   | 'uncommitted-full'
   | 'forwarding-disabled'
+  | 'other-term'
   | 'reads-full'
   | 'unknown-peer';

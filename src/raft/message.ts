@@ -121,6 +121,8 @@ export interface TimeoutNowMessage extends Envelope {
 export interface ProposeMessage extends Envelope {
   readonly kind: 'propose';
   readonly entries: readonly ProposedEntry[];
+  /** If set, only the leader of this term may append the entries, and no node may relay them. */
+  readonly boundTerm?: number;
 }
 
 /** A follower's request for a read index (thesis 6.4). */

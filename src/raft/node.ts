@@ -19,7 +19,7 @@ import { assertState } from './invariants.js';
 import type { LogStorage } from './log/storage.js';
 import type { Message } from './message.js';
 import { forgetLeader } from './receive/forget-leader.js';
-import { propose } from './receive/propose.js';
+import { propose, receivePropose } from './receive/propose.js';
 import { requestReadIndex } from './receive/read-index.js';
 import { reportSnapshot, reportUnreachable } from './receive/reports.js';
 import { transferLeader } from './receive/transfer-leader.js';
@@ -30,7 +30,7 @@ import { becomeFollower } from './roles/transition.js';
 import type { RaftStatus } from './status.js';
 import { applied, persisted } from './storage-acks.js';
 import { compareTerms } from './terms.js';
-import { tick } from './tick.js';
+import { postponeElection, tick } from './tick.js';
 import type { AppendWork, Role, Update } from './update.js';
 
 /**
@@ -142,7 +142,7 @@ export class RaftNode {
       case 'receive':
         return this.#receive(event.message);
       case 'propose':
-        return propose(raft, event.entries);
+        return propose(raft, event.entries, event.isBound);
       case 'propose-conf-change':
         return this.#proposeConfChange(event.change, event.v1);
       case 'read-index':
@@ -165,6 +165,9 @@ export class RaftNode {
       case 'forget-leader':
         forgetLeader(raft);
         return 'ok';
+      case 'postpone-election':
+        postponeElection(raft, event.ticks);
+        return 'ok';
       case 'report-unreachable':
         reportUnreachable(raft, event.peer);
         return 'ok';
@@ -185,7 +188,7 @@ export class RaftNode {
   #accept(message: Message): StepResult {
     const raft = this.#raft;
     assert(message.to === raft.id, 'a message reaches whom it is addressed to');
-    if (message.kind === 'propose') return propose(raft, message.entries);
+    if (message.kind === 'propose') return receivePropose(raft, message);
     if (message.kind === 'vote-response' || message.kind === 'pre-vote-response') learnCommit(raft, message);
     if (compareTerms(raft, message)) handle(raft, message);
     return 'ok';

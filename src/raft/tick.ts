@@ -12,6 +12,14 @@ export function tick(raft: RaftCore): void {
   else tickFollower(raft);
 }
 
+/** The timeouts that are moved stay spread out, because equal ones would split the votes. */
+export function postponeElection(raft: RaftCore, ticks: number): void {
+  const { electionTicks } = raft.config;
+  const room = 2 * electionTicks - ticks;
+  if (raft.randomizedElectionTicks >= ticks || room <= 0) return;
+  raft.randomizedElectionTicks = ticks + ((raft.randomizedElectionTicks - electionTicks) % room);
+}
+
 function tickFollower(raft: RaftCore): void {
   raft.reads.tickForwarded(raft.config.electionTicks);
   raft.electionElapsed++;

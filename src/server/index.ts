@@ -1,5 +1,11 @@
 export { type ApplyCount, ApplyCounters } from './apply-counters.js';
 export { type AutomaticAction, AutomaticActions } from './automatic-actions.js';
+export type {
+  FailoverNetwork,
+  FailoverReceiver,
+  PeerNotice,
+  ProposalRoute,
+} from './failover/failover-network.js';
 export { compareWithOutline, isLogOutline, type LogOutline, type LogPoint } from './history/log-outline.js';
 export { ContradictionError, type MemberHistory } from './history/member-history.js';
 export type { TransferContinuation } from './leadership.js';

@@ -15,6 +15,8 @@ export class MemberCounters {
   pendingProposals: () => number = () => 0;
   /** Proposals that timed out or were dropped. */
   failedProposals = 0;
+  /** Proposals that were lost with a leader, and proposed again. */
+  repeatedProposals = 0;
   /** Read index requests that were retried or timed out. */
   slowReadIndexes = 0;
   /** Read indexes that were never confirmed. */

@@ -1,7 +1,7 @@
 /** A member's options, events and parts. */
 import type { Sha1 } from '../membership/index.js';
 import type { ReplaceableBackend } from '../mvcc/index.js';
-import type { Clock, LogSink, Random } from '../platform/index.js';
+import type { Clock, LogSink, Processor, Random } from '../platform/index.js';
 import type { Entry, MemoryStorage, RaftNode } from '../raft/index.js';
 import type { HeaderWriter, StateMachine } from '../state-machine/index.js';
 import type { Wal } from '../storage/index.js';
@@ -16,6 +16,8 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly clientUrls: readonly string[];
   readonly heartbeatMs: number;
   readonly electionMs: number;
+  /** Without pre-vote, elections begin only after Raft's randomized timeout. */
+  readonly preVote?: boolean;
   readonly maxRequestBytes: number;
   readonly snapshotCount: number;
   readonly snapshotCatchupEntries: number;
@@ -55,6 +57,8 @@ export interface MemberOptions extends ReconfigurationOptions {
   readonly savesNoWakeUps?: boolean;
   /** The pauses after failed snapshots do not grow. Links of the Raft Lab replay that. */
   readonly retriesSnapshotsSteadily?: boolean;
+  /** Leaves failures to the timeouts, as release 0.3 did. Links of the Raft Lab and simulated rollbacks need that. */
+  readonly waitsForTimeouts?: boolean;
 }
 
 /** Reports why a member has to stop. */
@@ -82,6 +86,8 @@ export interface MemberParts {
   readonly backend: ReplaceableBackend;
   readonly header: HeaderWriter;
   readonly clock: Clock;
+  /** Without it a leader stays however little CPU time it gets. */
+  readonly processor?: Processor | undefined;
   readonly random: Random;
   readonly sha1: Sha1;
   readonly sink: LogSink;

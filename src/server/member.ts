@@ -17,6 +17,7 @@ import { assert, DamageError, encodeLossless } from '../stdx/index.js';
 import type { RequestKind } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { Applier } from './applier.js';
+import { Failover } from './failover/failover.js';
 import { type LogOutline, outlineOf } from './history/log-outline.js';
 import { ContradictionError } from './history/member-history.js';
 import { Leadership, type TransferContinuation } from './leadership.js';
@@ -27,7 +28,7 @@ import { StorageGuard } from './log/storage-guard.js';
 import { StateMaintenance } from './maintenance/state-maintenance.js';
 import { MemberCounters } from './member-counters.js';
 import type { MemberEvents, MemberObserver, MemberOptions, MemberParts } from './member-parts.js';
-import { Publication } from './membership/publication.js';
+import { beginsRestored, Publication } from './membership/publication.js';
 import { Reconfiguration } from './membership/reconfiguration.js';
 import { Roster } from './membership/roster.js';
 import { PeerIntake } from './peer-intake.js';
@@ -70,12 +71,11 @@ export class Member {
   readonly #updates: UpdateHandler;
   readonly #batcher: RequestBatcher;
   readonly #ticker: Ticker;
+  readonly #failover: Failover | undefined;
   #stopped = false;
   #failed = false;
   #stopping: Promise<void> | undefined;
   #readsAreLocal = false;
-  #awaitsEntry = false;
-  readonly #hasHistory: boolean;
   readonly #events: MemberEvents;
 
   constructor(options: MemberOptions, given: MemberParts) {
@@ -86,7 +86,6 @@ export class Member {
     this.header = parts.header;
     this.clock = parts.clock;
     this.#events = parts.events;
-    this.#hasHistory = parts.history !== undefined;
     this.#node = parts.node;
     this.#log = parts.log;
     this.#sink = parts.sink;
@@ -97,6 +96,7 @@ export class Member {
     this.#leadership = new Leadership(options, parts);
     const proposals = this.#proposals;
     const schedule = (): void => this.#schedule();
+    const advance = (work: () => void): void => this.#advance(work);
     const readBarrier = (read: ReadContinuation): void => this.readBarrier(read);
     this.reconfiguration = new Reconfiguration(options, {
       ...parts,
@@ -109,8 +109,7 @@ export class Member {
     this.#applier = new Applier(parts, proposals, this.reconfiguration, options, () =>
       this.#advance(() => this.#updates.noteApplied(this.#applier.resume())),
     );
-    const isKnown = (): boolean => (parts.machine.cluster.get(options.memberId)?.clientUrls.length ?? 0) > 0;
-    this.#publication = new Publication(proposals, options, isKnown);
+    this.#publication = new Publication(options, { ...parts, proposals, schedule });
     this.leases = new LeaseKeeper(options, { ...parts, proposals, schedule, readBarrier });
     const fail = (error: Error): void => this.fail(error);
     this.guard = new StorageGuard(options, { ...parts, proposals, schedule, fail });
@@ -132,8 +131,10 @@ export class Member {
     this.#snapshots = new SnapshotExchange(
       options,
       { ...parts, keptLogBytes, memory: this.guard.memory },
-      (event) => this.#advance(() => void this.#node.step(event)),
+      (event) => advance(() => void this.#node.step(event)),
     );
+    if (options.waitsForTimeouts !== true)
+      this.#failover = new Failover(options, { ...parts, proposals, readBarrier, schedule, advance });
     this.#ticker = this.#newTicker();
     this.#intake = this.#newIntake(parts);
     this.#updates = this.#newUpdateHandler(parts);
@@ -156,6 +157,7 @@ export class Member {
       process: () => this.#process(),
       schedule: () => this.#schedule(),
       ticker: this.#ticker,
+      failover: this.#failover,
       flushIfIdle: () => this.#batcher.flushIfIdle(),
     });
   }
@@ -169,6 +171,7 @@ export class Member {
       writer: this.#writer,
       applier: this.#applier,
       reads: this.#reads,
+      retries: this.#failover?.retries,
       snapshots: this.#snapshots,
       maintenance: this.maintenance,
       roster: this.#roster,
@@ -183,6 +186,7 @@ export class Member {
       clock: this.clock,
       proposals: this.#proposals,
       reads: this.#reads,
+      retries: this.#failover?.retries,
       reconfiguration: this.reconfiguration,
       writer: this.#writer,
       maintenance: this.maintenance,
@@ -199,7 +203,7 @@ export class Member {
       isQuietAndAlone: () => this.maintenance.isTrickle && this.machine.cluster.list().length === 1,
       isQuietFollower: () =>
         this.#node.role === 'follower' && this.#writer.isIdle && this.#reads.isIdle && this.#proposals.isIdle,
-      tick: (count) => this.#guard(() => this.#tick(count)),
+      tick: (count, lateMs) => this.#guard(() => this.#tick(count, lateMs)),
     });
   }
 
@@ -213,6 +217,11 @@ export class Member {
 
   get hasLeader(): boolean {
     return this.#node.leader !== NOBODY;
+  }
+
+  /** True during an election that began before etcd would have missed its leader. */
+  get expectsLeader(): boolean {
+    return this.#failover?.expectsLeader === true;
   }
 
   get leader(): bigint {
@@ -260,10 +269,8 @@ export class Member {
     return this.#node.status();
   }
 
-  /** A restored log begins after its founders' entries, which are the only ones of term 1. */
   get beginsRestored(): boolean {
-    const marker = this.#node.firstIndex - 1;
-    return this.#node.termAt(marker) === 1;
+    return beginsRestored(this.#node);
   }
 
   /** Why this member cannot store the snapshot that it needs, if so. */
@@ -393,6 +400,7 @@ export class Member {
     this.#roster.stop();
     this.#readsAreLocal = false;
     this.#ticker.stop();
+    this.#failover?.stop();
     this.maintenance.quiesce();
   }
 
@@ -436,7 +444,7 @@ export class Member {
     }
   }
 
-  #tick(count: number): void {
+  #tick(count: number, lateMs: number): void {
     for (let i = 0; i < count; i++) this.#node.step({ kind: 'tick' });
     const now = this.clock.now();
     this.#proposals.expire(now, this.requestTimeoutMs, (since) => this.#leadership.timeoutReason(since));
@@ -447,6 +455,7 @@ export class Member {
     if (this.isReady) this.guard.tick();
     this.#writer.sealWhenIdle();
     if (this.#node.hasUpdate()) this.#process();
+    this.#failover?.tick(now, count, lateMs);
     this.#batcher.flush();
   }
 
@@ -468,7 +477,7 @@ export class Member {
     if (this.#failed) return;
     this.#guard(() => {
       this.#updates.noteDurable(orders);
-      if (this.#awaitsEntry) this.#publishWhenLed();
+      this.#publication.noteDurable();
       this.#process();
       // Schedule the requests that arrived during the write or in reaction to its responses.
       if (this.#proposals.queuedCount > 0) this.#schedule();
@@ -480,16 +489,6 @@ export class Member {
     this.#ticker.endRest();
     // The leader that was asked for a read index may be gone.
     if (this.#leadership.note(leader, now)) this.#reads.reask(now);
-    this.#publishWhenLed();
-  }
-
-  /** A restored member first makes an entry of its leader durable. After a crash it would otherwise take its peers for the old cluster. */
-  #publishWhenLed(): void {
-    if (!this.hasLeader || this.isReady) return;
-    this.#awaitsEntry =
-      this.#hasHistory && this.beginsRestored && this.#log.term(this.#log.lastIndex()) === 1;
-    if (this.#awaitsEntry) return;
-    this.#publication.begin();
-    this.#schedule();
+    this.#publication.noteLeader();
   }
 }

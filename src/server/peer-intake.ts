@@ -2,6 +2,7 @@
 import type { Clock } from '../platform/index.js';
 import type { Message, ProposeMessage, RaftNode, SnapshotMessage } from '../raft/index.js';
 import type { EtcdPeers, StateMachine } from '../state-machine/index.js';
+import type { Failover } from './failover/failover.js';
 import { EntryComparison } from './history/entry-comparison.js';
 import { LeaderCheck } from './history/leader-check.js';
 import type { LeaseResponder } from './lease/lease-forwarder.js';
@@ -28,6 +29,7 @@ export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' 
   readonly snapshots: SnapshotExchange;
   readonly roster: Roster;
   readonly ticker: Ticker;
+  readonly failover: Failover | undefined;
   readonly leases: LeaseResponder;
   readonly comparison: PeerComparison;
   isStopped(): boolean;
@@ -47,6 +49,7 @@ export class PeerIntake implements PeerReceiver {
   readonly answers: MemberAnswers;
   readonly repairs: RepairAnswers;
   readonly etcdPeers: EtcdPeers;
+  readonly failover: Failover | undefined;
   /** The members that have sent this process a vote, an entry or an acknowledgement, and so have a log. */
   readonly heardFrom = new Set<bigint>();
   /** Undefined if the member follows any leader. */
@@ -66,6 +69,7 @@ export class PeerIntake implements PeerReceiver {
       send: (message) => parts.guard(() => parts.snapshots.send(message)),
     });
     this.etcdPeers = parts.machine.etcdPeers;
+    this.failover = parts.failover;
     this.#parts = parts;
     this.#check = new LeaderCheck(parts);
     this.#entries = parts.history && new EntryComparison({ ...parts, receive: (held) => this.receive(held) });
@@ -79,11 +83,14 @@ export class PeerIntake implements PeerReceiver {
     if (isStopped() || this.#isUnvetted(message)) return;
     this.#noteSender(message);
     guard(() => {
+      this.failover?.noteMessage(message);
       if (node.role === 'leader') this.#check.rival(message);
       if (message.kind === 'append') this.#check.append(message);
       else if (message.kind === 'heartbeat' && !this.#check.heartbeat(message)) return;
       const isOfLeader = message.kind === 'append' || message.kind === 'heartbeat';
       if (isOfLeader && this.#entries?.holds(message) === true) return;
+      if (message.kind === 'propose' && message.boundTerm !== undefined)
+        return this.#receiveBound(message, message.boundTerm);
       const taken = usesEtcdFormat ? message : reconfiguration.judgeForwarded(message);
       const result = node.step({ kind: 'receive', message: taken });
       if (this.#savesWakeUps) this.#tellTicker(message);
@@ -127,9 +134,17 @@ export class PeerIntake implements PeerReceiver {
     if (!this.heardFrom.has(from) && this.#parts.machine.cluster.knows(from)) this.heardFrom.add(from);
   }
 
+  /** A transfer of the leadership may fail. No new term would then tell the sender to propose again, so the leader holds on. */
+  #receiveBound(message: ProposeMessage, term: number): void {
+    const { node, proposals, clock } = this.#parts;
+    const result = proposals.isHolding ? 'transferring' : node.step({ kind: 'receive', message });
+    if (result !== 'ok' && result !== 'other-term')
+      proposals.hold(message.entries, clock.now() + this.#adoptedMs, term);
+  }
+
   /**
-   * Peers keep forwarding proposals to a member that is transferring leadership or has lost it. They never resend them,
-   * so this member relays them to the next leader. Otherwise their callers would time out.
+   * Peers keep forwarding proposals to a member that is transferring leadership or has lost it. They never resend unbound
+   * ones, so this member relays them to the next leader. Otherwise their callers would time out.
    */
   #adopt({ entries }: ProposeMessage, usesEtcdFormat: boolean): void {
     const { proposals, clock } = this.#parts;

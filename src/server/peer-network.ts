@@ -7,6 +7,7 @@
 import type { Message, SnapshotMessage } from '../raft/index.js';
 import type { EtcdPeers } from '../state-machine/index.js';
 import type { Refusal, StateHash } from '../wire/index.js';
+import type { FailoverNetwork, FailoverReceiver } from './failover/failover-network.js';
 import type { LeaseForwarder, LeaseResponder } from './lease/lease-forwarder.js';
 import type { RepairAnswers } from './repair/repair-answers.js';
 
@@ -46,6 +47,8 @@ export interface PeerNetwork {
   readonly leases?: LeaseForwarder;
   /** The other peer requests of etcd's protocol. Undefined if the log carries their results instead. */
   readonly questions?: MemberQuestions | undefined;
+  /** Undefined if the protocol has no room for bound proposals and notices. */
+  readonly failover?: FailoverNetwork | undefined;
   /** Stops delivering messages and closes all connections. */
   stop(): void;
 }
@@ -70,6 +73,8 @@ export interface PeerReceiver {
   readonly answers?: MemberAnswers;
   /** Helps damaged members. */
   readonly repairs?: RepairAnswers;
+  /** If it is defined, the network tells the peers that this member understands bound proposals and notices. */
+  readonly failover?: FailoverReceiver | undefined;
 }
 
 /** Requests to a single peer. If there is no response (no connection, a timeout), `done` receives undefined. */

@@ -12,7 +12,7 @@ import type { EntryFormat } from './protocol.js';
 import type { Waiter } from './waiter.js';
 
 /** A request that has not been passed to Raft yet. */
-interface QueuedProposal extends ProposedEntry {
+export interface QueuedProposal extends ProposedEntry {
   /** The id of a local request. An adopted proposal has `expiresAt` instead. */
   readonly requestId: number;
   /** When an adopted proposal is dropped. */
@@ -38,10 +38,16 @@ export class Proposals {
   readonly #waiting = new RecentMap<Waiter>();
   readonly #counters: MemberCounters;
   readonly #bytesMax: number;
+  readonly #baseId: number;
   #lastId: number;
+  /** The highest id among this run's requests that were applied. */
+  appliedId = 0;
   #marks: AgeMark[] = [];
   /** True if the queue may hold a proposal that is restricted to one term. */
   #hasTerms = false;
+  /** True if it may hold a bound proposal of another member, or a repeated one. Both last until the queue is empty. */
+  #hasHeld = false;
+  #hasRepeated = false;
 
   /**
    * Ids ascend from `baseId`, which is chosen at random at each start. The log also holds ids from other members and
@@ -57,6 +63,7 @@ export class Proposals {
     this.#counters = counters;
     this.#bytesMax = bytesMax;
     counters.pendingProposals = () => this.#waiting.size;
+    this.#baseId = baseId;
     this.#lastId = baseId;
     assert(baseId >= 0 && baseId <= entries.requestIds / 2, 'half of the request ids are left for this run');
   }
@@ -123,9 +130,33 @@ export class Proposals {
     }
   }
 
+  /** Keeps a follower's bound proposals, which this leader cannot append yet, for as long as its `term` lasts. */
+  hold(entries: readonly ProposedEntry[], expiresAt: number, term: number): void {
+    for (const { kind, data } of entries) {
+      if (this.#queuedBytes > this.#bytesMax) return;
+      this.#queuedBytes += data.length;
+      this.#queue.push({ kind, data, requestId: ++this.#lastId, expiresAt, term });
+      this.#hasTerms = this.#hasHeld = true;
+    }
+  }
+
+  /** True if later bound proposals must be held too, so that they do not overtake earlier ones. */
+  get isHolding(): boolean {
+    return this.#hasHeld && this.queuedCount > 0;
+  }
+
+  /** Returns proposals that were lost for good to the front of the queue. */
+  repeat(batch: readonly QueuedProposal[]): void {
+    this.#counters.repeatedProposals += batch.length;
+    this.#hasRepeated = true;
+    this.putBack(batch);
+  }
+
   /** Returns the next batch in order, which may be empty. `leadingTerm` is 0 while this member does not lead. */
   takeBatch(leadingTerm = 0): QueuedProposal[] {
+    if (this.#hasRepeated) this.#forgetQueued(0, Number.NEGATIVE_INFINITY);
     const batch = this.#takeAny();
+    if (this.queuedCount === 0) this.#hasHeld = this.#hasRepeated = false;
     if (!this.#hasTerms) return batch;
     this.#hasTerms = this.queuedCount > 0;
     return batch.filter(({ term }) => term === undefined || term === leadingTerm);
@@ -157,7 +188,9 @@ export class Proposals {
   putBack(batch: readonly QueuedProposal[]): void {
     for (const entry of batch) {
       this.#queuedBytes += entry.data.length;
-      if (entry.term !== undefined) this.#hasTerms = true;
+      if (entry.term === undefined) continue;
+      this.#hasTerms = true;
+      this.#hasHeld ||= entry.expiresAt !== undefined;
     }
     this.#queue = [...batch, ...this.#queue.slice(this.#queueHead)];
     this.#queueHead = 0;
@@ -165,9 +198,24 @@ export class Proposals {
 
   /** Removes and returns the waiter of the request that was just applied. */
   take(requestId: number): Waiter | undefined {
+    if (requestId > this.appliedId && requestId > this.#baseId && requestId <= this.#lastId)
+      this.appliedId = requestId;
     const waiter = this.#waiting.get(requestId);
     if (waiter !== undefined) this.#waiting.delete(requestId);
     return waiter;
+  }
+
+  isAwaited(requestId: number): boolean {
+    return this.#waiting.get(requestId) !== undefined;
+  }
+
+  /** Fails a request that has left the queue, if it still waits. */
+  fail(requestId: number, refusal: Refusal): void {
+    const waiter = this.#waiting.get(requestId);
+    if (waiter === undefined) return;
+    this.#waiting.delete(requestId);
+    this.#counters.failedProposals++;
+    waiter.finish(refusal.code, refusal.message);
   }
 
   /**
@@ -200,11 +248,9 @@ export class Proposals {
   }
 
   #refuseUpTo(old: number, refusal: Refusal): void {
-    for (const [requestId, waiter] of this.#waiting.entries()) {
+    for (const [requestId] of this.#waiting.entries()) {
       if (requestId > old) return;
-      this.#waiting.delete(requestId);
-      this.#counters.failedProposals++;
-      waiter.finish(refusal.code, refusal.message);
+      this.fail(requestId, refusal);
     }
   }
 
@@ -213,13 +259,8 @@ export class Proposals {
     const kept: QueuedProposal[] = [];
     for (let at = this.#queueHead; at < this.#queue.length; at++) {
       const entry = this.#queue[at]!;
-      const waiter = this.#waiting.get(entry.requestId);
-      const hasGone = waiter?.finished === true;
-      if (hasGone) {
-        this.#waiting.delete(entry.requestId);
-        this.#counters.failedProposals++;
-        waiter.finish(Reason.DEADLINE_EXCEEDED.code, Reason.DEADLINE_EXCEEDED.message);
-      }
+      const hasGone = this.#waiting.get(entry.requestId)?.finished === true;
+      if (hasGone) this.fail(entry.requestId, Reason.DEADLINE_EXCEEDED);
       const isExpired = entry.expiresAt !== undefined && entry.expiresAt <= now;
       if (hasGone || isExpired || entry.requestId <= old) this.#queuedBytes -= entry.data.length;
       else kept.push(entry);

@@ -4,6 +4,7 @@
  */
 import type { Clock } from '../platform/index.js';
 import { NOBODY, type RaftNode } from '../raft/index.js';
+import type { ProposalRetries } from './failover/proposal-retries.js';
 import type { LogWriter } from './log/log-writer.js';
 import type { StateMaintenance } from './maintenance/state-maintenance.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
@@ -14,6 +15,7 @@ export interface RequestBatcherParts {
   readonly node: RaftNode;
   readonly clock: Clock;
   readonly proposals: Proposals;
+  readonly retries: ProposalRetries | undefined;
   readonly reads: ReadBarrier;
   readonly reconfiguration: Reconfiguration;
   readonly writer: LogWriter;
@@ -53,15 +55,21 @@ export class RequestBatcher {
 
   /** Hands the queued reads and proposals to Raft now. */
   flush(): void {
-    const { node, proposals, reconfiguration } = this.#parts;
     this.#askForReads();
-    if (this.#mayPropose()) {
-      const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0);
-      const entries = reconfiguration.judge(batch);
-      // A rejected batch had no effect, so it waits here for a leader or for room. One lost in transit times out.
-      if (node.step({ kind: 'propose', entries }) !== 'ok') proposals.putBack(batch);
-    }
-    if (node.hasUpdate()) this.#parts.process();
+    if (this.#mayPropose()) this.#propose();
+    if (this.#parts.node.hasUpdate()) this.#parts.process();
+  }
+
+  #propose(): void {
+    const { node, proposals, retries, reconfiguration } = this.#parts;
+    const route = retries?.route() ?? 'unbound';
+    if (route === 'wait') return;
+    const isBound = route === 'bound';
+    const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0);
+    const entries = reconfiguration.judge(batch);
+    // A rejected batch had no effect, so it waits here for a leader or for room.
+    if (node.step({ kind: 'propose', entries, isBound }) === 'ok') retries?.noteSent(batch, isBound);
+    else proposals.putBack(batch);
   }
 
   /** A leader collects the proposals that arrive during a log write for the next write. A follower need not wait. */

@@ -14,8 +14,8 @@ export interface TickerParts {
   isQuietAndAlone(): boolean;
   /** True for a follower that has no requests and no writes in progress. */
   isQuietFollower(): boolean;
-  /** Raft's time advances by `count` ticks. */
-  tick(count: number): void;
+  /** Raft's time advances by `count` ticks. The timer has fired `lateMs` after its time. */
+  tick(count: number, lateMs: number): void;
 }
 
 export class Ticker {
@@ -27,6 +27,7 @@ export class Ticker {
   #heartbeatAt = Number.NEGATIVE_INFINITY;
   /** The ticks that the timer stands for. */
   #dueTicks = 1;
+  #dueAt = 0;
 
   constructor({ heartbeatMs, electionMs }: TickerOptions, parts: TickerParts) {
     this.#heartbeatMs = heartbeatMs;
@@ -56,16 +57,20 @@ export class Ticker {
   }
 
   #sleep(intervals: number): void {
-    this.#timer = this.#parts.clock.setTimer(intervals * this.#heartbeatMs, this.#wake);
+    const { clock } = this.#parts;
+    this.#dueAt = clock.now() + intervals * this.#heartbeatMs;
+    this.#timer = clock.setTimer(intervals * this.#heartbeatMs, this.#wake);
   }
 
   readonly #wake = (): void => {
     const { clock, isQuietAndAlone, isQuietFollower, tick } = this.#parts;
-    const silentTicks = Math.floor((clock.now() - this.#heartbeatAt) / this.#heartbeatMs);
+    const now = clock.now();
+    const lateMs = now - this.#dueAt;
+    const silentTicks = Math.floor((now - this.#heartbeatAt) / this.#heartbeatMs);
     // The ticks before the last heartbeat would not have counted, so a rest does not change when an election begins.
     const count = Math.min(this.#dueTicks, silentTicks + 1);
     this.#dueTicks = silentTicks <= 1 && isQuietFollower() ? this.#restTicks : 1;
     this.#sleep(isQuietAndAlone() ? this.#restTicks : this.#dueTicks);
-    tick(count);
+    tick(count, lateMs);
   };
 }

@@ -14,6 +14,7 @@ import {
 } from '../raft/index.js';
 import { assert } from '../stdx/index.js';
 import type { Applier } from './applier.js';
+import type { ProposalRetries } from './failover/proposal-retries.js';
 import type { LogWriter, WriteOrder } from './log/log-writer.js';
 import type { StateMaintenance } from './maintenance/state-maintenance.js';
 import type { MemberOptions, MemberParts } from './member-parts.js';
@@ -28,6 +29,7 @@ export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | '
   readonly writer: LogWriter;
   readonly applier: Applier;
   readonly reads: ReadBarrier;
+  readonly retries: ProposalRetries | undefined;
   readonly snapshots: SnapshotExchange;
   readonly maintenance: StateMaintenance;
   readonly roster: Roster;
@@ -108,6 +110,7 @@ export class UpdateHandler {
     if (snapshot !== null) {
       assert(snapshot.index > this.#parts.machine.appliedIndex, 'a snapshot moves the state forward');
       this.#parts.applier.abandon();
+      this.#parts.retries?.noteSnapshot();
       this.#parts.snapshots.accept(snapshot);
       this.#parts.maintenance.noteReplacing(snapshot.index);
     }
@@ -155,6 +158,7 @@ export class UpdateHandler {
     this.#parts.maintenance.noteReplaced(snapshot.index);
     this.#parts.roster.update(this.#parts.machine.cluster);
     this.#parts.publication.noteInstalled();
+    this.#parts.retries?.noteApplied();
   }
 
   noteApplied(entries: readonly Entry[]): void {
@@ -167,5 +171,6 @@ export class UpdateHandler {
     );
     this.#parts.node.step({ kind: 'applied', index: last.index });
     this.#parts.maintenance.noteApplied(entries);
+    this.#parts.retries?.noteApplied();
   }
 }

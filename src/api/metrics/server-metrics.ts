@@ -114,6 +114,11 @@ function writeProposals(out: Exposition, member: Member): void {
   );
   out.counter('etcd_server_proposals_failed_total', 'Number of failed proposals.', counters.failedProposals);
   out.counter(
+    'quoin_server_proposals_repeated_total',
+    'Proposals that were lost with a leader, and proposed again.',
+    counters.repeatedProposals,
+  );
+  out.counter(
     'etcd_server_slow_apply_total',
     'Batches of entries that took longer to apply than expected.',
     counters.slowApplies,

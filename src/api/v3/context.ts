@@ -17,7 +17,14 @@ export interface ApiOptions {
 export interface ReadContext {
   readonly member: Pick<
     Member,
-    'isLearner' | 'hasLeader' | 'hasFailed' | 'readsAreLocal' | 'readBarrier' | 'header' | 'clock'
+    | 'isLearner'
+    | 'hasLeader'
+    | 'expectsLeader'
+    | 'hasFailed'
+    | 'readsAreLocal'
+    | 'readBarrier'
+    | 'header'
+    | 'clock'
   >;
   readonly machine: StateMachine;
   readonly logins: Logins;
@@ -105,7 +112,7 @@ export function admit(context: ReadContext, call: ServerCall, servesLearner = fa
     refuse(call, learnerRefusal(call));
     return false;
   }
-  if (member.hasLeader || call.metadata('hasleader') !== 'true') return true;
+  if (member.hasLeader || call.metadata('hasleader') !== 'true' || member.expectsLeader) return true;
   refuse(call, Reason.NO_LEADER);
   return false;
 }

@@ -107,6 +107,7 @@ function contextOf(
   const member = {
     isLearner: false,
     hasLeader: true,
+    expectsLeader: false,
     hasFailed: false,
     readsAreLocal: false,
     readBarrier,

@@ -13,6 +13,7 @@ import type {
 } from '../../peer/index.js';
 import type { Message, SnapshotMessage } from '../../raft/index.js';
 import type {
+  FailoverNetwork,
   LeaseForwarder,
   MemberQuestions,
   Peer,
@@ -69,6 +70,10 @@ export class ChangingPeerNetwork implements PeerNetwork {
     return this.#needed?.questions;
   }
 
+  get failover(): FailoverNetwork | undefined {
+    return this.#needed?.failover;
+  }
+
   start(receiver: PeerReceiver): void {
     this.#receiver = receiver;
     this.#quoin.start(receiver);
@@ -93,7 +98,8 @@ export class ChangingPeerNetwork implements PeerNetwork {
     const reaches = (network: GrpcPeerNetwork | EtcdPeerNetwork | undefined): boolean =>
       network?.connectedSince(message.to) !== undefined;
     const isByEtcd = reaches(etcd) && this.#isForAll(message) && (usesEtcdFormat || !reaches(this.#quoin));
-    if (isByEtcd) etcd?.send(message);
+    // The legacy protocol would deliver a bound proposal without its term.
+    if (isByEtcd || (message.kind === 'propose' && message.boundTerm !== undefined)) etcd?.send(message);
     else this.#quoin.send(message);
   }
 
@@ -161,6 +167,7 @@ export class ChangingPeerNetwork implements PeerNetwork {
       beginSnapshot: (message) => receiver.beginSnapshot(message),
       unreachable: (peer) => receiver.unreachable(peer),
       removed: () => receiver.removed(),
+      failover: receiver.failover,
       ...(receiver.leases !== undefined && { leases: receiver.leases }),
       ...(receiver.etcdPeers !== undefined && { etcdPeers: receiver.etcdPeers }),
       ...(receiver.answers !== undefined && { answers: receiver.answers }),

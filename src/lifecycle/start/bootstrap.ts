@@ -5,7 +5,7 @@
 import { EtcdEntries } from '../../formats/index.js';
 import { Cluster, type Member as ClusterMember } from '../../membership/index.js';
 import type { ReplaceableBackend, Store } from '../../mvcc/index.js';
-import type { Disk, Random } from '../../platform/index.js';
+import type { Disk, Processor, Random } from '../../platform/index.js';
 import {
   DEFAULT_RAFT_CONFIG,
   EMPTY_CONF_STATE,
@@ -99,6 +99,7 @@ export interface BootstrapPorts extends FirstStartPorts {
   readonly store: Store;
   readonly checksum: Checksum;
   readonly random: Random;
+  readonly processor?: Processor | undefined;
   /** Opens the buffer for an incoming snapshot. */
   readonly openSpool: OpenSpool;
   readonly events: MemberEvents;
@@ -182,6 +183,7 @@ export async function bootstrapMember(
     header,
     backend,
     clock,
+    processor: ports.processor,
     random,
     sha1,
     sink,

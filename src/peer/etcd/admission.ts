@@ -14,6 +14,9 @@ export const MIN_CLUSTER_VERSION = '3.0.0';
 /** etcd and releases up to 0.3 neither send nor read these two headers. */
 export const HISTORY_HEADER = 'x-quoin-history';
 export const INSTANCE_HEADER = 'x-quoin-instance';
+/** The reader of a stream lists what it understands beyond etcd's protocol. The list holds for that stream alone. */
+export const FEATURES_HEADER = 'x-quoin-features';
+export const FAILOVER_FEATURE = 'failover';
 export const HISTORY_MISMATCH = 'history mismatch';
 export const ID_IN_USE = 'member ID in use by another process';
 const TEXT = 'text/plain; charset=utf-8';

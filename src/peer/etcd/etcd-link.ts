@@ -3,8 +3,10 @@
  * the two that the peer opens. Until then, and for guests, each message is posted separately.
  */
 import type { Message, MessageKind } from '../../raft/index.js';
+import type { FailoverReceiver, PeerNotice, ProposalRoute } from '../../server/index.js';
 import { historyIn } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
+import { ALIVE_PROOF_MS } from './limits.js';
 import { PostLane, type PostLaneOwner } from './post-lane.js';
 import { Prober } from './prober.js';
 import { type ListenerOwner, StreamListener } from './stream-listener.js';
@@ -17,6 +19,7 @@ export interface LinkOwner {
   urlsOf(peer: bigint): readonly string[];
   /** True if the cluster itself lists the URL for the peer. */
   isVouchedFor(id: bigint, url: string): boolean;
+  readonly failover: FailoverReceiver | undefined;
   onMessage(message: Message, instance: string | undefined): void;
   onConnected(peer: bigint, header: (name: string) => string | undefined, isRequest: boolean): void;
   onUnreachable(peer: bigint): void;
@@ -41,6 +44,10 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   readonly #senders: Partial<Record<StreamKind, StreamSender>> = {};
   #url: string | undefined;
   #wasActive = false;
+  /** True if the reader of the latest `message` stream understands bound proposals and notices. */
+  #knowsFailover = false;
+  /** When such a stream closed, until the peer shows that it is alive. */
+  #closedAt: number | undefined;
 
   constructor(peer: bigint, env: EtcdPeerEnvironment, owner: LinkOwner) {
     this.peer = peer;
@@ -75,19 +82,38 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     return this.#owner.urlsOf(this.peer);
   }
 
+  get wantsFailover(): boolean {
+    return this.#owner.failover !== undefined;
+  }
+
+  /** A posted message may reach a new process, of any release, so only a stream can carry what is bound to a term. */
+  get route(): ProposalRoute {
+    if (this.#closedAt !== undefined) return 'wait';
+    return this.#knowsFailover && this.#senders.message !== undefined ? 'bound' : 'unbound';
+  }
+
+  notify(notice: PeerNotice): void {
+    if (this.route === 'bound' && !this.#endIfForeign()) this.#senders.message!.notify(notice);
+  }
+
   /** Sends a message. Returns false if it is dropped. */
   send(message: Message): boolean {
     if (this.#endIfForeign()) return false;
+    if (message.kind === 'propose' && message.boundTerm !== undefined && this.route !== 'bound') return false;
     const { msgapp, message: all } = this.#senders;
     const sender = message.kind === 'append' ? (msgapp ?? all) : all;
     return sender === undefined ? this.#posts.send(message) : sender.send(message);
   }
 
   /** Attaches a stream that the peer opened. It replaces any earlier one, whose last messages may be lost. */
-  attach(sender: StreamSender): void {
+  attach(sender: StreamSender, knowsFailover: boolean): void {
     const replaced = this.#senders[sender.kind];
     replaced?.close();
     this.#senders[sender.kind] = sender;
+    if (sender.kind === 'message') {
+      this.#knowsFailover = knowsFailover;
+      this.#endWait();
+    }
     if (replaced !== undefined) this.#owner.onUnreachable(this.peer);
     this.wake();
     this.#noteActivity('');
@@ -98,6 +124,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     sender.close();
     if (this.#senders[sender.kind] !== sender) return;
     delete this.#senders[sender.kind];
+    if (sender.kind === 'message' && this.#knowsFailover) this.#closedAt = this.#env.clock.now();
     this.#owner.onUnreachable(this.peer);
     this.#noteActivity(reason);
   }
@@ -120,9 +147,16 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   /** Accepts a message from a sender other than the peer only if it is of a kind that may be forwarded. */
   onMessage(message: Message, instance: string | undefined): void {
     if (this.#endIfForeign()) return;
+    // The peer is alive and within reach, so proposals can be posted.
+    if (this.#closedAt !== undefined && this.#env.clock.now() - this.#closedAt > ALIVE_PROOF_MS)
+      this.#endWait();
     if (message.kind === 'propose' || message.kind === 'read-index') this.#senders.msgapp?.hurry();
     if (message.from === this.peer || PASSED_ON.includes(message.kind))
       this.#owner.onMessage(message, instance);
+  }
+
+  onNotice(notice: PeerNotice): void {
+    if (notice.from === this.peer && !this.#endIfForeign()) this.#owner.failover?.notice(notice);
   }
 
   onOpen(url: string, header: (name: string) => string | undefined): void {
@@ -137,6 +171,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     if (!wasOpen) {
       const fields = { 'peer-id': this.peer, 'peer-urls': this.urls(), error: reason };
       this.#env.log.warn(`connect ${this.peer}`, 'cannot connect to a peer', fields);
+      if (reason.includes('ECONNREFUSED')) this.#noteRefused();
       return;
     }
     // An address that the peer has only announced may have been that of a clone.
@@ -165,6 +200,19 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
       error: reason,
     });
     this.#owner.onUnreachable(this.peer);
+  }
+
+  /** Only a peer that knows failover has `closedAt`. An etcd leader that was deposed early would go on renewing leases. */
+  #noteRefused(): void {
+    const { message, msgapp } = this.#listeners!;
+    const isOpen = (message.openSince ?? msgapp.openSince ?? this.#senders.msgapp) !== undefined;
+    if (this.#closedAt !== undefined && !isOpen) this.#owner.failover?.refused(this.peer, this.#closedAt);
+  }
+
+  #endWait(): void {
+    if (this.#closedAt === undefined) return;
+    this.#closedAt = undefined;
+    this.#owner.failover?.rerouted();
   }
 
   /** This member may have had no history yet when a stream was opened, in either direction. */

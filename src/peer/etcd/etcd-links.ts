@@ -1,7 +1,13 @@
 /** The links to all members and guests. */
 import { parseRelease } from '../../membership/index.js';
 import type { Message } from '../../raft/index.js';
-import type { PeerReceiver } from '../../server/index.js';
+import type {
+  FailoverNetwork,
+  FailoverReceiver,
+  PeerNotice,
+  PeerReceiver,
+  ProposalRoute,
+} from '../../server/index.js';
 import { assert } from '../../stdx/index.js';
 import type { AddressBook } from '../address-book.js';
 import { LostPeers } from '../lost-peers.js';
@@ -9,7 +15,7 @@ import type { Members } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { EtcdLink, type LinkOwner } from './etcd-link.js';
 
-export class EtcdLinks implements LinkOwner, Members {
+export class EtcdLinks implements LinkOwner, Members, FailoverNetwork {
   readonly #env: EtcdPeerEnvironment;
   readonly #book: AddressBook;
   readonly #links = new Map<bigint, EtcdLink>();
@@ -44,6 +50,18 @@ export class EtcdLinks implements LinkOwner, Members {
     if (this.linkTo(message.to)?.send(message) === true) return;
     this.#env.counters.of(message.to).failedSends++;
     this.onUnreachable(message.to);
+  }
+
+  get failover(): FailoverReceiver | undefined {
+    return this.#isStopped ? undefined : this.#receiver?.failover;
+  }
+
+  routeTo(peer: bigint): ProposalRoute {
+    return this.#links.get(peer)?.route ?? 'unbound';
+  }
+
+  notify(notice: PeerNotice): void {
+    this.#links.get(notice.to)?.notify(notice);
   }
 
   /** Returns the link to a member or guest, creating it if necessary. */

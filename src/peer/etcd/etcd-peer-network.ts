@@ -8,6 +8,7 @@
 import type { Clock, HttpCaller, LogSink, Random } from '../../platform/index.js';
 import type { Message, SnapshotMessage } from '../../raft/index.js';
 import type {
+  FailoverNetwork,
   LeaseForwarder,
   MemberHistory,
   MemberQuestions,
@@ -52,6 +53,7 @@ export class EtcdPeerNetwork {
   /** Lease requests go to the leader. The other requests may go to any member. */
   readonly leases: LeaseForwarder;
   readonly questions: MemberQuestions;
+  readonly failover: FailoverNetwork;
   /** This member's own version. */
   readonly version: () => string;
   readonly #env: EtcdPeerEnvironment;
@@ -74,6 +76,7 @@ export class EtcdPeerNetwork {
     };
     this.#book.setRemotes(remotes);
     this.#links = new EtcdLinks(this.#env, this.#book);
+    this.failover = this.#links;
     this.#snapshots = new SnapshotTransfers(this.#env, this.#links);
     this.#answers = new Answers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
     const questions = new Questions(this.#env, (peer) => this.#links.linkTo(peer)?.url);

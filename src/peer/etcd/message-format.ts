@@ -18,6 +18,9 @@ export const Type = {
   PRE_VOTE_RESP: 18,
 } as const;
 
+/** Quoin's own messages. Only members that have asked for them get them, and their numbers are far above etcd's. */
+export const NOTICE_TYPES = { 'leader-lost': 100, 'cpu-request': 101, 'cpu-response': 102 } as const;
+
 /** The context of a vote request whose campaign the current leader asked for. */
 export const CAMPAIGN_TRANSFER = encodeUtf8('CampaignTransfer');
 

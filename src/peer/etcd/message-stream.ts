@@ -3,6 +3,7 @@
  * receiver serves as a keepalive.
  */
 import type { Message } from '../../raft/index.js';
+import type { PeerNotice } from '../../server/index.js';
 import { ArrivedBytes } from './arrived-bytes.js';
 import { FRAME_BYTES_MAX } from './limits.js';
 import { readMessage } from './read-message.js';
@@ -14,11 +15,13 @@ export const MESSAGE_KEEPALIVE = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 2, 8, 8);
 export class MessageStreamReader {
   readonly #bytes = new ArrivedBytes();
   readonly #onMessage: (message: Message) => void;
+  readonly #onNotice: ((notice: PeerNotice) => void) | undefined;
   /** The length of the message that is arriving. */
   #length: number | undefined;
 
-  constructor(onMessage: (message: Message) => void) {
+  constructor(onMessage: (message: Message) => void, onNotice?: (notice: PeerNotice) => void) {
     this.#onMessage = onMessage;
+    this.#onNotice = onNotice;
   }
 
   /** Takes ownership of the chunk, because messages are views of it. After a MalformedError the stream is unusable. */
@@ -31,7 +34,7 @@ export class MessageStreamReader {
         this.#length = bytes.takeNumber(FRAME_BYTES_MAX);
       }
       if (bytes.length < this.#length) return;
-      const message = this.#length === 0 ? undefined : readMessage(bytes.read(this.#length));
+      const message = this.#length === 0 ? undefined : readMessage(bytes.read(this.#length), this.#onNotice);
       this.#length = undefined;
       if (message !== undefined) this.#onMessage(message);
     }

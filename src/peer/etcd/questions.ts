@@ -22,7 +22,7 @@ import { ENTRY_PATH } from './answers.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { hashOf, hashRequest } from './hash-json.js';
 import { unwrapped, wrapped } from './lease-envelope.js';
-import { HASH_MS, PROMOTION_MS } from './limits.js';
+import { HASH_MS, PROMOTION_MS, URGENT_BEHIND_MAX } from './limits.js';
 import type { WholeAnswer } from './requests.js';
 
 const OK = 200;
@@ -38,11 +38,15 @@ interface Question {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
   readonly timeoutMs: number;
+  /** True if it must not wait for a shared connection. */
+  readonly isUrgent?: boolean;
 }
 
 export class Questions implements LeaseForwarder, MemberQuestions {
   readonly #env: EtcdPeerEnvironment;
   readonly #urlOf: (peer: bigint) => string | undefined;
+  /** The number of requests in progress, by peer. */
+  readonly #open = new Map<bigint, number>();
 
   /** `urlOf` gives a peer's URL. */
   constructor(env: EtcdPeerEnvironment, urlOf: (peer: bigint) => string | undefined) {
@@ -137,6 +141,8 @@ export class Questions implements LeaseForwarder, MemberQuestions {
     const question = {
       method: 'GET',
       path: ENTRY_PATH + index,
+      // A new leader renews no lease until its followers have compared their logs, so renewals may hold all connections.
+      isUrgent: true,
       headers: {},
       body: EMPTY_BYTES,
       timeoutMs,
@@ -160,16 +166,24 @@ export class Questions implements LeaseForwarder, MemberQuestions {
     }
     const { method, path, body, timeoutMs } = question;
     const headers = { ...question.headers, ...historyHeaders(this.#env) };
-    const request = { method, server, path, headers, body, sharesConnection: timeoutMs < PROMOTION_MS };
-    this.#env.requests.send(request, timeoutMs, (answer) => {
-      if (typeof answer !== 'string') return done(answer);
-      this.#env.log.warn(`ask ${peer} ${path}`, 'a peer does not answer', {
-        'remote-peer-id': peer,
-        path,
-        error: answer,
-      });
-      done(undefined);
-    });
+    const open = this.#open.get(peer) ?? 0;
+    const sharesConnection =
+      timeoutMs < PROMOTION_MS && (question.isUrgent !== true || open <= URGENT_BEHIND_MAX);
+    this.#open.set(peer, open + 1);
+    this.#env.requests.send(
+      { method, server, path, headers, body, sharesConnection },
+      timeoutMs,
+      (answer) => {
+        this.#open.set(peer, this.#open.get(peer)! - 1);
+        if (typeof answer !== 'string') return done(answer);
+        this.#env.log.warn(`ask ${peer} ${path}`, 'a peer does not answer', {
+          'remote-peer-id': peer,
+          path,
+          error: answer,
+        });
+        done(undefined);
+      },
+    );
   }
 }
 

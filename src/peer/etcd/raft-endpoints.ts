@@ -4,6 +4,8 @@ import {
   announcedUrls,
   answerHeaders,
   clusterRefusal,
+  FAILOVER_FEATURE,
+  FEATURES_HEADER,
   INSTANCE_HEADER,
   idOf,
   messageRefusal,
@@ -48,7 +50,7 @@ export function serveStream(
         link.detach(sender, 'the peer has stopped reading'),
       );
       request.onGone = () => link.detach(sender, 'the peer closed the stream');
-      link.attach(sender);
+      link.attach(sender, (request.header(FEATURES_HEADER) ?? '').split(',').includes(FAILOVER_FEATURE));
     },
   });
 }

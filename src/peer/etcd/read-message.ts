@@ -1,9 +1,10 @@
 /** Decodes Raft messages from any version of etcd. See `write-message.ts` for the format. */
 import { type Entry, type Message, NOBODY } from '../../raft/index.js';
+import type { PeerNotice } from '../../server/index.js';
 import { type ByteReader, EMPTY_BYTES, equalBytes, MalformedError } from '../../stdx/index.js';
 import { readEntry, readNumber } from './entry-codec.js';
 import { ENTRIES_MAX } from './limits.js';
-import { CAMPAIGN_TRANSFER, contextOf, ENTRIES, Type } from './message-format.js';
+import { CAMPAIGN_TRANSFER, contextOf, ENTRIES, NOTICE_TYPES, Type } from './message-format.js';
 import { readSnapshot } from './snapshot-codec.js';
 
 const MAX_SAFE = BigInt(Number.MAX_SAFE_INTEGER);
@@ -87,13 +88,30 @@ function heartbeatResponse({ from, to, term, context }: Fields): Message {
   return { kind, from, to, term, readRound: echo <= MAX_SAFE ? Number(echo) : 0, echo };
 }
 
+function proposal({ from, to, term, entries: placed }: Fields): Message {
+  const entries = placed.map(({ kind, data }) => ({ kind, data }));
+  if (term === 0) return { kind: 'propose', from, to, entries };
+  return { kind: 'propose', from, to, entries, boundTerm: term };
+}
+
+function noticeOf({ type, from, to, term, logTerm, index }: Fields): PeerNotice | undefined {
+  if (type === NOTICE_TYPES['leader-lost'])
+    return { kind: 'leader-lost', from, to, term, lastIndex: index, lastTerm: logTerm };
+  if (type === NOTICE_TYPES['cpu-request']) return { kind: 'cpu-request', from, to, term };
+  if (type === NOTICE_TYPES['cpu-response']) return { kind: 'cpu-response', from, to, term, percent: index };
+  return undefined;
+}
+
 /**
  * Reads a message that extends to the reader's end. Its entries are views. Returns undefined for keepalives, local
- * messages and types from later versions.
+ * messages and types from later versions. A notice goes to `onNotice` instead.
  *
  * @throws MalformedError
  */
-export function readMessage(reader: ByteReader): Message | undefined {
+export function readMessage(
+  reader: ByteReader,
+  onNotice?: (notice: PeerNotice) => void,
+): Message | undefined {
   const fields = readFields(reader);
   const { type, from, to, term, logTerm, index, reject } = fields;
   if (from === NOBODY || to === NOBODY) return undefined;
@@ -131,14 +149,17 @@ export function readMessage(reader: ByteReader): Message | undefined {
     case Type.TIMEOUT_NOW:
       return { kind: 'timeout-now', from, to, term };
     case Type.PROP:
-      return { kind: 'propose', from, to, entries: fields.entries.map(({ kind, data }) => ({ kind, data })) };
+      return proposal(fields);
     case Type.READ_INDEX:
       return { kind: 'read-index', from, to, context: askedContext(fields) };
     case Type.READ_INDEX_RESP:
       return { kind: 'read-index-response', from, to, context: askedContext(fields), index, reject: false };
     case Type.TRANSFER_LEADER:
       return { kind: 'transfer-leader', from, to, transferee: from };
-    default:
+    default: {
+      const notice = noticeOf(fields);
+      if (notice !== undefined) onNotice?.(notice);
       return undefined;
+    }
   }
 }

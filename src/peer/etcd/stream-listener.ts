@@ -4,10 +4,13 @@
  */
 import type { HttpCall, Timer } from '../../platform/index.js';
 import type { Message } from '../../raft/index.js';
+import type { PeerNotice } from '../../server/index.js';
 import { MalformedError } from '../../stdx/index.js';
 import { BackOff } from '../back-off.js';
 import { REFUSED_RETRY_MS } from '../limits.js';
 import {
+  FAILOVER_FEATURE,
+  FEATURES_HEADER,
   HISTORY_MISMATCH,
   historyIn,
   ID_IN_USE,
@@ -27,6 +30,9 @@ export interface ListenerOwner {
   /** Returns the peer's current URLs in order of preference. */
   urls(): readonly string[];
   onMessage(message: Message, instance: string | undefined): void;
+  /** True if this member understands bound proposals and notices. */
+  readonly wantsFailover: boolean;
+  onNotice(notice: PeerNotice): void;
   /** `header` reads the response. */
   onOpen(url: string, header: (name: string) => string | undefined): void;
   onLost(wasOpen: boolean, reason: string): void;
@@ -95,8 +101,11 @@ export class StreamListener {
     }
     const { self, http, history, electionMs } = this.#env;
     let instance: string | undefined;
-    const stream = new StreamAnswer(this.#peer, self.memberId, this.#kind, (message) =>
-      this.#owner.onMessage(message, instance),
+    const onMessage = (message: Message): void => this.#owner.onMessage(message, instance);
+    const stream = new StreamAnswer(
+      this.#kind === 'msgapp'
+        ? new AppendStreamReader(this.#peer, self.memberId, onMessage)
+        : new MessageStreamReader(onMessage, (notice) => this.#owner.onNotice(notice)),
     );
     const call: HttpCall = http.call(
       {
@@ -107,6 +116,7 @@ export class StreamListener {
           ...requestHeaders(this.#env),
           'X-Raft-To': this.#peer.toString(16),
           'X-Server-Program': 'quoin',
+          ...(this.#owner.wantsFailover && { [FEATURES_HEADER]: FAILOVER_FEATURE }),
         },
         body: new Uint8Array(0),
         sharesConnection: false,
@@ -236,9 +246,8 @@ class StreamAnswer {
   readonly #reader: { push(chunk: Uint8Array): void };
   readonly #refusal = new RefusalText();
 
-  constructor(peer: bigint, self: bigint, kind: StreamKind, onMessage: (message: Message) => void) {
-    this.#reader =
-      kind === 'msgapp' ? new AppendStreamReader(peer, self, onMessage) : new MessageStreamReader(onMessage);
+  constructor(reader: { push(chunk: Uint8Array): void }) {
+    this.#reader = reader;
   }
 
   push(chunk: Uint8Array): void {

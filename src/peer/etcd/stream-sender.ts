@@ -1,6 +1,7 @@
 /** Writes a stream that a peer reads. The messages of one event-loop iteration are sent together. */
 import { type BytesWriter, setAlignedTimer, type Timer } from '../../platform/index.js';
 import type { AppendMessage, Message } from '../../raft/index.js';
+import type { PeerNotice } from '../../server/index.js';
 import { PieceWriter } from '../../stdx/index.js';
 import type { Flushable } from '../../transport/index.js';
 import { APPEND_SIGN_OF_LIFE, AppendStreamWriter } from './append-stream.js';
@@ -8,7 +9,7 @@ import { CommitNotifier } from './commit-notifier.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { KEEPALIVE_INTERVAL_MS, STALL_MS, STREAM_QUEUE_BYTES_MAX } from './limits.js';
 import { MESSAGE_KEEPALIVE } from './message-stream.js';
-import { writeMessage } from './write-message.js';
+import { writeMessage, writeNotice } from './write-message.js';
 
 /** `msgapp` carries only appends. `message` carries everything else, and appends while `msgapp` is down. */
 export type StreamKind = 'msgapp' | 'message';
@@ -65,6 +66,12 @@ export class StreamSender implements Flushable {
     if (isHeartbeat && !this.#isDue) this.flush();
     else this.#due();
     return true;
+  }
+
+  notify(notice: PeerNotice): void {
+    if (this.#pieces.bytes + this.#writer.bufferedBytes > STREAM_QUEUE_BYTES_MAX) return;
+    writeNotice(this.#pieces, notice);
+    this.#due();
   }
 
   /** The peer has forwarded a client request, so commit notifications must not be delayed. */

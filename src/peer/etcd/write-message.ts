@@ -11,6 +11,7 @@ import {
   type Message,
   type ProposedEntry,
 } from '../../raft/index.js';
+import type { PeerNotice } from '../../server/index.js';
 import {
   assert,
   ByteWriter,
@@ -20,7 +21,7 @@ import {
   varintLength,
 } from '../../stdx/index.js';
 import { entryLength, writeEntry } from './entry-codec.js';
-import { CAMPAIGN_TRANSFER, contextBytes, ENTRIES, Type } from './message-format.js';
+import { CAMPAIGN_TRANSFER, contextBytes, ENTRIES, NOTICE_TYPES, Type } from './message-format.js';
 import { writeSnapshot } from './snapshot-codec.js';
 
 const NO_ENTRIES: readonly Entry[] = [];
@@ -109,7 +110,7 @@ function writeFields(message: Message): readonly ProposedEntry[] {
       writeEnvelope(Type.TIMEOUT_NOW, to, from, message.term);
       return NO_ENTRIES;
     case 'propose':
-      writeEnvelope(Type.PROP, to, from, 0);
+      writeEnvelope(Type.PROP, to, from, message.boundTerm ?? 0);
       return message.entries;
     case 'read-index':
       writeEnvelope(Type.READ_INDEX, to, from, 0);
@@ -157,6 +158,17 @@ export function writeMessage(pieces: PieceWriter, message: Message, isFramed: bo
   pieces.makeRoom(tail.len);
   pieces.out.raw(tail.buf, 0, tail.len);
   return length;
+}
+
+/** Writes a notice for a stream. It has the fields of a message, and its percentage takes the place of the index. */
+export function writeNotice(pieces: PieceWriter, notice: PeerNotice): void {
+  head.resetWithin(HEAD_BYTES_KEPT);
+  writeEnvelope(NOTICE_TYPES[notice.kind], notice.to, notice.from, notice.term);
+  if (notice.kind === 'leader-lost') writeLogPosition(notice.lastTerm, notice.lastIndex);
+  else if (notice.kind === 'cpu-response') writeLogPosition(0, notice.percent);
+  pieces.makeRoom(LENGTH_BYTES + head.len);
+  writeLength(pieces.out, head.len);
+  pieces.out.raw(head.buf, 0, head.len);
 }
 
 /** Writes a length as 8 big-endian bytes. */

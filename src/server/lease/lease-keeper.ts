@@ -31,6 +31,8 @@ export interface LeaseKeeperOptions {
   readonly memberId: bigint;
   readonly heartbeatMs: number;
   readonly electionMs: number;
+  /** See MemberOptions. */
+  readonly waitsForTimeouts?: boolean;
 }
 
 export interface LeaseKeeperParts {
@@ -70,6 +72,8 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   readonly #questions = new Set<LeaseQuestion>();
   /** The unsettled requests that wait for a leader. */
   #parked: LeaseQuestion[] = [];
+  /** The requests that wait for the response of the current leader. */
+  readonly #forwarded = new Set<LeaseQuestion>();
   /** The unsettled requests that wait for an entry to be applied. */
   #waiting: LeaseQuestion[] = [];
 
@@ -137,6 +141,9 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     if (leader !== this.#leader) {
       this.#leader = leader;
       this.#leaseClock.hold(leader === NOBODY, this.#parts.clock.now());
+      // A frozen leader would keep them until their timeout, and it is harmless to repeat them.
+      for (const question of this.#forwarded) this.#parked.push(question);
+      this.#forwarded.clear();
       this.#routeParked();
     }
     if (primaryTerm !== this.#primaryTerm) this.#changeRole(primaryTerm);
@@ -150,6 +157,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     this.#leaseClock.read(now);
     this.#checkForEtcdMembers();
     this.#notices.scan();
+    for (const question of this.#forwarded) if (question.isSettled) this.#forwarded.delete(question);
     if (this.#questions.size === 0) return;
     const oldest = now - this.#timeoutMs;
     for (const question of this.#questions) {
@@ -251,7 +259,9 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     } else if (this.#leader === NOBODY || forwarder === undefined) {
       this.#parked.push(question);
     } else {
+      if (this.#options.waitsForTimeouts !== true) this.#forwarded.add(question);
       question.forward(forwarder, this.#leader, () => {
+        this.#forwarded.delete(question);
         if (!question.isSettled) this.#parked.push(question);
       });
     }

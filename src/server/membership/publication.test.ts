@@ -2,14 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { etcdEntries } from '../../../tests/support/server/entry-format.js';
 import { Proposals } from '../proposals.js';
-import { Publication } from './publication.js';
+import { Publication, type PublicationParts } from './publication.js';
 
 const ATTRIBUTES = { memberId: 5n, name: 'm', clientUrls: ['http://m:2379'] };
 
 function publication(isKnownAtFirst: boolean) {
   const proposals = new Proposals(0, etcdEntries());
   let isKnown = isKnownAtFirst;
-  const one = new Publication(proposals, ATTRIBUTES, () => isKnown);
+  const machine = { cluster: { get: () => (isKnown ? ATTRIBUTES : undefined) } };
+  const one = new Publication(ATTRIBUTES, { proposals, machine } as unknown as PublicationParts);
   one.begin();
   return { one, proposals, learn: () => void (isKnown = true) };
 }

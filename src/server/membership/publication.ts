@@ -2,11 +2,25 @@
  * A starting member publishes its name and client URLs through the log. Once it has applied that entry, it has
  * everything that was committed before it started and begins to serve.
  */
+import { NOBODY, type RaftNode } from '../../raft/index.js';
 import { MemberAttributes, RequestKind } from '../../wire/index.js';
+import type { MemberParts } from '../member-parts.js';
 import type { Proposals } from '../proposals.js';
 
+export interface PublicationParts extends Pick<MemberParts, 'node' | 'log' | 'machine' | 'history'> {
+  readonly proposals: Proposals;
+  /** Schedules the queued proposals. */
+  schedule(): void;
+}
+
+/** A restored log begins after its founders' entries, which are the only ones of term 1. */
+export function beginsRestored(node: RaftNode): boolean {
+  return node.termAt(node.firstIndex - 1) === 1;
+}
+
 export class Publication {
-  readonly #proposals: Proposals;
+  readonly #parts: PublicationParts;
+  readonly #memberId: bigint;
   readonly #attributes: Uint8Array;
   #isDone = false;
   #isGivenUp = false;
@@ -14,12 +28,11 @@ export class Publication {
   /** True if the member had already been published when this run began. */
   #wasKnown = false;
   #onDone: (() => void) | undefined;
-  readonly #isKnown: () => boolean;
+  #awaitsEntry = false;
 
-  /** `isKnown` returns whether the state holds published attributes for this member's id. */
-  constructor(proposals: Proposals, attributes: MemberAttributes, isKnown: () => boolean) {
-    this.#proposals = proposals;
-    this.#isKnown = isKnown;
+  constructor(attributes: MemberAttributes, parts: PublicationParts) {
+    this.#parts = parts;
+    this.#memberId = attributes.memberId;
     this.#attributes = MemberAttributes.toBytes(attributes);
   }
 
@@ -34,13 +47,33 @@ export class Publication {
     });
   }
 
+  /** A restored member first makes an entry of its leader durable. After a crash it would otherwise take its peers for the old cluster. */
+  noteLeader(): void {
+    const { node, log, history, schedule } = this.#parts;
+    if (node.leader === NOBODY || this.#isDone) return;
+    this.#awaitsEntry = history !== undefined && beginsRestored(node) && log.term(log.lastIndex()) === 1;
+    if (this.#awaitsEntry) return;
+    this.begin();
+    schedule();
+  }
+
+  /** A write to the log has become durable. */
+  noteDurable(): void {
+    if (this.#awaitsEntry) this.noteLeader();
+  }
+
+  /** True if the state holds published attributes for this member's id. */
+  #isKnown(): boolean {
+    return (this.#parts.machine.cluster.get(this.#memberId)?.clientUrls.length ?? 0) > 0;
+  }
+
   /** Queues the request and retries whenever it fails. The limits on client requests do not apply to it. */
   begin(): void {
     if (this.#isDone || this.#isUnderWay || this.#isGivenUp) return;
     this.#isUnderWay = true;
     this.#wasKnown ||= this.#isKnown();
     const { length } = this.#attributes;
-    this.#proposals.add(RequestKind.MEMBER_ATTRIBUTES, this.#attributes, 0, length, {
+    this.#parts.proposals.add(RequestKind.MEMBER_ATTRIBUTES, this.#attributes, 0, length, {
       reply: () => this.#end(),
       finish: () => {
         this.#isUnderWay = false;

@@ -86,6 +86,7 @@ export class FakeMember {
   readonly options = { clusterId: CLUSTER_ID, memberId: MEMBER_ID };
   readonly header = new HeaderEncoder(CLUSTER_ID, MEMBER_ID);
   hasLeader = true;
+  expectsLeader = false;
   leader = MEMBER_ID;
   term = 4;
   commitIndex = 17;

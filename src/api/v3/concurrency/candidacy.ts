@@ -20,8 +20,6 @@ export function withLease(kv: CallerKv, lease: bigint, next: (lease: bigint) => 
   else kv.grant(SESSION_TTL_SECONDS, next);
 }
 
-function ignore(): void {}
-
 export class Candidacy {
   readonly key: Uint8Array;
   readonly lease: bigint;
@@ -81,6 +79,6 @@ export class Candidacy {
       failure: [],
     };
     // If this fails, the key goes when its lease expires.
-    this.#kv.txn(request, ignore, ignore);
+    this.#kv.cleanUp(request);
   }
 }

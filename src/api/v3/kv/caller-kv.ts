@@ -38,6 +38,8 @@ import { refusalBefore } from '../propose.js';
 export type TxnContinuation = (answer: TxnResponse) => void;
 export type RefusalContinuation = (refusal: Refusal) => void;
 
+const ignore = (): void => {};
+
 export class CallerKv {
   readonly context: ApiContext;
   readonly call: ServerCall;
@@ -69,6 +71,11 @@ export class CallerKv {
     if (isReadOnlyTxn(request)) return this.#read(request, done, refused);
     const body = TxnRequest.toBytes(request);
     this.#propose(RequestKind.TXN, body, (answer) => done(TxnResponse.decode(answer)), refused);
+  }
+
+  /** A writing transaction that undoes the call's work. It is proposed even if the call has ended. */
+  cleanUp(request: TxnRequest): void {
+    this.#propose(RequestKind.TXN, TxnRequest.toBytes(request), ignore, ignore, { finished: false });
   }
 
   /** A new lease, which the caller alone keeps alive. */
@@ -104,6 +111,7 @@ export class CallerKv {
     body: Uint8Array,
     done: (answer: Uint8Array) => void,
     refused: RefusalContinuation,
+    client: Pick<ServerCall, 'finished'> = this.call,
   ): void {
     this.#identify((caller) => {
       const refusal =
@@ -113,6 +121,9 @@ export class CallerKv {
       const waiter = {
         reply: (message: Uint8Array, start: number, end: number) => done(message.slice(start, end)),
         finish: (code: number, message: string) => refused({ code, message }),
+        get finished() {
+          return client.finished;
+        },
       };
       this.context.member.propose(kind, body, 0, body.length, waiter, caller);
     }, refused);

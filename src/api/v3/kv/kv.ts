@@ -134,6 +134,9 @@ function compact(context: ApiContext, call: ServerCall, buf: Uint8Array, start: 
       });
     },
     finish: (code, message) => call.finish(code, message),
+    get finished() {
+      return call.finished;
+    },
   };
   propose(context, call, RequestKind.COMPACTION, buf, start, end, { cost: 0, responseBytes: 0, waiter });
 }

@@ -46,6 +46,9 @@ export function downgradeMethod(context: ApiContext, header: () => ResponseHeade
     member.propose(RequestKind.DOWNGRADE_TARGET, body, 0, body.length, {
       reply: () => succeed(call),
       finish: (code, message) => call.finish(code, message),
+      get finished() {
+        return call.finished;
+      },
     });
   };
   const decide = (call: ServerCall, { action, version }: DowngradeRequest): void =>

@@ -1,0 +1,163 @@
+/**
+ * Follows the proposals that Raft has accepted, and proposes again those that were lost with a leader.
+ *
+ * A bound proposal is appended in its term or never, and the terms in a log never decrease. So once this member has applied
+ * every entry up to one of a later term without meeting the proposal, it will never be applied
+ * (docs/decisions/0017-failover.md).
+ */
+import { EntryKind, type NodeId, type RaftNode } from '../../raft/index.js';
+import type { StateMachine } from '../../state-machine/index.js';
+import { Reason, type Refusal } from '../../wire/index.js';
+import type { PeerNetwork } from '../peer-network.js';
+import type { Proposals, QueuedProposal } from '../proposals.js';
+import type { EntryFormat } from '../protocol.js';
+import type { ReadContinuation } from '../read-barrier.js';
+import type { ProposalRoute } from './failover-network.js';
+
+export interface ProposalRetriesParts {
+  readonly node: Pick<RaftNode, 'role' | 'leader' | 'term'>;
+  readonly machine: Pick<StateMachine, 'appliedTerm'>;
+  readonly network: Pick<PeerNetwork, 'failover' | 'connectedSince'>;
+  readonly entries: Pick<EntryFormat, 'name'>;
+  readonly proposals: Proposals;
+  readBarrier(read: ReadContinuation): void;
+  /** Schedules the queued proposals. */
+  schedule(): void;
+}
+
+interface SentBatch {
+  readonly proposals: readonly QueuedProposal[];
+  readonly term: number;
+  readonly leader: NodeId;
+  readonly isBound: boolean;
+  /** For an unbound batch, since when the leader was connected. */
+  readonly connectedSince: number | undefined;
+  /** True if a snapshot may contain it. */
+  maybeSkipped: boolean;
+  /** When its leader was found to be both replaced and disconnected. */
+  orphanedAt: number | undefined;
+}
+
+export class ProposalRetries {
+  readonly #parts: ProposalRetriesParts;
+  /** How long a successor may take to apply what a former leader has relayed. */
+  readonly #relayMs: number;
+  /** The batches that may yet be applied in their turn, oldest first. */
+  #sent: SentBatch[] = [];
+  /** Unbound batches that have missed their turn, but may still be applied. */
+  #late: SentBatch[] = [];
+  /** The id of the latest request that was sent unbound. */
+  #unboundId = 0;
+
+  constructor(electionMs: number, parts: ProposalRetriesParts) {
+    this.#relayMs = electionMs;
+    this.#parts = parts;
+  }
+
+  /** Returns how the next batch may be proposed. New writes wait behind those that may have to be repeated. */
+  route(): ProposalRoute {
+    const { node, network, entries } = this.#parts;
+    const sent = this.#sent;
+    if (sent.length > 0 && sent[0]!.term < node.term && sent.some(this.#mayBeRepeated)) return 'wait';
+    if (entries.name !== 'etcd' || network.failover === undefined) return 'unbound';
+    return node.role === 'leader' ? 'bound' : network.failover.routeTo(node.leader);
+  }
+
+  readonly #mayBeRepeated = ({ isBound, term }: SentBatch): boolean =>
+    isBound && term < this.#parts.node.term;
+
+  /** Raft has accepted the batch. */
+  noteSent(proposals: readonly QueuedProposal[], isBound: boolean): void {
+    const { node, network, entries } = this.#parts;
+    if (proposals.length === 0 || entries.name !== 'etcd') return;
+    const { term, leader } = node;
+    const connectedSince = isBound ? undefined : network.connectedSince(leader);
+    const batch = {
+      proposals,
+      term,
+      leader,
+      isBound,
+      connectedSince,
+      maybeSkipped: false,
+      orphanedAt: undefined,
+    };
+    this.#sent.push(batch);
+    if (isBound) return;
+    const own = proposals.findLast(({ expiresAt }) => expiresAt === undefined);
+    this.#unboundId = Math.max(this.#unboundId, own?.requestId ?? 0);
+  }
+
+  /** Called after entries were applied. Settles the batches that have had their turn. */
+  noteApplied(): void {
+    const sent = this.#sent;
+    if (sent.length === 0) return;
+    const { machine, proposals, schedule } = this.#parts;
+    const { appliedTerm } = machine;
+    const repeated: QueuedProposal[] = [];
+    let hasTermEnded = false;
+    while (sent.length > 0) {
+      const batch = sent[0]!;
+      const isOver = batch.term < appliedTerm;
+      if (!isOver && batch.proposals[batch.proposals.length - 1]!.requestId > proposals.appliedId) break;
+      sent.shift();
+      hasTermEnded ||= isOver;
+      if (batch.isBound) this.#settle(batch, isOver, repeated);
+      else if (this.#isAwaited(batch)) this.#late.push(batch);
+    }
+    if (repeated.length > 0) proposals.repeat(repeated);
+    if (hasTermEnded) schedule();
+  }
+
+  /** A leader appends a member's bound proposals in order, so one that a later one has overtaken is lost too. */
+  #settle(batch: SentBatch, isOver: boolean, repeated: QueuedProposal[]): void {
+    const { proposals } = this.#parts;
+    const { appliedId } = proposals;
+    for (const proposal of batch.proposals) {
+      const { requestId } = proposal;
+      // The latest entry still has its waiter while it is applied in slices.
+      if (requestId === appliedId || !proposals.isAwaited(requestId)) continue;
+      // A lease's expiry or checkpoint is valid only in its own term.
+      if (proposal.term !== undefined) continue;
+      const keepsOrder = requestId > appliedId && requestId > this.#unboundId;
+      if (isOver && keepsOrder && !batch.maybeSkipped) repeated.push(proposal);
+      else this.#fail(proposal, isOver ? Reason.TIMEOUT_LEADER_FAILED : Reason.TIMEOUT_CONNECTION_LOST);
+    }
+  }
+
+  /** Entries will be skipped. Whatever is still missing once this member has caught up was probably among them. */
+  noteSnapshot(): void {
+    const batches = [...this.#late, ...this.#sent];
+    for (const batch of batches) batch.maybeSkipped = true;
+    if (!batches.some(this.#isAwaited)) return;
+    this.#parts.readBarrier((refusal) => {
+      if (refusal === undefined) for (const batch of batches) this.#failAll(batch, Reason.TIMEOUT);
+    });
+  }
+
+  /** Called at each tick. A former leader that is connected may still relay an unbound proposal. Any other has had its time. */
+  tick(now: number): void {
+    const { machine, network } = this.#parts;
+    while (this.#sent.length > 0 && !this.#isAwaited(this.#sent[0]!)) this.#sent.shift();
+    if (this.#late.length === 0) return;
+    this.#late = this.#late.filter(this.#isAwaited);
+    for (const batch of this.#late) {
+      const since = network.connectedSince(batch.leader);
+      const isConnected = since !== undefined && since === batch.connectedSince;
+      if (isConnected || batch.term >= machine.appliedTerm) continue;
+      batch.orphanedAt ??= now;
+      if (now - batch.orphanedAt >= this.#relayMs) this.#failAll(batch, Reason.TIMEOUT_LEADER_FAILED);
+    }
+  }
+
+  readonly #isAwaited = (batch: SentBatch): boolean =>
+    batch.proposals.some(({ requestId }) => this.#parts.proposals.isAwaited(requestId));
+
+  #failAll(batch: SentBatch, refusal: Refusal): void {
+    for (const proposal of batch.proposals) this.#fail(proposal, refusal);
+  }
+
+  /** A conf change is left to its own retries. */
+  #fail({ kind, requestId }: QueuedProposal, refusal: Refusal): void {
+    if (kind === EntryKind.NORMAL) this.#parts.proposals.fail(requestId, refusal);
+  }
+}
