@@ -1,6 +1,6 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
- * N] [--guests N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--light] [--twice] [--legacy]
+ * N] [--guests N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--failover] [--light] [--twice] [--legacy]
  * [--protocol-change] [--regressions]`.
  *
  * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
@@ -17,6 +17,7 @@ import { encodeSimLink } from '../src/lab/index.js';
 import { type SimProtocol, type SimulationResult, simulate } from '../src/sim/index.js';
 import { simulateBackup } from '../tests/sim/backup/backup-run.js';
 import { environment } from '../tests/sim/environment.js';
+import { simulateFailover } from '../tests/sim/failover/failover-run.js';
 import { REGRESSION_SEEDS } from '../tests/sim/regression-seeds.js';
 import { parseSimOptions } from './simulator/options.js';
 import { count, noTotals, printTotals } from './simulator/totals.js';
@@ -32,6 +33,7 @@ interface Job {
   readonly autopilot?: boolean;
   readonly mistakes?: boolean;
   readonly backup?: boolean;
+  readonly failover?: boolean;
   readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
@@ -47,6 +49,7 @@ function sourceVersion(): string {
 
 function printReplay(job: Job): void {
   if (job.backup) return console.log(`replay: npm run sim -- --seed ${job.seed} --backup`);
+  if (job.failover) return console.log(`replay: npm run sim -- --seed ${job.seed} --failover`);
   if (job.mistakes) return console.log(`replay: npm run sim -- --seed ${job.seed} --mistakes`);
   const { seed, minutes, leaseClients = 0, guests = 0, sliceKeys = 0, protocol = 'etcd' } = job;
   const leases = leaseClients > 0 ? ` --lease-clients ${leaseClients}` : '';
@@ -66,6 +69,7 @@ function printReplay(job: Job): void {
 }
 
 function run(job: Job): Promise<SimulationResult> {
+  if (job.failover) return simulateFailover(job.seed);
   return job.backup ? simulateBackup(job.seed) : simulate({ ...job, ...environment });
 }
 
@@ -81,7 +85,9 @@ async function main(): Promise<number> {
   const options = parseSimOptions(process.argv, started);
   const { first, seeds, minutes, leaseClients, guests, sliceKeys, protocol } = options;
   const special = options.backup ? 'with a backup' : options.mistakes ? 'with mistakes' : undefined;
-  const kind = special ?? `of ${options.regressions ? 'their' : minutes} simulated minutes`;
+  const kind = options.failover
+    ? 'of one incident each'
+    : (special ?? `of ${options.regressions ? 'their' : minutes} simulated minutes`);
   if (options.workers > 1) {
     const totals = await runWorkers(fileURLToPath(import.meta.url), options);
     if (totals === undefined) return 1;
@@ -100,6 +106,7 @@ async function main(): Promise<number> {
         autopilot: options.autopilot,
         mistakes: options.mistakes,
         backup: options.backup,
+        failover: options.failover,
         light: options.light,
       }));
   const totals = noTotals();

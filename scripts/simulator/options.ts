@@ -12,6 +12,7 @@ export interface SimOptions {
   readonly autopilot: boolean;
   readonly mistakes: boolean;
   readonly backup: boolean;
+  readonly failover: boolean;
   readonly light: boolean;
   readonly isTwice: boolean;
   readonly protocol: SimProtocol;
@@ -31,7 +32,7 @@ function numberOf(argv: readonly string[], name: string, otherwise: number): num
 
 export function parseSimOptions(argv: readonly string[], now: number): SimOptions {
   const seeds = Math.floor(numberOf(argv, 'seeds', 1));
-  const mode = ['--autopilot', '--mistakes', '--backup'].find((flag) => argv.includes(flag));
+  const mode = ['--autopilot', '--mistakes', '--backup', '--failover'].find((flag) => argv.includes(flag));
   if (mode !== undefined && (argv.includes('--legacy') || argv.includes('--protocol-change'))) {
     throw new Error(`${mode} needs etcd's protocol`);
   }
@@ -45,6 +46,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     autopilot: argv.includes('--autopilot'),
     mistakes: argv.includes('--mistakes'),
     backup: argv.includes('--backup'),
+    failover: argv.includes('--failover'),
     light: argv.includes('--light'),
     isTwice: argv.includes('--twice'),
     protocol: argv.includes('--protocol-change')
@@ -67,6 +69,7 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   if (options.autopilot) words.push('--autopilot');
   if (options.mistakes) words.push('--mistakes');
   if (options.backup) words.push('--backup');
+  if (options.failover) words.push('--failover');
   if (options.light) words.push('--light');
   if (isTwice) words.push('--twice');
   if (protocol === 'legacy') words.push('--legacy');

@@ -36,6 +36,16 @@ export interface FaultCounts {
   /** Runs in which lost disks cost the majority, so that the cluster did not have to heal. */
   majoritiesLost: number;
   leaderMoves: number;
+  /** Times that followers were told wrongly that their leader had died. */
+  falseReports: number;
+  /** Times that all connections of a machine were reset. */
+  resets: number;
+  starvations: number;
+  /** Members that opened with the failover of release 0.3. */
+  rollbacks: number;
+  /** Crashes that a step of a failover has triggered. */
+  stepCrashes: number;
+  repeatedProposals: number;
   partitions: number;
   clogs: number;
   flaps: number;
@@ -78,6 +88,12 @@ export function noFaults(): FaultCounts {
     copiesDeleted: 0,
     majoritiesLost: 0,
     leaderMoves: 0,
+    falseReports: 0,
+    resets: 0,
+    starvations: 0,
+    rollbacks: 0,
+    stepCrashes: 0,
+    repeatedProposals: 0,
     partitions: 0,
     clogs: 0,
     flaps: 0,

@@ -15,7 +15,7 @@ import {
 import { type BootstrapPorts, bootstrapMember, type RaftChoices } from '../lifecycle/index.js';
 import type { Sha1 } from '../membership/index.js';
 import { type ReplaceableBackend, Store, WatchableStore } from '../mvcc/index.js';
-import type { Clock, Disk, LogSink, PasswordHasher, Random } from '../platform/index.js';
+import type { Clock, Disk, LogSink, PasswordHasher, Processor, Random } from '../platform/index.js';
 import { BackgroundWork, type Member, type MemberObserver, MemorySpool } from '../server/index.js';
 import { ByteWriter, encodeUtf8, equalBytes } from '../stdx/index.js';
 import { CRC32C, openDataDir, VerifiedBackend, type Wal } from '../storage/index.js';
@@ -27,6 +27,7 @@ import type { OldBehaviour } from './old-behaviour.js';
 import type { MemberTuning } from './options.js';
 import type { OpeningPorts } from './program/program.js';
 import { legacyProtocolOf, type SimProtocol } from './protocol.js';
+import { simProcessor } from './sim-processor.js';
 import { WrappedNode } from './wrapped-node.js';
 
 export const DATA_DIR = 'data';
@@ -46,6 +47,7 @@ export interface ProcessPorts {
   readonly disk: Disk;
   readonly backend: ReplaceableBackend;
   readonly clock: Clock;
+  readonly processor?: Processor | undefined;
   readonly random: Random;
   readonly sink: LogSink;
   readonly sha1: Sha1;
@@ -65,6 +67,8 @@ export interface ProcessSettings extends FirstStart {
   /** Default: yes. */
   readonly preVote?: boolean;
   readonly raft?: RaftChoices;
+  /** Fails over as release 0.3 did. */
+  readonly waitsForTimeouts?: boolean;
   readonly oldBehaviour?: OldBehaviour | undefined;
 }
 
@@ -102,6 +106,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
   const options = {
     ...tuning,
     retention,
+    waitsForTimeouts: settings.waitsForTimeouts === true,
     ...(old && { ...old, segments: { ...tuning.segments, leavesUnmarked: old.leavesUnmarked } }),
     name,
     clientUrls: [`http://${name}:2379`],
@@ -126,6 +131,7 @@ export async function openProcess(settings: ProcessSettings, ports: ProcessPorts
     checksum: CRC32C,
     sha1,
     clock,
+    processor: ports.processor ?? simProcessor(clock),
     random,
     sink,
     ...ports.start,

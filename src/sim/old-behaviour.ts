@@ -11,6 +11,7 @@ export const LINK_VERSION = 3;
 export interface OldBehaviour {
   readonly leavesUnmarked: true;
   readonly retriesSnapshotsSteadily: true;
+  readonly waitsForTimeouts: true;
   readonly savesNoWakeUps: boolean;
   readonly writesEachAcknowledgement: boolean;
 }
@@ -22,6 +23,7 @@ export function oldBehaviourOf(kind: 'script' | 'sim', version: LinkVersion): Ol
   return {
     leavesUnmarked: true,
     retriesSnapshotsSteadily: true,
+    waitsForTimeouts: true,
     savesNoWakeUps: isScript,
     writesEachAcknowledgement: isScript && version === 1,
   };

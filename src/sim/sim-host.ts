@@ -17,7 +17,12 @@ import {
 } from '../storage/index.js';
 import { MemberCheck } from './check/member-check.js';
 import type { Death, FirstStart, HostSettings, SharedParts } from './host-parts.js';
-import { type MemberProcess, openProcess } from './member-process.js';
+import {
+  type MemberProcess,
+  openProcess,
+  type ProcessPorts,
+  type ProcessSettings,
+} from './member-process.js';
 import { MemoryCopies, type Volume } from './memory-copies.js';
 import { SimPeerNetwork } from './network/peer-network.js';
 import type { OpeningPorts, Program } from './program/program.js';
@@ -49,7 +54,6 @@ interface NetworkEnd extends PeerNetwork {
   die(hasPower: boolean): void;
 }
 
-const LOG_LINES_SHOWN = 60;
 const LOG_LINES_KEPT = 40;
 /** A graceful stop that takes longer is ended by a kill, as init systems do. */
 const STOP_MS_MAX = 30_000;
@@ -74,8 +78,12 @@ export class SimHost implements ProgramHost {
   startError: Error | undefined;
   /** True if the machine is not in the cluster: nothing runs on it, and its disk is empty. */
   isAbsent = true;
+  /** Settings and ports that a fault replaces for the next member that opens. */
+  overrides: Pick<ProcessSettings, 'waitsForTimeouts'> & Pick<ProcessPorts, 'processor'> = {};
   /** Asked at each start; undefined: not now. */
   firstStart: () => FirstStart | undefined = () => undefined;
+  /** Called just before a member starts to participate. */
+  onOpened: ((opened: MemberProcess) => void) | undefined;
   /** Called when the member starts serving. */
   onUp: (() => void) | undefined;
   onDown: (() => void) | undefined;
@@ -255,6 +263,7 @@ export class SimHost implements ProgramHost {
       name,
       tuning: options.member,
       oldBehaviour,
+      ...this.overrides,
       hashSeed: prng.uint32(),
       isUnverified: wrappers.backend !== undefined,
       preVote: this.parts.preVote ?? true,
@@ -265,6 +274,7 @@ export class SimHost implements ProgramHost {
       disk: wrappers.disk?.(this.disk, later) ?? this.disk,
       backend: wrappers.backend?.(this.backend, later) ?? this.backend,
       clock: this.clock,
+      processor: this.overrides.processor,
       random: this.random,
       sink: this.sink,
       sha1,
@@ -279,6 +289,7 @@ export class SimHost implements ProgramHost {
     checks?.traffic.restarted(opened.member.raftStatus());
     this.#process = { ...opened, services: wrappers.services?.(opened.services) ?? opened.services };
     observer?.opened(this, opened);
+    this.onOpened?.(opened);
     this.#check?.forget();
     this.#lastStart = flags;
     if (this.state === 'starting') this.state = 'joining';
@@ -478,10 +489,4 @@ export class SimHost implements ProgramHost {
     const member = this.#process?.member;
     if (member !== undefined && this.fatal === undefined) this.#check?.look(member);
   }
-}
-
-/** Merges the last log lines of all hosts by the time at the start of each line. */
-export function lastLogOf(hosts: readonly SimHost[]): string[] {
-  const lines = hosts.flatMap((host) => host.log);
-  return lines.sort((a, b) => Number.parseFloat(a) - Number.parseFloat(b)).slice(-LOG_LINES_SHOWN);
 }

@@ -18,14 +18,16 @@ import { Truth } from './check/truth.js';
 import { EventHash } from './event-hash.js';
 import { EventQueue } from './event-queue.js';
 import { noFaults } from './fault-counts.js';
+import { lastLogOf } from './last-log.js';
 import { ClusterNemesis } from './nemesis/cluster-nemesis.js';
+import { FailoverNemesis } from './nemesis/failover-nemesis.js';
 import { HostNemesis } from './nemesis/host-nemesis.js';
 import { SimNetwork } from './network/sim-network.js';
 import { LINK_VERSION, oldBehaviourOf } from './old-behaviour.js';
 import { drawOptions, lightened, SCRUB_MS, type SimulationOptions, withSlices } from './options.js';
 import type { SimProtocol } from './protocol.js';
 import { settle } from './settle.js';
-import { type HostParts, lastLogOf, SimHost } from './sim-host.js';
+import { type HostParts, SimHost } from './sim-host.js';
 import type { SimulationInput, SimulationResult } from './simulation-types.js';
 import { Violation } from './violation.js';
 import { SimWeb } from './web/sim-web.js';
@@ -80,6 +82,7 @@ export class Simulation {
   readonly #hosts: readonly SimHost[];
   readonly #nemeses: readonly HostNemesis[];
   readonly #clusterNemesis: ClusterNemesis;
+  readonly #failoverNemesis: FailoverNemesis | undefined;
   readonly #operator: Operator | Orchestrator;
   readonly #clients: Client[] = [];
   readonly #watches: WatchClient[] = [];
@@ -120,6 +123,9 @@ export class Simulation {
     const { members, membershipMs: changeMs } = this.#options;
     this.#nemeses = this.#hosts.map((host) => new HostNemesis(nemesis, host, members));
     this.#clusterNemesis = new ClusterNemesis(nemesis, network, this.#hosts);
+    const web = (input.linkVersion ?? LINK_VERSION) === LINK_VERSION ? this.#web : undefined;
+    this.#failoverNemesis =
+      web && new FailoverNemesis({ seed: input.seed, queue, counts, web, hosts: this.#hosts, fail });
     this.#generator = new RequestGenerator(prng, this.#options.workload);
     this.#parts = { queue, prng, hosts: this.#hosts, session: this.#session, hash: this.#hash, fail };
     const client = this.#parts;
@@ -158,6 +164,7 @@ export class Simulation {
       for (const client of this.#leaseClients) client.start();
       for (const guest of this.#guests) guest.start();
       this.#clusterNemesis.start();
+      this.#failoverNemesis?.start();
       if (this.#protocol === 'migrating') this.#changeProtocol();
       await this.#runUntil(() => false, this.#input.minutes * 60_000);
       if ((await this.#recover()) && this.#violation === undefined) this.#checkAll();
@@ -325,6 +332,7 @@ export class Simulation {
    */
   async #recover(): Promise<boolean> {
     this.#clusterNemesis.stop();
+    this.#failoverNemesis?.stop();
     for (const nemesis of this.#nemeses) nemesis.stop();
     this.#operator.stop();
     for (const client of this.#clients) client.stop();

@@ -1,10 +1,10 @@
 /**
  * State machine safety (thesis figure 3.2): whatever a member applies at an index, every other one applies
- * there too, across all restarts, and reaches the same revision.
+ * there too, across all restarts, and reaches the same revision. No request is applied twice.
  */
 import { type Entry, EntryKind } from '../../raft/index.js';
 import { demand } from '../violation.js';
-import { digest } from './digest.js';
+import { digest, identityOf } from './digest.js';
 
 interface AppliedEntry {
   readonly term: number;
@@ -17,6 +17,8 @@ interface AppliedEntry {
 export class AppliedLog {
   /** By index. */
   readonly #entries: (AppliedEntry | undefined)[] = [];
+  /** The index of each request, whose data contains its id. */
+  readonly #indexes = new Map<number, number>();
   #confChanges = 0;
 
   /** The highest index that any member has applied. */
@@ -40,6 +42,7 @@ export class AppliedLog {
     if (known === undefined) {
       this.#entries[index] = applied;
       if (kind !== EntryKind.NORMAL) this.#confChanges++;
+      else if (entry.data.length > 0) this.#noteRequest(name, entry);
       return;
     }
     const isSame =
@@ -53,5 +56,15 @@ export class AppliedLog {
         `${name} applied at index ${index} an entry of term ${term} and came to revision ${revision}; another member had one of term ${known.term} and came to ${known.revision}`,
       () => ({ rule: 'state-machine-safety', members: [name], index }),
     );
+  }
+
+  #noteRequest(name: string, { index, data }: Entry): void {
+    const identity = identityOf(data);
+    const first = this.#indexes.get(identity);
+    demand(
+      first === undefined,
+      () => `${name} applied at index ${index} the request of index ${first} again`,
+    );
+    this.#indexes.set(identity, index);
   }
 }

@@ -1,3 +1,5 @@
+import { crc32c } from '../../stdx/index.js';
+
 /**
  * Beyond this length only every sixteenth byte is hashed. Long values are unique at the start and then mostly
  * padding.
@@ -11,4 +13,9 @@ export function digest(bytes: Uint8Array): number {
   for (let i = 0; i < head; i++) hash = Math.imul(hash ^ bytes[i]!, 0x01000193);
   for (let i = head; i < bytes.length; i += 16) hash = Math.imul(hash ^ bytes[i]!, 0x01000193);
   return hash >>> 0;
+}
+
+/** A number of 53 bits, which tells apart all entries of a run. Their request ids are near the start. */
+export function identityOf(data: Uint8Array): number {
+  return (digest(data) >>> 11) * 2 ** 32 + (crc32c(data.subarray(0, LONG_BYTES)) >>> 0);
 }

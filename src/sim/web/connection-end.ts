@@ -1,11 +1,14 @@
 /** One end of a connection, and the process that holds it. */
 import type { IncomingRequest, Respond } from '../../peer/index.js';
+import type { FailoverReceiver } from '../../server/index.js';
 import type { Machine } from '../network/machine.js';
 
 /** One member process and its connection ends. */
 export interface WebProcess {
   readonly machine: Machine;
   readonly ends: Set<ConnectionEnd>;
+  /** Lets a fault deceive the member. */
+  failover?: FailoverReceiver | undefined;
   serve(request: IncomingRequest, respond: Respond): void;
 }
 
@@ -16,6 +19,8 @@ export interface ConnectionEnd {
   /** True if the process closed it, or knows that the connection is lost. */
   isClosed: boolean;
   onLost: ((problem: string) => void) | undefined;
+  /** Resets the whole connection. */
+  reset(): void;
   /** Called when the process dies. Its kernel closes this end, unless the power has failed. */
   abandon(hasPower: boolean): void;
 }

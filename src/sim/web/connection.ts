@@ -51,6 +51,7 @@ export class Connection implements FlowOwner {
       process,
       isClosed: false,
       onLost: undefined,
+      reset: () => this.#reset(),
       abandon: (hasPower) => {
         if (hasPower) return this.close(end);
         this.#leave(end);
@@ -82,6 +83,14 @@ export class Connection implements FlowOwner {
         this.#loseLate(end);
       }
     }
+  }
+
+  /** Nothing passes any more, and both ends learn of it at once. */
+  #reset(): void {
+    this.up.break();
+    this.down.break();
+    for (const end of [this.client, this.server])
+      end.process?.machine.later(0, 'reset', () => this.lose(end, 'ECONNRESET'));
   }
 
   /** TCP keepalive detects the loss, if the process has not by then. */

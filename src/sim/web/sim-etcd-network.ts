@@ -14,6 +14,7 @@ import type { StateMachine } from '../../state-machine/index.js';
 import type { FaultCounts } from '../fault-counts.js';
 import type { Machine } from '../network/machine.js';
 import { toJson } from '../network/sim-http.js';
+import { Violation } from '../violation.js';
 import type { ConnectionEnd, WebProcess } from './connection-end.js';
 import { SimHttpCaller } from './sim-http-caller.js';
 import type { SimWeb } from './sim-web.js';
@@ -78,11 +79,14 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
   }
 
   override start(receiver: PeerReceiver): void {
-    const { leases, answers, repairs } = receiver;
+    const { leases, answers, repairs, failover } = receiver;
+    this.#process.failover = failover;
     const { deliveries } = this.#web;
     super.start({
       receive: (message) => {
         this.#guard(() => deliveries.received(message, this.#memberId, this.#removed));
+        if (message.kind === 'propose' && message.boundTerm !== undefined && failover === undefined)
+          this.#web.network.fail(new Violation('a bound proposal reached a member that would relay it'));
         this.#web.shown.received(message);
         receiver.receive(message);
       },
@@ -93,6 +97,7 @@ export class SimEtcdNetwork extends EtcdPeerNetwork {
       beginSnapshot: (message) => receiver.beginSnapshot(message),
       admitsInstance: (message, instance) => receiver.admitsInstance?.(message, instance) ?? true,
       removed: () => receiver.removed(),
+      failover,
       ...(leases !== undefined && { leases }),
       ...(answers !== undefined && { answers }),
       ...(repairs !== undefined && { repairs }),

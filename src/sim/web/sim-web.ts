@@ -41,6 +41,11 @@ export class SimWeb implements Machines {
     return address === undefined ? undefined : new Connection(this, client, address);
   }
 
+  /** Resets the connections of a machine, as a proxy in front of it would. */
+  reset(address: number): void {
+    for (const end of [...(this.#processes.get(address)?.ends ?? [])]) end.reset();
+  }
+
   /** Called when a process dies. Its kernel closes its connections, unless the power has failed. */
   end(process: WebProcess, hasPower: boolean): void {
     const { address } = process.machine;
