@@ -11,6 +11,7 @@ export interface ClusterMutant {
     readonly autopilot?: boolean;
     readonly mistakes?: boolean;
     readonly backup?: boolean;
+    readonly failover?: boolean;
     readonly light?: boolean;
   };
   /** A seed that has revealed it. The search begins there. */

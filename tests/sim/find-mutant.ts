@@ -3,6 +3,7 @@ import { drawPlan } from '../../src/sim/mistakes/plan.js';
 import { Prng } from '../../src/stdx/index.js';
 import type { ClusterMutant } from './cluster-mutants.js';
 import { environment } from './environment.js';
+import { INCIDENT_NAMES } from './failover/failover-run.js';
 import type { Mutant } from './mutants.js';
 import { type PatchedSimulator, withPatches } from './patched-simulator.js';
 
@@ -20,6 +21,7 @@ export interface Search {
   readonly autopilot?: boolean;
   readonly mistakes?: boolean;
   readonly backup?: boolean;
+  readonly failover?: boolean;
   readonly light?: boolean;
   readonly protocol?: SimProtocol;
 }
@@ -48,6 +50,7 @@ async function search(
     autopilot = false,
     mistakes = false,
     backup = false,
+    failover = false,
     light = false,
     protocol = 'etcd',
   }: Search,
@@ -55,9 +58,10 @@ async function search(
 ): Promise<Finding | undefined> {
   for (let seed = first, tried = 0; tried < seedsMax; seed++) {
     if (mistakes && !isAlike(seed, first)) continue;
+    if (failover && (seed - first) % INCIDENT_NAMES.length !== 0) continue;
     tried++;
     const wrappers = mutant?.wrappers();
-    const clients = { leaseClients, guests, autopilot, mistakes, backup, light };
+    const clients = { leaseClients, guests, autopilot, mistakes, backup, failover, light };
     const result = await simulator.simulate({
       seed,
       minutes,

@@ -8,6 +8,8 @@ import { BACKUP_MUTANTS } from './backup-mutants.js';
 import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
 import { DAMAGE_MUTANTS } from './damage-mutants.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
+import { INCIDENT_NAMES } from './failover/failover-run.js';
+import { FAILOVER_MUTANTS } from './failover-mutants.js';
 import { type Finding, findClusterMutant, findMutant, type Search } from './find-mutant.js';
 import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { MUTANTS } from './mutants.js';
@@ -25,6 +27,9 @@ const { values } = parseArgs({
   },
 });
 
+/** A multiple of the number of incidents, so that each round of a failover mutant plays the same one. */
+const ROUND_SEEDS = 40 * INCIDENT_NAMES.length;
+
 type Find = (options: Search) => Promise<Finding | undefined>;
 
 async function main(): Promise<void> {
@@ -39,7 +44,14 @@ async function main(): Promise<void> {
   const mutants = [
     ...CLUSTER_MUTANTS,
     ...(protocol === 'etcd'
-      ? [...ETCD_MUTANTS, ...AUTOPILOT_MUTANTS, ...DAMAGE_MUTANTS, ...MISTAKE_MUTANTS, ...BACKUP_MUTANTS]
+      ? [
+          ...ETCD_MUTANTS,
+          ...AUTOPILOT_MUTANTS,
+          ...DAMAGE_MUTANTS,
+          ...MISTAKE_MUTANTS,
+          ...BACKUP_MUTANTS,
+          ...FAILOVER_MUTANTS,
+        ]
       : LEGACY_MUTANTS),
   ];
   const consensus = mutants.map((mutant): [string, Find] => [
@@ -53,7 +65,7 @@ async function main(): Promise<void> {
     const seeds: number[] = [];
     let message = 'not found';
     for (let round = 0; round < rounds; round++) {
-      const found = await find({ first: 1 + round * 1000, minutes, seedsMax, protocol });
+      const found = await find({ first: 1 + round * ROUND_SEEDS, minutes, seedsMax, protocol });
       seeds.push(found?.seeds ?? Number.POSITIVE_INFINITY);
       message = found?.message ?? message;
     }

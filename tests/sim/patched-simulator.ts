@@ -9,6 +9,7 @@ import { join, relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { simulate } from '../../src/sim/index.js';
 import type { simulateBackup } from './backup/backup-run.js';
+import type { simulateFailover } from './failover/failover-run.js';
 
 export interface Patch {
   /** Below `src`, without its extension. */
@@ -19,15 +20,15 @@ export interface Patch {
 
 export interface PatchedSimulator {
   readonly simulate: (
-    options: Parameters<typeof simulate>[0] & { backup?: boolean },
+    options: Parameters<typeof simulate>[0] & { backup?: boolean; failover?: boolean },
   ) => ReturnType<typeof simulate>;
 }
 
 const SOURCES = fileURLToPath(new URL('../../src', import.meta.url));
 /** Folders above the simulation, which it does not need. */
 const LEFT_OUT = ['bench', 'client', 'cmd', 'node'];
-/** Runs with a backup are driven from here, so these files must import the copy, too. */
-const DRIVERS = ['backup', 'environment.js'];
+/** Runs with a backup or a single incident are driven from here, so these files must import the copy, too. */
+const DRIVERS = ['backup', 'failover', 'environment.js'];
 
 /** Fails if the product does not contain what is to be replaced, exactly once. */
 export function assertFits({ file, find }: Patch): void {
@@ -63,12 +64,17 @@ export async function withPatches<T>(
     for (const patch of patches) applyPatch(join(folder, 'src'), patch);
     const load = <T>(path: string): Promise<T> => import(pathToFileURL(join(folder, path)).href);
     return await use({
-      simulate: async ({ backup, ...options }) =>
-        backup
-          ? (
-              await load<{ simulateBackup: typeof simulateBackup }>('tests/sim/backup/backup-run.js')
-            ).simulateBackup(options.seed)
-          : (await load<PatchedSimulator>('src/sim/index.js')).simulate(options),
+      simulate: async ({ backup, failover, ...options }) => {
+        if (backup) {
+          const run = await load<{ simulateBackup: typeof simulateBackup }>('tests/sim/backup/backup-run.js');
+          return run.simulateBackup(options.seed);
+        }
+        if (!failover) return (await load<PatchedSimulator>('src/sim/index.js')).simulate(options);
+        const run = await load<{ simulateFailover: typeof simulateFailover }>(
+          'tests/sim/failover/failover-run.js',
+        );
+        return run.simulateFailover(options.seed);
+      },
     });
   } finally {
     rmSync(folder, { recursive: true });

@@ -8,6 +8,7 @@ import { CLUSTER_MUTANTS, LEGACY_MUTANTS } from './cluster-mutants.js';
 import { DAMAGE_MUTANTS } from './damage-mutants.js';
 import { environment } from './environment.js';
 import { ETCD_MUTANTS } from './etcd-mutants.js';
+import { FAILOVER_MUTANTS } from './failover-mutants.js';
 import { MISTAKE_MUTANTS } from './mistake-mutants.js';
 import { assertFits } from './patched-simulator.js';
 
@@ -110,6 +111,7 @@ test('what the mutants replace is in the product', () => {
     ...DAMAGE_MUTANTS,
     ...MISTAKE_MUTANTS,
     ...BACKUP_MUTANTS,
+    ...FAILOVER_MUTANTS,
   ]) {
     for (const patch of patches) assertFits(patch);
   }

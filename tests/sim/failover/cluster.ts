@@ -42,6 +42,7 @@ export interface ClusterOptions {
   readonly preVote: boolean;
   /** Keeps so little of the log that a follower which misses a few entries needs a snapshot. */
   readonly hasShortLog: boolean;
+  readonly appendBytesMax?: number;
 }
 
 export class Cluster {
@@ -56,7 +57,7 @@ export class Cluster {
   readonly roundTripMs: number;
   violation: Error | undefined;
 
-  constructor(prng: Prng, { size, roundTripMs, preVote, hasShortLog }: ClusterOptions) {
+  constructor(prng: Prng, { size, roundTripMs, preVote, hasShortLog, appendBytesMax }: ClusterOptions) {
     const { queue, counts, fail } = this;
     this.prng = prng;
     this.roundTripMs = roundTripMs;
@@ -77,6 +78,7 @@ export class Cluster {
       hostAt: (address) => this.hosts[address],
       checks: { traffic: this.traffic, applied: new AppliedLog() },
       options: { member: { ...drawOptions(prng).member, backendBatchLimit: 1000, ...tuning }, writeMsMax: 2 },
+      raft: appendBytesMax === undefined ? {} : { bytesPerMessageMax: appendBytesMax },
       protocol: 'etcd',
       wrappers: {},
       oldBehaviour: undefined,

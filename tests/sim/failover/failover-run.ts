@@ -43,7 +43,7 @@ async function play(cluster: Cluster, incident: Incident, loads: Load[]): Promis
   await Promise.all(loads.map((load) => load.start()));
   await cluster.sleep(200 + 500 * prng.float());
   const { term } = leader.process!.member;
-  await incident.play({ cluster, leader, followers });
+  await incident.play({ cluster, leader, followers, stopFirstClient: () => loads[0]!.stop() });
   const end = queue.now;
   for (const load of loads) load.stop();
   const requests = loads.flatMap((load) => load.requests);

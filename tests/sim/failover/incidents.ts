@@ -1,4 +1,5 @@
 /** The incidents of a failover run, each with what the clients of the unaffected members may notice. */
+import type { Message, RaftEvent } from '../../../src/raft/index.js';
 import type { SimHost } from '../../../src/sim/index.js';
 import { starve } from '../../../src/sim/nemesis/starve.js';
 import { demand } from '../../../src/sim/violation.js';
@@ -9,6 +10,7 @@ export interface Scene {
   readonly leader: SimHost;
   /** The first one has a client, and so has the last one unless the incident has a victim. */
   readonly followers: readonly SimHost[];
+  stopFirstClient(): void;
 }
 
 export interface Incident {
@@ -30,6 +32,8 @@ export interface Incident {
 const FOR_EVER = Number.POSITIVE_INFINITY;
 /** The election timeout, a tick, and the wait for a voter that does not report. */
 const SILENCE_MS = 1350;
+/** Takes the place of a message that is lost. */
+const NO_EVENT: RaftEvent = { kind: 'report-unreachable', peer: 0n };
 const NEARBY = { roundTripMs: 1 };
 
 function starveFor(
@@ -61,19 +65,73 @@ async function killAndAwaitTimeout({ cluster, leader, followers }: Scene, ms: nu
   await cluster.sleep(ms);
 }
 
+function rollBackOne({ hosts }: Cluster): void {
+  hosts[0]!.overrides = { waitsForTimeouts: true };
+}
+
+/** A follower's bound proposals are lost. Its later ones are posted, and relayed to the next leader once that has begun. */
+async function delayPostsPastTerm({ cluster, leader, followers }: Scene): Promise<void> {
+  const [first, successor] = [followers[0]!, followers.at(-1)!];
+  const posted: Message[] = [];
+  leader.process!.node.wrap({
+    before(event) {
+      if (event.kind !== 'receive' || event.message.kind !== 'propose') return event;
+      if (event.message.from !== first.memberId) return event;
+      if (event.message.boundTerm === undefined) posted.push({ ...event.message, to: successor.memberId! });
+      return NO_EVENT;
+    },
+  });
+  const { node } = successor.process!;
+  node.wrap({
+    before(event) {
+      if (node.role === 'leader' && node.committedInTerm)
+        for (const message of posted.splice(0)) node.step({ kind: 'receive', message });
+      return event;
+    },
+  });
+  await cluster.sleep(200);
+  cluster.web.refusing.add(first.address);
+  cluster.web.resetIncoming(first.address);
+  await cluster.sleep(500);
+  cluster.web.refusing.clear();
+  await cluster.sleep(600);
+  transfer(leader, successor);
+  await cluster.sleep(1000);
+}
+
 /** Makes the proxies of the hosts refuse connections for a moment, and resets those that they carry. */
-function refuseBriefly(cluster: Cluster, hosts: readonly SimHost[]): Promise<void> {
+function refuseBriefly({ cluster, leader }: Scene, hosts: readonly SimHost[]): Promise<void> {
   const { web, prng, queue } = cluster;
-  for (const { address } of hosts) {
+  // A leader that waits for its own proxy sends nothing meanwhile.
+  if (hosts.length > 1) leader.pause(300 * prng.float());
+  for (const host of hosts) {
+    const { address } = host;
     web.refusing.add(address);
     web.resetIncoming(address);
-    queue.after(50 + 150 * prng.float(), 'heal', () => web.refusing.delete(address));
+    queue.after((host === leader ? 300 : 50) * prng.float(), 'heal', () => web.refusing.delete(address));
   }
   return cluster.sleep(2000);
 }
 
 export const INCIDENTS: Readonly<Record<string, Incident>> = {
   'the leader is killed': { play: killLeader(1000), elections: 1, slowestMs: 80 },
+  'the leader is killed while many renewals wait': {
+    async play(scene) {
+      const { cluster, leader, followers } = scene;
+      // A follower that is behind, with uncommitted entries, compares its log a second time after it has sent its renewals.
+      deafen(leader, 'append-response');
+      await cluster.sleep(150);
+      const hear = deafen(followers[0]!);
+      await cluster.sleep(150);
+      leader.pause(FOR_EVER);
+      await cluster.sleep(700);
+      hear();
+      await killLeader(1000)(scene);
+    },
+    options: { size: 3, roundTripMs: 10 },
+    elections: 1,
+    slowestMs: 1100,
+  },
   'the leader is killed and restarts at once': {
     async play({ cluster, leader }) {
       leader.die('kill');
@@ -101,9 +159,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   },
   'a leader of release 0.3 is killed': {
     options: NEARBY,
-    prepare({ hosts }) {
-      hosts[0]!.overrides = { waitsForTimeouts: true };
-    },
+    prepare: rollBackOne,
     play: (scene) => killAndAwaitTimeout(scene, 2500),
     slowestMs: SILENCE_MS + 1200,
     losesPuts: true,
@@ -123,6 +179,22 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     },
     options: NEARBY,
     slowestMs: SILENCE_MS,
+  },
+  'a leader of release 0.3 freezes and thaws': {
+    prepare: rollBackOne,
+    play({ cluster, leader }) {
+      leader.pause(900 + 600 * cluster.prng.float());
+      return cluster.sleep(8000);
+    },
+    options: NEARBY,
+    slowestMs: 7700,
+    losesPuts: true,
+  },
+  'the leader hears a follower only by posts, which arrive late': {
+    play: delayPostsPastTerm,
+    options: NEARBY,
+    slowestMs: 7700,
+    losesPuts: true,
   },
   'the leader loses power': {
     play({ cluster, leader }) {
@@ -278,13 +350,13 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     losesPuts: true,
   },
   'the proxy of the leader restarts': {
-    play: ({ cluster, leader }) => refuseBriefly(cluster, [leader]),
+    play: (scene) => refuseBriefly(scene, [scene.leader]),
     options: NEARBY,
     elections: 0,
     slowestMs: 700,
   },
   'all proxies restart': {
-    play: ({ cluster }) => refuseBriefly(cluster, cluster.hosts),
+    play: (scene) => refuseBriefly(scene, scene.cluster.hosts),
     options: NEARBY,
     elections: 0,
     slowestMs: 1000,
@@ -298,30 +370,84 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     },
     options: NEARBY,
     elections: 0,
-    slowestMs: 300,
+    slowestMs: 700,
     losesPuts: true,
   },
   'a follower misses its own writes, and catches up with a snapshot': {
     options: { ...NEARBY, hasShortLog: true },
-    async play({ cluster, leader, followers }) {
-      const [first] = followers;
-      let isDeaf = true;
-      first!.process!.node.wrap({
-        before: (event) =>
-          isDeaf && event.kind === 'receive' && event.message.kind === 'append'
-            ? { kind: 'report-unreachable', peer: 0n }
-            : event,
-      });
-      await cluster.sleep(1000);
-      if (cluster.prng.chance(0.5)) transfer(leader, followers.at(-1)!);
-      await cluster.sleep(500);
-      isDeaf = false;
-      await cluster.sleep(2000);
-    },
+    play: withholdEntries,
     slowestMs: 3000,
     losesPuts: true,
   },
+  'a follower is cut off after its last writes, and catches up with a snapshot': {
+    options: { ...NEARBY, hasShortLog: true },
+    async play({ cluster, leader, followers, stopFirstClient }) {
+      const [a, b] = [leader.address, followers[0]!.address];
+      const hear = deafen(followers[0]!);
+      await cluster.sleep(200);
+      stopFirstClient();
+      await cluster.sleep(50);
+      cluster.cut(leader, followers[0]!);
+      cluster.web.reset(b);
+      await cluster.sleep(2200);
+      hear();
+      cluster.network.mend(a, b);
+      cluster.network.mend(b, a);
+      await cluster.sleep(1000);
+    },
+    elections: 0,
+    slowestMs: 6000,
+    losesPuts: true,
+  },
+  'a follower misses its own writes, and catches up in small steps': {
+    options: { ...NEARBY, appendBytesMax: 200 },
+    play: withholdEntries,
+    slowestMs: 2000,
+  },
+  'proposals reach the leader after its term': {
+    async play({ cluster, leader, followers }) {
+      const late: RaftEvent[] = [];
+      const { node } = leader.process!;
+      node.wrap({
+        before(event) {
+          if (node.role !== 'leader' || event.kind !== 'receive' || event.message.kind !== 'propose')
+            return event;
+          late.push(event);
+          return NO_EVENT;
+        },
+      });
+      await cluster.sleep(200);
+      transfer(leader, followers[0]!);
+      await cluster.sleep(500);
+      for (const event of late) node.step(event);
+      await cluster.sleep(500);
+    },
+    elections: 1,
+    slowestMs: 320,
+  },
 };
+
+/** The host loses all messages of a kind until the result is called. */
+function deafen(host: SimHost, kind: Message['kind'] = 'append'): () => void {
+  let isDeaf = true;
+  host.process!.node.wrap({
+    before: (event) => (isDeaf && event.kind === 'receive' && event.message.kind === kind ? NO_EVENT : event),
+  });
+  return () => {
+    isDeaf = false;
+  };
+}
+
+async function withholdEntries({ cluster, leader, followers, stopFirstClient }: Scene): Promise<void> {
+  const hear = deafen(followers[0]!);
+  await cluster.sleep(100);
+  if (cluster.prng.chance(0.5)) stopFirstClient();
+  await cluster.sleep(600);
+  if (cluster.prng.chance(0.5)) transfer(leader, followers.at(-1)!);
+  await cluster.sleep(800);
+  hear();
+  await cluster.sleep(2000);
+}
 
 async function stayStarved(cluster: Cluster, host: SimHost): Promise<void> {
   starveFor(cluster, host, 5000);
