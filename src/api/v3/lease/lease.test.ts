@@ -243,6 +243,15 @@ test('a client that sends too fast is held back', () => {
   assert.deepEqual([stream.flow, f.leases.renewals[0]!.ids.length], [['pause', 'resume'], 4096]);
 });
 
+test('a stream that needs a leader is accepted during an early election, and refused afterwards', () => {
+  const f = new LeaseFixture();
+  f.member.hasLeader = false;
+  f.member.expectsLeader = true;
+  assert.equal(f.stream({ hasleader: 'true' }).status, undefined);
+  f.member.expectsLeader = false;
+  assert.equal(f.stream({ hasleader: 'true' }).status, '14 etcdserver: no leader');
+});
+
 test('a stream that needs a leader ends when none is known for three looks', () => {
   const f = new LeaseFixture();
   const stream = f.stream({ hasleader: 'true' });

@@ -1,0 +1,52 @@
+/** Real processes: the clients of the other members do not notice that the leader fails. `npm run bench:failover` has the times. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ClusterProcess, decode, encode, RawClient, skipWithoutServer, waitUntil } from '../harness/index.js';
+
+const KEY = Buffer.from('counted');
+const WRITERS = 8;
+const PUTS_AROUND_FAULT = 200;
+const PATIENCE_MS = 30_000;
+
+for (const signal of ['SIGKILL', 'SIGSTOP'] as const) {
+  test(
+    `after ${signal} to the leader, each put succeeds and is applied once`,
+    { skip: skipWithoutServer('quoin') },
+    async (t) => {
+      const cluster = await ClusterProcess.launch('quoin');
+      const leader = await cluster.leader();
+      const client = new RawClient(cluster.members.find((member) => member !== leader)!.endpoint);
+      t.after(async () => {
+        client.close();
+        await leader.kill9();
+        await cluster.stop();
+      });
+      const errors: string[] = [];
+      let puts = 0;
+      let isOver = false;
+      const write = async (): Promise<void> => {
+        while (!isOver) {
+          const { code, message } = await client.unary(
+            '/etcdserverpb.KV/Put',
+            encode('PutRequest', { key: KEY }),
+            {},
+            PATIENCE_MS,
+          );
+          if (code === 0) puts++;
+          else errors.push(message);
+        }
+      };
+      const writers = Array.from({ length: WRITERS }, write);
+      assert.ok(await waitUntil(() => puts >= PUTS_AROUND_FAULT, PATIENCE_MS));
+      process.kill(leader.pid, signal);
+      const before = puts;
+      await waitUntil(() => puts >= before + PUTS_AROUND_FAULT || errors.length > 0, PATIENCE_MS);
+      isOver = true;
+      await Promise.all(writers);
+      assert.deepEqual(errors, []);
+      const { body } = await client.unary('/etcdserverpb.KV/Range', encode('RangeRequest', { key: KEY }));
+      const { kvs } = decode('RangeResponse', body!) as { kvs: { version: unknown }[] };
+      assert.equal(Number(kvs[0]!.version), puts);
+    },
+  );
+}
