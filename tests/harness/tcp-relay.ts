@@ -55,6 +55,11 @@ export class TcpRelay {
     for (const socket of this.#sockets) socket.destroy();
   }
 
+  /** Like {@link cut}, but both ends get a TCP reset. */
+  reset(): void {
+    for (const socket of this.#sockets) if (!socket.destroyed) socket.resetAndDestroy();
+  }
+
   close(): void {
     this.#server.close();
     this.cut();

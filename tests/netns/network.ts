@@ -109,6 +109,12 @@ export class Network {
     this.cut(b, a);
   }
 
+  /** Undoes {@link cutBoth} and leaves other cuts as they are. */
+  healBoth(a: number, b: number): void {
+    if (this.#cuts.delete(`${a}>${b}`)) this.#rule('del', a, b);
+    if (this.#cuts.delete(`${b}>${a}`)) this.#rule('del', b, a);
+  }
+
   heal(): void {
     for (const key of this.#cuts) {
       const [from, to] = key.split('>').map(Number) as [number, number];

@@ -1,0 +1,134 @@
+/** One member fails or slows down, while a client of a follower keeps sending requests. */
+import { type MemberProcess, sleep, waitUntil } from '../../tests/harness/index.js';
+import { whyNoNetwork } from '../../tests/netns/network.js';
+import { delaySyncs, starveByQuota, starveBySignals, whyNoQuota, whyNoSlowDisk } from './faults.js';
+import type { Figures, Round, Row } from './row.js';
+import {
+  countFailed,
+  medianPutMs,
+  msUntilFast,
+  type Request,
+  SteadyClient,
+  slowestMs,
+} from './steady-client.js';
+import type { Testbed } from './testbed.js';
+
+interface Incident {
+  /** Default: the leader. */
+  readonly victim?: 'own member';
+  strike(testbed: Testbed, victim: MemberProcess): unknown;
+  /** The load ends after this time, if no new leader has served a put by then. */
+  readonly limitMs: number;
+  /** Otherwise it goes on for this time. */
+  readonly tailMs?: number;
+  /** Beside the failures and the slowest request. */
+  more?(requests: readonly Request[], from: number, to: number): Figures;
+}
+
+const ELECTION_TIMEOUT_MS = 1000;
+const HEARTBEAT_MS = 100;
+const WARM_UP_MS = 1000;
+const TAIL_MS = 500;
+const SLOW_SYNC_MS = 400;
+const HANGING_SYNC_MS = 60_000;
+const FAST_PUT_MS = 50;
+
+async function play(testbed: Testbed, incident: Incident): Promise<Round> {
+  const { leader, followers, term } = await testbed.roles();
+  const own = followers[Math.floor(Math.random() * followers.length)]!;
+  const client = new SteadyClient(await testbed.connect(own));
+  let from: number;
+  try {
+    // The fault falls anywhere between two heartbeats.
+    await sleep(WARM_UP_MS + Math.random() * HEARTBEAT_MS);
+    if (client.term !== term) throw new Error('the leader was not stable before the fault');
+    from = performance.now();
+    await incident.strike(testbed, incident.victim === undefined ? leader : own);
+    if (await waitUntil(() => client.term > term, incident.limitMs, 10)) {
+      // A Quoin member that was asked to lead stays for a minute, unless the member that asked has restarted.
+      testbed.onRepair(() => leader.kill9());
+      await sleep(incident.tailMs ?? TAIL_MS);
+    }
+  } catch (error) {
+    await client.stop();
+    throw error;
+  }
+  const to = performance.now();
+  const figures = client.stop().then((all) => {
+    const requests = all.filter(({ ended }) => ended >= from);
+    return {
+      'failed requests': countFailed(requests),
+      'slowest request ms': slowestMs(requests),
+      ...incident.more?.(requests, from, to),
+    };
+  });
+  return { figures };
+}
+
+function row(name: string, must: Figures, incident: Incident, rest: Partial<Row> = {}): Row {
+  return { name, must, run: (testbed) => play(testbed, incident), ...rest };
+}
+
+function noFailureWithin(ms: number): Figures {
+  return { 'failed requests': 0, 'slowest request ms': ms };
+}
+
+/** No request has waited for a slow sync or an election timeout. */
+const NOT_NOTICED = noFailureWithin(SLOW_SYNC_MS / 2);
+const AFTER_TIMEOUT = noFailureWithin(ELECTION_TIMEOUT_MS + 500);
+const FAST_AGAIN = 'time to a fast median put ms';
+const FAST_AGAIN_MS = 7000;
+
+function outage(strike: Incident['strike']): Incident {
+  return { strike, limitMs: 10_000 };
+}
+
+function slowDisk(delayMs: number): Incident {
+  return {
+    strike: (testbed, victim) => delaySyncs(testbed, victim, delayMs),
+    limitMs: 3000,
+    more: (requests) => ({ 'median put ms': medianPutMs(requests) }),
+  };
+}
+
+function starvation(strike: Incident['strike']): Incident {
+  return {
+    strike,
+    limitMs: FAST_AGAIN_MS + 500,
+    tailMs: 1200,
+    more: (requests, from, to) => ({ [FAST_AGAIN]: msUntilFast(requests, from, to, FAST_PUT_MS) }),
+  };
+}
+
+function isolate(testbed: Testbed, victim: MemberProcess): void {
+  for (const other of testbed.members) if (other !== victim) testbed.cut(victim, other);
+}
+
+const NEEDS_STRACE = { whyNot: whyNoSlowDisk };
+
+export const INCIDENT_ROWS: readonly Row[] = [
+  row(
+    'leader/killed',
+    noFailureWithin(400),
+    outage((_, leader) => leader.kill9()),
+  ),
+  row(
+    'leader/frozen',
+    AFTER_TIMEOUT,
+    outage((_, leader) => leader.pause()),
+  ),
+  row('leader/packets-dropped', AFTER_TIMEOUT, outage(isolate), {
+    wiring: { hasNamespaces: true },
+    whyNot: whyNoNetwork,
+  }),
+  row(
+    'leader/stopped',
+    NOT_NOTICED,
+    outage((_, leader) => leader.stop('SIGTERM')),
+  ),
+  row('disk/leader-slow', NOT_NOTICED, slowDisk(SLOW_SYNC_MS), NEEDS_STRACE),
+  row('disk/leader-hangs', NOT_NOTICED, slowDisk(HANGING_SYNC_MS), NEEDS_STRACE),
+  row('disk/own-slow', {}, { ...slowDisk(SLOW_SYNC_MS), victim: 'own member', limitMs: 2000 }, NEEDS_STRACE),
+  row('cpu/leader-paused', { [FAST_AGAIN]: FAST_AGAIN_MS }, starvation(starveBySignals)),
+  row('cpu/leader-quota', { [FAST_AGAIN]: FAST_AGAIN_MS }, starvation(starveByQuota), { whyNot: whyNoQuota }),
+];
