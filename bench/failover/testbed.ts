@@ -145,8 +145,9 @@ export class Testbed {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.members.filter((member) => member.isRunning).map((member) => member.kill9()));
+    // A process that strace holds cannot end, so the faults are undone first.
     for (const repair of this.#repairs.splice(0)) await repair();
+    await Promise.all(this.members.filter((member) => member.isRunning).map((member) => member.kill9()));
     for (const relay of this.relays) relay.close();
     removeDir(this.#folder);
   }
