@@ -13,7 +13,7 @@ function secondsUntilFast(isSlow: (began: number) => boolean): number {
     const began = 20 * i;
     return { kind: 'put', began, ended: began + (isSlow(began) ? 200 : 5), hasFailed: false };
   });
-  return Math.round(msUntilFast(puts, 0, 8000, 50) / 100 - 0.25) / 10;
+  return Math.round(msUntilFast(puts, 0, 8000, 50) / 250) / 4;
 }
 
 test('one slow round is tolerated, but one failed request or a missing figure is not', () => {

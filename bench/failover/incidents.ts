@@ -59,6 +59,8 @@ async function play(testbed: Testbed, incident: Incident): Promise<Round> {
     return {
       'failed requests': countFailed(requests),
       'slowest request ms': slowestMs(requests),
+      // Shows how busy the machine was.
+      'median put before ms': medianPutMs(all.filter(({ ended }) => ended < from)),
       ...incident.more?.(requests, from, to),
     };
   });
