@@ -27,6 +27,7 @@ interface Incident {
 
 const ELECTION_TIMEOUT_MS = 1000;
 const HEARTBEAT_MS = 100;
+const FIRST_PUT_TIMEOUT_MS = 10_000;
 const WARM_UP_MS = 1000;
 const TAIL_MS = 500;
 const SLOW_SYNC_MS = 400;
@@ -39,6 +40,7 @@ async function play(testbed: Testbed, incident: Incident): Promise<Round> {
   const client = new SteadyClient(await testbed.connect(own));
   let from: number;
   try {
+    await waitUntil(() => client.term > 0, FIRST_PUT_TIMEOUT_MS);
     // The fault falls anywhere between two heartbeats.
     await sleep(WARM_UP_MS + Math.random() * HEARTBEAT_MS);
     if (client.term !== term) throw new Error('the leader was not stable before the fault');

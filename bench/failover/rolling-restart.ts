@@ -31,13 +31,15 @@ async function run(testbed: Testbed): Promise<Round> {
   try {
     await nextLine();
     await sleep(MARGIN_MS);
+    const began = performance.now();
     for (const member of members) {
       await member.stop('SIGTERM');
       await member.start();
     }
+    const restarts = { 'all restarts ms': performance.now() - began };
     await sleep(MARGIN_MS);
     client.stdin.end();
-    return { figures: Promise.resolve(JSON.parse(await nextLine()) as Figures) };
+    return { figures: Promise.resolve({ ...restarts, ...(JSON.parse(await nextLine()) as Figures) }) };
   } finally {
     client.kill('SIGKILL');
   }
