@@ -239,4 +239,11 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   { seed: 869, minutes: 0, backup: true, about: 'the return to an uploader whose clock is ahead' },
   { seed: 983, minutes: 0, backup: true, about: 'a gap that begins before the clock is set back' },
   { seed: 777, minutes: 0, backup: true, about: 'a branch behind two close bases' },
+  {
+    seed: 77,
+    minutes: 0.15,
+    autopilot: true,
+    light: true,
+    about: 'founders that compact their log before the others have started',
+  },
 ];

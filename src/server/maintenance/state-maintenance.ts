@@ -8,6 +8,7 @@ import type { Entry, MemoryStorage } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { assert } from '../../stdx/index.js';
 import type { SnapshotMarker, Wal } from '../../storage/index.js';
+import type { MemberHistory } from '../history/member-history.js';
 import { LogRetention, type RetentionOptions } from '../log/log-retention.js';
 import type { MemberCounters } from '../member-counters.js';
 import { BackendFlusher } from './backend-flusher.js';
@@ -27,6 +28,7 @@ export interface MaintenanceParts extends MaintenanceLogParts {
   readonly log: MemoryStorage;
   readonly wal: MarkedLog & Pick<Wal, 'changeProtocol'>;
   readonly counters: MemberCounters;
+  readonly history?: MemberHistory | undefined;
 }
 
 export interface MaintenanceOwner {
@@ -82,7 +84,8 @@ export class StateMaintenance {
       flush,
       (marker) => {
         assert(marker.index <= machine.appliedIndex, 'the backend is never ahead of the state');
-        this.#retention.noteDurable(marker);
+        // Peers take a log that begins within term 1 for a restored one, and would not go on founding the cluster.
+        if (marker.term > 1 || parts.history === undefined) this.#retention.noteDurable(marker);
         this.#dropLegacyEntries(parts, marker.index, owner);
         this.#compactor.noteCommitted();
         owner.onDurable(marker.index);
