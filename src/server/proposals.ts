@@ -209,6 +209,10 @@ export class Proposals {
     return this.#waiting.get(requestId) !== undefined;
   }
 
+  isUnattended(requestId: number): boolean {
+    return this.#waiting.get(requestId)?.isUnattended === true;
+  }
+
   /** Fails a request that has left the queue, if it still waits. */
   fail(requestId: number, refusal: Refusal): void {
     const waiter = this.#waiting.get(requestId);

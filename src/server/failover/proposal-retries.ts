@@ -119,7 +119,8 @@ export class ProposalRetries {
       // A lease's expiry or checkpoint is valid only in its own term.
       if (proposal.term !== undefined) continue;
       const keepsOrder = requestId > appliedId && requestId > this.#unboundId;
-      if (isOver && keepsOrder && !batch.maybeSkipped) repeated.push(proposal);
+      const isWanted = !proposals.isUnattended(requestId);
+      if (isOver && keepsOrder && isWanted && !batch.maybeSkipped) repeated.push(proposal);
       else this.#fail(proposal, isOver ? Reason.TIMEOUT_LEADER_FAILED : Reason.TIMEOUT_CONNECTION_LOST);
     }
   }

@@ -73,9 +73,12 @@ export class CallerKv {
     this.#propose(RequestKind.TXN, body, (answer) => done(TxnResponse.decode(answer)), refused);
   }
 
-  /** A writing transaction that undoes the call's work. It is proposed even if the call has ended. */
+  /**
+   * A writing transaction that undoes the call's work. It is proposed even if the call has ended, but only once: by the time
+   * of a repeat, the client may have taken the same key again at another member.
+   */
   cleanUp(request: TxnRequest): void {
-    this.#propose(RequestKind.TXN, TxnRequest.toBytes(request), ignore, ignore, { finished: false });
+    this.#propose(RequestKind.TXN, TxnRequest.toBytes(request), ignore, ignore, true);
   }
 
   /** A new lease, which the caller alone keeps alive. */
@@ -111,8 +114,9 @@ export class CallerKv {
     body: Uint8Array,
     done: (answer: Uint8Array) => void,
     refused: RefusalContinuation,
-    client: Pick<ServerCall, 'finished'> = this.call,
+    isUnattended = false,
   ): void {
+    const { call } = this;
     this.#identify((caller) => {
       const refusal =
         refusalBefore(this.context, kind, caller) ??
@@ -121,8 +125,9 @@ export class CallerKv {
       const waiter = {
         reply: (message: Uint8Array, start: number, end: number) => done(message.slice(start, end)),
         finish: (code: number, message: string) => refused({ code, message }),
+        isUnattended,
         get finished() {
-          return client.finished;
+          return call.finished && !isUnattended;
         },
       };
       this.context.member.propose(kind, body, 0, body.length, waiter, caller);
