@@ -7,6 +7,7 @@ export { EventQueue } from './event-queue.js';
 export { type FaultCounts, noFaults } from './fault-counts.js';
 export type { Death, FirstStart } from './host-parts.js';
 export type { MemberProcess } from './member-process.js';
+export { messageIn } from './network/parcel.js';
 export { type Flight, type FlightObserver, SimNetwork } from './network/sim-network.js';
 export { LINK_VERSION, type LinkVersion, oldBehaviourOf } from './old-behaviour.js';
 export type { MemberTuning } from './options.js';

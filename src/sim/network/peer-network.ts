@@ -3,6 +3,7 @@
 import { readRaftMessage, writeRaftMessage } from '../../peer/index.js';
 import type { Message, SnapshotMessage } from '../../raft/index.js';
 import type {
+  FailoverNetwork,
   LeaseForwarder,
   MemberQuestions,
   Peer,
@@ -14,7 +15,9 @@ import type {
 import { assert, ByteWriter, copyOf } from '../../stdx/index.js';
 import type { ProtocolName } from '../../storage/index.js';
 import type { Machine } from './machine.js';
-import type { Listener, Parcel, SimNetwork } from './sim-network.js';
+import { type MessageParcel, messageIn, type NoticeParcel, type Parcel } from './parcel.js';
+import { SimFailover } from './sim-failover.js';
+import type { Listener, SimNetwork } from './sim-network.js';
 import { SnapshotTransfer } from './snapshot-transfer.js';
 
 /** The sender; a real transport learns it when a connection begins. */
@@ -65,6 +68,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   readonly questions: MemberQuestions | undefined;
   readonly #network: SimNetwork;
   readonly #eavesdrop: Eavesdropper;
+  readonly #failover: SimFailover;
   readonly #peers = new Map<bigint, number>();
   /**
    * Members that have sent something here, or were named at the start: they can be answered even if the member does not
@@ -95,6 +99,21 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     for (const peer of self.remotes) this.#enter(this.#guests, peer);
     this.openedAt = network.queue.now;
     this.#eavesdrop = eavesdrop;
+    this.#failover = new SimFailover({
+      network,
+      machine,
+      clusterId: self.clusterId,
+      addressOf: (peer) => this.#addressOf(peer),
+      receiver: () => this.responder()?.failover,
+    });
+  }
+
+  get knowsFailover(): boolean {
+    return this.#receiver?.failover !== undefined && this.#self.logProtocol?.usesEtcdFormat === true;
+  }
+
+  get failover(): FailoverNetwork | undefined {
+    return this.knowsFailover ? this.#failover : undefined;
   }
 
   start(receiver: PeerReceiver): void {
@@ -126,10 +145,13 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     this.#eavesdrop(message);
     const to = this.#addressOf(message.to);
     if (this.#stopped || to === undefined) return;
+    const boundTerm = message.kind === 'propose' ? message.boundTerm : undefined;
+    if (boundTerm !== undefined && this.failover?.routeTo(message.to) !== 'bound') return;
     const parcel = {
       clusterId: this.#clusterId,
       from: this.machine.address,
       bytes: encodeMessage(message),
+      boundTerm,
       usesEtcdFormat: this.#self.logProtocol?.usesEtcdFormat === true,
     };
     // A duplicated proposal would be applied twice. The real transport never resends, so this cannot happen.
@@ -214,9 +236,17 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     return this.#stopped ? undefined : this.#receiver;
   }
 
-  /** Its process is gone. */
-  die(): void {
+  /** Its process is gone. Without power, nothing tells the peers. */
+  die(hasPower: boolean): void {
     this.stop();
+    if (!hasPower || !this.knowsFailover) return;
+    for (const address of this.#peers.values())
+      this.#network.listenerAt(address)?.noteExit(this, this.#memberId);
+  }
+
+  noteExit(process: Listener, memberId: bigint): void {
+    const isPeer = this.#peers.get(memberId) === process.machine.address;
+    if (isPeer && this.knowsFailover) this.#failover.noteExit(process, memberId);
   }
 
   stop(): void {
@@ -226,22 +256,36 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   }
 
   /** A message has reached this machine. */
-  arrive({ clusterId, from, bytes, usesEtcdFormat }: Parcel): void {
-    if (clusterId !== this.#clusterId) return;
+  arrive(parcel: Parcel): void {
+    if (parcel.clusterId !== this.#clusterId) return;
     this.machine.whenAwake('message', () => {
-      // Copy the bytes, since each frame of a real connection has its own memory.
-      const message = readRaftMessage(copyOf(bytes));
-      if (this.#stopped || message.to !== this.#memberId) return;
-      // Real processes cannot forward a proposal in the old format to such a member, and etcd members cannot
-      // either.
-      if (message.kind === 'propose' && this.#self.protocol === 'etcd' && !usesEtcdFormat) return;
-      if (this.#removed.has(message.from)) {
-        this.#network.listenerAt(from)?.refuse(message.from);
-        return;
-      }
-      if (!this.#peers.has(message.from)) this.#guests.set(message.from, from);
-      this.#receiver?.receive(message);
+      if (this.#stopped) return;
+      if ('notice' in parcel) this.#receiveNotice(parcel);
+      else this.#receiveMessage(parcel);
     });
+  }
+
+  #receiveNotice({ notice }: NoticeParcel): void {
+    if (this.knowsFailover && notice.to === this.#memberId && !this.#removed.has(notice.from))
+      this.#receiver?.failover?.notice(notice);
+  }
+
+  #receiveMessage(parcel: MessageParcel): void {
+    const { from, boundTerm, usesEtcdFormat } = parcel;
+    const message = messageIn(parcel);
+    if (message.to !== this.#memberId) return;
+    // Real processes cannot forward a proposal in the old format to such a member, and etcd members cannot
+    // either.
+    if (message.kind === 'propose' && this.#self.protocol === 'etcd' && !usesEtcdFormat) return;
+    // It was meant for an earlier process, and this one might relay it.
+    if (boundTerm !== undefined && !this.knowsFailover) return;
+    if (this.#removed.has(message.from)) {
+      this.#network.listenerAt(from)?.refuse(message.from);
+      return;
+    }
+    if (!this.#peers.has(message.from)) this.#guests.set(message.from, from);
+    this.#failover.noteHeard(from);
+    this.#receiver?.receive(message);
   }
 
   /** The receiver of a snapshot's stream; undefined: not now. */

@@ -9,6 +9,7 @@ import type { EventQueue } from '../event-queue.js';
 import type { FaultCounts } from '../fault-counts.js';
 import type { Machine } from './machine.js';
 import type { NetworkOptions } from './options.js';
+import { type Parcel, sizeOf } from './parcel.js';
 
 /**
  * Maximum number of messages in flight on a link. More are dropped, as by a real transport's bounded queue.
@@ -27,19 +28,14 @@ interface Link {
   wholeSince: number;
 }
 
-export interface Parcel {
-  /** The sender's cluster id. Messages from other clusters are rejected. */
-  readonly clusterId: bigint;
-  readonly from: number;
-  readonly bytes: Uint8Array;
-  /** True if the sender's log uses etcd's entry format. */
-  readonly usesEtcdFormat: boolean;
-}
-
 /** One member process, as the network sees it. */
 export interface Listener {
   readonly machine: Machine;
   readonly openedAt: number;
+  /** True if it understands bound proposals and notices, or did when it exited. */
+  readonly knowsFailover: boolean;
+  /** Called when the process of member `memberId` exits on a machine that keeps running. */
+  noteExit(process: Listener, memberId: bigint): void;
   /** A message has reached the machine. */
   arrive(parcel: Parcel): void;
   /** Called when another member rejects this one's messages because it was removed. */
@@ -76,6 +72,8 @@ export interface FlightObserver {
   landed(flight: Flight): void;
   streamBegan(from: number, to: number, message: Uint8Array): void;
   streamEnded(from: number, to: number, isComplete: boolean): void;
+  /** The process at `from` is about to learn that `to` has refused its connection. */
+  refused(from: number, to: number): void;
 }
 
 /** How long a message takes, and whether it is lost, if not as {@link NetworkOptions} say. */
@@ -103,6 +101,7 @@ export class SimNetwork {
   readonly #links: Link[][] = [];
   /** The process that listens at each address. */
   readonly #listening: (Listener | undefined)[] = [];
+  readonly #lastListeners = new Map<number, Listener>();
   readonly #addresses = new Map<string, number>();
   #isHealthy = false;
 
@@ -142,11 +141,17 @@ export class SimNetwork {
 
   listen(address: number, end: Listener | undefined): void {
     this.#listening[address] = end;
+    if (end !== undefined) this.#lastListeners.set(address, end);
     for (const stream of this.streams) if (stream.involves(address)) stream.break();
   }
 
   listenerAt(address: number): Listener | undefined {
     return this.#listening[address];
+  }
+
+  /** The process that listens at the address, or else the last one that did. */
+  lastListenerAt(address: number): Listener | undefined {
+    return this.#lastListeners.get(address);
   }
 
   cut(from: number, to: number): void {
@@ -243,7 +248,7 @@ export class SimNetwork {
   #carry(to: number, parcel: Parcel, link: Link, isUrgent: boolean, lateMsMax = 0): void {
     const lane = isUrgent ? 1 : 0;
     const { queue } = this;
-    let arrival = queue.now + this.transitMs(parcel.from, to, parcel.bytes.length);
+    let arrival = queue.now + this.transitMs(parcel.from, to, sizeOf(parcel));
     if (this.options.reorders) arrival += this.prng.float() * lateMsMax;
     else arrival = Math.max(arrival, link.lastArrival[lane]);
     link.lastArrival[lane] = arrival;
