@@ -2,8 +2,12 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { SCENARIOS } from '../../web/lab/gallery/scenarios.js';
+import { eventTexts as eventsEnglish } from '../../web/lab/i18n/en/events.js';
 import { galleryTexts as english } from '../../web/lab/i18n/en/gallery.js';
+import { interfaceTexts as interfaceEnglish } from '../../web/lab/i18n/en/interface.js';
+import { eventTexts as eventsChinese } from '../../web/lab/i18n/zh-cn/events.js';
 import { galleryTexts as chinese } from '../../web/lab/i18n/zh-cn/gallery.js';
+import { interfaceTexts as interfaceChinese } from '../../web/lab/i18n/zh-cn/interface.js';
 import { skipUnless, sleep } from '../harness/index.js';
 import { LabBrowser, type LabPage, type Language, labObstacle } from './page.js';
 
@@ -79,6 +83,32 @@ for (const language of ['en', 'zh-CN'] as const) {
     }
     await lab.close();
   });
+}
+
+for (const language of ['en', 'zh-CN'] as const) {
+  test(
+    `the failover scenario says in ${language} that the write is proposed again, and why the election is early`,
+    { skip, timeout: 180_000 },
+    async () => {
+      const lab = await browser.open({ language, hash: '#gallery=failover' });
+      await lab.until('caption-bar', 'data-scenario', 'failover');
+      await playToTheEnd(lab, 0, 'failover');
+      assert.equal(await lab.page.getByTestId('client-state').textContent(), 'OK');
+      await lab.click('open-lab');
+      await lab.click('client');
+      await lab.page.locator('[data-step="repeated"] button').click();
+      const texts = {
+        en: { ...eventsEnglish, ...interfaceEnglish },
+        'zh-CN': { ...eventsChinese, ...interfaceChinese },
+      }[language];
+      await lab.page.getByTestId('client-state').getByText(texts['client.repeated']).waitFor();
+      const told = (await lab.page.getByTestId('event').allInnerTexts()).join('\n');
+      assert.ok(told.includes(texts['trace.election-started-early']), told);
+      assert.ok(told.includes(texts['trace.proposal-repeated'].replace('{lostTerm}', '2')), told);
+      await lab.screenshot(`failover-${language}`);
+      await lab.close();
+    },
+  );
 }
 
 test('a new cluster ends the scenario', { skip, timeout: 180_000 }, async () => {

@@ -4,6 +4,7 @@
  */
 import type { SimHost } from '../../sim/index.js';
 import { unreachable } from '../../stdx/index.js';
+import { FORCED_CAMPAIGN } from '../record/failover-notes.js';
 import type { LabAction } from '../script/action.js';
 import type { OperationKind } from '../view/operation-view.js';
 import type { Stage } from './stage.js';
@@ -92,7 +93,7 @@ function performOnMachine(stage: Stage, host: SimHost, action: MachineAction): v
     case 'cut-log':
       return stage.world.cutLog(host);
     case 'campaign':
-      host.process?.node.step({ kind: 'campaign' });
+      host.process?.node.step(FORCED_CAMPAIGN);
       return;
     case 'clock-rate':
       return host.clock.setRate(action.rate);

@@ -11,6 +11,7 @@ import { keptList, keptObject } from '../view/same.js';
 
 const CHANGE_STEPS: readonly OperationStepName[] = [
   'received',
+  'repeated',
   'forwarded',
   'appended',
   'replicated',
@@ -56,6 +57,9 @@ export class OpenOperation {
   readonly body: Uint8Array;
   /** The id of the replicated request; 0 until it is proposed. */
   requestId = 0;
+  /** The term that its latest proposal is bound to; 0 if there is none. */
+  boundTerm = 0;
+  #repeats = 0;
   /** The context of a linearizable read in progress; 0n if there is none. */
   context = 0n;
   /** The round of heartbeats that confirms it, and its leader; 0: unknown. */
@@ -106,6 +110,15 @@ export class OpenOperation {
     if (!this.#done.has(step)) this.#done.set(step, at);
   }
 
+  /** The change was lost with a leader, so its way begins again. */
+  repeat(at: Moment): void {
+    this.#repeats++;
+    this.index = this.term = 0;
+    this.copies = [];
+    for (const step of CHANGE_STEPS) if (step !== 'received') this.#done.delete(step);
+    this.reach('repeated', at);
+  }
+
   end(status: OperationStatus, result: string, at: Moment): void {
     this.status = status;
     this.result = result;
@@ -130,6 +143,7 @@ export class OpenOperation {
       result,
       revision,
       stale,
+      repeats: this.#repeats,
       index,
       term,
       copies: this.#copies,
@@ -147,6 +161,7 @@ export class OpenOperation {
     const before = this.#view?.steps ?? [];
     const isDirect = this.has('appended') || this.has('read-index') || this.has('heartbeat-round');
     const steps = stepsOf(this.request.kind)
+      .filter((step) => step !== 'repeated' || this.has(step))
       .filter((step) => !DETOURS.includes(step) || this.has(step) || !isDirect)
       .map((step): OperationStepView => {
         const at = this.#done.get(step);

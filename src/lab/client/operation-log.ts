@@ -25,8 +25,15 @@ export class OperationLog implements ProbeListener {
   #members: readonly MemberView[] = [];
   /** Called between two steps of an operation that are taken at the same time on a member: committed, applied, answered. */
   readonly #onStep: (member: number) => void;
+  readonly #onRepeat: (probe: NodeProbe, lostTerm: number) => void;
 
-  constructor(requests: RequestReader, now: () => Moment, onStep: (member: number) => void) {
+  constructor(
+    requests: RequestReader,
+    now: () => Moment,
+    onStep: (member: number) => void,
+    onRepeat: (probe: NodeProbe, lostTerm: number) => void,
+  ) {
+    this.#onRepeat = onRepeat;
     this.#requests = requests;
     this.#onStep = onStep;
     this.#now = now;
@@ -50,10 +57,12 @@ export class OperationLog implements ProbeListener {
     return this.#byRequestId.get(requestId)?.id ?? 0;
   }
 
-  proposed({ member, core }: NodeProbe, entries: readonly ProposedEntry[], firstIndex: number): void {
+  proposed(probe: NodeProbe, entries: readonly ProposedEntry[], firstIndex: number, isBound: boolean): void {
+    const { member, core } = probe;
     entries.forEach((entry, i) => {
       const operation = this.#recognise(entry, member);
       if (operation === undefined) return;
+      if (isBound && member === operation.request.via) this.#bind(operation, probe);
       if (core.isLeader) this.#appended(operation, firstIndex + i, core.term);
       else operation.reach('forwarded', this.#now());
     });
@@ -156,6 +165,15 @@ export class OperationLog implements ProbeListener {
       return operation;
     }
     return undefined;
+  }
+
+  /** A member proposes a request a second time only if it was lost in the term that it was bound to. */
+  #bind(operation: OpenOperation, probe: NodeProbe): void {
+    if (operation.boundTerm > 0) {
+      operation.repeat(this.#now());
+      this.#onRepeat(probe, operation.boundTerm);
+    }
+    operation.boundTerm = probe.core.term;
   }
 
   #appended(operation: OpenOperation, index: number, term: number): void {

@@ -1,15 +1,15 @@
 /** All views of a run, and marks on its time line. Unchanged parts of views are shared, so each costs little. */
-import type { TraceEvent } from '../../raft/index.js';
 import { assert } from '../../stdx/index.js';
 import { EVENTS_FORGOTTEN_AT_ONCE, EVENTS_KEPT_MAX } from '../limits.js';
 import type { LabEventCause, LabMark, MarkKind, MemberSpan } from '../view/event-view.js';
+import type { LabTraceEvent } from '../view/failover-event.js';
 import type { MemberView } from '../view/member-view.js';
 import type { LabView } from '../view/view.js';
 
 /** A line of the core's trace, formatted when it is asked for. */
 export interface TracedEvent {
   readonly member: number;
-  readonly event: TraceEvent;
+  readonly event: LabTraceEvent;
 }
 
 export interface EventRecord {

@@ -16,6 +16,7 @@ import { MessageViewBuilder } from '../view/message-view-builder.js';
 import { RequestReader } from '../view/request-reader.js';
 import type { CutView, LabView } from '../view/view.js';
 import { NodeProbe } from '../world/node-probe.js';
+import { FailoverNotes } from './failover-notes.js';
 import { History, type TracedEvent } from './history.js';
 import { Violations } from './violations.js';
 
@@ -72,6 +73,7 @@ export class Recorder implements HostObserver {
   readonly #options: RecorderOptions;
   readonly #entries: EntryViews;
   readonly #probes = new Map<number, NodeProbe>();
+  readonly #notes = new Map<number, FailoverNotes>();
   readonly #glimpses: Glimpse[] = [];
   #world!: ObservedWorld;
   #messages!: MessageViewBuilder;
@@ -90,6 +92,8 @@ export class Recorder implements HostObserver {
       requests,
       () => this.now(),
       (member) => this.#rememberMoment(member),
+      ({ member, core: { id, term } }, lostTerm) =>
+        this.#traces.push({ member, event: { kind: 'proposal-repeated', id, term, lostTerm } }),
     );
     this.#entries = new EntryViews(this.directory, requests, (requestId) =>
       this.operations.operationOf(requestId),
@@ -107,7 +111,13 @@ export class Recorder implements HostObserver {
       this.directory,
       messageMs,
       () => this.now().event,
-      () => this.#streams++,
+      {
+        streamBegan: () => this.#streams++,
+        leaderLost: (member) => this.#notes.get(member)?.noteLeaderLost(),
+        refused: (member, by) => {
+          if (this.#members[member - 1]?.leader === by) this.#notes.get(member)?.noteRefused();
+        },
+      },
     );
   }
 
@@ -133,7 +143,7 @@ export class Recorder implements HostObserver {
 
   trace(host: SimHost, event: TraceEvent): void {
     const member = host.address + 1;
-    this.#traces.push({ member, event });
+    this.#traces.push({ member, event: this.#notes.get(member)?.explain(event) ?? event });
     if (event.kind !== 'votes-counted' || event.preVote) return;
     // The vote that decides makes a leader at once, which has no votes any more.
     const voters = this.#probes.get(member)?.core.tracker.voterIds().length ?? 0;
@@ -146,7 +156,11 @@ export class Recorder implements HostObserver {
     this.directory.learn(memberId, member);
     this.directory.learnFrom(opened.member.machine.cluster.list(), this.#world.network);
     const now = (): number => this.#world.queue.now;
-    this.#probes.set(member, new NodeProbe(member, opened.node, now, this.operations));
+    const probe = new NodeProbe(member, opened.node, now, this.operations);
+    const notes = new FailoverNotes(probe.core, (event) => this.#traces.push({ member, event }));
+    opened.node.wrap(notes);
+    this.#probes.set(member, probe);
+    this.#notes.set(member, notes);
   }
 
   failed(error: Error): void {

@@ -1,6 +1,6 @@
-import { formatTrace } from '../../raft/index.js';
 import type { Recorder } from '../record/recorder.js';
 import type { LabEvent } from '../view/event-view.js';
+import { formatLabTrace } from '../view/failover-event.js';
 import { traceValues } from '../view/trace-values.js';
 
 /** An event of a run, with the core's trace formatted as text. */
@@ -11,7 +11,7 @@ export function eventView({ history, directory }: Recorder, event: number): LabE
     member,
     term: traced.term,
     kind: traced.kind,
-    text: directory.named(formatTrace(traced)),
+    text: directory.named(formatLabTrace(traced)),
     values: traceValues(traced, directory),
   }));
   return { event: number, timeMs, ...record, lines };

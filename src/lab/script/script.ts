@@ -13,6 +13,8 @@ export interface LabOptions {
   readonly checkQuorum: boolean;
   /** Linearizable reads trust the leader's lease (thesis 6.4.1); needs `checkQuorum`. */
   readonly leaseReads: boolean;
+  /** Lost writes are proposed again and, with `preVote`, elections begin early. Links before version 3 ignore it. */
+  readonly failover: boolean;
   readonly heartbeatMs: number;
   /** The shortest election time-out. Each actual one is a random one to two times as long. */
   readonly electionMs: number;
@@ -55,6 +57,7 @@ export const DEFAULT_LAB_OPTIONS: LabOptions = {
   preVote: true,
   checkQuorum: true,
   leaseReads: false,
+  failover: true,
   heartbeatMs: 100,
   electionMs: 1000,
   messageMs: 20,

@@ -65,6 +65,7 @@ const OPTION_CHECKS: Readonly<Record<keyof LabOptions, OptionCheck>> = {
   preVote: CHECKS.boolean,
   checkQuorum: CHECKS.boolean,
   leaseReads: CHECKS.boolean,
+  failover: CHECKS.boolean,
   heartbeatMs: (value) => isBetween(value, 10, 10_000),
   electionMs: (value) => isBetween(value, 50, 60_000),
   messageMs: (value) => isBetween(value, 0.1, 10_000),

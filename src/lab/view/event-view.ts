@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../raft/index.js';
+import type { LabTraceEvent } from './failover-event.js';
 
 export type LabEventCause =
   | 'start'
@@ -14,7 +14,7 @@ export type LabEventCause =
 export interface TraceLine {
   readonly member: number;
   readonly term: number;
-  readonly kind: TraceEvent['kind'];
+  readonly kind: LabTraceEvent['kind'];
   /** `m1@3 became leader: votes-won`. */
   readonly text: string;
   /** The same as values by name, members by number, for texts in other languages: `role`, `reason`, `lastIndex`. */

@@ -1,7 +1,7 @@
 /** A message's fields as text, in the order of the protocol. */
-import type { Entry, Message } from '../../raft/index.js';
+import type { Entry } from '../../raft/index.js';
 import type { Directory } from './directory.js';
-import type { MessageField } from './message-view.js';
+import type { MessageField, PeerMessage } from './message-view.js';
 
 type Value = MessageField['value'];
 
@@ -10,7 +10,7 @@ function entriesText(entries: readonly Entry[]): string {
   return entries.map(({ index, term }) => `${index}/t${term}`).join(' ');
 }
 
-function valuesOf(message: Message, directory: Directory): Readonly<Record<string, Value>> {
+function valuesOf(message: PeerMessage, directory: Directory): Readonly<Record<string, Value>> {
   switch (message.kind) {
     case 'append': {
       const { prevIndex, prevTerm, commit, entries } = message;
@@ -38,8 +38,10 @@ function valuesOf(message: Message, directory: Directory): Readonly<Record<strin
       return { index: message.snapshot.index, snapshotTerm: message.snapshot.term };
     case 'timeout-now':
       return {};
-    case 'propose':
-      return { count: message.entries.length };
+    case 'propose': {
+      const { entries, boundTerm } = message;
+      return { count: entries.length, ...(boundTerm !== undefined && { boundTerm }) };
+    }
     case 'read-index':
       return { context: message.context.toString(16) };
     case 'read-index-response': {
@@ -48,14 +50,20 @@ function valuesOf(message: Message, directory: Directory): Readonly<Record<strin
     }
     case 'transfer-leader':
       return { transferee: directory.numberOf(message.transferee) };
+    case 'leader-lost':
+      return { lastIndex: message.lastIndex, lastTerm: message.lastTerm };
+    case 'cpu-request':
+      return {};
+    case 'cpu-response':
+      return { percent: message.percent };
   }
 }
 
-export function fieldsOf(message: Message, directory: Directory): readonly MessageField[] {
+export function fieldsOf(message: PeerMessage, directory: Directory): readonly MessageField[] {
   return Object.entries(valuesOf(message, directory)).map(([name, value]) => ({ name, value }));
 }
 
 /** 0 for messages that belong to no term. */
-export function termOf(message: Message): number {
+export function termOf(message: PeerMessage): number {
   return 'term' in message ? message.term : 0;
 }

@@ -1,13 +1,12 @@
 /** Observes the messages in flight between members, and records the track of each. */
 
 import { readRaftMessage } from '../../peer/index.js';
-import type { Message, MessageKind } from '../../raft/index.js';
-import type { Flight, FlightObserver, SimNetwork } from '../../sim/index.js';
+import { type Flight, type FlightObserver, messageIn, type SimNetwork } from '../../sim/index.js';
 import { TRACKS_FORGOTTEN_AT_ONCE, TRACKS_KEPT_MAX } from '../limits.js';
 import type { Directory } from './directory.js';
 import type { MessageTrack } from './event-view.js';
 import { fieldsOf, termOf } from './message-fields.js';
-import type { MessageField, MessageView } from './message-view.js';
+import type { MessageField, MessageView, PeerMessage } from './message-view.js';
 
 type OpenTrack = { -readonly [Name in keyof MessageTrack]: MessageTrack[Name] };
 
@@ -23,16 +22,16 @@ class ShownMessage implements MessageView {
   readonly id: number;
   readonly from: number;
   readonly to: number;
-  readonly kind: MessageKind;
+  readonly kind: PeerMessage['kind'];
   readonly term: number;
   readonly sentMs: number;
   readonly sentEvent: number;
   readonly arrivesMs: number;
   readonly lost: boolean;
-  readonly #message: Message;
+  readonly #message: PeerMessage;
   readonly #directory: Directory;
 
-  constructor(track: MessageTrack, message: Message, directory: Directory, lost: boolean) {
+  constructor(track: MessageTrack, message: PeerMessage, directory: Directory, lost: boolean) {
     this.id = track.id;
     this.from = track.from;
     this.to = track.to;
@@ -58,6 +57,14 @@ class ShownMessage implements MessageView {
 /** A stream's messages take a few trips; this is only a guess for the eye. */
 const STREAM_TRIPS = 5;
 
+/** Members are given by their numbers. */
+export interface TrafficListener {
+  streamBegan(): void;
+  /** The member tells another that it has lost its leader. */
+  leaderLost(member: number): void;
+  refused(member: number, by: number): void;
+}
+
 export class MessageViewBuilder implements FlightObserver {
   readonly #network: SimNetwork;
   readonly #directory: Directory;
@@ -71,7 +78,7 @@ export class MessageViewBuilder implements FlightObserver {
   #isChanged = false;
   /** The message that landed last; undefined: none since the last look. */
   #landed: MessageView | undefined;
-  readonly #onStream: () => void;
+  readonly #listener: TrafficListener;
 
   /** `event`: the number of the event that happens now. */
   constructor(
@@ -79,9 +86,9 @@ export class MessageViewBuilder implements FlightObserver {
     directory: Directory,
     usualMs: number,
     event: () => number,
-    onStream: () => void,
+    listener: TrafficListener,
   ) {
-    this.#onStream = onStream;
+    this.#listener = listener;
     this.#network = network;
     this.#directory = directory;
     this.#usualMs = usualMs;
@@ -102,8 +109,14 @@ export class MessageViewBuilder implements FlightObserver {
 
   sent(flight: Flight): void {
     const { parcel, to, sentAt, arrivesAt, isLost } = flight;
-    const id = this.#begin(parcel.from, to, parcel.bytes, { flight, sentAt, arrivesAt, isLost });
+    const message = 'notice' in parcel ? parcel.notice : messageIn(parcel);
+    const id = this.#begin(parcel.from, to, message, { flight, sentAt, arrivesAt, isLost });
     this.#idsOfFlights.set(flight.id, id);
+    if (message.kind === 'leader-lost') this.#listener.leaderLost(parcel.from + 1);
+  }
+
+  refused(from: number, to: number): void {
+    this.#listener.refused(from + 1, to + 1);
   }
 
   landed(flight: Flight): void {
@@ -116,8 +129,8 @@ export class MessageViewBuilder implements FlightObserver {
   streamBegan(from: number, to: number, bytes: Uint8Array): void {
     const sentAt = this.#network.queue.now;
     const arrivesAt = sentAt + STREAM_TRIPS * this.#usualMs;
-    this.#begin(from, to, bytes, { flight: undefined, sentAt, arrivesAt, isLost: false });
-    this.#onStream();
+    this.#begin(from, to, readRaftMessage(bytes), { flight: undefined, sentAt, arrivesAt, isLost: false });
+    this.#listener.streamBegan();
   }
 
   streamEnded(from: number, to: number, isComplete: boolean): void {
@@ -152,11 +165,10 @@ export class MessageViewBuilder implements FlightObserver {
   #begin(
     from: number,
     to: number,
-    bytes: Uint8Array,
+    message: PeerMessage,
     about: Pick<Flight, 'sentAt' | 'arrivesAt' | 'isLost'> & { readonly flight: Flight | undefined },
   ): number {
     const { sentAt, arrivesAt, isLost, flight } = about;
-    const message = readRaftMessage(bytes);
     const id = ++this.#messages;
     const sentEvent = this.#event();
     const track: OpenTrack = {

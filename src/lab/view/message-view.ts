@@ -1,11 +1,15 @@
-import type { MessageKind } from '../../raft/index.js';
+import type { Message } from '../../raft/index.js';
+import type { PeerNotice } from '../../server/index.js';
+
+/** One of Raft's messages, or a notice about failover. */
+export type PeerMessage = Message | PeerNotice;
 
 export interface MessageView {
   /** Counts up from 1. */
   readonly id: number;
   readonly from: number;
   readonly to: number;
-  readonly kind: MessageKind;
+  readonly kind: PeerMessage['kind'];
   /** 0 for those that carry none. */
   readonly term: number;
   readonly sentMs: number;

@@ -2,13 +2,14 @@
 export type OperationKind = 'put' | 'delete' | 'compare-and-put' | 'read' | 'serializable-read' | 'compact';
 
 /**
- * The steps of a change are: received, forwarded (only if another member leads), appended, replicated,
- * committed, applied, answered. Those of a linearizable read are: received, asked-leader (only if another
- * member leads), heartbeat-round, read-index, applied, answered. Those of a serializable read are: received,
- * answered.
+ * The steps of a change are: received, repeated (only if it was lost with a leader), forwarded (only if
+ * another member leads), appended, replicated, committed, applied, answered. Those of a linearizable read are:
+ * received, asked-leader (only if another member leads), heartbeat-round, read-index, applied, answered. Those
+ * of a serializable read are: received, answered.
  */
 export type OperationStepName =
   | 'received'
+  | 'repeated'
   | 'forwarded'
   | 'appended'
   | 'replicated'
@@ -47,6 +48,8 @@ export interface OperationView {
   readonly revision: number;
   /** A read that was answered with less than some client had seen acknowledged when it began. */
   readonly stale: boolean;
+  /** How often a change was proposed again. */
+  readonly repeats: number;
   /** The entry of a change; 0: none yet. */
   readonly index: number;
   readonly term: number;

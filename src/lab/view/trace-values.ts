@@ -1,10 +1,10 @@
 /** The core's trace as a flat list of values that texts can name. */
-import type { TraceEvent } from '../../raft/index.js';
 import type { Directory } from './directory.js';
 import type { TraceValues } from './event-view.js';
+import type { LabTraceEvent } from './failover-event.js';
 
 /** `last: { index: 3, term: 1 }` becomes `lastIndex` and `lastTerm`, and ids become member numbers. */
-export function traceValues({ kind: _, ...fields }: TraceEvent, directory: Directory): TraceValues {
+export function traceValues({ kind: _, ...fields }: LabTraceEvent, directory: Directory): TraceValues {
   const values: Record<string, string | number> = {};
   const add = (name: string, value: unknown): void => {
     if (typeof value === 'bigint') values[name] = directory.numberOf(value);

@@ -130,6 +130,7 @@ export class LabWorld implements ObservedWorld {
   #addMachine(): SimHost {
     const address = this.network.addAddress();
     const host = new SimHost(this.#hostParts, { name: `m${address + 1}`, address });
+    host.overrides = { waitsForTimeouts: !this.script.options.failover };
     this.hosts.push(host);
     return host;
   }

@@ -13,7 +13,7 @@ import type { WrappedNode } from '../../sim/index.js';
 
 export interface ProbeListener {
   /** Proposals of this member; as a leader it has appended them from `firstIndex` on. */
-  proposed(probe: NodeProbe, entries: readonly ProposedEntry[], firstIndex: number): void;
+  proposed(probe: NodeProbe, entries: readonly ProposedEntry[], firstIndex: number, isBound: boolean): void;
   /** A leader has appended what a follower forwarded. */
   appendedForwarded(probe: NodeProbe, entries: readonly ProposedEntry[], firstIndex: number): void;
   readAsked(probe: NodeProbe, context: bigint): void;
@@ -62,7 +62,8 @@ export class NodeProbe {
         this.writing--;
         return;
       case 'propose':
-        if (result === 'ok') this.#listener.proposed(this, event.entries, lastIndex + 1);
+        if (result === 'ok')
+          this.#listener.proposed(this, event.entries, lastIndex + 1, event.isBound === true);
         return;
       case 'read-index':
         if (result === 'ok') this.#listener.readAsked(this, event.context);

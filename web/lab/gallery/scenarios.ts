@@ -9,6 +9,7 @@ import {
   SPLIT_VOTE,
   TRANSFER,
 } from './elections.js';
+import { FAILOVER } from './failover.js';
 import { FIGURE_7, FIGURE_8, HASTY, SNAPSHOT } from './logs.js';
 import { EVEN_SIZE, JOINT_CONSENSUS, LEARNER, NO_PROGRESS } from './members.js';
 import { BRIDGE, ONE_WAY } from './network.js';
@@ -20,6 +21,7 @@ export const SCENARIOS: readonly Scenario[] = [
   PRE_VOTE,
   DISRUPTIVE,
   CHECK_QUORUM,
+  FAILOVER,
   FIGURE_7,
   FIGURE_8,
   STALE_LEADER_READ,

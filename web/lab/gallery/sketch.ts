@@ -9,7 +9,7 @@ import { roleOf, stateOf } from '../stage/member-look.js';
 
 const ENTRIES_MAX = 10;
 /** Heartbeats and appends are in every run. */
-const DRAWN_MESSAGES = ['vote', 'snapshot', 'timeout-now', 'read-index'];
+const DRAWN_MESSAGES = ['vote', 'snapshot', 'timeout-now', 'read-index', 'leader-lost'];
 
 export interface Sketch {
   /** For each member its number, its role or `down`, its term, and the terms of its newest entries. `?` marks an uncommitted entry. */

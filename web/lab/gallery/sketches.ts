@@ -30,6 +30,13 @@ export const SKETCHES: Readonly<Record<string, Sketch & { readonly atMs: number 
     messages: '',
     client: '',
   },
+  failover: {
+    atMs: 2090,
+    members: ['1 down 2 2', '2 follower 2 2', '3 follower 2 2'],
+    cuts: '',
+    messages: '23 32',
+    client: '2 open',
+  },
   figure7: {
     atMs: 7000,
     members: [

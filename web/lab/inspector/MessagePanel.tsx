@@ -1,5 +1,5 @@
 /** A message: every field, why it was sent, and where that is written. */
-import type { JSX } from 'solid-js';
+import { type JSX, Show } from 'solid-js';
 import type { MessageView } from '../../../src/lab/index.js';
 import { t } from '../i18n/index.js';
 import type { Session } from '../session/session.js';
@@ -17,7 +17,9 @@ export function MessagePanel(props: {
     <>
       <p class="inspect-name">{t(nameKeyOf(props.message.kind))}</p>
       <p>{t(explanationKeyOf(props.message.kind))}</p>
-      <p class="small quiet">{t('explain.source', { section: sectionOf(props.message.kind) })}</p>
+      <Show when={sectionOf(props.message.kind)}>
+        {(section) => <p class="small quiet">{t('explain.source', { section: section() })}</p>}
+      </Show>
       <div class="row wrap">
         <button
           type="button"

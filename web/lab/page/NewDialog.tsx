@@ -13,10 +13,11 @@ import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';
 
 const SIZES: readonly number[] = [3, 4, 5, 6, 7];
-const SWITCHES = ['preVote', 'checkQuorum', 'leaseReads'] as const;
+const SWITCHES = ['preVote', 'checkQuorum', 'failover', 'leaseReads'] as const;
 const SWITCH_TEXTS: Readonly<Record<(typeof SWITCHES)[number], TextKey>> = {
   preVote: 'new.pre-vote',
   checkQuorum: 'new.check-quorum',
+  failover: 'new.failover',
   leaseReads: 'new.lease-reads',
 };
 /** Name, text, least and greatest value. */
@@ -100,6 +101,7 @@ function scriptOf(form: FormData): LabScript {
     ...DEFAULT_LAB_OPTIONS,
     preVote: form.has('preVote'),
     checkQuorum: form.has('checkQuorum'),
+    failover: form.has('failover'),
     // A lease rests on the check of the quorum.
     leaseReads: form.has('leaseReads') && form.has('checkQuorum'),
     heartbeatMs: number('heartbeatMs'),

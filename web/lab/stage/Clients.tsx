@@ -136,8 +136,8 @@ function askedText({ kind, key, value }: OperationView): string {
 }
 
 /** How far it has come: never cut short. */
-function stateText({ status, kind, result, stale }: OperationView): string {
-  if (status === 'open') return t('client.waits');
+function stateText({ status, kind, result, stale, repeats }: OperationView): string {
+  if (status === 'open') return t(repeats > 0 ? 'client.repeated' : 'client.waits');
   if (status !== 'answered') return t('client.failed');
   if (kind !== 'read' && kind !== 'serializable-read') return t('client.ok');
   return t(stale ? 'client.stale' : 'client.got', { value: shorten(result) });

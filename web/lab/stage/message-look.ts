@@ -20,10 +20,13 @@ const SHAPES: Readonly<Record<MessageView['kind'], MessageShape>> = {
   'read-index': 'read',
   'read-index-response': 'read',
   'transfer-leader': 'request',
+  'leader-lost': 'request',
+  'cpu-request': 'request',
+  'cpu-response': 'request',
 };
 
-/** Where the thesis speaks of each kind. */
-const SECTIONS: Readonly<Record<MessageView['kind'], string>> = {
+/** Where the thesis speaks of each kind. The notices of failover are not part of Raft. */
+const SECTIONS: Readonly<Partial<Record<MessageView['kind'], string>>> = {
   vote: '3.4, 3.6.1',
   'vote-response': '3.4',
   'pre-vote': '9.6',
@@ -41,7 +44,7 @@ const SECTIONS: Readonly<Record<MessageView['kind'], string>> = {
 };
 
 export const shapeOf = (kind: MessageView['kind']): MessageShape => SHAPES[kind] ?? 'request';
-export const sectionOf = (kind: MessageView['kind']): string => SECTIONS[kind] ?? '3';
+export const sectionOf = (kind: MessageView['kind']): string | undefined => SECTIONS[kind];
 export const isResponse = (kind: MessageView['kind']): boolean => kind.endsWith('-response');
 export const nameKeyOf = (kind: MessageView['kind']): TextKey =>
   kind in SHAPES ? `message.${kind}` : 'message.other';
@@ -79,6 +82,8 @@ export function labelOf(message: MessageView, members: readonly MemberView[]): s
       return t('label.propose');
     case 'timeout-now':
       return t('label.timeout-now');
+    case 'leader-lost':
+      return t('label.leader-lost');
     default:
       return '';
   }
@@ -99,6 +104,9 @@ function writeIn(message: MessageView, members: readonly MemberView[]): string {
   return '';
 }
 
+const isOfElection = (kind: MessageView['kind']): boolean =>
+  kind === 'leader-lost' || shapeOf(kind) === 'vote';
+
 /** So long a write is followed, simulated; one that waits longer has lost its way. */
 const FOLLOWED_MS = 500;
 
@@ -111,8 +119,8 @@ export function isAside(message: MessageView, { operations, timeMs }: LabView): 
     ({ status, kind, answeredMs }) => kind === 'put' && (status === 'open' || answeredMs === timeMs),
   );
   if (waiting === undefined || timeMs - waiting.calledMs > FOLLOWED_MS) return false;
-  // It is in no log yet.
-  if (waiting.index === 0) return true;
+  // It is in no log yet, and may be waiting for an election.
+  if (waiting.index === 0) return !isOfElection(message.kind);
   switch (message.kind) {
     case 'append': {
       const last = Number(fieldOf(message, 'prevIndex')) + Number(fieldOf(message, 'count'));

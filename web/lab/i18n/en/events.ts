@@ -7,6 +7,13 @@ export const eventTexts = {
   'trace.config-switched': 'counts these voters now: {confStateVoters}',
   'trace.role-changed': 'becomes {role}: {reason}',
   'trace.election-started': 'calls an election',
+  'trace.leader-lost': 'tells the other voters that it has lost the leader: {reason}',
+  'trace.election-postponed':
+    'extends its election timer, so that the voters can first agree on one candidate',
+  'trace.election-started-early':
+    'calls an election before its timer runs out: a majority told each other that they lost the leader, and none of them has a better log',
+  'trace.proposal-repeated':
+    'proposes a waiting write again: term {lostTerm} ended without it, so it cannot be applied twice',
   'trace.campaign-refused': 'does not campaign: {reason}',
   'trace.vote-requested': 'asks member {to} for its {vote}; own log ends at {lastIndex}',
   'trace.vote-received': 'member {from} answers its request for a {vote}: {answer}',
@@ -56,6 +63,9 @@ export const eventTexts = {
   'reason.higher-term': 'it heard of a higher term',
   'reason.leader-of-term': 'somebody else leads this term',
   'reason.campaign': 'its timer ran out',
+  'reason.majority-lost-leader': 'a majority has lost the leader',
+  'reason.leader-refuses': 'the leader refuses connections',
+  'reason.leader-silent': 'the leader was silent for an election time-out',
   'reason.votes-won': 'it has a majority of the votes',
   'reason.votes-lost': 'a majority refused',
   'reason.quorum-silent': 'it hears no majority',

@@ -33,6 +33,11 @@ export const galleryTexts = {
   'gallery.checkQuorum.text':
     'The leader is left with one follower. It hears no majority for an election time-out and steps down by itself, so its clients turn elsewhere. The other side elects.',
   'gallery.checkQuorum.watch': 'Left with one follower, the leader steps down by itself.',
+  'gallery.failover.title': 'A write outlives its leader',
+  'gallery.failover.text':
+    'The leader is killed while a write is on its way to it. The others find its connections refused, tell each other, and elect without waiting for a timer. The new term shows that the write was lost, so member 2 proposes it again. It is applied once, and its client sees no error.',
+  'gallery.failover.watch':
+    'The leader dies. The others elect early, and the waiting write is proposed again.',
   'gallery.figure7.title': 'Figure 7: logs that differ',
   'gallery.figure7.text':
     'Several short-lived leaders leave six followers with different logs: entries missing, entries too many, and both. The next leader brings each to its own log.',

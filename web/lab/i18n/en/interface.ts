@@ -44,6 +44,7 @@ export const interfaceTexts = {
   'stage.slow-disk': 'slow disk: {ms} ms',
   'stage.clock': 'clock: {rate}×',
   'client.waits': 'waiting',
+  'client.repeated': 'proposed again',
   'client.ok': 'OK',
   'client.got': 'got {value}',
   'client.stale': 'got {value}, stale',
@@ -201,6 +202,9 @@ export const interfaceTexts = {
   'message.heartbeat-response': 'Heartbeat answer',
   'message.snapshot': 'InstallSnapshot',
   'message.timeout-now': 'TimeoutNow',
+  'message.leader-lost': 'Leader lost',
+  'message.cpu-request': 'CPU request',
+  'message.cpu-response': 'CPU response',
   'message.propose': 'Forwarded proposal',
   'message.read-index': 'ReadIndex request',
   'message.read-index-response': 'ReadIndex answer',
@@ -215,9 +219,10 @@ export const interfaceTexts = {
   'label.read-at': 'read at {index}',
   'label.snapshot': 'state at {index}',
   'label.propose': 'please append',
+  'label.leader-lost': 'leader lost',
   'label.timeout-now': 'lead now',
   'explain.vote':
-    'The sender’s election timer ran out; it asks for a vote and shows how far its log goes, because only a log at least as complete as the voter’s may win.',
+    'The sender’s election timer ran out, or a majority has lost the leader. It asks for a vote and shows how far its log goes, because only a log at least as complete as the voter’s may win.',
   'explain.vote-response':
     'A voter answers at most once per term with yes, and only after its vote is on the disk; a majority of yes makes a leader.',
   'explain.pre-vote':
@@ -236,6 +241,11 @@ export const interfaceTexts = {
     'The follower needs entries that the leader’s log no longer has; it is sent the whole state up to an index instead.',
   'explain.timeout-now':
     'The leader gives its leadership away: the receiver, whose log is complete, campaigns at once without waiting for its timer.',
+  'explain.leader-lost':
+    'The sender has lost its leader, and says where its log ends. Once a majority has said so, the member with the best log campaigns without waiting for its timer. This is Quoin’s addition to Raft.',
+  'explain.cpu-request': 'The leader is short of CPU time, and asks how much this follower can get.',
+  'explain.cpu-response':
+    'The follower says how much CPU time it can get. The leader hands over only if that is much more than its own.',
   'explain.propose': 'A client’s write reached a follower, which passes it on: only the leader may append.',
   'explain.read-index':
     'A member asks the leader for a commit index that is surely not too old, so that it can answer a linearizable read.',
@@ -263,6 +273,7 @@ export const interfaceTexts = {
   'operation.none': 'No client has asked anything yet.',
 
   'step.received': 'received by member {via}',
+  'step.repeated': 'lost with the old leader, and proposed again',
   'step.forwarded': 'forwarded to the leader',
   'step.appended': 'appended to the leader’s log: entry {index}, term {term}',
   'step.replicated': 'on {copies} of {voters} disks, {needed} are needed',
@@ -382,6 +393,7 @@ export const interfaceTexts = {
   'new.seed': 'Seed',
   'new.pre-vote': 'Pre-vote',
   'new.check-quorum': 'Check quorum',
+  'new.failover': 'Fast failover',
   'new.lease-reads': 'Reads by lease',
   'new.heartbeat': 'Heartbeat (ms)',
   'new.election': 'Election time-out (ms)',

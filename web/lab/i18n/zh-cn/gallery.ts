@@ -35,6 +35,10 @@ export const galleryTexts: Record<keyof typeof english, string> = {
   'gallery.checkQuorum.text':
     '领导者身边只剩一个跟随者。一个选举超时之内听不到多数派，它便主动退位，好让客户端另找他人。另一边选出新领导者。',
   'gallery.checkQuorum.watch': '身边只剩一个跟随者，领导者主动退位。',
+  'gallery.failover.title': '领导者崩溃，写入照样完成',
+  'gallery.failover.text':
+    '写请求还在路上，领导者的进程就被杀掉了。其余成员发现连接被拒绝，互相告知，不等定时器就选举。新任期表明这次写入已经丢失，于是成员 2 重新提议。它只应用一次，客户端看不到错误。',
+  'gallery.failover.watch': '领导者崩溃，其余成员提前选举，等待中的写请求被重新提议。',
   'gallery.figure7.title': '图 7：各不相同的日志',
   'gallery.figure7.text':
     '几个短命的领导者让六个跟随者的日志各不相同：有的缺条目，有的多条目，有的又缺又多。下一任领导者让它们都与自己一致。',

@@ -45,6 +45,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'stage.slow-disk': '慢磁盘：{ms} 毫秒',
   'stage.clock': '时钟：{rate}×',
   'client.waits': '等待中',
+  'client.repeated': '已重新提议',
   'client.ok': 'OK',
   'client.got': '读到 {value}',
   'client.stale': '读到 {value}，旧数据',
@@ -201,6 +202,9 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'message.heartbeat-response': '心跳响应',
   'message.snapshot': '安装快照（InstallSnapshot）',
   'message.timeout-now': '立即超时（TimeoutNow）',
+  'message.leader-lost': '失去领导者的通知',
+  'message.cpu-request': 'CPU 询问',
+  'message.cpu-response': 'CPU 响应',
   'message.propose': '转发的提案',
   'message.read-index': 'ReadIndex 请求',
   'message.read-index-response': 'ReadIndex 响应',
@@ -215,9 +219,10 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'label.read-at': '可读到 {index}',
   'label.snapshot': '状态到 {index}',
   'label.propose': '请追加',
+  'label.leader-lost': '领导者失联',
   'label.timeout-now': '请你领导',
   'explain.vote':
-    '发送者的选举定时器到点，它来拉票，并报出自己日志的末尾：日志至少和投票者一样新，才可能当选。',
+    '发送者的选举定时器到点，或多数成员失去了领导者。它来拉票，并报出自己日志的末尾：日志至少和投票者一样新，才可能当选。',
   'explain.vote-response': '每个任期最多投一张赞成票，而且要先落盘再响应；赢得法定人数的候选人成为领导者。',
   'explain.pre-vote':
     '先试探：“如果我参选，你会投我吗？”它不改变任何人的任期，因此只是失联的成员不会扰乱正常工作的领导者。',
@@ -231,6 +236,10 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
     '跟随者仍然承认这位领导者。收到多数响应就确认了领导权，线性一致读等的正是它。',
   'explain.snapshot': '跟随者需要的条目，领导者的日志里已经没有了；于是把某个位置之前的完整状态发给它。',
   'explain.timeout-now': '领导者让出领导权：接收者的日志已经完整，不等定时器，立即参选。',
+  'explain.leader-lost':
+    '发送者失去了领导者，并说明自己的日志到哪里。多数成员都这样说之后，日志最新的成员不等定时器就参选。这是 Quoin 对 Raft 的补充。',
+  'explain.cpu-request': '领导者的 CPU 时间不足，询问这个跟随者能得到多少。',
+  'explain.cpu-response': '跟随者说明自己能得到多少 CPU 时间。只有远多于领导者时，领导者才让出领导权。',
   'explain.propose': '客户端的写请求到了跟随者，由它转给领导者：只有领导者可以追加日志。',
   'explain.read-index': '成员向领导者要一个肯定不旧的提交位置，用来回答线性一致读。',
   'explain.read-index-response':
@@ -257,6 +266,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'operation.none': '还没有客户端请求。',
 
   'step.received': '成员 {via} 收到',
+  'step.repeated': '随旧领导者丢失，已重新提议',
   'step.forwarded': '转发给领导者',
   'step.appended': '追加到领导者的日志：第 {index} 条，任期 {term}',
   'step.replicated': '已在 {voters} 块磁盘中的 {copies} 块上，需要 {needed} 块',
@@ -376,6 +386,7 @@ export const interfaceTexts: Record<keyof typeof english, string> = {
   'new.seed': '种子',
   'new.pre-vote': '预投票',
   'new.check-quorum': '法定人数检查',
+  'new.failover': '快速故障转移',
   'new.lease-reads': '租约读',
   'new.heartbeat': '心跳（毫秒）',
   'new.election': '选举超时（毫秒）',
