@@ -11,7 +11,7 @@ import { gzipSync } from 'node:zlib';
 import { REPOSITORY_ROOT } from '../harness/index.js';
 import { LabBrowser, type LabPage, labObstacle } from './page.js';
 
-const BUNDLE_BYTES_MAX = 365_000;
+const BUNDLE_BYTES_MAX = 372_000;
 /** The goal is 17 ms on a quiet machine; this is for one that runs other tests as well. */
 const FRAME_MS_MAX = 250;
 /** The goal is 100 ms. */

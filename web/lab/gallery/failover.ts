@@ -10,7 +10,7 @@ const CRASH_MS = 2010;
 export const FAILOVER: Scenario = {
   id: 'failover',
   script: {
-    ...labScript(1, 3),
+    ...labScript(1, 3, { linkVersion: 3 }),
     actions: [
       { atMs: 800, action: { kind: 'campaign', member: 1 } },
       { atMs: CRASH_MS - 10, action: { kind: 'put', via: 2, key: 'x', value: '1' } },

@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeFragment, LabRun, SimRun } from '../../../src/lab/index.js';
+import { DEFAULT_LAB_OPTIONS, decodeFragment, LabRun, SimRun } from '../../../src/lab/index.js';
 import { REPOSITORY_ROOT } from '../../../tests/harness/index.js';
 import { test } from '../../../tests/support/unhooked-test.js';
 import { SCENARIOS } from '../gallery/scenarios.js';
@@ -63,6 +63,8 @@ test('#lesson= opens the run that it opened when it was released', async () => {
 
 test('#gallery= opens the run that it opened when it was released, with its rule and without', () => {
   for (const { id, script, broken } of SCENARIOS) {
+    // The current version of links is not released, so its runs may still change.
+    if (script.options.linkVersion === DEFAULT_LAB_OPTIONS.linkVersion) continue;
     assert.deepEqual(linkOf(`gallery=${id}`).script, script, id);
     if (broken !== undefined) assert.deepEqual(linkOf(`gallery=${id}!`).script, broken.script, id);
   }
