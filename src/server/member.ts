@@ -113,11 +113,12 @@ export class Member {
     this.leases = new LeaseKeeper(options, { ...parts, proposals, schedule, readBarrier });
     const fail = (error: Error): void => this.fail(error);
     this.guard = new StorageGuard(options, { ...parts, proposals, schedule, fail });
-    this.#writer = new LogWriter({
+    const writer = new LogWriter({
       ...parts,
       onDurable: (orders) => this.#onDurable(orders),
       onFailure: fail,
     });
+    this.#writer = writer;
     this.maintenance = new StateMaintenance(options, parts, {
       followersHave: () => this.#snapshots.followersHave(),
       onDurable: (index) => {
@@ -134,7 +135,7 @@ export class Member {
       (event) => advance(() => void this.#node.step(event)),
     );
     if (options.waitsForTimeouts !== true)
-      this.#failover = new Failover(options, { ...parts, proposals, readBarrier, schedule, advance });
+      this.#failover = new Failover(options, { ...parts, proposals, writer, readBarrier, schedule, advance });
     this.#ticker = this.#newTicker();
     this.#intake = this.#newIntake(parts);
     this.#updates = this.#newUpdateHandler(parts);

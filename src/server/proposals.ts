@@ -48,6 +48,8 @@ export class Proposals {
   /** True if it may hold a bound proposal of another member, or a repeated one. Both last until the queue is empty. */
   #hasHeld = false;
   #hasRepeated = false;
+  /** True if it may hold a proposal that {@link takeImpatient} removes. */
+  #hasImpatient = false;
 
   /**
    * Ids ascend from `baseId`, which is chosen at random at each start. The log also holds ids from other members and
@@ -106,7 +108,9 @@ export class Proposals {
       this.#queue.push({ kind: EntryKind.NORMAL, data, requestId, term });
       this.#hasTerms = true;
     }
-    if (waiter !== undefined) this.#waiting.add(requestId, waiter);
+    if (waiter === undefined) return;
+    this.#waiting.add(requestId, waiter);
+    if (waiter.isUnattended === true) this.#hasImpatient = true;
   }
 
   /** Queues the conf change that `encode` builds from its request id. The caller limits how many are queued. */
@@ -127,6 +131,7 @@ export class Proposals {
       if (this.#queuedBytes > this.#bytesMax) return;
       this.#queuedBytes += data.length;
       this.#queue.push({ kind, data, requestId: ++this.#lastId, expiresAt, usesEtcdFormat });
+      this.#hasImpatient = true;
     }
   }
 
@@ -162,6 +167,25 @@ export class Proposals {
     return batch.filter(({ term }) => term === undefined || term === leadingTerm);
   }
 
+  /**
+   * Called while this member's own writes must wait. Returns the proposals that it only relays, which have no place in their
+   * order. It drops those without a client, because they may be out of date by then.
+   */
+  takeImpatient(): QueuedProposal[] {
+    if (!this.#hasImpatient) return [];
+    this.#hasImpatient = false;
+    const [relayed, kept]: [QueuedProposal[], QueuedProposal[]] = [[], []];
+    for (const entry of this.#queue.slice(this.#queueHead)) {
+      if (entry.expiresAt !== undefined && entry.term === undefined) relayed.push(entry);
+      else if (this.isUnattended(entry.requestId)) this.fail(entry.requestId, Reason.TIMEOUT_LEADER_FAILED);
+      else kept.push(entry);
+    }
+    this.#queue = kept;
+    this.#queueHead = 0;
+    this.#queuedBytes = kept.reduce((sum, { data }) => sum + data.length, 0);
+    return relayed;
+  }
+
   #takeAny(): QueuedProposal[] {
     const queue = this.#queue;
     let cut = this.#queueHead;
@@ -188,6 +212,7 @@ export class Proposals {
   putBack(batch: readonly QueuedProposal[]): void {
     for (const entry of batch) {
       this.#queuedBytes += entry.data.length;
+      this.#hasImpatient ||= entry.expiresAt !== undefined;
       if (entry.term === undefined) continue;
       this.#hasTerms = true;
       this.#hasHeld ||= entry.expiresAt !== undefined;

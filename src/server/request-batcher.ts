@@ -63,13 +63,20 @@ export class RequestBatcher {
   #propose(): void {
     const { node, proposals, retries, reconfiguration } = this.#parts;
     const route = retries?.route() ?? 'unbound';
-    if (route === 'wait') return;
+    if (route === 'wait') return this.#relay();
     const isBound = route === 'bound';
     const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0);
     const entries = reconfiguration.judge(batch);
     // A rejected batch had no effect, so it waits here for a leader or for room.
     if (node.step({ kind: 'propose', entries, isBound }) === 'ok') retries?.noteSent(batch, isBound);
     else proposals.putBack(batch);
+  }
+
+  #relay(): void {
+    const { node, proposals, reconfiguration } = this.#parts;
+    const batch = proposals.takeImpatient();
+    if (batch.length > 0 && node.step({ kind: 'propose', entries: reconfiguration.judge(batch) }) !== 'ok')
+      proposals.putBack(batch);
   }
 
   /** A leader collects the proposals that arrive during a log write for the next write. A follower need not wait. */

@@ -11,6 +11,27 @@ type Row = readonly [name: string, incident: string | undefined, file: string, f
 
 const ROWS: readonly Row[] = [
   [
+    'a late message proves that the leader is alive',
+    'the leader is killed, and its last entries arrive late',
+    LINK,
+    "hasResponded ? 'reached' : 'unknown'",
+    "'reached'",
+  ],
+  [
+    'a member whose disk hangs is chosen',
+    'the leader is killed while the disk of a follower hangs',
+    ELECTION,
+    '< this.#options.electionMs;',
+    '< Infinity;',
+  ],
+  [
+    'relayed proposals wait for the member’s own',
+    'the disk of a leader with followers of release 0.3 hangs',
+    'server/request-batcher',
+    'return this.#relay();',
+    'return;',
+  ],
+  [
     'a bound proposal is taken in any term',
     'proposals reach the leader after its term',
     'raft/receive/propose',
@@ -49,8 +70,8 @@ const ROWS: readonly Row[] = [
     'proposals wait for a stream for ever',
     'the leader cannot connect to a follower',
     LINK,
-    '> ALIVE_PROOF_MS',
-    '> Infinity',
+    '< REOPEN_MS',
+    '< Infinity',
   ],
   [
     'a write is repeated as soon as a new term begins',
@@ -155,8 +176,8 @@ const ROWS: readonly Row[] = [
     'a refused connection alone counts as a crash',
     'the proxy of the leader restarts',
     LINK,
-    'if (this.#closedAt !== undefined && !isOpen)',
-    'this.#owner.failover?.refused(this.peer, this.#env.clock.now()); if (false)',
+    'if (this.#outage === undefined || isOpen)',
+    'this.#owner.failover?.refused(this.peer, this.#env.clock.now()); if (true)',
   ],
   [
     'elections are early without pre-vote',

@@ -6,7 +6,7 @@ import type { Message, MessageKind } from '../../raft/index.js';
 import type { FailoverReceiver, PeerNotice, ProposalRoute } from '../../server/index.js';
 import { historyIn } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
-import { ALIVE_PROOF_MS } from './limits.js';
+import { REOPEN_MS } from './limits.js';
 import { PostLane, type PostLaneOwner } from './post-lane.js';
 import { Prober } from './prober.js';
 import { type ListenerOwner, StreamListener } from './stream-listener.js';
@@ -46,8 +46,8 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   #wasActive = false;
   /** True if the reader of the latest `message` stream understands bound proposals and notices. */
   #knowsFailover = false;
-  /** When such a stream closed, until the peer shows that it is alive. */
-  #closedAt: number | undefined;
+  /** Defined from the end of such a stream until the next one. Posts reach the peer if it has responded since. */
+  #outage: { readonly closedAt: number; peer: 'unknown' | 'asked' | 'reached' } | undefined;
 
   constructor(peer: bigint, env: EtcdPeerEnvironment, owner: LinkOwner) {
     this.peer = peer;
@@ -88,7 +88,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
 
   /** A posted message may reach a new process, of any release, so only a stream can carry what is bound to a term. */
   get route(): ProposalRoute {
-    if (this.#closedAt !== undefined) return 'wait';
+    if (this.#outage !== undefined && this.#outage.peer !== 'reached') return 'wait';
     return this.#knowsFailover && this.#senders.message !== undefined ? 'bound' : 'unbound';
   }
 
@@ -112,7 +112,8 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     this.#senders[sender.kind] = sender;
     if (sender.kind === 'message') {
       this.#knowsFailover = knowsFailover;
-      this.#endWait();
+      if (this.#outage !== undefined) this.#owner.failover?.rerouted();
+      this.#outage = undefined;
     }
     if (replaced !== undefined) this.#owner.onUnreachable(this.peer);
     this.wake();
@@ -124,7 +125,8 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     sender.close();
     if (this.#senders[sender.kind] !== sender) return;
     delete this.#senders[sender.kind];
-    if (sender.kind === 'message' && this.#knowsFailover) this.#closedAt = this.#env.clock.now();
+    if (sender.kind === 'message' && this.#knowsFailover)
+      this.#outage = { closedAt: this.#env.clock.now(), peer: 'unknown' };
     this.#owner.onUnreachable(this.peer);
     this.#noteActivity(reason);
   }
@@ -147,9 +149,7 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
   /** Accepts a message from a sender other than the peer only if it is of a kind that may be forwarded. */
   onMessage(message: Message, instance: string | undefined): void {
     if (this.#endIfForeign()) return;
-    // The peer is alive and within reach, so proposals can be posted.
-    if (this.#closedAt !== undefined && this.#env.clock.now() - this.#closedAt > ALIVE_PROOF_MS)
-      this.#endWait();
+    if (this.#outage?.peer === 'unknown') this.#askIfAlive();
     if (message.kind === 'propose' || message.kind === 'read-index') this.#senders.msgapp?.hurry();
     if (message.from === this.peer || PASSED_ON.includes(message.kind))
       this.#owner.onMessage(message, instance);
@@ -202,17 +202,25 @@ export class EtcdLink implements ListenerOwner, PostLaneOwner {
     this.#owner.onUnreachable(this.peer);
   }
 
-  /** Only a peer that knows failover has `closedAt`. An etcd leader that was deposed early would go on renewing leases. */
+  /** Only a peer that knows failover has an outage. An etcd leader that was deposed early would go on renewing leases. */
   #noteRefused(): void {
     const { message, msgapp } = this.#listeners!;
     const isOpen = (message.openSince ?? msgapp.openSince ?? this.#senders.msgapp) !== undefined;
-    if (this.#closedAt !== undefined && !isOpen) this.#owner.failover?.refused(this.peer, this.#closedAt);
+    if (this.#outage === undefined || isOpen) return;
+    const { closedAt } = this.#outage;
+    this.#outage = { closedAt, peer: 'unknown' };
+    this.#owner.failover?.refused(this.peer, closedAt);
   }
 
-  #endWait(): void {
-    if (this.#closedAt === undefined) return;
-    this.#closedAt = undefined;
-    this.#owner.failover?.rerouted();
+  /** A message proves nothing, because the last ones of a dead peer may arrive long after its stream has closed. */
+  #askIfAlive(): void {
+    const outage = this.#outage!;
+    if (this.#prober === undefined || this.#env.clock.now() - outage.closedAt < REOPEN_MS) return;
+    outage.peer = 'asked';
+    this.#prober.probe((hasResponded) => {
+      outage.peer = hasResponded ? 'reached' : 'unknown';
+      if (hasResponded) this.#owner.failover?.rerouted();
+    });
   }
 
   /** This member may have had no history yet when a stream was opened, in either direction. */

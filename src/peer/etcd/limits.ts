@@ -63,8 +63,8 @@ export const COMMIT_NOTIFICATION_DELAY_MS = 1;
 /** After a follower has forwarded a client request, more are expected for this long. */
 export const ASKING_MS = 1000;
 
-/** A message that arrives this long after the peer's stream has closed shows that the peer did not die with it. */
-export const ALIVE_PROOF_MS = 100;
+/** Proposals wait this long for a closed stream to be reopened, before they may be posted. */
+export const REOPEN_MS = 100;
 
 /** An urgent request gets a connection of its own if more requests than these use the four shared ones. */
 export const URGENT_BEHIND_MAX = 2;

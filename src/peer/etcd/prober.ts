@@ -24,18 +24,20 @@ export class Prober {
   #wait(): Timer {
     return setAlignedTimer(this.#env.clock, PROBE_MS, () => {
       this.#timer = this.#wait();
-      const server = this.#urlOf();
-      if (server !== undefined) this.#probe(server);
+      this.probe(() => {});
     });
   }
 
-  #probe(server: string): void {
+  probe(done: (hasResponded: boolean) => void): void {
+    const server = this.#urlOf();
+    if (server === undefined) return done(false);
     const { clock, counters, requests } = this.#env;
     const began = clock.now();
     const request = { method: 'GET', server, path: '/raft/probing', headers: {}, body: EMPTY_BYTES } as const;
     requests.send({ ...request, sharesConnection: true }, PROBE_MS, (answer) => {
-      if (typeof answer === 'string' || answer.status !== 200) return;
+      if (typeof answer === 'string' || answer.status !== 200) return done(false);
       counters.of(this.#peer).roundTripSeconds.observe((clock.now() - began) / 1000);
+      done(true);
     });
   }
 }

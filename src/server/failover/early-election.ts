@@ -7,6 +7,7 @@
  */
 import type { Clock, LogSink, Timer } from '../../platform/index.js';
 import { type Message, NOBODY, type NodeId, type RaftNode } from '../../raft/index.js';
+import type { LogWriter } from '../log/log-writer.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { LeaderLostNotice } from './failover-network.js';
 import { POSTPONED_TIMEOUT_FACTOR, STRAGGLER_HEARTBEATS } from './limits.js';
@@ -21,6 +22,7 @@ export interface EarlyElectionParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly network: Pick<PeerNetwork, 'failover' | 'connectedSince'>;
+  readonly writer: Pick<LogWriter, 'stalledMs'>;
   /** Runs the work and then carries out Raft's updates, unless the member has stopped. */
   advance(work: () => void): void;
 }
@@ -138,7 +140,7 @@ export class EarlyElection {
    * broke together with the leader's, the fault is probably the network's, and only silence counts.
    */
   #electorate(): { readonly peers: readonly NodeId[]; readonly needed: number } {
-    const { node, network } = this.#parts;
+    const { node, network, writer, clock } = this.#parts;
     const { voters } = node.status().confState;
     const closedAt = this.#loss?.closedAt;
     const takesPart = (id: NodeId): boolean =>
@@ -146,7 +148,9 @@ export class EarlyElection {
       id !== this.#leader &&
       network.failover?.routeTo(id) === 'bound' &&
       (closedAt === undefined || (network.connectedSince(id) ?? closedAt) < closedAt);
-    const peers = voters.includes(node.id) ? voters.filter(takesPart) : [];
+    // A member whose disk hangs can neither vote nor win.
+    const canVote = voters.includes(node.id) && writer.stalledMs(clock.now()) < this.#options.electionMs;
+    const peers = canVote ? voters.filter(takesPart) : [];
     return { peers, needed: Math.max(1, Math.floor(voters.length / 2)) };
   }
 

@@ -48,3 +48,15 @@ test('the expiry of a lease is not proposed again', () => {
   );
   assert.equal(queued, 0);
 });
+
+test('the clean-up after a cancelled call does not wait for a new leader', () => {
+  const proposals = new Proposals(0, etcdEntries());
+  const waiter = { reply() {}, finish() {} };
+  proposals.add(RequestKind.TXN, EMPTY_BYTES, 0, 0, { ...waiter, isUnattended: true });
+  proposals.add(RequestKind.PUT, EMPTY_BYTES, 0, 0, waiter);
+  assert.deepEqual(proposals.takeImpatient(), []);
+  assert.deepEqual(
+    proposals.takeBatch().map(({ requestId }) => requestId),
+    [2],
+  );
+});

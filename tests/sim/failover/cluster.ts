@@ -30,6 +30,16 @@ class ProxiedWeb extends SimWeb {
     return this.refusing.has(address) ? undefined : super.processAt(address);
   }
 
+  /** Delays the responses of the host on its open connections, which include its entries, and the close behind them. */
+  delayIncoming(address: number, ms: number): void {
+    for (const { server, down } of this.#connections) {
+      if (server.address !== address) continue;
+      const send = down.send.bind(down);
+      down.send = (bytes, arrive) => send(bytes, arrive, ms);
+      down.drop = () => {};
+    }
+  }
+
   resetIncoming(address: number): void {
     for (const { server } of this.#connections)
       if (server.address === address && !server.isClosed) server.reset();

@@ -5,7 +5,8 @@ import { demand } from '../../../src/sim/violation.js';
 import { Prng } from '../../../src/stdx/index.js';
 import { environment } from '../environment.js';
 import { Cluster } from './cluster.js';
-import { INCIDENTS, type Incident, transfer } from './incidents.js';
+import { transfer } from './faults.js';
+import { INCIDENTS, type Incident } from './incidents.js';
 import { Load, type Request } from './load.js';
 
 export const INCIDENT_NAMES = Object.keys(INCIDENTS);
@@ -33,8 +34,7 @@ async function play(cluster: Cluster, incident: Incident, loads: Load[]): Promis
   incident.prepare?.(cluster);
   for (const host of hosts) host.start();
   while (hosts.some(({ state }) => state !== 'up')) await cluster.sleep(100);
-  const old = hosts.find(({ overrides }) => overrides.waitsForTimeouts);
-  if (old !== undefined) transfer(cluster.leader!, old);
+  if (incident.startsWithFirst) transfer(cluster.leader!, hosts[0]!);
   await cluster.sleep(1000);
   const leader = cluster.leader!;
   const followers = hosts.filter((host) => host !== leader);

@@ -1,22 +1,29 @@
 /** The incidents of a failover run, each with what the clients of the unaffected members may notice. */
-import type { Message, RaftEvent } from '../../../src/raft/index.js';
-import type { SimHost } from '../../../src/sim/index.js';
-import { starve } from '../../../src/sim/nemesis/starve.js';
+import type { RaftEvent } from '../../../src/raft/index.js';
 import { demand } from '../../../src/sim/violation.js';
+import { PutRequest, RequestKind } from '../../../src/wire/index.js';
 import type { Cluster, ClusterOptions } from './cluster.js';
-
-export interface Scene {
-  readonly cluster: Cluster;
-  readonly leader: SimHost;
-  /** The first one has a client, and so has the last one unless the incident has a victim. */
-  readonly followers: readonly SimHost[];
-  stopFirstClient(): void;
-}
+import {
+  deafen,
+  delayPostsPastTerm,
+  killAndAwaitTimeout,
+  killLeader,
+  NO_EVENT,
+  refuseBriefly,
+  rollBackOne,
+  type Scene,
+  starveFor,
+  stayStarved,
+  transfer,
+  withholdEntries,
+} from './faults.js';
 
 export interface Incident {
   readonly options?: Partial<ClusterOptions>;
-  /** Called before the members start. A member of release 0.3 is made the leader. */
+  /** Called before the members start. */
   prepare?(cluster: Cluster): void;
+  /** True if the first host must be the leader. */
+  readonly startsWithFirst?: true;
   /** True if the last follower is affected, and has no client. */
   readonly hasVictim?: true;
   /** The load goes on until it resolves. */
@@ -32,86 +39,8 @@ export interface Incident {
 const FOR_EVER = Number.POSITIVE_INFINITY;
 /** The election timeout, a tick, and the wait for a voter that does not report. */
 const SILENCE_MS = 1350;
-/** Takes the place of a message that is lost. */
-const NO_EVENT: RaftEvent = { kind: 'report-unreachable', peer: 0n };
+const HANGING_MS = 1e9;
 const NEARBY = { roundTripMs: 1 };
-
-function starveFor(
-  { queue, prng }: Cluster,
-  host: SimHost,
-  ms: number,
-  periodMs = prng.pick([170, 400]),
-): void {
-  const end = queue.now + ms;
-  queue.after(prng.float() * periodMs, 'starve', () => starve(queue, host, periodMs, () => queue.now < end));
-}
-
-export function transfer(from: SimHost, to: SimHost): void {
-  from.later(0, 'transfer', () => from.process!.member.transferLeadership(to.memberId!, () => {}));
-}
-
-function killLeader(ms: number): Incident['play'] {
-  return ({ cluster, leader }) => {
-    leader.die('kill');
-    return cluster.sleep(ms);
-  };
-}
-
-async function killAndAwaitTimeout({ cluster, leader, followers }: Scene, ms: number): Promise<void> {
-  const { term } = leader.process!.member;
-  leader.die('kill');
-  await cluster.sleep(750);
-  demand(followers[0]!.process!.member.term === term, () => 'an election began before the timeout');
-  await cluster.sleep(ms);
-}
-
-function rollBackOne({ hosts }: Cluster): void {
-  hosts[0]!.overrides = { waitsForTimeouts: true };
-}
-
-/** A follower's bound proposals are lost. Its later ones are posted, and relayed to the next leader once that has begun. */
-async function delayPostsPastTerm({ cluster, leader, followers }: Scene): Promise<void> {
-  const [first, successor] = [followers[0]!, followers.at(-1)!];
-  const posted: Message[] = [];
-  leader.process!.node.wrap({
-    before(event) {
-      if (event.kind !== 'receive' || event.message.kind !== 'propose') return event;
-      if (event.message.from !== first.memberId) return event;
-      if (event.message.boundTerm === undefined) posted.push({ ...event.message, to: successor.memberId! });
-      return NO_EVENT;
-    },
-  });
-  const { node } = successor.process!;
-  node.wrap({
-    before(event) {
-      if (node.role === 'leader' && node.committedInTerm)
-        for (const message of posted.splice(0)) node.step({ kind: 'receive', message });
-      return event;
-    },
-  });
-  await cluster.sleep(200);
-  cluster.web.refusing.add(first.address);
-  cluster.web.resetIncoming(first.address);
-  await cluster.sleep(500);
-  cluster.web.refusing.clear();
-  await cluster.sleep(600);
-  transfer(leader, successor);
-  await cluster.sleep(1000);
-}
-
-/** Makes the proxies of the hosts refuse connections for a moment, and resets those that they carry. */
-function refuseBriefly({ cluster, leader }: Scene, hosts: readonly SimHost[]): Promise<void> {
-  const { web, prng, queue } = cluster;
-  // A leader that waits for its own proxy sends nothing meanwhile.
-  if (hosts.length > 1) leader.pause(300 * prng.float());
-  for (const host of hosts) {
-    const { address } = host;
-    web.refusing.add(address);
-    web.resetIncoming(address);
-    queue.after((host === leader ? 300 : 50) * prng.float(), 'heal', () => web.refusing.delete(address));
-  }
-  return cluster.sleep(2000);
-}
 
 export const INCIDENTS: Readonly<Record<string, Incident>> = {
   'the leader is killed': { play: killLeader(1000), elections: 1, slowestMs: 80 },
@@ -152,6 +81,49 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     elections: 1,
     slowestMs: 300,
   },
+  'the leader is killed, and its last entries arrive late': {
+    async play({ cluster, leader }) {
+      cluster.web.delayIncoming(leader.address, 300);
+      await cluster.sleep(200);
+      leader.die('kill');
+      await cluster.sleep(1500);
+    },
+    options: NEARBY,
+    elections: 1,
+    slowestMs: 800,
+  },
+  'the leader is killed while the disk of a follower hangs': {
+    options: { ...NEARBY, size: 5 },
+    hasVictim: true,
+    async play(scene) {
+      scene.followers.at(-1)!.writeMsMax = HANGING_MS;
+      await scene.cluster.sleep(1700);
+      await killLeader(1000)(scene);
+    },
+    elections: 1,
+    slowestMs: 300,
+  },
+  'the disk of a leader with followers of release 0.3 hangs': {
+    options: NEARBY,
+    prepare({ hosts }) {
+      for (const host of hosts.slice(1)) host.overrides = { waitsForTimeouts: true };
+    },
+    startsWithFirst: true,
+    async play({ cluster, leader }) {
+      const body = PutRequest.toBytes(PutRequest.create({ key: Uint8Array.of(1) }));
+      leader.writeMsMax = HANGING_MS;
+      const waiter = { reply() {}, finish() {} };
+      leader.later(0, 'load', () =>
+        leader.process!.member.propose(RequestKind.PUT, body, 0, body.length, waiter),
+      );
+      // The transfer takes long enough for proposals to arrive during it.
+      const hear = cluster.hosts.map((host) => deafen(host, 'timeout-now'));
+      await cluster.sleep(1500);
+      for (const each of hear) each();
+      await cluster.sleep(2000);
+    },
+    slowestMs: 3000,
+  },
   'the leader is killed without pre-vote': {
     options: { ...NEARBY, preVote: false },
     play: (scene) => killAndAwaitTimeout(scene, 3500),
@@ -160,6 +132,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   'a leader of release 0.3 is killed': {
     options: NEARBY,
     prepare: rollBackOne,
+    startsWithFirst: true,
     play: (scene) => killAndAwaitTimeout(scene, 2500),
     slowestMs: SILENCE_MS + 1200,
     losesPuts: true,
@@ -182,6 +155,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   },
   'a leader of release 0.3 freezes and thaws': {
     prepare: rollBackOne,
+    startsWithFirst: true,
     play({ cluster, leader }) {
       leader.pause(900 + 600 * cluster.prng.float());
       return cluster.sleep(8000);
@@ -426,30 +400,3 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     slowestMs: 320,
   },
 };
-
-/** The host loses all messages of a kind until the result is called. */
-function deafen(host: SimHost, kind: Message['kind'] = 'append'): () => void {
-  let isDeaf = true;
-  host.process!.node.wrap({
-    before: (event) => (isDeaf && event.kind === 'receive' && event.message.kind === kind ? NO_EVENT : event),
-  });
-  return () => {
-    isDeaf = false;
-  };
-}
-
-async function withholdEntries({ cluster, leader, followers, stopFirstClient }: Scene): Promise<void> {
-  const hear = deafen(followers[0]!);
-  await cluster.sleep(100);
-  if (cluster.prng.chance(0.5)) stopFirstClient();
-  await cluster.sleep(600);
-  if (cluster.prng.chance(0.5)) transfer(leader, followers.at(-1)!);
-  await cluster.sleep(800);
-  hear();
-  await cluster.sleep(2000);
-}
-
-async function stayStarved(cluster: Cluster, host: SimHost): Promise<void> {
-  starveFor(cluster, host, 5000);
-  await cluster.sleep(6000);
-}
