@@ -110,7 +110,7 @@ export class Proposals {
     }
     if (waiter === undefined) return;
     this.#waiting.add(requestId, waiter);
-    if (waiter.isUnattended === true) this.#hasImpatient = true;
+    if (waiter.staleAt !== undefined) this.#hasImpatient = true;
   }
 
   /** Queues the conf change that `encode` builds from its request id. The caller limits how many are queued. */
@@ -119,6 +119,7 @@ export class Proposals {
     const data = encode(requestId);
     this.#queuedBytes += data.length;
     this.#queue.push({ kind: EntryKind.CONF_CHANGE, data, requestId });
+    this.#hasImpatient = true;
     this.#waiting.add(requestId, waiter);
   }
 
@@ -161,7 +162,7 @@ export class Proposals {
   takeBatch(leadingTerm = 0): QueuedProposal[] {
     if (this.#hasRepeated) this.#forgetQueued(0, Number.NEGATIVE_INFINITY);
     const batch = this.#takeAny();
-    if (this.queuedCount === 0) this.#hasHeld = this.#hasRepeated = false;
+    if (this.queuedCount === 0) this.#hasHeld = this.#hasRepeated = this.#hasImpatient = false;
     if (!this.#hasTerms) return batch;
     this.#hasTerms = this.queuedCount > 0;
     return batch.filter(({ term }) => term === undefined || term === leadingTerm);
@@ -169,20 +170,26 @@ export class Proposals {
 
   /**
    * Called while this member's own writes must wait. Returns the proposals that it only relays, which have no place in their
-   * order. It drops those without a client, because they may be out of date by then.
+   * order, and drops those that are stale.
    */
-  takeImpatient(): QueuedProposal[] {
+  takeImpatient(now: number): QueuedProposal[] {
     if (!this.#hasImpatient) return [];
-    this.#hasImpatient = false;
     const [relayed, kept]: [QueuedProposal[], QueuedProposal[]] = [[], []];
+    const stale: number[] = [];
+    let relayedBytes = 0;
     for (const entry of this.#queue.slice(this.#queueHead)) {
-      if (entry.expiresAt !== undefined && entry.term === undefined) relayed.push(entry);
-      else if (this.isUnattended(entry.requestId)) this.fail(entry.requestId, Reason.TIMEOUT_LEADER_FAILED);
+      const isRelayed = entry.expiresAt !== undefined && entry.term === undefined;
+      if (isRelayed && relayedBytes < BATCH_BYTES_MAX) {
+        relayed.push(entry);
+        relayedBytes += entry.data.length;
+      } else if (this.isStale(entry.requestId, now)) stale.push(entry.requestId);
       else kept.push(entry);
     }
     this.#queue = kept;
     this.#queueHead = 0;
     this.#queuedBytes = kept.reduce((sum, { data }) => sum + data.length, 0);
+    // A waiter may queue another request when it fails.
+    for (const requestId of stale) this.fail(requestId, Reason.TIMEOUT_LEADER_FAILED);
     return relayed;
   }
 
@@ -210,9 +217,9 @@ export class Proposals {
 
   /** Returns a batch that Raft rejected to the front of the queue. */
   putBack(batch: readonly QueuedProposal[]): void {
+    this.#hasImpatient = true;
     for (const entry of batch) {
       this.#queuedBytes += entry.data.length;
-      this.#hasImpatient ||= entry.expiresAt !== undefined;
       if (entry.term === undefined) continue;
       this.#hasTerms = true;
       this.#hasHeld ||= entry.expiresAt !== undefined;
@@ -234,8 +241,8 @@ export class Proposals {
     return this.#waiting.get(requestId) !== undefined;
   }
 
-  isUnattended(requestId: number): boolean {
-    return this.#waiting.get(requestId)?.isUnattended === true;
+  isStale(requestId: number, now: number): boolean {
+    return now >= (this.#waiting.get(requestId)?.staleAt ?? Number.POSITIVE_INFINITY);
   }
 
   /** Fails a request that has left the queue, if it still waits. */

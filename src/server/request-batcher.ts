@@ -73,8 +73,8 @@ export class RequestBatcher {
   }
 
   #relay(): void {
-    const { node, proposals, reconfiguration } = this.#parts;
-    const batch = proposals.takeImpatient();
+    const { node, clock, proposals, reconfiguration } = this.#parts;
+    const batch = proposals.takeImpatient(clock.now());
     if (batch.length > 0 && node.step({ kind: 'propose', entries: reconfiguration.judge(batch) }) !== 'ok')
       proposals.putBack(batch);
   }

@@ -11,6 +11,6 @@ export interface Waiter {
   finish(code: number, message: string): void;
   /** True if the caller is gone, so a request that has not started may be skipped. `finish` is still called. */
   readonly finished?: boolean;
-  /** True if no client waits for the request, so it is not proposed again after it was lost with a leader. */
-  readonly isUnattended?: boolean;
+  /** For a request whose caller cannot be seen to leave: after this time it is neither repeated nor kept for a new leader. */
+  readonly staleAt?: number | undefined;
 }

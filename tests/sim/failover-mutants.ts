@@ -11,6 +11,13 @@ type Row = readonly [name: string, incident: string | undefined, file: string, f
 
 const ROWS: readonly Row[] = [
   [
+    'a leader that was cut off repeats its writes',
+    'the leader is cut off with a write, and returns',
+    RETRIES,
+    'clock.now() < batch.staleAt',
+    'true',
+  ],
+  [
     'a late message proves that the leader is alive',
     'the leader is killed, and its last entries arrive late',
     LINK,
@@ -21,8 +28,8 @@ const ROWS: readonly Row[] = [
     'a member whose disk hangs is chosen',
     'the leader is killed while the disk of a follower hangs',
     ELECTION,
-    '< this.#options.electionMs;',
-    '< Infinity;',
+    '< STALLED_HEARTBEATS *',
+    '< Infinity *',
   ],
   [
     'relayed proposals wait for the member’s own',
@@ -133,7 +140,7 @@ const ROWS: readonly Row[] = [
     'an unbound write to a dead leader waits for its timeout',
     'a leader of release 0.3 is killed',
     RETRIES,
-    '>= this.#relayMs',
+    '>= this.#electionMs',
     '>= Infinity',
   ],
   [

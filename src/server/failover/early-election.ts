@@ -10,7 +10,7 @@ import { type Message, NOBODY, type NodeId, type RaftNode } from '../../raft/ind
 import type { LogWriter } from '../log/log-writer.js';
 import type { PeerNetwork } from '../peer-network.js';
 import type { LeaderLostNotice } from './failover-network.js';
-import { POSTPONED_TIMEOUT_FACTOR, STRAGGLER_HEARTBEATS } from './limits.js';
+import { POSTPONED_TIMEOUT_FACTOR, STALLED_HEARTBEATS, STRAGGLER_HEARTBEATS } from './limits.js';
 
 export interface EarlyElectionOptions {
   readonly heartbeatMs: number;
@@ -148,8 +148,9 @@ export class EarlyElection {
       id !== this.#leader &&
       network.failover?.routeTo(id) === 'bound' &&
       (closedAt === undefined || (network.connectedSince(id) ?? closedAt) < closedAt);
-    // A member whose disk hangs can neither vote nor win.
-    const canVote = voters.includes(node.id) && writer.stalledMs(clock.now()) < this.#options.electionMs;
+    const canVote =
+      voters.includes(node.id) &&
+      writer.stalledMs(clock.now()) < STALLED_HEARTBEATS * this.#options.heartbeatMs;
     const peers = canVote ? voters.filter(takesPart) : [];
     return { peers, needed: Math.max(1, Math.floor(voters.length / 2)) };
   }

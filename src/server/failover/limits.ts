@@ -1,7 +1,18 @@
 /** The limits of failover, each with its reason. */
 
+/**
+ * A member that was cut off does not see its clients leave, and they may have written elsewhere since. So a write is repeated
+ * only for this many election timeouts. A leader loses its term sooner only if it is in touch with the others.
+ */
+export const REPEAT_ELECTIONS_MAX = 3;
+export const LEADER_REPEAT_ELECTIONS_MAX = 1;
+/** The same limit for a request without a visible client. It covers a transfer of the leadership, and a stream's reopening. */
+export const UNATTENDED_ELECTIONS_MAX = 0.25;
+
 /** Once a majority has lost the leader, the other voters get this many heartbeat intervals to say so. Their ticks differ by one. */
 export const STRAGGLER_HEARTBEATS = 2;
+/** A member whose log write has taken this many heartbeat intervals takes no part, because it could not save a vote. */
+export const STALLED_HEARTBEATS = 2;
 /** While an early election is possible, Raft's randomized timeout is at least this many election timeouts. */
 export const POSTPONED_TIMEOUT_FACTOR = 1.5;
 

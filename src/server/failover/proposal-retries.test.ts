@@ -10,18 +10,22 @@ import { ProposalRetries } from './proposal-retries.js';
 /** A leader of term 2 proposes what `add` queues, and then applies an entry of term 3 as a follower. */
 function loseWithLeader(
   add: (proposals: Proposals, finish: (code: number, message: string) => void) => void,
+  afterMs = 100,
 ) {
   const proposals = new Proposals(0, etcdEntries());
   const node = { role: 'leader' as const, leader: 1n, term: 2 };
   const machine = { appliedTerm: 2 };
+  let now = 0;
   const retries = new ProposalRetries(1000, {
     ...{ node, machine, proposals, entries: { name: 'etcd' }, network: { connectedSince: () => 0 } },
+    clock: { now: () => now },
     readBarrier() {},
     schedule() {},
   });
   const errors: string[] = [];
   add(proposals, (_code, message) => errors.push(message));
   retries.noteSent(proposals.takeBatch(2), true);
+  now = afterMs;
   node.term = machine.appliedTerm = 3;
   retries.noteApplied();
   return { queued: proposals.queuedCount, errors };
@@ -35,11 +39,18 @@ test('a lost write and a lost conf change are proposed again', () => {
   assert.deepEqual(outcome, { queued: 2, errors: [] });
 });
 
-test('the clean-up after a cancelled call is not proposed again', () => {
-  const outcome = loseWithLeader((proposals, finish) =>
-    proposals.add(RequestKind.TXN, EMPTY_BYTES, 0, 0, { reply() {}, finish, isUnattended: true }),
-  );
-  assert.deepEqual(outcome, { queued: 0, errors: [Reason.TIMEOUT_LEADER_FAILED.message] });
+test('a request is proposed again only until it is stale, and a leader that was cut off repeats none', () => {
+  const outcomeOf = (staleAt: number | undefined, afterMs: number) =>
+    loseWithLeader(
+      (proposals, finish) =>
+        proposals.add(RequestKind.TXN, EMPTY_BYTES, 0, 0, { reply() {}, finish, staleAt }),
+      afterMs,
+    );
+  const failed = { queued: 0, errors: [Reason.TIMEOUT_LEADER_FAILED.message] };
+  assert.deepEqual(outcomeOf(250, 249), { queued: 1, errors: [] });
+  assert.deepEqual(outcomeOf(250, 250), failed);
+  assert.deepEqual(outcomeOf(undefined, 999), { queued: 1, errors: [] });
+  assert.deepEqual(outcomeOf(undefined, 1000), failed);
 });
 
 test('the expiry of a lease is not proposed again', () => {
@@ -49,12 +60,13 @@ test('the expiry of a lease is not proposed again', () => {
   assert.equal(queued, 0);
 });
 
-test('the clean-up after a cancelled call does not wait for a new leader', () => {
+test('a request waits for a new leader only until it is stale', () => {
   const proposals = new Proposals(0, etcdEntries());
   const waiter = { reply() {}, finish() {} };
-  proposals.add(RequestKind.TXN, EMPTY_BYTES, 0, 0, { ...waiter, isUnattended: true });
+  proposals.add(RequestKind.TXN, EMPTY_BYTES, 0, 0, { ...waiter, staleAt: 250 });
   proposals.add(RequestKind.PUT, EMPTY_BYTES, 0, 0, waiter);
-  assert.deepEqual(proposals.takeImpatient(), []);
+  assert.deepEqual([proposals.takeImpatient(249), proposals.queuedCount], [[], 2]);
+  assert.deepEqual(proposals.takeImpatient(250), []);
   assert.deepEqual(
     proposals.takeBatch().map(({ requestId }) => requestId),
     [2],

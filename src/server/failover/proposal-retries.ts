@@ -5,6 +5,7 @@
  * every entry up to one of a later term without meeting the proposal, it will never be applied
  * (docs/decisions/0017-failover.md).
  */
+import type { Clock } from '../../platform/index.js';
 import { EntryKind, type NodeId, type RaftNode } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
@@ -13,9 +14,11 @@ import type { Proposals, QueuedProposal } from '../proposals.js';
 import type { EntryFormat } from '../protocol.js';
 import type { ReadContinuation } from '../read-barrier.js';
 import type { ProposalRoute } from './failover-network.js';
+import { LEADER_REPEAT_ELECTIONS_MAX, REPEAT_ELECTIONS_MAX } from './limits.js';
 
 export interface ProposalRetriesParts {
   readonly node: Pick<RaftNode, 'role' | 'leader' | 'term'>;
+  readonly clock: Pick<Clock, 'now'>;
   readonly machine: Pick<StateMachine, 'appliedTerm'>;
   readonly network: Pick<PeerNetwork, 'failover' | 'connectedSince'>;
   readonly entries: Pick<EntryFormat, 'name'>;
@@ -30,6 +33,8 @@ interface SentBatch {
   readonly term: number;
   readonly leader: NodeId;
   readonly isBound: boolean;
+  /** From then on it is not repeated. */
+  readonly staleAt: number;
   /** For an unbound batch, since when the leader was connected. */
   readonly connectedSince: number | undefined;
   /** True if a snapshot may contain it. */
@@ -40,8 +45,7 @@ interface SentBatch {
 
 export class ProposalRetries {
   readonly #parts: ProposalRetriesParts;
-  /** How long a successor may take to apply what a former leader has relayed. */
-  readonly #relayMs: number;
+  readonly #electionMs: number;
   /** The batches that may yet be applied in their turn, oldest first. */
   #sent: SentBatch[] = [];
   /** Unbound batches that have missed their turn, but may still be applied. */
@@ -50,7 +54,7 @@ export class ProposalRetries {
   #unboundId = 0;
 
   constructor(electionMs: number, parts: ProposalRetriesParts) {
-    this.#relayMs = electionMs;
+    this.#electionMs = electionMs;
     this.#parts = parts;
   }
 
@@ -68,11 +72,13 @@ export class ProposalRetries {
 
   /** Raft has accepted the batch. */
   noteSent(proposals: readonly QueuedProposal[], isBound: boolean): void {
-    const { node, network, entries } = this.#parts;
+    const { node, clock, network, entries } = this.#parts;
     if (proposals.length === 0 || entries.name !== 'etcd') return;
     const { term, leader } = node;
     const connectedSince = isBound ? undefined : network.connectedSince(leader);
+    const elections = node.role === 'leader' ? LEADER_REPEAT_ELECTIONS_MAX : REPEAT_ELECTIONS_MAX;
     const batch = {
+      staleAt: clock.now() + elections * this.#electionMs,
       proposals,
       term,
       leader,
@@ -110,7 +116,7 @@ export class ProposalRetries {
 
   /** A leader appends a member's bound proposals in order, so one that a later one has overtaken is lost too. */
   #settle(batch: SentBatch, isOver: boolean, repeated: QueuedProposal[]): void {
-    const { proposals } = this.#parts;
+    const { proposals, clock } = this.#parts;
     const { appliedId } = proposals;
     for (const proposal of batch.proposals) {
       const { requestId } = proposal;
@@ -119,7 +125,7 @@ export class ProposalRetries {
       // A lease's expiry or checkpoint is valid only in its own term.
       if (proposal.term !== undefined) continue;
       const keepsOrder = requestId > appliedId && requestId > this.#unboundId;
-      const isWanted = !proposals.isUnattended(requestId);
+      const isWanted = clock.now() < batch.staleAt && !proposals.isStale(requestId, clock.now());
       if (isOver && keepsOrder && isWanted && !batch.maybeSkipped) repeated.push(proposal);
       else this.#fail(proposal, isOver ? Reason.TIMEOUT_LEADER_FAILED : Reason.TIMEOUT_CONNECTION_LOST);
     }
@@ -135,7 +141,7 @@ export class ProposalRetries {
     });
   }
 
-  /** Called at each tick. A former leader that is connected may still relay an unbound proposal. Any other has had its time. */
+  /** Called at each tick. A former leader that is connected may still relay an unbound proposal. Any other has had its time after an election timeout. */
   tick(now: number): void {
     const { machine, network } = this.#parts;
     while (this.#sent.length > 0 && !this.#isAwaited(this.#sent[0]!)) this.#sent.shift();
@@ -146,7 +152,7 @@ export class ProposalRetries {
       const isConnected = since !== undefined && since === batch.connectedSince;
       if (isConnected || batch.term >= machine.appliedTerm) continue;
       batch.orphanedAt ??= now;
-      if (now - batch.orphanedAt >= this.#relayMs) this.#failAll(batch, Reason.TIMEOUT_LEADER_FAILED);
+      if (now - batch.orphanedAt >= this.#electionMs) this.#failAll(batch, Reason.TIMEOUT_LEADER_FAILED);
     }
   }
 

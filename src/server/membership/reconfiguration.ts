@@ -35,6 +35,7 @@ import {
   HAND_OVER_POLL_MS,
   RECONFIGURATION_RETRY_MS,
   RECONFIGURATIONS_MAX,
+  UPDATE_STALE_MS,
 } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
 import type { PeerNetwork, PromotionOutcome } from '../peer-network.js';
@@ -293,6 +294,7 @@ export class Reconfiguration {
     const propose = (requestId: number): Uint8Array =>
       entries.encodeChange(order.step, MemberChange.create({ ...order.context, requestId }));
     proposals.addConfChange(propose, {
+      staleAt: order.what === 'update' ? clock.now() + UPDATE_STALE_MS : undefined,
       reply: () => this.#settle(order, undefined),
       finish: (code, message) => this.#settle(order, { code, message }),
       get finished(): boolean {

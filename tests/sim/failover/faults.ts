@@ -3,6 +3,7 @@ import type { Message, RaftEvent } from '../../../src/raft/index.js';
 import type { SimHost } from '../../../src/sim/index.js';
 import { starve } from '../../../src/sim/nemesis/starve.js';
 import { demand } from '../../../src/sim/violation.js';
+import { PutRequest, RequestKind } from '../../../src/wire/index.js';
 import type { Cluster } from './cluster.js';
 
 export interface Scene {
@@ -28,6 +29,13 @@ export function starveFor(
 
 export function transfer(from: SimHost, to: SimHost): void {
   from.later(0, 'transfer', () => from.process!.member.transferLeadership(to.memberId!, () => {}));
+}
+
+/** Proposes a put whose client never leaves. */
+export function putAt(host: SimHost, onApplied: () => void): void {
+  const body = PutRequest.toBytes(PutRequest.create({ key: Uint8Array.of(1) }));
+  const waiter = { reply: onApplied, finish() {} };
+  host.later(0, 'load', () => host.process!.member.propose(RequestKind.PUT, body, 0, body.length, waiter));
 }
 
 export function killLeader(ms: number): (scene: Scene) => Promise<void> {

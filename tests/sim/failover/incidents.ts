@@ -1,7 +1,6 @@
 /** The incidents of a failover run, each with what the clients of the unaffected members may notice. */
 import type { RaftEvent } from '../../../src/raft/index.js';
 import { demand } from '../../../src/sim/violation.js';
-import { PutRequest, RequestKind } from '../../../src/wire/index.js';
 import type { Cluster, ClusterOptions } from './cluster.js';
 import {
   deafen,
@@ -9,6 +8,7 @@ import {
   killAndAwaitTimeout,
   killLeader,
   NO_EVENT,
+  putAt,
   refuseBriefly,
   rollBackOne,
   type Scene,
@@ -110,12 +110,8 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     },
     startsWithFirst: true,
     async play({ cluster, leader }) {
-      const body = PutRequest.toBytes(PutRequest.create({ key: Uint8Array.of(1) }));
       leader.writeMsMax = HANGING_MS;
-      const waiter = { reply() {}, finish() {} };
-      leader.later(0, 'load', () =>
-        leader.process!.member.propose(RequestKind.PUT, body, 0, body.length, waiter),
-      );
+      putAt(leader, () => {});
       // The transfer takes long enough for proposals to arrive during it.
       const hear = cluster.hosts.map((host) => deafen(host, 'timeout-now'));
       await cluster.sleep(1500);
@@ -127,7 +123,9 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
   'the leader is killed without pre-vote': {
     options: { ...NEARBY, preVote: false },
     play: (scene) => killAndAwaitTimeout(scene, 3500),
-    slowestMs: 6000,
+    // Split votes can outlast the time for which a write is repeated.
+    slowestMs: 7700,
+    losesPuts: true,
   },
   'a leader of release 0.3 is killed': {
     options: NEARBY,
@@ -169,6 +167,21 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     options: NEARBY,
     slowestMs: 7700,
     losesPuts: true,
+  },
+  'the leader is cut off with a write, and returns': {
+    async play({ cluster, leader, followers }) {
+      for (const follower of followers) cluster.cut(leader, follower);
+      let isApplied = false;
+      putAt(leader, () => {
+        isApplied = true;
+      });
+      await cluster.sleep(1500);
+      cluster.network.heal();
+      await cluster.sleep(2500);
+      demand(!isApplied, () => 'it has repeated a write whose client may have left unseen');
+    },
+    options: NEARBY,
+    slowestMs: SILENCE_MS,
   },
   'the leader loses power': {
     play({ cluster, leader }) {
@@ -310,6 +323,7 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
       return cluster.sleep(6000);
     },
     slowestMs: 4500,
+    losesPuts: true,
   },
   'proxies reset all connections again and again': {
     async play({ cluster }) {

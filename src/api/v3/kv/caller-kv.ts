@@ -6,6 +6,7 @@
  * client errors have lost their code (except for deadlines).
  */
 import type { Credentials } from '../../../auth/index.js';
+import { UNATTENDED_ELECTIONS_MAX } from '../../../server/index.js';
 import {
   Answer,
   atOnce,
@@ -74,11 +75,13 @@ export class CallerKv {
   }
 
   /**
-   * A writing transaction that undoes the call's work. It is proposed even if the call has ended, but only once: by the time
-   * of a repeat, the client may have taken the same key again at another member.
+   * A writing transaction that undoes the call's work. It is proposed even if the call has ended, but does not outlast a
+   * long failover, during which the client may have taken the same key again at another member.
    */
   cleanUp(request: TxnRequest): void {
-    this.#propose(RequestKind.TXN, TxnRequest.toBytes(request), ignore, ignore, true);
+    const { clock, options } = this.context.member;
+    const staleAt = clock.now() + UNATTENDED_ELECTIONS_MAX * options.electionMs;
+    this.#propose(RequestKind.TXN, TxnRequest.toBytes(request), ignore, ignore, staleAt);
   }
 
   /** A new lease, which the caller alone keeps alive. */
@@ -114,7 +117,7 @@ export class CallerKv {
     body: Uint8Array,
     done: (answer: Uint8Array) => void,
     refused: RefusalContinuation,
-    isUnattended = false,
+    staleAt?: number,
   ): void {
     const { call } = this;
     this.#identify((caller) => {
@@ -125,9 +128,9 @@ export class CallerKv {
       const waiter = {
         reply: (message: Uint8Array, start: number, end: number) => done(message.slice(start, end)),
         finish: (code: number, message: string) => refused({ code, message }),
-        isUnattended,
+        staleAt,
         get finished() {
-          return call.finished && !isUnattended;
+          return call.finished && staleAt === undefined;
         },
       };
       this.context.member.propose(kind, body, 0, body.length, waiter, caller);
