@@ -6,7 +6,6 @@ export type {
   PeerNotice,
   ProposalRoute,
 } from './failover/failover-network.js';
-export { UNATTENDED_ELECTIONS_MAX } from './failover/limits.js';
 export { compareWithOutline, isLogOutline, type LogOutline, type LogPoint } from './history/log-outline.js';
 export { ContradictionError, type MemberHistory } from './history/member-history.js';
 export type { TransferContinuation } from './leadership.js';

@@ -73,8 +73,8 @@ export const RECONFIGURATIONS_MAX = 64;
 /** A membership change that had no effect is proposed again after this time, like a read index request. */
 export const RECONFIGURATION_RETRY_MS = 500;
 
-/** A change of peer URLs that was lost with a leader is repeated only this soon, because its caller may have left. */
-export const UPDATE_STALE_MS = 250;
+/** A change of peer URLs outlasts a transfer of the leadership only for this long, because its caller may have left. */
+export const UPDATE_STALE_MS = 1000;
 
 /** The chunk size of a snapshot, as in etcd. It is large enough to make the cost per chunk negligible. */
 export const SNAPSHOT_CHUNK_BYTES = 64 * 1024;

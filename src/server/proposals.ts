@@ -48,7 +48,7 @@ export class Proposals {
   /** True if it may hold a bound proposal of another member, or a repeated one. Both last until the queue is empty. */
   #hasHeld = false;
   #hasRepeated = false;
-  /** True if it may hold a proposal that {@link takeImpatient} removes. */
+  /** True if it may hold a proposal that is relayed, or can become stale. */
   #hasImpatient = false;
 
   /**
@@ -170,27 +170,33 @@ export class Proposals {
 
   /**
    * Called while this member's own writes must wait. Returns the proposals that it only relays, which have no place in their
-   * order, and drops those that are stale.
+   * order.
    */
-  takeImpatient(now: number): QueuedProposal[] {
+  takeRelayed(): QueuedProposal[] {
+    let bytes = 0;
+    return this.#takeOut(({ data, expiresAt, term }) => {
+      if (expiresAt === undefined || term !== undefined || bytes >= BATCH_BYTES_MAX) return false;
+      bytes += data.length;
+      return true;
+    });
+  }
+
+  /** Fails the queued requests that are stale at `time`. */
+  dropStale(time: number): void {
+    const stale = this.#takeOut(
+      ({ requestId }) => (this.staleAt(requestId) ?? Number.POSITIVE_INFINITY) <= time,
+    );
+    for (const { requestId } of stale) this.fail(requestId, Reason.TIMEOUT_LEADER_FAILED);
+  }
+
+  #takeOut(isTaken: (entry: QueuedProposal) => boolean): QueuedProposal[] {
     if (!this.#hasImpatient) return [];
-    const [relayed, kept]: [QueuedProposal[], QueuedProposal[]] = [[], []];
-    const stale: number[] = [];
-    let relayedBytes = 0;
-    for (const entry of this.#queue.slice(this.#queueHead)) {
-      const isRelayed = entry.expiresAt !== undefined && entry.term === undefined;
-      if (isRelayed && relayedBytes < BATCH_BYTES_MAX) {
-        relayed.push(entry);
-        relayedBytes += entry.data.length;
-      } else if (this.isStale(entry.requestId, now)) stale.push(entry.requestId);
-      else kept.push(entry);
-    }
+    const [taken, kept]: [QueuedProposal[], QueuedProposal[]] = [[], []];
+    for (const entry of this.#queue.slice(this.#queueHead)) (isTaken(entry) ? taken : kept).push(entry);
+    for (const { data } of taken) this.#queuedBytes -= data.length;
     this.#queue = kept;
     this.#queueHead = 0;
-    this.#queuedBytes = kept.reduce((sum, { data }) => sum + data.length, 0);
-    // A waiter may queue another request when it fails.
-    for (const requestId of stale) this.fail(requestId, Reason.TIMEOUT_LEADER_FAILED);
-    return relayed;
+    return taken;
   }
 
   #takeAny(): QueuedProposal[] {
@@ -241,8 +247,9 @@ export class Proposals {
     return this.#waiting.get(requestId) !== undefined;
   }
 
-  isStale(requestId: number, now: number): boolean {
-    return now >= (this.#waiting.get(requestId)?.staleAt ?? Number.POSITIVE_INFINITY);
+  /** See {@link Waiter.staleAt}. */
+  staleAt(requestId: number): number | undefined {
+    return this.#waiting.get(requestId)?.staleAt;
   }
 
   /** Fails a request that has left the queue, if it still waits. */

@@ -74,7 +74,8 @@ export class RequestBatcher {
 
   #relay(): void {
     const { node, clock, proposals, reconfiguration } = this.#parts;
-    const batch = proposals.takeImpatient(clock.now());
+    proposals.dropStale(clock.now());
+    const batch = proposals.takeRelayed();
     if (batch.length > 0 && node.step({ kind: 'propose', entries: reconfiguration.judge(batch) }) !== 'ok')
       proposals.putBack(batch);
   }

@@ -11,6 +11,6 @@ export interface Waiter {
   finish(code: number, message: string): void;
   /** True if the caller is gone, so a request that has not started may be skipped. `finish` is still called. */
   readonly finished?: boolean;
-  /** For a request whose caller cannot be seen to leave: after this time it is neither repeated nor kept for a new leader. */
+  /** Marks a request whose caller cannot be seen to leave. It outlasts only a transfer or a broken stream, and only until then. */
   readonly staleAt?: number | undefined;
 }

@@ -11,11 +11,11 @@ type Row = readonly [name: string, incident: string | undefined, file: string, f
 
 const ROWS: readonly Row[] = [
   [
-    'a leader that was cut off repeats its writes',
-    'the leader is cut off with a write, and returns',
+    'a member that was cut off repeats its writes',
+    'the leader and a follower are cut off with a write each, and return',
     RETRIES,
-    'clock.now() < batch.staleAt',
-    'true',
+    'batch.isStuck ||= batch.term === ledTerm;',
+    '',
   ],
   [
     'a late message proves that the leader is alive',

@@ -32,6 +32,7 @@ export class Failover implements FailoverReceiver {
 
   /** Called before Raft sees the message. */
   noteMessage(message: Message): void {
+    this.retries.noteMessage(message);
     this.#election?.noteMessage(message);
     if (message.kind === 'timeout-now') this.#starved?.noteChosen(message.from, message.term);
   }
@@ -57,7 +58,10 @@ export class Failover implements FailoverReceiver {
   }
 
   refused(peer: bigint, closedAt: number): void {
-    this.#parts.advance(() => this.#election?.noteRefused(peer, closedAt));
+    this.#parts.advance(() => {
+      if (peer === this.#parts.node.leader) this.retries.noteLeaderRefused();
+      this.#election?.noteRefused(peer, closedAt);
+    });
   }
 
   rerouted(): void {

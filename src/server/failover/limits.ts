@@ -2,12 +2,11 @@
 
 /**
  * A member that was cut off does not see its clients leave, and they may have written elsewhere since. So a write is repeated
- * only for this many election timeouts. A leader loses its term sooner only if it is in touch with the others.
+ * only for this many election timeouts after it was sent.
  */
 export const REPEAT_ELECTIONS_MAX = 3;
-export const LEADER_REPEAT_ELECTIONS_MAX = 1;
-/** The same limit for a request without a visible client. It covers a transfer of the leadership, and a stream's reopening. */
-export const UNATTENDED_ELECTIONS_MAX = 0.25;
+/** Nor is it repeated if its leader has lived this long without committing it. That leader was probably cut off with the member. */
+export const UNCOMMITTED_ELECTIONS_MAX = 0.75;
 
 /** Once a majority has lost the leader, the other voters get this many heartbeat intervals to say so. Their ticks differ by one. */
 export const STRAGGLER_HEARTBEATS = 2;

@@ -11,6 +11,7 @@ import { ProposalRetries } from './proposal-retries.js';
 function loseWithLeader(
   add: (proposals: Proposals, finish: (code: number, message: string) => void) => void,
   afterMs = 100,
+  isTransfer = true,
 ) {
   const proposals = new Proposals(0, etcdEntries());
   const node = { role: 'leader' as const, leader: 1n, term: 2 };
@@ -26,6 +27,7 @@ function loseWithLeader(
   add(proposals, (_code, message) => errors.push(message));
   retries.noteSent(proposals.takeBatch(2), true);
   now = afterMs;
+  if (isTransfer) retries.noteMessage({ kind: 'timeout-now', from: 2n, to: 1n, term: 2 });
   node.term = machine.appliedTerm = 3;
   retries.noteApplied();
   return { queued: proposals.queuedCount, errors };
@@ -39,18 +41,21 @@ test('a lost write and a lost conf change are proposed again', () => {
   assert.deepEqual(outcome, { queued: 2, errors: [] });
 });
 
-test('a request is proposed again only until it is stale, and a leader that was cut off repeats none', () => {
-  const outcomeOf = (staleAt: number | undefined, afterMs: number) =>
+test('a request without a visible client outlasts only a transfer, and any request only three election timeouts', () => {
+  const outcomeOf = (staleAt: number | undefined, afterMs: number, isTransfer: boolean) =>
     loseWithLeader(
       (proposals, finish) =>
         proposals.add(RequestKind.TXN, EMPTY_BYTES, 0, 0, { reply() {}, finish, staleAt }),
       afterMs,
+      isTransfer,
     );
+  const repeated = { queued: 1, errors: [] };
   const failed = { queued: 0, errors: [Reason.TIMEOUT_LEADER_FAILED.message] };
-  assert.deepEqual(outcomeOf(250, 249), { queued: 1, errors: [] });
-  assert.deepEqual(outcomeOf(250, 250), failed);
-  assert.deepEqual(outcomeOf(undefined, 999), { queued: 1, errors: [] });
-  assert.deepEqual(outcomeOf(undefined, 1000), failed);
+  assert.deepEqual(outcomeOf(1000, 999, true), repeated);
+  assert.deepEqual(outcomeOf(1000, 1000, true), failed);
+  assert.deepEqual(outcomeOf(1000, 1, false), failed);
+  assert.deepEqual(outcomeOf(undefined, 2999, false), repeated);
+  assert.deepEqual(outcomeOf(undefined, 3000, false), failed);
 });
 
 test('the expiry of a lease is not proposed again', () => {
@@ -65,8 +70,9 @@ test('a request waits for a new leader only until it is stale', () => {
   const waiter = { reply() {}, finish() {} };
   proposals.add(RequestKind.TXN, EMPTY_BYTES, 0, 0, { ...waiter, staleAt: 250 });
   proposals.add(RequestKind.PUT, EMPTY_BYTES, 0, 0, waiter);
-  assert.deepEqual([proposals.takeImpatient(249), proposals.queuedCount], [[], 2]);
-  assert.deepEqual(proposals.takeImpatient(250), []);
+  proposals.dropStale(249);
+  assert.equal(proposals.queuedCount, 2);
+  proposals.dropStale(250);
   assert.deepEqual(
     proposals.takeBatch().map(({ requestId }) => requestId),
     [2],

@@ -6,7 +6,7 @@
  * (docs/decisions/0017-failover.md).
  */
 import type { Clock } from '../../platform/index.js';
-import { EntryKind, type NodeId, type RaftNode } from '../../raft/index.js';
+import { EntryKind, type Message, type NodeId, type RaftNode } from '../../raft/index.js';
 import type { StateMachine } from '../../state-machine/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
 import type { PeerNetwork } from '../peer-network.js';
@@ -14,7 +14,7 @@ import type { Proposals, QueuedProposal } from '../proposals.js';
 import type { EntryFormat } from '../protocol.js';
 import type { ReadContinuation } from '../read-barrier.js';
 import type { ProposalRoute } from './failover-network.js';
-import { LEADER_REPEAT_ELECTIONS_MAX, REPEAT_ELECTIONS_MAX } from './limits.js';
+import { REPEAT_ELECTIONS_MAX, UNCOMMITTED_ELECTIONS_MAX } from './limits.js';
 
 export interface ProposalRetriesParts {
   readonly node: Pick<RaftNode, 'role' | 'leader' | 'term'>;
@@ -33,8 +33,9 @@ interface SentBatch {
   readonly term: number;
   readonly leader: NodeId;
   readonly isBound: boolean;
-  /** From then on it is not repeated. */
-  readonly staleAt: number;
+  readonly sentAt: number;
+  /** True if its leader has lived for long without committing it. */
+  isStuck: boolean;
   /** For an unbound batch, since when the leader was connected. */
   readonly connectedSince: number | undefined;
   /** True if a snapshot may contain it. */
@@ -52,6 +53,9 @@ export class ProposalRetries {
   #late: SentBatch[] = [];
   /** The id of the latest request that was sent unbound. */
   #unboundId = 0;
+  /** The latest term whose leader has handed over, and the term of the heartbeats since the last tick. */
+  #transferredTerm = 0;
+  #heardTerm = 0;
 
   constructor(electionMs: number, parts: ProposalRetriesParts) {
     this.#electionMs = electionMs;
@@ -70,15 +74,26 @@ export class ProposalRetries {
   readonly #mayBeRepeated = ({ isBound, term }: SentBatch): boolean =>
     isBound && term < this.#parts.node.term;
 
+  noteMessage(message: Message): void {
+    if (message.kind === 'heartbeat') this.#heardTerm = message.term;
+    else if (message.kind === 'timeout-now') this.#transferredTerm = message.term;
+    else if (message.kind === 'vote' && message.transfer) this.#transferredTerm = message.term - 1;
+  }
+
+  /** The leader's process seems to be gone. */
+  noteLeaderRefused(): void {
+    this.#parts.proposals.dropStale(Number.MAX_VALUE);
+  }
+
   /** Raft has accepted the batch. */
   noteSent(proposals: readonly QueuedProposal[], isBound: boolean): void {
     const { node, clock, network, entries } = this.#parts;
     if (proposals.length === 0 || entries.name !== 'etcd') return;
     const { term, leader } = node;
     const connectedSince = isBound ? undefined : network.connectedSince(leader);
-    const elections = node.role === 'leader' ? LEADER_REPEAT_ELECTIONS_MAX : REPEAT_ELECTIONS_MAX;
     const batch = {
-      staleAt: clock.now() + elections * this.#electionMs,
+      sentAt: clock.now(),
+      isStuck: false,
       proposals,
       term,
       leader,
@@ -116,7 +131,7 @@ export class ProposalRetries {
 
   /** A leader appends a member's bound proposals in order, so one that a later one has overtaken is lost too. */
   #settle(batch: SentBatch, isOver: boolean, repeated: QueuedProposal[]): void {
-    const { proposals, clock } = this.#parts;
+    const { proposals } = this.#parts;
     const { appliedId } = proposals;
     for (const proposal of batch.proposals) {
       const { requestId } = proposal;
@@ -125,10 +140,19 @@ export class ProposalRetries {
       // A lease's expiry or checkpoint is valid only in its own term.
       if (proposal.term !== undefined) continue;
       const keepsOrder = requestId > appliedId && requestId > this.#unboundId;
-      const isWanted = clock.now() < batch.staleAt && !proposals.isStale(requestId, clock.now());
-      if (isOver && keepsOrder && isWanted && !batch.maybeSkipped) repeated.push(proposal);
+      if (isOver && keepsOrder && !batch.maybeSkipped && this.#isWanted(batch, requestId))
+        repeated.push(proposal);
       else this.#fail(proposal, isOver ? Reason.TIMEOUT_LEADER_FAILED : Reason.TIMEOUT_CONNECTION_LOST);
     }
+  }
+
+  /** Returns false if the client may have left unseen. */
+  #isWanted({ term, sentAt, isStuck }: SentBatch, requestId: number): boolean {
+    const now = this.#parts.clock.now();
+    const isTransfer = term === this.#transferredTerm;
+    const staleAt = this.#parts.proposals.staleAt(requestId);
+    if (staleAt !== undefined) return isTransfer && now < staleAt;
+    return (isTransfer || !isStuck) && now - sentAt < REPEAT_ELECTIONS_MAX * this.#electionMs;
   }
 
   /** Entries will be skipped. Whatever is still missing once this member has caught up was probably among them. */
@@ -145,6 +169,7 @@ export class ProposalRetries {
   tick(now: number): void {
     const { machine, network } = this.#parts;
     while (this.#sent.length > 0 && !this.#isAwaited(this.#sent[0]!)) this.#sent.shift();
+    this.#markStuck(now);
     if (this.#late.length === 0) return;
     this.#late = this.#late.filter(this.#isAwaited);
     for (const batch of this.#late) {
@@ -156,6 +181,16 @@ export class ProposalRetries {
     }
   }
 
+  #markStuck(now: number): void {
+    const { role, term } = this.#parts.node;
+    const ledTerm = role === 'leader' ? term : this.#heardTerm;
+    this.#heardTerm = 0;
+    for (const batch of this.#sent) {
+      if (now - batch.sentAt < UNCOMMITTED_ELECTIONS_MAX * this.#electionMs) return;
+      batch.isStuck ||= batch.term === ledTerm;
+    }
+  }
+
   readonly #isAwaited = (batch: SentBatch): boolean =>
     batch.proposals.some(({ requestId }) => this.#parts.proposals.isAwaited(requestId));
 
@@ -163,8 +198,10 @@ export class ProposalRetries {
     for (const proposal of batch.proposals) this.#fail(proposal, refusal);
   }
 
-  /** A conf change is left to its own retries. */
+  /** A conf change is left to its own retries, if it has any. */
   #fail({ kind, requestId }: QueuedProposal, refusal: Refusal): void {
-    if (kind === EntryKind.NORMAL) this.#parts.proposals.fail(requestId, refusal);
+    const { proposals } = this.#parts;
+    if (kind === EntryKind.NORMAL || proposals.staleAt(requestId) !== undefined)
+      proposals.fail(requestId, refusal);
   }
 }

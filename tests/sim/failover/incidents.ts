@@ -168,20 +168,23 @@ export const INCIDENTS: Readonly<Record<string, Incident>> = {
     slowestMs: 7700,
     losesPuts: true,
   },
-  'the leader is cut off with a write, and returns': {
+  'the leader and a follower are cut off with a write each, and return': {
+    hasVictim: true,
     async play({ cluster, leader, followers }) {
-      for (const follower of followers) cluster.cut(leader, follower);
       let isApplied = false;
-      putAt(leader, () => {
-        isApplied = true;
-      });
-      await cluster.sleep(1500);
+      for (const host of [leader, followers.at(-1)!]) {
+        for (const other of followers.slice(0, -1)) cluster.cut(host, other);
+        putAt(host, () => {
+          isApplied = true;
+        });
+      }
+      await cluster.sleep(1700);
       cluster.network.heal();
       await cluster.sleep(2500);
       demand(!isApplied, () => 'it has repeated a write whose client may have left unseen');
     },
-    options: NEARBY,
-    slowestMs: SILENCE_MS,
+    options: { ...NEARBY, size: 5 },
+    slowestMs: SILENCE_MS + 100,
   },
   'the leader loses power': {
     play({ cluster, leader }) {

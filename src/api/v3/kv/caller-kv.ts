@@ -6,7 +6,6 @@
  * client errors have lost their code (except for deadlines).
  */
 import type { Credentials } from '../../../auth/index.js';
-import { UNATTENDED_ELECTIONS_MAX } from '../../../server/index.js';
 import {
   Answer,
   atOnce,
@@ -75,12 +74,12 @@ export class CallerKv {
   }
 
   /**
-   * A writing transaction that undoes the call's work. It is proposed even if the call has ended, but does not outlast a
-   * long failover, during which the client may have taken the same key again at another member.
+   * A writing transaction that undoes the call's work. It is proposed even if the call has ended, but is lost with a
+   * leader that fails, because the client may take the same key again at another member meanwhile.
    */
   cleanUp(request: TxnRequest): void {
     const { clock, options } = this.context.member;
-    const staleAt = clock.now() + UNATTENDED_ELECTIONS_MAX * options.electionMs;
+    const staleAt = clock.now() + options.electionMs;
     this.#propose(RequestKind.TXN, TxnRequest.toBytes(request), ignore, ignore, staleAt);
   }
 
