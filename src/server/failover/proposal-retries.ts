@@ -165,7 +165,7 @@ export class ProposalRetries {
     });
   }
 
-  /** Called at each tick. A former leader that is connected may still relay an unbound proposal. Any other has had its time after an election timeout. */
+  /** Called at each tick. A former leader may relay an unbound proposal while it is connected, or have done so just before. */
   tick(now: number): void {
     const { machine, network } = this.#parts;
     while (this.#sent.length > 0 && !this.#isAwaited(this.#sent[0]!)) this.#sent.shift();
