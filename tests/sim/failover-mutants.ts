@@ -49,8 +49,8 @@ const ROWS: readonly Row[] = [
     'a former leader relays what it has held',
     'the leader stops',
     'server/proposals',
-    'expiresAt, term }',
-    'expiresAt }',
+    '#lastId, expiresAt, term }',
+    '#lastId, expiresAt }',
   ],
   [
     'a leader drops proposals during a transfer',
