@@ -148,7 +148,7 @@ test('a snapshot of the empty cluster does not overwrite a volume without a hist
   };
   await eventually(async () => {
     await fill(a, 10);
-    for (const { log } of [a, b]) assert.match(log, /"compact-index":[4-9]\d/);
+    for (const { log } of [a, b]) assert.match(log, /"compact-index":([4-9]\d|\d{3})/);
   }, 30_000);
   mount();
   await reasonOf(c, /copies set-aside/);

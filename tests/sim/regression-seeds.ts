@@ -240,6 +240,14 @@ export const REGRESSION_SEEDS: readonly RegressionSeed[] = [
   { seed: 983, minutes: 0, backup: true, about: 'a gap that begins before the clock is set back' },
   { seed: 777, minutes: 0, backup: true, about: 'a branch behind two close bases' },
   {
+    seed: 4446,
+    minutes: 0.1,
+    autopilot: true,
+    light: true,
+    leaseClients: 1,
+    about: 'a log that is damaged while its member waits for a repair',
+  },
+  {
     seed: 77,
     minutes: 0.15,
     autopilot: true,

@@ -67,7 +67,8 @@ export class HostDamage implements DamageCheck {
   noteRepair(hasReplacedLog: boolean): void {
     this.isUnrepaired = false;
     this.#injected.delete('database');
-    if (hasReplacedLog) this.#injected.delete('log');
+    // The log may have been damaged while the member waited for the repair of its database.
+    if (hasReplacedLog && this.#injected.delete('log')) this.#mayHaveLostVotes = true;
   }
 
   /** A vote may be forgotten with the log, provided that no running candidate or leader can still count it. */
