@@ -11,6 +11,9 @@ export interface Waiter {
   finish(code: number, message: string): void;
   /** True if the caller is gone, so a request that has not started may be skipped. `finish` is still called. */
   readonly finished?: boolean;
-  /** Marks a request whose caller cannot be seen to leave. It outlasts only a transfer or a broken stream, and only until then. */
+  /**
+   * Set if the member cannot tell whether the caller still waits. Until this time, the request may wait for a stream, or be
+   * proposed again after a transfer of the leadership. It is not proposed again after the leader has failed.
+   */
   readonly staleAt?: number | undefined;
 }
