@@ -1,6 +1,7 @@
 /**
  * The console on a member with many keys and watchers: the size of its first screen, how soon the tree and a search
- * respond in Chromium, whether scrolling drops frames, and what a running search costs the member's clients.
+ * respond in Chromium, whether scrolling drops frames, and what a running search costs the member's clients. Then, on
+ * three empty members, how soon the page reports a failure.
  *
  * usage: npm run bench:console -- [--keys 1000000] [--watchers 10000] [--rounds 12]
  */
@@ -17,7 +18,7 @@ import {
   skipWithoutBrowser,
   visit,
 } from '../tests/console/browser.js';
-import { MemberProcess, removeDir, sleep } from '../tests/harness/index.js';
+import { ClusterProcess, MemberProcess, removeDir, sleep } from '../tests/harness/index.js';
 import { formatColumns } from './samples.js';
 
 const { values: flags } = parseArgs({
@@ -184,6 +185,27 @@ async function measureCost(client: Client, origin: string, token: string): Promi
   ];
 }
 
+async function measureOutage(): Promise<string[][]> {
+  const cluster = await ClusterProcess.launch('quoin', { flags: [CONSOLE_FLAG] });
+  const browser = await ConsoleBrowser.start();
+  try {
+    await cluster.lead(cluster.members[2]!);
+    const page = await browser.open(await linkOf(cluster.members[0]!));
+    await sees(page, 'm3 leads');
+    const times: string[] = [];
+    for (const text of ['2 of 3 voting members respond, and', 'Stopped: 1 of 3', 'This picture is']) {
+      await cluster.running.at(-1)!.kill9();
+      times.push(ms(await timeInPage(page, '', `document.body.textContent.includes('${text}')`)));
+    }
+    return [
+      ['The page reports a killed leader, a lost majority, its own member', times.join(', '), '2000 ms'],
+    ];
+  } finally {
+    await browser.close();
+    await cluster.stop();
+  }
+}
+
 if (skipWithoutBrowser) throw new Error(`This benchmark ${skipWithoutBrowser}.`);
 const member = await MemberProcess.launch('quoin', { flags: [CONSOLE_FLAG] });
 const client = connect(member.endpoint);
@@ -204,6 +226,7 @@ try {
   const token: string = await page.evaluate('Object.values(sessionStorage)[0]');
   await browser.close();
   rows.push(...(await measureCost(client, new URL(link).origin, token)));
+  rows.push(...(await measureOutage()));
   process.stdout.write(formatColumns([[`${KEYS} keys, ${WATCHERS} watchers`, 'result', 'goal'], ...rows]));
 } finally {
   await client.close();

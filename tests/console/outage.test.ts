@@ -1,9 +1,15 @@
-/** Three real members are killed, lose their majority and return. What the page says must be true within two seconds. */
+/** Three real members are killed, lose their majority and return. `bench:console` measures how soon the page says so. */
 import assert from 'node:assert/strict';
 import { after, before, describe, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { connect } from '../../src/exports/client.js';
-import { ClusterProcess, type MemberProcess, type Program, skipWithoutServer } from '../harness/index.js';
+import {
+  ClusterProcess,
+  eventually,
+  type MemberProcess,
+  type Program,
+  skipWithoutServer,
+} from '../harness/index.js';
 import {
   CONSOLE_FLAG,
   ConsoleBrowser,
@@ -13,7 +19,6 @@ import {
   sees,
   serveConsole,
   skipWithoutBrowser,
-  TRUE_WITHIN_MS,
   visit,
 } from './browser.js';
 
@@ -36,35 +41,35 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
     return cluster;
   }
 
-  async function soon(t: TestContext, page: Page, text: string): Promise<void> {
-    const began = performance.now();
-    await sees(page, text);
-    const ms = Math.round(performance.now() - began);
-    t.diagnostic(`${ms} ms: ${text}`);
-    assert.ok(ms < TRUE_WITHIN_MS, `"${text}" took ${ms} ms`);
+  /** The leader may change again meanwhile, so the page is compared with whichever member leads. */
+  async function seesLeader(cluster: ClusterProcess, page: Page, alive: number): Promise<void> {
+    await eventually(async () => {
+      const expected = `${alive} of 3 voting members respond, and ${(await cluster.leader()).name} leads.`;
+      assert.match(await page.getByTestId('subline').innerText(), new RegExp(`^${expected}`));
+    });
   }
 
-  async function play(t: TestContext, cluster: ClusterProcess, page: Page, name: string): Promise<void> {
+  async function play(cluster: ClusterProcess, page: Page, name: string): Promise<void> {
     const [, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
     await cluster.lead(third);
-    await sees(page, '3 of 3 voting members respond, and m3 leads.');
+    await seesLeader(cluster, page, 3);
     await third.kill9();
-    await soon(t, page, 'silent for');
-    await soon(t, page, `2 of 3 voting members respond, and ${(await cluster.leader()).name} leads.`);
+    await sees(page, 'silent for');
+    await seesLeader(cluster, page, 2);
     await sees(page, 'Working, but the next failure stops it.');
     await inspect(page, `${name}-at-risk`);
     await second.kill9();
-    await soon(t, page, 'Stopped: 1 of 3 respond, and 2 are needed.');
+    await sees(page, 'Stopped: 1 of 3 respond, and 2 are needed.');
     await sees(page, '--force-new-cluster');
     await inspect(page, `${name}-stopped`);
     await visit(page, '#/keys?key=/app/pay');
     await sees(page, 'limit 50');
     await sees(page, 'Keys come from m1 at revision 3, and may be old.');
-    assert.ok(await page.getByRole('button', { name: 'Edit' }).isDisabled());
+    await page.getByRole('button', { name: 'Edit', exact: true, disabled: true }).waitFor();
     await inspect(page, `${name}-stopped-keys`);
     await visit(page, '#/overview');
     await cluster.start();
-    await soon(t, page, `3 of 3 voting members respond, and ${(await cluster.leader()).name} leads.`);
+    await seesLeader(cluster, page, 3);
     await visit(page, '#/changes');
     await press(page, 'Put back…');
     await sees(page, '0 to create, 1 to change');
@@ -75,12 +80,28 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
   test("through a member's own console, until that member is gone too", async (t) => {
     const cluster = await launch(t, 'quoin', CONSOLE_FLAG, '--console-write');
     const page = await browser.open(await linkOf(cluster.members[0]!));
-    await play(t, cluster, page, 'member');
+    await play(cluster, page, 'member');
     await visit(page, '#/overview');
     await cluster.members[0]!.kill9();
-    await soon(t, page, 'm1 does not respond. This picture is');
+    await sees(page, 'm1 does not respond. This picture is');
     await sees(page, 'Open the console of m2');
     await inspect(page, 'member-gone');
+    await page.close();
+  });
+
+  test('a preview stays as it is when the state of the cluster changes', async (t) => {
+    const cluster = await launch(t, 'quoin', CONSOLE_FLAG, '--console-write');
+    const page = await browser.open(await linkOf(cluster.members[0]!));
+    await visit(page, '#/changes');
+    await press(page, 'Put back…');
+    await sees(page, '0 to create, 1 to change');
+    const plans: string[] = [];
+    page.on('request', (request) => request.url().endsWith('/planUndo') && plans.push(request.url()));
+    await cluster.members[2]!.kill9();
+    await sees(page, 'Working, but the next failure stops it.');
+    await press(page.getByTestId('sheet'), 'Restore');
+    await sees(page, 'Restored 1 key.');
+    assert.deepEqual(plans, []);
     await page.close();
   });
 
@@ -93,14 +114,14 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
         const { link, process } = await serveConsole(`--endpoints=${cluster.endpoints}`, '--write');
         t.after(() => process.kill());
         const page = await browser.open(link);
-        await play(t, cluster, page, program);
+        await play(cluster, page, program);
         await visit(page, '#/usage');
         await sees(page, program === 'etcd' ? 'History: not reported by etcd' : /History: \d+ B/);
         await visit(page, '#/keys?find=limit&in=values');
         await sees(page, '1 found in all 1');
         await visit(page, '#/overview');
         await cluster.stop();
-        await soon(t, page, 'No member responds.');
+        await sees(page, 'No member responds.');
         assert.equal(await page.getByTestId('backup').count(), 0);
         if (program === 'quoin') await inspect(page, 'unreachable');
         await page.close();

@@ -4,6 +4,7 @@ import { Dynamic } from 'solid-js/web';
 import { Dialog } from '../../kit/Dialog.js';
 import { asCallError, type CallError } from '../shell/api.js';
 import { cluster, mayWrite } from '../shell/live.js';
+import { IsPreview } from '../shell/load.js';
 import { route } from '../shell/route.js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
@@ -39,7 +40,9 @@ export function Sheets(): JSX.Element {
   );
   return (
     <>
-      <Dynamic component={sheet()} />
+      <IsPreview.Provider value={true}>
+        <Dynamic component={sheet()} />
+      </IsPreview.Provider>
       <output class="toast">{toast()}</output>
     </>
   );

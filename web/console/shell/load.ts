@@ -1,11 +1,23 @@
 /** Loads data for a component, and cancels the request when its inputs change or the component goes. */
-import { batch, createEffect, createMemo, createSignal, on, onCleanup } from 'solid-js';
+import {
+  batch,
+  createContext,
+  createEffect,
+  createMemo,
+  createSignal,
+  on,
+  onCleanup,
+  useContext,
+} from 'solid-js';
 import { asCallError, type CallError, sleep } from './api.js';
 import { cluster, situation } from './live.js';
 
 const REFRESH_MS_MIN = 700;
 /** etcd walks a whole range to count it, so a slow refresh is repeated less often. */
 const REFRESH_REST_FACTOR = 10;
+
+/** True inside a dialog. What the user is about to confirm must not be replaced when the cluster's state changes. */
+export const IsPreview = createContext(false);
 
 export interface Loaded<T> {
   readonly value: () => T | undefined;
@@ -22,15 +34,25 @@ export function load<Input, T>(
   const [failure, setFailure] = createSignal<CallError>();
   const [attempt, setAttempt] = createSignal(0);
   const identity = createMemo(() => JSON.stringify(input()));
+  const isPreview = useContext(IsPreview);
+  let isComplete = false;
+  const occasion = createMemo((before?: string) => {
+    const present = situation();
+    return isPreview && isComplete ? before : present;
+  });
   createEffect(on(identity, () => batch(() => [setValue(undefined), setFailure(undefined)])));
   createEffect(
-    on([identity, attempt, createMemo(situation)], () => {
+    on([identity, attempt, occasion], () => {
+      isComplete = false;
       const stop = new AbortController();
       onCleanup(() => stop.abort());
       const show = (next: T): void =>
         void (stop.signal.aborted || batch(() => [setValue(() => next), setFailure(undefined)]));
       read(input(), stop.signal, show).then(
-        show,
+        (result) => {
+          isComplete ||= !stop.signal.aborted;
+          show(result);
+        },
         (error) => stop.signal.aborted || setFailure(asCallError(error)),
       );
     }),
