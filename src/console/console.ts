@@ -15,12 +15,13 @@ import type { Overview } from './protocol.js';
 import { type Session, type SessionOptions, Sessions } from './sessions.js';
 import type { Source } from './source.js';
 import { SURVEY_CALLS } from './survey-calls.js';
+import { TRANSFER_READS, TRANSFER_WRITES } from './transfer-calls.js';
 import { WRITE_CALLS } from './write-calls.js';
 
 type Handler = (context: Context, request: Fields) => Promise<object>;
 
-const READS = new Map<string, Handler>(Object.entries({ ...KEY_CALLS, ...SURVEY_CALLS }));
-const WRITES = new Map<string, Handler>(Object.entries(WRITE_CALLS));
+const READS = new Map<string, Handler>(Object.entries({ ...KEY_CALLS, ...SURVEY_CALLS, ...TRANSFER_READS }));
+const WRITES = new Map<string, Handler>(Object.entries({ ...WRITE_CALLS, ...TRANSFER_WRITES }));
 
 /** The page refreshes the picture twice a second, so a read need not wait for a new one. */
 const READ_PICTURE_AGE_MS = 2000;

@@ -1,7 +1,7 @@
 /** Reads the fields of a request, and rejects those of a wrong type. */
 import { encodeLossless, rangeOfSpan, spanOfPrefix } from '../stdx/index.js';
 import { ConsoleError } from './failure.js';
-import { BATCH_KEYS_MAX } from './limits.js';
+import { BATCH_KEYS_MAX } from './transfer-protocol.js';
 
 export class Fields {
   readonly #record: Readonly<Record<string, unknown>>;
@@ -26,6 +26,10 @@ export class Fields {
     const value = this.#record[name] ?? absent;
     if (Number.isSafeInteger(value) && (value as number) >= 0) return value as number;
     throw new ConsoleError('invalid', `${name} must be a whole number`);
+  }
+
+  has(name: string): boolean {
+    return this.#record[name] !== undefined;
   }
 
   is(name: string): boolean {

@@ -1,22 +1,13 @@
 /** The calls that read keys and their history. */
 import { randomUUID } from 'node:crypto';
-import {
-  clipSpans,
-  decodeLossless,
-  equalBytes,
-  rangeOfSpan,
-  spanOfPrefix,
-  successorOf,
-} from '../stdx/index.js';
+import { decodeLossless } from '../stdx/index.js';
 import { planUndo, storedPast } from '../undo/index.js';
 import type { Child, KeyChange, KeyValue } from '../wire/index.js';
 import type { Context, Handlers } from './context.js';
 import { ConsoleError } from './failure.js';
 import {
-  BATCH_KEYS_MAX,
   BRIEF_REVISIONS,
   CHANGES_PER_REVISION,
-  EXPORT_PAGE_BYTES,
   HISTORY_REVISIONS,
   KEY_PREVIEW_BYTES,
   PREVIEW_BYTES,
@@ -24,7 +15,7 @@ import {
   UNDO_CHANGES_SHOWN,
   UNDO_KEPT_MS,
 } from './limits.js';
-import type { ChangeRow, ChildRow, Comparison, Entry, Shown } from './protocol.js';
+import type { ChangeRow, ChildRow, Entry, Shown } from './protocol.js';
 
 const LEASE_TIMEOUT_MS = 1000;
 
@@ -58,18 +49,7 @@ function changeRow(
   };
 }
 
-function exportPageOf(kvs: readonly KeyValue[]): readonly KeyValue[] {
-  let bytes = 0;
-  for (const [at, { key, value }] of kvs.entries()) {
-    bytes += key.length + value.length;
-    if (bytes >= EXPORT_PAGE_BYTES) return kvs.slice(0, at + 1);
-  }
-  return kvs;
-}
-
-export const KEY_CALLS: Handlers<
-  'children' | 'search' | 'get' | 'history' | 'export' | 'compare' | 'planUndo'
-> = {
+export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'history' | 'planUndo'> = {
   async children({ inspector, serializable, options }, request) {
     const place = {
       prefix: request.bytes('prefix'),
@@ -144,42 +124,6 @@ export const KEY_CALLS: Handlers<
       }),
     );
     return { revisions, next, compactRevision, restricted, revision: header?.revision ?? 0 };
-  },
-
-  async export({ rpc, masks, serializable, options, audit }, request) {
-    const [span] = clipSpans([spanOfPrefix(request.bytes('prefix'))], {
-      start: request.bytes('start'),
-      end: undefined,
-    });
-    if (span === undefined) throw new ConsoleError('invalid', 'start is beyond the prefix');
-    const [revision, reveal] = [request.count('revision'), request.is('reveal')];
-    const limit = Math.min(request.count('limit') || 1, BATCH_KEYS_MAX);
-    const read = await rpc.kv.range({ ...rangeOfSpan(span), revision, serializable, limit }, options);
-    const kvs = exportPageOf(read.kvs);
-    const more = read.more || kvs.length < read.kvs.length;
-    const masked = kvs.filter(({ key }) => masks.covers(key));
-    if (reveal && masked.length > 0) audit('reveal', { prefix: request.text('prefix'), keys: masked.length });
-    const shown = reveal ? kvs : kvs.filter((kv) => !masked.includes(kv));
-    return {
-      entries: shown.map(({ key, value }) => ({ key: decodeLossless(key), value: decodeLossless(value) })),
-      withheld: kvs.length - shown.length,
-      next: more ? decodeLossless(successorOf(kvs.at(-1)!.key)) : '',
-      revision: revision || read.header!.revision,
-    };
-  },
-
-  async compare(context, request) {
-    const { rpc, options } = context;
-    const compared = request.list('entries').map(async (entry): Promise<Comparison> => {
-      const value = entry.bytes('value');
-      const [kv] = (await rpc.kv.range({ key: entry.bytes('key') }, options)).kvs;
-      if (kv === undefined) return { kind: 'create', modRevision: 0 };
-      const { modRevision } = kv;
-      return equalBytes(kv.value, value)
-        ? { kind: 'equal', modRevision }
-        : { kind: 'change', modRevision, before: preview(context, kv) };
-    });
-    return { comparisons: await Promise.all(compared) };
   },
 
   async planUndo(context, request) {

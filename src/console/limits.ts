@@ -36,10 +36,8 @@ export const UNDO_CHANGES_SHOWN = 50;
 export const UNDO_BYTES_MAX = 128 * 1024 * 1024;
 export const UNDO_KEPT_MS = 10 * 60_000;
 
-/** Keys per page of an export, and per transaction of an import. etcd allows 128 operations by default. */
-export const BATCH_KEYS_MAX = 100;
-/** A page of an export ends once it has this many bytes, because a member converts it in one event-loop iteration. */
-export const EXPORT_PAGE_BYTES = 512 * 1024;
+/** A member converts a page of an export in one event-loop iteration, and in its own memory. */
+export const MEMBER_PAGE = { keysMax: 1000, bytes: 256 * 1024 };
 export const USAGE_PREFIXES_SHOWN = 50;
 /** Each user and role costs a request. */
 export const ACCESS_NAMES_MAX = 200;

@@ -2,9 +2,21 @@
  * What the console's page and its server say to each other. Each call is a POST of JSON to `api/NAME`. Keys and values are
  * strings in which a byte that is not UTF-8 is a lone surrogate (stdx/lossless-text.ts). IDs are hexadecimal.
  */
+import type { Scope, TransferCalls } from './transfer-protocol.js';
+
+export {
+  BATCH_KEYS_MAX,
+  type Comparison,
+  MOVE_KEYS_MAX,
+  type MoveRow,
+  type Scanned,
+  type ScanPlace,
+  type Scope,
+} from './transfer-protocol.js';
+
 type Empty = Record<string, never>;
 
-export interface Calls {
+export interface Calls extends TransferCalls {
   hello: [Empty, { login: LoginKind }];
   login: [{ code: string } | { name: string; password: string }, { token: string }];
   logout: [Empty, Empty];
@@ -15,8 +27,6 @@ export interface Calls {
   search: [{ pattern: string; inValues: boolean; start: string; revision: number }, SearchPage];
   get: [{ key: string; reveal: boolean }, { entry?: Entry }];
   history: [Scope & { before: number; after: number; reveal: boolean; isBrief?: boolean }, HistoryPage];
-  export: [{ prefix: string; start: string; revision: number; limit: number; reveal: boolean }, ExportPage];
-  compare: [{ entries: KeyAndValue[] }, { comparisons: Comparison[] }];
   planUndo: [Scope & { revision: number; detach: boolean }, UndoPreview];
   usage: [{ prefix: string; separator: string; isFirst: boolean }, UsageSoFar];
   writers: [{ after: number; depth: number }, { revision: number; changes: [string, number][] }];
@@ -25,10 +35,6 @@ export interface Calls {
   access: [Empty, Access];
   explain: [{ user: string; access: 'read' | 'write'; key: string }, { grant?: GrantRow; roles: string[] }];
 
-  /** Each key is written only if it still has that `modRevision`, where 0 means that it does not exist. */
-  put: [{ entries: (KeyAndValue & { modRevision: number })[] }, Written];
-  /** Nothing is deleted if a key in the scope was written after `revision`. */
-  delete: [Scope & { revision: number }, Written];
   applyUndo: [{ id: string }, { outcome: 'done' | 'conflict'; applied: number; keys: string[] }];
   compact: [{ revision: number }, Empty];
   defragment: [{ id: string }, Empty];
@@ -59,17 +65,6 @@ export interface Failure {
 
 /** `impossible`: the console listens beyond loopback, and the cluster has no users. */
 export type LoginKind = 'code' | 'password' | 'impossible';
-
-/** One key, or all keys with a prefix. */
-export interface Scope {
-  readonly key: string;
-  readonly isPrefix: boolean;
-}
-
-export interface KeyAndValue {
-  readonly key: string;
-  readonly value: string;
-}
 
 export type ClusterState =
   | 'healthy'
@@ -105,7 +100,7 @@ export interface Overview {
   readonly authEnabled?: boolean | undefined;
   /** True if the cluster lacks the inspection service. */
   readonly usesRanges: boolean;
-  /** `quoinctl` with the flags that reach this cluster. */
+  /** `quoinctl` with the variables that reach this cluster. */
   readonly program: string;
   readonly session: {
     readonly user?: string | undefined;
@@ -271,20 +266,6 @@ export interface HistoryPage {
   readonly restricted: boolean;
 }
 
-export interface ExportPage {
-  readonly entries: readonly KeyAndValue[];
-  /** The number of masked keys that were left out. */
-  readonly withheld: number;
-  readonly next: string;
-  readonly revision: number;
-}
-
-export interface Comparison {
-  readonly kind: 'create' | 'change' | 'equal';
-  readonly modRevision: number;
-  readonly before?: Shown | undefined;
-}
-
 export interface UndoPreview {
   readonly id: string;
   readonly counts: Readonly<Record<ChangeRow['kind'], number>>;
@@ -293,11 +274,6 @@ export interface UndoPreview {
   readonly transactions: number;
   /** The number of keys whose lease has ended. */
   readonly leasesGone: number;
-}
-
-export interface Written {
-  readonly succeeded: boolean;
-  readonly revision: number;
 }
 
 export interface UsageSoFar {

@@ -6,7 +6,7 @@ import type { CallOptions } from '../client/index.js';
 import { type MemberFacts, nameOf } from '../doctor/index.js';
 import { decodeLossless } from '../stdx/index.js';
 import { applyUndo } from '../undo/index.js';
-import { AlarmAction, AlarmType, CompareResult, CompareTarget } from '../wire/index.js';
+import { AlarmAction, AlarmType } from '../wire/index.js';
 import type { Context, Handlers } from './context.js';
 import { ConsoleError, failureOf } from './failure.js';
 import type { Fields } from './fields.js';
@@ -27,48 +27,8 @@ function reach({ source }: Context, member: MemberFacts | undefined): CallOption
 }
 
 export const WRITE_CALLS: Handlers<
-  | 'put'
-  | 'delete'
-  | 'applyUndo'
-  | 'compact'
-  | 'defragment'
-  | 'disarm'
-  | 'moveLeader'
-  | 'addLearner'
-  | 'promote'
-  | 'removeMember'
+  'applyUndo' | 'compact' | 'defragment' | 'disarm' | 'moveLeader' | 'addLearner' | 'promote' | 'removeMember'
 > = {
-  async put({ rpc, audit }, request) {
-    const entries = request.list('entries').map((entry) => ({
-      key: entry.bytes('key'),
-      value: entry.bytes('value'),
-      modRevision: entry.count('modRevision'),
-    }));
-    audit('put', { keys: entries.map(({ key }) => decodeLossless(key)) });
-    const { succeeded, header } = await rpc.kv.txn({
-      compare: entries.map(({ key, modRevision }) => ({
-        key,
-        modRevision,
-        target: CompareTarget.MOD,
-        result: CompareResult.EQUAL,
-      })),
-      success: entries.map(({ key, value, modRevision }) => ({
-        requestPut: { key, value, ignoreLease: modRevision > 0 },
-      })),
-    });
-    return { succeeded, revision: header!.revision };
-  },
-
-  async delete({ rpc, audit }, request) {
-    const [range, modRevision] = [request.scope(), request.count('revision') + 1];
-    audit('delete', { [request.is('isPrefix') ? 'prefix' : 'key']: request.text('key') });
-    const { succeeded, header } = await rpc.kv.txn({
-      compare: [{ ...range, modRevision, target: CompareTarget.MOD, result: CompareResult.LESS }],
-      success: [{ requestDeleteRange: range }],
-    });
-    return { succeeded, revision: header!.revision };
-  },
-
   async applyUndo({ rpc, planned, workspace, audit }, request) {
     const { current } = planned;
     if (current?.id !== request.text('id') || current.owner !== workspace) {

@@ -35,6 +35,16 @@ export const CATALOG: readonly Listed[] = [
     async () => (await import('./commands/undo.js')).undo,
   ),
   listed(
+    'export',
+    'Prints the keys below a prefix as a file for import',
+    async () => (await import('./commands/export.js')).exportCommand,
+  ),
+  listed(
+    'import',
+    'Writes the keys of a file, after showing what would change',
+    async () => (await import('./commands/import.js')).importCommand,
+  ),
+  listed(
     'compaction',
     'Discards the history before a revision',
     async () => (await import('./commands/compaction.js')).compaction,

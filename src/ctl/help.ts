@@ -6,7 +6,7 @@ import type { Listed } from './find-command.js';
 import { GLOBAL_FLAGS } from './global-flags.js';
 
 const COMMAND_GROUPS: readonly HelpGroup[] = [
-  ['Keys', 'get', 'put', 'del', 'ls', 'find', 'du', 'txn', 'watch', 'history', 'undo'],
+  ['Keys', 'get', 'put', 'del', 'ls', 'find', 'du', 'txn', 'watch', 'history', 'undo', 'export', 'import'],
   ['Health', 'doctor', 'top', 'console', 'endpoint *', 'alarm *', 'check *'],
   ['Leases, locks and elections', 'lease *', 'lock', 'elect'],
   ['Members', 'member *', 'move-leader', 'preflight', 'downgrade *'],

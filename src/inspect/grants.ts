@@ -45,6 +45,10 @@ export function readableSpans(grants: readonly Grant[], span: KeySpan): KeySpan[
   return clipSpans(new PermissionSet(grants.filter(({ reads }) => reads)).spans, span);
 }
 
+export function writableSpans(grants: readonly Grant[], span: KeySpan): KeySpan[] {
+  return clipSpans(new PermissionSet(grants.filter(({ writes }) => writes)).spans, span);
+}
+
 /** Returns the first grant that allows the access to a key, or undefined if none does. */
 export function decidingGrant(
   grants: readonly Grant[],

@@ -71,7 +71,7 @@ export { PieceReader } from './piece-reader.js';
 export { PieceWriter } from './piece-writer.js';
 export { Prng } from './prng.js';
 export { RecentMap } from './recent-map.js';
-export { printable, shellWord } from './safe-text.js';
+export { portableWord, printable, shellWord } from './safe-text.js';
 export { Slab, type SlabSizes } from './slab.js';
 export { decodeUtf8, encodeUtf8, isUtf8 } from './utf8.js';
 export { Wildcard } from './wildcard.js';

@@ -15,7 +15,24 @@ export function printable(text: string): string {
 
 /** Quotes one word for a shell. */
 export function shellWord(text: string): string {
-  if (/^[\w@%+=:,./-]+$/.test(text)) return text;
+  // zsh replaces a word that begins with `=` by the path of a program.
+  if (/^(?!=)[\w@%+=:,./-]+$/.test(text)) return text;
   if (printable(text) === text) return `'${text.replaceAll("'", "'\\''")}'`;
   return `$'${printable(text.replace(/['\\]/g, escaped))}'`;
+}
+
+/**
+ * Quotes one word for any POSIX shell, or returns undefined if it would not arrive exactly: an argument cannot hold a zero
+ * byte, and only on Linux does Node.js get at bytes that are not UTF-8.
+ */
+export function portableWord(text: string): string | undefined {
+  if (/[\0\p{Cs}]/u.test(text)) return undefined;
+  // A command substitution drops line feeds at its end, so those are written as they are.
+  const body = text.replace(/\n+$/, '');
+  const ending = body === text ? '' : `'${text.slice(body.length)}'`;
+  if (body.search(UNSAFE) < 0)
+    return (/^(?!=)[\w@%+=:,./-]+$/.test(body) ? body : `'${body.replaceAll("'", "'\\''")}'`) + ending;
+  const octal = (character: string): string =>
+    [...encodeLossless(character)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
+  return `"$(printf '${body.replace(/^-|[\\%'!]/g, octal).replace(UNSAFE, octal)}')"${ending}`;
 }

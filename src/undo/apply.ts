@@ -1,9 +1,8 @@
 /** Carries out a plan. Each key is written only if it has not changed since the plan was made. */
-import { type Draft, EtcdError } from '../client/index.js';
-import { type Compare, CompareResult, CompareTarget, type RequestOp } from '../wire/index.js';
+import { commitWrites, type Write } from '../transfer/index.js';
 import { UNEXPLAINED_FAILURES_MAX } from './limits.js';
 import type { UndoClient } from './past.js';
-import { type GoneLeases, isMade, leaseChecker, type UndoChange, type UndoPlan } from './plan.js';
+import { type GoneLeases, isMade, type UndoChange, type UndoPlan } from './plan.js';
 
 export interface ApplyOptions {
   /** Leaves out the keys that were written since the plan was made, instead of stopping at them. */
@@ -70,21 +69,18 @@ async function commit(
 ): Promise<Uint8Array[] | undefined> {
   let changes = planned;
   for (let unexplained = 0; changes.length > 0; ) {
-    try {
-      const response = await client.kv.txn({ compare: changes.map(guardOf), success: changes.map(writeOf) });
-      if (response.succeeded) {
-        progress.applied += changes.length;
-        progress.revision = response.header!.revision;
-        progress.revisions.push(progress.revision);
-        return undefined;
-      }
-    } catch (error) {
-      if (!(error instanceof EtcdError && error.reason === 'LEASE_NOT_FOUND') || !goneLeases) throw error;
-      const ended = await withEndedLease(client, changes);
-      if (ended.size === 0) throw error;
-      for (const { key } of ended) progress.leaseless.push(key);
-      changes = changes.flatMap((change) =>
-        !ended.has(change) ? [change] : goneLeases === 'skip' ? [] : [{ ...change, isLeaseGone: true }],
+    const result = await commitWrites(client, changes.map(writeOf));
+    if (result.outcome === 'done') {
+      progress.applied += changes.length;
+      progress.revision = result.revision;
+      progress.revisions.push(progress.revision);
+      return undefined;
+    }
+    if (result.outcome === 'lease-ended') {
+      if (!goneLeases) throw result.error;
+      for (const at of result.ended) progress.leaseless.push(changes[at]!.key);
+      changes = changes.flatMap((change, at) =>
+        !result.ended.has(at) ? [change] : goneLeases === 'skip' ? [] : [{ ...change, isLeaseGone: true }],
       );
       continue;
     }
@@ -103,14 +99,9 @@ async function commit(
   return undefined;
 }
 
-function guardOf({ key, current }: UndoChange): Draft<Compare> {
-  const modRevision = current?.modRevision ?? 0;
-  return { key, target: CompareTarget.MOD, result: CompareResult.EQUAL, modRevision };
-}
-
-function writeOf({ key, past, isLeaseGone }: UndoChange): Draft<RequestOp> {
-  if (past === undefined) return { requestDeleteRange: { key } };
-  return { requestPut: { key, value: past.value, lease: isLeaseGone ? 0n : past.lease } };
+function writeOf({ key, current, past, isLeaseGone }: UndoChange): Write {
+  const lease = isLeaseGone ? 0n : (past?.lease ?? 0n);
+  return { key, modRevision: current?.modRevision ?? 0, value: past?.value, lease };
 }
 
 type State = 'unchanged' | 'made' | 'changed';
@@ -121,14 +112,4 @@ async function stateOf(client: UndoClient, change: UndoChange): Promise<State> {
   if ((await client.kv.range({ key, keysOnly: true })).kvs[0]?.modRevision === current?.modRevision)
     return 'unchanged';
   return isMade(change, (await client.kv.range({ key })).kvs[0]) ? 'made' : 'changed';
-}
-
-async function withEndedLease(client: UndoClient, changes: readonly UndoChange[]): Promise<Set<UndoChange>> {
-  const isAlive = leaseChecker(client);
-  const ended = new Set<UndoChange>();
-  for (const change of changes) {
-    const lease = change.isLeaseGone ? 0n : (change.past?.lease ?? 0n);
-    if (lease !== 0n && !(await isAlive(lease))) ended.add(change);
-  }
-  return ended;
 }

@@ -12,6 +12,7 @@ export { type HistoryClient, type KeyChange, type StoredHistory, storedHistory }
 export { isCompacted, type KeyRange, type Past, storedPast, type UndoClient } from './past.js';
 export {
   type GoneLeases,
+  plannedBytesOf,
   planUndo,
   type UndoChange,
   UndoError,

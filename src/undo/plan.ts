@@ -1,5 +1,6 @@
 /** Compares a range with its past, and plans the guarded transactions that bring the past back. It writes nothing. */
 import { equalBytes } from '../stdx/index.js';
+import { leaseChecker } from '../transfer/index.js';
 import type { KeyValue } from '../wire/index.js';
 import {
   CHANGE_OVERHEAD_BYTES,
@@ -122,7 +123,7 @@ async function planOnce(
     (isLeaseGone && options.goneLeases === 'skip' ? skipped : isChanged ? changedSince : changes).push(
       change,
     );
-    bytes += CHANGE_OVERHEAD_BYTES + requestBytesOf(change) + (now?.value.length ?? 0);
+    bytes += plannedBytesOf(change.key, (then?.value.length ?? 0) + (now?.value.length ?? 0));
     if (bytes > (options.bytesMax ?? PLAN_BYTES_DEFAULT)) {
       throw new UndoError('too many keys have changed for one undo: undo longer prefixes one by one');
     }
@@ -150,12 +151,9 @@ function checkDescent(then: KeyValue | undefined, now: KeyValue | undefined, rev
   throw new UndoError(`the keys of revision ${revision} do not belong to this cluster's history`);
 }
 
-export function leaseChecker(client: UndoClient): (id: bigint) => Promise<boolean> {
-  const known = new Map<bigint, boolean>();
-  return async (id) => {
-    if (!known.has(id)) known.set(id, (await client.lease.timeToLive({ id })).ttl >= 0);
-    return known.get(id)!;
-  };
+/** The memory that a plan takes for a key whose old and current values have `valueBytes` together. */
+export function plannedBytesOf(key: Uint8Array, valueBytes: number): number {
+  return CHANGE_OVERHEAD_BYTES + OPERATION_OVERHEAD_BYTES + 2 * key.length + valueBytes;
 }
 
 function requestBytesOf({ key, past }: UndoChange): number {

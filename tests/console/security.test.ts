@@ -6,9 +6,10 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { KEY_CALLS } from '../../src/console/key-calls.js';
-import { EXPORT_PAGE_BYTES, SESSION_IDLE_MS } from '../../src/console/limits.js';
+import { MEMBER_PAGE, SESSION_IDLE_MS } from '../../src/console/limits.js';
 import { Sessions } from '../../src/console/sessions.js';
 import { SURVEY_CALLS } from '../../src/console/survey-calls.js';
+import { TRANSFER_READS, TRANSFER_WRITES } from '../../src/console/transfer-calls.js';
 import { WRITE_CALLS } from '../../src/console/write-calls.js';
 import { readServerConfig } from '../../src/embed/config/server-config.js';
 import { run } from '../ctl/doctor/diagnosis.js';
@@ -170,12 +171,17 @@ test('odd fields in any call are refused or served, and an export of large value
   const member = await launch(t, CONSOLE_FLAG, '--console-write');
   const visitor = await new Visitor(await linkOf(member)).logIn();
   for (const key of ['a', 'b'])
-    await visitor.call('put', { entries: [{ key, value: 'v'.repeat(EXPORT_PAGE_BYTES), modRevision: 0 }] });
+    await visitor.call('put', {
+      entries: [{ key, value: 'v'.repeat(2 * MEMBER_PAGE.bytes), modRevision: 0 }],
+    });
   const page = await visitor.call('export', { prefix: '', start: '', revision: 0, limit: 100 });
   assert.deepEqual([page.entries.length, page.next], [1, 'a\0']);
-  const texts = 'key value prefix separator start pattern user access id name peerUrl'.split(' ');
-  const counts = 'limit revision modRevision before after depth sinceMs'.split(' ');
-  for (const name of ['overview', ...Object.keys({ ...KEY_CALLS, ...SURVEY_CALLS, ...WRITE_CALLS })]) {
+  const texts = 'key value prefix separator start pattern user access id name peerUrl to'.split(' ');
+  const counts = 'limit revision modRevision before after depth sinceMs toModRevision'.split(' ');
+  for (const name of [
+    'overview',
+    ...Object.keys({ ...KEY_CALLS, ...SURVEY_CALLS, ...WRITE_CALLS, ...TRANSFER_READS, ...TRANSFER_WRITES }),
+  ]) {
     for (const text of ['', '\0', '\udcff', '\ud800*\\']) {
       for (const count of [0, 1, Number.MAX_SAFE_INTEGER]) {
         const fields = Object.fromEntries([

@@ -150,8 +150,13 @@ test('only the listed files and its own tests import the legacy protocol', () =>
   assert.deepEqual(importers.map(({ path }) => path).sort(), layers.legacyPluggedInBy);
 });
 
-test("the pages import only the Lab's engine, the console's protocol and stdx", () => {
-  const allowed = ['src/lab/index.ts', 'src/console/protocol.ts', 'src/stdx/index.ts'];
+test("the pages import only the Lab's engine, the console's protocol, key-file and stdx", () => {
+  const allowed = [
+    'src/lab/index.ts',
+    'src/console/protocol.ts',
+    'src/key-file/index.ts',
+    'src/stdx/index.ts',
+  ];
   const problems: string[] = [];
   for (const source of sourcesBelow('web')) {
     for (const specifier of importsOf(source.text)) {

@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
+import { resolve } from 'node:path';
 import { hasReason } from '../../client/index.js';
-import { Console, consoleHandler, type Source } from '../../console/index.js';
+import { Console, consoleHandler, offeredLine, type Source } from '../../console/index.js';
 import { answeringAt } from '../../doctor/index.js';
 import { readPage } from '../../node/http/asset-folder.js';
 import { createHttpServer } from '../../node/http/http-server.js';
@@ -79,11 +80,24 @@ async function sourceOf(call: Call): Promise<Source> {
     await call.endpoints(false),
     lacksRoot,
   );
+  const settings = await connectionSettings(call);
   return {
     user: userOf(call),
     observe: () => observer.observe(),
     rpcsOf: () => rpc,
     optionsFor: (member) => member.status && call.only(answeringAt(member)),
-    lineOf: (command) => call.lineOf(command),
+    lineOf: (command) => offeredLine(settings, command),
+  };
+}
+
+/** What another shell, in another folder and with other variables, needs to reach this cluster. It has no password. */
+async function connectionSettings(call: Call): Promise<Record<string, string | undefined>> {
+  const files = ['cacert', 'cert', 'key'].filter((flag) => call.text(flag) !== '');
+  const switches = ['insecure-transport', 'insecure-skip-tls-verify'].filter((flag) => call.isGiven(flag));
+  return {
+    endpoints: (await call.endpoints(false)).join(','),
+    ...Object.fromEntries(files.map((flag) => [flag, resolve(call.text(flag))])),
+    ...Object.fromEntries(switches.map((flag) => [flag, String(call.is(flag))])),
+    user: userOf(call),
   };
 }

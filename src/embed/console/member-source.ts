@@ -12,8 +12,8 @@ import {
   type Method,
   type Service,
 } from '../../client/index.js';
-import { factsOfViews, type Source, type Users } from '../../console/index.js';
-import { Status, shellWord, toHex } from '../../stdx/index.js';
+import { factsOfViews, offeredLine, type Source, type Users } from '../../console/index.js';
+import { Status, toHex } from '../../stdx/index.js';
 import { type MemberView, Reason } from '../../wire/index.js';
 
 /** A login waits this long for a majority before it settles for the member's own copy of the users. */
@@ -58,17 +58,7 @@ export function memberSource(parts: MemberSourceParts): Source {
       };
     },
     optionsFor: ({ id }) => (id === memberId ? {} : undefined),
-    lineOf(command, user) {
-      const endpoints = command.includes(' --endpoints=')
-        ? []
-        : [`--endpoints=${shellWord(clientUrls[0] ?? '')}`];
-      return [
-        'quoinctl',
-        ...endpoints,
-        ...(user === undefined ? [] : [`--user=${shellWord(user)}`]),
-        command,
-      ].join(' ');
-    },
+    lineOf: (command, user) => offeredLine({ endpoints: clientUrls[0] ?? '', user }, command),
   };
 }
 

@@ -13,7 +13,9 @@ import { bytes, count, duration, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Code } from '../values/Code.js';
 import { kindOf, render, type View, viewsOf } from '../values/formats.js';
-import { DeleteKey, SaveKey } from './key-dialogs.js';
+import { KeyActions } from './KeyActions.js';
+import { SaveKey } from './key-dialogs.js';
+import { writeRights } from './rights.js';
 
 /** A lease is renewed without a new revision, so its time is read again this often. */
 const LEASE_REFRESH_MS = 2000;
@@ -140,6 +142,7 @@ function Value(props: {
     ([value, as]) =>
       render(value, as).catch((error) => t('value.undecodable', { message: safe(error.message) })),
   );
+  const writes = writeRights(() => ({ key: props.name, isPrefix: false }));
   const isEditable = () => text() !== undefined && (kind() === 'text' || kind() === 'json');
   return (
     <>
@@ -160,12 +163,8 @@ function Value(props: {
             {t('value.download')}
           </button>
         </Show>
-        <WriteButton
-          onClick={() => openSheet(DeleteKey.bind(undefined, { name: props.name, entry: props.entry }))}
-        >
-          {t('value.delete')}
-        </WriteButton>
-        <Show when={isEditable()}>
+        <KeyActions name={props.name} entry={props.entry} isWritable={writes.all()} />
+        <Show when={isEditable() && writes.all()}>
           <WriteButton class="primary" onClick={props.onEdit}>
             {t('value.edit')}
           </WriteButton>

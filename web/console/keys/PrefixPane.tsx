@@ -8,8 +8,12 @@ import { load, onChanges } from '../shell/load.js';
 import { href } from '../shell/route.js';
 import { keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
-import { DeletePrefix, NewKey } from './key-dialogs.js';
-import { ExportKeys, ImportKeys } from './transfer-dialogs.js';
+import { DeletePrefix } from './delete-dialogs.js';
+import { ExportKeys } from './ExportKeys.js';
+import { ImportKeys } from './ImportKeys.js';
+import { NewKey } from './key-dialogs.js';
+import { MoveKeys } from './MoveKeys.js';
+import { writeRights } from './rights.js';
 
 export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
   const summary = load(
@@ -18,6 +22,7 @@ export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
   );
   onChanges(async () => summary.reload());
   const total = () => summary.value()?.total;
+  const writes = writeRights(() => ({ key: props.prefix, isPrefix: true }));
   const open = (dialog: (props: { prefix: string }) => JSX.Element) => () =>
     openSheet(dialog.bind(undefined, { prefix: props.prefix }));
   return (
@@ -54,18 +59,38 @@ export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
           <button type="button" onClick={open(ExportKeys)}>
             {t('export.button')}
           </button>
-          <WriteButton onClick={open(ImportKeys)}>{t('import.button')}</WriteButton>
-          <Show when={props.prefix !== ''}>
-            <WriteButton onClick={open(DeletePrefix)}>{t('value.delete')}</WriteButton>
+          <Show when={writes.some()}>
+            <WriteButton onClick={open(ImportKeys)}>{t('import.button')}</WriteButton>
           </Show>
-          <WriteButton class="primary" onClick={open(NewKey)}>
-            {t('new.title')}
-          </WriteButton>
+          <Show when={props.prefix !== ''}>
+            <PrefixActions prefix={props.prefix} isWritable={writes.all()} />
+          </Show>
+          <Show when={writes.some()}>
+            <WriteButton class="primary" onClick={open(NewKey)}>
+              {t('new.title')}
+            </WriteButton>
+          </Show>
         </div>
         <div class="pane-scroll">
           <History scope={{ key: props.prefix, isPrefix: true }} isBrief />
         </div>
       </Match>
     </Switch>
+  );
+}
+
+function PrefixActions(props: { readonly prefix: string; readonly isWritable: boolean }): JSX.Element {
+  const move = (kind: 'copy' | 'rename') => () =>
+    openSheet(MoveKeys.bind(undefined, { scope: { key: props.prefix, isPrefix: true }, kind }));
+  return (
+    <>
+      <WriteButton onClick={move('copy')}>{t('move.copy-button')}</WriteButton>
+      <Show when={props.isWritable}>
+        <WriteButton onClick={move('rename')}>{t('move.rename-button')}</WriteButton>
+        <WriteButton onClick={() => openSheet(DeletePrefix.bind(undefined, { prefix: props.prefix }))}>
+          {t('value.delete')}
+        </WriteButton>
+      </Show>
+    </>
   );
 }

@@ -1,31 +1,42 @@
-/** The dialogs that create, change and delete keys. Each write is guarded by the revision that the user has seen. */
+/** The dialogs that create and change keys. Each write is guarded by the revision that the user has seen. */
 import { createSignal, type JSX, Show } from 'solid-js';
 import type { Entry } from '../../../src/console/protocol.js';
-import { Confirm } from '../parts/sheet.js';
-import { commandLine, Problem } from '../parts/small.js';
-import { asCallError, CallError, call } from '../shell/api.js';
+import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
+import { commandLine } from '../parts/small.js';
+import { asCallError, CallError, call, sleep } from '../shell/api.js';
 import { load } from '../shell/load.js';
-import { count, keyCount, safe } from '../texts/format.js';
+import { count, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Code } from '../values/Code.js';
 import { Difference, whole } from '../values/Difference.js';
+import { Consent } from './long-work.js';
 import { select } from './TreeView.js';
+import { ValueFile } from './ValueFile.js';
 
-/** A longer value is read from a file in the command line. */
+/** No command is offered for a longer value. */
 const INLINE_CHARACTERS_MAX = 300;
-const PREVIEW_KEYS = 8;
+/** etcd's limit. */
+const TTL_SECONDS_MAX = 9_000_000_000;
+const TYPING_MS = 200;
 
-function putCommand(key: string, text: string, hasLease: boolean): string {
-  const flags = hasLease ? '--ignore-lease' : '';
-  const isShort = text.length <= INLINE_CHARACTERS_MAX;
-  return isShort ? commandLine('put', [key, text], flags) : `${commandLine('put', [key], flags)} < FILE`;
+function putCommand(key: string, text: string, flags = ''): string | undefined {
+  return text.length <= INLINE_CHARACTERS_MAX ? commandLine('put', [key, text], flags) : undefined;
 }
 
 /** Writes one key. If the outcome is unknown, it reads the key to find out. Returns the entry that is in the way, if any. */
-async function write(key: string, value: string, modRevision: number): Promise<'saved' | { entry?: Entry }> {
+async function write(
+  key: string,
+  value: string,
+  modRevision: number,
+  { lease, ...options }: { lease?: string | undefined; detach?: boolean; ttl?: number },
+): Promise<'saved' | 'lease-ended' | { entry?: Entry }> {
   let lost: CallError | undefined;
   try {
-    if ((await call('put', { entries: [{ key, value, modRevision }] })).succeeded) return 'saved';
+    const { succeeded, isLeaseGone } = await call('put', {
+      entries: [{ key, value, modRevision, lease }],
+      ...options,
+    });
+    if (succeeded || isLeaseGone) return succeeded ? 'saved' : 'lease-ended';
   } catch (error) {
     lost = asCallError(error);
     if (lost.code !== 'unknown-outcome' && lost.code !== 'gone') throw error;
@@ -38,6 +49,14 @@ async function write(key: string, value: string, modRevision: number): Promise<'
   return found.entry?.value.text === value ? 'saved' : found;
 }
 
+/** False if that cannot be found out. The write itself checks again. */
+async function hasEnded(key: string, lease: string): Promise<boolean> {
+  const compared = await call('compare', { entries: [{ key, value: '', lease }], shown: 0 }).catch(
+    () => undefined,
+  );
+  return compared?.comparisons[0]?.isLeaseGone === true;
+}
+
 export function SaveKey(props: {
   readonly name: string;
   readonly base: Entry;
@@ -46,17 +65,42 @@ export function SaveKey(props: {
 }): JSX.Element {
   const [theirs, setTheirs] = createSignal<{ entry?: Entry }>();
   const current = () => (theirs() === undefined ? props.base : theirs()!.entry);
+  // A key that has disappeared is written again with the lease that it was last seen with.
+  const [lastLease, setLastLease] = createSignal(props.base.lease?.id);
+  const lostLease = () => (current() === undefined ? lastLease() : undefined);
+  const [isLeaseGone, setLeaseGone] = createSignal(false);
+  const [detach, setDetach] = createSignal(false);
   const run = async (): Promise<string | undefined> => {
-    const outcome = await write(props.name, props.text, current()?.modRevision ?? 0);
-    if (outcome !== 'saved') return void setTheirs(outcome);
+    const options = { lease: lostLease(), detach: detach() };
+    const outcome = await write(props.name, props.text, current()?.modRevision ?? 0, options);
+    if (outcome === 'lease-ended') return void setLeaseGone(true);
+    if (outcome !== 'saved') {
+      if (outcome.entry !== undefined) setLastLease(outcome.entry.lease?.id);
+      setLeaseGone(
+        outcome.entry === undefined &&
+          lastLease() !== undefined &&
+          (await hasEnded(props.name, lastLease()!)),
+      );
+      setDetach(false);
+      return void setTheirs(outcome);
+    }
     props.onSaved();
     return t('edit.saved');
+  };
+  const command = (): string | undefined => {
+    if (isLeaseGone()) return detach() ? putCommand(props.name, props.text) : undefined;
+    return putCommand(
+      props.name,
+      props.text,
+      current() ? '--ignore-lease' : lostLease() && `--lease=${lostLease()}`,
+    );
   };
   return (
     <Confirm
       title={t('edit.title', { key: safe(props.name) })}
-      command={putCommand(props.name, props.text, current()?.lease !== undefined)}
-      button={t(theirs() ? 'edit.overwrite' : 'edit.save')}
+      command={command()}
+      isReady={!isLeaseGone() || detach()}
+      button={t(theirs() && !isLeaseGone() ? 'edit.overwrite' : 'edit.save')}
       isDangerous={theirs() !== undefined}
       needs={t('right.read-write', { key: safe(props.name) })}
       run={run}
@@ -67,7 +111,7 @@ export function SaveKey(props: {
       >
         <p class="notice bad" role="alert">
           {current() === undefined
-            ? t('edit.deleted')
+            ? t(isLeaseGone() ? 'edit.lease-ended' : 'edit.deleted')
             : t('edit.conflict', { revision: count(current()!.modRevision) })}
         </p>
         <div class="side-by-side">
@@ -77,7 +121,10 @@ export function SaveKey(props: {
           <Difference name={props.name} before={props.base.value} after={whole(props.text)} />
         </div>
       </Show>
-      <Show when={current()?.lease}>
+      <Show when={isLeaseGone()}>
+        <Consent text={t('edit.detach')} isGiven={detach()} onChange={setDetach} />
+      </Show>
+      <Show when={current()?.lease || (lostLease() && !isLeaseGone())}>
         <p class="quiet small">{t('edit.keeps-lease')}</p>
       </Show>
     </Confirm>
@@ -87,17 +134,29 @@ export function SaveKey(props: {
 export function NewKey(props: { readonly prefix: string }): JSX.Element {
   const [key, setKey] = createSignal(props.prefix);
   const [text, setText] = createSignal('');
+  const [uploaded, setUploaded] = createSignal<string>();
+  const [ttl, setTtl] = createSignal('');
+  const value = () => uploaded() ?? text();
+  const isTtlValid = () => ttl() === '' || (/^[1-9]\d*$/.test(ttl()) && Number(ttl()) <= TTL_SECONDS_MAX);
+  // Unlike the dialog, `put` would overwrite an existing key.
+  const isTaken = load(key, async (name, signal) => {
+    await sleep(TYPING_MS);
+    return name === ''
+      ? undefined
+      : (await call('get', { key: name, reveal: false }, signal)).entry !== undefined;
+  }).value;
   const run = async (): Promise<string> => {
-    if ((await write(key(), text(), 0)) !== 'saved') throw new CallError('other', t('new.exists'));
+    if ((await write(key(), value(), 0, { ttl: Number(ttl()) })) !== 'saved')
+      throw new CallError('other', t('new.exists'));
     select(key(), false);
     return t('edit.saved');
   };
   return (
     <Confirm
       title={t('new.title')}
-      command={putCommand(key(), text(), false)}
+      command={isTaken() === false && ttl() === '' ? putCommand(key(), value()) : undefined}
       button={t('new.create')}
-      isReady={key() !== ''}
+      isReady={key() !== '' && isTtlValid()}
       needs={t('right.read-write', { key: safe(key()) })}
       run={run}
     >
@@ -111,84 +170,38 @@ export function NewKey(props: { readonly prefix: string }): JSX.Element {
           onInput={(event) => setKey(event.currentTarget.value)}
         />
       </label>
-      <div class="field">
+      <Show when={isTaken()}>
+        <p class="notice">{t('new.taken')}</p>
+      </Show>
+      <div class="field" classList={{ replaced: uploaded() !== undefined }}>
         {t('value.label')}
         <Code text="" view="text" label={t('value.label')} onChange={setText} />
       </div>
-    </Confirm>
-  );
-}
-
-export function DeleteKey(props: { readonly name: string; readonly entry: Entry }): JSX.Element {
-  const run = async (): Promise<string> => {
-    const { succeeded } = await call('delete', {
-      key: props.name,
-      isPrefix: false,
-      revision: props.entry.modRevision,
-    });
-    if (!succeeded) throw new CallError('other', t('delete.changed'));
-    return t('delete.done');
-  };
-  return (
-    <Confirm
-      title={t('delete.title', { key: safe(props.name) })}
-      command={commandLine('del', [props.name])}
-      button={t('delete.button')}
-      isDangerous
-      needs={t('right.read-write', { key: safe(props.name) })}
-      run={run}
-    >
-      <Difference name={props.name} before={props.entry.value} after={undefined} linesMax={12} />
-    </Confirm>
-  );
-}
-
-export function DeletePrefix(props: { readonly prefix: string }): JSX.Element {
-  const doomed = load(
-    () => ({ prefix: props.prefix, separator: '', start: '', limit: PREVIEW_KEYS }),
-    (request, signal) => call('children', request, signal),
-  );
-  const run = async (): Promise<string> => {
-    const { succeeded } = await call('delete', {
-      key: props.prefix,
-      isPrefix: true,
-      revision: doomed.value()!.revision,
-    });
-    if (succeeded) return t('delete.done');
-    doomed.reload();
-    throw new CallError('other', t('delete.changed'));
-  };
-  return (
-    <Confirm
-      title={t('delete.prefix-title', {
-        keys: doomed.value() ? keyCount(doomed.value()!.total) : '…',
-        prefix: safe(props.prefix),
-      })}
-      command={commandLine('del', [props.prefix], '--prefix')}
-      button={t('delete.button')}
-      isDangerous
-      isReady={Boolean(doomed.value()?.total)}
-      toType={safe(props.prefix)}
-      needs={t('right.read-write', { key: safe(props.prefix) })}
-      run={run}
-    >
-      <Problem failure={doomed.failure()} />
-      <Show when={doomed.value()}>
-        {(page) => (
-          <div class="difference">
-            {page().children.map(({ key }) => (
-              <p class="line removed">
-                <span class="sign">−</span>
-                {safe(key)}
-              </p>
-            ))}
-            <Show when={page().next}>
-              <p class="line gap">{t('tree.more', { n: count(page().total - page().children.length) })}</p>
-            </Show>
-          </div>
-        )}
+      <ValueFile label={t('upload.instead')} onRead={setUploaded} />
+      <Show when={uploaded()}>
+        {(file) => <Difference name={key()} before={undefined} after={whole(file())} linesMax={8} />}
       </Show>
-      <p class="quiet small">{t('delete.undoable')}</p>
+      <label class="field">
+        {t('new.ttl')}
+        <input
+          inputmode="numeric"
+          aria-invalid={!isTtlValid()}
+          onInput={(event) => setTtl(event.currentTarget.value.trim())}
+        />
+      </label>
     </Confirm>
+  );
+}
+
+export function UploadValue(props: { readonly name: string; readonly entry: Entry }): JSX.Element {
+  const review = (text: string | undefined): void => {
+    if (text !== undefined)
+      openSheet(() => <SaveKey name={props.name} base={props.entry} text={text} onSaved={() => {}} />);
+  };
+  return (
+    <Sheet title={t('upload.title', { key: safe(props.name) })}>
+      <ValueFile label={t('upload.file')} onRead={review} />
+      <p class="quiet small">{t('edit.editing')}</p>
+    </Sheet>
   );
 }

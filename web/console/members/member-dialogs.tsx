@@ -20,8 +20,8 @@ function outcomeText(outcome: Outcome): string {
 
 /** A command that must be sent to one member in particular. */
 function commandAt(member: MemberRow | undefined, command: string, operand: string): string {
-  const line = commandLine(command, [operand]).replace(/ --endpoints=('[^']*'|\S+)/, '');
-  return `${line} --endpoints=${shellWord(member?.clientUrls[0] ?? 'ENDPOINT')}`;
+  const endpoint = `ENDPOINTS=${shellWord(member?.clientUrls[0] ?? 'ENDPOINT')}`;
+  return commandLine(command, [operand]).replace(/ENDPOINTS=('[^']*'|\S+)/, () => endpoint);
 }
 
 const leader = (): MemberRow | undefined => cluster().members.find(({ state }) => state === 'leader');

@@ -1,7 +1,7 @@
 /** Small parts that several screens use. */
 import { createSignal, For, type JSX, Show } from 'solid-js';
 import type { KeyRangeRow } from '../../../src/console/protocol.js';
-import { shellWord } from '../../../src/stdx/index.js';
+import { portableWord } from '../../../src/stdx/index.js';
 import type { CallError } from '../shell/api.js';
 import { cluster, mayWrite } from '../shell/live.js';
 import { safe } from '../texts/format.js';
@@ -9,15 +9,20 @@ import { t } from '../texts/index.js';
 
 const COPIED_MS = 2000;
 
-/** A `quoinctl` line. Operands are quoted, and follow `--` if one could be taken for a flag. */
+/**
+ * A `quoinctl` line, or '' if no shell can pass one of its operands exactly. Operands are quoted, and follow `--` if one
+ * could be taken for a flag.
+ */
 export function commandLine(command: string, operands: readonly string[] = [], flags = ''): string {
-  const words = operands.map(shellWord);
+  const words = operands.map(portableWord);
+  if (words.includes(undefined)) return '';
   const rest = operands.some((operand) => operand.startsWith('-'))
     ? [flags, '--', ...words]
     : [...words, flags];
   return [cluster().program, command, ...rest].filter((word) => word !== '').join(' ');
 }
 
+/** Shows nothing for an empty line. */
 export function Command(props: { readonly line: string }): JSX.Element {
   let code!: HTMLElement;
   const [isCopied, setCopied] = createSignal(false);
@@ -30,15 +35,29 @@ export function Command(props: { readonly line: string }): JSX.Element {
       getSelection()?.selectAllChildren(code);
     }
   };
+  // A finding or a flag may be quoted as $'...', which a POSIX shell need not know.
+  const shells = () =>
+    t('command.shells', { shells: props.line.includes("$'") ? 'bash, zsh' : 'sh, bash, zsh' });
+  const lacksCertificates = () =>
+    /ENDPOINTS='?https:/.test(props.line) && !/_(CACERT|CERT|INSECURE\w+)=/.test(props.line);
   return (
-    <div class="command">
-      <code ref={code}>
-        <For each={props.line.split(/( )/)}>{(word) => (word === ' ' ? word : <span>{word}</span>)}</For>
-      </code>
-      <button type="button" class="plain small" onClick={() => void copy()}>
-        {t(isCopied() ? 'page.copied' : 'page.copy')}
-      </button>
-    </div>
+    <Show when={props.line}>
+      <div class="command">
+        <div>
+          <code ref={code}>
+            <For each={props.line.split(/([ \n])/)}>
+              {(word) => (word.trim() === '' ? word : <span>{word}</span>)}
+            </For>
+          </code>
+          <p class="quiet small">
+            {shells()} <Prose text={lacksCertificates() ? t('command.certificates') : ''} />
+          </p>
+        </div>
+        <button type="button" class="plain small" onClick={() => void copy()}>
+          {t(isCopied() ? 'page.copied' : 'page.copy')}
+        </button>
+      </div>
+    </Show>
   );
 }
 

@@ -5,10 +5,16 @@ import { CLUSTER_TEXTS } from './cluster.js';
 import { FINDINGS } from './findings.js';
 import { KEY_TEXTS } from './keys.js';
 import { PAGE_TEXTS } from './page.js';
+import { TRANSFER_TEXTS } from './transfer.js';
 
 test('both languages name the same values', () => {
   const placeholders = (text: string): string[] => [...new Set(text.match(/\{\w+\}/g))].sort();
-  for (const [key, [english, chinese]] of Object.entries({ ...PAGE_TEXTS, ...CLUSTER_TEXTS, ...KEY_TEXTS })) {
+  for (const [key, [english, chinese]] of Object.entries({
+    ...TRANSFER_TEXTS,
+    ...PAGE_TEXTS,
+    ...CLUSTER_TEXTS,
+    ...KEY_TEXTS,
+  })) {
     assert.deepEqual(placeholders(chinese), placeholders(english), key);
   }
 });

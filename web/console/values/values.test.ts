@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { kubernetesObject } from '../../../tests/console/sample-data.js';
-import { batchesOf, exportFile, exportLine, readImport } from '../keys/transfer-file.js';
 import { indentedJson, kindOf } from './formats.js';
 import { decodeKubernetes } from './kubernetes.js';
 
@@ -30,25 +29,4 @@ test('an unknown Kubernetes kind has its metadata by name and the rest by number
   assert.throws(() => decodeKubernetes(kubernetesObject('w').subarray(0, 40), FIELDS), {
     name: 'MalformedError',
   });
-});
-
-test('an export is imported byte for byte, and other files are refused', () => {
-  const entries = Array.from({ length: 150 }, (_, i) => ({
-    key: `k\udcff${i}`,
-    value: i === 0 ? '' : '值\0',
-  }));
-  assert.deepEqual(readImport(exportFile(entries.map(exportLine)).join('')), entries);
-  assert.deepEqual(
-    batchesOf(entries).map(({ length }) => length),
-    [100, 50],
-  );
-  for (const text of [
-    '',
-    '{}',
-    '{"kvs":[{"key":"!"}]}',
-    '{"kvs":[{"key":"YQ=="},{"key":"YQ=="}]}',
-    '{"kvs":[{"key":7}]}',
-  ]) {
-    assert.equal(readImport(text), undefined, text);
-  }
 });

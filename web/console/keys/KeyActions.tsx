@@ -1,0 +1,37 @@
+/** What can be done with a key besides editing it. */
+import { type JSX, Show } from 'solid-js';
+import type { Entry } from '../../../src/console/protocol.js';
+import { openSheet } from '../parts/sheet.js';
+import { WriteButton } from '../parts/small.js';
+import { t } from '../texts/index.js';
+import { kindOf } from '../values/formats.js';
+import { DeleteKey } from './delete-dialogs.js';
+import { UploadValue } from './key-dialogs.js';
+import { MoveKeys } from './MoveKeys.js';
+
+export function KeyActions(props: {
+  readonly name: string;
+  readonly entry: Entry;
+  readonly isWritable: boolean;
+}): JSX.Element {
+  const move = (kind: 'copy' | 'rename') => () =>
+    openSheet(MoveKeys.bind(undefined, { scope: { key: props.name, isPrefix: false }, kind }));
+  // A dialog keeps the entry that the user saw when they opened it.
+  const open = (dialog: typeof DeleteKey) => () =>
+    openSheet(dialog.bind(undefined, { name: props.name, entry: props.entry }));
+  const isReplaceable = () =>
+    props.entry.value.text !== undefined &&
+    ['text', 'json', 'binary'].includes(kindOf(props.name, props.entry.value.text));
+  return (
+    <>
+      <Show when={props.isWritable && isReplaceable()}>
+        <WriteButton onClick={open(UploadValue)}>{t('upload.button')}</WriteButton>
+      </Show>
+      <WriteButton onClick={move('copy')}>{t('move.copy-button')}</WriteButton>
+      <Show when={props.isWritable}>
+        <WriteButton onClick={move('rename')}>{t('move.rename-button')}</WriteButton>
+        <WriteButton onClick={open(DeleteKey)}>{t('value.delete')}</WriteButton>
+      </Show>
+    </>
+  );
+}

@@ -1,0 +1,137 @@
+/** The dialogs that delete a key or a prefix. They promise an undo only where the page can make it. */
+import { type JSX, Show } from 'solid-js';
+import type { Entry } from '../../../src/console/protocol.js';
+import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
+import { Command, commandLine, Problem, Prose } from '../parts/small.js';
+import { CallError, call } from '../shell/api.js';
+import { cluster } from '../shell/live.js';
+import { load } from '../shell/load.js';
+import { count, keyCount, safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+import { Difference } from '../values/Difference.js';
+
+const PREVIEW_KEYS = 8;
+
+export function DeleteKey(props: { readonly name: string; readonly entry: Entry }): JSX.Element {
+  const run = async (): Promise<string> => {
+    const { succeeded } = await call('delete', {
+      key: props.name,
+      isPrefix: false,
+      revision: props.entry.modRevision,
+    });
+    if (!succeeded) throw new CallError('other', t('delete.changed'));
+    return `${t('delete.done')} ${t('delete.undoable')}`;
+  };
+  return (
+    <Confirm
+      title={t('delete.title', { key: safe(props.name) })}
+      command={commandLine('del', [props.name])}
+      button={t('delete.button')}
+      isDangerous
+      needs={t('right.read-write', { key: safe(props.name) })}
+      run={run}
+    >
+      <Difference name={props.name} before={props.entry.value} after={undefined} linesMax={12} />
+    </Confirm>
+  );
+}
+
+/** `isBusy` is the second confirmation, after a key was written between the first preview and its deletion. */
+export function DeletePrefix({
+  prefix,
+  isBusy = false,
+}: {
+  readonly prefix: string;
+  readonly isBusy?: boolean;
+}): JSX.Element {
+  const doomed = load(
+    () => ({ prefix, separator: '', start: '', limit: PREVIEW_KEYS }),
+    (request, signal) => call('children', request, signal),
+  );
+  const undo = load(
+    () => ({ prefix }),
+    (request, signal) => call('undoable', request, signal),
+  );
+  const run = async (): Promise<string | undefined> => {
+    const request = { key: prefix, isPrefix: true, revision: doomed.value()!.revision, force: isBusy };
+    const { succeeded, deleted, revision } = await call('delete', request);
+    if (!succeeded) return void openSheet(() => <DeletePrefix prefix={prefix} isBusy />);
+    const done = `${t('delete.done')} ${t('delete.count', { keys: keyCount(deleted), revision: count(revision) })}`;
+    if (deleted === 0) return done;
+    if (undo.value()?.fits) return `${done} ${t('delete.undoable')}`;
+    openSheet(() => <WayBack prefix={prefix} revision={revision} done={done} />);
+    return undefined;
+  };
+  const wayBack = (): string => {
+    if (undo.value() === undefined) return undo.failure() ? '' : t('delete.measuring');
+    const promise = t(undo.value()!.fits ? 'delete.undoable' : 'delete.too-large');
+    return cluster().compactRevision > 0 ? `${promise} ${t('delete.compacts')}` : promise;
+  };
+  // The deletion would also reach keys that the preview may not show.
+  const isPartial = () => doomed.value()?.restricted === true && undo.failure()?.code === 'denied';
+  const isKnown = () => doomed.value()?.restricted === false || undo.value() !== undefined;
+  return (
+    <Confirm
+      title={t('delete.prefix-title', {
+        keys: doomed.value() ? keyCount(doomed.value()!.total) : '…',
+        prefix: safe(prefix),
+      })}
+      command={isKnown() ? commandLine('del', [prefix], '--prefix') : undefined}
+      button={t(isBusy ? 'delete.anyway' : 'delete.button')}
+      isDangerous
+      isReady={Boolean(doomed.value()?.total)}
+      toType={safe(prefix)}
+      obstacle={
+        isPartial() ? t('failure.denied', { right: t('right.read-write', { key: safe(prefix) }) }) : undefined
+      }
+      needs={t('right.read-write', { key: safe(prefix) })}
+      run={run}
+    >
+      <Show when={isBusy}>
+        <p class="notice bad" role="alert">
+          {t('delete.changed')} {t('delete.busy')}
+        </p>
+      </Show>
+      <Problem failure={doomed.failure()} />
+      <Show when={doomed.value()}>
+        {(page) => <Doomed keys={page().children.map(({ key }) => key)} total={page().total} />}
+      </Show>
+      <p class={undo.value()?.fits === false ? 'notice' : 'quiet small'}>
+        <Prose text={wayBack()} />
+      </p>
+    </Confirm>
+  );
+}
+
+function Doomed(props: { readonly keys: readonly string[]; readonly total: number }): JSX.Element {
+  return (
+    <div class="difference">
+      {props.keys.map((key) => (
+        <p class="line removed">
+          <span class="sign">−</span>
+          {safe(key)}
+        </p>
+      ))}
+      <Show when={props.total > props.keys.length}>
+        <p class="line gap">{t('tree.more', { n: count(props.total - props.keys.length) })}</p>
+      </Show>
+    </div>
+  );
+}
+
+function WayBack(props: {
+  readonly prefix: string;
+  readonly revision: number;
+  readonly done: string;
+}): JSX.Element {
+  // The revision alone selects the keys, but only a user who may read all keys can leave out the prefix.
+  const flags = `--revision=${props.revision} --skip-changed`;
+  return (
+    <Sheet title={props.done}>
+      <p>{t('delete.way-back')}</p>
+      <Command
+        line={commandLine('undo', [props.prefix], `--prefix ${flags}`) || commandLine('undo', [], flags)}
+      />
+    </Sheet>
+  );
+}

@@ -1,0 +1,125 @@
+/** Work of many requests: its progress, the way to stop it, and the report of what was done if it ends early. */
+import { createSignal, type JSX, onCleanup, Show } from 'solid-js';
+import { announce } from '../parts/sheet.js';
+import { Meter } from '../parts/small.js';
+import { asCallError } from '../shell/api.js';
+import { count, keyCount } from '../texts/format.js';
+import { t } from '../texts/index.js';
+
+export interface Step {
+  readonly step: 'reading' | 'comparing' | 'writing';
+  readonly done: number;
+  readonly total: number;
+}
+
+export function Progress(props: {
+  readonly at: Step | undefined;
+  readonly children?: JSX.Element;
+}): JSX.Element {
+  return (
+    <Show when={props.at}>
+      {(at) => (
+        <div class="work" data-testid="progress">
+          <span class="small">
+            {t(`work.${at().step}`, { done: count(at().done), total: count(at().total) })}
+          </span>
+          <Meter parts={[['live', at().done / at().total]]} />
+          {props.children}
+        </div>
+      )}
+    </Show>
+  );
+}
+
+/** Writes batches one after another. Stopping waits for the transaction in flight, so that the report is exact. */
+export class BatchWriter {
+  readonly #progress = createSignal<Step>();
+  readonly #report = createSignal('');
+  readonly #onEarlyEnd: () => void;
+  #isStopped = false;
+  #isClosed = false;
+
+  /** `onEarlyEnd` renews the preview, which then shows what is left to do. */
+  constructor(onEarlyEnd: () => void) {
+    this.#onEarlyEnd = onEarlyEnd;
+    onCleanup(() => (this.#isClosed = true));
+  }
+
+  get isRunning(): boolean {
+    return this.#progress[0]() !== undefined;
+  }
+
+  /** `write` resolves to the reason why it wrote nothing, if so. Resolves to true if every batch is written. */
+  async run<T>(
+    kind: 'import' | 'copy' | 'rename',
+    batches: readonly (readonly T[])[],
+    write: (batch: readonly T[]) => Promise<string | undefined>,
+  ): Promise<boolean> {
+    const total = batches.reduce((sum, batch) => sum + batch.length, 0);
+    let done = 0;
+    const soFar = (): string => t(`work.${kind}-part`, { done: count(done), total: count(total) });
+    this.#isStopped = false;
+    this.clear();
+    for (const batch of batches) {
+      this.#progress[1]({ step: 'writing', done, total });
+      try {
+        const obstacle = this.#isStopped || this.#isClosed ? t('work.stopped') : await write(batch);
+        if (obstacle !== undefined) return this.endEarly(`${obstacle} ${soFar()}`);
+      } catch (error) {
+        const isUnknown = ['unknown-outcome', 'gone'].includes(asCallError(error).code);
+        this.endEarly(
+          isUnknown ? `${soFar()} ${t('work.doubt', { keys: keyCount(batch.length) })}` : soFar(),
+        );
+        throw error;
+      }
+      done += batch.length;
+    }
+    this.#progress[1](undefined);
+    return !this.#isClosed || this.endEarly(soFar());
+  }
+
+  endEarly(report: string): false {
+    this.#progress[1](undefined);
+    if (this.#isClosed) announce(report);
+    else this.#onEarlyEnd();
+    this.#report[1](report);
+    return false;
+  }
+
+  clear(): void {
+    this.#report[1]('');
+  }
+
+  readonly View = (): JSX.Element => (
+    <>
+      <Progress at={this.#progress[0]()}>
+        <button type="button" onClick={() => (this.#isStopped = true)}>
+          {t('search.stop')}
+        </button>
+      </Progress>
+      <Show when={this.#report[0]()}>
+        <p class="notice bad" role="alert" data-testid="report">
+          {this.#report[0]()}
+        </p>
+      </Show>
+    </>
+  );
+}
+
+/** A decision that the user has to make on purpose. */
+export function Consent(props: {
+  readonly text: string;
+  readonly isGiven: boolean;
+  readonly onChange: (isGiven: boolean) => void;
+}): JSX.Element {
+  return (
+    <label class="notice check">
+      <input
+        type="checkbox"
+        checked={props.isGiven}
+        onChange={(event) => props.onChange(event.currentTarget.checked)}
+      />{' '}
+      {props.text}
+    </label>
+  );
+}
