@@ -10,6 +10,7 @@ export type JsonNode = { readonly at: number } & (
 
 const DEPTH_MAX = 64;
 const LITERAL = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null/y;
+const UNFINISHED = /^(?:-|t|tr|tru|f|fa|fal|fals|n|nu|nul)$/;
 const SPACE = /[ \t\r\n]*/y;
 const PLAIN = /[ !#-[\]-\uffff]*/y;
 const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
@@ -106,7 +107,7 @@ class Parser {
 
   #unexpected(): never {
     const found = this.#text.codePointAt(this.#at);
-    if (found === undefined) this.#fail('cut-off');
+    if (found === undefined || UNFINISHED.test(this.#text.slice(this.#at))) this.#fail('cut-off');
     const code = found > 0x7e ? ` (U+${found.toString(16).toUpperCase().padStart(4, '0')})` : '';
     this.#fail('syntax', `'${String.fromCodePoint(found)}'${code}`);
   }

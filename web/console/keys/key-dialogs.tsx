@@ -49,12 +49,24 @@ async function write(
   return found.entry?.value.text === value ? 'saved' : found;
 }
 
-/** False if that cannot be found out. The write itself checks again. */
-async function hasEnded(key: string, lease: string): Promise<boolean> {
-  const compared = await call('compare', { entries: [{ key, value: '', lease }], shown: 0 }).catch(
-    () => undefined,
-  );
-  return compared?.comparisons[0]?.isLeaseGone === true;
+/** Follows the lease of an edited key. A key that has disappeared is written again with the lease that it last had. */
+function leaseFollower(key: string, base: Entry) {
+  let last = base.lease?.id;
+  const [lost, setLost] = createSignal<string>();
+  const [isGone, setGone] = createSignal(false);
+  const [detach, setDetach] = createSignal(false);
+  const found = async (entry: Entry | undefined): Promise<void> => {
+    if (entry !== undefined) last = entry.lease?.id;
+    const lease = entry === undefined ? last : undefined;
+    // If this fails, the next write finds out.
+    const compared = lease
+      ? await call('compare', { entries: [{ key, value: '', lease }], shown: 0 }).catch(() => undefined)
+      : undefined;
+    setLost(lease);
+    setGone(compared?.comparisons[0]?.isLeaseGone === true);
+    setDetach(false);
+  };
+  return { lost, isGone, setGone, detach, setDetach, found };
 }
 
 export function SaveKey(props: {
@@ -65,25 +77,12 @@ export function SaveKey(props: {
 }): JSX.Element {
   const [theirs, setTheirs] = createSignal<{ entry?: Entry }>();
   const current = () => (theirs() === undefined ? props.base : theirs()!.entry);
-  // A key that has disappeared is written again with the lease that it was last seen with.
-  const [lastLease, setLastLease] = createSignal(props.base.lease?.id);
-  const lostLease = () => (current() === undefined ? lastLease() : undefined);
-  const [isLeaseGone, setLeaseGone] = createSignal(false);
-  const [detach, setDetach] = createSignal(false);
+  const { lost: lostLease, isGone: isLeaseGone, detach, ...lease } = leaseFollower(props.name, props.base);
   const run = async (): Promise<string | undefined> => {
     const options = { lease: lostLease(), detach: detach() };
     const outcome = await write(props.name, props.text, current()?.modRevision ?? 0, options);
-    if (outcome === 'lease-ended') return void setLeaseGone(true);
-    if (outcome !== 'saved') {
-      if (outcome.entry !== undefined) setLastLease(outcome.entry.lease?.id);
-      setLeaseGone(
-        outcome.entry === undefined &&
-          lastLease() !== undefined &&
-          (await hasEnded(props.name, lastLease()!)),
-      );
-      setDetach(false);
-      return void setTheirs(outcome);
-    }
+    if (outcome === 'lease-ended') return void lease.setGone(true);
+    if (outcome !== 'saved') return lease.found(outcome.entry).then(() => void setTheirs(outcome));
     props.onSaved();
     return t('edit.saved');
   };
@@ -122,7 +121,7 @@ export function SaveKey(props: {
         </div>
       </Show>
       <Show when={isLeaseGone()}>
-        <Consent text={t('edit.detach')} isGiven={detach()} onChange={setDetach} />
+        <Consent text={t('edit.detach')} isGiven={detach()} onChange={lease.setDetach} />
       </Show>
       <Show when={current()?.lease || (lostLease() && !isLeaseGone())}>
         <p class="quiet small">{t('edit.keeps-lease')}</p>
