@@ -6,6 +6,7 @@ import type { LogSink } from '../platform/index.js';
 import type { Context, PlannedUndo, Workspace } from './context.js';
 import { ConsoleError } from './failure.js';
 import type { Fields } from './fields.js';
+import { HISTORY_CALLS } from './history-calls.js';
 import { KEY_CALLS } from './key-calls.js';
 import { OBSERVATION_IDLE_MS, OVERVIEW_WAIT_MS_MAX } from './limits.js';
 import { Masks } from './masks.js';
@@ -20,7 +21,9 @@ import { WRITE_CALLS } from './write-calls.js';
 
 type Handler = (context: Context, request: Fields) => Promise<object>;
 
-const READS = new Map<string, Handler>(Object.entries({ ...KEY_CALLS, ...SURVEY_CALLS, ...TRANSFER_READS }));
+const READS = new Map<string, Handler>(
+  Object.entries({ ...KEY_CALLS, ...HISTORY_CALLS, ...SURVEY_CALLS, ...TRANSFER_READS }),
+);
 const WRITES = new Map<string, Handler>(Object.entries({ ...WRITE_CALLS, ...TRANSFER_WRITES }));
 
 /** The page refreshes the picture twice a second, so a read need not wait for a new one. */
@@ -126,6 +129,7 @@ export class Console {
     const { staleSource } = picture;
     return {
       ...{ source, rpc: workspace.rpc, inspector: workspace.inspector, workspace, user, picture },
+      clock: this.#monitor.clock,
       ...{ planned: this.#planned, masks: this.#masks, serializable: staleSource !== undefined },
       options: { signal, ...(staleSource && { ...source.optionsFor(staleSource), requireLeader: false }) },
       audit: (action, fields) =>

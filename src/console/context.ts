@@ -6,6 +6,7 @@ import type { Fields } from './fields.js';
 import type { Masks } from './masks.js';
 import type { Picture } from './picture.js';
 import type { Calls, ResponseOf } from './protocol.js';
+import type { RevisionClock } from './revision-clock.js';
 import type { ConsoleRpcs, Source } from './source.js';
 
 /** What a session keeps between calls. */
@@ -34,6 +35,7 @@ export interface Context extends Pick<Workspace, 'source' | 'rpc' | 'inspector'>
   readonly user: string | undefined;
   readonly picture: Picture;
   readonly masks: Masks;
+  readonly clock: RevisionClock;
   /** True while keys are read from one member's own copy. */
   readonly serializable: boolean;
   /** The options of a read. It is cancelled when the page stops waiting. */

@@ -2,29 +2,27 @@
 import { randomUUID } from 'node:crypto';
 import { decodeLossless } from '../stdx/index.js';
 import { planUndo, storedPast } from '../undo/index.js';
-import type { Child, KeyChange, KeyValue } from '../wire/index.js';
+import type { Child, KeyValue } from '../wire/index.js';
 import type { Context, Handlers } from './context.js';
 import { ConsoleError } from './failure.js';
-import {
-  BRIEF_REVISIONS,
-  CHANGES_PER_REVISION,
-  HISTORY_REVISIONS,
-  KEY_PREVIEW_BYTES,
-  PREVIEW_BYTES,
-  UNDO_BYTES_MAX,
-  UNDO_CHANGES_SHOWN,
-  UNDO_KEPT_MS,
-} from './limits.js';
-import type { ChangeRow, ChildRow, Entry, Shown } from './protocol.js';
+import { PREVIEW_BYTES, UNDO_BYTES_MAX, UNDO_CHANGES_SHOWN, UNDO_KEPT_MS } from './limits.js';
+import type { ChildRow, Entry, Shown } from './protocol.js';
+import { planOneRevision } from './revert-plan.js';
 
+const CHANGED_SINCE_SHOWN = 5;
 const LEASE_TIMEOUT_MS = 1000;
 
 export function childRow(child: Child): ChildRow {
   return { ...child, key: decodeLossless(child.key) };
 }
 
-function preview({ masks }: Context, kv: KeyValue | undefined): Shown | undefined {
-  return kv && masks.show(kv.key, kv.value.subarray(0, PREVIEW_BYTES), kv.value.length);
+function preview({ masks }: Context, kv: KeyValue | undefined, revision?: number): Shown | undefined {
+  return (
+    kv && {
+      ...masks.show(kv.key, kv.value.subarray(0, PREVIEW_BYTES), kv.value.length),
+      revision: revision ?? kv.modRevision,
+    }
+  );
 }
 
 /** The remaining time is unknown without a leader. */
@@ -36,20 +34,7 @@ async function leaseOf({ rpc, options, serializable }: Context, id: bigint): Pro
   return { id: id.toString(16), ttl: (await asked?.catch(() => undefined))?.ttl };
 }
 
-function changeRow(
-  { masks }: Context,
-  { key, current, previous }: KeyChange,
-  isRevealed: boolean,
-): ChangeRow {
-  return {
-    key: decodeLossless(key),
-    kind: current === undefined ? 'delete' : current.version === 1 ? 'create' : 'change',
-    before: previous && masks.show(key, previous.value, previous.size, isRevealed),
-    after: current && masks.show(key, current.value, current.size, isRevealed),
-  };
-}
-
-export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'history' | 'planUndo'> = {
+export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo'> = {
   async children({ inspector, serializable, options }, request) {
     const place = {
       prefix: request.bytes('prefix'),
@@ -99,33 +84,6 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'history' | 'pl
     };
   },
 
-  async history(context, request) {
-    const { inspector, masks, serializable, options } = context;
-    const isOneKey = !request.is('isPrefix');
-    const reveal = isOneKey && request.is('reveal');
-    const bounds = { before: request.count('before'), after: request.count('after'), serializable };
-    const sizes = request.is('isBrief')
-      ? { limit: BRIEF_REVISIONS, changesLimit: 1, valueBytes: 0 }
-      : {
-          limit: HISTORY_REVISIONS,
-          changesLimit: CHANGES_PER_REVISION,
-          valueBytes: isOneKey ? KEY_PREVIEW_BYTES : PREVIEW_BYTES,
-        };
-    const { header, next, compactRevision, restricted, ...page } = await inspector.history(
-      { ...request.scope(), ...bounds, ...sizes },
-      options,
-    );
-    if (reveal && page.revisions.length > 0 && masks.covers(request.bytes('key')))
-      context.audit('reveal', { key: request.text('key') });
-    const revisions = page.revisions.map(
-      ({ revision, wallTimeMs, puts, deletes, commonPrefix, changes }) => ({
-        ...{ revision, puts, deletes, atMs: wallTimeMs, commonPrefix: decodeLossless(commonPrefix) },
-        changes: changes.map((change) => changeRow(context, change, reveal)),
-      }),
-    );
-    return { revisions, next, compactRevision, restricted, revision: header?.revision ?? 0 };
-  },
-
   async planUndo(context, request) {
     const { rpc, planned, workspace } = context;
     // Revision 0 would select the present.
@@ -134,7 +92,11 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'history' | 'pl
       goneLeases: request.is('detach') ? 'detach' : 'skip',
       bytesMax: UNDO_BYTES_MAX,
     } as const;
-    const plan = await planUndo(rpc, request.scope(), storedPast(rpc, request.count('revision')), limits);
+    const revert = request.is('isOneRevision')
+      ? await planOneRevision(context, request.scope(), request.count('revision') + 1, limits)
+      : undefined;
+    const plan =
+      revert ?? (await planUndo(rpc, request.scope(), storedPast(rpc, request.count('revision')), limits));
     // A plan that the page has abandoned must not replace the one that it shows.
     if (context.options.signal?.aborted) throw new ConsoleError('other', 'the preview was cancelled');
     const id = randomUUID();
@@ -144,10 +106,24 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'history' | 'pl
     for (const { kind } of plan.changes) counts[kind]++;
     const changes = plan.changes.slice(0, UNDO_CHANGES_SHOWN).map(({ key, kind, current, past }) => ({
       ...{ key: decodeLossless(key), kind },
-      ...{ before: preview(context, current), after: preview(context, past) },
+      ...{
+        before: preview(context, current, plan.currentRevision),
+        after: preview(context, past, plan.pastRevision),
+      },
     }));
     const leasesGone = plan.skipped.length + plan.changes.filter(({ isLeaseGone }) => isLeaseGone).length;
-    return { id, counts, changes, transactions: plan.transactions.length, leasesGone };
+    return {
+      id,
+      counts,
+      changes,
+      transactions: plan.transactions.length,
+      leasesGone,
+      changedSince: {
+        count: plan.changedSince.length,
+        keys: plan.changedSince.slice(0, CHANGED_SINCE_SHOWN).map(({ key }) => decodeLossless(key)),
+      },
+      mayMissDeletions: revert?.mayMissDeletions === true,
+    };
   },
 };
 

@@ -24,13 +24,16 @@ export const SAMPLE_MS_MIN = 2000;
 export const TIMELINE_MS = 15 * 60_000;
 export const EVENTS_MAX = 30;
 
-/** How much of a value a difference shows: in a list of changes, and in the history of one key. */
+/** How much of a value comes with a list of changes, and with the history of one key. The page asks for the rest. */
 export const PREVIEW_BYTES = 4096;
 export const KEY_PREVIEW_BYTES = 65_536;
 export const HISTORY_REVISIONS = 40;
 /** A brief history has no values. */
 export const BRIEF_REVISIONS = 12;
 export const CHANGES_PER_REVISION = 4;
+/** About how much of its history etcd replays when a screen opens. It holds several times that in memory meanwhile. */
+export const REPLAYED_BYTES = 2 * 1024 * 1024;
+export const REPLAYED_REVISIONS_MIN = 40;
 export const UNDO_CHANGES_SHOWN = 50;
 /** A planned undo stays in memory until it is applied or replaced. There is one for each console. */
 export const UNDO_BYTES_MAX = 128 * 1024 * 1024;

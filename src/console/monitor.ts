@@ -11,11 +11,13 @@ import {
 } from './limits.js';
 import { memberStateOf, type Picture, pictureOf } from './picture.js';
 import type { ClusterEvent, Sample } from './protocol.js';
+import { RevisionClock } from './revision-clock.js';
 import type { Source } from './source.js';
 
 const DURATIONS = 'etcd_server_request_duration_seconds';
 
 export class Monitor {
+  readonly clock = new RevisionClock();
   readonly #samples: Sample[] = [];
   /** Oldest first. */
   readonly #events: ClusterEvent[] = [];
@@ -93,6 +95,7 @@ export class Monitor {
       while (this.#samples[0]!.atMs < nowMs - TIMELINE_MS) this.#samples.shift();
       this.#sampled = picture;
     }
+    this.clock.note(picture.revision, nowMs);
     this.#picture = picture;
     this.#takenAt = performance.now();
     return picture;

@@ -27,9 +27,13 @@ export interface Calls extends TransferCalls {
   search: [{ pattern: string; inValues: boolean; start: string; revision: number }, SearchPage];
   get: [{ key: string; reveal: boolean }, { entry?: Entry }];
   history: [Scope & { before: number; after: number; reveal: boolean; isBrief?: boolean }, HistoryPage];
-  planUndo: [Scope & { revision: number; detach: boolean }, UndoPreview];
+  /** The whole of a value that was cut. */
+  valueAt: [{ key: string; revision: number; reveal: boolean }, Shown];
+  /** With `isOneRevision`, only the revision that follows `revision` is undone. */
+  planUndo: [Scope & { revision: number; detach: boolean; isOneRevision?: boolean }, UndoPreview];
   usage: [{ prefix: string; separator: string; isFirst: boolean }, UsageSoFar];
-  writers: [{ after: number; depth: number }, { revision: number; changes: [string, number][] }];
+  writers: [{ after: number; depth: number }, { revision: number; changes: WrittenPrefix[] }];
+  clients: [Empty, { members: string[]; clients: ClientRow[] }];
   watches: [Empty, Watches];
   leases: [Empty, { leases: LeaseRow[]; total: number }];
   access: [Empty, Access];
@@ -229,6 +233,8 @@ export interface Shown {
   readonly text?: string | undefined;
   readonly size: number;
   readonly isCut: boolean;
+  /** A revision at which `valueAt` finds all of it. */
+  readonly revision?: number;
 }
 
 export interface Entry {
@@ -251,6 +257,8 @@ export interface RevisionRow {
   readonly revision: number;
   /** 0 if it is not known. */
   readonly atMs: number;
+  /** Empty if it is not known, or not for this user to see. */
+  readonly user: string;
   readonly puts: number;
   readonly deletes: number;
   readonly commonPrefix: string;
@@ -264,6 +272,18 @@ export interface HistoryPage {
   readonly revision: number;
   readonly compactRevision: number;
   readonly restricted: boolean;
+  /** Every change without a time is older than this. */
+  readonly timesSinceMs: number;
+}
+
+export type WrittenPrefix = [prefix: string, changes: number, users: string[]];
+
+/** The totals of one user on one connection to one member. */
+export interface ClientRow {
+  readonly member: string;
+  readonly address: string;
+  readonly user: string;
+  readonly requests: number;
 }
 
 export interface UndoPreview {
@@ -274,6 +294,9 @@ export interface UndoPreview {
   readonly transactions: number;
   /** The number of keys whose lease has ended. */
   readonly leasesGone: number;
+  /** The keys that an undo of one revision leaves alone, with the first few of them. */
+  readonly changedSince: { readonly count: number; readonly keys: readonly string[] };
+  readonly mayMissDeletions: boolean;
 }
 
 export interface UsageSoFar {

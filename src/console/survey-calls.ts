@@ -1,5 +1,5 @@
 /** The calls of the screens Usage and Access. */
-import { nameOf } from '../doctor/index.js';
+import { isQuoin, nameOf } from '../doctor/index.js';
 import { decidingGrant, type Grant, grantsOfRole, UsageSum, writersSince } from '../inspect/index.js';
 import { decodeLossless, equalBytes, rangeOfSpan, spanOfPrefix } from '../stdx/index.js';
 import type { Context, Handlers } from './context.js';
@@ -39,7 +39,9 @@ async function allNames({ rpc, options, user }: Context) {
   }
 }
 
-export const SURVEY_CALLS: Handlers<'usage' | 'writers' | 'watches' | 'leases' | 'access' | 'explain'> = {
+export const SURVEY_CALLS: Handlers<
+  'usage' | 'writers' | 'clients' | 'watches' | 'leases' | 'access' | 'explain'
+> = {
   /** Measures one more page, and returns the sums so far. */
   async usage({ inspector, workspace, serializable, options }, request) {
     const prefix = request.text('prefix');
@@ -69,13 +71,33 @@ export const SURVEY_CALLS: Handlers<'usage' | 'writers' | 'watches' | 'leases' |
   },
 
   async writers({ inspector, serializable, options }, request) {
-    const { revision, changes } = await writersSince(
+    const { revision, changes, users } = await writersSince(
       inspector,
       request.count('after'),
       request.count('depth'),
       { ...options, serializable },
     );
-    return { revision, changes: [...changes] };
+    return {
+      revision,
+      changes: [...changes].map(([prefix, n]) => [prefix, n, [...(users.get(prefix) ?? [])]]),
+    };
+  },
+
+  /** Each member knows only its own clients. */
+  async clients({ rpc, source, options, picture }) {
+    const members = picture.facts.members.filter(
+      (member) => isQuoin(member) && member.status && source.optionsFor(member),
+    );
+    const lists = members.map(async (member) => {
+      const { clients } = await rpc.inspection.clients({}, { ...options, ...source.optionsFor(member) });
+      return clients.map(({ address, user, requests }) => ({
+        member: nameOf(member),
+        address,
+        user,
+        requests,
+      }));
+    });
+    return { members: members.map(nameOf), clients: (await Promise.all(lists)).flat() };
   },
 
   async watches({ rpc, options, picture }) {

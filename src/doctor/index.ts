@@ -19,6 +19,7 @@ export {
   nameOf,
   quorumOf,
   reportedFacts,
+  uptimeOf,
   votersOf,
 } from './facts.js';
 export type { Finding } from './finding.js';

@@ -1,5 +1,5 @@
 /** Children, Search and Usage for a server without the inspection service, made of paged ranges. */
-import type { CallOptions } from '../client/index.js';
+import { type CallOptions, hasReason } from '../client/index.js';
 import {
   afterSeparator,
   clipSpans,
@@ -25,10 +25,10 @@ import {
   type UsageResponse,
 } from '../wire/index.js';
 import type { InspectedRpcs } from './ports.js';
+import type { ValuePages } from './value-pages.js';
 
-/** etcd walks the rest of the range for every page, so pages are large. Pages with values are smaller, to bound memory. */
+/** etcd walks the rest of the range for every page, so pages of keys are large. */
 const KEYS_PER_PAGE = 5000;
-const VALUES_PER_PAGE = 500;
 const ITEMS_MAX = 1000;
 const LARGEST_KEYS = 10;
 const EXCERPT_LEAD_BYTES = 30;
@@ -56,6 +56,19 @@ export class RangeReader {
     this.#options = { ...options, requireLeader: !serializable };
   }
 
+  /** Checks the permission and learns the revision, without the walk that a count would cost etcd. */
+  async begin(): Promise<void> {
+    for (const span of this.#spans) {
+      // A server checks the permission before the revision.
+      const request = { ...rangeOfSpan(span), revision: Number.MAX_SAFE_INTEGER, serializable: true };
+      await this.#rpc.kv.range(request, this.#options).catch((error) => {
+        if (!hasReason(error, 'FUTURE_REVISION')) throw error;
+      });
+    }
+    const start = this.#spans[0]?.start;
+    if (start !== undefined) await this.#range({ start, end: successorOf(start) }, { countOnly: true });
+  }
+
   async count(within?: KeySpan): Promise<number> {
     let total = 0;
     for (const span of within === undefined ? this.#spans : clipSpans(this.#spans, within)) {
@@ -64,12 +77,13 @@ export class RangeReader {
     return total;
   }
 
-  /** Reads keys from `start` on. `next` is undefined after the last page. */
-  async page(start: Uint8Array, limit: number, keysOnly: boolean) {
-    const [span, following] = clipSpans(this.#spans, { start, end: undefined });
-    if (span === undefined) return { kvs: [], next: undefined };
+  /** Reads keys from `start` on, and before `end`. `next` is undefined after the last page. */
+  async page(start: Uint8Array, limit: number, keysOnly: boolean, end?: Uint8Array) {
+    const [span, following] = clipSpans(this.#spans, { start, end });
+    const beyond = end && clipSpans(this.#spans, { start: end, end: undefined })[0];
+    if (span === undefined) return { kvs: [], next: beyond?.start };
     const { kvs, more } = await this.#range(span, { limit, keysOnly });
-    return { kvs, next: more ? successorOf(kvs.at(-1)!.key) : following?.start };
+    return { kvs, next: more ? successorOf(kvs.at(-1)!.key) : (following ?? beyond)?.start };
   }
 
   async #range(span: KeySpan, fields: object) {
@@ -91,7 +105,7 @@ export function pageLimit(asked: number): number {
 }
 
 /** Returns the child prefix that a key belongs to, or undefined if the key is a child itself. */
-function groupOf(
+export function groupOf(
   key: Uint8Array,
   { prefix, separator }: ChildrenRequest | UsageRequest,
 ): Uint8Array | undefined {
@@ -133,11 +147,14 @@ export async function childrenByRanges(
 export async function searchByRanges(
   reader: RangeReader,
   request: SearchRequest,
+  values: ValuePages,
 ): Promise<Page<SearchResponse>> {
   const { start, inValues } = request;
   const total = start.length === 0 ? await reader.count() : 0;
   const pattern = new Wildcard(request.pattern, request.matchCase);
-  const { kvs, next } = await reader.page(start, inValues ? VALUES_PER_PAGE : KEYS_PER_PAGE, !inValues);
+  const { kvs, next } = await (inValues
+    ? values.read(reader, start)
+    : reader.page(start, KEYS_PER_PAGE, true));
   const { revision } = reader;
   const hits: SearchHit[] = [];
   for (const [scanned, { key, value }] of kvs.entries()) {
@@ -154,9 +171,10 @@ export async function searchByRanges(
 export async function usageByRanges(
   reader: RangeReader,
   request: UsageRequest,
+  values: ValuePages,
 ): Promise<Page<UsageResponse>> {
   const total = request.start.length === 0 ? await reader.count() : 0;
-  const { kvs, next } = await reader.page(request.start, VALUES_PER_PAGE, false);
+  const { kvs, next } = await values.read(reader, request.start);
   const keys = kvs.map((kv) =>
     Child.create({ key: kv.key, keys: 1, bytes: KeyValue.toBytes(kv).length, modRevision: kv.modRevision }),
   );

@@ -12,10 +12,12 @@ import {
   UsageRequest,
   type UsageResponse,
 } from '../wire/index.js';
-import { childrenByRanges, RangeReader, searchByRanges, usageByRanges } from './by-ranges.js';
+import { RangeReader, searchByRanges, usageByRanges } from './by-ranges.js';
 import { historyByWatch } from './by-watch.js';
+import { FollowedChildren } from './followed-children.js';
 import { grantsOfUser, readableSpans } from './grants.js';
 import type { InspectedRpcs, Sleep } from './ports.js';
+import { ValuePages } from './value-pages.js';
 
 /** Without the service, each lease costs a request. */
 const LEASES_ASKED_MAX = 100;
@@ -29,6 +31,8 @@ export interface InspectorParts {
 
 export class Inspector {
   readonly #parts: InspectorParts;
+  readonly #followed = new FollowedChildren();
+  readonly #values = new ValuePages();
   #usesRanges = false;
 
   constructor(parts: InspectorParts) {
@@ -45,8 +49,13 @@ export class Inspector {
     return this.#either(
       () => this.#parts.rpc.inspection.children(request, leaderOptions(request, options)),
       () =>
-        this.#byRanges(spanOfPrefix(request.prefix), request, options, (reader) =>
-          childrenByRanges(reader, request),
+        this.#byRanges(spanOfPrefix(request.prefix), request, options, (reader, spans) =>
+          this.#followed.read(
+            { ...this.#parts, options: leaderOptions(request, options) },
+            reader,
+            spans,
+            request,
+          ),
         ),
     );
   }
@@ -57,7 +66,7 @@ export class Inspector {
       () => this.#parts.rpc.inspection.search(request, leaderOptions(request, options)),
       () =>
         this.#byRanges(spanOfPrefix(request.prefix), request, options, (reader) =>
-          searchByRanges(reader, request),
+          searchByRanges(reader, request, this.#values),
         ),
     );
   }
@@ -68,19 +77,23 @@ export class Inspector {
       () => this.#parts.rpc.inspection.usage(request, leaderOptions(request, options)),
       () =>
         this.#byRanges(spanOfPrefix(request.prefix), request, options, (reader) =>
-          usageByRanges(reader, request),
+          usageByRanges(reader, request, this.#values),
         ),
     );
   }
 
-  history(draft: Partial<HistoryRequest>, options: CallOptions = {}): Promise<HistoryResponse> {
+  /** Without the service, a page that begins at the present covers at most `depth` revisions. */
+  history(
+    draft: Partial<HistoryRequest>,
+    options: CallOptions = {},
+    depth = Number.POSITIVE_INFINITY,
+  ): Promise<HistoryResponse> {
     const request = HistoryRequest.create(draft);
     const { rpc, sleep } = this.#parts;
     const ports = { rpc, sleep, options: leaderOptions(request, options) };
     const replay = async (reader: RangeReader, spans: readonly KeySpan[]) => {
-      // The count checks the permission, and yields the newest revision.
-      await reader.count();
-      return historyByWatch(ports, spans, request, reader.revision);
+      await reader.begin();
+      return historyByWatch(ports, spans, request, { newest: reader.revision, depth });
     };
     return this.#either(
       () => rpc.inspection.history(request, ports.options),

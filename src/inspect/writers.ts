@@ -12,6 +12,8 @@ export interface Writers {
   readonly revision: number;
   /** The estimated number of changes below each prefix. It is exact for up to 500 small revisions. */
   readonly changes: ReadonlyMap<string, number>;
+  /** The known users of those changes. */
+  readonly users: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
 /** Counts the changes since revision `after`. With `after` 0 it only learns the current revision. */
@@ -35,13 +37,15 @@ export async function writersSince(
   const revision = Math.max(after, revisions[0]?.revision ?? header?.revision ?? 0);
   const scale = next === 0 ? 1 : (revision - after) / Math.max(1, revision - next + 1);
   const counts = new Map<string, number>();
-  for (const { puts, deletes, changes } of revisions) {
+  const users = new Map<string, Set<string>>();
+  for (const { puts, deletes, changes, user } of revisions) {
     for (const { key } of changes) {
       const prefix = prefixOf(decodeLossless(key), depth);
       counts.set(prefix, (counts.get(prefix) ?? 0) + (scale * (puts + deletes)) / changes.length);
+      if (user !== '') users.set(prefix, (users.get(prefix) ?? new Set<string>()).add(user));
     }
   }
-  return { revision, changes: counts };
+  return { revision, changes: counts, users };
 }
 
 /** `/registry/pods/` of `/registry/pods/default/web`; a key without slashes ends before its first digit. */

@@ -286,5 +286,9 @@ export class Applier {
   #noteRequest(request: ReplicatedRequestView, refusal: Refusal | undefined): void {
     this.#counters.applies.note(request.kind, refusal === undefined);
     if (refusal === undefined) this.#appliedLog.note(request);
+    const { authors, store, protocol } = this.#machine;
+    // etcd revokes an expired lease in the name of root.
+    const mayBeExpiry = request.kind === RequestKind.LEASE_REVOKE && protocol.usesEtcdFormat;
+    authors.note(store.revision, request.hasCredentials && !mayBeExpiry ? request : undefined);
   }
 }

@@ -58,6 +58,7 @@ import { Permissions } from './permissions.js';
 import { type Identity, Persisted } from './persisted.js';
 import { PersistedAuth } from './persisted-auth.js';
 import type { HeaderWriter } from './response.js';
+import { RevisionAuthors } from './revision-authors.js';
 import { checkTxnPath } from './txn/check-path.js';
 import { choosePlainPath, chooseTxnPath } from './txn/choose-path.js';
 
@@ -75,6 +76,7 @@ export class StateMachine {
   readonly cluster: Cluster;
   readonly lessor = new Lessor();
   readonly auth = new AuthStore();
+  readonly authors = new RevisionAuthors();
   readonly alarms = new Alarms();
   readonly etcdPeers = new EtcdPeers();
   readonly downgrade = new Downgrade();
@@ -145,6 +147,7 @@ export class StateMachine {
     this.etcdPeers.restore(backend);
     this.etcdPeers.forgetRemoved(this.cluster);
     restoreLeases(backend, this.store, this.lessor);
+    this.authors.restart(this.store.revision);
     this.#index = this.#persisted.appliedIndex;
     this.#context.term = this.#persisted.appliedTerm;
   }

@@ -4,13 +4,19 @@ import { encodeLossless } from './lossless-text.js';
 /** Control characters, invisible formatting, and bytes that are not UTF-8. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu;
 
-function escaped(character: string): string {
-  return [...encodeLossless(character)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
+/** Emoji that are joined by U+200D, and the three flags that are spelled with tags. */
+const EMOJI =
+  /\p{Extended_Pictographic}(?:[\ufe0f\u{1f3fb}-\u{1f3ff}]?\u200d\p{Extended_Pictographic})+|\u{1f3f4}\u{e0067}\u{e0062}(?:\u{e0065}\u{e006e}\u{e0067}|\u{e0073}\u{e0063}\u{e0074}|\u{e0077}\u{e006c}\u{e0073})\u{e007f}/u;
+const EMOJI_OR_UNSAFE = new RegExp(`(${EMOJI.source})|${UNSAFE.source}`, 'gu');
+
+/** Writes every byte as `\xNN`. */
+export function hexEscapes(text: string): string {
+  return [...encodeLossless(text)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
 }
 
 /** Writes unsafe characters as `\xNN`, so that they cannot act on a terminal or reorder a line. */
 export function printable(text: string): string {
-  return text.replace(UNSAFE, escaped);
+  return text.replace(EMOJI_OR_UNSAFE, (found, emoji?: string) => emoji ?? hexEscapes(found));
 }
 
 /** Quotes one word for a shell. */
@@ -18,7 +24,7 @@ export function shellWord(text: string): string {
   // zsh replaces a word that begins with `=` by the path of a program.
   if (/^(?!=)[\w@%+=:,./-]+$/.test(text)) return text;
   if (printable(text) === text) return `'${text.replaceAll("'", "'\\''")}'`;
-  return `$'${printable(text.replace(/['\\]/g, escaped))}'`;
+  return `$'${printable(text.replace(/['\\]/g, hexEscapes))}'`;
 }
 
 /**

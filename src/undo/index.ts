@@ -19,5 +19,5 @@ export {
   type UndoOptions,
   type UndoPlan,
 } from './plan.js';
-export { type Mistake, planRevert, type RevertPlan } from './revert.js';
+export { type Mistake, planRevert, planRevertOf, type RevertPlan } from './revert.js';
 export { approximateTime, isStored } from './stored-revision.js';

@@ -1,6 +1,6 @@
 /** Plans to take back the revisions of one mistake, and nothing that happened after them. It writes nothing. */
 import type { Clock, Timer } from '../platform/index.js';
-import { decodeLatin1 } from '../stdx/index.js';
+import { compareBytes, decodeLatin1 } from '../stdx/index.js';
 import { FilterType } from '../wire/index.js';
 import type { HistoryClient } from './history.js';
 import { PROGRESS_REQUEST_MS, WATCH_SILENCE_MS } from './limits.js';
@@ -19,36 +19,56 @@ export interface RevertPlan extends UndoPlan {
 }
 
 /** Rejects with an UndoError, or with the error of a call. */
-export async function planRevert(
+export function planRevert(
   client: UndoClient & HistoryClient,
   clock: Pick<Clock, 'setTimer'>,
   range: KeyRange,
-  { before, after }: Mistake,
+  mistake: Mistake,
   options: UndoOptions,
 ): Promise<RevertPlan> {
-  const plan = await planBetween(client, range, before, after, options);
+  return planRevertOf(client, [range], mistake, options, async (onDeleted, currentRevision) => {
+    let isComplete = true;
+    for (let from = mistake.after.revision + 1; from <= currentRevision; ) {
+      const end = await watchDeletions(client, clock, range, [from, currentRevision], onDeleted);
+      isComplete &&= end === 'complete';
+      if (typeof end !== 'number' || end <= from) break;
+      from = end;
+    }
+    return isComplete;
+  });
+}
+
+/**
+ * The same for several ranges, which do not overlap. `findDeleted` names the keys that were deleted after the mistake,
+ * and resolves with false if it may have missed some.
+ */
+export async function planRevertOf(
+  client: UndoClient,
+  ranges: readonly KeyRange[],
+  { before, after }: Mistake,
+  options: UndoOptions,
+  findDeleted: (onDeleted: (key: Uint8Array) => void, currentRevision: number) => Promise<boolean>,
+): Promise<RevertPlan> {
+  const plans: UndoPlan[] = [];
+  for (const range of ranges.toSorted((a, b) => compareBytes(a.key, b.key)))
+    plans.push(await planBetween(client, range, before, after, options));
+  const planned = plans.flatMap(({ changes }) => changes);
   // A missing key has no revision, so only the history shows that someone has created and deleted it since.
   const missing = new Set(
-    plan.changes.filter(({ kind }) => kind === 'create').map(({ key }) => decodeLatin1(key)),
+    planned.filter(({ kind }) => kind === 'create').map(({ key }) => decodeLatin1(key)),
   );
-  if (missing.size === 0) return { ...plan, mayMissDeletions: false };
   const onDeleted = (key: Uint8Array): void => void missing.delete(decodeLatin1(key));
-  let mayMissDeletions = false;
-  for (let from = after.revision + 1; from <= plan.currentRevision; ) {
-    const end = await watchDeletions(client, clock, range, [from, plan.currentRevision], onDeleted);
-    mayMissDeletions ||= end !== 'complete';
-    if (typeof end !== 'number' || end <= from) break;
-    from = end;
-  }
+  const { currentRevision } = plans.at(-1)!;
+  const isComplete = missing.size === 0 || (await findDeleted(onDeleted, currentRevision));
   const isDeletedAgain = ({ kind, key }: UndoChange): boolean =>
     kind === 'create' && !missing.has(decodeLatin1(key));
-  const changes = plan.changes.filter((change) => !isDeletedAgain(change));
+  const changes = planned.filter((change) => !isDeletedAgain(change));
   return {
-    ...plan,
-    changes,
-    changedSince: plan.changedSince.concat(plan.changes.filter(isDeletedAgain)),
+    ...{ pastRevision: before.revision, currentRevision, changes },
+    skipped: plans.flatMap(({ skipped }) => skipped),
+    changedSince: plans.flatMap(({ changedSince }) => changedSince).concat(planned.filter(isDeletedAgain)),
     transactions: transactionsOf(changes, options),
-    mayMissDeletions: mayMissDeletions && missing.size > 0,
+    mayMissDeletions: !isComplete && missing.size > 0,
   };
 }
 

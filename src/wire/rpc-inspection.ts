@@ -300,6 +300,8 @@ export interface HistoryResponse {
   readonly compactRevision: number;
   /** True if the caller may read only a part of the range. The response covers that part. */
   readonly restricted: boolean;
+  /** Every revision without a time is older than this. 0 if the member records no times yet. */
+  readonly timesSinceMs: number;
 }
 export const HistoryResponse: MessageType<HistoryResponse> = new MessageType('quoinpb.HistoryResponse', {
   header: message(1, () => ResponseHeader),
@@ -307,6 +309,7 @@ export const HistoryResponse: MessageType<HistoryResponse> = new MessageType('qu
   next: int64(3),
   compactRevision: int64(4, 'compact_revision'),
   restricted: bool(5),
+  timesSinceMs: int64(6, 'times_since_ms'),
 });
 
 /** The changes that one revision made within the range. */
@@ -320,6 +323,8 @@ export interface RevisionChanges {
   readonly changes: readonly KeyChange[];
   /** The longest prefix of all its changed keys. */
   readonly commonPrefix: Uint8Array;
+  /** The user whose request made it, if this member still knows. A caller without the root role gets only their own name. */
+  readonly user: string;
 }
 export const RevisionChanges: MessageType<RevisionChanges> = new MessageType('quoinpb.RevisionChanges', {
   revision: int64(1),
@@ -328,6 +333,7 @@ export const RevisionChanges: MessageType<RevisionChanges> = new MessageType('qu
   deletes: int64(4),
   changes: repeated(message(5, () => KeyChange)),
   commonPrefix: bytes(6, 'common_prefix'),
+  user: string(7),
 });
 
 export interface KeyChange {

@@ -14,7 +14,9 @@ import { type Page, pageLimit, type Scan, type Sliced } from './scan.js';
 export interface HistoryBounds {
   /** The oldest readable revision, or 0. */
   readonly compactRevision: number;
+  readonly timesSinceMs: number;
   timeOf(revision: number): number;
+  userOf(revision: number): string;
 }
 
 interface Growing extends RevisionChanges {
@@ -27,7 +29,7 @@ interface Growing extends RevisionChanges {
 export function* readHistory(
   scan: Scan,
   request: HistoryRequest,
-  { compactRevision, timeOf }: HistoryBounds,
+  { compactRevision, timesSinceMs, timeOf, userOf }: HistoryBounds,
 ): Sliced<Page<HistoryResponse>> {
   const { survey, spans } = scan;
   const before = Math.min(request.before > 0 ? request.before : Number.POSITIVE_INFINITY, scan.revision + 1);
@@ -58,6 +60,7 @@ export function* readHistory(
         revisions.push({
           revision,
           wallTimeMs: timeOf(revision),
+          user: userOf(revision),
           puts: 0,
           deletes: 0,
           changes: [],
@@ -76,7 +79,7 @@ export function* readHistory(
     yield;
   }
   for (const { changes } of revisions) changes.reverse();
-  return { revisions, next, compactRevision };
+  return { revisions, next, compactRevision, timesSinceMs };
 }
 
 function contains(spans: readonly KeySpan[], { keyBuf, keyStart, keyEnd }: Survey): boolean {

@@ -124,7 +124,7 @@ class Inspection {
   reading<Q extends KeysRequest, A>(
     type: MessageType<Q>,
     response: MessageType<A>,
-    read: (scan: Scan, request: Q) => Sliced<Page<A>>,
+    read: (scan: Scan, request: Q, caller: Credentials | undefined) => Sliced<Page<A>>,
   ): MethodHandler {
     const context = this.#context;
     const { machine, member } = context;
@@ -140,7 +140,7 @@ class Inspection {
       if (revision < store.compactedRevision) return refuse(call, Reason.COMPACTED);
       const [survey, began, stamp] = [store.survey, member.clock.now(), this.#stamp()];
       const pace = { elapsedMs: () => member.clock.now() - began, isBusy: () => this.#pacer.isBusy };
-      const run = read(new Scan(survey, spans, revision, pace), request);
+      const run = read(new Scan(survey, spans, revision, pace), request, caller);
       this.#run(call, () => {
         if (store.survey === survey && stamp === this.#stamp())
           return this.#advance(call, response, run, { restricted });
@@ -192,11 +192,18 @@ class Inspection {
 export function inspectionService(context: ApiContext, parts: InspectionParts): [string, MethodHandler][] {
   const { member, machine } = context;
   const service = new Inspection(context, parts);
-  const history = (scan: Scan, request: HistoryRequest) =>
-    readHistory(scan, request, {
+  const history = (scan: Scan, request: HistoryRequest, caller: Credentials | undefined) => {
+    const isRoot = refusalOf(context, caller, 'root') === undefined;
+    return readHistory(scan, request, {
       compactRevision: Math.max(0, machine.store.compactedRevision),
       timeOf: (revision) => parts.times.timeOf(revision, member.clock.wallTime()),
+      timesSinceMs: parts.times.sinceMs,
+      userOf(revision) {
+        const user = machine.authors.userOf(revision);
+        return isRoot || user === caller?.user ? user : '';
+      },
     });
+  };
   // This must be answered promptly under load, so it does not wait for the pacer.
   const clients = (call: ServerCall): void =>
     replyWith(context, call, ClientsResponse, {

@@ -12,6 +12,11 @@ interface Row {
 export class RevisionTimes {
   #rows: Row[] = [];
 
+  /** The time of the first sample, or 0. */
+  get sinceMs(): number {
+    return Math.round(this.#rows[0]?.wallTimeMs ?? 0);
+  }
+
   /** Records the current revision. The first call marks the revisions whose times are unknown. */
   note(revision: number, wallTimeMs: number): void {
     if (revision <= (this.#rows.at(-1)?.revision ?? -1)) return;

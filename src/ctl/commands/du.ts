@@ -33,8 +33,15 @@ export const du: Command = {
     const inspector = await openInspector(call);
     const sum = new UsageSum(call.number('limit') || Number.POSITIVE_INFINITY);
     let page = await inspector.usage(request);
-    for (sum.add(page); page.next.length > 0; sum.add(page)) {
-      page = await inspector.usage({ ...request, start: page.next, revision: page.revision });
+    const { total } = page;
+    const progress = call.terminal.openProgress();
+    try {
+      for (sum.add(page); page.next.length > 0; sum.add(page)) {
+        progress?.show('Measuring', sum.whole.keys / total);
+        page = await inspector.usage({ ...request, start: page.next, revision: page.revision });
+      }
+    } finally {
+      progress?.clear();
     }
     const json = (child: Child): string => messageJson(Child, child);
     call.print({

@@ -1,10 +1,38 @@
 /** What happened below a prefix, deletions included. */
-import { createMemo, createSignal, type JSX } from 'solid-js';
+import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
+import { nameOfShown, shownName } from '../../../src/stdx/index.js';
 import { cluster } from '../shell/live.js';
 import { go, hrefWith, parameter } from '../shell/route.js';
 import { count } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { History } from './History.js';
+
+const PERIODS = ['5', '15', '60', '1440'] as const;
+
+const minutes = () => PERIODS.find((period) => period === parameter('minutes'));
+
+function Period(): JSX.Element {
+  return (
+    <label class="field">
+      {t('changes.period')}
+      <select
+        value={minutes() ?? ''}
+        onChange={(event) => go(hrefWith({ minutes: event.currentTarget.value || undefined }))}
+      >
+        <option value="">{t('changes.any-time')}</option>
+        <For each={PERIODS}>{(period) => <option value={period}>{t(`changes.last-${period}`)}</option>}</For>
+      </select>
+    </label>
+  );
+}
+
+/** Why changes may have no user. */
+function usersNote(): string | undefined {
+  const { usesRanges, authEnabled, session } = cluster();
+  if (usesRanges) return t('changes.no-users-etcd');
+  if (authEnabled === false) return t('changes.no-users');
+  return session.isRoot ? undefined : t('changes.own-user');
+}
 
 export function ChangesScreen(): JSX.Element {
   const prefix = createMemo(() => parameter('prefix') ?? '');
@@ -27,10 +55,13 @@ export function ChangesScreen(): JSX.Element {
             class="mono"
             placeholder={t('range.all')}
             spellcheck={false}
-            value={prefix()}
-            onChange={(event) => go(hrefWith({ prefix: event.currentTarget.value || undefined }))}
+            value={shownName(prefix())}
+            onChange={(event) =>
+              go(hrefWith({ prefix: nameOfShown(event.currentTarget.value) || undefined }))
+            }
           />
         </label>
+        <Period />
         <div class="field">
           <span class="scrub-labels">
             <span>
@@ -59,9 +90,16 @@ export function ChangesScreen(): JSX.Element {
         <button type="button" onClick={() => moveTo(upTo() === 0 ? cluster().revision : 0)}>
           {t(upTo() === 0 ? 'changes.pause' : 'changes.follow')}
         </button>
+        <Show when={usersNote()}>
+          <p class="quiet small">{usersNote()}</p>
+        </Show>
       </div>
       <div class="card flush">
-        <History scope={{ key: prefix(), isPrefix: true }} before={upTo() === 0 ? 0 : upTo() + 1} />
+        <History
+          scope={{ key: prefix(), isPrefix: true }}
+          before={upTo() === 0 ? 0 : upTo() + 1}
+          periodMs={60_000 * Number(minutes() ?? 0)}
+        />
       </div>
     </div>
   );

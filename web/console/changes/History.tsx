@@ -1,8 +1,9 @@
 /** The changes of a key or a prefix, newest first, each with its difference and the way back. */
 import { createMemo, For, type JSX, Show } from 'solid-js';
-import type { ChangeRow, RevisionRow, Scope } from '../../../src/console/protocol.js';
+import type { ChangeRow, HistoryPage, RevisionRow, Scope } from '../../../src/console/protocol.js';
 import { openSheet } from '../parts/sheet.js';
 import { Problem, Restricted } from '../parts/small.js';
+import { cluster } from '../shell/live.js';
 import { href } from '../shell/route.js';
 import { clock, count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
@@ -13,10 +14,27 @@ import { Restore } from './Restore.js';
 /** The list stands still for this long after the pointer has moved over it, so that a click hits what it aims at. */
 const POINTER_REST_MS = 1500;
 
+/** A change without a time counts as within the period unless it is known to be older. */
+function inPeriod(page: HistoryPage | undefined, periodMs = 0) {
+  const all = page?.revisions ?? [];
+  const sinceMs = periodMs === 0 ? 0 : cluster().nowMs - periodMs;
+  const end = all.findIndex(({ atMs }) => (atMs || page!.timesSinceMs) < sinceMs);
+  const rows = end < 0 ? all : all.slice(0, end);
+  return { rows, isComplete: end >= 0, isUncertain: periodMs > 0 && rows.some(({ atMs }) => atMs === 0) };
+}
+
+function endingOf({ compactRevision }: HistoryPage, rows: number, isPeriodComplete: boolean): string {
+  if (isPeriodComplete) return t(rows === 0 ? 'history.period-none' : 'history.period-complete');
+  if (compactRevision > 0) return t('history.compacted', { revision: count(compactRevision) });
+  return t(rows === 0 ? 'history.none' : 'history.complete');
+}
+
 export function History(props: {
   readonly scope: Scope;
   readonly reveal?: boolean;
   readonly before?: number;
+  /** Shows only the changes of this last period. */
+  readonly periodMs?: number;
   /** Shows only the latest changes, without their differences. */
   readonly isBrief?: boolean;
 }): JSX.Element {
@@ -30,15 +48,10 @@ export function History(props: {
     }),
     () => performance.now() - movedAt < POINTER_REST_MS,
   );
-  const rows = createMemo(
-    () => feed.page()?.revisions.slice(0, props.isBrief ? BRIEF_ROWS : undefined) ?? [],
-  );
-  const hasMore = () => feed.page()!.next > 0 || feed.page()!.revisions.length > rows().length;
-  const ending = (): string => {
-    const { compactRevision } = feed.page()!;
-    if (compactRevision > 0) return t('history.compacted', { revision: count(compactRevision) });
-    return t(rows().length === 0 ? 'history.none' : 'history.complete');
-  };
+  const period = createMemo(() => inPeriod(feed.page(), props.periodMs));
+  const rows = createMemo(() => period().rows.slice(0, props.isBrief ? BRIEF_ROWS : undefined));
+  const hasMore = () =>
+    !period().isComplete && (feed.page()!.next > 0 || period().rows.length > rows().length);
   return (
     <div class="history" onPointerMove={() => (movedAt = performance.now())}>
       <Problem
@@ -46,6 +59,13 @@ export function History(props: {
         needs={t('right.read', { key: safe(props.scope.key) || t('range.all') })}
       />
       <Restricted when={feed.page()?.restricted && !props.isBrief} />
+      <Show when={period().isUncertain}>
+        <p class="notice small">
+          {t(cluster().usesRanges ? 'history.times-since-etcd' : 'history.times-since', {
+            time: clock(feed.page()!.timesSinceMs),
+          })}
+        </p>
+      </Show>
       <ol>
         <For each={rows()}>
           {(row) => (
@@ -53,6 +73,7 @@ export function History(props: {
               row={row}
               scope={props.scope}
               isBrief={props.isBrief === true}
+              reveal={props.reveal}
               compactRevision={feed.page()?.compactRevision ?? 0}
             />
           )}
@@ -63,7 +84,7 @@ export function History(props: {
         fallback={<p class="history-end quiet">{feed.failure() ? '' : t('page.loading')}</p>}
       >
         <p class="history-end quiet" data-testid="history-end">
-          <Show when={hasMore()} fallback={ending()}>
+          <Show when={hasMore()} fallback={endingOf(feed.page()!, rows().length, period().isComplete)}>
             <Show
               when={!props.isBrief}
               fallback={
@@ -91,6 +112,7 @@ function Revision(props: {
   readonly row: RevisionRow;
   readonly scope: Scope;
   readonly isBrief: boolean;
+  readonly reveal: boolean | undefined;
   readonly compactRevision: number;
 }): JSX.Element {
   const { row, scope } = props;
@@ -106,7 +128,7 @@ function Revision(props: {
       <p class="revision-when small">
         <strong>{count(row.revision)}</strong>
         <span class="quiet" title={t(row.atMs === 0 ? 'history.no-time' : 'history.time')}>
-          {row.atMs === 0 ? '' : `~${clock(row.atMs)}`}
+          {row.atMs === 0 ? t('history.unknown-time') : `~${clock(row.atMs)}`}
         </span>
       </p>
       <p class="revision-what">
@@ -126,14 +148,12 @@ function Revision(props: {
             <KeyLink name={only!.key} />
           </Show>
         </Show>
+        <Show when={row.user}>
+          <span class="quiet">{t('history.by', { user: safe(row.user) })}</span>
+        </Show>
       </p>
       <Show when={row.revision > props.compactRevision}>
-        <button
-          type="button"
-          onClick={() => openSheet(() => <Restore scope={target} revision={row.revision - 1} />)}
-        >
-          {t(kind === 'create' ? 'undo.undo' : only ? 'undo.put-back' : 'undo.restore')}
-        </button>
+        <WaysBack row={row} target={target} />
       </Show>
       <Show when={!props.isBrief}>
         <div class="revision-body">
@@ -143,6 +163,7 @@ function Revision(props: {
               before={only!.before}
               after={only!.after}
               linesMax={scope.isPrefix ? 8 : 40}
+              reveal={props.reveal}
             />
             <Show when={only!.kind !== 'create' && only!.before === undefined}>
               <p class="quiet small">{t('history.previous-gone')}</p>
@@ -151,6 +172,32 @@ function Revision(props: {
         </div>
       </Show>
     </li>
+  );
+}
+
+function WaysBack(props: { readonly row: RevisionRow; readonly target: Scope }): JSX.Element {
+  const { row, target } = props;
+  const revision = row.revision - 1;
+  return (
+    <div class="buttons">
+      <Show when={target.isPrefix}>
+        <button
+          type="button"
+          onClick={() => openSheet(() => <Restore scope={target} revision={revision} isOneRevision />)}
+        >
+          {t('revert.button')}
+        </button>
+      </Show>
+      <button type="button" onClick={() => openSheet(() => <Restore scope={target} revision={revision} />)}>
+        {t(
+          target.isPrefix
+            ? 'undo.restore'
+            : row.changes[0]!.kind === 'create'
+              ? 'undo.undo'
+              : 'undo.put-back',
+        )}
+      </button>
+    </div>
   );
 }
 

@@ -1,6 +1,6 @@
 /** Brings a key or a prefix back to an earlier revision, after showing every consequence. */
 import { createSignal, type JSX, Show } from 'solid-js';
-import type { Scope } from '../../../src/console/protocol.js';
+import type { Scope, UndoPreview } from '../../../src/console/protocol.js';
 import { Confirm } from '../parts/sheet.js';
 import { commandLine, Problem } from '../parts/small.js';
 import { CallError, call } from '../shell/api.js';
@@ -9,17 +9,29 @@ import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { ChangeList } from './ChangeList.js';
 
-export function Restore(props: { readonly scope: Scope; readonly revision: number }): JSX.Element {
+export function Restore(props: {
+  readonly scope: Scope;
+  readonly revision: number;
+  /** Undoes only the revision that follows `revision`. */
+  readonly isOneRevision?: boolean;
+}): JSX.Element {
   const [key, setKey] = createSignal(props.scope.key);
   const [detach, setDetach] = createSignal(false);
   const plan = load(
-    () => ({ key: key(), isPrefix: props.scope.isPrefix, revision: props.revision, detach: detach() }),
+    () => ({
+      key: key(),
+      isPrefix: props.scope.isPrefix,
+      revision: props.revision,
+      detach: detach(),
+      isOneRevision: props.isOneRevision === true,
+    }),
     (request, signal) => call('planUndo', request, signal),
   );
   const total = () => Object.values(plan.value()?.counts ?? {}).reduce((sum, each) => sum + each, 0);
   const name = () => safe(key()) || t('range.all');
+  const goal = props.isOneRevision ? `--revision=${props.revision + 1}` : `--to-revision=${props.revision}`;
   const flags = () =>
-    `${props.scope.isPrefix ? '--prefix ' : ''}--to-revision=${props.revision}${detach() ? ' --gone-leases=detach' : ''}`;
+    `${props.scope.isPrefix ? '--prefix ' : ''}${goal}${detach() ? ' --gone-leases=detach' : ''}`;
   const run = async (): Promise<string> => {
     try {
       const { outcome, applied, keys } = await call('applyUndo', { id: plan.value()!.id });
@@ -33,7 +45,11 @@ export function Restore(props: { readonly scope: Scope; readonly revision: numbe
   };
   return (
     <Confirm
-      title={t('undo.title', { key: name(), revision: count(props.revision) })}
+      title={
+        props.isOneRevision
+          ? t('revert.title', { revision: count(props.revision + 1) })
+          : t('undo.title', { key: name(), revision: count(props.revision) })
+      }
       command={commandLine('undo', [key()], flags())}
       button={t('undo.run')}
       isDangerous={Boolean(plan.value()?.counts.delete)}
@@ -41,7 +57,10 @@ export function Restore(props: { readonly scope: Scope; readonly revision: numbe
       needs={t('right.read-write', { key: name() })}
       run={run}
     >
-      <Show when={props.scope.isPrefix}>
+      <Show
+        when={props.scope.isPrefix && !props.isOneRevision}
+        fallback={props.isOneRevision && <p>{t('revert.help')}</p>}
+      >
         <label class="field">
           {t('undo.scope')}
           <input
@@ -54,17 +73,7 @@ export function Restore(props: { readonly scope: Scope; readonly revision: numbe
       </Show>
       <Problem failure={plan.failure()} needs={t('right.read', { key: name() })} />
       <Show when={plan.value()} fallback={<p class="quiet">{plan.failure() ? '' : t('undo.comparing')}</p>}>
-        {(preview) => (
-          <>
-            <p data-testid="summary">
-              {total() === 0 ? t('undo.nothing') : t('undo.summary', preview().counts)}
-            </p>
-            <ChangeList changes={preview().changes} total={total()} />
-            <Show when={preview().transactions > 1}>
-              <p class="notice">{t('undo.transactions', { n: count(preview().transactions) })}</p>
-            </Show>
-          </>
-        )}
+        {(preview) => <Preview plan={preview()} total={total()} />}
       </Show>
       <Show when={detach() || plan.value()?.leasesGone}>
         <label class="notice check">
@@ -73,5 +82,28 @@ export function Restore(props: { readonly scope: Scope; readonly revision: numbe
         </label>
       </Show>
     </Confirm>
+  );
+}
+
+function Preview(props: { readonly plan: UndoPreview; readonly total: number }): JSX.Element {
+  const since = () => props.plan.changedSince;
+  return (
+    <>
+      <p data-testid="summary">
+        {props.total === 0 ? t('undo.nothing') : t('undo.summary', props.plan.counts)}
+      </p>
+      <ChangeList changes={props.plan.changes} total={props.total} />
+      <Show when={since().count > 0}>
+        <p class="notice">
+          {t('revert.changed-since', { keys: since().keys.map(safe).join(', '), n: count(since().count) })}
+        </p>
+      </Show>
+      <Show when={props.plan.mayMissDeletions}>
+        <p class="notice">{t('revert.may-miss')}</p>
+      </Show>
+      <Show when={props.plan.transactions > 1}>
+        <p class="notice">{t('undo.transactions', { n: count(props.plan.transactions) })}</p>
+      </Show>
+    </>
   );
 }

@@ -44,7 +44,10 @@ export function historyFeed(options: () => FeedOptions, isPaused: () => boolean)
     }
     return found;
   };
-  const first = load(options, ({ before }, signal) => search(before, signal));
+  // Each further page makes etcd read all of its history since, so there the user asks for it.
+  const first = load(options, ({ before }, signal) =>
+    cluster().usesRanges ? read(before, 0, signal) : search(before, signal),
+  );
   createEffect(on(first.value, setPage));
   onChanges(
     async (signal) => {
@@ -57,7 +60,7 @@ export function historyFeed(options: () => FeedOptions, isPaused: () => boolean)
       const all = fresh.next > 0 ? fresh.revisions : [...fresh.revisions, ...shown.revisions];
       const revisions = all.slice(0, Math.max(ROWS_MAX, shown.revisions.length));
       const next = revisions.length < all.length ? revisions.at(-1)!.revision : fresh.next || shown.next;
-      setPage({ ...shown, revisions, next, revision: fresh.revision });
+      setPage({ ...shown, revisions, next, revision: fresh.revision, timesSinceMs: fresh.timesSinceMs });
     },
     () => `${isPaused()} ${page() === undefined} ${cluster().compactRevision}`,
   );

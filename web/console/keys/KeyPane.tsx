@@ -1,9 +1,8 @@
 /** One key: its facts, its value in several views, its history, and the editor. */
 import { createMemo, createResource, createSignal, For, type JSX, Match, Show, Switch } from 'solid-js';
 import type { Entry } from '../../../src/console/protocol.js';
-import { encodeLossless } from '../../../src/stdx/index.js';
+import { asciiLowerCase, encodeLossless, firstLiteralOf } from '../../../src/stdx/index.js';
 import { History } from '../changes/History.js';
-import { openSheet } from '../parts/sheet.js';
 import { Choice, download, Problem, WriteButton } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { now } from '../shell/live.js';
@@ -12,17 +11,32 @@ import { go, hrefWith, parameter } from '../shell/route.js';
 import { bytes, count, duration, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Code } from '../values/Code.js';
-import { kindOf, render, type View, viewsOf } from '../values/formats.js';
+import { draftOf } from '../values/drafts.js';
+import {
+  foldManagedFields,
+  indentedJson,
+  kindOf,
+  languageOf,
+  render,
+  type View,
+  viewsOf,
+  visible,
+} from '../values/formats.js';
 import { KeyActions } from './KeyActions.js';
-import { SaveKey } from './key-dialogs.js';
 import { writeRights } from './rights.js';
+import { ValueEditor } from './ValueEditor.js';
 
 /** A lease is renewed without a new revision, so its time is read again this often. */
 const LEASE_REFRESH_MS = 2000;
 
+/** What the search of values is looking for, as a view shows it. */
+const sought = (): string =>
+  parameter('in') === 'values' ? visible(firstLiteralOf(parameter('find') ?? '')) : '';
+const hasSought = (text: string): boolean => asciiLowerCase(text).includes(asciiLowerCase(sought()));
+
 export function KeyPane(props: { readonly name: string; readonly separator: string }): JSX.Element {
   const [reveal, setReveal] = createSignal(false);
-  const [editing, setEditing] = createSignal<Entry>();
+  const [editing, setEditing] = createSignal(draftOf(props.name)?.base);
   const found = load(
     () => ({ key: props.name, reveal: reveal() }),
     (request, signal) => call('get', request, signal),
@@ -35,6 +49,7 @@ export function KeyPane(props: { readonly name: string; readonly separator: stri
       before: 0,
       after: entry()?.modRevision ?? 0,
       reveal: false,
+      isBrief: true,
     };
     // A large or secret value is fetched again only if it has changed.
     const isCheap = !reveal() && (entry()?.value.size ?? 0) < 10_000;
@@ -54,7 +69,14 @@ export function KeyPane(props: { readonly name: string; readonly separator: stri
       <Switch>
         <Match when={editing()} keyed>
           {(base) => (
-            <Editor name={props.name} base={base} onDone={() => [setEditing(undefined), found.reload()]} />
+            <ValueEditor
+              name={props.name}
+              base={base}
+              isMasked={reveal()}
+              sought={sought()}
+              onRebase={setEditing}
+              onDone={() => [setEditing(undefined), found.reload()]}
+            />
           )}
         </Match>
         <Match when={entry()}>
@@ -136,7 +158,9 @@ function Value(props: {
   const text = createMemo(() => props.entry.value.text);
   const kind = createMemo(() => kindOf(props.name, text() ?? ''));
   const views = createMemo(() => [...viewsOf(kind(), text()?.length ?? 0), 'history' as const]);
-  const view = createMemo(() => views().find((each) => each === parameter('view')) ?? views()[0]!);
+  const view = createMemo(
+    () => views().find((each) => each === parameter('view')) ?? bestView(text() ?? '', views()[0]!),
+  );
   const [rendered] = createResource(
     () => text() !== undefined && view() !== 'history' && ([text()!, view() as View] as const),
     ([value, as]) =>
@@ -188,38 +212,51 @@ function Value(props: {
           <Show when={!isEditable() || text() === ''}>
             <p class="notice small">{t(text() === '' ? 'value.empty' : `kind.${kind() as 'binary'}`)}</p>
           </Show>
-          <Code text={rendered.latest ?? ''} view={view() as View} label={t('value.label')} />
+          <Content
+            text={rendered.latest ?? ''}
+            language={view() === 'text' ? languageOf(props.name, text()!) : (view() as View)}
+            isKubernetes={kind().startsWith('kubernetes')}
+          />
         </Match>
       </Switch>
     </>
   );
 }
 
-function Editor(props: {
-  readonly name: string;
-  readonly base: Entry;
-  readonly onDone: () => void;
+/** A hit of the search opens in a view that shows it. */
+function bestView<T>(value: string, usual: T): T | 'text' {
+  if (sought() === '' || !hasSought(visible(value))) return usual;
+  return usual === 'hex' || (usual === 'json' && !hasSought(indentedJson(value))) ? 'text' : usual;
+}
+
+function Content(props: {
+  readonly text: string;
+  readonly language: View;
+  readonly isKubernetes: boolean;
 }): JSX.Element {
-  const original = props.base.value.text!;
-  const [text, setText] = createSignal(original);
-  const isJson = kindOf(props.name, original) === 'json';
-  const save = (): void =>
-    openSheet(() => <SaveKey name={props.name} base={props.base} text={text()} onSaved={props.onDone} />);
+  const fold = createMemo(() =>
+    props.isKubernetes ? foldManagedFields(props.text) : { text: props.text, fields: '' },
+  );
+  const [choice, setChoice] = createSignal<boolean>();
+  const isUnfolded = () => choice() ?? (!hasSought(fold().text) && hasSought(fold().fields));
   return (
     <>
-      <div class="pane-tools">
-        <span class="quiet">
-          {t(isJson && kindOf('', text()) !== 'json' ? 'edit.not-json' : 'edit.editing')}
-        </span>
-        <span class="space" />
-        <button type="button" onClick={() => props.onDone()}>
-          {t('page.cancel')}
-        </button>
-        <button type="button" class="primary" disabled={text() === original} onClick={save}>
-          {t('edit.review')}
-        </button>
-      </div>
-      <Code text={original} view={isJson ? 'json' : 'text'} label={t('value.label')} onChange={setText} />
+      <Show when={fold().fields !== ''}>
+        <label class="check unfold small">
+          <input
+            type="checkbox"
+            checked={isUnfolded()}
+            onChange={(event) => setChoice(event.currentTarget.checked)}
+          />
+          {t('value.unfold')}
+        </label>
+      </Show>
+      <Code
+        text={isUnfolded() ? props.text : fold().text}
+        view={props.language}
+        label={t('value.label')}
+        sought={sought()}
+      />
     </>
   );
 }

@@ -1,6 +1,7 @@
 /** The hits of a search, as they are found. It says "none" only when it has searched everything. */
 import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
 import type { SearchPage } from '../../../src/console/protocol.js';
+import { asciiLowerCase, firstLiteralOf, patternOfShown, printable } from '../../../src/stdx/index.js';
 import { Meter, Problem, Restricted } from '../parts/small.js';
 import { call, sleep } from '../shell/api.js';
 import { noteSearch } from '../shell/live.js';
@@ -19,7 +20,7 @@ const PAUSE_POLL_MS = 50;
 export function SearchView(props: { readonly pattern: string; readonly inValues: boolean }): JSX.Element {
   const [hitsMax, setHitsMax] = createSignal(HITS_PER_ROUND);
   const search = load(
-    () => ({ pattern: props.pattern, inValues: props.inValues }),
+    () => ({ pattern: patternOfShown(props.pattern), inValues: props.inValues }),
     async (sought, signal, show: (found: SearchPage) => void) => {
       setHitsMax(HITS_PER_ROUND);
       let found = await call('search', { ...sought, start: '', revision: 0 }, signal);
@@ -104,8 +105,10 @@ function Hit(props: {
       role="option"
       onClick={() => select(props.hit.key, false)}
     >
-      <Marked text={props.hit.key} pattern={props.pattern} />
-      <Show when={props.hit.excerpt}>{(excerpt) => <Marked text={excerpt()} pattern={props.pattern} />}</Show>
+      <Marked text={safe(props.hit.key)} pattern={props.pattern} />
+      <Show when={props.hit.excerpt}>
+        {(excerpt) => <Marked text={printable(excerpt())} pattern={props.pattern} />}
+      </Show>
     </div>
   );
 }
@@ -114,16 +117,18 @@ function Hit(props: {
 function Marked(props: { readonly text: string; readonly pattern: string }): JSX.Element {
   const LEAD_MAX = 34;
   const parts = (): string[] => {
-    const sought = props.pattern.split('*').find(Boolean) ?? '';
-    const lower = (text: string): string => text.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
-    const at = lower(props.text).indexOf(lower(sought));
+    const literal = firstLiteralOf(props.pattern);
+    const text = asciiLowerCase(props.text);
+    const sought =
+      [safe(literal), printable(literal)].find((each) => text.includes(asciiLowerCase(each))) ?? literal;
+    const at = text.indexOf(asciiLowerCase(sought));
     if (at < 0) return [props.text];
     const lead = at > LEAD_MAX ? `…${props.text.slice(at - LEAD_MAX + 1, at)}` : props.text.slice(0, at);
     return [lead, props.text.slice(at, at + sought.length), props.text.slice(at + sought.length)];
   };
   return (
     <span class="row-name">
-      <For each={parts()}>{(part, at) => (at() === 1 ? <mark>{safe(part)}</mark> : safe(part))}</For>
+      <For each={parts()}>{(part, at) => (at() === 1 ? <mark>{part}</mark> : part)}</For>
     </span>
   );
 }

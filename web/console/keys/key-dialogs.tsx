@@ -9,6 +9,8 @@ import { count, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Code } from '../values/Code.js';
 import { Difference, whole } from '../values/Difference.js';
+import { draftNewKey, draftOf, dropDraft } from '../values/drafts.js';
+import { JsonWarning, MergeOffer } from '../values/edit-notices.js';
 import { Consent } from './long-work.js';
 import { select } from './TreeView.js';
 import { ValueFile } from './ValueFile.js';
@@ -74,6 +76,7 @@ export function SaveKey(props: {
   readonly base: Entry;
   readonly text: string;
   readonly onSaved: () => void;
+  readonly onMerged?: (theirs: Entry, text: string) => void;
 }): JSX.Element {
   const [theirs, setTheirs] = createSignal<{ entry?: Entry }>();
   const current = () => (theirs() === undefined ? props.base : theirs()!.entry);
@@ -104,6 +107,7 @@ export function SaveKey(props: {
       needs={t('right.read-write', { key: safe(props.name) })}
       run={run}
     >
+      <JsonWarning before={props.base.value.text} after={props.text} />
       <Show
         when={theirs()}
         fallback={<Difference name={props.name} before={props.base.value} after={whole(props.text)} />}
@@ -113,6 +117,12 @@ export function SaveKey(props: {
             ? t(isLeaseGone() ? 'edit.lease-ended' : 'edit.deleted')
             : t('edit.conflict', { revision: count(current()!.modRevision) })}
         </p>
+        <MergeOffer
+          base={props.onMerged && props.base.value.text}
+          mine={props.text}
+          theirs={current()?.value.text}
+          onMerge={(text) => props.onMerged!(current()!, text)}
+        />
         <div class="side-by-side">
           <h3>{t('edit.theirs')}</h3>
           <h3>{t('edit.mine')}</h3>
@@ -131,10 +141,11 @@ export function SaveKey(props: {
 }
 
 export function NewKey(props: { readonly prefix: string }): JSX.Element {
-  const [key, setKey] = createSignal(props.prefix);
-  const [text, setText] = createSignal('');
+  const [key, setKey] = createSignal(draftOf()?.key ?? props.prefix);
+  const [text, setText] = createSignal(draftOf()?.text ?? '');
   const [uploaded, setUploaded] = createSignal<string>();
-  const [ttl, setTtl] = createSignal('');
+  const [ttl, setTtl] = createSignal(draftOf()?.ttl ?? '');
+  draftNewKey(() => ({ key: key(), text: text(), ttl: ttl() }));
   const value = () => uploaded() ?? text();
   const isTtlValid = () => ttl() === '' || (/^[1-9]\d*$/.test(ttl()) && Number(ttl()) <= TTL_SECONDS_MAX);
   // Unlike the dialog, `put` would overwrite an existing key.
@@ -147,6 +158,7 @@ export function NewKey(props: { readonly prefix: string }): JSX.Element {
   const run = async (): Promise<string> => {
     if ((await write(key(), value(), 0, { ttl: Number(ttl()) })) !== 'saved')
       throw new CallError('other', t('new.exists'));
+    dropDraft();
     select(key(), false);
     return t('edit.saved');
   };
@@ -174,7 +186,7 @@ export function NewKey(props: { readonly prefix: string }): JSX.Element {
       </Show>
       <div class="field" classList={{ replaced: uploaded() !== undefined }}>
         {t('value.label')}
-        <Code text="" view="text" label={t('value.label')} onChange={setText} />
+        <Code text={text()} view="text" label={t('value.label')} onChange={setText} />
       </div>
       <ValueFile label={t('upload.instead')} onRead={setUploaded} />
       <Show when={uploaded()}>
@@ -184,6 +196,7 @@ export function NewKey(props: { readonly prefix: string }): JSX.Element {
         {t('new.ttl')}
         <input
           inputmode="numeric"
+          value={ttl()}
           aria-invalid={!isTtlValid()}
           onInput={(event) => setTtl(event.currentTarget.value.trim())}
         />

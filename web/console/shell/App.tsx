@@ -13,6 +13,7 @@ import { Sheets } from '../parts/sheet.js';
 import { count, duration, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { UsageScreen } from '../usage/UsageScreen.js';
+import { DraftsBanner } from '../values/DraftsBanner.js';
 import { token } from './api.js';
 import { Login } from './Login.js';
 import { cluster, followCluster, goneSince, hasPicture, mayWrite, now } from './live.js';
@@ -69,6 +70,7 @@ function Console(): JSX.Element {
         fallback={<main class="waiting quiet">{t(goneSince() ? 'gone.never' : 'page.loading')}</main>}
       >
         <Banner />
+        <DraftsBanner />
         <main classList={{ gone: goneSince() !== undefined }}>
           <Show when={route().screen} keyed>
             {(screen) => (

@@ -3,6 +3,7 @@ import type { LoginKind } from '../../../src/console/protocol.js';
 import { Mark, Settings } from '../../kit/Settings.js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
+import { hasDrafts } from '../values/drafts.js';
 import { asCallError, call, setToken } from './api.js';
 import { hasExpired } from './session.js';
 
@@ -43,6 +44,9 @@ export function Login(): JSX.Element {
             <p>{t('gone.never')}</p>
           </Match>
         </Switch>
+        <Show when={hasDrafts()}>
+          <p class="notice">{t('draft.kept')}</p>
+        </Show>
       </div>
     </main>
   );

@@ -1,5 +1,7 @@
 /** Begins and keeps the session. Its token lives in this tab's storage, and a new tab asks the open ones for it. */
 import { createEffect, createRoot, createSignal } from 'solid-js';
+import { t } from '../texts/index.js';
+import { dropAllDrafts, hasDrafts } from '../values/drafts.js';
 import { call, setToken, sleep, token } from './api.js';
 
 /** Consoles below different paths of one proxy are different consoles. */
@@ -48,6 +50,8 @@ async function useCode(): Promise<void> {
 }
 
 export async function logOut(): Promise<void> {
+  if (hasDrafts() && !confirm(t('draft.log-out'))) return;
+  dropAllDrafts();
   await call('logout', {}).catch(() => {});
   // A reload leaves nothing of this user's data in the page.
   sessionStorage.removeItem(NAME);

@@ -1,15 +1,15 @@
 /** Numbers, times and untrusted text as the page shows them. */
-import { printable } from '../../../src/stdx/index.js';
+import { shownName } from '../../../src/stdx/index.js';
 import { t } from './index.js';
 
 const UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
 const WHOLE = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const CHARACTERS_MAX = 2000;
 
-/** Escapes what is invisible or would reorder the line, and says how much of a very long text is left out. */
+/** Escapes what is invisible, is ambiguous or would reorder the line, and says how much of a very long text is left out. */
 export function safe(text: string): string {
-  if (text.length <= CHARACTERS_MAX) return printable(text);
-  return `${printable(text.slice(0, CHARACTERS_MAX))}… +${count(text.length - CHARACTERS_MAX)}`;
+  if (text.length <= CHARACTERS_MAX) return shownName(text);
+  return `${shownName(text.slice(0, CHARACTERS_MAX))}… +${count(text.length - CHARACTERS_MAX)}`;
 }
 
 export function count(value: number): string {

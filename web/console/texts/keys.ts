@@ -66,7 +66,6 @@ export const KEY_TEXTS = {
   'value.edit': ['Edit', '编辑'],
   'diff.unchanged': ['Unchanged lines: {n}', '{n} 行未变'],
   'diff.more': ['+{n} more lines', '另有 {n} 行'],
-  'diff.cut': ['Only the beginning of {size} is compared.', '仅比较了 {size} 的开头部分。'],
   'edit.editing': [
     'Nothing is written until you have reviewed the change.',
     '确认变更之前不会写入任何内容。',
@@ -119,7 +118,7 @@ export const KEY_TEXTS = {
   ],
   'history.searched': ['Searched back to revision {revision}.', '已搜索到修订版本 {revision}。'],
   'history.older': ['Show older changes', '显示更早的变更'],
-  'history.time': ['About when this member applied the change', '此成员应用该变更的大致时间'],
+  'history.time': ['About when the change was made', '变更发生的大致时间'],
   'history.no-time': ['The time is not known', '时间未知'],
   'history.previous-gone': ['The previous value was compacted.', '之前的值已被压缩。'],
   'undo.put-back': ['Put back…', '还原…'],

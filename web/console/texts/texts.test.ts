@@ -6,11 +6,13 @@ import { FINDINGS } from './findings.js';
 import { KEY_TEXTS } from './keys.js';
 import { PAGE_TEXTS } from './page.js';
 import { TRANSFER_TEXTS } from './transfer.js';
+import { VALUE_TEXTS } from './values.js';
 
 test('both languages name the same values', () => {
   const placeholders = (text: string): string[] => [...new Set(text.match(/\{\w+\}/g))].sort();
   for (const [key, [english, chinese]] of Object.entries({
     ...TRANSFER_TEXTS,
+    ...VALUE_TEXTS,
     ...PAGE_TEXTS,
     ...CLUSTER_TEXTS,
     ...KEY_TEXTS,

@@ -1,5 +1,5 @@
 /** The database by prefix, and the steps that free space. */
-import { createMemo, For, type JSX, Show } from 'solid-js';
+import { createMemo, createSignal, For, type JSX, Show } from 'solid-js';
 import type { ChildRow, UsageSoFar } from '../../../src/console/protocol.js';
 import { openSheet } from '../parts/sheet.js';
 import { Meter, Problem, Restricted, Table } from '../parts/small.js';
@@ -21,13 +21,15 @@ async function firstBranching(signal: AbortSignal): Promise<string> {
 }
 
 export function Space(): JSX.Element {
+  const [isStopped, setStopped] = createSignal(false);
   const usage = load(
     () => ({ asked: parameter('prefix'), compacted: cluster().usesRanges || cluster().compactRevision }),
     async ({ asked }, signal, show: (sums: UsageSoFar & { prefix: string }) => void) => {
+      setStopped(false);
       const prefix = asked ?? (await firstBranching(signal));
       for (let isFirst = true; ; isFirst = false) {
         const sums = { ...(await call('usage', { prefix, separator: '/', isFirst }, signal)), prefix };
-        if (sums.isDone) return sums;
+        if (sums.isDone || isStopped()) return sums;
         show(sums);
       }
     },
@@ -40,7 +42,13 @@ export function Space(): JSX.Element {
         {(sums) => (
           <>
             <Restricted when={sums().restricted} />
-            <Prefixes sums={sums()} prefix={sums().prefix} onAgain={usage.reload} />
+            <Prefixes
+              sums={sums()}
+              prefix={sums().prefix}
+              isStopped={isStopped()}
+              onStop={() => setStopped(true)}
+              onAgain={usage.reload}
+            />
             <Show when={sums().largest.length > 0}>
               <Largest keys={sums().largest} />
             </Show>
@@ -142,11 +150,32 @@ function prefixLine(name: JSX.Element, row: ChildRow, whole: ChildRow): JSX.Elem
   );
 }
 
-function Prefixes(props: {
+interface Measurement {
   readonly sums: UsageSoFar;
   readonly prefix: string;
+  readonly isStopped: boolean;
+  readonly onStop: () => void;
   readonly onAgain: () => void;
-}): JSX.Element {
+}
+
+function Progress(props: Measurement): JSX.Element {
+  const part = () => percent(Math.min(0.99, props.sums.whole.keys / props.sums.total));
+  const isRunning = () => !props.sums.isDone && !props.isStopped;
+  return (
+    <>
+      <Show when={!props.sums.isDone}>
+        <span aria-live="polite">
+          {t(props.isStopped ? 'space.stopped' : 'space.so-far', { part: part() })}
+        </span>
+      </Show>
+      <button type="button" class="small" onClick={() => (isRunning() ? props.onStop() : props.onAgain())}>
+        {t(isRunning() ? 'search.stop' : 'space.again')}
+      </button>
+    </>
+  );
+}
+
+function Prefixes(props: Measurement): JSX.Element {
   const whole = () => props.sums.whole;
   const line = (name: JSX.Element, row: ChildRow) => prefixLine(name, row, whole());
   const above = () =>
@@ -169,18 +198,8 @@ function Prefixes(props: {
           <span class="old">
             {t('space.history', { size: cluster().usesRanges ? t('page.not-reported') : history(whole()) })}
           </span>
-          <Show
-            when={props.sums.isDone}
-            fallback={
-              <span aria-live="polite">
-                {t('space.so-far', { part: percent(Math.min(0.99, whole().keys / props.sums.total)) })}
-              </span>
-            }
-          >
-            <button type="button" class="small" onClick={() => props.onAgain()}>
-              {t('space.again')}
-            </button>
-          </Show>
+          <Progress {...props} />
+          <a href={href('changes', { prefix: props.prefix || undefined })}>{t('space.changes')}</a>
         </p>
       </header>
       <Table

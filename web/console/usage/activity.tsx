@@ -1,5 +1,6 @@
 /** Who writes, who watches, and which leases hold the most keys. */
 import { createSignal, For, type JSX, onCleanup, Show } from 'solid-js';
+import type { WrittenPrefix } from '../../../src/console/protocol.js';
 import { Choice, Meter, Problem, rangeText, Table } from '../parts/small.js';
 import { call, sleep } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
@@ -7,6 +8,7 @@ import { load } from '../shell/load.js';
 import { href } from '../shell/route.js';
 import { count, duration, figure, percent, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
+import { Clients } from './Clients.js';
 
 const WRITERS_MS = 1000;
 /** The rates are averages over this many readings. */
@@ -17,6 +19,7 @@ const LISTS_MS = 3000;
 interface Rates {
   readonly seconds: number;
   readonly rows: readonly (readonly [prefix: string, perSecond: number])[];
+  readonly users: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
 async function followWriters(
@@ -25,7 +28,7 @@ async function followWriters(
   show: (rates: Rates) => void,
 ): Promise<never> {
   let { revision } = await call('writers', { after: 0, depth }, signal);
-  const readings: { fromMs: number; changes: [string, number][] }[] = [];
+  const readings: { fromMs: number; changes: WrittenPrefix[] }[] = [];
   for (let fromMs = performance.now(); ; fromMs = performance.now()) {
     await sleep(WRITERS_MS);
     const reading = await call('writers', { after: revision, depth }, signal);
@@ -33,13 +36,27 @@ async function followWriters(
     if (readings.push({ fromMs, changes: reading.changes }) > READINGS_MAX) readings.shift();
     const seconds = (performance.now() - readings[0]!.fromMs) / 1000;
     const sums = new Map<string, number>();
-    for (const [prefix, changes] of readings.flatMap((each) => each.changes))
+    const users = new Map<string, Set<string>>();
+    for (const [prefix, changes, names] of readings.flatMap((each) => each.changes)) {
       sums.set(prefix, (sums.get(prefix) ?? 0) + changes / seconds);
-    show({ seconds, rows: [...sums].sort((a, b) => b[1] - a[1]) });
+      for (const name of names) users.set(prefix, (users.get(prefix) ?? new Set<string>()).add(name));
+    }
+    show({ seconds, users, rows: [...sums].sort((a, b) => b[1] - a[1]) });
   }
 }
 
 export function Writers(): JSX.Element {
+  return (
+    <>
+      <WrittenPrefixes />
+      <Show when={cluster().session.isRoot}>
+        <Clients />
+      </Show>
+    </>
+  );
+}
+
+function WrittenPrefixes(): JSX.Element {
   const [depth, setDepth] = createSignal('2');
   const rates = load(() => Number(depth()), followWriters);
   const rows = () => rates.value()?.rows ?? [];
@@ -66,7 +83,7 @@ export function Writers(): JSX.Element {
       <Show when={rows().length > 0}>
         <Table
           label={t('usage.writers')}
-          headings={[t('table.prefix'), t('table.share'), `${t('writers.rate')}>`]}
+          headings={[t('table.prefix'), t('writers.users'), t('table.share'), `${t('writers.rate')}>`]}
         >
           <For each={rows().slice(0, WRITERS_SHOWN)}>
             {([prefix, perSecond]) => (
@@ -76,6 +93,7 @@ export function Writers(): JSX.Element {
                     {safe(prefix)}
                   </a>
                 </th>
+                <td class="long">{safe([...(rates.value()?.users.get(prefix) ?? [])].join(', ')) || '–'}</td>
                 <td class="share">
                   <span class="with-meter">
                     <Meter parts={[['live', perSecond / total()]]} />

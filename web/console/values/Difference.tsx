@@ -1,47 +1,31 @@
 /** The lines in which two values differ, with a little context. */
-import { diffLines } from 'diff';
-import { createResource, createSignal, For, type JSX, Show } from 'solid-js';
+import { createMemo, createSignal, For, type JSX, onCleanup, onMount, Show } from 'solid-js';
 import type { Shown } from '../../../src/console/protocol.js';
+import { Problem } from '../parts/small.js';
+import { call } from '../shell/api.js';
+import { load } from '../shell/load.js';
 import { bytes, count } from '../texts/format.js';
 import { t } from '../texts/index.js';
-import { comparable } from './formats.js';
+import { compare, piecesOf, type Row } from './compare.js';
 
-const CONTEXT_LINES = 2;
-const DIFF_MS_MAX = 200;
-const LINE_CHARACTERS_MAX = 600;
 const LINES_PER_CLICK = 200;
-
-interface Line {
-  readonly kind: 'added' | 'removed' | 'same' | 'gap';
-  readonly text: string;
-}
-
-const SIGNS = { added: '+', removed: '−', same: '', gap: '' };
+const SIGNS = { added: '+', removed: '−', same: '' };
 
 export function whole(text: string): Shown {
   return { text, size: text.length, isCut: false };
 }
 
-function linesOf(before: string | undefined, after: string | undefined): Line[] {
-  const [old, fresh] = [before === undefined ? '' : `${before}\n`, after === undefined ? '' : `${after}\n`];
-  const parts = diffLines(old, fresh, { timeout: DIFF_MS_MAX }) ?? [
-    { value: old, removed: true, added: false },
-    { value: fresh, removed: false, added: true },
-  ];
-  return parts.flatMap(({ value, added, removed }, at): Line[] => {
-    const kind = added ? 'added' : removed ? 'removed' : 'same';
-    const lines = value
-      .split('\n')
-      .slice(0, -1)
-      .map((text): Line => ({ kind, text }));
-    const [head, tail] = [at === 0 ? 0 : CONTEXT_LINES, at === parts.length - 1 ? 0 : CONTEXT_LINES];
-    const hidden = lines.length - head - tail;
-    if (kind !== 'same' || (hidden <= 1 && parts.length > 1)) return lines;
-    return [
-      ...lines.slice(0, head),
-      { kind: 'gap', text: String(hidden) },
-      ...lines.slice(lines.length - tail),
-    ];
+/** The rows that hold the first changed lines. A long removal does not hide what replaces it. */
+function firstRows(rows: readonly Row[], changedMax: number): Row[] {
+  const seen = { added: 0, removed: 0 };
+  let isFull = false;
+  return rows.filter(({ kind }) => {
+    if (kind === 'gap' || kind === 'same') {
+      const wasFull = isFull;
+      isFull ||= Math.max(seen.added, seen.removed) > changedMax;
+      return !wasFull && !isFull;
+    }
+    return !isFull && ++seen[kind] <= changedMax;
   });
 }
 
@@ -49,47 +33,78 @@ export function Difference(props: {
   readonly name: string;
   readonly before: Shown | undefined;
   readonly after: Shown | undefined;
+  /** The most added lines, and the most removed ones, until the user asks for more. */
   readonly linesMax?: number;
+  /** True if the user has revealed the key's masked values. */
+  readonly reveal?: boolean | undefined;
 }): JSX.Element {
+  let element!: HTMLDivElement;
   const sides = () => [props.before, props.after];
   const isMasked = () => sides().some((side) => side !== undefined && side.text === undefined);
+  const isCut = () => sides().some((side) => side?.isCut);
   const [limit, setLimit] = createSignal(props.linesMax ?? LINES_PER_CLICK);
-  const [lines] = createResource(sides, async (both) => {
-    const isCut = both.some((side) => side?.isCut);
-    const [before, after] = await Promise.all(
-      both.map((side) => side?.text && comparable(props.name, side.text, isCut)),
-    );
-    // Values that differ only in their layout must not look equal.
-    const isLayout = before === after && props.before?.text !== props.after?.text;
-    const plain = isLayout && (await Promise.all(both.map((side) => comparable('', side!.text!, true))));
-    return plain ? linesOf(plain[0], plain[1]) : linesOf(before, after);
-  });
-  const shown = (text: string): string =>
-    text.length <= LINE_CHARACTERS_MAX
-      ? text
-      : `${text.slice(0, LINE_CHARACTERS_MAX)}… +${count(text.length - LINE_CHARACTERS_MAX)}`;
+  // A list has only the beginnings of large values. The rest is read when the row comes into view.
+  const [wasSeen, setSeen] = createSignal(false);
+  const observer = new IntersectionObserver(
+    (entries) => entries.some((each) => each.isIntersecting) && setSeen(true),
+  );
+  onMount(() => observer.observe(element));
+  onCleanup(() => observer.disconnect());
+  const compared = load(
+    () => (isMasked() || (isCut() && !wasSeen()) ? [] : sides()),
+    async (both, signal) => {
+      if (both.length === 0) return undefined;
+      const textOf = async (side: Shown | undefined) => {
+        if (!side?.isCut) return side?.text;
+        const request = { key: props.name, revision: side.revision ?? 0, reveal: props.reveal === true };
+        return (await call('valueAt', request, signal)).text;
+      };
+      const [before, after] = await Promise.all(both.map(textOf));
+      return compare(props.name, before, after);
+    },
+  );
+  const rows = () => compared.value()?.rows ?? [];
+  const shown = createMemo(() => firstRows(rows(), limit()));
+  const note = (): string => {
+    if (isMasked()) return t('value.masked-short');
+    const { hidden } = compared.value() ?? {};
+    if (hidden !== undefined) return t(`diff.${hidden}`);
+    if (compared.value() !== undefined && props.after?.size === 0) return t('value.empty');
+    if (!isCut() || compared.value() !== undefined || compared.failure() !== undefined) return '';
+    return t('diff.reading', { size: bytes(Math.max(...sides().map((side) => side?.size ?? 0))) });
+  };
   return (
-    <div class="difference" data-testid="difference">
-      <Show when={!isMasked()} fallback={<p class="line gap">{t('value.masked-short')}</p>}>
-        <For each={lines.latest?.slice(0, limit())}>
-          {({ kind, text }) => (
-            <p class={`line ${kind}`}>
-              <span class="sign">{SIGNS[kind]}</span>
-              {kind === 'gap' ? t('diff.unchanged', { n: count(Number(text)) }) : shown(text)}
-            </p>
-          )}
-        </For>
-        <Show when={(lines.latest?.length ?? 0) > limit()}>
-          <button type="button" class="plain small" onClick={() => setLimit(limit() + LINES_PER_CLICK)}>
-            {t('diff.more', { n: count(lines.latest!.length - limit()) })}
-          </button>
-        </Show>
-        <Show when={sides().some((side) => side?.isCut)}>
-          <p class="line gap">
-            {t('diff.cut', { size: bytes(Math.max(...sides().map((side) => side?.size ?? 0))) })}
-          </p>
-        </Show>
+    <div ref={element} class="difference" data-testid="difference">
+      <For each={shown()}>{(row) => <Line row={row} />}</For>
+      <Show when={rows().length > shown().length}>
+        <button type="button" class="plain small" onClick={() => setLimit(limit() + LINES_PER_CLICK)}>
+          {t('diff.more', { n: count(rows().length - shown().length) })}
+        </button>
       </Show>
+      <Show when={note()}>
+        <p class="line gap">{note()}</p>
+      </Show>
+      <Problem failure={compared.failure()} />
     </div>
+  );
+}
+
+function Line({ row }: { readonly row: Row }): JSX.Element {
+  if (row.kind === 'gap') return <p class="line gap">{t('diff.unchanged', { n: count(row.lines) })}</p>;
+  const [isWhole, setWhole] = createSignal(false);
+  return (
+    <p class={`line ${row.kind}`}>
+      <span class="sign">{SIGNS[row.kind]}</span>
+      <For each={piecesOf(row, isWhole())}>
+        {(piece) => {
+          if (typeof piece !== 'number') return piece.isChanged ? <mark>{piece.text}</mark> : piece.text;
+          return (
+            <button type="button" class="left-out" onClick={() => setWhole(true)}>
+              {t('diff.left-out', { n: count(piece) })}
+            </button>
+          );
+        }}
+      </For>
+    </p>
   );
 }

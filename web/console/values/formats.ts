@@ -9,6 +9,12 @@ const YAML_CHARACTERS_MAX = 300_000;
 const INDENT_MAX = 50;
 const HEX_ROW_BYTES = 16;
 
+export const JSON_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/.source;
+const JSON_TOKEN = new RegExp(`${JSON_STRING}|[[{]\\s*[\\]}]|[[\\]{},:]|\\s+`, 'g');
+/** `metadata.managedFields`, as the YAML view and the JSON view write it. */
+const MANAGED_YAML = /^(metadata:\n(?: .*\n|\n)*? {2}managedFields:)(\n(?: {2}[- ] .*\n)+)/m;
+const MANAGED_JSON = /^( {2}"metadata": \{\n(?: {4}.*\n)*? {4}"managedFields": \[)(\n(?: {6}.*\n)+ {4})/m;
+
 export function kindOf(key: string, value: string): Kind {
   if (value.startsWith('k8s:enc:')) return 'encrypted';
   if (value.startsWith('k8s\0')) return 'kubernetes';
@@ -40,7 +46,7 @@ export function visible(text: string): string {
 export function indentedJson(json: string): string {
   let depth = 0;
   const line = (): string => `\n${'  '.repeat(Math.min(depth, INDENT_MAX))}`;
-  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|[[{]\s*[\]}]|[[\]{},:]|\s+/g, (token) => {
+  return json.replace(JSON_TOKEN, (token) => {
     if (token === '{' || token === '[') depth++;
     if (token === '}' || token === ']') depth--;
     if (token === '{' || token === '[' || token === ',') return token + line();
@@ -65,12 +71,27 @@ export function hexDump(value: string): string {
 export async function render(value: string, view: View): Promise<string> {
   if (view === 'hex') return hexDump(value);
   if (view === 'text') return visible(value);
-  return visible(view === 'json' ? indentedJson(value) : (await import('./yaml.js')).yamlOf(value));
+  return visible(view === 'json' ? indentedJson(value) : await yamlText(value));
 }
 
-/** The view in which two values are best compared. A value that is cut or damaged is compared as text. */
-export async function comparable(key: string, value: string, isCut: boolean): Promise<string> {
-  const kind = isCut ? 'text' : kindOf(key, value);
-  const view = kind === 'kubernetes' ? 'yaml' : kind.endsWith('json') ? 'json' : 'text';
-  return render(value, view).catch(() => visible(value));
+export async function yamlText(value: string): Promise<string> {
+  return (await import('./yaml.js')).yamlOf(value);
+}
+
+/** Folds the `managedFields` of a Kubernetes object, which kubectl hides too. `fields` is what was taken out. */
+export function foldManagedFields(shown: string): { text: string; fields: string } {
+  const isJson = shown.startsWith('{');
+  let fields = '';
+  const text = shown.replace(isJson ? MANAGED_JSON : MANAGED_YAML, (_, head: string, folded: string) => {
+    fields = folded;
+    return isJson ? `${head}…` : `${head} […]\n`;
+  });
+  return { text, fields };
+}
+
+/** The language whose colours suit a value as it is stored. */
+export function languageOf(key: string, value: string): View {
+  if (kindOf(key, value).endsWith('json')) return 'json';
+  const first = /^(?!#|\s*$).*/m.exec(value.slice(0, 4096))?.[0] ?? '';
+  return /\.ya?ml$/.test(key) || /^\ufeff?(---|- |[\w./-]+:( |$))/.test(first) ? 'yaml' : 'text';
 }

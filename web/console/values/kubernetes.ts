@@ -2,7 +2,15 @@
  * Decodes the protobuf in which Kubernetes stores its built-in objects. `kubernetes-fields.txt` names the fields, and
  * scripts/kubernetes-fields.mjs writes it. A field or a kind that it lacks is shown by its number.
  */
-import { ByteReader, decodeUtf8, encodeBase64, isUtf8, MalformedError } from '../../../src/stdx/index.js';
+import {
+  ByteReader,
+  decodeLossless,
+  decodeUtf8,
+  encodeBase64,
+  isUtf8,
+  MalformedError,
+} from '../../../src/stdx/index.js';
+import { parseExactly } from './exact-json.js';
 
 const MAGIC_BYTES = 4;
 const DEPTH_MAX = 40;
@@ -42,7 +50,7 @@ function fieldOf(bytes: Raw | undefined, number: number): Raw | undefined {
 }
 
 function textOf(raw: Raw | undefined): string {
-  return raw instanceof Uint8Array ? decodeUtf8(raw) : '';
+  return raw instanceof Uint8Array ? decodeLossless(raw) : '';
 }
 
 function timeOf(raw: Raw, digits: number): string | undefined {
@@ -59,7 +67,7 @@ function timeOf(raw: Raw, digits: number): string | undefined {
 
 function embeddedJson(raw: Raw): unknown {
   try {
-    return JSON.parse(textOf(fieldOf(raw, 1)));
+    return parseExactly(textOf(fieldOf(raw, 1)));
   } catch {
     return guess(raw, 0);
   }

@@ -1,0 +1,87 @@
+/** Edits one value. Every keystroke goes into a draft, so that leaving the editor loses nothing. */
+import { createSignal, type JSX, Show } from 'solid-js';
+import type { Entry } from '../../../src/console/protocol.js';
+import { openSheet } from '../parts/sheet.js';
+import { Choice } from '../parts/small.js';
+import { t } from '../texts/index.js';
+import { Code } from '../values/Code.js';
+import { draftOf, dropDraft, keepDraft } from '../values/drafts.js';
+import { JsonWarning } from '../values/edit-notices.js';
+import { languageOf } from '../values/formats.js';
+import { isIndentable } from '../values/layout.js';
+import { SaveKey } from './key-dialogs.js';
+
+export function ValueEditor(props: {
+  readonly name: string;
+  readonly base: Entry;
+  readonly isMasked: boolean;
+  readonly sought: string;
+  /** Continues the edit from a newer entry. */
+  readonly onRebase: (base: Entry) => void;
+  readonly onDone: () => void;
+}): JSX.Element {
+  const { name: key, base } = props;
+  const original = base.value.text!;
+  const resumed = draftOf(key);
+  const isSecret = props.isMasked || resumed?.isSecret === true;
+  const [text, setText] = createSignal(resumed?.text ?? original);
+  const [isIndented, setIndented] = createSignal(isIndentable(original) && isIndentable(text()));
+  const mayIndent = isIndentable(original);
+  const change = (edited: string): void => {
+    setText(edited);
+    if (edited === original) dropDraft(key);
+    else keepDraft({ key, base, text: edited, isSecret });
+  };
+  const end = (): void => {
+    dropDraft(key);
+    props.onDone();
+  };
+  const review = (from: Entry, edited: string): void => {
+    const onMerged = (theirs: Entry, merged: string): void => {
+      keepDraft({ key, base: theirs, text: merged, isSecret });
+      props.onRebase(theirs);
+      review(theirs, merged);
+    };
+    openSheet(() => <SaveKey name={key} base={from} text={edited} onSaved={end} onMerged={onMerged} />);
+  };
+  return (
+    <>
+      <div class="pane-tools">
+        <Show when={mayIndent}>
+          <Choice
+            label={t('value.view')}
+            options={['indented', 'stored']}
+            chosen={isIndented() ? 'indented' : 'stored'}
+            text={(option) => t(`edit.${option}`)}
+            onChoose={(option) => setIndented(option === 'indented' && isIndentable(text()))}
+          />
+        </Show>
+        <span class="quiet space">
+          {t(resumed ? 'draft.resumed' : isIndented() ? 'edit.stays-on-one-line' : 'edit.editing')}
+        </span>
+        <button type="button" onClick={end}>
+          {t(text() === original ? 'page.cancel' : 'draft.discard')}
+        </button>
+        <button
+          type="button"
+          class="primary"
+          disabled={text() === original}
+          onClick={() => review(base, text())}
+        >
+          {t('edit.review')}
+        </button>
+      </div>
+      <Code
+        text={text()}
+        view={languageOf(key, original)}
+        isIndented={isIndented()}
+        label={t('value.label')}
+        sought={props.sought}
+        onChange={change}
+      />
+      <div class="pane-foot">
+        <JsonWarning before={original} after={text()} />
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,35 @@
+/** Leads back to the edits that are not saved, from every screen. */
+import { For, type JSX, Show } from 'solid-js';
+import { NewKey } from '../keys/key-dialogs.js';
+import { openSheet } from '../parts/sheet.js';
+import { href, parameter, route } from '../shell/route.js';
+import { safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+import { draftOf, drafts, dropDraft } from './drafts.js';
+
+export function DraftsBanner(): JSX.Element {
+  const isOpen = (key: string): boolean => route().screen === 'keys' && parameter('key') === key;
+  const edited = () => drafts().flatMap(({ key, base }) => (base === undefined || isOpen(key) ? [] : [key]));
+  return (
+    <Show when={edited().length > 0 || draftOf()}>
+      <p class="banner drafts" data-testid="drafts">
+        {t('draft.banner')}
+        <For each={edited()}>
+          {(key) => (
+            <a class="mono" href={href('keys', { key })}>
+              {safe(key)}
+            </a>
+          )}
+        </For>
+        <Show when={draftOf()}>
+          <button type="button" onClick={() => openSheet(() => <NewKey prefix="" />)}>
+            {t('draft.continue-new')}
+          </button>
+          <button type="button" onClick={() => dropDraft()}>
+            {t('draft.discard-new')}
+          </button>
+        </Show>
+      </p>
+    </Show>
+  );
+}
