@@ -11,7 +11,7 @@ import { KEY_CALLS } from './key-calls.js';
 import { OBSERVATION_IDLE_MS, OVERVIEW_WAIT_MS_MAX } from './limits.js';
 import { Masks } from './masks.js';
 import { Monitor } from './monitor.js';
-import { backupOf, type Picture, revisionOf, rowOf } from './picture.js';
+import { backupOf, isBlind, type Picture, revisionOf, rowOf } from './picture.js';
 import type { Overview } from './protocol.js';
 import { type Session, type SessionOptions, Sessions } from './sessions.js';
 import type { Source } from './source.js';
@@ -95,7 +95,10 @@ export class Console {
     if (isWrite && !this.#options.mayWrite) throw new ConsoleError('read-only', 'this console is read-only');
     const picture = await this.#monitor.picture(source, isWrite ? undefined : READ_PICTURE_AGE_MS);
     if (isWrite && picture.leader === undefined)
-      throw new ConsoleError('unavailable', 'the cluster has no leader');
+      throw new ConsoleError(
+        'unavailable',
+        isBlind(picture) ? 'no leader can be reached' : 'the cluster has no leader',
+      );
     return handler(this.#contextOf(source, session, picture, visitor), request);
   }
 
@@ -152,6 +155,7 @@ export class Console {
       return {
         ...row,
         lastSeenMs,
+        consoleUrl: monitor.identity.consoleUrlOf(member, picture),
         watchers: isRoot ? row.watchers : undefined,
         isAddressable: source.optionsFor(member) !== undefined,
       };
@@ -167,19 +171,21 @@ export class Console {
         quorum: quorumOf(facts),
         compactRevision: Math.max(0, ...compacted),
       },
+      identity: monitor.identity.nameIn(picture),
+      rejection: picture.rejection,
       findings: findings.map((finding) => ({
         ...finding,
         commands: finding.commands.map((command) => source.lineOf(command, user)),
       })),
       samples: monitor.samplesSince(sinceMs),
       events: monitor.events(picture, isRoot),
-      backup: isRoot && state !== 'unreachable' ? backupOf(picture) : undefined,
+      backup: isRoot && !isBlind(picture) ? backupOf(picture) : undefined,
       servedBy: members.find(({ id }) => id === self?.toString(16))?.name,
       staleFrom: staleSource && { name: nameOf(staleSource), revision: revisionOf(staleSource) },
       authEnabled: facts.isAuthEnabled,
       usesRanges:
         this.#workspaces.get(session)?.inspector.usesRanges === true ||
-        (state !== 'unreachable' && members.every(({ program }) => program !== 'quoin')),
+        (!isBlind(picture) && members.every(({ program }) => program !== 'quoin')),
       program: source.lineOf('', user).trimEnd(),
       session: { user: user ?? source.user, mayWrite: this.#options.mayWrite, isRoot, isOverviewOnly },
     };

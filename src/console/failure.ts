@@ -16,6 +16,7 @@ export class ConsoleError extends Error {
 
 export const HTTP_STATUS: Readonly<Record<Failure['code'], number>> = {
   session: 401,
+  proxy: 403,
   'overview-only': 403,
   'read-only': 403,
   denied: 403,

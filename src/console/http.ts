@@ -14,6 +14,8 @@ import type { Source } from './source.js';
 
 const API_ROOT = '/api/';
 const TOKEN_HEADER = 'x-quoin-session';
+const HOST_HELP =
+  "If a proxy passes on this Host header, add the name to the member's --console-hosts. quoinctl console serves only 127.0.0.1 and localhost.";
 
 export interface HttpParts {
   readonly console: Console;
@@ -27,13 +29,19 @@ export function consoleHandler(parts: HttpParts): (request: HttpRequest, respond
   const files = new PageFiles(parts.readPage);
   const answer = async (request: HttpRequest): Promise<HttpResponse> => {
     const { method, path } = request;
-    if (!isOwnHost(request, parts.hosts))
-      return textResponse(421, 'The console is not served under this host name.');
+    if (!isOwnHost(request, parts.hosts)) {
+      return path.startsWith(API_ROOT)
+        ? json(421, { code: 'proxy', message: quoted(request, ['Host']) })
+        : textResponse(
+            421,
+            `The console is not served under this name (${quoted(request, ['Host'])}). ${HOST_HELP}`,
+          );
+    }
     if (path.startsWith(API_ROOT)) {
       if (method !== 'POST') return textResponse(405, 'Method Not Allowed');
-      return isOwnPage(request)
-        ? call(parts, request)
-        : textResponse(403, "Only the console's own page may call it.");
+      const wrong = foreignHeaders(request);
+      if (wrong.length > 0) throw new ConsoleError('proxy', quoted(request, wrong));
+      return call(parts, request);
     }
     if (method !== 'GET' && method !== 'HEAD') return textResponse(405, 'Method Not Allowed');
     return files.respond(path, /\bgzip\b/.test(request.header('accept-encoding') ?? ''));
@@ -59,14 +67,17 @@ function isOwnHost(request: HttpRequest, hosts: readonly string[]): boolean {
   );
 }
 
-/** The scheme is not compared, because a proxy may terminate TLS. */
-function isOwnPage(request: HttpRequest): boolean {
+/** The headers by which a call is not from the console's own page. The scheme is not compared, because a proxy may terminate TLS. */
+function foreignHeaders(request: HttpRequest): string[] {
   const origin = request.header('origin');
-  return (
-    (origin === undefined || origin.replace(/^https?:\/\//, '') === request.header('host')) &&
-    (request.header('sec-fetch-site') ?? 'same-origin') === 'same-origin' &&
-    /^application\/json\b/.test(request.header('content-type') ?? '')
-  );
+  if (origin !== undefined && origin.replace(/^https?:\/\//, '') !== request.header('host'))
+    return ['Host', 'Origin'];
+  if ((request.header('sec-fetch-site') ?? 'same-origin') !== 'same-origin') return ['Sec-Fetch-Site'];
+  return /^application\/json\b/.test(request.header('content-type') ?? '') ? [] : ['Content-Type'];
+}
+
+function quoted(request: HttpRequest, headers: readonly string[]): string {
+  return headers.map((name) => `${name}: ${request.header(name.toLowerCase()) ?? ''}`).join(', ');
 }
 
 async function call({ console, source }: HttpParts, request: HttpRequest): Promise<HttpResponse> {

@@ -1,6 +1,7 @@
 /** Observes the cluster, and remembers fifteen minutes of figures and events in memory. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type MemberFacts, type Metrics, nameOf, recentActions } from '../doctor/index.js';
+import { Identity } from './identity.js';
 import {
   EVENTS_MAX,
   FINGERPRINT_MS,
@@ -9,7 +10,7 @@ import {
   SAMPLE_MS_MIN,
   TIMELINE_MS,
 } from './limits.js';
-import { memberStateOf, type Picture, pictureOf } from './picture.js';
+import { isBlind, memberStateOf, type Picture, pictureOf } from './picture.js';
 import type { ClusterEvent, Sample } from './protocol.js';
 import { RevisionClock } from './revision-clock.js';
 import type { Source } from './source.js';
@@ -18,6 +19,7 @@ const DURATIONS = 'etcd_server_request_duration_seconds';
 
 export class Monitor {
   readonly clock = new RevisionClock();
+  readonly identity = new Identity();
   readonly #samples: Sample[] = [];
   /** Oldest first. */
   readonly #events: ClusterEvent[] = [];
@@ -84,6 +86,7 @@ export class Monitor {
   #record(picture: Picture): Picture {
     const { nowMs, members } = picture.facts;
     const before = this.#picture;
+    this.identity.note(picture);
     if (before !== undefined && before.facts.members.length > 0) {
       this.#events.push(...eventsBetween(before, picture).map((event) => ({ ...event, atMs: nowMs })));
       this.#events.splice(0, this.#events.length - EVENTS_MAX);
@@ -103,11 +106,12 @@ export class Monitor {
 }
 
 function isUp(picture: Picture, member: MemberFacts): boolean {
-  return !['down', 'unstarted', 'waiting', 'repairing'].includes(memberStateOf(picture, member));
+  return !['down', 'refused', 'unstarted', 'waiting', 'repairing'].includes(memberStateOf(picture, member));
 }
 
 function eventsBetween(before: Picture, after: Picture): Omit<ClusterEvent, 'atMs'>[] {
   const events: Omit<ClusterEvent, 'atMs'>[] = [];
+  if (before.state === 'refused' || after.state === 'refused') return events;
   const find = ({ facts }: Picture, { id }: MemberFacts) => facts.members.find((member) => member.id === id);
   for (const member of before.facts.members) {
     if (find(after, member) === undefined) events.push({ kind: 'removed', name: nameOf(member) });
@@ -119,6 +123,7 @@ function eventsBetween(before: Picture, after: Picture): Omit<ClusterEvent, 'atM
     else if (isUp(before, earlier) !== isUp(after, member))
       events.push({ kind: isUp(after, member) ? 'up' : 'down', name });
   }
+  if (isBlind(after)) return events;
   if (before.leader?.id !== after.leader?.id) {
     events.push(
       after.leader === undefined
@@ -126,15 +131,15 @@ function eventsBetween(before: Picture, after: Picture): Omit<ClusterEvent, 'atM
         : { kind: 'leader', name: nameOf(after.leader) },
     );
   }
-  // Alarms are unknown while no member responds.
-  if (after.state === 'unreachable' || before.state === 'unreachable') return events;
+  if (isBlind(before)) return events;
   for (const name of after.alarms) if (!before.alarms.includes(name)) events.push({ kind: 'alarm', name });
   for (const name of before.alarms) if (!after.alarms.includes(name)) events.push({ kind: 'disarmed', name });
   return events;
 }
 
 function sampleOf(before: Picture | undefined, after: Picture): Sample {
-  const sample = { atMs: after.facts.nowMs, leader: after.leader === undefined ? '' : nameOf(after.leader) };
+  const leader = after.leader ? nameOf(after.leader) : isBlind(after) ? undefined : '';
+  const sample = { atMs: after.facts.nowMs, leader };
   if (before === undefined) return sample;
   const seconds = (after.facts.nowMs - before.facts.nowMs) / 1000;
   const pairs = after.facts.members.flatMap(({ id, metrics }) => {

@@ -10,10 +10,13 @@ import {
   isQuoin,
   leaderOf,
   type MemberFacts,
+  mayBeCutOff,
   nameOf,
   quorumOf,
   quotaOf,
   recentSyncSeconds,
+  rejectionBy,
+  rejectionOf,
   votersOf,
 } from '../doctor/index.js';
 import type { BackupState, ClusterState, MemberRow } from './protocol.js';
@@ -32,20 +35,24 @@ export interface Picture extends Observation {
 }
 
 export function pictureOf(observation: Observation): Picture {
-  const { facts, self } = observation;
+  const { self } = observation;
+  const facts = { ...observation.facts, seenFrom: self };
+  const rejection = observation.rejection ?? rejectionOf(facts);
   const aliveVoters = votersOf(facts).filter((member) => isAlive(facts, member)).length;
   const named = leaderOf(facts);
   const leader = named && isAlive(facts, named) && aliveVoters >= quorumOf(facts) ? named : undefined;
-  const findings = diagnose(facts);
+  // The page explains a rejection once, and not for each member.
+  const findings = diagnose(facts).filter(({ code }) => !rejection || code.startsWith('certificate-'));
   const alarms = (['CORRUPT', 'NOSPACE'] as const).filter((kind) => alarmed(facts, kind).length > 0);
   const [newest] = facts.members.filter(({ status }) => status).sort((a, b) => revisionOf(b) - revisionOf(a));
   const own = facts.members.find(({ id }) => id === self);
   const isCurrent =
     leader !== undefined && (own === undefined || (Boolean(own.status?.leader) && !own.isLearner));
-  const state = stateOf(facts, findings, { aliveVoters, leader, alarms });
+  const state = rejection ? 'refused' : stateOf(facts, findings, { aliveVoters, leader, alarms });
   const staleSource = isCurrent ? undefined : (own ?? newest);
   return {
     ...observation,
+    rejection,
     state,
     aliveVoters,
     leader,
@@ -67,18 +74,25 @@ function stateOf(
   findings: readonly Finding[],
   { aliveVoters, leader, alarms }: Pick<Picture, 'aliveVoters' | 'leader' | 'alarms'>,
 ): ClusterState {
+  if (mayBeCutOff(facts)) return 'cut-off';
   if (!facts.members.some((member) => isAlive(facts, member) || idlePhaseOf(member) !== undefined))
     return 'unreachable';
   if (aliveVoters < quorumOf(facts)) return 'stopped';
   if (leader === undefined) return 'electing';
   if (alarms.length > 0) return 'alarm';
   if (aliveVoters === quorumOf(facts) && aliveVoters < votersOf(facts).length) return 'at-risk';
-  return findings.length > 0 ? 'attention' : 'healthy';
+  return findings.some(({ variant }) => variant !== 'past') ? 'attention' : 'healthy';
+}
+
+/** True if the picture says nothing about the cluster's leader and alarms. */
+export function isBlind({ state }: Picture): boolean {
+  return state === 'unreachable' || state === 'cut-off' || state === 'refused';
 }
 
 export function memberStateOf({ facts, leader }: Picture, member: MemberFacts): MemberRow['state'] {
   const phase = idlePhaseOf(member);
   if (phase !== undefined) return phase;
+  if (!isAlive(facts, member) && rejectionBy(member) !== undefined) return 'refused';
   if (!isAlive(facts, member)) return member.name === '' ? 'unstarted' : 'down';
   if (member === leader) return 'leader';
   return leader === undefined || member.status?.leader === 0n ? 'no-leader' : 'follower';
@@ -101,7 +115,6 @@ export function rowOf(picture: Picture, member: MemberFacts): Omit<MemberRow, 'i
     countedBytes: status && countedBytes(member),
     quotaBytes: quotaOf(member) > 0 ? quotaOf(member) : undefined,
     watchers: metrics?.sum('etcd_debugging_mvcc_watcher_total'),
-    consoleUrl: metrics?.samples('quoin_console_info')[0]?.labels['url'],
   };
 }
 

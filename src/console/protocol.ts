@@ -56,6 +56,7 @@ export type ResponseOf<Name extends keyof Calls> = Calls[Name][1];
 export interface Failure {
   readonly code:
     | 'session'
+    | 'proxy'
     | 'overview-only'
     | 'read-only'
     | 'denied'
@@ -70,6 +71,15 @@ export interface Failure {
 /** `impossible`: the console listens beyond loopback, and the cluster has no users. */
 export type LoginKind = 'code' | 'password' | 'impossible';
 
+/** `name` is derived from the members. `id` is empty until one has responded. */
+export interface ClusterName {
+  readonly name: string;
+  readonly id: string;
+  /** The client address through which the console reaches the cluster. */
+  readonly address: string;
+}
+
+/** In the last three, the console does not know whether the cluster serves. */
 export type ClusterState =
   | 'healthy'
   | 'attention'
@@ -77,11 +87,16 @@ export type ClusterState =
   | 'alarm'
   | 'electing'
   | 'stopped'
-  | 'unreachable';
+  | 'unreachable'
+  | 'cut-off'
+  | 'refused';
 
 export interface Overview {
   readonly nowMs: number;
+  readonly identity: ClusterName;
   readonly state: ClusterState;
+  /** Set in the state `refused`. */
+  readonly rejection?: { readonly kind: 'login' | 'certificate'; readonly problem: string } | undefined;
   readonly voters: number;
   readonly aliveVoters: number;
   readonly quorum: number;
@@ -127,6 +142,7 @@ export interface MemberRow {
     | 'waiting'
     | 'repairing'
     | 'unstarted'
+    | 'refused'
     | 'down';
   readonly isLearner: boolean;
   readonly program?: 'quoin' | 'etcd' | undefined;
@@ -162,8 +178,8 @@ export interface FindingRow {
 
 export interface Sample {
   readonly atMs: number;
-  /** Empty without a leader. */
-  readonly leader: string;
+  /** Empty without a leader, and absent if that is not known. */
+  readonly leader?: string | undefined;
   readonly requestsPerSecond?: number | undefined;
   readonly revisionsPerSecond?: number | undefined;
   readonly p99Ms?: number | undefined;

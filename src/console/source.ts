@@ -1,6 +1,6 @@
 /** Where the console gets its facts: from the member that serves it, or from the client of `quoinctl console`. */
 import type { CallOptions, Rpcs } from '../client/index.js';
-import type { Facts, MemberFacts } from '../doctor/index.js';
+import type { Facts, MemberFacts, Rejection } from '../doctor/index.js';
 import type { InspectedRpcs } from '../inspect/index.js';
 
 export type ConsoleRpcs = InspectedRpcs & Pick<Rpcs, 'cluster' | 'maintenance'>;
@@ -12,6 +12,8 @@ export interface Observation {
   readonly self?: bigint;
   /** True if the source's own user is known to lack the root role. */
   readonly lacksRoot?: boolean | undefined;
+  /** Set if the source's own login fails although the members report their status. */
+  readonly rejection?: Rejection | undefined;
 }
 
 export interface Source {

@@ -1,5 +1,12 @@
 /** Turns the inspection service's view of a cluster into the facts that the checks of `doctor` take. */
-import { type EndpointFacts, type Facts, type MemberFacts, Metrics, reportedFacts } from '../doctor/index.js';
+import {
+  type EndpointFacts,
+  type Facts,
+  isCertificateProblem,
+  type MemberFacts,
+  Metrics,
+  reportedFacts,
+} from '../doctor/index.js';
 import type { MemberView } from '../wire/index.js';
 
 export function factsOfViews(views: readonly MemberView[], isAuthEnabled: boolean): Facts {
@@ -12,7 +19,9 @@ export function factsOfViews(views: readonly MemberView[], isAuthEnabled: boolea
       ? 'answers'
       : problem.startsWith('no response')
         ? 'silent'
-        : 'closed';
+        : isCertificateProblem(problem)
+          ? 'refused'
+          : 'closed';
     const endpoint = { endpoint: clientUrls[0] ?? '', state, problem, certificate: undefined, status };
     return {
       ...{ id, name, isLearner, peerUrls, clientUrls, status },

@@ -12,6 +12,8 @@ export interface Facts {
   readonly isAuthEnabled: boolean | undefined;
   /** The files that this program was given. */
   readonly ownCertificates: readonly CertificateFacts[];
+  /** Set if a member gathered the facts over its peer connections, and so has no second route to the others. */
+  readonly seenFrom?: bigint | undefined;
 }
 
 /** The result of probing one address. */
@@ -19,7 +21,7 @@ export interface EndpointFacts {
   readonly endpoint: string;
   /**
    * `closed`: nothing listens, or the address is unreachable. `refused`: something listens, but the
-   * connection fails. `silent`: it accepts connections but does not respond. `denied`: it requires a login.
+   * connection fails. `silent`: no response came in time. `denied`: it requires a login.
    * `leaderless`: it requires a login, which it cannot grant without a leader. `not-serving`: its condition says
    * that it starts, waits or repairs.
    */

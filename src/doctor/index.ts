@@ -5,6 +5,7 @@ export { countedBytes, quotaOf } from './checks/space.js';
 export { answeringAt } from './commands.js';
 export { voicesOf } from './conditions.js';
 export { diagnose } from './diagnose.js';
+export { isCertificateProblem, mayBeCutOff, type Rejection, rejectionBy, rejectionOf } from './evidence.js';
 export {
   alarmed,
   type CertificateFacts,
@@ -23,6 +24,6 @@ export {
   votersOf,
 } from './facts.js';
 export type { Finding } from './finding.js';
-export { addressKey, isLoopback } from './hosts.js';
+export { addressKey, hostOf, isLoopback } from './hosts.js';
 export type { Histogram } from './metrics/histogram.js';
 export { type Labels, Metrics } from './metrics/metrics.js';

@@ -298,7 +298,7 @@ export class Server {
     if (config.console.urls.length === 0) return undefined;
     this.#console ??= new (await import('./console/member-console.js')).MemberConsole(config, log);
     await this.#console.bind(connections, closing);
-    return this.#console.url;
+    return this.#console.advertisedUrl;
   }
 
   async #serve(storage: ServedFiles, opening: Opening): Promise<void> {

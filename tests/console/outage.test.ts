@@ -60,7 +60,8 @@ describe('an outage', { skip: skipWithoutBrowser }, () => {
     await inspect(page, `${name}-at-risk`);
     await second.kill9();
     await sees(page, 'Stopped: 1 of 3 respond, and 2 are needed.');
-    await sees(page, '--force-new-cluster');
+    // Only the tool has a second route to the missing members, and so the evidence for this advice.
+    await sees(page, name === 'member' ? 'check them from another host' : '--force-new-cluster');
     await inspect(page, `${name}-stopped`);
     await visit(page, '#/keys?key=/app/pay');
     await sees(page, 'limit 50');

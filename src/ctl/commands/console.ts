@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
-import { hasReason } from '../../client/index.js';
 import { Console, consoleHandler, offeredLine, type Source } from '../../console/index.js';
 import { answeringAt } from '../../doctor/index.js';
 import { readPage } from '../../node/http/asset-folder.js';
@@ -10,6 +9,7 @@ import type { LogSink } from '../../platform/index.js';
 import { printable } from '../../stdx/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
+import { checkAtStart, standingOf } from '../console/login.js';
 import { Observer } from '../console/observer.js';
 import { openProbe } from '../doctor/open-probe.js';
 import { userOf } from '../inspection.js';
@@ -70,15 +70,9 @@ export const consoleCommand: Command = {
 
 async function sourceOf(call: Call): Promise<Source> {
   const { rpc } = await call.connect();
-  const lacksRoot = () =>
-    rpc.auth.roleList({}).then(
-      () => false,
-      (error) => hasReason(error, 'PERMISSION_DENIED'),
-    );
-  const observer = new Observer(
-    await openProbe(call, PROBE_TIMEOUT_MS),
-    await call.endpoints(false),
-    lacksRoot,
+  await checkAtStart(call, rpc);
+  const observer = new Observer(await openProbe(call, PROBE_TIMEOUT_MS), await call.endpoints(false), () =>
+    standingOf(rpc),
   );
   const settings = await connectionSettings(call);
   return {

@@ -19,9 +19,15 @@ import { isEtcdError } from '../failures.js';
 const STATUS_EXPECTED_MS = 150;
 /** An observation waits this long for anything that failed the last time, or that it can do without. */
 const BRIEF_WAIT_MS = 100;
+const ACTIVE_PEERS = 'etcd_network_active_peers';
 const METRICS_MS = 1900;
 const AUTH_STATUS_MS = 30_000;
+/** Each login that fails costs a member a password check and a line in its log. */
+const DENIED_RETRY_MS = 3000;
 const ELECTION_MS_DEFAULT = 1000;
+
+/** What the tool's own login is good for. */
+export type Standing = Pick<Observation, 'lacksRoot' | 'rejection'>;
 
 /** A fact that is read again and again, with at most one request in flight. */
 class Polled<T> {
@@ -59,13 +65,14 @@ export class Observer {
   readonly #views = new Polled<readonly MemberView[]>();
   readonly #list = new Polled<readonly Member[]>();
   readonly #auth = new Polled<boolean>();
-  readonly #rootCheck = new Polled<boolean>();
-  readonly #lacksRoot: () => Promise<boolean>;
+  readonly #standing = new Polled<Standing>();
+  readonly #checkLogin: () => Promise<Standing>;
+  readonly #reached = new Set<bigint>();
   /** The given endpoint at which each member has answered. */
   readonly #known = new Map<bigint, string>();
 
-  constructor(probe: Probe, given: readonly string[], lacksRoot: () => Promise<boolean>) {
-    this.#lacksRoot = lacksRoot;
+  constructor(probe: Probe, given: readonly string[], checkLogin: () => Promise<Standing>) {
+    this.#checkLogin = checkLogin;
     this.#probe = probe;
     this.#given = given;
   }
@@ -91,11 +98,14 @@ export class Observer {
         this.#auth.refresh(() => this.#probe.isAuthEnabled(), BRIEF_WAIT_MS, AUTH_STATUS_MS),
     ]);
     // Some servers tell only root whether authentication is enabled.
-    if (this.#auth.value !== false && best?.status?.leader)
-      await this.#rootCheck.refresh(this.#lacksRoot, BRIEF_WAIT_MS, AUTH_STATUS_MS);
+    if (this.#auth.value !== false && best?.status?.leader) {
+      const periodMs = this.#standing.value?.rejection ? DENIED_RETRY_MS : AUTH_STATUS_MS;
+      await this.#standing.refresh(this.#checkLogin, BRIEF_WAIT_MS, periodMs);
+    }
     if (isFirst) await Promise.all(listed.map((member) => this.#lookAside(member)));
     const committed = Math.max(0, ...answering.map(({ status }) => status!.raftIndex));
-    const members = await Promise.all(listed.map((member) => this.#factsOf(member, committed, views)));
+    const found = await Promise.all(listed.map((member) => this.#factsOf(member, committed, views)));
+    const members = found.map((member) => this.#withPeersView(member, found));
     members.sort((a, b) => (a.name < b.name ? -1 : 1));
     const facts = {
       nowMs: Date.now(),
@@ -106,8 +116,26 @@ export class Observer {
     };
     return {
       facts,
-      lacksRoot: this.#auth.value !== false && this.#rootCheck.value,
+      ...(this.#auth.value !== false && this.#standing.value),
       electionMs: views?.find(({ report }) => report)?.report?.electionMs ?? ELECTION_MS_DEFAULT,
+    };
+  }
+
+  /**
+   * The peers' metrics are a moment old, and would show a member that has just died as connected. So they count only
+   * for a member that was never within reach, as when a tunnel leads to one member alone.
+   */
+  #withPeersView(member: MemberFacts, all: readonly MemberFacts[]): MemberFacts {
+    const { id, status, endpoints, metrics } = member;
+    if (status !== undefined) this.#reached.add(id);
+    const isConnected =
+      !this.#reached.has(id) &&
+      endpoints.every(({ state }) => state === 'closed' || state === 'answers') &&
+      all.some((peer) => peer.metrics?.sum(ACTIVE_PEERS, { Remote: id.toString(16) }));
+    return {
+      ...(isConnected && { seenByPeer: 'running' }),
+      ...member,
+      metrics: metrics?.without(ACTIVE_PEERS),
     };
   }
 
@@ -135,7 +163,8 @@ export class Observer {
       if (!status) return this.#probe.look(endpoint);
       return { ...last!, status, condition: last!.condition && (await this.#probe.condition(endpoint)) };
     };
-    return (await polled.refresh(read, last === undefined || last.status ? undefined : BRIEF_WAIT_MS))!;
+    const waitMs = last === undefined || last.status ? undefined : BRIEF_WAIT_MS;
+    return (await polled.refresh(read, waitMs, last?.state === 'denied' ? DENIED_RETRY_MS : 0))!;
   }
 
   /** Keeps the last list while no member gives one. */
@@ -174,8 +203,7 @@ export class Observer {
         earlierMetrics,
         ...reportedFacts(report, status === undefined ? view?.condition : undefined),
       },
-      // These metrics are a moment old, and would show a member that has just died as connected.
-      metrics: metrics?.without('etcd_network_active_peers'),
+      metrics,
       endpoints: look === undefined ? [] : [look],
       lag: status && Math.max(0, committed - status.raftAppliedIndex),
       ...{ clockAheadMs: undefined, flags: undefined, hash: undefined },

@@ -184,7 +184,7 @@ export class Probe {
   }
 }
 
-const DENIALS: readonly string[] = ['PERMISSION_DENIED', 'AUTH_FAILED', 'USER_EMPTY'];
+const DENIALS: readonly string[] = ['PERMISSION_DENIED', 'AUTH_FAILED', 'USER_EMPTY', 'INVALID_AUTH_TOKEN'];
 
 function stateOf({ reason }: EtcdError): EndpointFacts['state'] {
   if (DENIALS.includes(reason)) return 'denied';

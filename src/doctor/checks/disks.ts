@@ -92,5 +92,6 @@ function slow(member: MemberFacts, operation: Operation): Finding | undefined {
   const seconds = times?.quantile(0.99) ?? 0;
   if (times === undefined || times.count < COUNT_MIN || seconds <= secondsMax) return undefined;
   const since = `1% of the ${what} since the member started took ${Math.round(seconds * 1000)} ms or more`;
-  return { ...finding, problem: recent === undefined ? since : `${since}, but the latest ones were fast` };
+  const problem = recent === undefined ? since : `${since}, but the latest ones were fast`;
+  return { ...finding, variant: 'past', problem };
 }

@@ -1,6 +1,7 @@
 /** Reports members that were never started, do not respond, or advertise wrong URLs. */
 import { shellWord } from '../../stdx/index.js';
 import { addition, replacement, throughSoundMembers } from '../commands.js';
+import { isKnownDown, mayBeCutOff } from '../evidence.js';
 import type { EndpointFacts, Facts, MemberFacts } from '../facts.js';
 import { conditionOf, hasQuorum, idlePhaseOf, isAlive, isQuoin, leaderOf, nameOf } from '../facts.js';
 import type { Finding } from '../finding.js';
@@ -14,6 +15,8 @@ export function checkMembers(facts: Facts): Finding[] {
     if (member.name === '' && member.clientUrls.length === 0) return [unstarted(facts, member)];
     // The finding about the quorum or the leader covers a member that cannot grant a login.
     if (member.endpoints.some(({ state }) => state === 'leaderless')) return [];
+    const denial = member.endpoints.find(({ state }) => state === 'denied');
+    if (denial !== undefined && !isAlive(facts, member)) return [denied(denial)];
     const isRefused =
       member.status === undefined && member.endpoints.some(({ state }) => state === 'refused');
     if (isRefused || !isAlive(facts, member)) return [down(facts, member)];
@@ -114,14 +117,14 @@ function unstarted(facts: Facts, member: MemberFacts): Finding {
 
 const LOOKS = {
   closed: 'is not running or is unreachable',
-  silent: 'accepts connections, but does not respond',
+  silent: 'does not respond',
   refused: 'is listening, but the handshake fails',
 } as const;
 
 const REMEDIES = {
   closed: 'Check the end of its log for the cause, such as a full disk, and start it again.',
   silent:
-    'A member serves no clients while it starts, waits for a majority, or repairs its data from its peers. Check its log, and restart it only if it makes no progress.',
+    'A member serves no clients while it starts, waits for a majority, or repairs its data from its peers. Check its log and the network, and restart it only if it makes no progress.',
   refused:
     'If it uses TLS, use an https:// endpoint and pass its CA with --cacert. If it requires a client certificate, add --cert and --key.',
 } as const;
@@ -140,6 +143,16 @@ function down(facts: Facts, member: MemberFacts): Finding {
     remedy: REMEDIES[state],
     commands: [],
   } as const;
+  if (state === 'refused' && facts.seenFrom !== undefined) {
+    const remedy = 'Check the files of --peer-cert-file and --peer-trusted-ca-file on both members.';
+    return { ...finding, variant: 'peer', reason: 'The two members cannot exchange messages.', remedy };
+  }
+  const isUnknown = state === 'refused' || (mayBeCutOff(facts) && !isKnownDown(member));
+  if (isUnknown && !isAlive(facts, member)) {
+    const reason = 'It cannot be checked from here, and may be working.';
+    if (state === 'refused') return { ...finding, reason };
+    return { ...finding, variant: 'unknown', reason, remedy: 'Check the network first, and then its log.' };
+  }
   if (state === 'refused' || !hasQuorum(facts) || leaderOf(facts) === undefined) return finding;
   if (damagedMembers(facts).includes(member))
     return { ...finding, remedy: 'Follow the steps for the alarm CORRUPT.' };

@@ -1,34 +1,23 @@
 /** Checks the quorum, the leader, and how many more failures the cluster can tolerate. */
 import { saveSnapshot, throughSoundMembers } from '../commands.js';
-import {
-  type EndpointFacts,
-  type Facts,
-  idlePhaseOf,
-  isAlive,
-  leaderOf,
-  nameOf,
-  quorumOf,
-  responding,
-  votersOf,
-} from '../facts.js';
+import { rejectionOf } from '../evidence.js';
+import { type Facts, isAlive, leaderOf, nameOf, quorumOf, votersOf } from '../facts.js';
 import type { Finding } from '../finding.js';
 import { wantsMoreVoters } from './autopilot.js';
 import { damagedMembers } from './hashes.js';
+import { withoutLogin, withoutMajority } from './majority.js';
 
 export function checkQuorum(facts: Facts): Finding[] {
   const voters = votersOf(facts);
-  if (voters.length === 0) return withoutLogin(facts.endpoints);
+  if (voters.length === 0) {
+    const isLeaderless = facts.endpoints.some(({ state }) => state === 'leaderless');
+    return isLeaderless ? [withoutLogin(facts.endpoints) ?? noLeader()] : [];
+  }
   const alive = voters.filter((member) => isAlive(facts, member));
   const missing = voters.filter((member) => !alive.includes(member)).map(nameOf);
   const quorum = quorumOf(facts);
   const count = `${alive.length} of ${voters.length} voting members`;
-  if (alive.length < quorum) {
-    const finding = quorumLost(count, quorum, missing, bestSurvivor(facts));
-    const isIdle = voters.some((member) => !alive.includes(member) && idlePhaseOf(member) !== undefined);
-    const first =
-      'Members that wait or repair keep their data, which may be the newest, so read their reasons first.';
-    return [isIdle ? { ...finding, remedy: `${first} ${finding.remedy}` } : finding];
-  }
+  if (alive.length < quorum) return rejectionOf(facts) === undefined ? [withoutMajority(facts)] : [];
   if (leaderOf(facts) === undefined) return [noLeader()];
   const findings = membersWithoutLeader(facts);
   if (alive.length === quorum && missing.length > 0) findings.push(quorumAtRisk(facts, count, missing));
@@ -37,44 +26,6 @@ export function checkQuorum(facts: Facts): Finding[] {
   if (isSettled && voters.length % 2 === 0 && !wantsMoreVoters(facts))
     findings.push(evenVoters(voters.length));
   return findings;
-}
-
-/** With authentication and no leader, only the metrics can be read. */
-function withoutLogin(endpoints: readonly EndpointFacts[]): Finding[] {
-  const seen = endpoints
-    .filter(({ state }) => state === 'leaderless')
-    .map(({ metrics }) => ({
-      size: 1 + (metrics?.samples('etcd_network_active_peers').length ?? 0),
-      connected: 1 + (metrics?.sum('etcd_network_active_peers') ?? 0),
-    }))
-    .sort((a, b) => b.connected - a.connected);
-  if (seen.length === 0) return [];
-  const { size, connected } = seen[0]!;
-  const quorum = Math.floor(size / 2) + 1;
-  return [
-    connected < quorum
-      ? quorumLost(`${connected} of ${size} members`, quorum, [], 'one survivor')
-      : noLeader(),
-  ];
-}
-
-/** The surviving voter that has committed the most entries. */
-function bestSurvivor(facts: Facts): string {
-  const voters = responding(facts).filter(({ isLearner }) => !isLearner);
-  const [best] = voters.sort((a, b) => b.status!.raftIndex - a.status!.raftIndex);
-  return best === undefined ? 'one survivor' : nameOf(best);
-}
-
-function quorumLost(count: string, quorum: number, missing: readonly string[], survivor: string): Finding {
-  return {
-    severity: 'error',
-    code: 'quorum-lost',
-    subjects: missing,
-    problem: `${count} respond; ${quorum} are needed`,
-    reason: 'The cluster cannot serve writes or linearizable reads.',
-    remedy: `Start the missing members, or scale up again. Only if their disks are permanently lost, start ${survivor} once with --force-new-cluster and then remove that flag, or restore a snapshot. Both can lose the latest writes.`,
-    commands: [],
-  };
 }
 
 function quorumAtRisk(facts: Facts, count: string, missing: readonly string[]): Finding {

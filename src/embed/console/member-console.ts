@@ -52,6 +52,11 @@ export class MemberConsole {
     return this.#urls[0]!.text;
   }
 
+  /** The URL for links from other hosts. */
+  get advertisedUrl(): string {
+    return (this.#urls.find((url) => !isLoopbackUrl(url)) ?? this.#urls[0]!).text;
+  }
+
   /** The address to open. Without users it has a code, which works once. */
   get link(): string {
     return `${this.url}/${this.#usesCode() ? `#code=${this.#console.sessions.code}` : ''}`;

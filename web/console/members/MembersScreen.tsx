@@ -3,7 +3,7 @@ import { For, type JSX, Show } from 'solid-js';
 import type { MemberRow } from '../../../src/console/protocol.js';
 import { stateText } from '../overview/Ring.js';
 import { openSheet } from '../parts/sheet.js';
-import { cluster, hasLeader } from '../shell/live.js';
+import { cluster, hasLeader, isBlind } from '../shell/live.js';
 import { bytes, count, figure, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { AddLearner, MakeLeader, Promote, RemoveMember, SaveSnapshot } from './member-dialogs.js';
@@ -51,6 +51,7 @@ function whatIf(member: MemberRow): { text: string; isBad: boolean } {
     low: figure(cluster().electionMs / 1000),
     high: figure(cluster().electionMs / 500),
   };
+  if (!isUp(member) && isBlind()) return { text: t('what-if.unknown'), isBad: false };
   if (!isUp(member)) return { text: t('what-if.down'), isBad: false };
   if (member.isLearner) return { text: t('what-if.learner', values), isBad: false };
   if (cluster().aliveVoters < cluster().quorum) return { text: t('what-if.survivor', values), isBad: true };

@@ -17,7 +17,7 @@ function outcome(alive: number, voters: number): Outcome {
 }
 
 export function isUp({ state }: Pick<MemberRow, 'state'>): boolean {
-  return !['down', 'unstarted', 'waiting', 'repairing'].includes(state);
+  return !['down', 'refused', 'unstarted', 'waiting', 'repairing'].includes(state);
 }
 
 export function ifStopped(

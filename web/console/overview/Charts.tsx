@@ -1,7 +1,7 @@
 /** The last minutes: who led, and three figures. Each chart gives its current and its highest value as text. */
 import { createMemo, createSignal, Index, type JSX, Show } from 'solid-js';
 import type { Sample } from '../../../src/console/protocol.js';
-import { cluster, samples } from '../shell/live.js';
+import { cluster, isBlind, samples } from '../shell/live.js';
 import { clock, duration, figure, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 
@@ -10,9 +10,16 @@ const [WIDTH, HEIGHT] = [300, 56];
 
 type Series = 'requestsPerSecond' | 'revisionsPerSecond' | 'p99Ms';
 
+const tick = (value: number): string => figure(value).replace(/\.0$/, '');
 const endMs = (): number => samples().at(-1)?.atMs ?? 0;
 const spanMs = (): number => Math.max(SPAN_MS_MIN, endMs() - (samples()[0]?.atMs ?? 0));
 const fractionAt = (atMs: number): number => 1 - (endMs() - atMs) / spanMs();
+
+/** The next round number, whose half is round too. */
+function ceilingOf(value: number): number {
+  const unit = 10 ** Math.floor(Math.log10(value || 1));
+  return unit * [1, 2, 4, 6, 8, 10].find((step) => step * unit >= value)!;
+}
 
 export function Charts(): JSX.Element {
   const [pointed, setPointed] = createSignal<Sample>();
@@ -45,6 +52,7 @@ function Chart(props: {
   readonly onPoint: (sample: Sample | undefined) => void;
 }): JSX.Element {
   const peak = createMemo(() => Math.max(0, ...samples().map((sample) => sample[props.series] ?? 0)));
+  const top = () => Math.max(1, ceilingOf(peak()));
   const text = (value: number | undefined) =>
     value === undefined ? '–' : `${figure(value)}${props.series === 'p99Ms' ? ' ms' : ''}`;
   /** The runs of samples that have a value. A gap is not drawn as zero. */
@@ -52,7 +60,7 @@ function Chart(props: {
     const all: [number, number][][] = [[]];
     for (const { atMs, [props.series]: value } of samples()) {
       if (value === undefined) all.push([]);
-      else all.at(-1)!.push([WIDTH * fractionAt(atMs), HEIGHT - 1 - ((HEIGHT - 4) * value) / (peak() || 1)]);
+      else all.at(-1)!.push([WIDTH * fractionAt(atMs), HEIGHT * (1 - value / top())]);
     }
     return all.filter((run) => run.length > 0);
   });
@@ -69,6 +77,11 @@ function Chart(props: {
           {props.note ?? (peak() > 0 ? t('charts.peak', { value: text(peak()) }) : '')}
         </span>
       </figcaption>
+      <div class="chart-y quiet" aria-hidden="true">
+        <span>{tick(top())}</span>
+        <span>{tick(top() / 2)}</span>
+        <span>0</span>
+      </div>
       <svg
         viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
         preserveAspectRatio="none"
@@ -82,6 +95,7 @@ function Chart(props: {
             .map((run) => `M${run[0]![0]},${HEIGHT}L${run.join(' ')}V${HEIGHT}Z`)
             .join('')}
         />
+        <path class="chart-grid" d={`M0,0H${WIDTH}M0,${HEIGHT / 2}H${WIDTH}`} />
         <path
           class="chart-line"
           d={runs()
@@ -92,6 +106,11 @@ function Chart(props: {
           {(sample) => <path class="chart-cursor" d={`M${WIDTH * fractionAt(sample().atMs)},0V${HEIGHT}`} />}
         </Show>
       </svg>
+      <div class="chart-x quiet" aria-hidden="true">
+        <Index each={endMs() > 0 ? [1, 0.5, 0] : []}>
+          {(part) => <span>{clock(endMs() - part() * spanMs())}</span>}
+        </Index>
+      </div>
     </figure>
   );
 }
@@ -100,10 +119,10 @@ function Leaders(): JSX.Element {
   // The last sample may be two seconds older than the rest of the page.
   const present = () => ({
     atMs: endMs(),
-    leader: cluster().members.find(({ state }) => state === 'leader')?.name ?? '',
+    leader: cluster().members.find(({ state }) => state === 'leader')?.name ?? (isBlind() ? undefined : ''),
   });
   const terms = createMemo(() =>
-    [...samples(), present()].filter(({ leader }, at, all) => leader !== all[at - 1]?.leader),
+    [...samples(), present()].filter(({ leader }, at, all) => at === 0 || leader !== all[at - 1]!.leader),
   );
   const widthOf = (at: number): number =>
     fractionAt(terms()[at + 1]?.atMs ?? endMs()) - fractionAt(terms()[at]?.atMs ?? endMs());
@@ -114,7 +133,7 @@ function Leaders(): JSX.Element {
         <Index each={terms()}>
           {(term, at) => (
             <li classList={{ none: term().leader === '' }} style={{ width: `${100 * widthOf(at)}%` }}>
-              {term().leader === '' ? t('charts.none') : safe(term().leader)}
+              {term().leader === '' ? t('charts.none') : safe(term().leader ?? t('charts.unknown'))}
             </li>
           )}
         </Index>

@@ -1,14 +1,13 @@
 /** Says in one sentence whether to act, and then what to do. */
 import { For, type JSX, Show } from 'solid-js';
-import type { BackupState, FindingRow, MemberRow } from '../../../src/console/protocol.js';
-import { language } from '../../kit/language.js';
-import { Command, Meter, Prose, Table } from '../parts/small.js';
-import { cluster, goneSince } from '../shell/live.js';
-import { href } from '../shell/route.js';
-import { chineseFinding } from '../texts/findings.js';
+import type { BackupState, MemberRow } from '../../../src/console/protocol.js';
+import { Meter, Prose, Table } from '../parts/small.js';
+import { cluster, goneSince, hasLeader } from '../shell/live.js';
+import { OtherConsoles } from '../shell/OtherConsoles.js';
 import { bytes, clock, count, duration, figure, percent, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { Charts } from './Charts.js';
+import { Findings, Rejection } from './Findings.js';
 import { headline, subline, toneOf } from './headline.js';
 import { Ring, stateText } from './Ring.js';
 
@@ -23,6 +22,11 @@ export function OverviewScreen(): JSX.Element {
         <p class="quiet" data-testid="subline">
           {goneSince() === undefined ? subline() : t('gone.last', { state: headline() })}
         </p>
+        <Show when={cluster().servedBy && !hasLeader() && goneSince() === undefined}>
+          <p class="other-consoles">
+            <OtherConsoles />
+          </p>
+        </Show>
       </header>
       <Show when={cluster().session.isOverviewOnly}>
         <p class="notice">{t('failure.overview-only')}</p>
@@ -32,10 +36,12 @@ export function OverviewScreen(): JSX.Element {
           <Ring />
         </Show>
         <div class="stack overview-main">
-          <For each={cluster().findings}>{(finding) => <Finding finding={finding} />}</For>
+          <Rejection />
+          <Findings severity="error" />
           <Show when={cluster().members.length > 0}>
             <MemberTable />
           </Show>
+          <Findings severity="warning" />
         </div>
       </div>
       <Charts />
@@ -44,50 +50,6 @@ export function OverviewScreen(): JSX.Element {
         <Show when={cluster().backup}>{(backup) => <Backup backup={backup()} />}</Show>
       </div>
     </div>
-  );
-}
-
-/** A problem of `doctor` is either a predicate of its subject, or a sentence of its own. */
-function titleOf({ code, subjects, problem }: FindingRow, translated: string | undefined): string {
-  const text = translated ?? problem;
-  if (subjects.length === 0 || code.startsWith('quorum-'))
-    return text.replace(/^./, (letter) => letter.toUpperCase());
-  const isPredicate = subjects.length === 1 && /^(is|was|has|accepts|advertises|serves) /.test(problem);
-  return `${subjects.join(', ')}${isPredicate ? '' : ':'} ${text}`;
-}
-
-function Finding(props: { readonly finding: FindingRow }): JSX.Element {
-  const chinese = () => (language() === 'en' ? undefined : chineseFinding(props.finding));
-  return (
-    <section class={`finding ${props.finding.severity}`} data-testid={`finding-${props.finding.code}`}>
-      <h2>
-        <span class="tag">{t(`finding.${props.finding.severity}`)}</span>
-        {safe(titleOf(props.finding, chinese()?.title))}
-      </h2>
-      <Show
-        when={chinese()}
-        fallback={
-          <p>
-            <Prose text={safe(`${props.finding.reason} ${props.finding.remedy}`)} />
-          </p>
-        }
-      >
-        {(text) => (
-          <>
-            <p class="quiet small" lang="en">
-              {safe(props.finding.problem)}
-            </p>
-            <p>
-              <Prose text={text().remedy} />
-            </p>
-          </>
-        )}
-      </Show>
-      <For each={props.finding.commands}>{(line) => <Command line={line} />}</For>
-      <Show when={/nospace|quota-nearly|fragmented/.test(props.finding.code)}>
-        <a href={href('usage')}>{t('finding.see-usage')}</a>
-      </Show>
-    </section>
   );
 }
 
@@ -117,7 +79,9 @@ function MemberLine(props: { readonly member: MemberRow }): JSX.Element {
     <tr data-testid={`member-${props.member.name}`} data-state={props.member.state}>
       <th scope="row">{safe(props.member.name)}</th>
       <td
-        classList={{ 'bad-text': ['down', 'no-leader', 'waiting', 'repairing'].includes(props.member.state) }}
+        classList={{
+          'bad-text': ['down', 'refused', 'no-leader', 'waiting', 'repairing'].includes(props.member.state),
+        }}
       >
         {stateText(props.member)}
       </td>

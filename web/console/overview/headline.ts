@@ -9,7 +9,10 @@ export function toneOf(): 'good' | 'warn' | 'bad' {
 }
 
 export function headline(): string {
-  const { state, aliveVoters, voters, quorum, alarms, findings } = cluster();
+  const { state, aliveVoters, voters, quorum, alarms, findings, servedBy, rejection } = cluster();
+  const name = safe(servedBy ?? '');
+  if (state === 'refused') return t(`refused.${servedBy ? 'peers' : rejection!.kind}`, { name });
+  if (state === 'cut-off') return t(servedBy ? 'cut-off.member' : 'cut-off.tool', { name });
   // With users and no leader, the tool may know only that the quorum is lost.
   if (voters === 0 && findings.some(({ code }) => code === 'quorum-lost' || code === 'no-leader'))
     return t('state.electing');
@@ -19,9 +22,12 @@ export function headline(): string {
 export function subline(): string {
   const { state, aliveVoters, voters, quorum, members, servedBy } = cluster();
   const leader = members.find((member) => member.state === 'leader');
+  if (state === 'refused') return t('refused.subline');
+  if (state === 'cut-off') return t('cut-off.subline', { alive: aliveVoters, voters });
+  if (state === 'unreachable') return t('state.unreachable-subline');
   if (leader === undefined) {
     const view = servedBy === undefined ? '' : t('state.view-of', { name: safe(servedBy) });
-    return state === 'unreachable' ? '' : `${t('state.no-service')} ${view}`;
+    return `${t('state.no-service')} ${view}`;
   }
   if (voters === 1) return t('state.single', { name: safe(leader.name) });
   const spare = aliveVoters - quorum;

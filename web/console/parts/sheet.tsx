@@ -8,6 +8,7 @@ import { IsPreview } from '../shell/load.js';
 import { route } from '../shell/route.js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
+import { ClusterLine } from './ClusterLabel.js';
 import { Command, Problem } from './small.js';
 
 const TOAST_MS = 5000;
@@ -51,7 +52,10 @@ export function Sheets(): JSX.Element {
 export function Sheet(props: { readonly title: string; readonly children: JSX.Element }): JSX.Element {
   return (
     <Dialog title={props.title} testId="sheet" onClose={closeSheet}>
-      <div class="stack">{props.children}</div>
+      <div class="stack">
+        <ClusterLine />
+        {props.children}
+      </div>
     </Dialog>
   );
 }

@@ -9,14 +9,17 @@ import { KeysScreen } from '../keys/KeysScreen.js';
 import { MembersScreen } from '../members/MembersScreen.js';
 import { headline, toneOf } from '../overview/headline.js';
 import { OverviewScreen } from '../overview/OverviewScreen.js';
+import { ClusterLabel, clusterTitle } from '../parts/ClusterLabel.js';
 import { Sheets } from '../parts/sheet.js';
+import { Problem } from '../parts/small.js';
 import { count, duration, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { UsageScreen } from '../usage/UsageScreen.js';
 import { DraftsBanner } from '../values/DraftsBanner.js';
 import { token } from './api.js';
 import { Login } from './Login.js';
-import { cluster, followCluster, goneSince, hasPicture, mayWrite, now } from './live.js';
+import { cluster, followCluster, goneSince, hasPicture, mayWrite, now, proxyFailure } from './live.js';
+import { OtherConsoles } from './OtherConsoles.js';
 import { go, href, route, SCREENS } from './route.js';
 import { hasBegun, logOut } from './session.js';
 
@@ -33,7 +36,8 @@ export function App(): JSX.Element {
   createEffect(() => {
     document.documentElement.lang = language();
     const sign = hasPicture() && (toneOf() === 'bad' || goneSince() !== undefined) ? '⚠ ' : '';
-    document.title = `${sign}${t(`screen.${route().screen}`)} · Quoin`;
+    const name = hasPicture() ? `${clusterTitle()} · ` : '';
+    document.title = `${sign}${name}${t(`screen.${route().screen}`)} · Quoin`;
   });
   return (
     <Show when={hasBegun()}>
@@ -67,7 +71,13 @@ function Console(): JSX.Element {
       <Bar />
       <Show
         when={hasPicture()}
-        fallback={<main class="waiting quiet">{t(goneSince() ? 'gone.never' : 'page.loading')}</main>}
+        fallback={
+          <main class="waiting quiet">
+            <Show when={!proxyFailure()} fallback={<Problem failure={proxyFailure()} />}>
+              {t(goneSince() ? 'gone.never' : 'page.loading')}
+            </Show>
+          </main>
+        }
       >
         <Banner />
         <DraftsBanner />
@@ -96,7 +106,9 @@ function Bar(): JSX.Element {
     <header class="bar">
       <a class="brand" href={href('overview')}>
         <Mark />
-        Quoin
+        <Show when={hasPicture()} fallback="Quoin">
+          <ClusterLabel />
+        </Show>
       </a>
       <nav aria-label={t('page.screens')}>
         <For each={SCREENS}>
@@ -129,13 +141,12 @@ function Bar(): JSX.Element {
 
 /** Says on every screen when what it shows is not current. */
 function Banner(): JSX.Element {
-  const others = () =>
-    cluster().members.filter(
-      ({ name, consoleUrl }) => /^https?:/.test(consoleUrl ?? '') && name !== cluster().servedBy,
-    );
   return (
     <div aria-live="polite" data-testid="banner">
       <Switch>
+        <Match when={proxyFailure()}>
+          <Problem failure={proxyFailure()} />
+        </Match>
         <Match when={goneSince()}>
           {(since) => (
             <p class="banner bad">
@@ -143,11 +154,7 @@ function Banner(): JSX.Element {
                 name: safe(cluster().servedBy ?? 'quoinctl console'),
                 age: duration(now() - since()),
               })}
-              <For each={others()}>
-                {({ name, consoleUrl }) => (
-                  <a href={`${consoleUrl}/`}>{t('gone.other', { name: safe(name) })}</a>
-                )}
-              </For>
+              <OtherConsoles />
             </p>
           )}
         </Match>

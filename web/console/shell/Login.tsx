@@ -1,20 +1,22 @@
 import { createSignal, type JSX, Match, onCleanup, Show, Switch } from 'solid-js';
 import type { LoginKind } from '../../../src/console/protocol.js';
 import { Mark, Settings } from '../../kit/Settings.js';
+import { Problem } from '../parts/small.js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { hasDrafts } from '../values/drafts.js';
-import { asCallError, call, setToken } from './api.js';
+import { asCallError, type CallError, call, setToken } from './api.js';
 import { hasExpired } from './session.js';
 
 const ASK_AGAIN_MS = 2000;
 
 export function Login(): JSX.Element {
-  const [kind, setKind] = createSignal<LoginKind | 'gone'>();
+  const [kind, setKind] = createSignal<LoginKind | CallError>();
+  const failure = () => (typeof kind() === 'object' ? (kind() as CallError) : undefined);
   const ask = (): void =>
     void call('hello', {}).then(
       ({ login }) => setKind(login),
-      () => setKind('gone'),
+      (error) => setKind(asCallError(error)),
     );
   ask();
   const timer = setInterval(ask, ASK_AGAIN_MS);
@@ -31,6 +33,9 @@ export function Login(): JSX.Element {
         </header>
         <Switch>
           <Match when={kind() === 'password'}>
+            <Show when={hasExpired()}>
+              <p class="notice">{t('login.again')}</p>
+            </Show>
             <PasswordForm />
           </Match>
           <Match when={kind() === 'code'}>
@@ -40,7 +45,10 @@ export function Login(): JSX.Element {
           <Match when={kind() === 'impossible'}>
             <p>{t('login.impossible')}</p>
           </Match>
-          <Match when={kind() === 'gone'}>
+          <Match when={failure()?.code === 'proxy'}>
+            <Problem failure={failure()} />
+          </Match>
+          <Match when={failure()}>
             <p>{t('gone.never')}</p>
           </Match>
         </Switch>

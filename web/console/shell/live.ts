@@ -2,7 +2,7 @@
 import { createEffect, createSignal, onCleanup } from 'solid-js';
 import { createStore, reconcile } from 'solid-js/store';
 import type { Overview, Sample } from '../../../src/console/protocol.js';
-import { call, sleep } from './api.js';
+import { asCallError, type CallError, call, sleep } from './api.js';
 
 const POLL_MS = 500;
 /** A healthy cluster with this many requests per second is asked less often, unless its state changes. */
@@ -18,6 +18,8 @@ const [store, setStore] = createStore<{ overview?: Overview }>({});
 export const [samples, setSamples] = createSignal<readonly Sample[]>([]);
 /** When the last picture arrived, by this machine's clock, while the server does not respond. */
 export const [goneSince, setGoneSince] = createSignal<number>();
+/** Set while the server rejects the page's headers. */
+export const [proxyFailure, setProxyFailure] = createSignal<CallError>();
 const [isSearching, setSearching] = createSignal(false);
 /** This machine's clock, once a second. */
 export const [now, setNow] = createSignal(Date.now());
@@ -27,6 +29,8 @@ export const hasPicture = (): boolean => store.overview !== undefined;
 export const cluster = (): Overview => store.overview!;
 
 export const hasLeader = (): boolean => cluster().members.some(({ state }) => state === 'leader');
+/** True if the console cannot tell whether the cluster serves. */
+export const isBlind = (): boolean => ['unreachable', 'cut-off', 'refused'].includes(cluster().state);
 export const mayWrite = (): boolean => cluster().session.mayWrite && hasLeader() && goneSince() === undefined;
 
 /** Changes whenever a read that has failed, or has been stale, is worth repeating. */
@@ -58,8 +62,11 @@ export function followCluster(): void {
         setSamples([...samples(), ...overview.samples].filter(({ atMs }) => atMs >= oldestMs));
       setStore(reconcile({ overview: { ...overview, samples: [] } }, { merge: true }));
       setGoneSince(undefined);
+      setProxyFailure(undefined);
       arrivedAt = Date.now();
-    } catch {
+    } catch (error) {
+      const failure = asCallError(error);
+      setProxyFailure(failure.code === 'proxy' ? failure : undefined);
       if (isOn) setGoneSince(arrivedAt);
     } finally {
       clearTimeout(late);

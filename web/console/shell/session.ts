@@ -2,7 +2,7 @@
 import { createEffect, createRoot, createSignal } from 'solid-js';
 import { t } from '../texts/index.js';
 import { dropAllDrafts, hasDrafts } from '../values/drafts.js';
-import { call, setToken, sleep, token } from './api.js';
+import { asCallError, call, setToken, sleep, token } from './api.js';
 
 /** Consoles below different paths of one proxy are different consoles. */
 const NAME = `quoin-console ${location.pathname}`;
@@ -42,10 +42,10 @@ async function useCode(): Promise<void> {
   const known = token();
   try {
     setToken((await call('login', { code })).token);
-  } catch {
+  } catch (error) {
     // A used link still opens the console in a tab that has a session.
     setToken(known);
-    setExpired(true);
+    setExpired(asCallError(error).code === 'session');
   }
 }
 

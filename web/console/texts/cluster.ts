@@ -10,6 +10,41 @@ export const CLUSTER_TEXTS = {
     '已停止：{voters} 个成员中有 {alive} 个响应，至少需要 {quorum} 个。',
   ],
   'state.unreachable': ['No member responds.', '没有成员响应。'],
+  'state.unreachable-subline': [
+    'The members are down, or this console is cut off from them.',
+    '成员已停止，或者此控制台与它们之间的网络已中断。',
+  ],
+  'cut-off.member': ['{name} may be cut off from the other members.', '{name} 可能已与其他成员隔离。'],
+  'cut-off.tool': ['This console may be cut off from the cluster.', '此控制台可能已与集群隔离。'],
+  'cut-off.subline': [
+    'It reaches {alive} of {voters} voting members. The others may still be serving.',
+    '它只能联系到 {voters} 个投票成员中的 {alive} 个，其他成员可能仍在服务。',
+  ],
+  'refused.login': ["The cluster rejects this console's login.", '集群拒绝了此控制台的登录。'],
+  'refused.certificate': [
+    'TLS fails between this console and the cluster.',
+    '此控制台与集群之间的 TLS 验证失败。',
+  ],
+  'refused.peers': [
+    'TLS fails between {name} and the other members.',
+    '{name} 与其他成员之间的 TLS 验证失败。',
+  ],
+  'refused.subline': [
+    'Members are running, and the cluster may be working normally.',
+    '成员正在运行，集群可能一切正常。',
+  ],
+  'refused.login-help': [
+    'The password has changed, the user is gone or lacks a role, or authentication has been enabled. Start quoinctl console again with a valid --user.',
+    '密码已更改、用户已被删除或缺少角色，或者集群刚启用了认证。请使用有效的 --user 重新启动 quoinctl console。',
+  ],
+  'refused.certificate-help': [
+    'One side does not accept the certificate of the other. Check that neither has expired, and the files of --cacert, --cert and --key.',
+    '一方不接受另一方的证书。请确认双方的证书都未过期，并检查 --cacert、--cert 和 --key 的文件。',
+  ],
+  'refused.peers-help': [
+    'One side does not accept the certificate of the other. Check that neither has expired, and the files of --peer-cert-file and --peer-trusted-ca-file.',
+    '一方不接受另一方的证书。请确认双方的证书都未过期，并检查 --peer-cert-file 和 --peer-trusted-ca-file 的文件。',
+  ],
   'state.counts': [
     '{alive} of {voters} voting members respond, and {name} leads.',
     '{voters} 个投票成员中有 {alive} 个响应，领导者是 {name}。',
@@ -24,7 +59,10 @@ export const CLUSTER_TEXTS = {
     'Writes and linearizable reads fail until a leader is elected.',
     '在选出领导者之前，写入和线性一致读都会失败。',
   ],
-  'state.view-of': ['This is how {name} sees it.', '以上是 {name} 看到的情况。'],
+  'state.view-of': [
+    'This is how {name} sees it. If a firewall has cut it off, the others may still be serving.',
+    '以上是 {name} 看到的情况。如果是防火墙隔离了它，其他成员可能仍在服务。',
+  ],
   'member.leader': ['leader', '领导者'],
   'member.follower': ['follower', '跟随者'],
   'member.learner': ['learner', '学习者'],
@@ -33,10 +71,13 @@ export const CLUSTER_TEXTS = {
   'member.waiting': ['waiting', '等待中'],
   'member.repairing': ['repairing', '修复中'],
   'member.unstarted': ['never started', '从未启动'],
+  'member.refused': ['rejects the console', '拒绝连接'],
   'member.down': ['no response', '无响应'],
   'member.down-for': ['silent for {age}', '已 {age}无响应'],
   'finding.error': ['Error', '错误'],
   'finding.warning': ['Warning', '警告'],
+  'finding.past': ['Earlier problems: {n}', '此前出现过的问题：{n} 个'],
+  'finding.original': ['Details', '详细数据（英文原文）'],
   'finding.see-usage': ['See what takes the space', '查看空间占用'],
   'charts.title': ['Last {span}', '最近 {span}'],
   'charts.requestsPerSecond': ['Requests per second', '每秒请求数'],
@@ -44,6 +85,7 @@ export const CLUSTER_TEXTS = {
   'charts.p99Ms': ['Latency, 99th percentile', '延迟（P99）'],
   'charts.peak': ['peak {value}', '峰值 {value}'],
   'charts.leader': ['Leader', '领导者'],
+  'charts.unknown': ['not known', '未知'],
   'charts.none': ['none', '无'],
   'events.title': ['Events and automatic actions', '事件与自动操作'],
   'events.none': ['The console has seen no events yet.', '控制台尚未观察到任何事件。'],
@@ -187,6 +229,7 @@ export const CLUSTER_TEXTS = {
     '{name} 没有投票权，集群不依赖它。',
   ],
   'what-if.down': ['It does not respond, so it counts as failed already.', '它没有响应，已按故障计算。'],
+  'what-if.unknown': ['Its state is not known from here.', '从这里无法得知它的状态。'],
   'what-if.lab': ['See it in the Lab', '在实验室中查看'],
   'after.stops': [
     'Afterwards {alive} of {voters} voting members respond and {quorum} are needed, so the cluster would stop.',

@@ -1,14 +1,38 @@
-/** The findings of `doctor` in Chinese, by code and variant. The server's English text has the figures, and is shown too. */
+/** The findings of `doctor` in Chinese, by code and variant. The server's English text has the figures, and can be unfolded. */
 import type { FindingRow } from '../../../src/console/protocol.js';
 
 const LATER = '请先解决上面的问题，之后这里会给出处理步骤。';
 const SET_ASIDE = 'quoinutl copies set-aside --data-dir DIR';
+const IF_LOST = '如果它们的主机已永久丢失，请按 docs/OPERATING.md 中替换成员的步骤处理。';
+const UNKNOWN = '从这里无法检查它，它可能仍在正常工作。请先检查网络，再查看它的日志。';
 const DISK = '每次写入都要等待磁盘。请把数据移到更快的或专用的磁盘上。';
 
 export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: string]>> = {
   'quorum-lost': [
     '集群失去了多数派',
     '请启动缺失的成员或重新扩容；如有成员在等待或修复，请先查看其原因。只有在它们的磁盘永久丢失时，才用 --force-new-cluster 启动一个幸存成员并随后去掉该参数，或从快照恢复；两者都可能丢失最近的写入。',
+  ],
+  'quorum-lost cut-off': [
+    '无法联系到多数成员',
+    `可能是网络隔离了这一侧，其他成员也许仍在服务。在做任何变更之前，请检查网络，并在缺失成员的主机上运行 doctor。${IF_LOST}`,
+  ],
+  'quorum-lost unconfirmed': [
+    '集群失去了多数派',
+    `请启动缺失的成员，并检查到它们的网络；其中一些可能仍在运行。${IF_LOST}`,
+  ],
+  'quorum-lost own-view': [
+    '响应的成员不足多数',
+    '除非是防火墙隔离了本成员，否则集群已无法写入。请启动缺失的成员；如果无法启动，请从另一台主机检查它们：',
+  ],
+  'quorum-lost no-survivor': [
+    '没有成员响应',
+    '成员已停止，或者通往它们的隧道或防火墙已关闭。请检查到成员的路由，并启动未运行的成员。',
+  ],
+  'member-closed unknown': ['无法访问', UNKNOWN],
+  'member-silent unknown': ['没有响应', UNKNOWN],
+  'member-refused peer': [
+    '正在监听，但握手失败',
+    '请检查两个成员的 --peer-cert-file 和 --peer-trusted-ca-file 文件。',
   ],
   'quorum-at-risk': [
     '再有一个成员故障，集群就会失去多数派',
@@ -25,8 +49,8 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
     '请查看它的日志末尾并重新启动它。如果磁盘已丢失，则需要替换它；使用 --autopilot 时直接启动即可。',
   ],
   'member-silent': [
-    '接受连接但没有响应',
-    '成员在启动、等待多数派或修复数据时不提供服务。请查看它的日志，只有在毫无进展时才重启。',
+    '没有响应',
+    '成员在启动、等待多数派或修复数据时不提供服务。请检查它的日志和网络，只有在毫无进展时才重启。',
   ],
   'member-refused': ['正在监听，但握手失败', '请检查 TLS 设置：--cacert、--cert 和 --key。'],
   'member-starting': [
@@ -136,6 +160,8 @@ export const FINDINGS: Readonly<Record<string, readonly [title: string, remedy: 
   'hashes-differ': ['键与其他成员不一致', '请从数据正确的成员保存快照，再替换损坏的成员：'],
   'disk-sync-slow': ['日志写入缓慢', DISK],
   'disk-commit-slow': ['数据库提交缓慢', DISK],
+  'disk-sync-slow past': ['启动以来曾出现日志写入缓慢', DISK],
+  'disk-commit-slow past': ['启动以来曾出现数据库提交缓慢', DISK],
   'disk-stalled': ['磁盘没有响应', '请检查磁盘是否已满，以及内核日志中是否有 I/O 错误。'],
   'leader-changes': [
     '领导者频繁更换',

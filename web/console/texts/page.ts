@@ -23,6 +23,8 @@ export const PAGE_TEXTS = {
     '键来自 {name} 的修订版本 {revision}，可能已过时。',
   ],
   'page.what-to-do': ['What to do', '如何处理'],
+  'cluster.label': ['Cluster', '集群'],
+  'cluster.details': ['Cluster ID {id}, at {address}', '集群 ID {id}，地址 {address}'],
   'gone.banner': [
     '{name} does not respond. This picture is {age} old. Trying again…',
     '{name} 没有响应。以下是 {age}前的状态。正在重试…',
@@ -41,6 +43,10 @@ export const PAGE_TEXTS = {
   'login.impossible': [
     'This console listens beyond loopback, so it admits only the cluster\'s users. Enable authentication, or run "quoinctl console" on your machine.',
     '此控制台监听在回环地址之外，因此只允许集群用户登录。请启用认证，或在本机运行“quoinctl console”。',
+  ],
+  'login.again': [
+    'The session has ended. That happens when it is idle, the member restarts, the password changes, or authentication is enabled.',
+    '会话已结束。闲置过久、成员重启、密码更改或启用认证都会结束会话。',
   ],
   'login.name': ['User', '用户'],
   'login.password': ['Password', '密码'],
@@ -67,6 +73,10 @@ export const PAGE_TEXTS = {
   'failure.unknown-outcome': [
     'Outcome unknown ({message}). The change may have been made, or may still be. Check before you try again.',
     '结果未知（{message}）。变更可能已生效，也可能稍后生效。重试前请先确认。',
+  ],
+  'failure.proxy': [
+    "The console's server rejects the headers of this page's requests ({message}). A proxy must pass them on unchanged, Host with its port (in nginx: proxy_set_header Host $http_host), and its name must be in --console-hosts.",
+    '控制台的服务器拒绝了本页面请求的请求头（{message}）。代理必须原样转发它们，Host 需包含端口（nginx：proxy_set_header Host $http_host），并且代理的域名必须列在 --console-hosts 中。',
   ],
   'failure.gone': ["The console's server does not respond.", '控制台的服务器没有响应。'],
   'right.root': ['the root role', 'root 角色'],

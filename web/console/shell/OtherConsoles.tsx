@@ -1,0 +1,17 @@
+import { For, type JSX } from 'solid-js';
+import { safe } from '../texts/format.js';
+import { t } from '../texts/index.js';
+import { cluster } from './live.js';
+
+/** Links to the consoles of the other members, as they were last known. */
+export function OtherConsoles(): JSX.Element {
+  const others = () =>
+    cluster().members.filter(
+      ({ name, consoleUrl }) => /^https?:/.test(consoleUrl ?? '') && name !== cluster().servedBy,
+    );
+  return (
+    <For each={others()}>
+      {(member) => <a href={`${member.consoleUrl}/`}>{t('gone.other', { name: safe(member.name) })}</a>}
+    </For>
+  );
+}
