@@ -17,7 +17,7 @@ export function Compact(): JSX.Element {
   return (
     <Confirm
       title={t('compact.title')}
-      command={commandLine('compaction', [String(revision())], '--physical')}
+      command={isValid() ? commandLine('compaction', [String(revision())], '--physical') : undefined}
       button={t('compact.run')}
       isDangerous
       isReady={isValid()}
@@ -42,6 +42,8 @@ export function Compact(): JSX.Element {
 export function Defragment(): JSX.Element {
   const voters = () =>
     cluster().members.filter(({ isLearner, fileBytes }) => !isLearner && fileBytes !== undefined);
+  // The command would also defragment the members that are not listed.
+  const isWholeCluster = () => voters().length === cluster().members.length;
   const run = async (): Promise<string> => {
     for (const { id } of voters().filter(({ isAddressable }) => isAddressable))
       await call('defragment', { id });
@@ -50,7 +52,7 @@ export function Defragment(): JSX.Element {
   return (
     <Confirm
       title={t('defragment.title')}
-      command={commandLine('defrag', [], '--cluster')}
+      command={isWholeCluster() ? commandLine('defrag', [], '--cluster') : undefined}
       button={t('defragment.run')}
       run={run}
     >
@@ -72,11 +74,13 @@ export function Defragment(): JSX.Element {
 }
 
 export function Disarm(): JSX.Element {
+  // The command would also disarm CORRUPT.
+  const isOnlyAlarm = () => cluster().alarms.every((alarm) => alarm === 'NOSPACE');
   const run = () => call('disarm', {}).then(() => t('disarm.done'));
   return (
     <Confirm
       title={t('disarm.title')}
-      command={commandLine('alarm disarm')}
+      command={isOnlyAlarm() ? commandLine('alarm disarm') : undefined}
       button={t('disarm.run')}
       run={run}
     >
