@@ -1,7 +1,7 @@
 /** The calls that read keys and their history. */
 import { randomUUID } from 'node:crypto';
 import { decodeLossless } from '../stdx/index.js';
-import { planUndo, storedPast } from '../undo/index.js';
+import { dropsLease, planUndo, storedPast } from '../undo/index.js';
 import type { Child, KeyValue } from '../wire/index.js';
 import type { Context, Handlers } from './context.js';
 import { ConsoleError } from './failure.js';
@@ -118,6 +118,7 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo'> = {
       changes,
       transactions: plan.transactions.length,
       leasesGone,
+      leasesDropped: plan.changes.filter(dropsLease).length,
       changedSince: {
         count: plan.changedSince.length,
         keys: plan.changedSince.slice(0, CHANGED_SINCE_SHOWN).map(({ key }) => decodeLossless(key)),

@@ -310,6 +310,8 @@ export interface UndoPreview {
   readonly transactions: number;
   /** The number of keys whose lease has ended. */
   readonly leasesGone: number;
+  /** The number of keys that have a lease now, and had none then. */
+  readonly leasesDropped: number;
   /** The keys that an undo of one revision leaves alone, with the first few of them. */
   readonly changedSince: { readonly count: number; readonly keys: readonly string[] };
   readonly mayMissDeletions: boolean;

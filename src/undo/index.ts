@@ -11,6 +11,7 @@ export { type ApplyOptions, applyUndo, type UndoResult } from './apply.js';
 export { type HistoryClient, type KeyChange, type StoredHistory, storedHistory } from './history.js';
 export { isCompacted, type KeyRange, type Past, storedPast, type UndoClient } from './past.js';
 export {
+  dropsLease,
   type GoneLeases,
   plannedBytesOf,
   planUndo,

@@ -137,6 +137,11 @@ export function isMade({ past, isLeaseGone }: UndoChange, kv: KeyValue | undefin
   return isEqual(isLeaseGone ? { ...past!, lease: 0n } : past, kv);
 }
 
+/** True if the key has a lease now, and had none then. The user must hear that it will no longer expire. */
+export function dropsLease({ current, past }: UndoChange): boolean {
+  return past?.lease === 0n && current !== undefined && current.lease !== 0n;
+}
+
 /** Compares what a client can write, so revisions do not count. */
 function isEqual(a: KeyValue | undefined, b: KeyValue | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;

@@ -151,6 +151,7 @@ describe('offered commands', { skip: skipWithoutBrowser }, () => {
       const [kv] = (await client.rpc.kv.range({ key: Buffer.from(ODD) })).kvs;
       assert.deepEqual([Buffer.from(kv!.value).toString(), kv!.lease], [ODD, id]);
       await open('prefix', ODD, 'Export…');
+      await press(sheet(), 'Readable');
       assert.deepEqual(JSON.parse(await paste(shell)).keys, [
         { key: ODD, value: ODD, lease: id.toString(16) },
       ]);
@@ -213,7 +214,7 @@ describe('offered commands', { skip: skipWithoutBrowser }, () => {
     const learners = async () =>
       (await client.rpc.cluster.memberList({})).members.filter(({ isLearner }) => isLearner);
     await eventually(async () => assert.equal((await learners()).length, 1));
-    await press(page.locator('[data-testid^=member-]').filter({ hasText: /learner/i }), 'Remove…');
+    await press(page.locator('[data-testid^=member-]:not([data-testid^=member-m])'), 'Remove…');
     await paste();
     await eventually(async () => assert.deepEqual(await learners(), []));
   });

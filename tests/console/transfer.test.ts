@@ -58,6 +58,7 @@ for (const program of ['quoin', 'etcd'] as const) {
     }
 
     async function download(): Promise<Buffer> {
+      await press(sheet(), 'Readable');
       const [file] = await Promise.all([page.waitForEvent('download'), press(sheet(), 'Download')]);
       await sheet().waitFor({ state: 'detached' });
       return readFileSync(await file.path());
@@ -81,7 +82,12 @@ for (const program of ['quoin', 'etcd'] as const) {
     test('a prefix is renamed in one transaction, with its leases, and overwrites only when asked', async () => {
       await Promise.all([fill('/pay/', 3), putLeased('/billing/1000', 'theirs')]);
       const lease = await putLeased('/pay/leader', 'a');
-      await open('prefix', '/pay/', 'Rename…');
+      await page.setViewportSize({ width: 390, height: 664 });
+      await visit(page, '#/keys?prefix=/pay/');
+      await page.getByRole('link', { name: 'Actions: /pay/' }).click();
+      await look('prefix-actions');
+      await press(page, 'Rename…');
+      await page.setViewportSize({ width: 1440, height: 900 });
       await sheet().getByLabel('New prefix').fill('/billing/');
       await sees(sheet(), '3 keys to rename.');
       await sees(sheet(), /exist already: 1, such as \/billing\/1000.*1 key will then lose the lease/);
@@ -129,7 +135,7 @@ for (const program of ['quoin', 'etcd'] as const) {
       await sees(sheet(), '1 key to copy.');
       await client.put('/a/b', 'theirs');
       await press(sheet(), 'Copy');
-      await sees(sheet(), 'Keys copied: the first 0 of 1.');
+      await sees(sheet(), 'No key has been written.');
       assert.equal(await stored('/a/b'), 'theirs');
       await sheet().getByRole('checkbox').check();
       await press(sheet(), 'Copy');
@@ -151,7 +157,7 @@ for (const program of ['quoin', 'etcd'] as const) {
       await sees(sheet(), '3 new, 0 changed, 0 equal.');
       await client.rpc.lease.revoke({ id: leader });
       await press(sheet(), 'Import');
-      await sees(sheet(), /A lease ended after the preview.*the first 0 of 3/);
+      await sees(sheet(), /A lease ended after the preview.*No key has been written/);
       await sees(sheet(), 'the lease has ended: 1 key (/pg/leader)');
       await look('import-leases');
       await press(sheet(), 'Import');
@@ -198,6 +204,18 @@ for (const program of ['quoin', 'etcd'] as const) {
       assert.equal(await stored('/ttl'), 'late');
     });
 
+    test('putting back a value from before the lease needs a confirmation', async () => {
+      await client.put('/owner', 'nobody');
+      await putLeased('/owner', 'me');
+      await open('key', '/owner', 'History');
+      await press(page, 'Put back…');
+      await sees(sheet(), 'have a lease now and had none then: 1');
+      assert.ok(await sheet().getByRole('button', { name: 'Restore' }).isDisabled());
+      await sheet().getByRole('checkbox').check();
+      await press(sheet(), 'Restore');
+      await sees(page, 'Restored 1 key.');
+    });
+
     test('a busy prefix is deleted after a second confirmation', async () => {
       await fill('/hot/', 2);
       await open('prefix', '/hot/', 'Delete…');
@@ -229,6 +247,16 @@ for (const program of ['quoin', 'etcd'] as const) {
       page.on('request', (request) => request.url().endsWith('/export') && requests++);
       assert.equal(JSON.parse((await download()).toString()).keys.length, 300);
       assert.equal(requests, 3);
+    });
+
+    test('a deletion that the page cannot undo says so, and then gives the command', async () => {
+      await fill('/large/', 2);
+      await page.route('**/api/undoable', (route) => route.fulfill({ json: { fits: false } }));
+      await open('prefix', '/large/', 'Delete…');
+      await sees(sheet(), 'too much for the console to restore');
+      await sheet().getByRole('textbox').fill('/large/');
+      await press(sheet(), 'Delete');
+      await sees(sheet(), /quoinctl undo \/large\/ --prefix --revision=\d+/);
     });
 
     test('a restricted user is offered only what they may do, and exports what they see', async () => {

@@ -1,7 +1,13 @@
 /** What `undo` prints before and after its changes. */
 import { timeText } from '../../platform/index.js';
 import { CommandError } from '../../tool/command-error.js';
-import type { RevertPlan, UndoChange, UndoPlan, UndoResult } from '../../undo/index.js';
+import {
+  dropsLease,
+  type RevertPlan,
+  type UndoChange,
+  type UndoPlan,
+  type UndoResult,
+} from '../../undo/index.js';
 import type { Call } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
 import { shownBytes } from '../print/shown-bytes.js';
@@ -63,6 +69,9 @@ export function preview(call: Call, request: UndoRequest, plan: DatedPlan): void
       `The state of revision ${pastRevision} is from ${time.isExact ? '' : 'about '}${timeText(time.ms)}.`,
     );
   }
+  const dropped = changes.filter(dropsLease).length;
+  if (dropped > 0)
+    call.terminal.note(`Keys that have a lease now and had none then, and so will never expire: ${dropped}.`);
   if (plan.mayMissDeletions) {
     call.terminal.note(
       'Some later history is unavailable, so a key that was created and deleted again may come back too.',

@@ -1,6 +1,7 @@
 /** Brings a key or a prefix back to an earlier revision, after showing every consequence. */
 import { createSignal, type JSX, Show } from 'solid-js';
 import type { Scope, UndoPreview } from '../../../src/console/protocol.js';
+import { Consent } from '../keys/long-work.js';
 import { Confirm } from '../parts/sheet.js';
 import { commandLine, Problem } from '../parts/small.js';
 import { CallError, call } from '../shell/api.js';
@@ -17,6 +18,7 @@ export function Restore(props: {
 }): JSX.Element {
   const [key, setKey] = createSignal(props.scope.key);
   const [detach, setDetach] = createSignal(false);
+  const [confirmedPlan, setConfirmedPlan] = createSignal<string>();
   const plan = load(
     () => ({
       key: key(),
@@ -29,20 +31,17 @@ export function Restore(props: {
   );
   const total = () => Object.values(plan.value()?.counts ?? {}).reduce((sum, each) => sum + each, 0);
   const name = () => safe(key()) || t('range.all');
-  const goal = props.isOneRevision ? `--revision=${props.revision + 1}` : `--to-revision=${props.revision}`;
+  const goal = props.isOneRevision
+    ? `--revision=${props.revision + 1} --skip-changed`
+    : `--to-revision=${props.revision}`;
   const flags = () =>
     `${props.scope.isPrefix ? '--prefix ' : ''}${goal}${detach() ? ' --gone-leases=detach' : ''}`;
-  const run = async (): Promise<string> => {
-    try {
-      const { outcome, applied, keys } = await call('applyUndo', { id: plan.value()!.id });
-      if (outcome === 'done') return t('undo.done', { keys: keyCount(applied) });
-      throw new CallError('other', t('undo.conflict', { keys: safe(keys.join(', ')), n: count(applied) }));
-    } catch (error) {
-      // A new plan shows what is left to do.
+  // After a failure, a new plan shows what is left to do.
+  const run = () =>
+    apply(plan.value()!).catch((error) => {
       plan.reload();
       throw error;
-    }
-  };
+    });
   return (
     <Confirm
       title={
@@ -53,7 +52,7 @@ export function Restore(props: {
       command={commandLine('undo', [key()], flags())}
       button={t('undo.run')}
       isDangerous={Boolean(plan.value()?.counts.delete)}
-      isReady={total() > 0}
+      isReady={total() > 0 && (plan.value()!.leasesDropped === 0 || confirmedPlan() === plan.value()!.id)}
       needs={t('right.read-write', { key: name() })}
       run={run}
     >
@@ -61,27 +60,55 @@ export function Restore(props: {
         when={props.scope.isPrefix && !props.isOneRevision}
         fallback={props.isOneRevision && <p>{t('revert.help')}</p>}
       >
-        <label class="field">
-          {t('undo.scope')}
-          <input
-            class="mono"
-            value={key()}
-            spellcheck={false}
-            onInput={(event) => setKey(event.currentTarget.value)}
-          />
-        </label>
+        <ScopeField prefix={key()} onInput={setKey} />
       </Show>
       <Problem failure={plan.failure()} needs={t('right.read', { key: name() })} />
       <Show when={plan.value()} fallback={<p class="quiet">{plan.failure() ? '' : t('undo.comparing')}</p>}>
         {(preview) => <Preview plan={preview()} total={total()} />}
       </Show>
+      <Show when={plan.failure()?.message.startsWith('too many keys')}>
+        <p>{t('undo.too-large')}</p>
+      </Show>
       <Show when={detach() || plan.value()?.leasesGone}>
-        <label class="notice check">
-          <input type="checkbox" onChange={(event) => setDetach(event.currentTarget.checked)} />{' '}
-          {t('undo.leases', { keys: keyCount(plan.value()?.leasesGone ?? 0) })}
-        </label>
+        <Consent
+          text={t('undo.leases', { keys: keyCount(plan.value()?.leasesGone ?? 0) })}
+          isGiven={detach()}
+          onChange={setDetach}
+        />
+      </Show>
+      <Show when={plan.value()?.leasesDropped}>
+        {(n) => (
+          <Consent
+            text={t('undo.drops-leases', { n: count(n()) })}
+            isGiven={confirmedPlan() === plan.value()?.id}
+            onChange={(isGiven) => setConfirmedPlan(isGiven ? plan.value()?.id : undefined)}
+          />
+        )}
       </Show>
     </Confirm>
+  );
+}
+
+async function apply({ id }: UndoPreview): Promise<string> {
+  const { outcome, applied, keys } = await call('applyUndo', { id });
+  if (outcome === 'done') return t('undo.done', { keys: keyCount(applied) });
+  throw new CallError('other', t('undo.conflict', { keys: safe(keys.join(', ')), n: count(applied) }));
+}
+
+function ScopeField(props: {
+  readonly prefix: string;
+  readonly onInput: (prefix: string) => void;
+}): JSX.Element {
+  return (
+    <label class="field">
+      {t('undo.scope')}
+      <input
+        class="mono"
+        value={props.prefix}
+        spellcheck={false}
+        onInput={(event) => props.onInput(event.currentTarget.value)}
+      />
+    </label>
   );
 }
 

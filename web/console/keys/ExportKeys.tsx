@@ -50,7 +50,7 @@ async function exportKeys(
 
 export function ExportKeys(props: { readonly prefix: string }): JSX.Element {
   const [reveal, setReveal] = createSignal(false);
-  const [format, setFormat] = createSignal<FileFormat>('text');
+  const [format, setFormat] = createSignal<FileFormat>('base64');
   const [progress, setProgress] = createSignal<Step>();
   const [failure, setFailure] = createSignal<CallError>();
   let stop = new AbortController();

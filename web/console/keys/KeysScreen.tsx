@@ -3,6 +3,7 @@ import { createMemo, type JSX, Match, onCleanup, Show, Switch } from 'solid-js';
 import { Choice } from '../parts/small.js';
 import { cluster } from '../shell/live.js';
 import { go, hrefWith, parameter } from '../shell/route.js';
+import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { KeyPane } from './KeyPane.js';
 import { PrefixPane } from './PrefixPane.js';
@@ -29,7 +30,10 @@ export function KeysScreen(): JSX.Element {
     else search();
   };
   return (
-    <div class="keys" classList={{ 'has-key': key() !== undefined || tree().total() === 0 }}>
+    <div
+      class="keys"
+      classList={{ 'has-key': key() !== undefined || parameter('view') === 'prefix' || tree().total() === 0 }}
+    >
       <h1 class="visually-hidden">{t('screen.keys')}</h1>
       <section class="keys-list" aria-label={t('tree.label')}>
         <div class="keys-tools">
@@ -60,6 +64,10 @@ export function KeysScreen(): JSX.Element {
           </Match>
           <Match when={tree()} keyed>
             <TreeView tree={tree()} />
+            {/* A phone shows either the tree or the pane. */}
+            <a class="to-prefix" href={hrefWith({ view: 'prefix' })}>
+              {t('prefix.actions', { prefix: safe(parameter('prefix') ?? '') || t('range.all') })} ›
+            </a>
             <Layout separator={separator()} />
           </Match>
         </Switch>

@@ -5,7 +5,7 @@ import { openSheet } from '../parts/sheet.js';
 import { Command, commandLine, WriteButton } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { load, onChanges } from '../shell/load.js';
-import { href } from '../shell/route.js';
+import { href, hrefWith } from '../shell/route.js';
 import { keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { DeletePrefix } from './delete-dialogs.js';
@@ -44,6 +44,9 @@ export function PrefixPane(props: { readonly prefix: string }): JSX.Element {
       </Match>
       <Match when={true}>
         <header class="pane-head">
+          <a class="back" href={hrefWith({ view: undefined })}>
+            ‹ {t('screen.keys')}
+          </a>
           <h2 class="path" classList={{ mono: props.prefix !== '' }}>
             {safe(props.prefix) || t('range.all')}
           </h2>

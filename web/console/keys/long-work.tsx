@@ -57,7 +57,8 @@ export class BatchWriter {
   ): Promise<boolean> {
     const total = batches.reduce((sum, batch) => sum + batch.length, 0);
     let done = 0;
-    const soFar = (): string => t(`work.${kind}-part`, { done: count(done), total: count(total) });
+    const soFar = (): string =>
+      done === 0 ? t('work.nothing') : t(`work.${kind}-part`, { done: count(done), total: count(total) });
     this.#isStopped = false;
     this.clear();
     for (const batch of batches) {

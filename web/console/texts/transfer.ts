@@ -41,10 +41,20 @@ export const TRANSFER_TEXTS = {
     'Add --cacert, --cert and --key if the cluster needs them.',
     '如果集群需要，请加上 --cacert、--cert 和 --key。',
   ],
+  'prefix.actions': ['Actions: {prefix}', '操作：{prefix}'],
+  'undo.drops-leases': [
+    'Keys that have a lease now and had none then: {n}. Tick to confirm that they will never expire.',
+    '有 {n} 个键现在带有租约，而当时没有。勾选以确认它们将永不过期。',
+  ],
+  'undo.too-large': [
+    'The command below can restore eight times as much as the console.',
+    '下面的命令能恢复的数据量是控制台的八倍。',
+  ],
   'right.move': ['permission to read and write both the old and the new names', '新旧名称的读写权限'],
   'work.reading': ['Read {done} of {total}', '已读取 {done} / {total}'],
   'work.comparing': ['Compared {done} of {total}', '已比较 {done} / {total}'],
   'work.writing': ['Written {done} of {total}', '已写入 {done} / {total}'],
+  'work.nothing': ['No key has been written.', '尚未写入任何键。'],
   'work.stopped': ['Stopped.', '已停止。'],
   'work.conflict': [
     'A key changed after the preview, so this stopped.',
@@ -64,8 +74,8 @@ export const TRANSFER_TEXTS = {
     '已重命名 {total} 个键中的前 {done} 个，其余的仍使用旧名称。',
   ],
   'work.doubt': [
-    'The last transaction, with {keys} more, got no response and may have been applied too.',
-    '最后一个事务（另含 {keys}）没有得到响应，也可能已经生效。',
+    'The last transaction, with {keys}, got no response and may still have been applied.',
+    '最后一个事务（含 {keys}）没有得到响应，仍可能已经生效。',
   ],
   'export.button': ['Export…', '导出…'],
   'export.title': ['Export: {prefix}', '导出：{prefix}'],
