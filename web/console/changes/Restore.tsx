@@ -31,11 +31,6 @@ export function Restore(props: {
   );
   const total = () => Object.values(plan.value()?.counts ?? {}).reduce((sum, each) => sum + each, 0);
   const name = () => safe(key()) || t('range.all');
-  const goal = props.isOneRevision
-    ? `--revision=${props.revision + 1} --skip-changed`
-    : `--to-revision=${props.revision}`;
-  const flags = () =>
-    `${props.scope.isPrefix ? '--prefix ' : ''}${goal}${detach() ? ' --gone-leases=detach' : ''}`;
   // After a failure, a new plan shows what is left to do.
   const run = () =>
     apply(plan.value()!).catch((error) => {
@@ -49,7 +44,7 @@ export function Restore(props: {
           ? t('revert.title', { revision: count(props.revision + 1) })
           : t('undo.title', { key: name(), revision: count(props.revision) })
       }
-      command={commandLine('undo', [key()], flags())}
+      command={undoCommand({ ...props.scope, key: key() }, props, detach())}
       button={t('undo.run')}
       isDangerous={Boolean(plan.value()?.counts.delete)}
       isReady={total() > 0 && (plan.value()!.leasesDropped === 0 || confirmedPlan() === plan.value()!.id)}
@@ -63,11 +58,8 @@ export function Restore(props: {
         <ScopeField prefix={key()} onInput={setKey} />
       </Show>
       <Problem failure={plan.failure()} needs={t('right.read', { key: name() })} />
-      <Show when={plan.value()} fallback={<p class="quiet">{plan.failure() ? '' : t('undo.comparing')}</p>}>
+      <Show when={plan.value()} fallback={<p class="quiet">{withoutPlan(plan.failure())}</p>}>
         {(preview) => <Preview plan={preview()} total={total()} />}
-      </Show>
-      <Show when={plan.failure()?.message.startsWith('too many keys')}>
-        <p>{t('undo.too-large')}</p>
       </Show>
       <Show when={detach() || plan.value()?.leasesGone}>
         <Consent
@@ -87,6 +79,26 @@ export function Restore(props: {
       </Show>
     </Confirm>
   );
+}
+
+function undoCommand(
+  { key, isPrefix }: Scope,
+  goal: { readonly revision: number; readonly isOneRevision?: boolean },
+  detach: boolean,
+): string {
+  const to = goal.isOneRevision
+    ? `--revision=${goal.revision + 1} --skip-changed`
+    : `--to-revision=${goal.revision}`;
+  return commandLine(
+    'undo',
+    [key],
+    `${isPrefix ? '--prefix ' : ''}${to}${detach ? ' --gone-leases=detach' : ''}`,
+  );
+}
+
+function withoutPlan(failure: CallError | undefined): string {
+  if (failure === undefined) return t('undo.comparing');
+  return failure.message.startsWith('too many keys') ? t('undo.too-large') : '';
 }
 
 async function apply({ id }: UndoPreview): Promise<string> {

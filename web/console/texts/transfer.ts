@@ -193,8 +193,8 @@ export const TRANSFER_TEXTS = {
     '文件大小为 {size}，控制台最多写入 {limit} 的值。',
   ],
   'new.ttl': [
-    'TTL in seconds (optional): the key is deleted after this time',
-    'TTL（秒，可选）：到期后键将被删除',
+    'TTL in whole seconds (optional): the key is deleted after this time',
+    'TTL（整数秒，可选）：到期后键将被删除',
   ],
   'new.taken': ['This key exists already.', '此键已存在。'],
   'edit.lease-ended': [
