@@ -40,6 +40,8 @@ test('on a phone, the logs are in sight, copies differ, and hidden keys are coun
   assert.equal(await row.getByTestId('key-value').locator('visible=true').count(), 1);
   assert.equal(await row.getByTestId('more-keys').innerText(), '+2');
   assert.match(await lab.text('legend'), /announces its address/);
+  const legend = (await lab.page.getByTestId('legend').locator('span').last().boundingBox())!;
+  assert.ok(legend.y + legend.height <= (await lab.page.locator('.caption-controls').boundingBox())!.y);
   await lab.close();
 });
 

@@ -61,8 +61,12 @@ test('a box is dashed, then solid, then filled', () => {
 });
 
 test('what the present leader cannot have is struck', () => {
-  const leader = member(1, [1, 1, 3], { role: 'leader' });
-  const stale = member(2, [1, 2, 2, 2]);
+  const leader = member(1, [1, 1, 3], { role: 'leader', term: 3 });
+  const stale = member(2, [1, 2, 2, 2], { term: 3 });
+  assert.ok(
+    stale.log.every((each) => !boxOf({ ...stale, term: 2 }, each, leader).struck),
+    'not before it hears of it',
+  );
   assert.deepEqual(
     stale.log.map((each) => boxOf(stale, each, leader).struck),
     [false, true, true, true],

@@ -8,7 +8,7 @@ export interface Box {
   readonly entry: EntryView;
   readonly style: BoxStyle;
   readonly durable: boolean;
-  /** The present leader's log has something else here, or nothing: it will be overwritten. */
+  /** The member has heard of the present leader's term, whose log has something else here, or nothing. */
   readonly struck: boolean;
 }
 
@@ -34,7 +34,11 @@ export function boxOf(member: MemberView, entry: EntryView, leader: MemberView |
     entry,
     style: index <= member.applied ? 'filled' : index <= member.commit ? 'solid' : 'dashed',
     durable: index <= member.durableIndex,
-    struck: leader !== undefined && leader.id !== member.id && isContradicted(entry, leader),
+    struck:
+      leader !== undefined &&
+      leader.id !== member.id &&
+      member.term >= leader.term &&
+      isContradicted(entry, leader),
   };
 }
 

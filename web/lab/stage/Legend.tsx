@@ -4,7 +4,7 @@ import { type TextKey, t } from '../i18n/index.js';
 import { storyOf } from '../lessons/story.js';
 import type { Session } from '../session/session.js';
 import { termClass } from '../theme/term-style.js';
-import { extended, type Sign, signsOf } from './legend-signs.js';
+import { extended, fewest, type Sign, signsOf } from './legend-signs.js';
 
 /** Of messages, in a view box of 20 by 20. */
 const PATHS: Readonly<Partial<Record<Sign, string>>> = {
@@ -62,7 +62,7 @@ export function Legend(props: { readonly session: Session }): JSX.Element {
   );
   return (
     <p class="legend" data-testid="legend">
-      <For each={explained().signs}>
+      <For each={story().isLabOpen() ? explained().signs : fewest(explained().signs)}>
         {(sign) => (
           <span data-sign={sign}>
             <Drawn sign={sign} terms={terms()} />

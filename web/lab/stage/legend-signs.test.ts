@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LabRun, labScript } from '../../../src/lab/index.js';
-import { extended, type Sign, signsOf } from './legend-signs.js';
+import { extended, fewest, type Sign, signsOf } from './legend-signs.js';
 
 const has = (run: LabRun, ...signs: Sign[]): boolean[] => {
   const seen = signsOf(run.view());
@@ -36,11 +36,20 @@ test('a sign is explained when it can be seen', async () => {
     ms: run.timeMs + 10_000,
     pauseWhen: ({ members }) => members.filter(({ role }) => role === 'leader').length > 1,
   });
-  assert.deepEqual(has(run, 'dashed', 'struck'), [true, true], 'another one leads without that entry');
+  assert.deepEqual(has(run, 'dashed', 'struck'), [true, false], 'it has not heard of the new leader');
+  await run.act({ kind: 'heal-all' });
+  await run.runUntil({ ms: run.timeMs + 5000, pauseWhen: (view) => signsOf(view).includes('struck') });
+  assert.deepEqual(has(run, 'struck'), [true]);
 });
 
 test('what is new follows what was explained before', () => {
   const known: readonly Sign[] = ['term', 'vote'];
   assert.deepEqual(extended(known, ['ring', 'term']), ['term', 'vote', 'ring']);
   assert.equal(extended(known, ['vote']), known);
+});
+
+test('a story leaves out the signs that matter least', () => {
+  const all: Sign[] = ['term', 'ring', 'tick', 'filled', 'solid', 'dashed', 'struck', 'answer', 'heartbeat'];
+  assert.deepEqual(fewest(all), ['term', 'tick', 'filled', 'solid', 'dashed', 'struck']);
+  assert.deepEqual(fewest(['ring', 'answer']), ['ring', 'answer']);
 });

@@ -73,6 +73,31 @@ function signsOfMember(member: MemberView, leader: MemberView | undefined): read
   return seen.filter(([, isSeen]) => isSeen).map(([sign]) => sign);
 }
 
+/** A story explains this many signs at once, which is two lines on a phone. */
+export const STORY_SIGNS_MAX = 6;
+/** The signs that matter least to a story come first. */
+const DISPENSABLE: readonly Sign[] = [
+  'answer',
+  'heartbeat',
+  'ring',
+  'tick',
+  'request',
+  'append',
+  'memory',
+  'votes',
+  'term',
+  'solid',
+  'filled',
+];
+
+export function fewest(signs: readonly Sign[]): readonly Sign[] {
+  const dropped = DISPENSABLE.filter((sign) => signs.includes(sign)).slice(
+    0,
+    Math.max(0, signs.length - STORY_SIGNS_MAX),
+  );
+  return signs.filter((sign) => !dropped.includes(sign));
+}
+
 /** Explained signs stay where they are, and new ones follow: nothing jumps while messages come and go. */
 export function extended(known: readonly Sign[], seen: readonly Sign[]): readonly Sign[] {
   const added = seen.filter((sign) => !known.includes(sign));
