@@ -26,7 +26,10 @@ export function welcomeLines(
     ['Peers:', config.advertisePeerUrls.join(', ')],
     ['Metrics:', config.listenMetricsUrls.map(({ text }) => text).join(', ')],
     ['Data:', resolve(config.dataDir)],
-    ['Console:', consoleLink ?? ''],
+    [
+      'Console:',
+      consoleLink ?? 'off (add --listen-console-urls=http://127.0.0.1:2382, or run "quoinctl console")',
+    ],
     ['Raft Lab:', config.enableLab && page !== undefined ? `${localUrl(page)}/lab/` : ''],
   ] as const;
   const tool = [toolCommand(), ...connectionFlags(config, api)].map(shellWord).join(' ');

@@ -14,13 +14,16 @@ import { InterruptedError, type Terminal } from './terminal.js';
 
 type Called = Omit<Program, 'words'>;
 
+/** The errors of `get` stay those of etcdctl. */
+const INSPECTING = ['ls', 'find', 'du'];
+
 const EXIT_ERROR = 1;
 const EXIT_BAD_CONNECTION = 2;
 const EXIT_INTERRUPTED = 130;
 
 /**
  * Runs a command line and returns the exit code. If invoked as `etcdctl`, through a link, the tool uses that
- * name.
+ * name, and repeats an error of usage as etcdctl does.
  */
 export async function runCtl(
   argv: readonly string[],
@@ -31,7 +34,8 @@ export async function runCtl(
   const program = { name, path: calledAs };
   const { problem, command, group, rest } = findCommand(name, CATALOG, argv);
   if (problem !== undefined) {
-    terminal.note(`Error: ${problem}\nRun '${name} --help' for usage.\nError: ${problem.split('\n')[0]}`);
+    const again = name === 'etcdctl' ? `\nError: ${problem.split('\n')[0]}` : '';
+    terminal.note(`Error: ${problem}\nRun '${name} --help' for usage.${again}`);
     return EXIT_ERROR;
   }
   if (command !== undefined) return runCommand(program, command, rest, terminal);
@@ -51,8 +55,13 @@ async function runCommand(
     parsed = parseToolFlags([...GLOBAL_FLAGS, ...(command.flags ?? [])], argv);
   } catch (error) {
     if (!(error instanceof ToolFlagError)) throw error;
-    terminal.output.write(`${commandHelp(program.name, listed, command)}\n`);
-    terminal.note(`Error: ${error.message}\n\nError: ${error.message}`);
+    if (program.name === 'etcdctl') {
+      terminal.output.write(`${commandHelp(program.name, listed, command)}\n`);
+      terminal.note(`Error: ${error.message}\n\nError: ${error.message}`);
+    } else
+      terminal.note(
+        `Error: ${error.message}\nRun '${program.name} ${listed.path.join(' ')} --help' for usage.`,
+      );
     return EXIT_ERROR;
   }
   if (!parsed.help) return runParsed(program, command, listed, parsed, terminal);
@@ -80,6 +89,11 @@ async function runParsed(
     );
     return 0;
   } catch (error) {
+    const lacksLeader = isEtcdError(error) && /^(NO_LEADER|DEADLINE_EXCEEDED|TIMEOUT)/.test(error.reason);
+    if (lacksLeader && INSPECTING.includes(path[0]!) && parsed.values.get('consistency') === 'l')
+      terminal.note(
+        "Without a leader, add --consistency=s to read one member's own copy, which may be stale.",
+      );
     return report(error, terminal);
   } finally {
     await connection?.close();

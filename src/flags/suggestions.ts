@@ -12,9 +12,21 @@ export function similarNames(typed: string, names: Iterable<string>): string[] {
   return rated.filter(({ edits }) => edits <= fewest).map(({ name }) => name);
 }
 
+/** Words by which other tools know a command. */
+const SYNONYMS = [
+  ['put', 'set', 'write', 'create', 'add'],
+  ['get', 'cat', 'read', 'show'],
+  ['del', 'delete', 'remove', 'revoke', 'rm', 'unset'],
+  ['ls', 'list', 'keys', 'tree', 'dir'],
+  ['find', 'search', 'grep', 'scan'],
+  ['console', 'ui', 'web', 'dashboard'],
+];
+
 /** What follows the error about an unknown command, in the form that etcd's tools use; empty if nothing is similar. */
-export function commandSuggestion(typed: string, names: Iterable<string>): string {
-  const similar = similarNames(typed, names);
+export function commandSuggestion(typed: string, names: readonly string[]): string {
+  const synonyms = SYNONYMS.find((words) => words.includes(typed.toLowerCase())) ?? [];
+  const meant = names.filter((name) => synonyms.includes(name));
+  const similar = meant.length > 0 ? meant : similarNames(typed, names);
   return similar.length === 0
     ? ''
     : `\n\nDid you mean this?\n${similar.map((name) => `\t${name}\n`).join('')}`;
@@ -22,7 +34,10 @@ export function commandSuggestion(typed: string, names: Iterable<string>): strin
 
 /** What follows the error about an unknown flag, on the same line; empty if nothing is similar. */
 export function flagSuggestion(typed: string, names: Iterable<string>): string {
-  const similar = similarNames(typed, names).slice(0, 3);
+  const all = [...names];
+  // A listener's flag turns on what the similar flags only configure.
+  const listener = all.filter((name) => [`listen-${typed}-urls`, `listen-${typed}`].includes(name));
+  const similar = listener.length > 0 ? listener : similarNames(typed, all).slice(0, 3);
   return similar.length === 0 ? '' : ` (did you mean ${similar.map((name) => `--${name}`).join(' or ')}?)`;
 }
 

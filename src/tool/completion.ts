@@ -16,6 +16,8 @@ export interface CompletedProgram {
   readonly name: string;
   readonly catalog: readonly ListedCommand[];
   readonly globalFlags: readonly Named[];
+  /** True if `completion --line=LINE` prints further completions. */
+  readonly completesLines?: boolean;
 }
 
 const SCRIPTS = { bash: bashScript, fish: fishScript, powershell: powershellScript, zsh: zshScript };
@@ -28,7 +30,11 @@ export async function completionScript(
   program: CompletedProgram,
 ): Promise<string | undefined> {
   if (!SHELLS.includes(shell)) return undefined;
-  return SCRIPTS[shell as keyof typeof SCRIPTS](program.name, await wordsOf(program));
+  return SCRIPTS[shell as keyof typeof SCRIPTS](
+    program.name,
+    await wordsOf(program),
+    program.completesLines === true,
+  );
 }
 
 async function wordsOf({ catalog, globalFlags }: CompletedProgram): Promise<Words> {
@@ -67,25 +73,43 @@ ${cases.join('\n')}
   done`;
 }
 
-function bashScript(program: string, words: Words): string {
+/** bash replaces only what follows the last colon or equals sign. Keys are data, so they are quoted and never expanded. */
+const BASH_LINE = `  local each typed=\${COMP_LINE:0:COMP_POINT}
+  typed=\${typed##*[^\\\\] }
+  COMPREPLY=()
+  while IFS= read -r each; do
+    [[ $each == */ ]] && compopt -o nospace 2>/dev/null
+    [[ $typed == [\\'\\"]* ]] && continue
+    printf -v each %q "$each"
+    COMPREPLY+=("\${each#"\${typed%"\${typed##*[:=]}"}"}")
+  done < <("\${COMP_WORDS[0]}" completion --line="\${COMP_LINE:0:COMP_POINT}" 2>/dev/null)
+  ((\${#COMPREPLY[@]})) && return
+`;
+
+const ZSH_LINE = `  local -a more=(\${(f)"$($words[1] completion --line="\${(j: :)words[1,CURRENT]}" 2>/dev/null)"})
+  if (($#more)); then compadd -S '' -- \${(M)more:#*/}; compadd -- \${more:#*/}; return 0; fi
+`;
+
+function bashScript(program: string, words: Words, completesLines: boolean): string {
   return `_${program}() {
-${walk(words, `\${COMP_WORDS[@]:1:COMP_CWORD-1}`)}
+${completesLines ? BASH_LINE : ''}${walk(words, `\${COMP_WORDS[@]:1:COMP_CWORD-1}`)}
   COMPREPLY=($(compgen -W "$list" -- "\${COMP_WORDS[COMP_CWORD]}"))
 }
 complete -o default -F _${program} ${program}`;
 }
 
 /** The last line serves both uses: as a file of `fpath`, whose text is the function, and sourced. */
-function zshScript(program: string, words: Words): string {
+function zshScript(program: string, words: Words, completesLines: boolean): string {
   return `#compdef ${program}
 _${program}() {
-${walk(words, `\${(@)words[2,CURRENT-1]}`)}
+${completesLines ? ZSH_LINE : ''}${walk(words, `\${(@)words[2,CURRENT-1]}`)}
   compadd -- \${=list} || _files
 }
 if [[ $funcstack[1] == _${program} ]]; then _${program}; else compdef _${program} ${program}; fi`;
 }
 
-function fishScript(program: string, words: Words): string {
+function fishScript(program: string, words: Words, completesLines: boolean): string {
+  const more = completesLines ? `  ${program} completion --line=(commandline -cp) 2>/dev/null\n` : '';
   const cases = [...words]
     .filter(([command]) => command !== '')
     .map(([command, list]) => `      case '${command}'; set list ${list.join(' ')}`);
@@ -100,7 +124,7 @@ ${cases.join('\n')}
     set found "$found$word "
   end
   printf '%s\\n' $list
-end
+${more}end
 complete -c ${program} -a '(__${program}_words)'`;
 }
 
