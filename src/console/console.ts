@@ -3,11 +3,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { nameOf, quorumOf, votersOf } from '../doctor/index.js';
 import { Inspector } from '../inspect/index.js';
 import type { LogSink } from '../platform/index.js';
+import { ACCESS_WRITES } from './access-calls.js';
 import type { Context, PlannedUndo, Workspace } from './context.js';
 import { ConsoleError } from './failure.js';
 import type { Fields } from './fields.js';
 import { HISTORY_CALLS } from './history-calls.js';
 import { KEY_CALLS } from './key-calls.js';
+import { LEASE_READS, LEASE_WRITES } from './lease-calls.js';
 import { OBSERVATION_IDLE_MS, OVERVIEW_WAIT_MS_MAX } from './limits.js';
 import { Masks } from './masks.js';
 import { Monitor } from './monitor.js';
@@ -22,9 +24,11 @@ import { WRITE_CALLS } from './write-calls.js';
 type Handler = (context: Context, request: Fields) => Promise<object>;
 
 const READS = new Map<string, Handler>(
-  Object.entries({ ...KEY_CALLS, ...HISTORY_CALLS, ...SURVEY_CALLS, ...TRANSFER_READS }),
+  Object.entries({ ...KEY_CALLS, ...HISTORY_CALLS, ...SURVEY_CALLS, ...TRANSFER_READS, ...LEASE_READS }),
 );
-const WRITES = new Map<string, Handler>(Object.entries({ ...WRITE_CALLS, ...TRANSFER_WRITES }));
+const WRITES = new Map<string, Handler>(
+  Object.entries({ ...WRITE_CALLS, ...TRANSFER_WRITES, ...LEASE_WRITES, ...ACCESS_WRITES }),
+);
 
 /** The page refreshes the picture twice a second, so a read need not wait for a new one. */
 const READ_PICTURE_AGE_MS = 2000;

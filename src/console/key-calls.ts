@@ -26,7 +26,7 @@ function preview({ masks }: Context, kv: KeyValue | undefined, revision?: number
 }
 
 /** The remaining time is unknown without a leader. */
-async function leaseOf({ rpc, options, serializable }: Context, id: bigint): Promise<Entry['lease']> {
+export async function leaseOf({ rpc, options, serializable }: Context, id: bigint): Promise<Entry['lease']> {
   if (id === 0n) return undefined;
   const asked = serializable
     ? undefined

@@ -45,4 +45,10 @@ export const USAGE_PREFIXES_SHOWN = 50;
 /** Each user and role costs a request. */
 export const ACCESS_NAMES_MAX = 200;
 
+export const LEASE_KEYS_SHOWN = 200;
+/** The keys of a lock are read at once, to sort them by age. The time of each one that is shown costs a request. */
+export const CONTENDERS_MAX = 2000;
+export const CONTENDERS_SHOWN = 20;
+export const CONTENDER_VALUE_BYTES = 200;
+
 export const MAINTENANCE_TIMEOUT_MS = 30 * 60_000;

@@ -2,6 +2,7 @@
  * What the console's page and its server say to each other. Each call is a POST of JSON to `api/NAME`. Keys and values are
  * strings in which a byte that is not UTF-8 is a lone surrogate (stdx/lossless-text.ts). IDs are hexadecimal.
  */
+import type { AdminCalls } from './admin-protocol.js';
 import type { Scope, TransferCalls } from './transfer-protocol.js';
 
 export {
@@ -16,7 +17,7 @@ export {
 
 type Empty = Record<string, never>;
 
-export interface Calls extends TransferCalls {
+export interface Calls extends AdminCalls, TransferCalls {
   hello: [Empty, { login: LoginKind }];
   login: [{ code: string } | { name: string; password: string }, { token: string }];
   logout: [Empty, Empty];

@@ -29,6 +29,8 @@ export interface Source {
   lineOf(command: string, user: string | undefined): string;
   /** The user whose credentials the source itself has. */
   readonly user?: string | undefined;
+  /** The user that the source's client certificate names. */
+  readonly certificateUser?: string | undefined;
   /** Present if visitors log in as the cluster's users. */
   readonly users?: Users;
 }

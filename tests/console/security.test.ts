@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { KEY_CALLS } from '../../src/console/key-calls.js';
+import { LEASE_READS, LEASE_WRITES } from '../../src/console/lease-calls.js';
 import { MEMBER_PAGE, SESSION_IDLE_MS } from '../../src/console/limits.js';
 import { Sessions } from '../../src/console/sessions.js';
 import { SURVEY_CALLS } from '../../src/console/survey-calls.js';
@@ -180,7 +181,15 @@ test('odd fields in any call are refused or served, and an export of large value
   const counts = 'limit revision modRevision before after depth sinceMs toModRevision'.split(' ');
   for (const name of [
     'overview',
-    ...Object.keys({ ...KEY_CALLS, ...SURVEY_CALLS, ...WRITE_CALLS, ...TRANSFER_READS, ...TRANSFER_WRITES }),
+    ...Object.keys({
+      ...KEY_CALLS,
+      ...SURVEY_CALLS,
+      ...WRITE_CALLS,
+      ...LEASE_READS,
+      ...LEASE_WRITES,
+      ...TRANSFER_READS,
+      ...TRANSFER_WRITES,
+    }),
   ]) {
     for (const text of ['', '\0', '\udcff', '\ud800*\\']) {
       for (const count of [0, 1, Number.MAX_SAFE_INTEGER]) {
@@ -231,6 +240,8 @@ test('users keep their rights, and a login without a majority opens only the ove
     put: PUT,
     watches: {},
     leases: {},
+    lock: { name: 'k' },
+    changeAccess: { action: 'grant-role', user: 'ann', role: 'root' },
     compact: { revision: 1 },
   })) {
     assert.equal((await ann.call(name, body)).code, 'denied', name);

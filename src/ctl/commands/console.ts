@@ -9,7 +9,7 @@ import type { LogSink } from '../../platform/index.js';
 import { printable } from '../../stdx/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
-import { checkAtStart, standingOf } from '../console/login.js';
+import { certificateUserOf, checkAtStart, standingOf } from '../console/login.js';
 import { Observer } from '../console/observer.js';
 import { openProbe } from '../doctor/open-probe.js';
 import { userOf } from '../inspection.js';
@@ -77,6 +77,7 @@ async function sourceOf(call: Call): Promise<Source> {
   const settings = await connectionSettings(call);
   return {
     user: userOf(call),
+    certificateUser: certificateUserOf(call),
     observe: () => observer.observe(),
     rpcsOf: () => rpc,
     optionsFor: (member) => member.status && call.only(answeringAt(member)),

@@ -1,6 +1,8 @@
 /** The login of `quoinctl console`, which lasts as long as the tool runs. */
+import { X509Certificate } from 'node:crypto';
 import { hasReason, type Rpcs } from '../../client/index.js';
 import { isCertificateProblem } from '../../doctor/index.js';
+import { readTlsFile } from '../../node/tls/reloading-files.js';
 import { CommandError } from '../../tool/command-error.js';
 import type { Call } from '../command.js';
 import { isEtcdError } from '../failures.js';
@@ -29,6 +31,14 @@ export async function checkAtStart(call: Call, rpc: Rpcs): Promise<void> {
       throw new CommandError(`${message}. Check --cacert, --cert and --key.`, EXIT_BAD_CONNECTION);
     call.terminal.note(`warning: the connection and the login could not be checked: ${message}`);
   }
+}
+
+/** With `--client-cert-auth`, the common name of the certificate is the user. */
+export function certificateUserOf(call: Call): string | undefined {
+  const path = call.text('cert');
+  return path === ''
+    ? undefined
+    : /^CN=(.*)$/m.exec(new X509Certificate(readTlsFile(path)).subject ?? '')?.[1];
 }
 
 export async function standingOf(rpc: Rpcs): Promise<Standing> {

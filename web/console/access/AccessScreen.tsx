@@ -1,13 +1,15 @@
 /** Answers "may this user do that?" with the rule that decides, and lists the users and roles. */
 import { createMemo, For, type JSX, Show } from 'solid-js';
-import type { Access, GrantRow } from '../../../src/console/protocol.js';
-import { Command, commandLine, Problem, rangeText, Table } from '../parts/small.js';
+import type { Access } from '../../../src/console/protocol.js';
+import { Command, commandLine, Problem, rangeText } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
 import { load } from '../shell/load.js';
 import { go, hrefWith, parameter } from '../shell/route.js';
-import { count, safe } from '../texts/format.js';
+import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
+import { grantText } from './access-dialogs.js';
+import { Roles, Users } from './Lists.js';
 
 export function AccessScreen(): JSX.Element {
   const access = load(
@@ -28,14 +30,15 @@ export function AccessScreen(): JSX.Element {
       <Problem failure={access.failure()} />
       <Show when={access.value()?.users.length}>
         <Question access={access.value()!} />
-        <Lists access={access.value()!} />
+      </Show>
+      <Show when={access.value()}>
+        <div class="access-lists">
+          <Users access={access.value()!} onDone={access.reload} />
+          <Roles access={access.value()!} onDone={access.reload} />
+        </div>
       </Show>
     </div>
   );
-}
-
-function grantText(grant: GrantRow): string {
-  return t(grant.reads && grant.writes ? 'access.readwrite' : grant.reads ? 'access.read' : 'access.write');
 }
 
 function Question(props: { readonly access: Access }): JSX.Element {
@@ -44,8 +47,9 @@ function Question(props: { readonly access: Access }): JSX.Element {
     access: parameter('access') === 'write' ? ('write' as const) : ('read' as const),
     key: parameter('key') ?? '',
   }));
-  const answer = load(question, async (asked, signal) =>
-    asked.key === '' ? undefined : call('explain', asked, signal),
+  const answer = load(
+    () => [question(), props.access] as const,
+    async ([asked], signal) => (asked.key === '' ? undefined : call('explain', asked, signal)),
   );
   const set = (name: string) => (event: { currentTarget: { value: string } }) =>
     go(hrefWith({ [name]: event.currentTarget.value }), true);
@@ -103,54 +107,5 @@ function Question(props: { readonly access: Access }): JSX.Element {
         </Show>
       </p>
     </section>
-  );
-}
-
-function Lists(props: { readonly access: Access }): JSX.Element {
-  const more = (total: number, shown: number) =>
-    total > shown && <p class="history-end quiet small">{t('page.more', { n: count(total - shown) })}</p>;
-  return (
-    <div class="access-lists">
-      <div class="card flush">
-        <Table label={t('access.user')} headings={[t('access.user'), t('access.roles')]}>
-          <For each={props.access.users}>
-            {({ name, roles }) => (
-              <tr>
-                <th scope="row">
-                  <a href={hrefWith({ user: name })}>{safe(name)}</a>
-                </th>
-                <td>{safe(roles.join(', ')) || '–'}</td>
-              </tr>
-            )}
-          </For>
-        </Table>
-        {more(props.access.userCount, props.access.users.length)}
-        <Show when={!cluster().session.isRoot}>
-          <p class="notice small">{t('access.own')}</p>
-        </Show>
-      </div>
-      <div class="card flush">
-        <Table label={t('access.roles')} headings={[t('access.role'), t('access.rules')]}>
-          <For each={props.access.roles}>
-            {({ name, grants }) => (
-              <tr>
-                <th scope="row">{safe(name)}</th>
-                <td>
-                  <For each={grants} fallback="–">
-                    {(grant) => (
-                      <p>
-                        <span class="tag">{grantText(grant)}</span>{' '}
-                        <span class="mono">{rangeText(grant)}</span>
-                      </p>
-                    )}
-                  </For>
-                </td>
-              </tr>
-            )}
-          </For>
-        </Table>
-        {more(props.access.roleCount, props.access.roles.length)}
-      </div>
-    </div>
   );
 }

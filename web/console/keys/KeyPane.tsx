@@ -3,6 +3,7 @@ import { createMemo, createResource, createSignal, For, type JSX, Match, Show, S
 import type { Entry } from '../../../src/console/protocol.js';
 import { asciiLowerCase, encodeLossless, firstLiteralOf } from '../../../src/stdx/index.js';
 import { History } from '../changes/History.js';
+import { LeaseLinks } from '../leases/LeaseDialog.js';
 import { Choice, download, Problem, WriteButton } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { now } from '../shell/live.js';
@@ -64,6 +65,7 @@ export function KeyPane(props: { readonly name: string; readonly separator: stri
         </a>
         <Path name={props.name} separator={props.separator} />
         <Show when={entry()}>{(shown) => <Facts entry={shown()} />}</Show>
+        <Show when={entry()?.lease}>{(lease) => <LeaseLinks name={props.name} id={lease().id} />}</Show>
       </header>
       <Problem failure={found.failure()} needs={t('right.read', { key: safe(props.name) })} />
       <Switch>

@@ -103,7 +103,7 @@ function MemberLine(props: { readonly member: MemberRow }): JSX.Element {
         {safe(
           props.member.program === 'quoin'
             ? 'Quoin'
-            : `${props.member.program ?? '–'} ${props.member.version ?? ''}`,
+            : `${props.member.program ?? '–'} ${props.member.version ?? ''}`.trim(),
         )}
       </td>
     </tr>

@@ -308,7 +308,6 @@ export const CLUSTER_TEXTS = {
   'access.action': ['Action', '操作'],
   'access.role': ['Role', '角色'],
   'access.roles': ['Roles', '角色'],
-  'access.rules': ['Permissions', '权限'],
   'access.read': ['read', '读'],
   'access.write': ['write', '写'],
   'access.readwrite': ['read and write', '读写'],

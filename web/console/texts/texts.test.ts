@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { ADMIN_TEXTS } from './admin.js';
 import { CLUSTER_TEXTS } from './cluster.js';
 import { FINDINGS } from './findings.js';
 import { KEY_TEXTS } from './keys.js';
@@ -15,6 +16,7 @@ test('both languages name the same values', () => {
     ...VALUE_TEXTS,
     ...PAGE_TEXTS,
     ...CLUSTER_TEXTS,
+    ...ADMIN_TEXTS,
     ...KEY_TEXTS,
   })) {
     assert.deepEqual(placeholders(chinese), placeholders(english), key);

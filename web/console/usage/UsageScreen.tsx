@@ -1,13 +1,14 @@
 /** What takes the space and the time. */
 import { createMemo, type JSX } from 'solid-js';
 import { Dynamic } from 'solid-js/web';
+import { Locks } from '../leases/Locks.js';
 import { Choice } from '../parts/small.js';
 import { go, href, parameter } from '../shell/route.js';
 import { t } from '../texts/index.js';
 import { Leases, Watches, Writers } from './activity.js';
 import { Space } from './Space.js';
 
-const TABS = { space: Space, writers: Writers, watches: Watches, leases: Leases };
+const TABS = { space: Space, writers: Writers, watches: Watches, leases: Leases, locks: Locks };
 const NAMES = Object.keys(TABS) as (keyof typeof TABS)[];
 
 export function UsageScreen(): JSX.Element {

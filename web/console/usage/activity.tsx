@@ -1,6 +1,7 @@
 /** Who writes, who watches, and which leases hold the most keys. */
 import { createSignal, For, type JSX, onCleanup, Show } from 'solid-js';
 import type { WrittenPrefix } from '../../../src/console/protocol.js';
+import { LeaseButton } from '../leases/LeaseDialog.js';
 import { Choice, Meter, Problem, rangeText, Table } from '../parts/small.js';
 import { call, sleep } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
@@ -200,7 +201,9 @@ export function Leases(): JSX.Element {
             {({ id, grantedTtl, keys, key }) => (
               <tr>
                 <th scope="row" class="mono">
-                  {id}
+                  <LeaseButton id={id} onRevoked={leases.reload}>
+                    {id}
+                  </LeaseButton>
                 </th>
                 <td class="number">{duration(1000 * grantedTtl)}</td>
                 <td class="number">{count(keys)}</td>
