@@ -104,8 +104,12 @@ interface Diagnostics {
   diagnostic(text: string): void;
 }
 
-/** The answers of a member without a majority, to calls made at once. */
-async function assertMinority(context: Diagnostics, member: NetnsMember): Promise<void> {
+/**
+ * Checks the responses of a member without a majority. One that still receives packets (`hearsOthers`) can learn of the new
+ * leader at any moment, and then accepts calls that require a leader, which time out.
+ */
+async function assertMinority(context: Diagnostics, member: NetnsMember, hearsOthers = false): Promise<void> {
+  await eventually(async () => assert.equal((await member.status()).leader, 0n), ELECTION_MS_MAX);
   const [someKey, someValue] = [...acknowledged][0]!;
   const options = { timeoutMs: MINORITY_CALL_MS };
   const leaderWanted = { timeoutMs: MINORITY_CALL_MS, metadata: { hasleader: 'true' } };
@@ -121,7 +125,8 @@ async function assertMinority(context: Diagnostics, member: NetnsMember): Promis
   }
   for (const [what, refusal] of Object.entries({ strictWrite, strictRead })) {
     assert.ok(refusal !== undefined, `a ${what} at ${member.name} succeeded without a leader`);
-    assert.match(`${refusal.code} ${refusal.message}`, NO_LEADER, `${what} at ${member.name}`);
+    const error = `${refusal.code} ${refusal.message}`;
+    if (!hearsOthers || !GAVE_UP.test(error)) assert.match(error, NO_LEADER, `${what} at ${member.name}`);
   }
   assert.equal(await member.own(someKey), someValue, 'a serializable read goes on');
   context.diagnostic(
@@ -204,7 +209,6 @@ describe(`partitions of three members of ${guests > 0 ? 'both kinds' : program}`
     for (const other of others) network.cutBoth(old.index, other.index);
     const tookMs = await untilWritten(others[0]!, ELECTION_MS_MAX);
     context.diagnostic(`the majority writes after ${tookMs.toFixed(0)} ms`);
-    await sleep(NOTICE_MS);
     await Promise.all([untilWritten(others[1]!, ELECTION_MS_MAX), assertMinority(context, old)]);
     await healAndCheck(context);
   });
@@ -228,7 +232,6 @@ describe(`partitions of three members of ${guests > 0 ? 'both kinds' : program}`
     const others = otherThan(old);
     for (const other of others) network.cut(other.index, old.index);
     await untilWritten(others[0]!, ELECTION_MS_MAX);
-    await sleep(NOTICE_MS);
     await Promise.all([untilWritten(others[1]!, ELECTION_MS_MAX), assertMinority(context, old)]);
     await healAndCheck(context);
   });
@@ -238,8 +241,7 @@ describe(`partitions of three members of ${guests > 0 ? 'both kinds' : program}`
     const others = otherThan(old);
     for (const other of others) network.cut(old.index, other.index);
     await untilWritten(others[0]!, ELECTION_MS_MAX);
-    await sleep(NOTICE_MS);
-    await Promise.all([untilWritten(others[1]!, ELECTION_MS_MAX), assertMinority(context, old)]);
+    await Promise.all([untilWritten(others[1]!, ELECTION_MS_MAX), assertMinority(context, old, true)]);
     await healAndCheck(context);
   });
 
@@ -273,7 +275,6 @@ describe(`partitions of three members of ${guests > 0 ? 'both kinds' : program}`
   cut('nobody reaches anybody: all refuse, and all recover', async (context) => {
     for (const a of members)
       for (const b of members) if (a.index < b.index) network.cutBoth(a.index, b.index);
-    await sleep(NOTICE_MS);
     await Promise.all(members.map((member) => assertMinority(context, member)));
     await healAndCheck(context);
   });
