@@ -18,10 +18,11 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 /** Packages with native code, or that are the user's own choice; all else goes into the bundle. */
 const EXTERNAL = ['lmdb', 'bcrypt', 'fs-native-extensions', 'koffi', '@opentelemetry/api'];
 
-/** prom-client wants an OpenTelemetry of its own, whether the user has one or not. */
+/** Only the client uses the user's OpenTelemetry. The server's metrics and tracing have their own, whether the user has one or not. */
 function isExternal(id, importer) {
   if (id.startsWith('node:')) return true;
-  return EXTERNAL.includes(id) && !/[\\/]prom-client[\\/]/.test(importer ?? '');
+  const isServer = /[\\/](?:prom-client|@opentelemetry|src[\\/]tracing)[\\/]/.test(importer ?? '');
+  return EXTERNAL.includes(id) && !isServer;
 }
 
 /** ws would `require` two optional native packages that we do not install. */
@@ -50,6 +51,8 @@ const MEMBER_OUTPUT = {
   chunkFileNames: 'member/[name].cjs',
   dynamicImportInCjs: false,
   comments: false,
+  sourcemap: 'hidden',
+  sourcemapExcludeSources: true,
   codeSplitting: {
     groups: [
       { name: 'version', test: /[\\/]print-version\.js$/ },
@@ -212,6 +215,14 @@ async function build(root, dir, input, output, plugins = [], treeshake = true) {
   const { output: pieces } = await built.write({ dir, ...output });
   await built.close();
   for (const { type, fileName } of pieces) if (type === 'chunk') escapeText(join(dir, fileName));
+  if (output.sourcemap) {
+    const { writeLineTables } = await import('./line-tables.mjs');
+    writeLineTables(
+      root,
+      dir,
+      pieces.map(({ fileName }) => fileName),
+    );
+  }
   return pieces.flatMap((piece) => piece.moduleIds ?? []);
 }
 

@@ -23,8 +23,16 @@ export { CallMetrics } from './metrics/call-metrics.js';
 export { writeConditionMetrics } from './metrics/condition-metrics.js';
 export type { Exposition } from './metrics/exposition.js';
 export { type MeasuredMember, writeMemberMetrics } from './metrics/member-metrics.js';
+export {
+  type BreakdownMember,
+  type Interval,
+  intervalsOf,
+  marksOf,
+  totalsOf,
+} from './slow-requests/breakdown.js';
+export { SlowRequests } from './slow-requests/slow-requests.js';
 export { authService } from './v3/auth/auth.js';
-export { judgeAdmin } from './v3/auth/credentials.js';
+export { judgeAdmin, knownCaller } from './v3/auth/credentials.js';
 export { clusterService } from './v3/cluster.js';
 export { electionService } from './v3/concurrency/election.js';
 export { lockService } from './v3/concurrency/lock.js';

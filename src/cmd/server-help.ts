@@ -30,7 +30,15 @@ const GROUPS: readonly HelpGroup[] = [
     ...['wal-dir', 'quota-*', '*compaction-*', 'snapshot-*', 'backend-*', 'bootstrap-*', 'corrupt-*'],
     ...['unsafe-no-fsync', 'memory-mlock'],
   ],
-  ['Logging and monitoring', 'log*', 'enable-log-*', 'warning-*', '*metrics*', 'enable-pprof'],
+  [
+    'Logging and monitoring',
+    'log*',
+    'enable-log-*',
+    'warning-*',
+    '*metrics*',
+    'enable-pprof',
+    '*distributed-tracing*',
+  ],
   ['Requests and connections', 'listen-*', 'max-*', '*grpc-*', 'socket-*', 'watch-*', 'raft-*'],
 ];
 

@@ -1,6 +1,6 @@
 /** The console's calls: who may make them, and where each goes. It outlives a source, which is one opening of a member. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nameOf, quorumOf, votersOf } from '../doctor/index.js';
+import { nameOf, quorumOf, recentSlowRequests, votersOf } from '../doctor/index.js';
 import { Inspector } from '../inspect/index.js';
 import type { LogSink } from '../platform/index.js';
 import { ACCESS_WRITES } from './access-calls.js';
@@ -183,6 +183,7 @@ export class Console {
       })),
       samples: monitor.samplesSince(sinceMs),
       events: monitor.events(picture, isRoot),
+      slowRequests: isOverviewOnly ? [] : recentSlowRequests(facts.members, isRoot ? undefined : user),
       backup: isRoot && !isBlind(picture) ? backupOf(picture) : undefined,
       servedBy: members.find(({ id }) => id === self?.toString(16))?.name,
       staleFrom: staleSource && { name: nameOf(staleSource), revision: revisionOf(staleSource) },

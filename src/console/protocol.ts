@@ -2,6 +2,7 @@
  * What the console's page and its server say to each other. Each call is a POST of JSON to `api/NAME`. Keys and values are
  * strings in which a byte that is not UTF-8 is a lone surrogate (stdx/lossless-text.ts). IDs are hexadecimal.
  */
+import type { RecentSlowRequest } from '../doctor/index.js';
 import type { AdminCalls } from './admin-protocol.js';
 import type { Scope, TransferCalls } from './transfer-protocol.js';
 
@@ -111,6 +112,8 @@ export interface Overview {
   readonly samples: readonly Sample[];
   /** Newest first. */
   readonly events: readonly ClusterEvent[];
+  /** Newest first. A user without the root role gets only their own. */
+  readonly slowRequests: readonly RecentSlowRequest[];
   /** Absent for a user without the root role, and while no member responds. */
   readonly backup?: BackupState | undefined;
   /** The member that serves the page, if one does. */

@@ -1,5 +1,5 @@
 /** The facts about a cluster. The checks are functions of them. */
-import type { MemberCondition, MemberReport, StatusResponse } from '../wire/index.js';
+import type { MemberCondition, MemberReport, SlowRequest, StatusResponse } from '../wire/index.js';
 import type { Metrics } from './metrics/metrics.js';
 
 export interface Facts {
@@ -56,6 +56,7 @@ export interface MemberFacts {
   readonly earlierMetrics?: Metrics | undefined;
   /** Its automatic actions, if it reports them. */
   readonly actions?: readonly { readonly action: string; readonly atMs: number; readonly message: string }[];
+  readonly slowRequests?: readonly SlowRequest[] | undefined;
   /** Set if it responds to another member. While it is `starting`, it serves no clients. */
   readonly seenByPeer?: 'starting' | 'running';
   /** As the inspection service has it from the peer port. {@link conditionOf} also looks at its endpoints. */
@@ -83,14 +84,15 @@ export interface CertificateFacts {
 export function reportedFacts(
   report: MemberReport | undefined,
   relayed: MemberCondition | undefined,
-): Pick<MemberFacts, 'actions' | 'seenByPeer' | 'condition'> {
+): Pick<MemberFacts, 'actions' | 'slowRequests' | 'seenByPeer' | 'condition'> {
   if (report === undefined) return relayed === undefined ? {} : { condition: relayed };
   const actions = report.actions.map(({ action, reason, wallTimeMs }) => ({
     action,
     atMs: wallTimeMs,
     message: reason,
   }));
-  return { actions, seenByPeer: report.serving ? 'running' : 'starting', condition: report.condition };
+  const { slowRequests, serving, condition } = report;
+  return { actions, slowRequests, seenByPeer: serving ? 'running' : 'starting', condition };
 }
 
 /** Undefined for etcd, for an older Quoin, and for a member that is down. Another process may have taken its address. */

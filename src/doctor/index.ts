@@ -27,3 +27,4 @@ export type { Finding } from './finding.js';
 export { addressKey, hostOf, isLoopback } from './hosts.js';
 export type { Histogram } from './metrics/histogram.js';
 export { type Labels, Metrics } from './metrics/metrics.js';
+export { type RecentSlowRequest, recentSlowRequests } from './slow-requests.js';

@@ -5,9 +5,11 @@ import {
   type Endpoint,
   type Exposition,
   inspectionService,
+  knownCaller,
   memberReport,
   REVISION_TIME_MS,
   RevisionTimes,
+  SlowRequests,
 } from '../api/index.js';
 import type { Closing, Condition } from '../lifecycle/index.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
@@ -30,6 +32,7 @@ export interface InspectionSetup {
 export interface OpenInspection {
   readonly methods: readonly [string, MethodHandler][];
   readonly members: () => Promise<MemberView[]>;
+  readonly slowRequests: SlowRequests;
   /** For the peer port. */
   readonly reportEndpoint: Endpoint;
   /** Starts recording the times of revisions. Call it once the member has caught up. */
@@ -47,14 +50,19 @@ export function openInspection(
   const startSeconds = Math.round(Date.now() / 1000 - process.uptime());
   const consoleMetric = consoleUrl === undefined ? '' : `quoin_console_info{url="${consoleUrl}"} 1\n`;
   const processMetrics = `process_start_time_seconds ${startSeconds}\nnodejs_version_info 1\n${consoleMetric}`;
-  const ownReport = () =>
-    memberReport({ context, backend, actions, condition, writeMetrics, processMetrics });
+  const slowRequests = new SlowRequests({
+    member,
+    userOf: (call) => (context.machine.auth.enabled ? knownCaller(context, call)?.user : undefined),
+  });
+  const reported = { context, backend, actions, condition, writeMetrics, processMetrics };
+  const ownReport = () => memberReport({ ...reported, slowRequests: slowRequests.recent });
   const view = new ClusterView({ member, network, http, ownReport });
   const members = () => view.members();
   const times = new RevisionTimes();
   return {
     methods: inspectionService(context, { watchable, times, members, onError: fatal }),
     members,
+    slowRequests,
     reportEndpoint: view.endpoint,
     start() {
       const note = (): void => times.note(member.machine.store.revision, Date.now());

@@ -34,15 +34,18 @@ import { createHttpServer } from '../node/http/http-server.js';
 import type { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
 import type { LogSink } from '../platform/index.js';
+import type { Profiling } from '../profiling/index.js';
 import { AutoCompactor, type AutomaticActions, type Member } from '../server/index.js';
 import { ByteWriter } from '../stdx/index.js';
 import { type DataDir, Wal } from '../storage/index.js';
+import type { Tracing } from '../tracing/index.js';
 import { type ServiceTable, SlowCalls } from '../transport/index.js';
 import { API_VERSION } from '../wire/index.js';
 import { backupOf, standBy, startPortsOf } from './backup/hooks.js';
 import { withAssignedPorts } from './config/assigned-ports.js';
 import type { ServerConfig } from './config/server-config.js';
 import type { MemberConsole } from './console/member-console.js';
+import { startProfiling, startTracing } from './diagnostics.js';
 import { folderFlagsOf } from './folder-flags.js';
 import { type InspectionSetup, type OpenInspection, openInspection } from './inspection.js';
 import { startIntegrityMaintenance } from './integrity-maintenance.js';
@@ -164,16 +167,24 @@ function serveMetrics(listeners: MetricsListeners, { monitoring }: Api): void {
   listeners.serveHttp(createHttpServer((request, respond) => router.handle(request, respond)));
 }
 
+/** The parts of the client port that may be off. */
+interface Extras extends Pick<ClientHttpParts, 'lab' | 'consoleUrl'> {
+  readonly tracing: Tracing | undefined;
+  readonly profiling: Profiling | undefined;
+}
+
 function serveClients(
   config: ServerConfig,
   log: LogSink,
-  { context, services, monitoring }: Api,
+  { context, services, monitoring, inspection }: Api,
   clients: ClientListeners,
-  pages: Pick<ClientHttpParts, 'lab' | 'consoleUrl'>,
+  { tracing, profiling, ...pages }: Extras,
   fatal: (error: Error) => void,
 ): void {
+  const { warningUnaryMs, warningApplyMs } = config;
   const shared = {
-    services,
+    services: tracing?.traced(services) ?? services,
+    slowCalls: new SlowCalls(serverClock, log, warningUnaryMs, warningApplyMs, inspection.slowRequests),
     maxRecvMessageBytes: config.maxRequestBytes + RECEIVE_OVERHEAD_BYTES,
     intake: context.traffic.intake,
     unsent: context.traffic.unsent,
@@ -190,14 +201,13 @@ function serveClients(
       txnItemsMax: context.traffic.txnItemsMax,
     },
     clusterVersion: () => context.machine.version.orOf(API_VERSION),
-    monitoring: [...monitoring.endpoints, ...monitoring.debugEndpoints],
+    monitoring: [...monitoring.endpoints, ...monitoring.debugEndpoints, ...(profiling?.endpoints ?? [])],
     ...pages,
   });
   clients.serve({
     options: {
       ...shared,
       counters: monitoring.calls,
-      slowCalls: new SlowCalls(serverClock, log, config.warningUnaryMs, config.warningApplyMs),
       gunzip,
     },
     http: http.server,
@@ -317,6 +327,7 @@ export class Server {
     noteStart(config, folders, await Wal.exists(storage.disk, folders.walDir), log);
     const fatal = opening.events.onFatal;
     const ports = await startPortsOf({ ...listeners, config, storage, log, closing, opening });
+    const profiling = await startProfiling(config, log, closing);
     const forceNewCluster = opening.isForced;
     const open = await openMember(
       { ...this.#config, forceNewCluster },
@@ -330,6 +341,7 @@ export class Server {
     closing.add(() => peerListeners.close());
     closing.add(() => member.stop());
     await opening.attach(member, open.backend);
+    const tracing = await startTracing(config, member, log, closing);
     open.backup = await backupOf(config, storage, { ...listeners, member, report, log, closing });
     const condition = () => report.condition();
     const setup = { actions: this.actions, peerTls, consoleUrl, closing, fatal, condition };
@@ -349,10 +361,11 @@ export class Server {
     closing.add(() => compactor?.stop());
     closing.add(startProtocolMaintenance(config, open, peerTls, log));
     closing.add(startIntegrityMaintenance(config, open, peerTls, log, this.actions));
-    serveClients(config, log, api, clientListeners, { lab, consoleUrl }, fatal);
+    serveClients(config, log, api, clientListeners, { lab, consoleUrl, tracing, profiling }, fatal);
     closing.add(() =>
       clientListeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, () => api.openEnded.end()),
     );
+    closing.add(() => profiling?.interrupt());
     // Leadership is transferred first, so that the peers need not wait for an election timeout.
     closing.add(() => Promise.race([member.handOver(), elapsed(config.electionMs)]));
     closing.add(() => log.log('info', 'closing etcd server', closingFields(config, folders)));

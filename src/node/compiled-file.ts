@@ -8,7 +8,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire, Module } from 'node:module';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 
@@ -53,7 +53,8 @@ export async function compileFile(path: string): Promise<void> {
   const { setFlagsFromString } = await import('node:v8');
   const source = readFileSync(path);
   setFlagsFromString('--no-lazy');
-  const script = scriptOf(path, source);
+  // The cache keeps this name for stack traces and profiles, so it must not be the path of the build.
+  const script = scriptOf(`${basename(dirname(path))}/${basename(path)}`, source);
   // V8 records the current flags in the cache, and compares them when it loads the code.
   setFlagsFromString('--lazy');
   const code = script.createCachedData();

@@ -20,6 +20,7 @@ export { bytesText, databaseSizeFields, defragmentationFields, durationText } fr
 export type { PasswordHasher } from './password-hasher.js';
 export type { Processor } from './processor.js';
 export type { Random } from './random.js';
+export type { Phase, PhaseMark, PhaseRecorder, Step } from './request-steps.js';
 export type { TemporaryFile, TemporaryFiles } from './temporary-files.js';
 export { parseTime, TimeTextError, timeText } from './time-text.js';
 export type { SignedLogin, TokenSigner } from './token-signer.js';

@@ -21,6 +21,7 @@ import type { MemberObserver } from './member-parts.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Proposals } from './proposals.js';
 import type { EntryFormat } from './protocol.js';
+import type { Timeline } from './timeline.js';
 
 export interface ApplierParts {
   readonly node: RaftNode;
@@ -31,6 +32,7 @@ export interface ApplierParts {
   readonly entries: EntryFormat;
   readonly observer?: MemberObserver | undefined;
   readonly history?: MemberHistory | undefined;
+  readonly timeline?: Timeline;
 }
 
 export interface ApplierOptions {
@@ -53,6 +55,7 @@ export class Applier {
   readonly #counters: MemberCounters;
   observer: MemberObserver | undefined;
   readonly #history: MemberHistory | undefined;
+  readonly #timeline: Timeline | undefined;
   readonly #appliedLog: AppliedLog;
   readonly #warningMs: number;
   readonly #pauseMs: number;
@@ -91,6 +94,7 @@ export class Applier {
     this.#entries = parts.entries;
     this.observer = parts.observer;
     this.#history = parts.history;
+    this.#timeline = parts.timeline;
     this.#appliedLog = new AppliedLog(parts.machine, parts.sink);
     this.#warningMs = options.warningApplyMs ?? WARNING_APPLY_MS_DEFAULT;
     this.#pauseMs = options.applyPauseMs ?? 0;
@@ -231,6 +235,7 @@ export class Applier {
       return true;
     }
     this.#answers++;
+    waiter.enter?.('apply', this.#timeline?.timesOf(entry.index));
     const answer = this.#answer;
     answer.reset();
     const refusal = machine.apply(entry, request, answer);

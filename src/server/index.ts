@@ -76,4 +76,5 @@ export type { SnapshotPace } from './snapshot/snapshot-pace.js';
 export { recoverStaged } from './snapshot/snapshot-receiver.js';
 export { MemorySpool, type OpenSpool, type Spool } from './snapshot/spool.js';
 export { type SnapshotIntakeParts, type StagedState, StateStaging } from './snapshot/state-staging.js';
+export type { AppendTimes, Periods, Timeline } from './timeline.js';
 export type { Waiter } from './waiter.js';

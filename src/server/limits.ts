@@ -259,3 +259,10 @@ export const OUTLINE_TERMS_MAX = 8;
 export const COMPARED_ENTRY_STEPS_MAX = 64;
 /** So many appends wait while that request is compared. Further ones are dropped, and the leader sends them again. */
 export const HELD_APPENDS_MAX = 16;
+
+/** The timeline keeps this many periods of each kind, and none that is shorter than a timer's ordinary delay. */
+export const PERIODS_MAX = 256;
+export const PERIOD_MS_MIN = 10;
+
+/** The search for a failed request decodes this many entries, which takes about a millisecond. It then assumes the next append. */
+export const SEARCHED_ENTRIES_MAX = 4096;

@@ -3,7 +3,7 @@
  * thread. `request-batcher.ts` feeds Raft, and `update-handler.ts` carries out what Raft decides.
  */
 import type { Credentials } from '../auth/index.js';
-import type { Clock, LogSink } from '../platform/index.js';
+import type { Clock, LogSink, PhaseRecorder } from '../platform/index.js';
 import {
   type Entry,
   type MemoryStorage,
@@ -40,6 +40,7 @@ import { isTooLarge } from './request-limit.js';
 import { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import { holdsNewestState, isSoleVoter } from './sole-voter.js';
 import { Ticker } from './ticker.js';
+import { Timeline } from './timeline.js';
 import { UpdateHandler } from './update-handler.js';
 import type { Waiter } from './waiter.js';
 
@@ -51,6 +52,7 @@ export class Member {
   readonly header: HeaderWriter;
   readonly clock: Clock;
   readonly counters = new MemberCounters();
+  readonly timeline: Timeline;
   readonly reconfiguration: Reconfiguration;
   readonly leases: LeaseKeeper;
   readonly guard: StorageGuard;
@@ -79,8 +81,9 @@ export class Member {
   readonly #events: MemberEvents;
 
   constructor(options: MemberOptions, given: MemberParts) {
-    const { counters } = this;
-    const parts = { ...given, ...given.protocol, counters, network: given.network ?? NO_NETWORK };
+    this.timeline = new Timeline(given.clock, given.protocol.entries);
+    const { counters, timeline } = this;
+    const parts = { ...given, ...given.protocol, counters, timeline, network: given.network ?? NO_NETWORK };
     this.options = options;
     this.machine = parts.machine;
     this.header = parts.header;
@@ -95,7 +98,7 @@ export class Member {
     this.#network = parts.network;
     this.#leadership = new Leadership(options, parts);
     const proposals = this.#proposals;
-    const schedule = (): void => this.#schedule();
+    const schedule = (): void => this.#batcher.schedule();
     const advance = (work: () => void): void => this.#advance(work);
     const readBarrier = (read: ReadContinuation): void => this.readBarrier(read);
     this.reconfiguration = new Reconfiguration(options, {
@@ -156,7 +159,7 @@ export class Member {
       readBarrier: (read) => this.readBarrier(read),
       guard: (work) => this.#guard(work),
       process: () => this.#process(),
-      schedule: () => this.#schedule(),
+      schedule: () => this.#batcher.schedule(),
       ticker: this.#ticker,
       failover: this.#failover,
       flushIfIdle: () => this.#batcher.flushIfIdle(),
@@ -171,6 +174,8 @@ export class Member {
       network: this.#network,
       writer: this.#writer,
       applier: this.#applier,
+      proposals: this.#proposals,
+      timeline: this.timeline,
       reads: this.#reads,
       retries: this.#failover?.retries,
       snapshots: this.#snapshots,
@@ -191,6 +196,7 @@ export class Member {
       reconfiguration: this.reconfiguration,
       writer: this.#writer,
       maintenance: this.maintenance,
+      timeline: this.timeline,
       guard: (work) => {
         if (!this.#stopped) this.#guard(work);
       },
@@ -201,6 +207,7 @@ export class Member {
   #newTicker(): Ticker {
     return new Ticker(this.options, {
       clock: this.clock,
+      stalls: this.timeline.stalls,
       isQuietAndAlone: () => this.maintenance.isTrickle && this.machine.cluster.list().length === 1,
       isQuietFollower: () =>
         this.#node.role === 'follower' && this.#writer.isIdle && this.#reads.isIdle && this.#proposals.isIdle,
@@ -327,7 +334,7 @@ export class Member {
       return waiter.finish(Reason.TOO_LARGE.code, Reason.TOO_LARGE.message);
     }
     this.#proposals.add(kind, body, start, end, waiter, credentials);
-    this.#schedule();
+    this.#batcher.schedule();
   }
 
   /** True if a linearizable read may be answered from the local state right now, without a round of heartbeats. */
@@ -336,17 +343,11 @@ export class Member {
   }
 
   /** Calls back when a linearizable read may be answered from the local state. */
-  readBarrier(read: ReadContinuation): void {
-    if (this.#stopped) {
-      read(Reason.STOPPED);
-      return;
-    }
-    if (this.#readsAreLocal) {
-      read(undefined);
-      return;
-    }
-    this.#reads.add(read, this.clock.now());
-    this.#schedule();
+  readBarrier(read: ReadContinuation, phases?: PhaseRecorder): void {
+    if (this.#stopped) return read(Reason.STOPPED);
+    if (this.#readsAreLocal) return read(undefined);
+    this.#reads.add(read, this.clock.now(), phases);
+    this.#batcher.schedule();
   }
 
   /** Returns when the peer connected, on the member's clock, or undefined while it is disconnected. */
@@ -358,7 +359,7 @@ export class Member {
   transferLeadership(to: bigint, done: TransferContinuation): void {
     if (this.#stopped) return done(Reason.STOPPED);
     this.#guard(() => this.#leadership.transfer(to, this.clock.now(), done));
-    this.#schedule();
+    this.#batcher.schedule();
   }
 
   /** Before a stop, a leader transfers leadership to the voter with the longest log, if there is one. */
@@ -460,10 +461,6 @@ export class Member {
     this.#batcher.flush();
   }
 
-  #schedule(): void {
-    this.#batcher.schedule();
-  }
-
   /** Processes Raft's updates until none are left. */
   #process(): void {
     this.#updates.drain();
@@ -481,13 +478,14 @@ export class Member {
       this.#publication.noteDurable();
       this.#process();
       // Schedule the requests that arrived during the write or in reaction to its responses.
-      if (this.#proposals.queuedCount > 0) this.#schedule();
+      if (this.#proposals.queuedCount > 0) this.#batcher.schedule();
     });
   }
 
   #noteLeader(leader: NodeId): void {
     const now = this.clock.now();
     this.#ticker.endRest();
+    this.timeline.leaderless.set(leader === NOBODY, this.clock);
     // The leader that was asked for a read index may be gone.
     if (this.#leadership.note(leader, now)) this.#reads.reask(now);
     this.#publication.noteLeader();

@@ -110,6 +110,7 @@ export class Proposals {
     }
     if (waiter === undefined) return;
     this.#waiting.add(requestId, waiter);
+    waiter.enter?.('propose', requestId);
     if (waiter.staleAt !== undefined) this.#hasImpatient = true;
   }
 

@@ -7,7 +7,7 @@
  * retry, whichever response arrives first serves them, however slow the link to the leader is.
  */
 
-import { durationText, type LogSink } from '../platform/index.js';
+import { durationText, type LogSink, type PhaseRecorder } from '../platform/index.js';
 import { assert } from '../stdx/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
 import { MemberCounters } from './member-counters.js';
@@ -18,6 +18,7 @@ export type ReadContinuation = (refusal: Refusal | undefined) => void;
 interface WaitingRead {
   readonly read: ReadContinuation;
   readonly since: number;
+  readonly phases: PhaseRecorder | undefined;
 }
 
 interface Round {
@@ -38,6 +39,7 @@ export class ReadBarrier {
   /** Rounds that are confirmed but whose index is not applied yet. */
   #confirmed: Round[] = [];
   #context: bigint;
+  #appliedIndex = 0;
   readonly #counters: MemberCounters;
   readonly #sink: LogSink | undefined;
 
@@ -48,8 +50,9 @@ export class ReadBarrier {
   }
 
   /** Adds a read whose timeout starts at `now`. */
-  add(read: ReadContinuation, now: number): void {
-    this.#waiting.push({ read, since: now });
+  add(read: ReadContinuation, now: number, phases?: PhaseRecorder): void {
+    phases?.enter?.('read-index');
+    this.#waiting.push({ read, since: now, phases });
   }
 
   get isIdle(): boolean {
@@ -83,6 +86,7 @@ export class ReadBarrier {
       assert(round.index === undefined, 'a round is confirmed once');
       round.index = index;
       this.#confirmed.push(round);
+      if (index > this.#appliedIndex) for (const { phases } of round.reads) phases?.enter?.('catch-up');
     }
     this.#forgetQuestion(context);
   }
@@ -111,8 +115,12 @@ export class ReadBarrier {
 
   /** Releases the reads whose index has been applied. */
   release(appliedIndex: number): void {
+    this.#appliedIndex = appliedIndex;
     while (this.#confirmed.length > 0 && this.#confirmed[0]!.index! <= appliedIndex) {
-      for (const { read } of this.#confirmed.shift()!.reads) read(undefined);
+      for (const { read, phases } of this.#confirmed.shift()!.reads) {
+        phases?.enter?.('handle');
+        read(undefined);
+      }
     }
   }
 

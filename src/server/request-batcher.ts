@@ -10,6 +10,7 @@ import type { StateMaintenance } from './maintenance/state-maintenance.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Proposals } from './proposals.js';
 import type { ReadBarrier } from './read-barrier.js';
+import type { Periods, Timeline } from './timeline.js';
 
 export interface RequestBatcherParts {
   readonly node: RaftNode;
@@ -20,6 +21,7 @@ export interface RequestBatcherParts {
   readonly reconfiguration: Reconfiguration;
   readonly writer: LogWriter;
   readonly maintenance: StateMaintenance;
+  readonly timeline: Timeline;
   /** Runs the work unless the member has stopped, and fails the member if it throws. */
   guard(work: () => void): void;
   /** Carries out Raft's updates. */
@@ -29,6 +31,8 @@ export interface RequestBatcherParts {
 export class RequestBatcher {
   readonly #parts: RequestBatcherParts;
   #isScheduled = false;
+  /** Why the leader holds proposals back, unless it is for its log. */
+  #hold: Periods | undefined;
 
   constructor(parts: RequestBatcherParts) {
     this.#parts = parts;
@@ -57,19 +61,35 @@ export class RequestBatcher {
   flush(): void {
     this.#askForReads();
     if (this.#mayPropose()) this.#propose();
+    else this.#noteHold(this.#waitsForBackend() ? this.#parts.timeline.backendWaits : undefined);
     if (this.#parts.node.hasUpdate()) this.#parts.process();
   }
 
   #propose(): void {
-    const { node, proposals, retries, reconfiguration } = this.#parts;
+    const { node, proposals, retries, reconfiguration, timeline } = this.#parts;
     const route = retries?.route() ?? 'unbound';
     if (route === 'wait') return this.#relay();
     const isBound = route === 'bound';
     const batch = proposals.takeBatch(node.role === 'leader' ? node.term : 0);
     const entries = reconfiguration.judge(batch);
     // A rejected batch had no effect, so it waits here for a leader or for room.
-    if (node.step({ kind: 'propose', entries, isBound }) === 'ok') retries?.noteSent(batch, isBound);
+    const result = node.step({ kind: 'propose', entries, isBound });
+    if (result === 'ok') retries?.noteSent(batch, isBound);
     else proposals.putBack(batch);
+    if (result === 'transferring') this.#noteHold(timeline.transfers);
+    else this.#noteHold(result === 'ok' ? undefined : timeline.quorumWaits);
+  }
+
+  #noteHold(hold: Periods | undefined): void {
+    if (hold === this.#hold) return;
+    this.#hold?.set(false, this.#parts.clock);
+    this.#hold = hold;
+    hold?.set(true, this.#parts.clock);
+  }
+
+  #waitsForBackend(): boolean {
+    const { node, proposals, writer, maintenance } = this.#parts;
+    return proposals.queuedCount > 0 && node.role === 'leader' && !writer.busy && maintenance.isBehind;
   }
 
   #relay(): void {

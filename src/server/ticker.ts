@@ -2,6 +2,7 @@
 import type { Clock, Timer } from '../platform/index.js';
 import { assert } from '../stdx/index.js';
 import { TICK_MS_MAX } from './limits.js';
+import type { Periods } from './timeline.js';
 
 export interface TickerOptions {
   readonly heartbeatMs: number;
@@ -10,6 +11,8 @@ export interface TickerOptions {
 
 export interface TickerParts {
   readonly clock: Clock;
+  /** Receives the periods in which a tick was overdue. */
+  readonly stalls?: Periods;
   /** True for a member without peers during a trickle of writes, when it need not seal its log. */
   isQuietAndAlone(): boolean;
   /** True for a follower that has no requests and no writes in progress. */
@@ -42,6 +45,7 @@ export class Ticker {
 
   stop(): void {
     this.#timer?.cancel();
+    this.#parts.stalls?.end(this.#parts.clock.now());
     this.#dueTicks = 1;
   }
 
@@ -59,6 +63,7 @@ export class Ticker {
   #sleep(intervals: number): void {
     const { clock } = this.#parts;
     this.#dueAt = clock.now() + intervals * this.#heartbeatMs;
+    this.#parts.stalls?.begin(this.#dueAt);
     this.#timer = clock.setTimer(intervals * this.#heartbeatMs, this.#wake);
   }
 
@@ -66,6 +71,7 @@ export class Ticker {
     const { clock, isQuietAndAlone, isQuietFollower, tick } = this.#parts;
     const now = clock.now();
     const lateMs = now - this.#dueAt;
+    this.#parts.stalls?.end(now);
     const silentTicks = Math.floor((now - this.#heartbeatAt) / this.#heartbeatMs);
     // The ticks before the last heartbeat would not have counted, so a rest does not change when an election begins.
     const count = Math.min(this.#dueTicks, silentTicks + 1);

@@ -21,14 +21,18 @@ import type { MemberOptions, MemberParts } from './member-parts.js';
 import type { Publication } from './membership/publication.js';
 import type { Roster } from './membership/roster.js';
 import type { PeerNetwork } from './peer-network.js';
+import type { Proposals } from './proposals.js';
 import type { ReadBarrier } from './read-barrier.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
+import type { Timeline } from './timeline.js';
 
 export interface UpdateHandlerParts extends Pick<MemberParts, 'node' | 'log' | 'machine'> {
   readonly network: PeerNetwork;
   readonly writer: LogWriter;
   readonly applier: Applier;
+  readonly proposals: Proposals;
   readonly reads: ReadBarrier;
+  readonly timeline: Timeline;
   readonly retries: ProposalRetries | undefined;
   readonly snapshots: SnapshotExchange;
   readonly maintenance: StateMaintenance;
@@ -80,7 +84,9 @@ export class UpdateHandler {
   }
 
   #carryOut(update: Update): void {
+    const { node, proposals, timeline } = this.#parts;
     if (update.softState !== null) this.#parts.onLeader(update.softState.leader);
+    timeline.noteUpdate(update, node.role === 'leader', proposals.waitingCount > 0);
     for (const message of update.messages) this.#send(message);
     this.#order(update);
     for (const { context, index } of update.readStates) this.#parts.reads.confirm(context, index);
@@ -142,6 +148,7 @@ export class UpdateHandler {
     for (const { hardState, entries, snapshot, append } of orders) {
       if (snapshot !== null) this.#install(snapshot);
       this.#parts.log.append(entries);
+      this.#parts.timeline.noteDurable(entries);
       if (hardState !== null) this.#parts.log.setHardState(hardState);
       if (append !== null) this.#acknowledge(append);
     }
@@ -170,6 +177,7 @@ export class UpdateHandler {
       'Raft learns the index that the state has reached',
     );
     this.#parts.node.step({ kind: 'applied', index: last.index });
+    this.#parts.timeline.noteApplied(last.index);
     this.#parts.maintenance.noteApplied(entries);
     this.#parts.retries?.noteApplied();
   }

@@ -1,10 +1,11 @@
+import type { PhaseRecorder } from '../platform/index.js';
 import type { Piece } from '../stdx/index.js';
 
 /**
  * Receives the response to a request once it is applied on this member. A transport call implements this interface
  * directly. The bytes passed to `reply` are valid only during the call.
  */
-export interface Waiter {
+export interface Waiter extends PhaseRecorder {
   reply(message: Uint8Array, start: number, end: number): void;
   /** Like {@link reply}, for a long response in immutable pieces. If this method is absent, the pieces are joined. */
   replyPieces?(pieces: readonly Piece[]): void;

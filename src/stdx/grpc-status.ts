@@ -18,3 +18,8 @@ export const Status = {
   DATA_LOSS: 15,
   UNAUTHENTICATED: 16,
 } as const;
+
+/** Returns the name that gRPC's specification gives a status, such as `DEADLINE_EXCEEDED`. */
+export function statusName(code: number): string {
+  return Object.entries(Status).find(([, each]) => each === code)?.[0] ?? String(code);
+}

@@ -41,7 +41,7 @@ export {
   readUint32LE,
   readUint64LE,
 } from './fixed-width.js';
-export { Status } from './grpc-status.js';
+export { Status, statusName } from './grpc-status.js';
 export { allocateWithHeadroom, HEADROOM_CONTENT_BYTES_MIN, prependInPlace } from './headroom.js';
 export {
   afterSeparator,

@@ -1,9 +1,11 @@
 export { Status } from '../stdx/index.js';
 export type {
   CallSource,
+  CallTrace,
   MethodHandler,
   ServerCall,
   ServiceTable,
+  SpanAttributes,
   StreamCall,
   StreamHandler,
   UnaryHandler,
@@ -18,7 +20,7 @@ export { RECV_MESSAGE_BYTES_DEFAULT } from './grpc/limits.js';
 export type { Metadata } from './grpc/metadata.js';
 export { ServerConnection } from './grpc/server-connection.js';
 export type { ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.js';
-export { SlowCalls } from './grpc/slow-calls.js';
+export { type SlowCallObserver, SlowCalls, type TimedCall } from './grpc/slow-calls.js';
 export { TIMEOUT_UNIT_MS } from './grpc/timeout.js';
 export { type AnswerHandlers, AnswerReader } from './http1/answer-reader.js';
 export { refusalFrames } from './http2/control-frames.js';

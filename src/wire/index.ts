@@ -197,6 +197,7 @@ export {
   StatusResponse,
 } from './rpc-maintenance.js';
 export { RPC_METHODS, type RpcMethod } from './rpc-methods.js';
+export { RequestStep, SlowRequest } from './rpc-slow-requests.js';
 export {
   FilterType,
   WatchCancelRequest,

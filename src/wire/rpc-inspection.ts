@@ -6,6 +6,7 @@ import { MessageType } from './message.js';
 import { Member } from './rpc-cluster.js';
 import { MemberCondition } from './rpc-condition.js';
 import { StatusResponse } from './rpc-maintenance.js';
+import { SlowRequest } from './rpc-slow-requests.js';
 
 export type ClusterRequest = Empty;
 export const ClusterRequest: MessageType<ClusterRequest> = new MessageType('quoinpb.ClusterRequest', {});
@@ -59,6 +60,8 @@ export interface MemberReport {
   readonly followers: readonly FollowerProgress[];
   /** Absent for an older Quoin. */
   readonly condition?: MemberCondition | undefined;
+  /** A sample of its recent slow requests, oldest first. A caller without the root role gets only its own. */
+  readonly slowRequests?: readonly SlowRequest[];
 }
 export const MemberReport: MessageType<MemberReport> = new MessageType('quoinpb.MemberReport', {
   status: message(1, () => StatusResponse),
@@ -69,6 +72,7 @@ export const MemberReport: MessageType<MemberReport> = new MessageType('quoinpb.
   actions: repeated(message(6, () => AutomaticAction)),
   followers: repeated(message(7, () => FollowerProgress)),
   condition: message(8, () => MemberCondition),
+  slowRequests: repeated(message(9, () => SlowRequest, 'slow_requests')),
 });
 
 export interface AutomaticAction {

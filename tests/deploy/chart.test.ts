@@ -82,6 +82,24 @@ const MISTAKES: readonly (readonly [values: string, error: RegExp])[] = [
 ];
 
 describe('the chart', { skip: skipWithout('helm'), concurrency: 2 }, () => {
+  test('tracing and profiles are off by default, and tracing needs an address', async () => {
+    const plain = configOf(await render());
+    assert.deepEqual([plain.tracing, plain.enablePprof], [undefined, false]);
+    const { tracing, enablePprof } = configOf(
+      await render(
+        'tracing.enabled=true,tracing.address=otel:4317,tracing.samplingRate=1000000,pprof.enabled=true',
+      ),
+    );
+    assert.deepEqual(
+      [tracing, enablePprof],
+      [
+        { address: 'otel:4317', serviceName: 'etcd', instanceId: 'db-quoin-0', samplingRate: 1_000_000 },
+        true,
+      ],
+    );
+    await assert.rejects(render('tracing.enabled=true'), /needs tracing.address/);
+  });
+
   test('passes lint, and has the version of the package', async () => {
     await helm(['lint', '--strict'], []);
     const { version, appVersion } = parse(readFileSync(join(CHART, 'Chart.yaml'), 'utf8'));

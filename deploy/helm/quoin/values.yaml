@@ -163,6 +163,19 @@ metrics:
     file: ""
     labels: {}
 
+# Exports traces of requests to an OpenTelemetry collector, by OTLP over gRPC without TLS.
+tracing:
+  enabled: false
+  # HOST:PORT
+  address: ""
+  serviceName: etcd
+  # Per million requests. Those that the client has traced are always traced.
+  samplingRate: 0
+
+# Serves CPU and heap profiles at /debug/pprof/ on the client port. As in etcd, they need no login.
+pprof:
+  enabled: false
+
 # soft prefers one member per node, hard requires it, and "" does neither. `affinity` replaces it.
 podAntiAffinityPreset: soft
 affinity: {}

@@ -72,6 +72,7 @@ export class FairQueue<T extends Waiting = Waiting> {
   add(share: Share, item: T): void {
     if (item.call.isMetered === true) this.#sweep(item.requestBytes ?? 0);
     const line = this.#lines.get(share) ?? this.#open(share);
+    item.call.enter?.('queue');
     line.items.push(item);
     line.arrivals.push(this.#checks);
     this.#account(line, item, 1);
@@ -102,6 +103,7 @@ export class FairQueue<T extends Waiting = Waiting> {
           }
           this.#shift(line);
           line.servedAt = this.#servedAt = this.#checks;
+          item.call.enter?.('handle');
           if (!item.call.finished) item.run();
           if (--left === 0) return;
           if (next !== undefined && leadOf(line.share, next) >= QUANTUM_COST) break;

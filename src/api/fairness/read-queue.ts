@@ -28,6 +28,18 @@ export interface LongRead {
   step(): boolean;
 }
 
+/** How long a long read has waited between its slices. It is the detail of the phase `slices`. */
+export interface SliceWaits {
+  ms: number;
+  /** Undefined during a slice, and after the last. */
+  since: number | undefined;
+}
+
+interface QueuedRead {
+  readonly read: LongRead;
+  readonly waits: SliceWaits;
+}
+
 export interface ReadQueueParts {
   readonly clock: Clock;
   readonly shares: Shares;
@@ -45,9 +57,9 @@ export class ReadQueue {
   /** Reads of single keys have a queue of their own, so that a client's ranges do not delay them. */
   readonly #keys: FairQueue;
   readonly #ranges: FairQueue;
-  readonly #long: LongRead[] = [];
+  readonly #long: QueuedRead[] = [];
   /** The long read that has the slices now, and how many it has had. */
-  #running: LongRead | undefined;
+  #running: QueuedRead | undefined;
   #slices = 0;
 
   constructor({ clock, shares, room, requestBytesMax }: ReadQueueParts) {
@@ -99,7 +111,9 @@ export class ReadQueue {
   }
 
   add(read: LongRead): void {
-    this.#long.push(read);
+    const waits = { ms: 0, since: this.#clock.now() };
+    read.call.enter?.('slices', waits);
+    this.#long.push({ read, waits });
     this.#schedule();
   }
 
@@ -127,23 +141,32 @@ export class ReadQueue {
 
   /** Long reads run one at a time, so that few hold memory. A very long one occasionally lets others pass. Returns the cost. */
   #slice(): number {
-    const read = this.#running ?? this.#takeNext();
-    if (read === undefined) return Number.POSITIVE_INFINITY;
+    const queued = this.#running ?? this.#takeNext();
+    if (queued === undefined) return Number.POSITIVE_INFINITY;
+    const { read, waits } = queued;
     const began = this.#clock.now();
+    waits.ms += began - waits.since!;
+    waits.since = undefined;
     const goesOn = read.step();
-    const cost = 1 + (this.#clock.now() - began) * 1000;
+    const ended = this.#clock.now();
+    if (goesOn) waits.since = ended;
+    const cost = 1 + (ended - began) * 1000;
     this.#shares.charge(read.share, cost);
-    this.#running = goesOn && ++this.#slices < SLICES_IN_A_ROW ? read : undefined;
-    if (goesOn && this.#running === undefined) this.#long.push(read);
+    this.#running = goesOn && ++this.#slices < SLICES_IN_A_ROW ? queued : undefined;
+    if (goesOn && this.#running === undefined) this.#long.push(queued);
     return cost;
   }
 
   /** Takes the read that others wait for, or else the oldest one of the client that has used least. */
-  #takeNext(): LongRead | undefined {
+  #takeNext(): QueuedRead | undefined {
     const long = this.#long;
-    let best = this.#room.waitingCount > 0 ? long.findIndex(({ call }) => this.#room.isLargest(call)) : -1;
+    let best =
+      this.#room.waitingCount > 0 ? long.findIndex(({ read }) => this.#room.isLargest(read.call)) : -1;
     if (best < 0)
-      best = long.reduce((least, { share }, at) => (leadOf(share, long[least]!.share) < 0 ? at : least), 0);
+      best = long.reduce(
+        (least, { read }, at) => (leadOf(read.share, long[least]!.read.share) < 0 ? at : least),
+        0,
+      );
     this.#slices = 0;
     return long.splice(best, 1)[0];
   }

@@ -2,7 +2,7 @@
  * Limits the cost of the writes between their proposal and their response, because each new write waits for all of them.
  * The limit is wide while the clients are alike, and narrow while a light client is active beside heavy ones.
  */
-import type { Clock } from '../../platform/index.js';
+import type { Clock, Phase } from '../../platform/index.js';
 import type { Waiter } from '../../server/index.js';
 import { discardPieces, heldBytesOfPieces, type Piece } from '../../stdx/index.js';
 import type { ServerCall } from '../../transport/index.js';
@@ -57,6 +57,10 @@ class Passed implements Waiter {
 
   get finished(): boolean {
     return this.call.finished;
+  }
+
+  enter(phase: Phase, detail?: unknown): void {
+    this.call.enter?.(phase, detail);
   }
 
   reply(message: Uint8Array, start: number, end: number): void {

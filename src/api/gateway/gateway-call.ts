@@ -1,10 +1,12 @@
 /** An RPC without a gRPC connection, which services see like any other call. Its requests and responses are JSON. */
-import type { Clock, Timer } from '../../platform/index.js';
+import type { Clock, Phase, PhaseMark, Timer } from '../../platform/index.js';
 import { discardPieces, lengthOfPieces, MalformedError, type Piece } from '../../stdx/index.js';
 import {
   type CallSource,
+  type CallTrace,
   type MethodCounters,
   type MethodHandler,
+  type SlowCalls,
   Status,
   type StreamCall,
 } from '../../transport/index.js';
@@ -30,6 +32,8 @@ export interface CallParts {
   readonly counters: MethodCounters;
   readonly clock: Clock;
   readonly answer: CallAnswer;
+  /** Without it the call is not reported if it is slow. */
+  readonly slowCalls?: SlowCalls | undefined;
   /** Called when a handler throws anything but a `MalformedError`, which is a bug. */
   readonly onHandlerError: (error: unknown, path: string) => void;
 }
@@ -50,6 +54,13 @@ export class GatewayCall implements StreamCall {
   onResume: (() => void) | undefined;
   paused = false;
   isMetered = false;
+  dispatchedAt = 0;
+  requestBytes = 0;
+  receiveMs = 0;
+  endMessage = '';
+  mark: PhaseMark | undefined;
+  trace: CallTrace | undefined;
+  #sentBytes = 0;
   readonly #parts: CallParts;
   #deadline: Timer | undefined;
   readonly #startedAt: number;
@@ -83,6 +94,14 @@ export class GatewayCall implements StreamCall {
 
   get bufferedBytes(): number {
     return this.#parts.answer.bufferedBytes;
+  }
+
+  get head(): CallParts {
+    return this.#parts;
+  }
+
+  enter(phase: Phase, detail?: unknown): void {
+    if (this.dispatchedAt !== 0 && !this.finished) this.#parts.slowCalls!.enter(this, phase, detail);
   }
 
   metadata(name: string): string | undefined {
@@ -120,6 +139,7 @@ export class GatewayCall implements StreamCall {
 
   finish(code: number, message: string): void {
     if (this.finished) return;
+    this.endMessage = message;
     this.#over(code);
     this.#parts.answer.end(code, message);
   }
@@ -143,7 +163,9 @@ export class GatewayCall implements StreamCall {
   /** Hands a message to the service. */
   deliver(message: Uint8Array): void {
     if (this.finished) return;
-    const { handler, counters } = this.#parts;
+    const { handler, counters, slowCalls } = this.#parts;
+    if (handler.kind === 'unary') this.dispatchedAt = slowCalls?.begin() ?? 0;
+    this.requestBytes = message.length;
     counters.received++;
     counters.receivedBytes += message.length;
     this.#guarded(() => {
@@ -183,9 +205,12 @@ export class GatewayCall implements StreamCall {
     const seconds = (clock.now() - this.#startedAt) / 1000;
     counters.times.of(code).observe(seconds);
     counters.handlingSeconds?.observe(seconds);
+    if (this.dispatchedAt !== 0) this.#parts.slowCalls!.report(this, code, this.#sentBytes);
+    else this.trace?.end(code, this.endMessage);
   }
 
   #countSent(bytes: number): void {
+    this.#sentBytes = bytes;
     this.#parts.counters.sent++;
     this.#parts.counters.sentBytes += bytes;
   }

@@ -8,6 +8,7 @@ import {
   type MethodCounters,
   type MethodHandler,
   type ServiceTable,
+  type SlowCalls,
   Status,
   type UnsentBytes,
 } from '../../transport/index.js';
@@ -25,6 +26,7 @@ export interface GatewayOptions extends RequestLimits {
   readonly counters: CallCounters;
   /** Is told about long responses. */
   readonly unsent?: UnsentBytes;
+  readonly slowCalls?: SlowCalls;
   readonly isAuthEnabled: () => boolean;
   readonly onHandlerError: (error: unknown, path: string) => void;
 }
@@ -92,13 +94,13 @@ function begin(
   request: HttpRequest,
   respond: Respond,
 ): void {
-  const { clock, onHandlerError } = options;
+  const { clock, slowCalls, onHandlerError } = options;
   const isUnary = method.kind === 'unary';
   const answer = isUnary
     ? new UnaryAnswer(method.response, respond, options)
     : new StreamAnswer(method.response, respond, options);
   const { path } = method;
-  const call = new GatewayCall({ path, handler, caller, counters, clock, answer, onHandlerError });
+  const call = new GatewayCall({ path, handler, caller, counters, clock, answer, slowCalls, onHandlerError });
   if (answer instanceof StreamAnswer) answer.onDrain = () => call.drained();
   request.onGone = () => {
     call.cancel();

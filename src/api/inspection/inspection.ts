@@ -94,7 +94,7 @@ class Inspection {
     const context = this.#context;
     const answer = (call: ServerCall, caller: Credentials | undefined, views: MemberView[]): void => {
       const isRoot = refusalOf(context, caller, 'root') === undefined;
-      const members = isRoot ? views : views.map(withoutPrivateParts);
+      const members = isRoot ? views : views.map((view) => withoutPrivateParts(view, caller?.user));
       const authEnabled = context.machine.auth.enabled;
       replyWith(context, call, ClusterResponse, { header: headerOf(context), members, authEnabled });
     };

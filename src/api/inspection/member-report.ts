@@ -1,7 +1,7 @@
 /** A member's account of its own state, for its peers and for the inspection service. */
 import type { Condition } from '../../lifecycle/index.js';
 import type { AutomaticActions } from '../../server/index.js';
-import type { MemberReport, MemberView } from '../../wire/index.js';
+import type { MemberReport, MemberView, SlowRequest } from '../../wire/index.js';
 import { Exposition } from '../metrics/exposition.js';
 import type { ApiContext } from '../v3/context.js';
 import { type MaintainedBackend, statusOf } from '../v3/maintenance/maintenance.js';
@@ -25,6 +25,7 @@ export interface ReportParts {
   readonly backend: MaintainedBackend;
   readonly actions: AutomaticActions;
   readonly condition: () => Condition;
+  readonly slowRequests: readonly SlowRequest[];
   readonly writeMetrics: (out: Exposition) => void;
   /** Further metrics, as text. */
   readonly processMetrics: string;
@@ -35,6 +36,7 @@ export function memberReport({
   backend,
   actions,
   condition,
+  slowRequests,
   writeMetrics,
   processMetrics,
 }: ReportParts): MemberReport {
@@ -55,11 +57,15 @@ export function memberReport({
     })),
     followers: progress.map(({ id, match }) => ({ id, behind: Math.max(0, commit - match) })),
     condition: conditionMessage(condition()),
+    slowRequests,
   };
 }
 
 /** The reasons for actions, conflicts and the state of backups may name files and addresses, which only root may see. */
-export function withoutPrivateParts({ report, condition, ...view }: MemberView): MemberView {
+export function withoutPrivateParts(
+  { report, condition, ...view }: MemberView,
+  user: string | undefined,
+): MemberView {
   return {
     ...view,
     condition: condition && publicCondition(condition),
@@ -68,6 +74,7 @@ export function withoutPrivateParts({ report, condition, ...view }: MemberView):
       metrics: report.metrics.replace(/^quoin_backup_.*\n/gm, ''),
       actions: report.actions.map((action) => ({ ...action, reason: '' })),
       condition: report.condition && publicCondition(report.condition),
+      slowRequests: report.slowRequests?.filter((request) => request.user === user && user !== '') ?? [],
     },
   };
 }

@@ -58,7 +58,7 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
     MemberListRequest,
     (call, request) => {
       const answer = answerMembers(context, call, MemberListResponse);
-      if (request.linearizable) member.readBarrier(answer);
+      if (request.linearizable) member.readBarrier(answer, call);
       else answer(undefined);
     },
     { needs: 'user' },

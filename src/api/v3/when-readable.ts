@@ -16,5 +16,5 @@ export function whenReadable(
     if (call.finished) return;
     if (refusal !== undefined) refuse(call, refusal);
     else identify(context, call, next);
-  });
+  }, call);
 }

@@ -136,7 +136,7 @@ const SERVICE: readonly ProxyFlag[] = [
     'leasing/',
   ),
   flag('experimental-enable-grpc-logging', 'bool', false, 'Log all requests and responses', ''),
-  flag('enable-pprof', 'bool', false, 'Has no effect: pprof is specific to Go', ''),
+  flag('enable-pprof', 'bool', false, 'Has no effect: only members serve profiles', ''),
   flag('debug', 'bool', false, 'Also log the errors that members return', ''),
 ];
 

@@ -8,7 +8,9 @@ import {
   type MemberFacts,
   nameOf,
   quotaOf,
+  type RecentSlowRequest,
   recentActions,
+  recentSlowRequests,
   voicesOf,
 } from '../../doctor/index.js';
 import { printable } from '../../stdx/index.js';
@@ -54,12 +56,30 @@ function writeReport(out: Output, { facts, findings, gaps, lineOf }: Report): vo
       `${new Date(atMs).toISOString().slice(0, 19)}Z  ${member}: ${action}${message === '' ? '' : ` (${message})`}`,
   );
   writeSection(out, 'Recent automatic actions', actions);
+  writeSection(out, 'Recent slow requests', recentSlowRequests(facts.members).map(slowRequestLine));
   const copies = copiesOf(facts).map(
     ({ member, count, bytes }) => `${member}: ${count} (${humanBytes(bytes)})`,
   );
   writeSection(out, 'Copies of data that was set aside (see "quoinutl copies list")', copies);
   writeSection(out, 'Not checked', gaps);
   out.line(`\n${summaryOf(findings)}`);
+}
+
+function slowRequestLine({
+  atMs,
+  member,
+  method,
+  key,
+  address,
+  user,
+  status,
+  ms,
+  steps,
+}: RecentSlowRequest): string {
+  const request = `${method}${key === '' ? '' : ` ${key}`} from ${user === '' ? '' : `${user} at `}${address}`;
+  const outcome = status === 'OK' ? 'took' : `ended with ${status} after`;
+  const parts = steps.map((each) => `${each.step} ${Math.round(each.ms)} ms`).join(', ');
+  return `${new Date(atMs).toISOString().slice(0, 19)}Z  ${member}: ${request} ${outcome} ${Math.round(ms)} ms (${parts})`;
 }
 
 function copiesOf(facts: Facts): { member: string; count: number; bytes: number }[] {
@@ -127,7 +147,8 @@ function reportJson({ facts, findings, gaps, lineOf }: Report): string {
     time: new Date(atMs).toISOString(),
     ...rest,
   }));
-  return JSON.stringify({ members, findings: shown, gaps, actions, copies: copiesOf(facts) });
+  const slowRequests = recentSlowRequests(facts.members);
+  return JSON.stringify({ members, findings: shown, gaps, actions, slowRequests, copies: copiesOf(facts) });
 }
 
 /** The facts that the checks lacked. */

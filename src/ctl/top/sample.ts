@@ -1,6 +1,6 @@
 /** The state and counters of all members at one moment. */
 
-import type { Metrics } from '../../doctor/index.js';
+import { type Metrics, type RecentSlowRequest, recentSlowRequests } from '../../doctor/index.js';
 import type { ClientLoad, StatusResponse } from '../../wire/index.js';
 import type { Probe } from '../doctor/probe.js';
 import { isEtcdError } from '../failures.js';
@@ -8,6 +8,7 @@ import { isEtcdError } from '../failures.js';
 export interface Sample {
   readonly atMs: number;
   readonly members: readonly MemberSample[];
+  readonly slowRequests?: readonly RecentSlowRequest[];
   /** Why the members cannot be listed; '' if they can. */
   readonly problem: string;
 }
@@ -16,11 +17,18 @@ export interface MemberSample {
   readonly id: bigint;
   readonly name: string;
   readonly isLearner?: boolean;
+  /** Where it has responded. */
+  readonly endpoint?: string;
   readonly status: StatusResponse | undefined;
   readonly metrics: Metrics | undefined;
   readonly clients?: readonly ClientLoad[] | undefined;
   /** The round-trip time of the status request. */
   readonly answerMs: number;
+}
+
+/** A call that etcd does not know would appear in its log and its counters. */
+function isQuoin(metrics: Metrics | undefined): boolean {
+  return metrics?.sum('quoin_requests_delayed_total') !== undefined;
 }
 
 /** Asks all members of the cluster; remembers where each of them answers. */
@@ -44,11 +52,22 @@ export class Sampler {
         const shown = name === '' ? id.toString(16) : name;
         return { id, name: shown, isLearner, ...(await this.#ask(endpoint)) };
       });
-      return { atMs: performance.now(), members: await Promise.all(samples), problem: '' };
+      const atMs = performance.now();
+      const sampled = await Promise.all(samples);
+      return { atMs, members: sampled, slowRequests: await this.#slowRequests(sampled), problem: '' };
     } catch (error) {
       if (!isEtcdError(error)) throw error;
       return { atMs: performance.now(), members: await this.#byMetricsAlone(), problem: error.message };
     }
+  }
+
+  /** Any Quoin member has the reports of all. */
+  async #slowRequests(members: readonly MemberSample[]): Promise<RecentSlowRequest[]> {
+    const endpoint = members.find(({ metrics }) => isQuoin(metrics))?.endpoint;
+    const views = endpoint === undefined ? [] : ((await this.#probe.views(endpoint)) ?? []);
+    return recentSlowRequests(
+      views.map(({ member, report }) => ({ name: member?.name ?? '', slowRequests: report?.slowRequests })),
+    );
   }
 
   /** With authentication, a cluster without a leader grants no login. Its metrics need none. */
@@ -89,13 +108,12 @@ export class Sampler {
     const answerMs = performance.now() - startMs;
     if (status === undefined) return { status, answerMs, metrics: undefined };
     const metrics = await this.#probe.metrics(endpoint);
-    // A call that etcd does not know would appear in its log and its counters.
-    const hasClients = metrics?.sum('quoin_requests_delayed_total') !== undefined;
     return {
+      endpoint,
       status,
       answerMs,
       metrics,
-      clients: hasClients ? await this.#probe.clients(endpoint) : undefined,
+      clients: isQuoin(metrics) ? await this.#probe.clients(endpoint) : undefined,
     };
   }
 }

@@ -1,4 +1,5 @@
 /** The state of the cluster, as lines of text. */
+import type { RecentSlowRequest } from '../../doctor/index.js';
 import { printable } from '../../stdx/index.js';
 import { humanBytes } from '../../tool/size.js';
 import type { Busy, BusyPrefix } from './busy-prefixes.js';
@@ -15,6 +16,7 @@ export interface Frame {
 
 const UNKNOWN = '-';
 const PREFIXES_MAX = 10;
+const SLOW_REQUESTS_MAX = 5;
 
 /** The most important columns come first: they stay when the window is narrow. */
 const MEMBER_COLUMNS: readonly Column<MemberRates>[] = [
@@ -53,6 +55,21 @@ const CLIENT_COLUMNS: readonly Column<ClientRates>[] = [
   { title: 'MEMBER', isText: true, cell: ({ member }) => member },
 ];
 
+const SLOW_COLUMNS: readonly Column<RecentSlowRequest>[] = [
+  { title: 'SLOW AT', isText: true, cell: ({ atMs }) => new Date(atMs).toTimeString().slice(0, 8) },
+  { title: 'REQUEST', isText: true, cell: ({ method }) => method },
+  { title: 'TOOK', cell: ({ ms }) => msText(ms) },
+  {
+    title: 'MOSTLY',
+    isText: true,
+    cell: ({ steps: [first] }) => (first ? `${first.step} ${msText(first.ms)}` : UNKNOWN),
+  },
+  { title: 'CLIENT', isText: true, cell: ({ address }) => address || UNKNOWN },
+  { title: 'USER', isText: true, cell: ({ user }) => printable(user) || UNKNOWN },
+  { title: 'MEMBER', isText: true, cell: ({ member }) => member },
+  { title: 'STATUS', isText: true, cell: ({ status }) => status },
+];
+
 /** Kept free beside a prefix, however long that is. */
 const RATE_WIDTH = 10;
 
@@ -67,11 +84,13 @@ const LEGEND =
 export function frameLines({ sample, rates, busy, time }: Frame, width: number): string[] {
   const clock = time.toTimeString().slice(0, 8);
   if (sample.members.length === 0) return [`${clock}  no member responds: ${sample.problem}`];
+  const slow = sample.slowRequests?.slice(0, SLOW_REQUESTS_MAX) ?? [];
   const sections = [
     [headLine(sample, clock), ...quorumLines(sample), ...alarmLines(sample)],
     tableLines(MEMBER_COLUMNS, rates.members, width),
     rates.requests.length === 0 ? [] : tableLines(REQUEST_COLUMNS, rates.requests, width),
     rates.clients.length === 0 ? [] : tableLines(CLIENT_COLUMNS, rates.clients, width),
+    slow.length === 0 ? [] : tableLines(SLOW_COLUMNS, slow, width),
     busyLines(busy, width),
     wrapped(LEGEND, width),
   ];
@@ -165,6 +184,7 @@ export function frameJson({ sample, rates, busy, time }: Frame): string {
     ...result,
     requests: rates.requests,
     clients: rates.clients,
+    slowRequests: sample.slowRequests,
     writes: busy?.prefixes,
   });
 }

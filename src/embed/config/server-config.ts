@@ -17,6 +17,7 @@ import { type BackupConfig, readBackup } from './backup.js';
 import { ConfigError } from './config-error.js';
 import { notesOf } from './config-notes.js';
 import { type ConsoleConfig, readConsole } from './console.js';
+import { type DiagnosticsConfig, readDiagnostics } from './diagnostics.js';
 import { type Discovery, readDiscovery } from './discovery.js';
 import { checkClientsFindIt, type Endpoints, readEndpoints } from './endpoints.js';
 import { type FeatureGates, readFeatureGates } from './feature-gates.js';
@@ -39,7 +40,7 @@ const BCRYPT_COST_MIN = 4;
 const BCRYPT_COST_MAX = 31;
 const BCRYPT_COST_DEFAULT = 10;
 
-export interface ServerConfig extends BackupConfig, Endpoints, TlsConfig, Logging {
+export interface ServerConfig extends BackupConfig, DiagnosticsConfig, Endpoints, TlsConfig, Logging {
   readonly name: string;
   readonly dataDir: string;
   /** '' for `<data-dir>/member/wal`. */
@@ -99,8 +100,6 @@ export interface ServerConfig extends BackupConfig, Endpoints, TlsConfig, Loggin
   readonly rateLimits: RateLimits;
   readonly cors: readonly string[];
   readonly hostWhitelist: readonly string[];
-  /** Times calls, too. */
-  readonly hasExtensiveMetrics: boolean;
   /** Undefined: the first members are listed. */
   readonly discovery: Discovery | undefined;
   /** Undefined if the autopilot is off. */
@@ -120,9 +119,6 @@ export type ServerCommand =
 const BYTES_PER_MEGABYTE = 1024 * 1024;
 
 const UINT32_MAX = 4_294_967_295;
-
-/** The sampling rate is per million. */
-const TRACING_RATE_MAX = 1_000_000;
 
 /** Requests are held in memory and written in one frame of the log, which has a bound of its own. */
 const REQUEST_BYTES_LIMIT = 512 * 1024 * 1024;
@@ -147,20 +143,6 @@ function checkTimes(heartbeatMs: number, electionMs: number): void {
       1,
     );
   }
-}
-
-/** Quoin does no tracing, but it rejects invalid settings as etcd does. */
-function checkTracing(flags: ResolvedFlags): void {
-  if (flags.value('enable-distributed-tracing') !== true) return;
-  const rate = flags.value('distributed-tracing-sampling-rate') as number;
-  const problem =
-    rate < 0
-      ? 'tracing sampling rate must be positive'
-      : rate > TRACING_RATE_MAX
-        ? `tracing sampling rate must be less than ${TRACING_RATE_MAX}`
-        : undefined;
-  if (problem === undefined) return;
-  throw new ConfigError(`distributed tracing configurition is not valid: (${problem})`, 1);
 }
 
 function checkCompactHashTime(ms: number): void {
@@ -199,7 +181,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
   const electionMs = number('election-timeout');
   checkTimes(heartbeatMs, electionMs);
   checkClientsFindIt(flags);
-  checkTracing(flags);
+  const diagnostics = readDiagnostics(flags);
   const featureGates = readFeatureGates(flags);
   checkCompactHashTime(number('compact-hash-check-time'));
   const tls = readTls(flags);
@@ -250,7 +232,7 @@ function toConfig(flags: ResolvedFlags): Omit<ServerConfig, keyof BackupConfig |
     console: readConsole(flags, tls.clientTls),
     cors: list('cors'),
     hostWhitelist: list('host-whitelist'),
-    hasExtensiveMetrics: text('metrics') === 'extensive',
+    ...diagnostics,
     ...logging,
     discovery,
     autopilot: readAutopilot(flags, endpoints),

@@ -9,6 +9,7 @@ import { assert } from '../../stdx/index.js';
 import type { SnapshotMarker, Wal } from '../../storage/index.js';
 import { DISK_FULL_RETRY_MS, SLOW_WRITE_MS } from '../limits.js';
 import type { MemberCounters } from '../member-counters.js';
+import type { Timeline } from '../timeline.js';
 
 /** One update's share of a write. */
 export interface WriteOrder {
@@ -27,6 +28,7 @@ export interface LogWriterParts {
   readonly clock: Clock;
   readonly sink: LogSink;
   readonly counters: MemberCounters;
+  readonly timeline?: Timeline;
   readonly onDurable: (orders: readonly WriteOrder[]) => void;
   /** Called when the log is broken. Nothing may be acknowledged afterwards. */
   readonly onFailure: (error: Error) => void;
@@ -137,6 +139,7 @@ export class LogWriter {
     this.#busy = true;
     this.#isProtected = false;
     this.#since = this.#parts.clock.now();
+    this.#parts.timeline?.logWrites.begin(this.#since);
     this.#wrote = true;
     let hardState: HardState | undefined;
     let entries: readonly Entry[] = [];
@@ -174,15 +177,16 @@ export class LogWriter {
       const tookMs = clock.now() - began;
       counters.logWriteSeconds.observe(tookMs / 1000);
       if (tookMs > SLOW_WRITE_MS) this.#warnOfSlowWrite(tookMs);
-      if (error === undefined) this.#finish();
+      if (error === undefined) this.#finish(began + tookMs);
       else if (this.#isDiskFull(error)) this.#tryAgain(hardState, entries, marker, error);
       else this.#fail(error);
     };
     wal.append(hardState, entries, done, marker);
   }
 
-  #finish(): void {
+  #finish(now: number): void {
     assert(this.#busy && this.#writing.length > 0, 'a write completes once');
+    this.#parts.timeline?.logWrites.end(now);
     const orders = this.#writing;
     this.#writing = [];
     this.#busy = false;

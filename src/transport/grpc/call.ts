@@ -1,3 +1,4 @@
+import type { PhaseRecorder } from '../../platform/index.js';
 import type { Piece } from '../../stdx/index.js';
 
 /** The connection of a call. Its calls have the same object. */
@@ -8,6 +9,17 @@ export interface CallSource {
   withhold?(bytes: number): void;
 }
 
+/** Keys are passed as bytes, and IDs as `bigint`. */
+export type SpanAttributes = Readonly<Record<string, string | number | bigint | boolean | Uint8Array>>;
+
+/** The trace of a call that was sampled. */
+export interface CallTrace {
+  readonly id: string;
+  /** Begins a span for a part of a stream, and returns the function that ends it. It ends with the stream at the latest. */
+  child(name: string, attributes: SpanAttributes): () => void;
+  end(code: number, message: string): void;
+}
+
 /**
  * One RPC as a service sees it on the server side.
  *
@@ -15,7 +27,7 @@ export interface CallSource {
  * buffer it is given (it does not change any more) but must not write to it. Bytes passed to `reply` and `send` are
  * copied before the call returns: the caller reuses its scratch buffer at once.
  */
-export interface ServerCall {
+export interface ServerCall extends PhaseRecorder {
   /** `/package.Service/Method`. */
   readonly path: string;
   /** The rest of the caller's `grpc-timeout`, in milliseconds; Infinity without one. */
@@ -33,6 +45,8 @@ export interface ServerCall {
   readonly isMetered?: boolean;
   /** True once the call was finished, cancelled, or its connection is gone; replies are then ignored. */
   readonly finished: boolean;
+  /** Set before the handler runs, if the call is traced. The transport ends it. */
+  trace?: CallTrace | undefined;
   /** The first value of a metadata key (lower case), or undefined. */
   metadata(name: string): string | undefined;
   /** Sends a unary response and the status OK together. */

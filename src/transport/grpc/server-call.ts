@@ -1,17 +1,20 @@
 /** One RPC on the server: the stream and its call in one object, as nearly every stream is a short call. */
+import type { Phase, PhaseMark } from '../../platform/index.js';
 import { discardPieces, type Piece } from '../../stdx/index.js';
 import { Http2Stream } from '../http2/stream.js';
 import type { Claim } from '../intake.js';
 import type { Outlet } from '../unsent-bytes.js';
-import type { CallSource, StreamCall } from './call.js';
+import type { CallSource, CallTrace, StreamCall } from './call.js';
 import type { MessageAssembler } from './message-assembler.js';
 import { findMetadata } from './metadata.js';
 import type { RequestHead } from './request-head.js';
+import type { SlowCalls } from './slow-calls.js';
 
 /** The connection as its calls need it. */
 export interface ServerCallOwner {
   readonly remoteAddress: string;
   readonly certifiedName: string | undefined;
+  readonly slowCalls: SlowCalls | undefined;
   readonly source: CallSource & Outlet & { reset(call: GrpcServerCall): void };
   reply(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void;
   readonly hasRoom: boolean;
@@ -47,6 +50,10 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
    */
   dispatchedAt = 0;
   requestBytes = 0;
+  /** How long the request took to arrive, in whole milliseconds. */
+  receiveMs = 0;
+  mark: PhaseMark | undefined = undefined;
+  trace: CallTrace | undefined = undefined;
   /** Received while paused and not credited to the caller yet. */
   uncreditedBytes = 0;
   /** Bytes of unhandled input that the connection holds for this call without a grant. */
@@ -107,6 +114,10 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
       head.askedName = name;
     }
     return head.askedValue;
+  }
+
+  enter(phase: Phase, detail?: unknown): void {
+    if (this.dispatchedAt !== 0 && !this.finished) this.owner.slowCalls!.enter(this, phase, detail);
   }
 
   reply(message: Uint8Array, start: number, end: number): void {

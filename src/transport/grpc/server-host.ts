@@ -14,6 +14,7 @@ import type { HeaderField } from '../http2/hpack-table.js';
 import { UNSENT_BYTES_MAX } from '../http2/limits.js';
 import { MESSAGE_PREFIX_BYTES } from '../http2/sender.js';
 import type { StreamHandler, UnaryHandler } from './call.js';
+import { countEnd, countSent, countStart, reportCancel, reportEnd } from './call-accounting.js';
 import { CallCounters } from './call-counters.js';
 import { ConnectionSource } from './connection-source.js';
 import { Deadlines } from './deadlines.js';
@@ -31,7 +32,7 @@ import type { SlowCalls } from './slow-calls.js';
 export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, ServerCallOwner {
   readonly #options: ServerOptions;
   readonly #counters: CallCounters;
-  readonly #slowCalls: SlowCalls | undefined;
+  readonly slowCalls: SlowCalls | undefined;
   readonly #deadlines: Deadlines<GrpcServerCall>;
   readonly #onPong: (payload: number) => void;
   readonly #onIdle: () => void;
@@ -45,7 +46,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   constructor(options: ServerOptions, onPong: (payload: number) => void, onIdle: () => void) {
     this.#options = options;
     this.#counters = options.counters ?? new CallCounters();
-    this.#slowCalls = options.slowCalls;
+    this.slowCalls = options.slowCalls;
     this.#onPong = onPong;
     this.#onIdle = onIdle;
     this.#deadlines = new Deadlines(
@@ -110,7 +111,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
       this.#refuse(call);
       return;
     }
-    this.#countStart(call);
+    countStart(call, this.#options.clock);
     if (handler.kind === 'stream') this.#open(call, handler.handle);
     if (endStream && !call.finished) this.#ended(call);
   }
@@ -186,11 +187,12 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     const { counters } = call.head;
     counters.received++;
     counters.receivedBytes += end - start;
-    if (this.#slowCalls !== undefined) {
-      call.dispatchedAt = this.#slowCalls.begin();
+    if (this.slowCalls !== undefined) {
+      call.dispatchedAt = this.slowCalls.begin();
       call.requestBytes = end - start;
+      if (call.mark !== undefined) this.slowCalls.noteReceived(call);
     }
-    if (this.#held.park(call, buf, start, end)) return;
+    if (this.#held.park(call, buf, start, end)) return call.enter('send');
     try {
       handle(call, buf, start, end);
     } catch (error) {
@@ -202,6 +204,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   #handle(call: GrpcServerCall, buf: Uint8Array, start: number, end: number): void {
     const { handler } = call.head;
     if (handler === undefined || handler.kind !== 'unary') return;
+    call.enter('handle');
     try {
       handler.handle(call, buf, start, end);
     } catch (error) {
@@ -226,6 +229,8 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     if (call.paused) call.uncreditedBytes += end - start;
     else call.recvConsumed += end - start;
     this.#deliver(call, call.assembler, end - start);
+    if (!call.dispatched && call.mark === undefined && call.head.handler?.kind === 'unary')
+      this.slowCalls?.enter(call, 'receive');
   }
 
   /** Hands on the whole messages there are, as long as the call takes them. */
@@ -335,19 +340,21 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   reply(call: GrpcServerCall, message: Uint8Array, start: number, end: number): void {
     this.#replied(call, end - start);
     this.#answers.reply(call, message, start, end);
+    reportEnd(call, Status.OK, end - start);
   }
 
   replyPieces(call: GrpcServerCall, pieces: readonly Piece[]): void {
-    this.#replied(call, lengthOfPieces(pieces));
+    const bytes = lengthOfPieces(pieces);
+    this.#replied(call, bytes);
     this.#answers.replyPieces(call, pieces);
+    reportEnd(call, Status.OK, bytes);
   }
 
   #replied(call: GrpcServerCall, bytes: number): void {
     call.finished = true;
     if (call.assembler !== undefined) this.#requests.release(call);
-    this.#countSent(call, bytes);
-    this.#countEnd(call, Status.OK);
-    if (call.dispatchedAt !== 0) this.#slowCalls!.end(call, Status.OK, bytes);
+    countSent(call, bytes);
+    countEnd(call, Status.OK, this.#options.clock);
   }
 
   get hasRoom(): boolean {
@@ -359,16 +366,17 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   }
 
   send(call: GrpcServerCall, message: Uint8Array, start: number, end: number): boolean {
-    this.#countSent(call, end - start);
+    countSent(call, end - start);
     return this.#answers.send(call, message, start, end);
   }
 
   sendPieces(call: GrpcServerCall, pieces: readonly Piece[]): boolean {
-    this.#countSent(call, lengthOfPieces(pieces));
+    countSent(call, lengthOfPieces(pieces));
     return this.#answers.sendPieces(call, pieces);
   }
 
   writeTrailers(call: GrpcServerCall): void {
+    this.slowCalls?.endSending(call, Status.OK);
     this.#answers.trailers(call);
   }
 
@@ -376,9 +384,9 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     if (call.finished) return;
     call.finished = true;
     call.endCode = code;
-    this.#countEnd(call, code);
-    if (call.dispatchedAt !== 0) this.#slowCalls!.end(call, code, 0);
+    countEnd(call, code, this.#options.clock);
     call.endMessage = message;
+    reportEnd(call, code, 0);
     this.#requests.release(call);
     if (call.queuedBytes > 0) call.endPending = true;
     else this.#answers.trailers(call);
@@ -401,29 +409,6 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   onRoom(): void {
     this.#held.release();
-  }
-
-  // --- counting --------------------------------------------------------------------------------------------------
-
-  #countStart(call: GrpcServerCall): void {
-    const { counters, client } = call.head;
-    counters.started++;
-    client!.count++;
-    if (counters.handlingSeconds !== undefined) call.startedAt = this.#options.clock.now();
-  }
-
-  #countSent(call: GrpcServerCall, bytes: number): void {
-    const { counters } = call.head;
-    counters.sent++;
-    counters.sentBytes += bytes;
-  }
-
-  #countEnd(call: GrpcServerCall, code: number): void {
-    const { handled, handlingSeconds } = call.head.counters;
-    handled[code]!++;
-    if (handlingSeconds !== undefined) {
-      handlingSeconds.observe((this.#options.clock.now() - call.startedAt) / 1000);
-    }
   }
 
   // --- ends ------------------------------------------------------------------------------------------------------
@@ -454,15 +439,17 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
 
   #cancel(call: GrpcServerCall): void {
     this.#requests.release(call);
-    if (call.finished) return;
+    if (call.finished) return this.slowCalls?.endSending(call, Status.CANCELLED);
     call.finished = true;
-    if (!call.head.isHttp) this.#countEnd(call, Status.CANCELLED);
+    if (!call.head.isHttp) countEnd(call, Status.CANCELLED, this.#options.clock);
+    reportCancel(call);
     this.#notifyCancel(call);
   }
 
   #expire(call: GrpcServerCall): void {
     if (call.finished) {
       // The call has finished, but the caller is not reading the response.
+      this.slowCalls?.endSending(call, Status.DEADLINE_EXCEEDED);
       if (call.queuedBytes > 0) this.#connection.reset(call, ErrorCode.CANCEL);
       return;
     }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { MethodCounters } from './call-counters.js';
-import { SlowCalls } from './slow-calls.js';
+import { SlowCalls, type TimedCall } from './slow-calls.js';
 
 class World {
   readonly clock = new ManualClock();
@@ -23,7 +23,8 @@ class World {
       remoteAddress: '127.0.0.1:1',
       dispatchedAt: this.slow.begin(),
       requestBytes: 12,
-    };
+      receiveMs: 0,
+    } as unknown as TimedCall;
   }
 
   /** The turn ends, and time passes before the next. */

@@ -4,16 +4,32 @@
  * iteration takes no time by that clock, so a long iteration is logged as a whole. Call metrics use the same
  * clock.
  */
-import { type Clock, durationText, type LogSink, SlowRequestLines } from '../../platform/index.js';
+import {
+  type Clock,
+  durationText,
+  type LogSink,
+  type Phase,
+  type PhaseMark,
+  SlowRequestLines,
+} from '../../platform/index.js';
+import type { ServerCall } from './call.js';
 import type { CallTimes, OutcomeTimes } from './call-times.js';
 
-/** A call that has ended. */
-export interface SlowCall {
-  readonly path: string;
-  readonly remoteAddress: string;
+/** A unary call with its times. */
+export interface TimedCall extends ServerCall {
   readonly dispatchedAt: number;
   readonly requestBytes: number;
+  readonly endMessage: string;
   readonly head: { readonly counters: { readonly times: CallTimes } };
+  receiveMs: number;
+  mark: PhaseMark | undefined;
+}
+
+/** Finds out where slow calls have spent their time. */
+export interface SlowCallObserver {
+  note(call: TimedCall, code: number, now: number): void;
+  /** Returns further fields for the call's log line. */
+  fieldsOf(call: TimedCall, now: number): Readonly<Record<string, unknown>>;
 }
 
 export class SlowCalls {
@@ -21,6 +37,7 @@ export class SlowCalls {
   readonly #sink: LogSink;
   readonly #thresholdMs: number;
   readonly #rangeThresholdMs: number;
+  readonly #observer: SlowCallObserver | undefined;
   /** When this event-loop iteration began; undefined before its first call. */
   #turnBegan: number | undefined;
   #turnCalls = 0;
@@ -28,7 +45,7 @@ export class SlowCalls {
   #turnEnds = 0;
   #ended: OutcomeTimes[] = [];
   /** The range with the largest response among those that began and ended in this iteration. */
-  #longestRange: SlowCall | undefined;
+  #longestRange: TimedCall | undefined;
   #longestBytes = 0;
   readonly #lines: SlowRequestLines;
   readonly #endTurn = (): void => {
@@ -41,12 +58,20 @@ export class SlowCalls {
     const range = this.#longestRange;
     this.#longestRange = undefined;
     if (range !== undefined && now - began > this.#rangeThresholdMs) {
+      this.#observer?.note(range, 0, now);
       this.#noteRange(range, now, now - began, this.#longestBytes);
     }
   };
 
   /** `rangeThresholdMs`: the duration from which ranges are logged as slow reads (`--warning-apply-duration`). */
-  constructor(clock: Clock, sink: LogSink, thresholdMs: number, rangeThresholdMs = Number.POSITIVE_INFINITY) {
+  constructor(
+    clock: Clock,
+    sink: LogSink,
+    thresholdMs: number,
+    rangeThresholdMs = Number.POSITIVE_INFINITY,
+    observer?: SlowCallObserver,
+  ) {
+    this.#observer = observer;
     this.#rangeThresholdMs = rangeThresholdMs;
     this.#clock = clock;
     this.#sink = sink;
@@ -60,21 +85,52 @@ export class SlowCalls {
     return this.#time();
   }
 
-  /** A call has ended. */
-  end(call: SlowCall, code: number, responseBytes: number): void {
-    const now = this.#time();
-    const times = call.head.counters.times.of(code);
-    if (times.note(now - call.dispatchedAt)) this.#ended.push(times);
-    this.#turnEnds++;
-    const tookMs = now - call.dispatchedAt;
-    if (tookMs > this.#thresholdMs) this.#noteCall(call, now, code, responseBytes);
-    if (call.head.counters.times.isRange) this.#endRange(call, now, tookMs, responseBytes);
+  /** A traced call is worth a reading of the clock. */
+  enter(call: TimedCall, phase: Phase, detail?: unknown): void {
+    const at = call.trace === undefined ? this.#time() : this.#clock.now();
+    call.mark = { phase, at, detail, previous: call.mark };
   }
 
-  #endRange(call: SlowCall, now: number, tookMs: number, responseBytes: number): void {
-    if (tookMs > this.#rangeThresholdMs) return this.#noteRange(call, now, tookMs, responseBytes);
-    if (tookMs > 0 || (this.#longestRange !== undefined && responseBytes <= this.#longestBytes)) return;
-    this.#longestRange = call;
+  /** A request that came in several parts is complete. */
+  noteReceived(call: TimedCall): void {
+    call.receiveMs = Math.round(call.dispatchedAt - call.mark!.at);
+    this.enter(call, 'handle');
+  }
+
+  /** A call has its response. If a part of that must wait, {@link endSending} follows. */
+  end(call: TimedCall, code: number, responseBytes: number, isSending = false): void {
+    const times = call.head.counters.times.of(code);
+    if (times.note(this.#time() - call.dispatchedAt)) this.#ended.push(times);
+    this.#turnEnds++;
+    if (isSending) this.enter(call, 'send', responseBytes);
+    else this.report(call, code, responseBytes);
+  }
+
+  /** Does nothing unless the call's response was waiting. */
+  endSending(call: TimedCall, code: number): void {
+    const { mark } = call;
+    if (mark?.phase !== 'send' || mark.detail === undefined) return;
+    this.report(call, code, mark.detail as number, mark.at);
+    call.mark = undefined;
+  }
+
+  /** Like {@link end}, for a call that does not count in the histograms. */
+  report(call: TimedCall, code: number, responseBytes: number, respondedAt?: number): void {
+    const now = this.#time();
+    call.trace?.end(code, call.endMessage);
+    const { isRange } = call.head.counters.times;
+    const rangeMs = (respondedAt ?? now) - call.dispatchedAt;
+    const isSlowRange = isRange && rangeMs > this.#rangeThresholdMs;
+    const isSlow = now - call.dispatchedAt + call.receiveMs > this.#thresholdMs;
+    if (isSlow || isSlowRange) this.#observer?.note(call, code, now);
+    if (isSlow) this.#noteCall(call, now, code, responseBytes);
+    if (isSlowRange) this.#noteRange(call, now, rangeMs, responseBytes);
+    else if (isRange && now === call.dispatchedAt) this.#noteInTurn(call, responseBytes);
+  }
+
+  #noteInTurn(range: TimedCall, responseBytes: number): void {
+    if (this.#longestRange !== undefined && responseBytes <= this.#longestBytes) return;
+    this.#longestRange = range;
     this.#longestBytes = responseBytes;
   }
 
@@ -95,9 +151,9 @@ export class SlowCalls {
   }
 
   /** The field names are etcd's, spaces included. The start time follows from the line's own timestamp. */
-  #noteCall(call: SlowCall, now: number, code: number, responseBytes: number): void {
+  #noteCall(call: TimedCall, now: number, code: number, responseBytes: number): void {
     if (!this.#lines.mayLog(now)) return;
-    const tookMs = now - call.dispatchedAt;
+    const tookMs = now - call.dispatchedAt + call.receiveMs;
     this.#sink.log('warn', 'request stats', {
       'time spent': `${tookMs.toFixed(3)}ms`,
       remote: call.remoteAddress,
@@ -105,11 +161,12 @@ export class SlowCalls {
       'request size': call.requestBytes,
       'response size': responseBytes,
       code,
+      ...this.#observer?.fieldsOf(call, now),
     });
   }
 
   /** etcd's line for slow reads. */
-  #noteRange(call: SlowCall, now: number, tookMs: number, responseBytes: number): void {
+  #noteRange(call: TimedCall, now: number, tookMs: number, responseBytes: number): void {
     if (!this.#lines.mayLog(now)) return;
     this.#sink.log('warn', 'apply request took too long', {
       took: durationText(tookMs),
@@ -117,6 +174,7 @@ export class SlowCalls {
       prefix: 'read-only range ',
       remote: call.remoteAddress,
       'response size': responseBytes,
+      ...this.#observer?.fieldsOf(call, now),
     });
   }
 

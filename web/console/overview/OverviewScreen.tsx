@@ -10,6 +10,7 @@ import { Charts } from './Charts.js';
 import { Findings, Rejection } from './Findings.js';
 import { headline, subline, toneOf } from './headline.js';
 import { Ring, stateText } from './Ring.js';
+import { SlowRequests } from './SlowRequests.js';
 
 const QUOTA_WARNING = 0.8;
 const EVENTS_SHOWN = 8;
@@ -45,6 +46,7 @@ export function OverviewScreen(): JSX.Element {
         </div>
       </div>
       <Charts />
+      <SlowRequests />
       <div class="overview-bottom">
         <Events />
         <Show when={cluster().backup}>{(backup) => <Backup backup={backup()} />}</Show>

@@ -4,6 +4,7 @@ import { ADMIN_TEXTS } from './admin.js';
 import { CLUSTER_TEXTS } from './cluster.js';
 import { KEY_TEXTS } from './keys.js';
 import { PAGE_TEXTS } from './page.js';
+import { SLOW_REQUEST_TEXTS } from './slow-requests.js';
 import { TRANSFER_TEXTS } from './transfer.js';
 import { VALUE_TEXTS } from './values.js';
 
@@ -14,6 +15,7 @@ const TEXTS = {
   ...ADMIN_TEXTS,
   ...KEY_TEXTS,
   ...VALUE_TEXTS,
+  ...SLOW_REQUEST_TEXTS,
 };
 
 export function t(key: keyof typeof TEXTS, values?: TextValues): string {

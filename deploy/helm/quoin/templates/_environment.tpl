@@ -56,6 +56,19 @@ ETCD_AUTH_TOKEN: jwt,priv-key=/etc/quoin/token/{{ .privateKey.filename }},sign-m
 {{- end }}
 {{- end }}
 
+{{- with $values.tracing }}
+{{- if .enabled }}
+ETCD_ENABLE_DISTRIBUTED_TRACING: "true"
+ETCD_DISTRIBUTED_TRACING_ADDRESS: {{ required "tracing.enabled needs tracing.address, the HOST:PORT of a collector" .address | quote }}
+ETCD_DISTRIBUTED_TRACING_SERVICE_NAME: {{ .serviceName | quote }}
+ETCD_DISTRIBUTED_TRACING_INSTANCE_ID: $(POD_NAME)
+ETCD_DISTRIBUTED_TRACING_SAMPLING_RATE: {{ int64 .samplingRate | quote }}
+{{- end }}
+{{- end }}
+{{- if ($values.pprof).enabled }}
+ETCD_ENABLE_PPROF: "true"
+{{- end }}
+
 {{- $archive := include "quoin.backupUrl" . }}
 {{- if $archive }}
 ETCD_BACKUP_URL: {{ $archive | quote }}

@@ -144,7 +144,7 @@ function afterBarrier(
     if (call.finished) return;
     if (refusal !== undefined) refuse(call, refusal);
     else identify(context, call, next);
-  });
+  }, call);
 }
 
 /** Root may look at all users, and each user at itself (`isOwn`). */
@@ -267,7 +267,7 @@ function passwords(context: ApiContext): Methods {
         }
         replyWith(context, call, AuthenticateResponse, { header: headerOf(context), token: outcome });
       });
-    });
+    }, call);
   });
   return [
     ['/etcdserverpb.Auth/UserAdd', userAdd],

@@ -71,7 +71,11 @@ export function identify(
   if (!context.machine.auth.enabled) return next(undefined);
   const token = tokenOf(call);
   if (token === undefined) return next(certifiedCaller(context, call));
+  const known = context.logins.known(token);
+  if (known !== undefined) return call.finished ? undefined : next(known);
+  call.enter?.('auth');
   context.logins.identify(token, (caller) => {
+    call.enter?.('handle');
     if (call.finished) return;
     if (caller === undefined) refuse(call, Reason.INVALID_AUTH_TOKEN);
     else next(caller);

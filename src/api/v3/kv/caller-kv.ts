@@ -5,7 +5,9 @@
  * An error ends the call with etcd's text but with code 2. In etcd these services are clients of their own server, and
  * client errors have lost their code (except for deadlines).
  */
+
 import type { Credentials } from '../../../auth/index.js';
+import type { Phase } from '../../../platform/index.js';
 import {
   Answer,
   atOnce,
@@ -108,7 +110,7 @@ export class CallerKv {
         if (refusal === undefined) done(TxnResponse.decode(scratch.buf.slice(0, scratch.len)));
         else refused(refusal);
       }, refused);
-    });
+    }, this.call);
   }
 
   #propose(
@@ -125,7 +127,11 @@ export class CallerKv {
         contestedProposal(this.context.machine, kind, caller, body, 0, body.length);
       if (refusal !== undefined) return refused(refusal);
       const waiter = {
-        reply: (message: Uint8Array, start: number, end: number) => done(message.slice(start, end)),
+        enter: (phase: Phase, detail?: unknown) => call.enter?.(phase, detail),
+        reply(message: Uint8Array, start: number, end: number) {
+          call.enter?.('handle');
+          done(message.slice(start, end));
+        },
         finish: (code: number, message: string) => refused({ code, message }),
         staleAt,
         get finished() {

@@ -126,7 +126,9 @@ function compact(context: ApiContext, call: ServerCall, buf: Uint8Array, start: 
   if (!admit(context, call)) return;
   if (!request.physical) return propose(context, call, RequestKind.COMPACTION, buf, start, end);
   const waiter: Waiter = {
+    enter: (phase, detail) => call.enter?.(phase, detail),
     reply(message, from, to) {
+      call.enter?.('backend');
       const answer = message.slice(from, to);
       context.member.maintenance.whenCompacted(request.revision, (refusal) => {
         if (refusal !== undefined) refuse(call, refusal);

@@ -43,6 +43,7 @@ export class LongRange extends SlicedRead {
     // The range waits while the client reads its earlier responses, unless that would keep other clients waiting.
     this.#hasBegun = call.hasRoom || context.traffic.room.isLargest(call);
     if (this.#hasBegun) return super.step();
+    call.enter?.('send');
     call.whenRoom(() => context.traffic.reads.add(this));
     return false;
   }

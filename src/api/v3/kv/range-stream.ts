@@ -171,7 +171,15 @@ export function rangeStreamService(context: ApiContext): [string, MethodHandler]
       call.onMessage = undefined;
       try {
         // The request is copied because the stream outlives its bytes.
-        begin(context, call, RangeRequest.decode(copyOf(buf, start, end)));
+        const request = RangeRequest.decode(copyOf(buf, start, end));
+        call.trace?.child('range_streaming', {
+          range_begin: request.key,
+          range_end: request.rangeEnd,
+          rev: request.revision,
+          limit: request.limit,
+          count_only: request.countOnly,
+        });
+        begin(context, call, request);
       } catch (error) {
         refuseMalformedMessage(call, error);
       }

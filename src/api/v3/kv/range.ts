@@ -11,13 +11,18 @@ import {
   type SortTarget,
 } from '../../../mvcc/index.js';
 import { authReason, checkSortTarget, endRange, sortTargetOf } from '../../../state-machine/index.js';
-import { BLOCK_BYTES } from '../../../stdx/index.js';
+import { BLOCK_BYTES, copyOf } from '../../../stdx/index.js';
 import type { ServerCall } from '../../../transport/index.js';
 import { RangeRequestView, Reason, type Refusal } from '../../../wire/index.js';
 import { READ_BYTES_PER_COST, READ_COST, VISITS_PER_COST } from '../../fairness/limits.js';
 import { knownCaller } from '../auth/credentials.js';
 import { admit, emptyScratch, type ReadContext, refuse } from '../context.js';
-import { RANGE_SLICED_ATTEMPTS, RANGE_START_BYTES, RANGE_START_VISITS } from '../limits.js';
+import {
+  RANGE_SLICED_ATTEMPTS,
+  RANGE_START_BYTES,
+  RANGE_START_VISITS,
+  SHOWN_KEY_BYTES_MAX,
+} from '../limits.js';
 import { whenReadable } from '../when-readable.js';
 import { LongRange } from './long-range.js';
 import type { Reading } from './sliced-read.js';
@@ -148,6 +153,8 @@ export class RangeMethod {
   /** The beginning of the response is in the scratch buffer. */
   #continue(asked: Asked, attempts: number, run: RangeRun): void {
     const { scratch, traffic } = this.#context;
+    const keyEnd = Math.min(view.keyEnd, view.keyStart + SHOWN_KEY_BYTES_MAX);
+    asked.call.enter?.('read', copyOf(view.buf, view.keyStart, keyEnd));
     const bytes = Math.max(BLOCK_BYTES, scratch.len + run.heldBytes);
     if (!traffic.room.claim(asked.call, bytes, true))
       return this.#waitForMemory(asked, attempts, bytes, true);

@@ -91,7 +91,10 @@ export class KeepAliveStream implements LeaderDependent {
       this.#isPaused = false;
       this.#call.resume();
     }
+    const { trace } = this.#call;
+    const spanEnds = trace && ids.map((id) => trace.child('lease_renew', { id }));
     this.#context.member.leases.renew(ids, (answer) => {
+      if (spanEnds !== undefined) for (const end of spanEnds) end();
       if (this.#isEnded) return;
       if ('message' in answer) return this.#finish(answer);
       this.#isBlocked = !this.#send(ids, revisions, answer);

@@ -100,7 +100,7 @@ function alarmMethod(context: ApiContext): MethodHandler {
       if (refusal !== undefined) return refuse(call, refusal);
       const alarms = machine.alarms.list(alarm);
       replyWith(context, call, AlarmResponse, { header: headerOf(context), alarms });
-    });
+    }, call);
   const change = (call: ServerCall, request: AlarmRequest): void => {
     const body = AlarmRequest.toBytes(request);
     member.propose(RequestKind.ALARM, body, 0, body.length, call);

@@ -70,6 +70,8 @@ class StreamWatcher implements WatchSink {
   watcher: Watcher | undefined;
   /** The file of the long response that is being assembled. */
   file: ResponseFile | undefined;
+  /** Set if the stream is traced. */
+  endSpan: (() => void) | undefined;
 
   constructor(reader: WatchStream, id: bigint, request: WatchCreateRequest) {
     this.reader = reader;
@@ -238,6 +240,14 @@ export class WatchStream implements WatchReader, LeaderDependent {
     const id = requestedId === 0n ? this.#takeId() : requestedId;
     const watcher = new StreamWatcher(this, id, request);
     this.#watchers.set(id, watcher);
+    watcher.endSpan = this.#call.trace?.child('watch', {
+      key,
+      range_end: rangeEnd,
+      start_rev: request.startRevision,
+      progress_notify: request.progressNotify,
+      prev_kv: request.prevKv,
+      fragment: request.fragment,
+    });
     // Its first event is delivered in a later event-loop iteration, after the response with the watch id.
     watcher.watcher = store.watch(
       {
@@ -280,6 +290,7 @@ export class WatchStream implements WatchReader, LeaderDependent {
     const watcher = this.#watchers.get(id);
     if (watcher === undefined) return;
     this.#watchers.delete(id);
+    watcher.endSpan?.();
     if (watcher.watcher !== undefined) this.#parts.store.cancel(watcher.watcher);
     this.#sent(this.#parts.responses.canceled(this.#call, watcher.idField, this.#parts.store.revision));
   }

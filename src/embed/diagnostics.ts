@@ -1,0 +1,56 @@
+/** Opens tracing and profiling. Their code is loaded only if they are on. */
+import type { Closing } from '../lifecycle/index.js';
+import { serverClock } from '../node/clock.js';
+import { systemRandom } from '../node/random.js';
+import type { LogSink } from '../platform/index.js';
+import type { Profiling } from '../profiling/index.js';
+import type { Member } from '../server/index.js';
+import type { Tracing } from '../tracing/index.js';
+import { shownCommandLine } from './config/secrets.js';
+import type { ServerConfig } from './config/server-config.js';
+
+/** As in etcd, a bad address does not prevent the start. */
+export async function startTracing(
+  { tracing: options }: ServerConfig,
+  member: Member,
+  log: LogSink,
+  closing: Closing,
+): Promise<Tracing | undefined> {
+  if (options === undefined) return undefined;
+  const { openTracing } = await import('../tracing/index.js');
+  try {
+    const tracing = openTracing(options, { member, clock: serverClock, random: systemRandom, log });
+    closing.add(() => tracing.close());
+    log.log('info', 'distributed tracing setup enabled', { address: options.address });
+    return tracing;
+  } catch (error) {
+    log.log('error', 'failed to set up distributed tracing', {
+      address: options.address,
+      error: (error as Error).message,
+    });
+    return undefined;
+  }
+}
+
+/** Call it before the store is loaded, because a heap profile covers only what is allocated afterwards. */
+export async function startProfiling(
+  config: ServerConfig,
+  log: LogSink,
+  closing: Closing,
+): Promise<Profiling | undefined> {
+  if (!config.enablePprof) return undefined;
+  try {
+    const { Profiling } = await import('../profiling/index.js');
+    const profiling = new Profiling({
+      pauseMsMax: config.electionMs / 2,
+      commandLine: shownCommandLine([process.argv[1] ?? process.execPath, ...process.argv.slice(2)]),
+    });
+    closing.add(() => profiling.close());
+    log.log('info', 'pprof is enabled', { path: '/debug/pprof' });
+    return profiling;
+  } catch (error) {
+    // Node.js can be built or started without its inspector.
+    log.log('error', 'failed to enable pprof', { error: (error as Error).message });
+    return undefined;
+  }
+}

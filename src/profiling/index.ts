@@ -1,0 +1,1 @@
+export { Profiling, type ProfilingOptions } from './profiling.js';

@@ -1,0 +1,76 @@
+/** V8's sampling profilers, through a session within the process. No debugger port is opened. */
+import { type HeapProfiler, type Profiler, Session } from 'node:inspector';
+import { getHeapStatistics } from 'node:v8';
+
+/** Go's rates. */
+export const CPU_PERIOD_MICROSECONDS = 10_000;
+export const HEAP_PERIOD_BYTES = 512 * 1024;
+
+/** The assumed pause per byte of the heap until one has been measured: 2.5 ms per megabyte, which a shared core achieves. */
+const PAUSE_MS_PER_BYTE = 2.5e-6;
+
+/** A measured rate is trusted this long. A bad one would otherwise prevent the profiles that could correct it. */
+const MEASURED_MS = 60_000;
+
+export class V8Profilers {
+  readonly #session = new Session();
+  #measured = { msPerByte: 0, at: Number.NEGATIVE_INFINITY };
+
+  constructor() {
+    this.#session.connect();
+    this.#startHeapSampling();
+  }
+
+  /** V8 walks the whole heap when a CPU profile starts, and collects all garbage for a heap profile. */
+  get expectedPauseMs(): number {
+    const { msPerByte, at } = this.#measured;
+    const recent = performance.now() - at < MEASURED_MS ? msPerByte : 0;
+    return getHeapStatistics().used_heap_size * Math.max(PAUSE_MS_PER_BYTE, recent);
+  }
+
+  startCpuProfile(): void {
+    this.#post('Profiler.enable');
+    this.#post('Profiler.setSamplingInterval', { interval: CPU_PERIOD_MICROSECONDS });
+    this.#timed(() => this.#post('Profiler.start'));
+  }
+
+  stopCpuProfile(): Profiler.Profile {
+    const { profile } = this.#post<Profiler.StopReturnType>('Profiler.stop');
+    this.#post('Profiler.disable');
+    return profile;
+  }
+
+  heapProfile(): HeapProfiler.SamplingHeapProfile {
+    // The process has one sampler, and another member in it may have stopped that.
+    this.#startHeapSampling();
+    return this.#timed(() =>
+      this.#post<HeapProfiler.GetSamplingProfileReturnType>('HeapProfiler.getSamplingProfile'),
+    ).profile;
+  }
+
+  close(): void {
+    this.#session.disconnect();
+  }
+
+  #startHeapSampling(): void {
+    this.#post('HeapProfiler.startSampling', { samplingInterval: HEAP_PERIOD_BYTES });
+  }
+
+  #timed<T>(work: () => T): T {
+    const [began, bytes] = [performance.now(), getHeapStatistics().used_heap_size];
+    const result = work();
+    const at = performance.now();
+    this.#measured = { msPerByte: (at - began) / bytes, at };
+    return result;
+  }
+
+  /** A session on the same thread responds before `post` returns. */
+  #post<T>(method: string, parameters: object = {}): T {
+    let outcome: { readonly error: Error | null; readonly result: unknown } | undefined;
+    this.#session.post(method, parameters, (error, result) => {
+      outcome = { error, result };
+    });
+    if (outcome?.error !== null) throw outcome?.error ?? new Error(`V8 did not respond to ${method}`);
+    return outcome.result as T;
+  }
+}

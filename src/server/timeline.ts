@@ -1,0 +1,170 @@
+/**
+ * Records when this member's log entries were appended, synced and committed, and when the member as a whole was held up. The
+ * cost is per batch of entries. The times are related to a request only if it is slow or traced.
+ */
+import type { Clock } from '../platform/index.js';
+import { type Entry, EntryKind, type Update } from '../raft/index.js';
+import { ReplicatedRequestView } from '../wire/index.js';
+import { PERIOD_MS_MIN, PERIODS_MAX, SEARCHED_ENTRIES_MAX } from './limits.js';
+import type { EntryFormat } from './protocol.js';
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+/** The times of entries that were appended together. What has not happened yet is at infinity. */
+export interface AppendTimes {
+  readonly isOnLeader: boolean;
+  readonly appendedAt: number;
+  readonly durableAt: number;
+  readonly committedAt: number;
+}
+
+interface Append extends AppendTimes {
+  /** Emptied once they are applied, because a request may keep these times for long. */
+  entries: readonly Entry[];
+  readonly firstIndex: number;
+  lastIndex: number;
+  commitIndex: number;
+  durableAt: number;
+  committedAt: number;
+}
+
+export interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The latest periods of one kind. Short ones explain nothing, and are not kept. */
+export class Periods {
+  readonly #past: Period[] = [];
+  #since = NEVER;
+
+  /** The period may begin in the future. */
+  begin(at: number): void {
+    this.#since = at;
+  }
+
+  end(now: number): void {
+    if (now - this.#since >= PERIOD_MS_MIN && this.#past.push({ from: this.#since, to: now }) > PERIODS_MAX)
+      this.#past.shift();
+    this.#since = NEVER;
+  }
+
+  /** Begins or ends a period, unless that has been done. */
+  set(isOn: boolean, clock: Clock): void {
+    if (isOn === (this.#since !== NEVER)) return;
+    if (isOn) this.begin(clock.now());
+    else this.end(clock.now());
+  }
+
+  /** Returns the parts of the periods that lie between the two times, oldest first. */
+  within(from: number, to: number): Period[] {
+    const past = this.#past.slice(this.#past.findLastIndex((period) => period.to <= from) + 1);
+    if (to - this.#since >= PERIOD_MS_MIN) past.push({ from: this.#since, to });
+    return past
+      .filter((period) => period.from < to)
+      .map((period) => ({ from: Math.max(from, period.from), to: Math.min(to, period.to) }));
+  }
+}
+
+export class Timeline {
+  /** A tick was overdue, so the process was busy or did not run. */
+  readonly stalls = new Periods();
+  readonly leaderless = new Periods();
+  readonly logWrites = new Periods();
+  /** The leader held proposals back for a transfer of the leadership, for its backend, or for its followers. */
+  readonly transfers = new Periods();
+  readonly backendWaits = new Periods();
+  readonly quorumWaits = new Periods();
+  readonly #clock: Clock;
+  readonly #format: EntryFormat;
+  /** The appends that may hold a waiting request and are not fully applied, in the order of the log. */
+  readonly #appends: Append[] = [];
+
+  constructor(clock: Clock, format: EntryFormat) {
+    this.#clock = clock;
+    this.#format = format;
+  }
+
+  /** `isAwaited` says whether any local request waits for an entry. */
+  noteUpdate({ entries, hardState, snapshot }: Update, isOnLeader: boolean, isAwaited: boolean): void {
+    if (snapshot !== null) this.noteApplied(NEVER);
+    if (entries.length > 0) this.#truncate(entries[0]!.index);
+    if (entries.length > 0 && isAwaited) {
+      this.#appends.push({
+        isOnLeader,
+        appendedAt: this.#clock.now(),
+        durableAt: NEVER,
+        committedAt: NEVER,
+        entries,
+        firstIndex: entries[0]!.index,
+        lastIndex: entries.at(-1)!.index,
+        commitIndex: 0,
+      });
+    }
+    if (hardState !== null) this.#noteCommit(hardState.commit);
+  }
+
+  /** A new leader may replace entries. */
+  #truncate(index: number): void {
+    const appends = this.#appends;
+    while (appends.length > 0 && appends.at(-1)!.firstIndex >= index) appends.pop();
+    const last = appends.at(-1);
+    if (last !== undefined && last.lastIndex >= index) last.lastIndex = index - 1;
+  }
+
+  #noteCommit(index: number): void {
+    for (let at = this.#appends.length - 1; at >= 0; at--) {
+      const append = this.#appends[at]!;
+      if (append.commitIndex >= append.lastIndex) return;
+      if (index < append.firstIndex || index === append.commitIndex) continue;
+      append.commitIndex = index;
+      append.committedAt = this.#clock.now();
+    }
+  }
+
+  noteDurable(entries: readonly Entry[]): void {
+    for (let at = this.#appends.length - 1; at >= 0; at--) {
+      const append = this.#appends[at]!;
+      if (append.durableAt !== NEVER) return;
+      if (append.entries === entries) append.durableAt = this.#clock.now();
+    }
+  }
+
+  noteApplied(index: number): void {
+    const appends = this.#appends;
+    while (appends.length > 0 && appends[0]!.lastIndex <= index) appends.shift()!.entries = NO_ENTRIES;
+  }
+
+  /** Returns the times of an entry that is about to be applied. */
+  timesOf(index: number): AppendTimes | undefined {
+    for (const append of this.#appends)
+      if (index <= append.lastIndex) return index >= append.firstIndex ? append : undefined;
+    return undefined;
+  }
+
+  /** Looks for a request among the entries that are not applied yet. It decodes them, so it is slow. */
+  find(requestId: number): AppendTimes | undefined {
+    const request = new ReplicatedRequestView();
+    let searched = 0;
+    for (const append of this.#appends) {
+      for (const entry of append.entries) {
+        if (++searched > SEARCHED_ENTRIES_MAX) return append;
+        if (entry.index > append.lastIndex || !this.#holds(entry, requestId, request)) continue;
+        return entry.index <= append.commitIndex ? append : { ...append, committedAt: NEVER };
+      }
+    }
+    return undefined;
+  }
+
+  #holds(entry: Entry, requestId: number, request: ReplicatedRequestView): boolean {
+    if (entry.kind !== EntryKind.NORMAL || entry.data.length === 0) return false;
+    try {
+      return this.#format.decodeRequest(entry, request) && request.requestId === requestId;
+    } catch {
+      // The applier decides what an entry means that cannot be decoded. A diagnosis must not stop the member.
+      return false;
+    }
+  }
+}
+
+const NO_ENTRIES: readonly Entry[] = [];
