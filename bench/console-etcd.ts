@@ -6,7 +6,14 @@
 import { parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';
 import { connect } from '../src/exports/client.js';
-import { ConsoleBrowser, sees, serveConsole, skipWithoutBrowser, visit } from '../tests/console/browser.js';
+import {
+  ConsoleBrowser,
+  press,
+  sees,
+  serveConsole,
+  skipWithoutBrowser,
+  visit,
+} from '../tests/console/browser.js';
 import { run } from '../tests/ctl/doctor/diagnosis.js';
 import { MemberProcess, removeDir, sleep } from '../tests/harness/index.js';
 import { memoryOf, peakBytesSinceLastCall, runningMs } from './process-usage.js';
@@ -100,7 +107,19 @@ try {
   for (const screen of ['keys', 'changes', 'changes?prefix=/quiet/', `keys?key=${keyOf(0)}&view=history`])
     await open(page, `#/${screen}`, historyEnd);
   await open(page, '#/usage?tab=writers', 'etcd does not report its clients');
-  const usageMs = await open(page, '#/usage', 'Measure again');
+  let usageMs = await open(page, '#/usage', /Measure again|Measure by prefix/);
+  if (await page.getByText('Measure by prefix').isVisible()) {
+    const before = memoryOf([member.pid]);
+    usageMs += await cpuMsOf(() => press(page, 'Measure by prefix').then(() => sees(page, 'Measure again')));
+    const after = memoryOf([member.pid]);
+    const rise = (kind: keyof typeof after) =>
+      `+${percent((after[kind] - before[kind]) / before.residentBytes)}`;
+    rows.push([
+      'Memory after measuring, with and without mapped files',
+      `${rise('residentBytes')}, ${rise('anonymousBytes')}`,
+      '',
+    ]);
+  }
   const [other, keys] = [
     await besidePuts(page, '#/members'),
     await besidePuts(page, '#/keys?prefix=/app/jobs/'),

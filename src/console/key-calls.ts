@@ -85,7 +85,11 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo'> = {
   },
 
   async planUndo(context, request) {
-    const { rpc, planned, workspace } = context;
+    const { planned, workspace } = context;
+    // The reading ends when the dialog is closed.
+    const { kv } = context.rpc;
+    const range: typeof kv.range = (read) => kv.range(read, { signal: context.options.signal });
+    const rpc = { lease: context.rpc.lease, kv: { txn: kv.txn, range } };
     // Revision 0 would select the present.
     if (request.count('revision') === 0) throw new ConsoleError('invalid', 'revision must be at least 1');
     const limits = {
@@ -93,7 +97,7 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo'> = {
       bytesMax: UNDO_BYTES_MAX,
     } as const;
     const revert = request.is('isOneRevision')
-      ? await planOneRevision(context, request.scope(), request.count('revision') + 1, limits)
+      ? await planOneRevision(context, rpc, request.scope(), request.count('revision') + 1, limits)
       : undefined;
     const plan =
       revert ?? (await planUndo(rpc, request.scope(), storedPast(rpc, request.count('revision')), limits));

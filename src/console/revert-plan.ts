@@ -1,7 +1,13 @@
 /** Plans to undo one revision alone. It finds the keys through History, so it reads no others and needs no watch. */
 import { type KeyRange, rangeOfPrefix } from '../client/index.js';
 import { EMPTY_BYTES } from '../stdx/index.js';
-import { planRevertOf, type RevertPlan, storedPast, type UndoOptions } from '../undo/index.js';
+import {
+  planRevertOf,
+  type RevertPlan,
+  storedPast,
+  type UndoClient,
+  type UndoOptions,
+} from '../undo/index.js';
 import type { Context } from './context.js';
 import { ConsoleError } from './failure.js';
 
@@ -9,7 +15,8 @@ import { ConsoleError } from './failure.js';
 const LATER_PAGES_MAX = 20;
 
 export async function planOneRevision(
-  { rpc, inspector, options }: Context,
+  { inspector, options }: Context,
+  rpc: UndoClient,
   scope: KeyRange,
   revision: number,
   undoOptions: UndoOptions,

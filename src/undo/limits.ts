@@ -1,5 +1,10 @@
-/** Keys per range request. Values can be over a megabyte each, so pages are short. */
+/**
+ * Keys per range request. Values can be over a megabyte each, so pages begin short. etcd walks the rest of the range for
+ * each page, so they grow while they are small.
+ */
 export const PAGE_KEYS = 256;
+export const PAGE_KEYS_MAX = 4096;
+export const SMALL_PAGE_BYTES = 512 * 1024;
 
 /** etcd's default for `--max-txn-ops`. */
 export const TXN_OPERATIONS_DEFAULT = 128;

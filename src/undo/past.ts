@@ -2,7 +2,7 @@
 import { EtcdError, type KeyRange, type Rpcs } from '../client/index.js';
 import { compareBytes, successorOf } from '../stdx/index.js';
 import type { KeyValue } from '../wire/index.js';
-import { PAGE_KEYS } from './limits.js';
+import { PAGE_KEYS, PAGE_KEYS_MAX, SMALL_PAGE_BYTES } from './limits.js';
 
 export type { KeyRange };
 
@@ -23,11 +23,14 @@ export function storedPast(client: { readonly kv: Pick<Rpcs['kv'], 'range'> }, r
   return {
     revision,
     async *keys({ key, rangeEnd }) {
-      for (let from = key; ; ) {
-        const page = await client.kv.range({ key: from, rangeEnd, revision, limit: PAGE_KEYS });
+      for (let from = key, limit = PAGE_KEYS; ; ) {
+        const page = await client.kv.range({ key: from, rangeEnd, revision, limit });
         yield* page.kvs;
         if (!page.more) return;
         from = successorOf(page.kvs.at(-1)!.key);
+        const bytes = page.kvs.reduce((sum, kv) => sum + kv.key.length + kv.value.length, 0);
+        limit =
+          bytes < SMALL_PAGE_BYTES ? Math.min(2 * limit, PAGE_KEYS_MAX) : Math.max(limit / 2, PAGE_KEYS);
       }
     },
   };

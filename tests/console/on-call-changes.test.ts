@@ -5,7 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { connect } from '../../src/exports/client.js';
 import { run } from '../ctl/doctor/diagnosis.js';
-import { eventually, MemberProcess, skipWithoutServer } from '../harness/index.js';
+import { ClusterProcess, eventually, MemberProcess, skipWithoutServer } from '../harness/index.js';
 import { ConsoleBrowser, inspect, press, sees, serveConsole, skipWithoutBrowser } from './browser.js';
 
 const USERS = [
@@ -65,6 +65,7 @@ for (const program of ['quoin', 'etcd'] as const) {
       await go('Changes');
       await page.getByLabel('Time').selectOption('Last 5 minutes');
       const bad = page.getByTestId('revision').filter({ hasText: '4 keys in /app/config/' });
+      await sees(bad.locator('.added'), '5000');
       await sees(bad, /~\d\d:\d\d/);
       await (isQuoin ? sees(bad, 'by deploy') : sees(page, 'etcd does not record who made a change.'));
       if (!isQuoin) await sees(page, 'etcd records no times, and this console has observed it only since');
@@ -126,3 +127,34 @@ for (const program of ['quoin', 'etcd'] as const) {
     });
   });
 }
+
+test('times stay known and the same after a member restarts', { skip: skipWithoutBrowser }, async (t) => {
+  const cluster = await ClusterProcess.launch('quoin');
+  t.after(() => cluster.stop());
+  const [first, second] = cluster.members as [MemberProcess, MemberProcess];
+  await using client = connect(second.endpoint);
+  // A member's start is known to the second, so the restart must fall into a later one.
+  const launchedMs = Date.now();
+  await client.put('k', 'v');
+  await eventually(() => assert.ok(Date.now() > launchedMs + 2000));
+  await first.stop();
+  await first.start();
+  const { link, process: tool } = await serveConsole(`--endpoints=${cluster.endpoints}`);
+  t.after(() => tool.kill());
+  const post = async (name: string, body: object, token = '') => {
+    const headers = { 'Content-Type': 'application/json', 'X-Quoin-Session': token };
+    const response = await fetch(new URL(`api/${name}`, link), {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(body),
+    });
+    return (await response.json()) as { token: string; revisions: { atMs: number }[] };
+  };
+  const { token } = await post('login', { code: link.split('code=')[1] });
+  const timeOf = async () =>
+    (await post('history', { key: 'k', isPrefix: false, before: 0, after: 0 }, token)).revisions[0]!.atMs;
+  await eventually(async () => {
+    const times = new Set(await Promise.all(Array.from({ length: 9 }, timeOf)));
+    assert.deepEqual([times.size, times.has(0)], [1, false]);
+  });
+});

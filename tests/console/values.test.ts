@@ -136,6 +136,7 @@ describe('values in the console', { skip: skipWithoutBrowser }, () => {
     await page.getByRole('option').click();
     await sees(page.getByTestId('code'), 'k8999: Needle');
     await inspect(page, 'keys-find');
+    await page.locator('.cm-line span', { hasText: /^k8999$/ }).waitFor();
     await press(page, 'Next match');
     await sees(page.getByTestId('code'), 'k17999: Needle');
     for (const key of ['/n/a\nb', '/n/a\\x0ab', '/n/t', '/n/t ']) await client.put(key, '');

@@ -211,13 +211,18 @@ function KeyLink(props: { readonly name: string }): JSX.Element {
 
 function Several(props: { readonly changes: readonly ChangeRow[]; readonly total: number }): JSX.Element {
   return (
-    <div class="difference">
+    <div class="difference several">
       <For each={props.changes}>
-        {({ key, kind }) => (
-          <p class={`line ${kind === 'delete' ? 'removed' : 'added'}`}>
-            <span class="sign">{{ create: '+', change: '~', delete: '−' }[kind]}</span>
-            <KeyLink name={key} />
-          </p>
+        {({ key, kind, before, after }) => (
+          <>
+            <p class="line" classList={{ removed: kind === 'delete', added: kind === 'create' }}>
+              <span class="sign">{{ create: '+', change: '~', delete: '−' }[kind]}</span>
+              <KeyLink name={key} />
+            </p>
+            <Show when={before && after}>
+              <Difference name={key} before={before} after={after} linesMax={4} />
+            </Show>
+          </>
         )}
       </For>
       <Show when={props.total > props.changes.length}>

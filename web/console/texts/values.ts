@@ -78,6 +78,11 @@ export const VALUE_TEXTS = {
   'clients.member': ['Member', '成员'],
   'clients.rate': ['Requests per second', '每秒请求数'],
   'clients.total': ['In all', '总计'],
+  'space.costly': [
+    'etcd does not know the size of a prefix. To measure it, etcd has to read every value, up to {size}.',
+    'etcd 不知道各前缀的大小。测量时它需要读取每个值，最多 {size}。',
+  ],
+  'space.measure': ['Measure by prefix', '按前缀测量'],
   'space.stopped': ['Stopped after {part} of the keys', '已停止，测量了 {part} 的键'],
   'space.changes': ['Who changes it', '谁在修改'],
 } as const;

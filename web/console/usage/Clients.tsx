@@ -65,8 +65,8 @@ export function Clients(): JSX.Element {
                 <th scope="row" class="mono">
                   {safe(address)}
                 </th>
-                <td class="long">{safe(user) || '–'}</td>
-                <td class="long">{safe(member)}</td>
+                <td>{safe(user) || '–'}</td>
+                <td>{safe(member)}</td>
                 <td class="number">{perSecond === undefined ? '…' : `~${figure(perSecond)}`}</td>
                 <td class="number">{count(requests)}</td>
               </tr>

@@ -20,7 +20,28 @@ async function firstBranching(signal: AbortSignal): Promise<string> {
   }
 }
 
+/** A larger etcd is measured only on request, because it has to read every value for that. */
+const UNASKED_BYTES_MAX = 16 * 1024 * 1024;
+
 export function Space(): JSX.Element {
+  const usedBytes = () => Math.max(0, ...cluster().members.map((member) => member.usedBytes ?? 0));
+  const [isAsked, setAsked] = createSignal(!cluster().usesRanges || usedBytes() <= UNASKED_BYTES_MAX);
+  return (
+    <>
+      <Database />
+      <Show when={!isAsked()} fallback={<Measured />}>
+        <p class="card buttons">
+          <span>{t('space.costly', { size: bytes(usedBytes()) })}</span>
+          <button type="button" class="primary" onClick={() => setAsked(true)}>
+            {t('space.measure')}
+          </button>
+        </p>
+      </Show>
+    </>
+  );
+}
+
+function Measured(): JSX.Element {
   const [isStopped, setStopped] = createSignal(false);
   const usage = load(
     () => ({ asked: parameter('prefix'), compacted: cluster().usesRanges || cluster().compactRevision }),
@@ -36,7 +57,6 @@ export function Space(): JSX.Element {
   );
   return (
     <>
-      <Database />
       <Problem failure={usage.failure()} needs={t('right.read-any')} />
       <Show when={usage.value()} fallback={<p class="quiet">{usage.failure() ? '' : t('page.loading')}</p>}>
         {(sums) => (
