@@ -4,7 +4,6 @@
  */
 import { compareBytes, type KeySpan } from '../stdx/index.js';
 import type { KeyValue } from '../wire/index.js';
-import type { RangeReader } from './by-ranges.js';
 
 const PAGE_BYTES = 512 * 1024;
 const PAGE_KEYS_MAX = 1000;
@@ -13,17 +12,23 @@ const FIRST_PAGE_KEYS = 32;
 const GROWTH_MAX = 32;
 const PAGES_PER_WALK = 20;
 
+interface Page {
+  readonly kvs: readonly KeyValue[];
+  /** Undefined after the last page. */
+  readonly next: Uint8Array | undefined;
+}
+
+interface Reader {
+  page(start: Uint8Array, limit: number, keysOnly: boolean, end?: Uint8Array): Promise<Page>;
+}
+
 /** What it remembers only affects the cost, so it may be out of date or belong to another range. */
 export class ValuePages {
   #limit = FIRST_PAGE_KEYS;
   /** Consecutive ranges of about one page each. */
   #ahead: KeySpan[] = [];
 
-  /** `next` is undefined after the last page. */
-  async read(
-    reader: RangeReader,
-    start: Uint8Array,
-  ): Promise<{ kvs: readonly KeyValue[]; next: Uint8Array | undefined }> {
+  async read(reader: Reader, start: Uint8Array): Promise<Page> {
     if (start.length === 0) [this.#limit, this.#ahead] = [FIRST_PAGE_KEYS, []];
     const limit = this.#limit;
     const isAround = (span: KeySpan): boolean =>

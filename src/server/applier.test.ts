@@ -19,6 +19,7 @@ test('a batch that takes longer than expected is counted and logged, its entries
   let takesMs = 0;
   const machine = {
     apply: () => void clock.advance(takesMs),
+    authors: { note: () => {} },
     alarms: { list: () => [] },
     store: { slice: { begin: () => {}, isOver: false } },
   } as unknown as StateMachine;
@@ -61,6 +62,7 @@ function answersByTurn(count: number, bytes: number, takesMs: number): number[] 
   const clock = new ManualClock();
   const machine = {
     apply: () => void clock.advance(takesMs),
+    authors: { note: () => {} },
     alarms: { list: () => [] },
     store: { slice: { begin: () => {}, isOver: false } },
   } as unknown as StateMachine;

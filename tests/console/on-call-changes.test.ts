@@ -5,7 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { connect } from '../../src/exports/client.js';
 import { run } from '../ctl/doctor/diagnosis.js';
-import { ClusterProcess, eventually, MemberProcess, skipWithoutServer } from '../harness/index.js';
+import { ClusterProcess, eventually, MemberProcess, skipWithoutServer, sleep } from '../harness/index.js';
 import { ConsoleBrowser, inspect, press, sees, serveConsole, skipWithoutBrowser } from './browser.js';
 
 const USERS = [
@@ -133,10 +133,9 @@ test('times stay known and the same after a member restarts', { skip: skipWithou
   t.after(() => cluster.stop());
   const [first, second] = cluster.members as [MemberProcess, MemberProcess];
   await using client = connect(second.endpoint);
-  // A member's start is known to the second, so the restart must fall into a later one.
-  const launchedMs = Date.now();
   await client.put('k', 'v');
-  await eventually(() => assert.ok(Date.now() > launchedMs + 2000));
+  // A member's start is known to the second, so the restart must fall into a later one.
+  await sleep(2000);
   await first.stop();
   await first.start();
   const { link, process: tool } = await serveConsole(`--endpoints=${cluster.endpoints}`);

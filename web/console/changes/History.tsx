@@ -29,7 +29,7 @@ function endingOf({ compactRevision }: HistoryPage, rows: number, isPeriodComple
   return t(rows === 0 ? 'history.none' : 'history.complete');
 }
 
-export function History(props: {
+interface HistoryProps {
   readonly scope: Scope;
   readonly reveal?: boolean;
   readonly before?: number;
@@ -37,7 +37,9 @@ export function History(props: {
   readonly periodMs?: number;
   /** Shows only the latest changes, without their differences. */
   readonly isBrief?: boolean;
-}): JSX.Element {
+}
+
+export function History(props: HistoryProps): JSX.Element {
   let movedAt = Number.NEGATIVE_INFINITY;
   const feed = historyFeed(
     () => ({

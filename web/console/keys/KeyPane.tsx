@@ -150,13 +150,15 @@ function Facts(props: { readonly entry: Entry }): JSX.Element {
   );
 }
 
-function Value(props: {
+interface ValueProps {
   readonly name: string;
   readonly entry: Entry;
   readonly reveal: boolean;
   readonly onReveal: () => void;
   readonly onEdit: () => void;
-}): JSX.Element {
+}
+
+function Value(props: ValueProps): JSX.Element {
   const text = createMemo(() => props.entry.value.text);
   const kind = createMemo(() => kindOf(props.name, text() ?? ''));
   const views = createMemo(() => [...viewsOf(kind(), text()?.length ?? 0), 'history' as const]);

@@ -11,7 +11,7 @@ import { languageOf } from '../values/formats.js';
 import { isIndentable } from '../values/layout.js';
 import { SaveKey } from './key-dialogs.js';
 
-export function ValueEditor(props: {
+interface EditorProps {
   readonly name: string;
   readonly base: Entry;
   readonly isMasked: boolean;
@@ -19,7 +19,9 @@ export function ValueEditor(props: {
   /** Continues the edit from a newer entry. */
   readonly onRebase: (base: Entry) => void;
   readonly onDone: () => void;
-}): JSX.Element {
+}
+
+export function ValueEditor(props: EditorProps): JSX.Element {
   const { name: key, base } = props;
   const original = base.value.text!;
   const resumed = draftOf(key);
