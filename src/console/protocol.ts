@@ -6,6 +6,7 @@ import type { RecentSlowRequest } from '../doctor/index.js';
 import type { AdminCalls } from './admin-protocol.js';
 import type { Scope, TransferCalls } from './transfer-protocol.js';
 
+export { type AccessChange, type Contender, lockoutBy, type Permission } from './admin-protocol.js';
 export {
   BATCH_KEYS_MAX,
   type Comparison,

@@ -47,11 +47,7 @@ async function runCommand(listed: Listed, argv: readonly string[], program: Prog
     return 0;
   } catch (error) {
     if (error instanceof ToolFlagError) {
-      const rest =
-        program === 'quoinutl'
-          ? `Run '${program} ${listed.path.join(' ')} --help' for usage.`
-          : `${usageOf(listed, command, program)}\nError: ${error.message}`;
-      console.error(`Error: ${error.message}\n${rest}`);
+      console.error(`Error: ${error.message}\n${usageOf(listed, command, program)}\nError: ${error.message}`);
       return 1;
     }
     if (!(error instanceof CommandError)) throw error;

@@ -229,6 +229,8 @@ test('users keep their rights, and a login without a majority opens only the ove
   t.after(() => cluster.stop());
   const [first, second] = cluster.members as [MemberProcess, MemberProcess];
   const link = await linkOf(first);
+  const lease = (await ctl(first, 'lease grant 600')).output.split(' ')[1]!;
+  await ctl(first, `put leased 1 --lease=${lease}`);
   const byCode = await new Visitor(link).logIn();
   for (const line of ['put k secret', 'user add root:r', 'user add ann:a', 'auth enable'])
     await ctl(first, line);
@@ -240,6 +242,8 @@ test('users keep their rights, and a login without a majority opens only the ove
     put: PUT,
     watches: {},
     leases: {},
+    lease: { id: lease },
+    revokeLease: { id: lease, digest: '' },
     lock: { name: 'k' },
     changeAccess: { action: 'grant-role', user: 'ann', role: 'root' },
     compact: { revision: 1 },

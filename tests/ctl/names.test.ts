@@ -53,5 +53,6 @@ test('a link named etcdctl is that program', { skip: skipWithoutServer('quoin') 
   const unknown = await run('frob');
   assert.equal(unknown.code, 1);
   assert.match(unknown.stderr, /unknown command "frob" for "etcdctl"\nRun 'etcdctl --help' for usage/);
+  assert.equal((await run('get', '--x')).stderr, 'Error: unknown flag: --x\n\nError: unknown flag: --x\n');
   assert.match((await run('--help')).stdout, /Usage:\n {2}etcdctl <command>/);
 });

@@ -1,7 +1,12 @@
 /** The dialogs that change users and roles. Each makes one change, which is one command of `quoinctl`. */
 import { createSignal, For, type JSX, Show } from 'solid-js';
-import { type AccessChange, lockoutBy, type Permission } from '../../../src/console/admin-protocol.js';
-import type { Access, GrantRow } from '../../../src/console/protocol.js';
+import {
+  type Access,
+  type AccessChange,
+  type GrantRow,
+  lockoutBy,
+  type Permission,
+} from '../../../src/console/protocol.js';
 import { Confirm } from '../parts/sheet.js';
 import { Choice, commandLine, rangeText } from '../parts/small.js';
 import { call } from '../shell/api.js';
