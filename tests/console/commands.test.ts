@@ -189,6 +189,48 @@ describe('offered commands', { skip: skipWithoutBrowser }, () => {
     await page.keyboard.press('Escape');
   });
 
+  test('the lines for users, roles and leases do what their previews say', async () => {
+    const { auth, lease } = client.rpc;
+    const [user, role] = ["-an'n!", '=dev $x'];
+    const step = async (row: string, button: string, fields: Record<string, string> = {}, input = '') => {
+      await visit(page, '#/overview');
+      await page.getByTestId('headline').waitFor();
+      await visit(page, '#/access');
+      await press(row === '' ? page : page.getByTestId(row), button);
+      for (const [label, text] of Object.entries(fields))
+        await sheet().getByRole('textbox', { name: label, exact: true }).fill(text);
+      await paste(SHELLS.at(-1), input);
+    };
+    const granted = async () =>
+      (await auth.roleGet({ role })).perm.map(
+        ({ key, rangeEnd }) => `${Buffer.from(key)} ${Buffer.from(rangeEnd)}`,
+      );
+    await step('', 'Add role…', { Name: role });
+    await step(`role-${role}`, 'Grant permission…', { Prefix: '-a/' });
+    await step('', 'Add user…', { Name: user }, 'a\na\n');
+    await step(`user-${user}`, 'Grant role…');
+    await step(`user-${user}`, 'Password…', {}, 'b\nb\n');
+    await auth.authenticate({ name: user, password: 'b' });
+    assert.deepEqual([(await auth.userGet({ name: user })).roles, await granted()], [[role], ['-a/ -a0']]);
+    await step(`role-${role}`, 'Revoke prefix -a/');
+    await step(`user-${user}`, `Revoke ${role}`);
+    assert.deepEqual([(await auth.userGet({ name: user })).roles, await granted()], [[], []]);
+    await step(`user-${user}`, 'Delete…');
+    await step(`role-${role}`, 'Delete…');
+    assert.deepEqual(
+      [(await auth.userList({})).users, (await auth.roleList({})).roles],
+      [['root'], ['root']],
+    );
+
+    const { id } = await lease.grant({ ttl: 600 });
+    await client.rpc.kv.put({ key: Buffer.from(`/lock/${id.toString(16)}`), lease: id });
+    await visit(page, '#/usage');
+    await press(page, 'Locks');
+    await press(page, 'Release…');
+    await paste();
+    assert.equal((await lease.timeToLive({ id })).ttl, -1);
+  });
+
   test('the lines for maintenance and members do what their previews say', async () => {
     const memberId = (await client.rpc.maintenance.status({})).header!.memberId;
     await client.rpc.maintenance.alarm({ action: AlarmAction.ACTIVATE, alarm: AlarmType.NOSPACE, memberId });
