@@ -1,12 +1,18 @@
 /** The page: the login, or the bar with one screen below it. */
-import { createEffect, ErrorBoundary, For, type JSX, Match, onCleanup, Show, Switch } from 'solid-js';
+import {
+  createEffect,
+  createSignal,
+  ErrorBoundary,
+  For,
+  type JSX,
+  Match,
+  onCleanup,
+  Show,
+  Switch,
+} from 'solid-js';
 import { Dynamic } from 'solid-js/web';
 import { language } from '../../kit/language.js';
 import { Mark, Settings } from '../../kit/Settings.js';
-import { AccessScreen } from '../access/AccessScreen.js';
-import { ChangesScreen } from '../changes/ChangesScreen.js';
-import { KeysScreen } from '../keys/KeysScreen.js';
-import { MembersScreen } from '../members/MembersScreen.js';
 import { headline, toneOf } from '../overview/headline.js';
 import { OverviewScreen } from '../overview/OverviewScreen.js';
 import { ClusterLabel, clusterTitle } from '../parts/ClusterLabel.js';
@@ -14,8 +20,6 @@ import { Sheets } from '../parts/sheet.js';
 import { Problem } from '../parts/small.js';
 import { count, duration, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
-import { UsageScreen } from '../usage/UsageScreen.js';
-import { DraftsBanner } from '../values/DraftsBanner.js';
 import { token } from './api.js';
 import { Login } from './Login.js';
 import { cluster, followCluster, goneSince, hasPicture, mayWrite, now, proxyFailure } from './live.js';
@@ -23,14 +27,18 @@ import { OtherConsoles } from './OtherConsoles.js';
 import { go, href, route, SCREENS } from './route.js';
 import { hasBegun, logOut } from './session.js';
 
-const COMPONENTS = {
-  overview: OverviewScreen,
-  keys: KeysScreen,
-  changes: ChangesScreen,
-  usage: UsageScreen,
-  members: MembersScreen,
-  access: AccessScreen,
-};
+/** The other screens are loaded this long after the first picture, so that they also open once the server is gone. */
+const LATER_PARTS_MS = 500;
+
+const [later, setLater] = createSignal<typeof import('./later-parts.js')>();
+const [hasLoadFailed, setLoadFailed] = createSignal(false);
+const loadLater = (): Promise<unknown> =>
+  import('./later-parts.js').then(setLater, () => setLoadFailed(true));
+
+function Loading(): JSX.Element {
+  void loadLater();
+  return <p class="screen quiet">{t(hasLoadFailed() ? 'screen.not-loaded' : 'page.loading')}</p>;
+}
 
 export function App(): JSX.Element {
   createEffect(() => {
@@ -50,6 +58,7 @@ export function App(): JSX.Element {
 
 function Console(): JSX.Element {
   followCluster();
+  createEffect(() => hasPicture() && setTimeout(loadLater, LATER_PARTS_MS));
   const onKey = (event: KeyboardEvent): void => {
     const isTyping = event
       .composedPath()
@@ -80,12 +89,14 @@ function Console(): JSX.Element {
         }
       >
         <Banner />
-        <DraftsBanner />
+        <Dynamic component={later()?.DraftsBanner} />
         <main classList={{ gone: goneSince() !== undefined }}>
           <Show when={route().screen} keyed>
             {(screen) => (
               <ErrorBoundary fallback={(error) => <p class="notice bad">{safe(String(error))}</p>}>
-                <Dynamic component={COMPONENTS[screen]} />
+                <Dynamic
+                  component={screen === 'overview' ? OverviewScreen : (later()?.[screen] ?? Loading)}
+                />
               </ErrorBoundary>
             )}
           </Show>
@@ -98,7 +109,7 @@ function Console(): JSX.Element {
 
 function search(): void {
   if (route().screen !== 'keys') go(href('keys'));
-  document.querySelector<HTMLInputElement>('input[type=search]')?.select();
+  void loadLater().then(() => document.querySelector<HTMLInputElement>('input[type=search]')?.select());
 }
 
 function Bar(): JSX.Element {

@@ -78,6 +78,7 @@ export const VALUE_TEXTS = {
   'clients.member': ['Member', '成员'],
   'clients.rate': ['Requests per second', '每秒请求数'],
   'clients.total': ['In all', '总计'],
+  'screen.not-loaded': ['This screen could not be loaded. Reload the page.', '无法加载此页面，请刷新。'],
   'space.costly': [
     'etcd does not know the size of a prefix. To measure it, etcd has to read every value, up to {size}.',
     'etcd 不知道各前缀的大小。测量时它需要读取每个值，最多 {size}。',
