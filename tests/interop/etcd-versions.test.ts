@@ -13,6 +13,7 @@ import {
   type MemberProcess,
   put,
   RawClient,
+  skipUnless,
   skipWithoutServer,
   sleep,
   versionOf,
@@ -31,8 +32,7 @@ const servers = new Map(
 function skipWithout(...versions: readonly string[]): string | false {
   const missing = versions.filter((version) => !servers.has(version));
   const reason = `QUOIN_ETCD names no folder with etcd ${missing.join(' and ')}`;
-  // No package has them all, so that even continuous integration may lack one.
-  return skipWithoutServer('quoin') || (missing.length > 0 && reason);
+  return skipWithoutServer('quoin') || skipUnless(missing.length === 0, reason);
 }
 
 /** One of Quoin's and two of etcd's, the older one first. */

@@ -1,0 +1,58 @@
+name: gate
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+
+permissions:
+  contents: read
+
+jobs:
+  steps:
+    name: list the steps
+    runs-on: ubuntu-24.04
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        env:
+          KIND: ${{ github.event_name == 'schedule' && 'explore' || 'gate' }}
+        run: .ci/run --list | grep "^$KIND:" | jq -Rr '"names=" + (split(" ") | map(select(. != ""))[1:] | tojson)' >>"$GITHUB_OUTPUT"
+
+  linux:
+    name: ${{ matrix.step }}
+    needs: steps
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ github.event_name == 'schedule' && 350 || 45 }}
+    strategy:
+      fail-fast: false
+      matrix:
+        step: ${{ fromJSON(needs.steps.outputs.names) }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # The upgrade tests build the earlier releases.
+          fetch-depth: 0
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: .ci/etcd/3.7/go.mod
+          cache-dependency-path: .ci/etcd/*/go.sum
+      - uses: mamba-org/setup-micromamba@v2
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/run "$STEP"
+        env:
+          STEP: ${{ matrix.step }}
+
+  macos:
+    if: github.event_name != 'schedule'
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: npm test
