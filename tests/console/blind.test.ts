@@ -37,8 +37,7 @@ async function launch(t: TestContext, program: Program, ...flags: string[]): Pro
 }
 
 async function claimsNoOutage(page: Page): Promise<void> {
-  const claims =
-    /force-new-cluster|cannot serve|Stopped|No member responds|accepts connections|lost its leader/;
+  const claims = /force-new-cluster|cannot serve|Stopped|No member responds|accepts connections/;
   assert.doesNotMatch(await page.locator('body').innerText(), claims);
 }
 

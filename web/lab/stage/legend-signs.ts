@@ -73,7 +73,7 @@ function signsOfMember(member: MemberView, leader: MemberView | undefined): read
   return seen.filter(([, isSeen]) => isSeen).map(([sign]) => sign);
 }
 
-/** A story explains this many signs at once, which is two lines on a phone. */
+/** A story explains this many signs at once, which fit above the buttons on a phone. */
 export const STORY_SIGNS_MAX = 6;
 /** The signs that matter least to a story come first. */
 const DISPENSABLE: readonly Sign[] = [
