@@ -32,20 +32,25 @@ export async function startTracing(
   }
 }
 
+/** The cluster cannot lose its leader or its majority by the pause of a learner or of its only voter. */
+function mayPause({ machine, options }: Member): boolean {
+  const { voters } = machine.confState;
+  return voters.length === 1 || !voters.includes(options.memberId);
+}
+
 /** Call it before the store is loaded, because a heap profile covers only what is allocated afterwards. */
 export async function startProfiling(
   config: ServerConfig,
+  member: () => Member,
   log: LogSink,
-  closing: Closing,
 ): Promise<Profiling | undefined> {
   if (!config.enablePprof) return undefined;
   try {
     const { Profiling } = await import('../profiling/index.js');
     const profiling = new Profiling({
-      pauseMsMax: config.electionMs / 2,
+      pauseMsMax: () => (mayPause(member()) ? Number.POSITIVE_INFINITY : config.electionMs / 2),
       commandLine: shownCommandLine([process.argv[1] ?? process.execPath, ...process.argv.slice(2)]),
     });
-    closing.add(() => profiling.close());
     log.log('info', 'pprof is enabled', { path: '/debug/pprof' });
     return profiling;
   } catch (error) {

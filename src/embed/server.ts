@@ -327,9 +327,9 @@ export class Server {
     noteStart(config, folders, await Wal.exists(storage.disk, folders.walDir), log);
     const fatal = opening.events.onFatal;
     const ports = await startPortsOf({ ...listeners, config, storage, log, closing, opening });
-    const profiling = await startProfiling(config, log, closing);
+    const profiling = await startProfiling(config, () => open.member, log);
     const forceNewCluster = opening.isForced;
-    const open = await openMember(
+    const open: OpenMember = await openMember(
       { ...this.#config, forceNewCluster },
       storage,
       log,
@@ -365,7 +365,7 @@ export class Server {
     closing.add(() =>
       clientListeners.close(member.hasFailed ? 0 : member.requestTimeoutMs, () => api.openEnded.end()),
     );
-    closing.add(() => profiling?.interrupt());
+    closing.add(() => profiling?.close());
     // Leadership is transferred first, so that the peers need not wait for an election timeout.
     closing.add(() => Promise.race([member.handOver(), elapsed(config.electionMs)]));
     closing.add(() => log.log('info', 'closing etcd server', closingFields(config, folders)));

@@ -8,7 +8,7 @@ import { CPU_PERIOD_MICROSECONDS, HEAP_PERIOD_BYTES, V8Profilers } from './v8-pr
 
 export interface ProfilingOptions {
   /** A profile that is expected to pause the process for longer is refused. */
-  readonly pauseMsMax: number;
+  readonly pauseMsMax: () => number;
   /** Without secrets. */
   readonly commandLine: readonly string[];
 }
@@ -56,7 +56,7 @@ async function download(name: string, profile: Promise<Uint8Array>): Promise<Htt
 
 export class Profiling {
   readonly #options: ProfilingOptions;
-  readonly #profilers = new V8Profilers();
+  readonly #profilers = V8Profilers.ofProcess();
   /** Ends the running CPU profile early. */
   #endCpuProfile: (() => void) | undefined;
   #restUntil = 0;
@@ -75,14 +75,9 @@ export class Profiling {
   }
 
   /** Responds to a running CPU profile with what it has, so that a shutdown need not wait for it. */
-  interrupt(): void {
+  close(): void {
     this.#isOver = true;
     this.#endCpuProfile?.();
-  }
-
-  close(): void {
-    this.interrupt();
-    this.#profilers.close();
   }
 
   async #handle(request: HttpRequest): Promise<HttpResponse> {
@@ -105,7 +100,7 @@ export class Profiling {
     const given = request.query.get('seconds') ?? '';
     const seconds = /^\d+$/.test(given) && Number(given) > 0 ? Number(given) : SECONDS_DEFAULT;
     if (seconds > SECONDS_MAX) return failure(400, `A profile lasts at most ${SECONDS_MAX} seconds.`);
-    if (this.#endCpuProfile !== undefined)
+    if (this.#profilers.isProfilingCpu)
       return failure(500, 'Could not enable CPU profiling: cpu profiling already in use');
     const refusal = this.#refusal();
     if (refusal !== undefined) return refusal;
@@ -147,11 +142,11 @@ export class Profiling {
     if (performance.now() < this.#restUntil)
       return failure(429, 'The previous profile has just paused the member. Try again in a moment.');
     const expectedMs = Math.round(this.#profilers.expectedPauseMs);
-    if (expectedMs <= this.#options.pauseMsMax) return undefined;
+    if (expectedMs <= this.#options.pauseMsMax()) return undefined;
     return failure(
       503,
       `A profile could pause this member for ${expectedMs} ms, which is more than half of its election timeout. ` +
-        'Its heap is too large, or it gets too little CPU time. Profile a member with fewer clients, or raise --election-timeout.',
+        'Its heap is too large, or it gets too little CPU time. Profile another member, or raise --election-timeout.',
     );
   }
 

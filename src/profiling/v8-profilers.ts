@@ -1,4 +1,5 @@
 /** V8's sampling profilers, through a session within the process. No debugger port is opened. */
+import { readFileSync } from 'node:fs';
 import { type HeapProfiler, type Profiler, Session } from 'node:inspector';
 import { getHeapStatistics } from 'node:v8';
 
@@ -6,54 +7,74 @@ import { getHeapStatistics } from 'node:v8';
 export const CPU_PERIOD_MICROSECONDS = 10_000;
 export const HEAP_PERIOD_BYTES = 512 * 1024;
 
-/** The assumed pause per byte of the heap until one has been measured: 2.5 ms per megabyte, which a shared core achieves. */
-const PAUSE_MS_PER_BYTE = 2.5e-6;
+/** The CPU time of a pause per byte of the heap: 1.25 ms per megabyte, or about twice what was measured with many watchers. */
+const PAUSE_MS_PER_BYTE = 1.25e-6;
 
-/** A measured rate is trusted this long. A bad one would otherwise prevent the profiles that could correct it. */
+/** A higher rate that was measured counts for this long. It would otherwise prevent the profiles that could correct it. */
 const MEASURED_MS = 60_000;
+
+/** The files that hold a container's CPU quota and its period, for both versions of control groups. */
+const QUOTA_FILES = [['cpu.max'], ['cpu/cpu.cfs_quota_us', 'cpu/cpu.cfs_period_us']];
+
+/** Returns the share of one core that the container may use. */
+function coreShare(): number {
+  for (const names of QUOTA_FILES) {
+    try {
+      const [quota, period] = names.flatMap((name) =>
+        readFileSync(`/sys/fs/cgroup/${name}`, 'utf8').trim().split(' '),
+      );
+      const share = Number(quota) / Number(period);
+      return share > 0 ? Math.min(1, share) : 1;
+    } catch {
+      // The system has the other version, or none.
+    }
+  }
+  return 1;
+}
+
+let shared: V8Profilers | undefined;
 
 export class V8Profilers {
   readonly #session = new Session();
   #measured = { msPerByte: 0, at: Number.NEGATIVE_INFINITY };
+  isProfilingCpu = false;
 
-  constructor() {
+  /** A process has one heap sampler, which the end of any session would stop. So its members share a session that stays open. */
+  static ofProcess(): V8Profilers {
+    shared ??= new V8Profilers();
+    return shared;
+  }
+
+  private constructor() {
     this.#session.connect();
-    this.#startHeapSampling();
+    this.#post('HeapProfiler.startSampling', { samplingInterval: HEAP_PERIOD_BYTES });
   }
 
   /** V8 walks the whole heap when a CPU profile starts, and collects all garbage for a heap profile. */
   get expectedPauseMs(): number {
     const { msPerByte, at } = this.#measured;
     const recent = performance.now() - at < MEASURED_MS ? msPerByte : 0;
-    return getHeapStatistics().used_heap_size * Math.max(PAUSE_MS_PER_BYTE, recent);
+    return getHeapStatistics().used_heap_size * Math.max(PAUSE_MS_PER_BYTE / coreShare(), recent);
   }
 
   startCpuProfile(): void {
     this.#post('Profiler.enable');
     this.#post('Profiler.setSamplingInterval', { interval: CPU_PERIOD_MICROSECONDS });
     this.#timed(() => this.#post('Profiler.start'));
+    this.isProfilingCpu = true;
   }
 
   stopCpuProfile(): Profiler.Profile {
+    this.isProfilingCpu = false;
     const { profile } = this.#post<Profiler.StopReturnType>('Profiler.stop');
     this.#post('Profiler.disable');
     return profile;
   }
 
   heapProfile(): HeapProfiler.SamplingHeapProfile {
-    // The process has one sampler, and another member in it may have stopped that.
-    this.#startHeapSampling();
     return this.#timed(() =>
       this.#post<HeapProfiler.GetSamplingProfileReturnType>('HeapProfiler.getSamplingProfile'),
     ).profile;
-  }
-
-  close(): void {
-    this.#session.disconnect();
-  }
-
-  #startHeapSampling(): void {
-    this.#post('HeapProfiler.startSampling', { samplingInterval: HEAP_PERIOD_BYTES });
   }
 
   #timed<T>(work: () => T): T {

@@ -264,5 +264,5 @@ export const HELD_APPENDS_MAX = 16;
 export const PERIODS_MAX = 256;
 export const PERIOD_MS_MIN = 10;
 
-/** The search for a failed request decodes this many entries, which takes about a millisecond. It then assumes the next append. */
-export const SEARCHED_ENTRIES_MAX = 4096;
+/** A failed request that is not in this many pending appends is assumed to be in the next one. */
+export const SEARCHED_APPENDS_MAX = 256;

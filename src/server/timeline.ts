@@ -5,7 +5,7 @@
 import type { Clock } from '../platform/index.js';
 import { type Entry, EntryKind, type Update } from '../raft/index.js';
 import { ReplicatedRequestView } from '../wire/index.js';
-import { PERIOD_MS_MIN, PERIODS_MAX, SEARCHED_ENTRIES_MAX } from './limits.js';
+import { PERIOD_MS_MIN, PERIODS_MAX, SEARCHED_APPENDS_MAX } from './limits.js';
 import type { EntryFormat } from './protocol.js';
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -21,6 +21,8 @@ export interface AppendTimes {
 interface Append extends AppendTimes {
   /** Emptied once they are applied, because a request may keep these times for long. */
   entries: readonly Entry[];
+  /** The entries' indexes by request ID. They are decoded once, when a request has failed. */
+  indexes: Map<number, number> | undefined;
   readonly firstIndex: number;
   lastIndex: number;
   commitIndex: number;
@@ -96,6 +98,7 @@ export class Timeline {
         durableAt: NEVER,
         committedAt: NEVER,
         entries,
+        indexes: undefined,
         firstIndex: entries[0]!.index,
         lastIndex: entries.at(-1)!.index,
         commitIndex: 0,
@@ -132,7 +135,11 @@ export class Timeline {
 
   noteApplied(index: number): void {
     const appends = this.#appends;
-    while (appends.length > 0 && appends[0]!.lastIndex <= index) appends.shift()!.entries = NO_ENTRIES;
+    while (appends.length > 0 && appends[0]!.lastIndex <= index) {
+      const applied = appends.shift()!;
+      applied.entries = NO_ENTRIES;
+      applied.indexes = undefined;
+    }
   }
 
   /** Returns the times of an entry that is about to be applied. */
@@ -142,28 +149,29 @@ export class Timeline {
     return undefined;
   }
 
-  /** Looks for a request among the entries that are not applied yet. It decodes them, so it is slow. */
+  /** Looks for a request among the entries that are not applied yet. */
   find(requestId: number): AppendTimes | undefined {
-    const request = new ReplicatedRequestView();
-    let searched = 0;
-    for (const append of this.#appends) {
-      for (const entry of append.entries) {
-        if (++searched > SEARCHED_ENTRIES_MAX) return append;
-        if (entry.index > append.lastIndex || !this.#holds(entry, requestId, request)) continue;
-        return entry.index <= append.commitIndex ? append : { ...append, committedAt: NEVER };
-      }
+    for (const append of this.#appends.slice(0, SEARCHED_APPENDS_MAX)) {
+      append.indexes ??= this.#decode(append.entries);
+      const index = append.indexes.get(requestId) ?? NEVER;
+      if (index <= append.lastIndex)
+        return index <= append.commitIndex ? append : { ...append, committedAt: NEVER };
     }
-    return undefined;
+    return this.#appends[SEARCHED_APPENDS_MAX];
   }
 
-  #holds(entry: Entry, requestId: number, request: ReplicatedRequestView): boolean {
-    if (entry.kind !== EntryKind.NORMAL || entry.data.length === 0) return false;
-    try {
-      return this.#format.decodeRequest(entry, request) && request.requestId === requestId;
-    } catch {
-      // The applier decides what an entry means that cannot be decoded. A diagnosis must not stop the member.
-      return false;
+  #decode(entries: readonly Entry[]): Map<number, number> {
+    const request = new ReplicatedRequestView();
+    const indexes = new Map<number, number>();
+    for (const entry of entries) {
+      if (entry.kind !== EntryKind.NORMAL || entry.data.length === 0) continue;
+      try {
+        if (this.#format.decodeRequest(entry, request)) indexes.set(request.requestId, entry.index);
+      } catch {
+        // The applier decides what an entry means that cannot be decoded. A diagnosis must not stop the member.
+      }
     }
+    return indexes;
   }
 }
 

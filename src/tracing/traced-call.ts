@@ -22,6 +22,8 @@ export interface TraceParts {
   /** The tracers for the spans that etcd defines, and for the others. */
   readonly etcd: Tracer;
   readonly quoin: Tracer;
+  /** Counts the traced calls that have not ended. */
+  readonly open: { unary: number; stream: number };
   /** Converts a time of the clock. */
   timeOf(at: number): HrTime;
 }
@@ -92,6 +94,7 @@ export class TracedCall implements CallTrace {
   constructor(parts: TraceParts, call: ServerCall | TimedCall, parent: Context, operation?: Operation) {
     this.#parts = parts;
     this.#call = call;
+    parts.open[this.#kind]++;
     const first = 'mark' in call ? marksOf(call)[0] : undefined;
     this.#beganAt = first?.at ?? parts.clock.now();
     const startTime = parts.timeOf(this.#beganAt);
@@ -106,6 +109,10 @@ export class TracedCall implements CallTrace {
         { startTime, attributes: convert(operation.attributes) },
         this.#context,
       );
+  }
+
+  get #kind(): 'unary' | 'stream' {
+    return 'mark' in this.#call && this.#call.dispatchedAt !== 0 ? 'unary' : 'stream';
   }
 
   /** The span is created at its end, because a stream may have very many open ones. */
@@ -124,13 +131,13 @@ export class TracedCall implements CallTrace {
   }
 
   end(code: number, message: string): void {
+    this.#parts.open[this.#kind]--;
     let ended = 0;
     for (const end of this.#children ?? []) if (ended++ < CHILDREN_AT_END_MAX) end();
     this.#children = undefined;
     const endedAt = this.#parts.clock.now();
     const endTime = this.#parts.timeOf(endedAt);
-    const call = this.#call;
-    if ('mark' in call && call.dispatchedAt !== 0) this.#addSteps(call, endedAt);
+    if (this.#kind === 'unary') this.#addSteps(this.#call as TimedCall, endedAt);
     if (SERVER_ERRORS.includes(code)) {
       this.#span.setStatus({ code: SpanStatusCode.ERROR, message });
       this.#operation?.recordException(message, endTime);

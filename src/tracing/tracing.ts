@@ -39,6 +39,9 @@ const WAITING_SPANS_MAX = 2048;
 /** A batch is encoded in one step, during which requests wait. */
 const BATCH_SPANS_MAX = 256;
 
+/** Further calls of a kind are not traced while this many are open. They might all end at once, and stall the member. */
+const OPEN_CALLS_MAX = 512;
+
 const CLOSE_MS_MAX = 1000;
 
 /** W3C's `traceparent`: version, trace, parent and flags, of which the lowest bit means "sampled". */
@@ -91,13 +94,15 @@ export function openTracing(options: TracingOptions, { member, clock, random, lo
     clock,
     etcd: provider.getTracer('go.etcd.io/etcd'),
     quoin: provider.getTracer('quoin'),
+    open: { unary: 0, stream: 0 },
     timeOf: timeConverter(clock),
   };
   const propagator = new W3CTraceContextPropagator();
   const share = options.samplingRate / 1_000_000;
 
   /** Returns undefined if the call is not traced. A caller's decision takes precedence over the rate. */
-  const parentOf = (call: ServerCall): Context | undefined => {
+  const parentOf = (call: ServerCall, openCalls: number): Context | undefined => {
+    if (openCalls >= OPEN_CALLS_MAX) return undefined;
     const header = call.metadata('traceparent');
     if (header === undefined || !TRACE_PARENT.test(header))
       return share > 0 && random.float() < share ? ROOT_CONTEXT : undefined;
@@ -110,7 +115,7 @@ export function openTracing(options: TracingOptions, { member, clock, random, lo
       return {
         kind: 'stream',
         handle(call) {
-          const parent = parentOf(call);
+          const parent = parentOf(call, parts.open.stream);
           if (parent !== undefined) call.trace = new TracedCall(parts, call, parent);
           handler.handle(call);
         },
@@ -119,7 +124,7 @@ export function openTracing(options: TracingOptions, { member, clock, random, lo
     return {
       kind: 'unary',
       handle(call, message, start, end) {
-        const parent = parentOf(call);
+        const parent = parentOf(call, parts.open.unary);
         if (parent !== undefined)
           call.trace = new TracedCall(
             parts,

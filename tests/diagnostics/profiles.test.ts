@@ -9,6 +9,7 @@ import { connect } from '../../src/exports/client.js';
 import {
   eventually,
   findInPath,
+  freePort,
   httpGet,
   MemberProcess,
   REPOSITORY_ROOT,
@@ -141,15 +142,18 @@ describe('profiles', { skip: skipWithoutServer('quoin') }, () => {
     assert.ok(Number(Profile.decode(gunzipSync(profile)).durationNanos) > 0);
   });
 
-  test('a profile that could outlast half an election timeout is refused', async (t) => {
-    const hasty = await MemberProcess.launch('quoin', {
-      flags: ['--enable-pprof', '--heartbeat-interval=2', '--election-timeout=10'],
-    });
+  test('a profile that could outlast half an election timeout is refused, unless the member is the only voter', async (t) => {
+    const flags = ['--enable-pprof', '--heartbeat-interval=2', '--election-timeout=10'];
+    const hasty = await MemberProcess.launch('quoin', { flags });
     t.after(() => hasty.kill9());
-    for (const name of ['heap', 'profile']) {
-      const { status, body } = await httpGet(`${hasty.clientUrl}/debug/pprof/${name}`);
-      assert.equal(status, 503);
-      assert.match(body, /could pause this member for \d+ ms/);
+    await fetchProfile(hasty, 'heap');
+    await using client = connect(hasty.endpoint);
+    await client.rpc.cluster.memberAdd({ peerUrls: [`http://127.0.0.1:${await freePort()}`] });
+    for (const name of ['heap', 'profile?seconds=1']) {
+      const url = `${hasty.clientUrl}/debug/pprof/${name}`;
+      await eventually(async () =>
+        assert.match((await httpGet(url)).body, /could pause this member for \d+ ms/),
+      );
     }
   });
 });

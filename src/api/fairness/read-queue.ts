@@ -28,7 +28,7 @@ export interface LongRead {
   step(): boolean;
 }
 
-/** How long a long read has waited between its slices. It is the detail of the phase `slices`. */
+/** How long a long read has waited for other requests between its slices. It is the detail of the phase `slices`. */
 export interface SliceWaits {
   ms: number;
   /** Undefined during a slice, and after the last. */
@@ -38,6 +38,8 @@ export interface SliceWaits {
 interface QueuedRead {
   readonly read: LongRead;
   readonly waits: SliceWaits;
+  /** The queue's count of work when the read began to wait. */
+  workSeen: number;
 }
 
 export interface ReadQueueParts {
@@ -61,6 +63,7 @@ export class ReadQueue {
   /** The long read that has the slices now, and how many it has had. */
   #running: QueuedRead | undefined;
   #slices = 0;
+  #steps = 0;
 
   constructor({ clock, shares, room, requestBytesMax }: ReadQueueParts) {
     this.#room = room;
@@ -90,6 +93,7 @@ export class ReadQueue {
 
   /** Charges work to the client and to this iteration's budget. */
   spend(share: Share, cost: number): void {
+    this.#steps++;
     this.#shares.charge(share, cost);
     this.#cost += cost < CHEAP_READ_COST && !this.#shares.isProtecting ? cost * CHEAP_READ_WEIGHT : cost;
     if (this.#cost >= COUNTED_TURN_COST_MIN) this.#schedule();
@@ -113,8 +117,13 @@ export class ReadQueue {
   add(read: LongRead): void {
     const waits = { ms: 0, since: this.#clock.now() };
     read.call.enter?.('slices', waits);
-    this.#long.push({ read, waits });
+    this.#long.push({ read, waits, workSeen: this.#work });
     this.#schedule();
+  }
+
+  /** Grows with each request, read and slice. */
+  get #work(): number {
+    return this.#steps + this.#shares.requestCount;
   }
 
   get #costMax(): number {
@@ -145,11 +154,13 @@ export class ReadQueue {
     if (queued === undefined) return Number.POSITIVE_INFINITY;
     const { read, waits } = queued;
     const began = this.#clock.now();
-    waits.ms += began - waits.since!;
+    if (this.#work !== queued.workSeen) waits.ms += began - waits.since!;
+    this.#steps++;
     waits.since = undefined;
     const goesOn = read.step();
     const ended = this.#clock.now();
     if (goesOn) waits.since = ended;
+    queued.workSeen = this.#work;
     const cost = 1 + (ended - began) * 1000;
     this.#shares.charge(read.share, cost);
     this.#running = goesOn && ++this.#slices < SLICES_IN_A_ROW ? queued : undefined;

@@ -56,7 +56,7 @@ export class ClusterView {
     this.#patienceMs = Math.max(REPORT_PATIENCE_MS_MIN, parts.member.options.electionMs);
   }
 
-  /** Serves this member's report to its peers. It holds nothing about keys or users. */
+  /** Serves this member's report to its peers. Like Raft's messages, it is protected only by the peer port's certificates. */
   get endpoint(): Endpoint {
     const { member, ownReport } = this.#parts;
     return [

@@ -100,6 +100,22 @@ test('a write that was never applied is found where it is stuck', () => {
   assert.deepEqual(world.steps, { forward: 70 }, 'another leader has replaced the entry');
 });
 
+test('an entry is decoded once, however many requests have failed', (t) => {
+  const world = new World();
+  const decode = t.mock.method(FORMAT, 'decodeRequest');
+  world.append(1, 5, 6, 7);
+  for (const requestId of [7, 6, 7, 9]) world.timeline.find(requestId);
+  assert.equal(decode.mock.callCount(), 3);
+});
+
+test('only a long stall takes precedence over a wait in the queue', () => {
+  const world = new World();
+  world.enter('queue');
+  world.timeline.stalls.begin(world.clock.now());
+  assert.deepEqual(world.pass(100).steps, { queue: 100 });
+  assert.deepEqual(world.pass(900).steps, { stall: 1000 });
+});
+
 test('a stall and an election take precedence over the step that they interrupt', () => {
   const world = new World();
   const { timeline, clock } = world;
@@ -137,6 +153,7 @@ test('the list of slow requests keeps a rare client beside a flood, leaves out w
   assert.equal(slow.recent.length, 2);
   note('10.0.0.2:1');
   note('10.0.0.3:1', '/v3lockpb.Lock/Lock');
+  note('10.0.0.4:1', '/quoinpb.Inspection/Cluster');
   for (let second = 0; second < 5; second++) {
     world.pass(1000);
     for (let port = 0; port < 100; port++) note(`10.0.0.1:${port}`);

@@ -28,8 +28,11 @@ const OWN_STEPS: ReadonlyMap<string, Step> = new Map([
   ['HashKV', 'read'],
 ]);
 
-/** A cause that takes precedence over a step while one of its periods lasts. */
-type Cause = readonly [step: Step, periods: Periods];
+/** A cause that takes precedence over a step while one of its periods lasts, if that is at least `msMin` long. */
+type Cause = readonly [step: Step, periods: Periods, msMin?: number];
+
+/** A flood fills the queues and also makes timers late. Only a longer stall has another reason. */
+const QUEUE_STALL_MS_MIN = 500;
 
 function* split(interval: Interval, causes: readonly Cause[]): Generator<Interval> {
   if (interval.to <= interval.from) return;
@@ -37,6 +40,7 @@ function* split(interval: Interval, causes: readonly Cause[]): Generator<Interva
   if (cause === undefined) return yield interval;
   let { from } = interval;
   for (const period of cause[1].within(from, interval.to)) {
+    if (period.to - period.from < (cause[2] ?? 0)) continue;
     yield* split({ ...interval, from, to: period.from }, others);
     yield { step: cause[0], ...period };
     from = period.to;
@@ -50,10 +54,10 @@ function causesOf({ timeline }: BreakdownMember, phase: Phase): readonly Cause[]
   const election: Cause = ['election', timeline.leaderless];
   switch (phase) {
     case 'queue':
-    case 'auth':
-      return [election];
+      return [['stall', timeline.stalls, QUEUE_STALL_MS_MIN], election];
     case 'log-sync':
       return [stall];
+    case 'auth':
     case 'quorum':
     case 'read-index':
       return [stall, election];

@@ -42,7 +42,8 @@ export class SlowRequests implements SlowCallObserver {
   }
 
   note(call: TimedCall, code: number, now: number): void {
-    if (!this.#mayExamine(call.remoteAddress, now)) return;
+    // Inspection yields to clients and waits for silent peers, so it is slow by design.
+    if (call.path.startsWith('/quoinpb.') || !this.#mayExamine(call.remoteAddress, now)) return;
     const request = { ...this.#describe(call, now), code };
     // Waiting for a lock is the purpose of such a call.
     if (request.steps[0]?.step === 'lock') return;

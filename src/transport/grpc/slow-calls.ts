@@ -58,7 +58,8 @@ export class SlowCalls {
     const range = this.#longestRange;
     this.#longestRange = undefined;
     if (range !== undefined && now - began > this.#rangeThresholdMs) {
-      this.#observer?.note(range, 0, now);
+      // Nothing shows which of the iteration's work was slow, so the range is logged as held up, and is not listed.
+      range.mark = { phase: 'stall', at: began, detail: undefined, previous: undefined };
       this.#noteRange(range, now, now - began, this.#longestBytes);
     }
   };
