@@ -115,7 +115,10 @@ for (const program of ['quoin', 'etcd'] as const) {
       await inspect(page, `${program}-changes-chinese`);
     });
 
-    test('a user without the root role learns no other name', { skip: !isQuoin }, async () => {
+    // etcd records no users.
+    if (!isQuoin) return;
+
+    test('a user without the root role learns no other name', async () => {
       const range = { key: Buffer.from('/app/'), rangeEnd: Buffer.from('/app0') };
       const users = new Set<string>();
       for (let before = 0, isFirst = true; isFirst || before > 0; isFirst = false) {

@@ -8,7 +8,7 @@ export interface Outcome {
 /** Members are listed in the order of their ids, which differs: then the words are compared, not their order. */
 const ADDED_MEMBER = /http:\/\/<PEER\d>/;
 
-const HELP = /^(?:NAME:|.*\n\nUsage:\n {2}quoinctl)[\s\S]*/;
+const HELP = /^(?:NAME:|.*\n\nUsage:\n {2}(?:quoinctl|etcdctl))[\s\S]*/;
 
 function withoutLease(key: string): string {
   const text = Buffer.from(key, 'base64').toString();

@@ -20,19 +20,24 @@ export type Run = (argv: readonly string[], typed: Typed) => Promise<Outcome>;
 
 export const QUOINCTL = join(REPOSITORY_ROOT, 'bin/quoinctl');
 
-export const runQuoinctl: Run = async (argv, typed) => {
+export const runQuoinctl: Run = (argv, typed) => runAs(QUOINCTL, argv, typed);
+
+/** Only by this name does quoinctl print its help after a usage error, as etcdctl does. */
+export const runAsEtcdctl: Run = (argv, typed) => runAs(join(REPOSITORY_ROOT, 'bin/etcdctl'), argv, typed);
+
+async function runAs(calledAs: string, argv: readonly string[], typed: Typed): Promise<Outcome> {
   // Signals are for processes.
   if (typed.isEnough !== undefined) return runnerOf(QUOINCTL)(argv, typed);
   const output = new PassThrough();
   const errors = new PassThrough();
   const texts = [buffer(output), buffer(errors)];
   const input = Readable.from([Buffer.from(typed.input)]);
-  const code = await runCtl(argv, new Terminal({ input, output, errors }, environment(typed.env)), QUOINCTL);
+  const code = await runCtl(argv, new Terminal({ input, output, errors }, environment(typed.env)), calledAs);
   output.end();
   errors.end();
   const [stdout, stderr] = await Promise.all(texts);
   return { code, stdout: textOf(stdout!, argv), stderr: stderr!.toString() };
-};
+}
 
 export function runnerOf(program: string): Run {
   return async (argv, { input, env, isEnough }) => {

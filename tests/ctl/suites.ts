@@ -4,7 +4,7 @@ import { findEtcdProgram, skipUnless, skipWithoutServer, versionOf } from '../ha
 import { readAnswers, writeAnswers } from './answers.js';
 import { compare } from './compare.js';
 import type { Outcome } from './mask.js';
-import { runnerOf, runQuoinctl } from './runners.js';
+import { runAsEtcdctl, runnerOf } from './runners.js';
 import type { Script } from './script.js';
 import { Session } from './session.js';
 
@@ -16,7 +16,7 @@ export function besideAnswers(scripts: readonly Script[]): void {
     describe(title, { skip: skipWithoutServer('quoin') }, () => {
       let session: Session;
       before(async () => {
-        session = await Session.begin('quoin', runQuoinctl, script);
+        session = await Session.begin('quoin', runAsEtcdctl, script);
       });
       after(() => session.end());
 
@@ -60,7 +60,7 @@ function fourWays(script: Script, etcdctl: string, recorded: Record<string, read
         WAYS.map((way) =>
           Session.begin(
             way.endsWith('etcd') ? 'etcd' : 'quoin',
-            way.startsWith('etcdctl') ? runnerOf(etcdctl) : runQuoinctl,
+            way.startsWith('etcdctl') ? runnerOf(etcdctl) : runAsEtcdctl,
             script,
           ),
         ),
