@@ -59,6 +59,15 @@ for (const program of ['quoin', 'etcd'] as const) {
       await ctl(`import ${path} --yes --gone-leases=detach`);
       assert.equal((await client.get('/lock'))?.value, 'me');
 
+      const long = (end: string) => `${'x'.repeat(500)}${end}`;
+      const { revision } = await client.put('/long', long('old'));
+      const edited = JSON.stringify({ keys: [{ key: '/long', value: long('new') }] });
+      assert.match((await ctl('import - --yes', edited)).stdout, /xold".* -> .*xnew"/);
+      assert.match(
+        (await ctl(`undo /long --to-revision=${revision} --dry-run`)).stdout,
+        /xnew".* -> .*xold"/,
+      );
+
       const refused = await ctl('import - --yes', (await ctl('get / --prefix --keys-only -w json')).stdout);
       assert.match(refused.stderr, /^Error: -: line 1, column \d+: No key has a value/);
     },

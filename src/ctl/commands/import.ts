@@ -12,7 +12,7 @@ import {
 } from '../../transfer/index.js';
 import { badArguments, type Call, type Command, option } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
-import { shownBytes } from '../print/shown-bytes.js';
+import { shownBytes, shownChange } from '../print/shown-bytes.js';
 
 /** Without `--dry-run`, the preview lists only this many keys. */
 const PREVIEW_KEYS = 50;
@@ -101,15 +101,15 @@ async function plan(call: Call, rpc: WriteClient, file: KeyFile): Promise<Planne
           planned.push({ ...entry, kind: 'skip', line: 'its lease has ended' });
           continue;
         }
-        const values = [...(current ? [current] : []), entry].map(({ value }) =>
-          shownBytes(value, PREVIEW_VALUE_BYTES),
-        );
+        const values = current
+          ? shownChange(current.value, entry.value, PREVIEW_VALUE_BYTES)
+          : shownBytes(entry.value, PREVIEW_VALUE_BYTES);
         const lease = isLeaseGone
           ? ' (without its lease, which has ended)'
           : entry.lease
             ? ' (with its lease)'
             : '';
-        planned.push({ ...entry, kind, line: values.join(' -> ') + lease });
+        planned.push({ ...entry, kind, line: values + lease });
       }
     }
   } finally {

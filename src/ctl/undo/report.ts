@@ -10,7 +10,7 @@ import {
 } from '../../undo/index.js';
 import type { Call } from '../command.js';
 import { isEtcdError, messageOf } from '../failures.js';
-import { shownBytes } from '../print/shown-bytes.js';
+import { shownBytes, shownChange } from '../print/shown-bytes.js';
 import type { StateTime } from './pasts.js';
 import { spanText, type UndoRequest } from './request.js';
 
@@ -24,8 +24,10 @@ export interface DatedPlan extends UndoPlan, Partial<Pick<RevertPlan, 'mayMissDe
 }
 
 function lineOf({ kind, key, current, past, isLeaseGone }: UndoChange): string {
-  const [from, to] = [current, past].map((kv) => kv && shownBytes(kv.value, PREVIEW_VALUE_BYTES));
-  const values = kind === 'change' ? `${from} -> ${to}` : (to ?? from);
+  const values =
+    current && past
+      ? shownChange(current.value, past.value, PREVIEW_VALUE_BYTES)
+      : shownBytes((past ?? current)!.value, PREVIEW_VALUE_BYTES);
   return `${kind} ${shownBytes(key)}: ${values}${isLeaseGone ? ' (without its lease, which has ended)' : ''}`;
 }
 
