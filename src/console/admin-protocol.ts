@@ -3,8 +3,8 @@ export interface AdminCalls {
   lease: [{ id: string }, { lease?: LeaseDetails }];
   /** Those who hold and wait for a lock or an election, the holder first. */
   lock: [{ name: string }, { queue: Contender[]; total: number }];
-  /** Nothing is revoked if the lease's keys are no longer those of `digest`. */
-  revokeLease: [{ id: string; digest: string }, { succeeded: boolean }];
+  /** Nothing is revoked if the lease's keys are no longer those of `digest`, unless `force` is set. */
+  revokeLease: [{ id: string; digest: string; force?: boolean }, { succeeded: boolean; deleted: number }];
   changeAccess: [AccessChange, Record<string, never>];
 }
 

@@ -52,7 +52,7 @@ export class Console {
   readonly #masks: Masks;
   readonly #monitor = new Monitor();
   readonly #workspaces = new WeakMap<Session, Workspace>();
-  readonly #planned: PlannedUndo = { current: undefined };
+  readonly #planned: PlannedUndo = { current: undefined, running: new Map() };
 
   constructor(options: ConsoleOptions) {
     this.#options = options;

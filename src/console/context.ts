@@ -25,8 +25,18 @@ export interface Workspace {
 }
 
 /** The one undo that is planned and not yet applied. */
+export interface Undo {
+  readonly id: string;
+  readonly plan: UndoPlan;
+  readonly owner: Workspace;
+  applied: number;
+  isStopped: boolean;
+}
+
 export interface PlannedUndo {
-  current: { readonly id: string; readonly plan: UndoPlan; readonly owner: Workspace } | undefined;
+  current: Undo | undefined;
+  /** By ID. */
+  readonly running: Map<string, Undo>;
 }
 
 export interface Context extends Pick<Workspace, 'source' | 'rpc' | 'inspector'> {

@@ -34,7 +34,7 @@ export async function leaseOf({ rpc, options, serializable }: Context, id: bigin
   return { id: id.toString(16), ttl: (await asked?.catch(() => undefined))?.ttl };
 }
 
-export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo'> = {
+export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo' | 'followUndo'> = {
   async children({ inspector, serializable, options }, request) {
     const place = {
       prefix: request.bytes('prefix'),
@@ -104,7 +104,7 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo'> = {
     // A plan that the page has abandoned must not replace the one that it shows.
     if (context.options.signal?.aborted) throw new ConsoleError('other', 'the preview was cancelled');
     const id = randomUUID();
-    planned.current = { id, plan, owner: workspace };
+    planned.current = { id, plan, owner: workspace, applied: 0, isStopped: false };
     setTimeout(forget, UNDO_KEPT_MS, planned, id).unref();
     const counts = { create: 0, change: 0, delete: 0 };
     for (const { kind } of plan.changes) counts[kind]++;
@@ -129,6 +129,14 @@ export const KEY_CALLS: Handlers<'children' | 'search' | 'get' | 'planUndo'> = {
       },
       mayMissDeletions: revert?.mayMissDeletions === true,
     };
+  },
+
+  async followUndo({ planned, workspace }, request) {
+    // This request may overtake the one that applies the plan.
+    const undo = planned.running.get(request.text('id')) ?? planned.current;
+    if (undo?.id !== request.text('id') || undo.owner !== workspace) return {};
+    undo.isStopped ||= request.is('stop');
+    return { applied: undo.applied };
   },
 };
 

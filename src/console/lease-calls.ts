@@ -1,6 +1,7 @@
 /** The calls about one lease, and about one lock or election. */
 import { createHash } from 'node:crypto';
 import { decodeLossless, encodeLossless, rangeOfSpan, spanOfPrefix } from '../stdx/index.js';
+import type { KeyValue } from '../wire/index.js';
 import type { LeaseDetails } from './admin-protocol.js';
 import type { Context, Handlers } from './context.js';
 import { ConsoleError, failureOf } from './failure.js';
@@ -27,6 +28,15 @@ async function detailsOf(
   return { ttl, grantedTtl, keys: names.slice(0, LEASE_KEYS_SHOWN), total: names.length, digest };
 }
 
+/** The oldest first. */
+async function contendersOf({ rpc, options, serializable }: Context, prefix: string): Promise<KeyValue[]> {
+  const range = { ...rangeOfSpan(spanOfPrefix(encodeLossless(prefix))), serializable };
+  const { count } = await rpc.kv.range({ ...range, countOnly: true }, options);
+  if (count > CONTENDERS_MAX) throw new ConsoleError('other', `${count} keys are too many for a lock`);
+  const { kvs } = await rpc.kv.range({ ...range, limit: CONTENDERS_MAX }, options);
+  return kvs.toSorted((a, b) => a.createRevision - b.createRevision);
+}
+
 export const LEASE_READS: Handlers<'lease' | 'lock'> = {
   async lease(context, request) {
     const lease = await detailsOf(context, leaseIdOf(request));
@@ -37,11 +47,9 @@ export const LEASE_READS: Handlers<'lease' | 'lock'> = {
   async lock(context, request) {
     const { rpc, options, serializable, masks } = context;
     const name = request.text('name');
-    const range = { ...rangeOfSpan(spanOfPrefix(encodeLossless(`${name}/`))), serializable };
-    const { count } = await rpc.kv.range({ ...range, countOnly: true }, options);
-    if (count > CONTENDERS_MAX) throw new ConsoleError('other', `${count} keys are too many for a lock`);
-    const below = (await rpc.kv.range({ ...range, limit: CONTENDERS_MAX }, options)).kvs;
-    const all = below.toSorted((a, b) => a.createRevision - b.createRevision);
+    const all = await contendersOf(context, `${name}/`);
+    // A name may end with a slash, but more often that is the lock's prefix as the tree shows it.
+    if (all.length === 0 && name.endsWith('/')) all.push(...(await contendersOf(context, name)));
     if (all.length === 0 && name !== '') {
       // Other recipes use one key with a lease.
       const { kvs } = await rpc.kv
@@ -67,9 +75,10 @@ export const LEASE_WRITES: Handlers<'revokeLease'> = {
   async revokeLease(context, request) {
     const id = leaseIdOf(request);
     const lease = await detailsOf(context, id);
-    if (lease?.digest !== request.text('digest')) return { succeeded: false };
+    const isAgreed = request.is('force') || lease?.digest === request.text('digest');
+    if (lease === undefined || !isAgreed) return { succeeded: false, deleted: 0 };
     context.audit('revoke-lease', { lease: request.text('id'), keys: lease.total, first: lease.keys[0] });
     await context.rpc.lease.revoke({ id });
-    return { succeeded: true };
+    return { succeeded: true, deleted: lease.total };
   },
 };

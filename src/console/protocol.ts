@@ -6,7 +6,13 @@ import type { RecentSlowRequest } from '../doctor/index.js';
 import type { AdminCalls } from './admin-protocol.js';
 import type { Scope, TransferCalls } from './transfer-protocol.js';
 
-export { type AccessChange, type Contender, lockoutBy, type Permission } from './admin-protocol.js';
+export {
+  type AccessChange,
+  type Contender,
+  type LeaseDetails,
+  lockoutBy,
+  type Permission,
+} from './admin-protocol.js';
 export {
   BATCH_KEYS_MAX,
   type Comparison,
@@ -42,7 +48,9 @@ export interface Calls extends AdminCalls, TransferCalls {
   access: [Empty, Access];
   explain: [{ user: string; access: 'read' | 'write'; key: string }, { grant?: GrantRow; roles: string[] }];
 
-  applyUndo: [{ id: string }, { outcome: 'done' | 'conflict'; applied: number; keys: string[] }];
+  applyUndo: [{ id: string }, { outcome: 'done' | 'conflict' | 'stopped'; applied: number; keys: string[] }];
+  /** With `stop`, the undo ends after the transaction in flight. `applied` is absent once it has ended. */
+  followUndo: [{ id: string; stop: boolean }, { applied?: number }];
   compact: [{ revision: number }, Empty];
   defragment: [{ id: string }, Empty];
   disarm: [Empty, Empty];

@@ -13,6 +13,7 @@ import type { Fields } from './fields.js';
 import { MAINTENANCE_TIMEOUT_MS } from './limits.js';
 
 const CONFLICTS_SHOWN = 10;
+const STOPPED = new Error('the user has stopped the undo');
 
 function memberOf({ picture }: Context, request: Fields): MemberFacts {
   const member = picture.facts.members.find(({ id }) => id === request.id('id'));
@@ -41,8 +42,15 @@ export const WRITE_CALLS: Handlers<
       keys: changes.length,
       first: changes[0] && decodeLossless(changes[0].key),
     });
-    const result = await applyUndo(rpc, current.plan);
+    const onProgress = (applied: number): void => {
+      current.applied = applied;
+      if (current.isStopped && applied < changes.length) throw STOPPED;
+    };
+    planned.running.set(current.id, current);
+    const result = await applyUndo(rpc, current.plan, { onProgress });
+    planned.running.delete(current.id);
     if (result.outcome === 'failed') {
+      if (result.error === STOPPED) return { outcome: 'stopped', applied: result.applied, keys: [] };
       const failure = failureOf(result.error);
       if (failure === undefined) throw result.error;
       throw new ConsoleError(

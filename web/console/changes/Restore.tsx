@@ -1,14 +1,16 @@
 /** Brings a key or a prefix back to an earlier revision, after showing every consequence. */
 import { createSignal, type JSX, Show } from 'solid-js';
 import type { Scope, UndoPreview } from '../../../src/console/protocol.js';
-import { Consent } from '../keys/long-work.js';
+import { Consent, Progress, type Step } from '../keys/long-work.js';
 import { Confirm } from '../parts/sheet.js';
 import { commandLine, Problem } from '../parts/small.js';
-import { CallError, call } from '../shell/api.js';
+import { CallError, call, sleep } from '../shell/api.js';
 import { load } from '../shell/load.js';
 import { count, keyCount, safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { ChangeList } from './ChangeList.js';
+
+const PROGRESS_MS = 500;
 
 export function Restore(props: {
   readonly scope: Scope;
@@ -31,12 +33,7 @@ export function Restore(props: {
   );
   const total = () => Object.values(plan.value()?.counts ?? {}).reduce((sum, each) => sum + each, 0);
   const name = () => safe(key()) || t('range.all');
-  // After a failure, a new plan shows what is left to do.
-  const run = () =>
-    apply(plan.value()!).catch((error) => {
-      plan.reload();
-      throw error;
-    });
+  const work = restoreWork(plan.reload);
   return (
     <Confirm
       title={
@@ -49,8 +46,9 @@ export function Restore(props: {
       isDangerous={Boolean(plan.value()?.counts.delete)}
       isReady={total() > 0 && (plan.value()!.leasesDropped === 0 || confirmedPlan() === plan.value()!.id)}
       needs={t('right.read-write', { key: name() })}
-      run={run}
+      run={() => work.run(plan.value()!, total())}
     >
+      <work.View />
       <Show
         when={props.scope.isPrefix && !props.isOneRevision}
         fallback={props.isOneRevision && <p>{t('revert.help')}</p>}
@@ -101,10 +99,47 @@ function withoutPlan(failure: CallError | undefined): string {
   return failure.message.startsWith('too many keys') ? t('undo.too-large') : '';
 }
 
-async function apply({ id }: UndoPreview): Promise<string> {
-  const { outcome, applied, keys } = await call('applyUndo', { id });
-  if (outcome === 'done') return t('undo.done', { keys: keyCount(applied) });
-  throw new CallError('other', t('undo.conflict', { keys: safe(keys.join(', ')), n: count(applied) }));
+/** The server carries out the plan, so it goes on if the page is closed. `onEarlyEnd` plans what is left to do. */
+function restoreWork(onEarlyEnd: () => void) {
+  const [progress, setProgress] = createSignal<Step & { readonly id: string }>();
+  let isStopped = false;
+  const follow = async (id: string): Promise<void> => {
+    // If this fails, the next one is soon sent, and the restore itself reports a lasting failure.
+    const found = await call('followUndo', { id, stop: isStopped }).catch(() => undefined);
+    setProgress((at) => (at?.id === id ? { ...at, done: found?.applied ?? at.done } : at));
+  };
+  const keepFollowing = async (id: string): Promise<void> => {
+    for (await sleep(PROGRESS_MS); progress()?.id === id; await sleep(PROGRESS_MS)) await follow(id);
+  };
+  const run = async ({ id, transactions }: UndoPreview, total: number): Promise<string> => {
+    isStopped = false;
+    if (transactions > 1) {
+      setProgress({ id, step: 'writing', done: 0, total });
+      void keepFollowing(id);
+    }
+    try {
+      const { outcome, applied, keys } = await call('applyUndo', { id });
+      if (outcome === 'done') return t('undo.done', { keys: keyCount(applied) });
+      throw new CallError('other', t(`undo.${outcome}`, { keys: safe(keys.join(', ')), n: count(applied) }));
+    } catch (error) {
+      onEarlyEnd();
+      throw error;
+    } finally {
+      setProgress(undefined);
+    }
+  };
+  const stop = (): void => {
+    isStopped = true;
+    void follow(progress()!.id);
+  };
+  const View = (): JSX.Element => (
+    <Progress at={progress()}>
+      <button type="button" onClick={stop}>
+        {t('search.stop')}
+      </button>
+    </Progress>
+  );
+  return { run, View };
 }
 
 function ScopeField(props: {

@@ -11,7 +11,7 @@ import {
 import { encodeLossless } from '../../../src/stdx/index.js';
 import { ChangeList } from '../changes/ChangeList.js';
 import { Confirm } from '../parts/sheet.js';
-import { Problem, Prose } from '../parts/small.js';
+import { FileField, Problem, Prose } from '../parts/small.js';
 import { call } from '../shell/api.js';
 import { load } from '../shell/load.js';
 import { count, keyCount, safe } from '../texts/format.js';
@@ -58,7 +58,9 @@ export function ImportKeys(): JSX.Element {
   const [attempt, setAttempt] = createSignal(0);
   const [isBase64, setBase64] = createSignal(false);
   const [detach, setDetach] = createSignal(false);
-  const writer = new BatchWriter(() => setAttempt(attempt() + 1));
+  // Consent to drop a lease covers only the keys that were shown.
+  const renew = () => [setDetach(false), setAttempt(attempt() + 1)];
+  const writer = new BatchWriter(renew);
   const loaded = load<unknown, Compared | KeyFileError | Step | undefined>(
     () => [attempt(), isBase64()],
     async (_, signal, show) => file() && compare(file()!, isBase64(), signal, show),
@@ -75,15 +77,19 @@ export function ImportKeys(): JSX.Element {
   const choose = (chosen: File | undefined): void => {
     writer.clear();
     setFile(chosen);
-    setDetach(false);
     setBase64(false);
-    setAttempt(attempt() + 1);
+    renew();
   };
   const run = async (): Promise<string | undefined> => {
-    const [keys, isDetaching] = [keyCount(changes().length), detach()];
+    const keys = keyCount(changes().length);
     const isDone = await writer.run('import', planned(), async (batch) => {
-      const entries = batch.map(({ key, value, lease, modRevision }) => ({ key, value, lease, modRevision }));
-      const { succeeded, isLeaseGone } = await call('put', { entries, detach: isDetaching });
+      const entries = batch.map(({ key, value, lease, modRevision, isLeaseGone }) => ({
+        key,
+        value,
+        modRevision,
+        lease: isLeaseGone ? undefined : lease,
+      }));
+      const { succeeded, isLeaseGone } = await call('put', { entries });
       return succeeded ? undefined : t(isLeaseGone ? 'work.lease-ended' : 'work.conflict');
     });
     return isDone ? t('import.done', { keys }) : undefined;
@@ -96,16 +102,7 @@ export function ImportKeys(): JSX.Element {
       needs={t('right.import')}
       run={run}
     >
-      <label class="field">
-        <span>
-          <Prose text={t('import.help')} />
-        </span>
-        <input
-          type="file"
-          disabled={writer.isRunning}
-          onChange={(event) => choose(event.currentTarget.files?.[0])}
-        />
-      </label>
+      <FileField label={<Prose text={t('import.help')} />} disabled={writer.isRunning} onChoose={choose} />
       <writer.View />
       <Problem failure={loaded.failure()} needs={t('right.import')} />
       <Show when={problem()}>{(error) => <BadFile error={error()} onBase64={() => setBase64(true)} />}</Show>

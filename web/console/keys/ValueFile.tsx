@@ -1,5 +1,6 @@
 import { createSignal, type JSX, Show } from 'solid-js';
 import { decodeLossless } from '../../../src/stdx/index.js';
+import { FileField } from '../parts/small.js';
 import { bytes } from '../texts/format.js';
 import { t } from '../texts/index.js';
 
@@ -9,29 +10,24 @@ const VALUE_BYTES_MAX = 1.5 * 1024 * 1024;
 /** Reads a value from a file, byte for byte. `onRead` gets undefined while there is no usable file. */
 export function ValueFile(props: {
   readonly label: string;
-  readonly onRead: (value: string | undefined) => void;
+  readonly onRead: (value: string | undefined, isChosen: boolean) => void;
 }): JSX.Element {
   const [problem, setProblem] = createSignal('');
   const read = async (file: File | undefined): Promise<void> => {
-    props.onRead(undefined);
+    props.onRead(undefined, file !== undefined);
     const isLarge = file !== undefined && file.size > VALUE_BYTES_MAX;
     setProblem(
       isLarge ? t('upload.too-large', { size: bytes(file.size), limit: bytes(VALUE_BYTES_MAX) }) : '',
     );
     if (file !== undefined && !isLarge)
-      props.onRead(decodeLossless(new Uint8Array(await file.arrayBuffer())));
+      props.onRead(decodeLossless(new Uint8Array(await file.arrayBuffer())), true);
   };
   return (
     <>
-      <label class="field">
-        {props.label}
-        <input
-          type="file"
-          onChange={(event) =>
-            read(event.currentTarget.files?.[0]).catch((error) => setProblem(error.message))
-          }
-        />
-      </label>
+      <FileField
+        label={props.label}
+        onChoose={(file) => read(file).catch((error) => setProblem(error.message))}
+      />
       <Show when={problem()}>
         <p class="notice bad" role="alert">
           {problem()}

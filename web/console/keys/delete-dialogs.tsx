@@ -1,9 +1,9 @@
 /** The dialogs that delete a key or a prefix. They promise an undo only where the page can make it. */
-import { type JSX, Show } from 'solid-js';
+import { createSignal, type JSX, Show } from 'solid-js';
 import type { Entry } from '../../../src/console/protocol.js';
 import { Confirm, openSheet, Sheet } from '../parts/sheet.js';
 import { Command, commandLine, Problem, Prose } from '../parts/small.js';
-import { CallError, call } from '../shell/api.js';
+import { call } from '../shell/api.js';
 import { cluster } from '../shell/live.js';
 import { load } from '../shell/load.js';
 import { count, keyCount, safe } from '../texts/format.js';
@@ -13,25 +13,34 @@ import { Difference } from '../values/Difference.js';
 const PREVIEW_KEYS = 8;
 
 export function DeleteKey(props: { readonly name: string; readonly entry: Entry }): JSX.Element {
-  const run = async (): Promise<string> => {
+  const [isBusy, setBusy] = createSignal(false);
+  const [entry, setEntry] = createSignal(props.entry);
+  const run = async (): Promise<string | undefined> => {
     const { succeeded } = await call('delete', {
       key: props.name,
       isPrefix: false,
-      revision: props.entry.modRevision,
+      revision: entry().modRevision,
+      force: isBusy(),
     });
-    if (!succeeded) throw new CallError('other', t('delete.changed'));
-    return `${t('delete.done')} ${t('delete.undoable')}`;
+    if (succeeded) return `${t('delete.done')} ${t('delete.undoable')}`;
+    setEntry((await call('get', { key: props.name, reveal: false })).entry ?? entry());
+    return void setBusy(true);
   };
   return (
     <Confirm
       title={t('delete.title', { key: safe(props.name) })}
       command={commandLine('del', [props.name])}
-      button={t('delete.button')}
+      button={t(isBusy() ? 'delete.anyway' : 'delete.button')}
       isDangerous
       needs={t('right.read-write', { key: safe(props.name) })}
       run={run}
     >
-      <Difference name={props.name} before={props.entry.value} after={undefined} linesMax={12} />
+      <Show when={isBusy()}>
+        <p class="notice bad" role="alert">
+          {t('delete.changed')} {t('delete.busy-key')}
+        </p>
+      </Show>
+      <Difference name={props.name} before={entry().value} after={undefined} linesMax={12} />
     </Confirm>
   );
 }
@@ -80,7 +89,7 @@ export function DeletePrefix({
       button={t(isBusy ? 'delete.anyway' : 'delete.button')}
       isDangerous
       isReady={Boolean(doomed.value()?.total)}
-      toType={safe(prefix)}
+      toType={prefix}
       obstacle={
         isPartial() ? t('failure.denied', { right: t('right.read-write', { key: safe(prefix) }) }) : undefined
       }

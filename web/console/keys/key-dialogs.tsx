@@ -144,6 +144,7 @@ export function NewKey(props: { readonly prefix: string }): JSX.Element {
   const [key, setKey] = createSignal(draftOf()?.key ?? props.prefix);
   const [text, setText] = createSignal(draftOf()?.text ?? '');
   const [uploaded, setUploaded] = createSignal<string>();
+  const [isFileChosen, setFileChosen] = createSignal(false);
   const [ttl, setTtl] = createSignal(draftOf()?.ttl ?? '');
   draftNewKey(() => ({ key: key(), text: text(), ttl: ttl() }));
   const value = () => uploaded() ?? text();
@@ -167,7 +168,7 @@ export function NewKey(props: { readonly prefix: string }): JSX.Element {
       title={t('new.title')}
       command={isTaken() === false && ttl() === '' ? putCommand(key(), value()) : undefined}
       button={t('new.create')}
-      isReady={key() !== '' && isTtlValid()}
+      isReady={key() !== '' && isTtlValid() && isFileChosen() === (uploaded() !== undefined)}
       needs={t('right.read-write', { key: safe(key()) })}
       run={run}
     >
@@ -188,20 +189,33 @@ export function NewKey(props: { readonly prefix: string }): JSX.Element {
         {t('value.label')}
         <Code text={text()} view="text" label={t('value.label')} onChange={setText} />
       </div>
-      <ValueFile label={t('upload.instead')} onRead={setUploaded} />
+      <ValueFile
+        label={t('upload.instead')}
+        onRead={(read, isChosen) => [setUploaded(read), setFileChosen(isChosen)]}
+      />
       <Show when={uploaded()}>
         {(file) => <Difference name={key()} before={undefined} after={whole(file())} linesMax={8} />}
       </Show>
-      <label class="field">
-        {t('new.ttl')}
-        <input
-          inputmode="numeric"
-          value={ttl()}
-          aria-invalid={!isTtlValid()}
-          onInput={(event) => setTtl(event.currentTarget.value.trim())}
-        />
-      </label>
+      <TtlField ttl={ttl()} isValid={isTtlValid()} onInput={setTtl} />
     </Confirm>
+  );
+}
+
+function TtlField(props: {
+  readonly ttl: string;
+  readonly isValid: boolean;
+  readonly onInput: (ttl: string) => void;
+}): JSX.Element {
+  return (
+    <label class="field">
+      {t('new.ttl')}
+      <input
+        inputmode="numeric"
+        value={props.ttl}
+        aria-invalid={!props.isValid}
+        onInput={(event) => props.onInput(event.currentTarget.value.trim())}
+      />
+    </label>
   );
 }
 

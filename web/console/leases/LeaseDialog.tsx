@@ -1,5 +1,7 @@
 /** A lease with its time and its keys, which is also the preview of its revocation. */
-import { For, type JSX, Show } from 'solid-js';
+import { createSignal, For, type JSX, Show } from 'solid-js';
+import type { LeaseDetails } from '../../../src/console/protocol.js';
+import { Consent } from '../keys/long-work.js';
 import { Confirm, openSheet } from '../parts/sheet.js';
 import { commandLine, Problem } from '../parts/small.js';
 import { CallError, call } from '../shell/api.js';
@@ -54,12 +56,19 @@ function LeaseDialog(props: {
     (id, signal) => call('lease', { id }, signal),
   );
   const lease = () => found.value()?.lease;
+  const [isBusy, setBusy] = createSignal(false);
+  const [force, setForce] = createSignal(false);
   const run = async (): Promise<string> => {
-    const { digest, total } = lease()!;
-    if ((await call('revokeLease', { id: props.id, digest })).succeeded) {
+    const { succeeded, deleted } = await call('revokeLease', {
+      id: props.id,
+      digest: lease()!.digest,
+      force: force(),
+    });
+    if (succeeded) {
       props.onRevoked?.();
-      return t('lease.done', { keys: keyCount(total) });
+      return t('lease.done', { keys: keyCount(deleted) });
     }
+    setBusy(true);
     found.reload();
     throw new CallError('other', t('lease.changed'));
   };
@@ -80,27 +89,36 @@ function LeaseDialog(props: {
           <p class="quiet">{found.failure() ? '' : t(found.value() ? 'lease.ended' : 'page.loading')}</p>
         }
       >
-        {(shown) => (
-          <>
-            <p>
-              {t('lease.time', {
-                left: duration(1000 * shown().ttl),
-                granted: duration(1000 * shown().grantedTtl),
-              })}
-            </p>
-            <p>
-              {t(shown().total === 0 ? 'lease.no-keys' : 'lease.deletes', { keys: keyCount(shown().total) })}
-            </p>
-            <ul class="change-list lease-keys mono" tabindex="0" aria-label={t('screen.keys')}>
-              <For each={shown().keys}>{(key) => <li>{safe(key)}</li>}</For>
-              <Show when={shown().total > shown().keys.length}>
-                <li class="quiet">{t('page.more', { n: count(shown().total - shown().keys.length) })}</li>
-              </Show>
-            </ul>
-            <p class="notice">{t('lease.warning')}</p>
-          </>
-        )}
+        {(shown) => <Details lease={shown()} />}
+      </Show>
+      <Show when={isBusy() && lease()}>
+        <Consent text={t('lease.anyway')} isGiven={force()} onChange={setForce} />
       </Show>
     </Confirm>
+  );
+}
+
+function Details(props: { readonly lease: LeaseDetails }): JSX.Element {
+  return (
+    <>
+      <p>
+        {t('lease.time', {
+          left: duration(1000 * props.lease.ttl),
+          granted: duration(1000 * props.lease.grantedTtl),
+        })}
+      </p>
+      <p>
+        {t(props.lease.total === 0 ? 'lease.no-keys' : 'lease.deletes', {
+          keys: keyCount(props.lease.total),
+        })}
+      </p>
+      <ul class="change-list lease-keys mono" tabindex="0" aria-label={t('screen.keys')}>
+        <For each={props.lease.keys}>{(key) => <li>{safe(key)}</li>}</For>
+        <Show when={props.lease.total > props.lease.keys.length}>
+          <li class="quiet">{t('page.more', { n: count(props.lease.total - props.lease.keys.length) })}</li>
+        </Show>
+      </ul>
+      <p class="notice">{t('lease.warning')}</p>
+    </>
   );
 }

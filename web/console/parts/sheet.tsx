@@ -1,5 +1,5 @@
 /** The one dialog that may be open, and the frame of every dialog that changes something. */
-import { createEffect, createMemo, createSignal, type JSX, on, Show } from 'solid-js';
+import { createEffect, createMemo, createSignal, type JSX, on, onCleanup, Show } from 'solid-js';
 import { Dynamic } from 'solid-js/web';
 import { Dialog } from '../../kit/Dialog.js';
 import { asCallError, type CallError } from '../shell/api.js';
@@ -9,7 +9,7 @@ import { route } from '../shell/route.js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { ClusterLine } from './ClusterLabel.js';
-import { Command, Problem } from './small.js';
+import { Command, Problem, problemText } from './small.js';
 
 const TOAST_MS = 5000;
 
@@ -67,7 +67,7 @@ export interface ConfirmProps {
   readonly button: string;
   readonly isDangerous?: boolean;
   readonly isReady?: boolean;
-  /** The text that the user must type first. */
+  /** The text that the user must type first, as it is or as it is shown. */
   readonly toType?: string | undefined;
   /** Why the console cannot make this change, so that only the command remains. */
   readonly obstacle?: string | undefined;
@@ -83,22 +83,27 @@ export function Confirm(props: ConfirmProps): JSX.Element {
   const [isRunning, setRunning] = createSignal(false);
   const [failure, setFailure] = createSignal<CallError>();
   const obstacle = () => (cluster().session.mayWrite ? props.obstacle : t('failure.read-only'));
-  const isAllowed = () =>
-    mayWrite() && props.isReady !== false && !isRunning() && typed() === (props.toType ?? '');
+  const isTyped = () => props.toType === undefined || [props.toType, safe(props.toType)].includes(typed());
+  const isAllowed = () => mayWrite() && props.isReady !== false && !isRunning() && isTyped();
+  // Closing the dialog does not take back a request that is on its way.
+  let isClosed = false;
+  onCleanup(() => (isClosed = true));
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault();
     if (!isAllowed() || obstacle() !== undefined) return;
+    const { needs } = props;
     setRunning(true);
     setFailure(undefined);
     try {
       const done = await props.run();
       if (done === undefined) return;
-      closeSheet();
+      if (!isClosed) closeSheet();
       announce(done);
     } catch (error) {
       const problem = asCallError(error);
       // A response that was lost says nothing about the change.
       setFailure(problem.code === 'gone' ? Object.assign(problem, { code: 'unknown-outcome' }) : problem);
+      if (isClosed) announce(problemText(problem, needs));
     } finally {
       setRunning(false);
     }

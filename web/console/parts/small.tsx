@@ -70,24 +70,48 @@ export function Prose(props: { readonly text: string }): JSX.Element {
   );
 }
 
-/** `needs` names the right that a refusal is about. */
+/** `needs` names the permission that a denied request lacks. */
+export function problemText({ code, message }: CallError, needs = t('right.root')): string {
+  if (code === 'denied') return t('failure.denied', { right: needs });
+  if (code === 'other' || code === 'invalid' || code === 'session') return safe(message);
+  return t(`failure.${code}`, { message: safe(message) });
+}
+
 export function Problem(props: {
   readonly failure: CallError | undefined;
   readonly needs?: string;
 }): JSX.Element {
-  const text = ({ code, message }: CallError): string => {
-    if (code === 'denied') return t('failure.denied', { right: props.needs ?? t('right.root') });
-    if (code === 'other' || code === 'invalid' || code === 'session') return safe(message);
-    return t(`failure.${code}`, { message: safe(message) });
-  };
   return (
     <Show when={props.failure}>
       {(failure) => (
         <p class="notice bad" role="alert">
-          {text(failure())}
+          {problemText(failure(), props.needs)}
         </p>
       )}
     </Show>
+  );
+}
+
+export function FileField(props: {
+  readonly label: JSX.Element;
+  readonly disabled?: boolean;
+  readonly onChoose: (file: File | undefined) => void;
+}): JSX.Element {
+  // A browser reports no change if the same file is chosen again, even if its content is new.
+  const clear = (input: HTMLInputElement): void => {
+    input.value = '';
+    props.onChoose(undefined);
+  };
+  return (
+    <label class="field">
+      <span>{props.label}</span>
+      <input
+        type="file"
+        disabled={props.disabled}
+        onClick={(event) => clear(event.currentTarget)}
+        onChange={(event) => props.onChoose(event.currentTarget.files?.[0])}
+      />
+    </label>
   );
 }
 

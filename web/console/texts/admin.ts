@@ -19,6 +19,10 @@ export const ADMIN_TEXTS = {
     'The lease or its keys have changed since the preview, so nothing was revoked. Check it again.',
     '预览之后租约或其键已发生变化，因此没有撤销。请重新确认。',
   ],
+  'lease.anyway': [
+    'Revoke it even if its keys change again. This also deletes keys that you have not seen.',
+    '即使它的键再次变化也撤销。这也会删除你没有看到的键。',
+  ],
   'lease.run': ['Revoke', '撤销'],
   'lease.done': ['Revoked the lease, and deleted {keys}.', '已撤销租约，并删除了 {keys}。'],
   'right.lease': ['write permission for every key of the lease', '该租约所有键的写权限'],

@@ -216,6 +216,14 @@ export const TRANSFER_TEXTS = {
     'Confirm again to delete whatever is below the prefix at that moment, including keys that you have not seen. A client that goes on writing will create keys again.',
     '再次确认将删除届时此前缀下的所有键，包括你没有看到的键。如果客户端继续写入，键会再次出现。',
   ],
+  'delete.busy-key': [
+    'Confirm again to delete the key, whatever its value is at that moment.',
+    '再次确认将删除此键，无论届时它的值是什么。',
+  ],
+  'undo.stopped': [
+    'Stopped. Keys restored: {n}. The preview now shows the rest.',
+    '已停止，已恢复 {n} 个键。预览现在显示剩余部分。',
+  ],
   'delete.measuring': ['Checking whether this can be undone here…', '正在检查能否在此撤销…'],
   'delete.undoable': [
     'You can undo this under Changes until the history is compacted.',
