@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { test } from 'node:test';
+import { mock, test } from 'node:test';
 import { kubernetesObject } from '../../../tests/console/sample-data.js';
 import { compare, piecesOf } from './compare.js';
 import { parseExactly } from './exact-json.js';
@@ -13,6 +13,9 @@ const FIELDS = readFileSync(
   new URL('../../../../web/console/values/kubernetes-fields.txt', import.meta.url),
   'utf8',
 );
+
+// A comparison that runs out of time gives a coarser result, so the clock stands still.
+mock.timers.enable({ apis: ['Date'] });
 
 test('indenting JSON changes nothing but its white space', () => {
   const json = '{"a":12345678901234567890, "a":[1.0,{ },"x\\", {y}"]}';
