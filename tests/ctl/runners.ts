@@ -1,11 +1,12 @@
 /** The two programs: as processes, and quoinctl also within this one, where hundreds of lines take a moment. */
 import { spawn } from 'node:child_process';
+import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { runCtl } from '../../src/ctl/run-ctl.js';
 import { Terminal } from '../../src/ctl/terminal.js';
-import { REPOSITORY_ROOT } from '../harness/index.js';
+import { REPOSITORY_ROOT, tempDir } from '../harness/index.js';
 import type { Outcome } from './mask.js';
 import { until } from './until.js';
 
@@ -22,12 +23,21 @@ export const QUOINCTL = join(REPOSITORY_ROOT, 'bin/quoinctl');
 
 export const runQuoinctl: Run = (argv, typed) => runAs(QUOINCTL, argv, typed);
 
+let links: string | undefined;
+
 /** Only by this name does quoinctl print its help after a usage error, as etcdctl does. */
-export const runAsEtcdctl: Run = (argv, typed) => runAs(join(REPOSITORY_ROOT, 'bin/etcdctl'), argv, typed);
+export const runAsEtcdctl: Run = (argv, typed) => {
+  if (links === undefined) {
+    links = tempDir('links');
+    symlinkSync(QUOINCTL, join(links, 'etcdctl'));
+    symlinkSync(join(REPOSITORY_ROOT, 'bin/quoinutl'), join(links, 'etcdutl'));
+  }
+  return runAs(join(links, 'etcdctl'), argv, typed);
+};
 
 async function runAs(calledAs: string, argv: readonly string[], typed: Typed): Promise<Outcome> {
   // Signals are for processes.
-  if (typed.isEnough !== undefined) return runnerOf(QUOINCTL)(argv, typed);
+  if (typed.isEnough !== undefined) return runnerOf(calledAs)(argv, typed);
   const output = new PassThrough();
   const errors = new PassThrough();
   const texts = [buffer(output), buffer(errors)];
