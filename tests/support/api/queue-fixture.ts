@@ -1,5 +1,6 @@
 /** The services of locks and elections on a real store, with time and the log in the hands of the test. */
 
+import { Traffic } from '../../../src/api/fairness/traffic.js';
 import { electionService } from '../../../src/api/v3/concurrency/election.js';
 import { lockService } from '../../../src/api/v3/concurrency/lock.js';
 import type { ApiContext } from '../../../src/api/v3/context.js';
@@ -64,6 +65,7 @@ export class QueueFixture {
       member: this.member,
       machine: this.machine,
       options: { maxTxnOps: 128, version: '3.6.0' },
+      traffic: new Traffic(this.member),
       scratch: new ByteWriter(),
       log: { log: () => {} },
     } as unknown as ApiContext;

@@ -5,11 +5,13 @@ import { FakeCall } from '../../../../tests/support/api/service-fixture.js';
 import { decodeLatin1, encodeUtf8 } from '../../../stdx/index.js';
 import {
   CampaignRequest,
+  DeleteRangeRequest,
   LeaderRequest,
   LeaderResponse,
   LeaseRevokeRequest,
   LockRequest,
   LockResponse,
+  PutRequest,
   Reason,
   RequestKind,
   UnlockRequest,
@@ -140,4 +142,33 @@ test('an observer that does not read is told the latest word once it does, compa
     cancel(call);
     assert.equal(fixture.watchable.watcherCount, 0);
   }
+});
+
+test('a lock with more waiters than one page of a range holds is handed on', () => {
+  const fixture = new QueueFixture();
+  const holder = lock(fixture, 1n);
+  for (let n = 0; n < 1100; n++)
+    fixture.apply(
+      RequestKind.PUT,
+      PutRequest.toBytes(PutRequest.create({ key: encodeUtf8(`n/other-${n}`) })),
+    );
+  const last = lock(fixture, 2n);
+  assert.deepEqual([holder.status, last.status], ['0', undefined]);
+  fixture.apply(
+    RequestKind.DELETE_RANGE,
+    DeleteRangeRequest.toBytes(
+      DeleteRangeRequest.create({ key: encodeUtf8('n/o'), rangeEnd: encodeUtf8('n/p') }),
+    ),
+  );
+  fixture.settle();
+  unlock(fixture, 'n/1');
+  assert.equal(decodeLatin1(last.answer(LockResponse).key), 'n/2');
+});
+
+test("a leader's large value is returned whole", () => {
+  const fixture = new QueueFixture();
+  fixture.call(CAMPAIGN, CampaignRequest, { name: NAME, lease: 1n, value: new Uint8Array(200_000) });
+  fixture.call(CAMPAIGN, CampaignRequest, { name: NAME, lease: 2n, value: new Uint8Array(100_000) });
+  const call = fixture.call('/v3electionpb.Election/Leader', LeaderRequest, { name: NAME });
+  assert.equal(call.answer(LeaderResponse).kv?.value.length, 200_000);
 });

@@ -16,6 +16,7 @@ import {
   contestedProposal,
   isReadOnlyTxn,
 } from '../../../state-machine/index.js';
+import { joinPieces } from '../../../stdx/index.js';
 import { type ServerCall, Status } from '../../../transport/index.js';
 import {
   Compare,
@@ -104,10 +105,10 @@ export class CallerKv {
       this.#identify((caller) => {
         const authRefusal = machine.permissions.txn(caller, request);
         if (authRefusal !== undefined) return refused(authReason(authRefusal));
-        const scratch = emptyScratch(this.context);
-        const refusal = atOnce(machine.readTxn(request, new Answer(scratch)));
-        // The bytes are copied because the response that is built from them is encoded into the same scratch buffer.
-        if (refusal === undefined) done(TxnResponse.decode(scratch.buf.slice(0, scratch.len)));
+        const answer = new Answer(emptyScratch(this.context));
+        const refusal = atOnce(machine.readTxn(request, answer));
+        // Joining copies the bytes, so the response that is built from them may use the same scratch buffer.
+        if (refusal === undefined) done(TxnResponse.decode(joinPieces(answer.finish())));
         else refused(refusal);
       }, refused);
     }, this.call);
