@@ -1,7 +1,7 @@
 /** V8's sampling profilers, through a session within the process. No debugger port is opened. */
-import { readFileSync } from 'node:fs';
 import { type HeapProfiler, type Profiler, Session } from 'node:inspector';
 import { getHeapStatistics } from 'node:v8';
+import { coreShare } from './core-share.js';
 
 /** Go's rates. */
 export const CPU_PERIOD_MICROSECONDS = 10_000;
@@ -12,25 +12,6 @@ const PAUSE_MS_PER_BYTE = 1.25e-6;
 
 /** A higher rate that was measured counts for this long. It would otherwise prevent the profiles that could correct it. */
 const MEASURED_MS = 60_000;
-
-/** The files that hold a container's CPU quota and its period, for both versions of control groups. */
-const QUOTA_FILES = [['cpu.max'], ['cpu/cpu.cfs_quota_us', 'cpu/cpu.cfs_period_us']];
-
-/** Returns the share of one core that the container may use. */
-function coreShare(): number {
-  for (const names of QUOTA_FILES) {
-    try {
-      const [quota, period] = names.flatMap((name) =>
-        readFileSync(`/sys/fs/cgroup/${name}`, 'utf8').trim().split(' '),
-      );
-      const share = Number(quota) / Number(period);
-      return share > 0 ? Math.min(1, share) : 1;
-    } catch {
-      // The system has the other version, or none.
-    }
-  }
-  return 1;
-}
 
 let shared: V8Profilers | undefined;
 

@@ -485,7 +485,7 @@ export class Member {
   #noteLeader(leader: NodeId): void {
     const now = this.clock.now();
     this.#ticker.endRest();
-    this.timeline.leaderless.set(leader === NOBODY, this.clock);
+    this.timeline.noteLeader(leader, this.options.memberId, this.#ticker.heartbeatAt);
     // The leader that was asked for a read index may be gone.
     if (this.#leadership.note(leader, now)) this.#reads.reask(now);
     this.#publication.noteLeader();

@@ -49,6 +49,11 @@ export class Ticker {
     this.#dueTicks = 1;
   }
 
+  /** When the leader's last heartbeat arrived. */
+  get heartbeatAt(): number {
+    return this.#heartbeatAt;
+  }
+
   noteHeartbeat(): void {
     this.#heartbeatAt = this.#parts.clock.now();
   }

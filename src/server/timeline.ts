@@ -3,7 +3,7 @@
  * cost is per batch of entries. The times are related to a request only if it is slow or traced.
  */
 import type { Clock } from '../platform/index.js';
-import { type Entry, EntryKind, type Update } from '../raft/index.js';
+import { type Entry, EntryKind, NOBODY, type NodeId, type Update } from '../raft/index.js';
 import { ReplicatedRequestView } from '../wire/index.js';
 import { PERIOD_MS_MIN, PERIODS_MAX, SEARCHED_APPENDS_MAX } from './limits.js';
 import type { EntryFormat } from './protocol.js';
@@ -42,7 +42,7 @@ export class Periods {
 
   /** The period may begin in the future. */
   begin(at: number): void {
-    this.#since = at;
+    this.#since = Math.max(at, this.#past.at(-1)?.to ?? at);
   }
 
   end(now: number): void {
@@ -77,6 +77,9 @@ export class Timeline {
   readonly transfers = new Periods();
   readonly backendWaits = new Periods();
   readonly quorumWaits = new Periods();
+  /** When the current leader became known. */
+  leaderKnownAt = Number.NEGATIVE_INFINITY;
+  #leader: NodeId = NOBODY;
   readonly #clock: Clock;
   readonly #format: EntryFormat;
   /** The appends that may hold a waiting request and are not fully applied, in the order of the log. */
@@ -85,6 +88,18 @@ export class Timeline {
   constructor(clock: Clock, format: EntryFormat) {
     this.#clock = clock;
     this.#format = format;
+  }
+
+  /** A follower has been without a leader since `heardAt`, although it has only now found out. */
+  noteLeader(leader: NodeId, self: NodeId, heardAt: number): void {
+    if (leader === this.#leader) return;
+    const now = this.#clock.now();
+    if (this.#leader !== NOBODY)
+      this.leaderless.begin(this.#leader === self ? now : Math.max(heardAt, this.leaderKnownAt));
+    this.#leader = leader;
+    if (leader === NOBODY) return;
+    this.leaderless.end(now);
+    this.leaderKnownAt = now;
   }
 
   /** `isAwaited` says whether any local request waits for an entry. */

@@ -22,10 +22,13 @@ export interface TraceParts {
   /** The tracers for the spans that etcd defines, and for the others. */
   readonly etcd: Tracer;
   readonly quoin: Tracer;
-  /** Counts the traced calls that have not ended. */
-  readonly open: { unary: number; stream: number };
   /** Converts a time of the clock. */
   timeOf(at: number): HrTime;
+}
+
+/** Counts the traced calls of one method that have not ended. */
+export interface OpenCalls {
+  count: number;
 }
 
 /** Keys are cut to this length, so that the spans that wait for the collector have a bounded size. */
@@ -84,6 +87,7 @@ export class TracedCall implements CallTrace {
   readonly id: string;
   readonly #parts: TraceParts;
   readonly #call: ServerCall | TimedCall;
+  readonly #open: OpenCalls;
   readonly #beganAt: number;
   readonly #span: Span;
   readonly #context: Context;
@@ -91,10 +95,17 @@ export class TracedCall implements CallTrace {
   /** The functions that end the open spans of a stream. */
   #children: Set<() => void> | undefined;
 
-  constructor(parts: TraceParts, call: ServerCall | TimedCall, parent: Context, operation?: Operation) {
+  constructor(
+    parts: TraceParts,
+    call: ServerCall | TimedCall,
+    parent: Context,
+    open: OpenCalls,
+    operation?: Operation,
+  ) {
     this.#parts = parts;
     this.#call = call;
-    parts.open[this.#kind]++;
+    this.#open = open;
+    open.count++;
     const first = 'mark' in call ? marksOf(call)[0] : undefined;
     this.#beganAt = first?.at ?? parts.clock.now();
     const startTime = parts.timeOf(this.#beganAt);
@@ -109,10 +120,6 @@ export class TracedCall implements CallTrace {
         { startTime, attributes: convert(operation.attributes) },
         this.#context,
       );
-  }
-
-  get #kind(): 'unary' | 'stream' {
-    return 'mark' in this.#call && this.#call.dispatchedAt !== 0 ? 'unary' : 'stream';
   }
 
   /** The span is created at its end, because a stream may have very many open ones. */
@@ -131,13 +138,14 @@ export class TracedCall implements CallTrace {
   }
 
   end(code: number, message: string): void {
-    this.#parts.open[this.#kind]--;
+    this.#open.count--;
     let ended = 0;
     for (const end of this.#children ?? []) if (ended++ < CHILDREN_AT_END_MAX) end();
     this.#children = undefined;
     const endedAt = this.#parts.clock.now();
     const endTime = this.#parts.timeOf(endedAt);
-    if (this.#kind === 'unary') this.#addSteps(this.#call as TimedCall, endedAt);
+    const call = this.#call;
+    if ('mark' in call && call.dispatchedAt !== 0) this.#addSteps(call, endedAt);
     if (SERVER_ERRORS.includes(code)) {
       this.#span.setStatus({ code: SpanStatusCode.ERROR, message });
       this.#operation?.recordException(message, endTime);

@@ -2,7 +2,12 @@
 import { type Context, type HrTime, ROOT_CONTEXT, type TextMapGetter } from '@opentelemetry/api';
 import { W3CTraceContextPropagator } from '@opentelemetry/core';
 import { detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
-import { AlwaysOnSampler, BatchSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
+import {
+  AlwaysOnSampler,
+  BatchSpanProcessor,
+  type SpanExporter,
+  TracerProvider,
+} from '@opentelemetry/sdk-trace';
 import type { BreakdownMember } from '../api/index.js';
 import type { Clock, LogSink, Random } from '../platform/index.js';
 import type { MethodHandler, ServerCall, ServiceTable } from '../transport/index.js';
@@ -39,7 +44,7 @@ const WAITING_SPANS_MAX = 2048;
 /** A batch is encoded in one step, during which requests wait. */
 const BATCH_SPANS_MAX = 256;
 
-/** Further calls of a kind are not traced while this many are open. They might all end at once, and stall the member. */
+/** Further calls of a method are not traced while this many are open. They might all end at once, and stall the member. */
 const OPEN_CALLS_MAX = 512;
 
 const CLOSE_MS_MAX = 1000;
@@ -65,12 +70,11 @@ function timeConverter(clock: Clock): (at: number) => HrTime {
   };
 }
 
-function newProvider({ address, serviceName, instanceId }: TracingOptions, log: LogSink): TracerProvider {
+function newProvider({ serviceName, instanceId }: TracingOptions, exporter: SpanExporter): TracerProvider {
   const own = {
     'service.name': serviceName,
     ...(instanceId !== '' && { 'service.instance.id': instanceId }),
   };
-  const exporter = openExporter(address, log);
   return new TracerProvider({
     resource: detectResources({ detectors: [envDetector] }).merge(resourceFromAttributes(own)),
     // The decision is made before any span is created, because most calls are not traced.
@@ -88,13 +92,13 @@ function newProvider({ address, serviceName, instanceId }: TracingOptions, log: 
 
 /** Throws if the address is malformed. */
 export function openTracing(options: TracingOptions, { member, clock, random, log }: TracingParts): Tracing {
-  const provider = newProvider(options, log);
+  const exporter = openExporter(options.address, log);
+  const provider = newProvider(options, exporter);
   const parts: TraceParts = {
     member,
     clock,
     etcd: provider.getTracer('go.etcd.io/etcd'),
     quoin: provider.getTracer('quoin'),
-    open: { unary: 0, stream: 0 },
     timeOf: timeConverter(clock),
   };
   const propagator = new W3CTraceContextPropagator();
@@ -111,12 +115,13 @@ export function openTracing(options: TracingOptions, { member, clock, random, lo
   };
 
   const traced = (handler: MethodHandler): MethodHandler => {
+    const open = { count: 0 };
     if (handler.kind === 'stream') {
       return {
         kind: 'stream',
         handle(call) {
-          const parent = parentOf(call, parts.open.stream);
-          if (parent !== undefined) call.trace = new TracedCall(parts, call, parent);
+          const parent = parentOf(call, open.count);
+          if (parent !== undefined) call.trace = new TracedCall(parts, call, parent, open);
           handler.handle(call);
         },
       };
@@ -124,12 +129,13 @@ export function openTracing(options: TracingOptions, { member, clock, random, lo
     return {
       kind: 'unary',
       handle(call, message, start, end) {
-        const parent = parentOf(call, parts.open.unary);
+        const parent = parentOf(call, open.count);
         if (parent !== undefined)
           call.trace = new TracedCall(
             parts,
             call,
             parent,
+            open,
             operationOf(call.path, message.subarray(start, end)),
           );
         handler.handle(call, message, start, end);
@@ -146,8 +152,11 @@ export function openTracing(options: TracingOptions, { member, clock, random, lo
           timer.cancel();
           resolve();
         };
-        // The exporter has logged a failure.
-        provider.shutdown().then(done, done);
+        // After a failed export, which the exporter has logged, the provider would leave the connection open.
+        provider
+          .shutdown()
+          .catch(() => exporter.shutdown())
+          .then(done, done);
       }),
   };
 }

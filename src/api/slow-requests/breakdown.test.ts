@@ -108,6 +108,18 @@ test('an entry is decoded once, however many requests have failed', (t) => {
   assert.equal(decode.mock.callCount(), 3);
 });
 
+test('a silent leader counts as an election, and so does the wait of a write that was lost with it', () => {
+  const [write, read] = [new World(), new World()];
+  for (const world of [write, read]) {
+    world.timeline.noteLeader(2n, 1n, Number.NEGATIVE_INFINITY);
+    world.enter(world === write ? 'propose' : 'read-index', 7);
+    world.pass(1100).timeline.noteLeader(0n, 1n, world.beganAt + 30);
+    world.pass(50).timeline.noteLeader(1n, 1n, world.beganAt + 30);
+  }
+  assert.deepEqual(read.pass(5).steps, { 'read-index': 35, election: 1120 });
+  assert.deepEqual(write.pass(5850).steps, { election: 7000 });
+});
+
 test('only a long stall takes precedence over a wait in the queue', () => {
   const world = new World();
   world.enter('queue');

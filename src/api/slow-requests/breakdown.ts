@@ -88,7 +88,12 @@ function* proposalIntervals(
   const durableAt = bounded(times?.durableAt, appendedAt);
   const committedAt = bounded(times?.committedAt, durableAt);
   const step = (times?.isOnLeader ?? member.isLeader) ? 'log-sync' : 'forward';
-  yield* split({ step, from, to: appendedAt }, causesOf(member, 'propose'));
+  // A proposal that was lost with an earlier leader is repeated, or else waits until it times out.
+  const { leaderKnownAt } = member.timeline;
+  const hasLostLeader = from < leaderKnownAt && leaderKnownAt <= appendedAt;
+  const sentAt = hasLostLeader ? bounded(times && leaderKnownAt) : from;
+  yield* split({ step: 'election', from, to: sentAt }, causesOf(member, 'log-sync'));
+  yield* split({ step, from: sentAt, to: appendedAt }, causesOf(member, 'propose'));
   yield* split({ step: 'log-sync', from: appendedAt, to: durableAt }, causesOf(member, 'log-sync'));
   yield* split({ step: 'quorum', from: durableAt, to: committedAt }, causesOf(member, 'quorum'));
   yield* split({ step: 'apply', from: committedAt, to }, []);

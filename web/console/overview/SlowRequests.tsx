@@ -21,7 +21,7 @@ function Row(props: { readonly request: SlowRequest }): JSX.Element {
     <tr>
       <td class="quiet">{clock(props.request.atMs)}</td>
       <th scope="row">
-        {safe(`${props.request.method} ${props.request.key}`)}
+        {safe(props.request.method)} {safe(props.request.key)}
         <Show when={props.request.status !== 'OK'}>
           <div class="bad-text small">{props.request.status}</div>
         </Show>
@@ -31,7 +31,9 @@ function Row(props: { readonly request: SlowRequest }): JSX.Element {
         {stepText(props.request.steps[0]?.step ?? 'other')}
         <div class="quiet small">{safe(steps())}</div>
       </td>
-      <td>{safe(`${props.request.user} ${props.request.address}`)}</td>
+      <td>
+        {safe(props.request.user)} {safe(props.request.address)}
+      </td>
       <td>{safe(props.request.member)}</td>
     </tr>
   );
@@ -48,7 +50,7 @@ export function SlowRequests(): JSX.Element {
   ];
   return (
     <Show when={cluster().slowRequests.length > 0}>
-      <section class="card stack" data-testid="slow-requests">
+      <section class="card stack slow-requests" data-testid="slow-requests">
         <h2>{t('slow.title')}</h2>
         <Table label={t('slow.title')} headings={headings()}>
           <Index each={cluster().slowRequests}>{(request) => <Row request={request()} />}</Index>
