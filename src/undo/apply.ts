@@ -100,7 +100,8 @@ async function commit(
 }
 
 function writeOf({ key, current, past, isLeaseGone }: UndoChange): Write {
-  const lease = isLeaseGone ? 0n : (past?.lease ?? 0n);
+  const leaseless = current === undefined ? 0n : 'current';
+  const lease = isLeaseGone ? leaseless : (past?.lease ?? 0n);
   return { key, modRevision: current?.modRevision ?? 0, value: past?.value, lease };
 }
 

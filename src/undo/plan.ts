@@ -19,7 +19,8 @@ export class UndoError extends Error {
 
 /**
  * What to do with a key whose lease has ended. `skip` leaves the key as it is now, because a lock or a registration
- * without a lease would never expire. `detach` restores it without a lease.
+ * without a lease would never expire. `detach` restores it without that lease. As in an import, a key that has
+ * another lease by now keeps it.
  */
 export type GoneLeases = 'skip' | 'detach';
 
@@ -134,7 +135,7 @@ async function planOnce(
 
 /** True if a key that is `kv` is already as the change would leave it. */
 export function isMade({ past, isLeaseGone }: UndoChange, kv: KeyValue | undefined): boolean {
-  return isEqual(isLeaseGone ? { ...past!, lease: 0n } : past, kv);
+  return isEqual(isLeaseGone ? { ...past!, lease: kv?.lease ?? 0n } : past, kv);
 }
 
 /** True if the key has a lease now, and had none then. The user must hear that it will no longer expire. */

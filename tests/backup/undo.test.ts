@@ -89,6 +89,18 @@ test('a key keeps a lease that is alive, and is skipped or detached if its lease
   assert.equal((await plan('d/', revision, { goneLeases: 'detach' })).changes.length, 0);
 });
 
+test("detaching from an ended lease keeps the lease of the key's new holder", async () => {
+  for (const id of [17n, 18n]) await rpc.lease.grant({ id, ttl: 600 });
+  await put('holder/same', 'v', 17n);
+  const revision = await put('holder/other', 'old', 17n);
+  await rpc.lease.revoke({ id: 17n });
+  await put('holder/same', 'v', 18n);
+  await put('holder/other', 'new', 18n);
+  const result = await applyUndo(rpc, await plan('holder/', revision, { goneLeases: 'detach' }));
+  assert.deepEqual([result.applied, await read('holder/')], [1, ['holder/other=old@18', 'holder/same=v@18']]);
+  assert.equal((await plan('holder/', revision, { goneLeases: 'detach' })).changes.length, 0);
+});
+
 test("a future revision and another cluster's past are refused", async () => {
   const revision = await put('e/key', 'v');
   await assert.rejects(plan('e/', revision + 1), /is in the future/);

@@ -137,8 +137,8 @@ export const KEY_TEXTS = {
     '这需要 {n} 个事务，客户端可能看到中间状态。',
   ],
   'undo.leases': [
-    'The lease of {keys} has ended, so they are skipped. Tick to restore them without a lease; they will then never expire.',
-    '{keys}的租约已结束，因此会被跳过。勾选后将不带租约恢复，它们将永不过期。',
+    'The lease of {keys} has ended, so they are skipped. Tick to restore them without that lease; unless they have another one by now, they will then never expire.',
+    '{keys}的租约已结束，因此会被跳过。勾选后将不带该租约恢复；除非它们现在已有其他租约，否则将永不过期。',
   ],
   'undo.run': ['Restore', '恢复'],
   'undo.done': ['Restored {keys}.', '已恢复 {keys}。'],
