@@ -9,6 +9,7 @@ import {
   quorumOf,
   votersOf,
 } from './facts.js';
+import { isLoopback } from './hosts.js';
 
 export interface Rejection {
   readonly kind: 'login' | 'certificate';
@@ -46,9 +47,11 @@ export function isVacant({ state, problem }: EndpointFacts): boolean {
 }
 
 export function isKnownDown(member: MemberFacts): boolean {
-  const { name, endpoints } = member;
+  const { name, endpoints, peerUrls } = member;
   if (name === '' || idlePhaseOf(member) !== undefined) return true;
-  return endpoints.length > 0 && endpoints.every(isVacant);
+  // A loopback address is the observer's own host, or a tunnel, so it says nothing about a member on another host.
+  const isLocal = peerUrls.every((url) => isLoopback(url) || url.startsWith('unix'));
+  return endpoints.every(isVacant) && endpoints.some(({ endpoint }) => isLocal || !isLoopback(endpoint));
 }
 
 /** True if no majority responds, but one may still be serving out of the observer's reach. */

@@ -20,10 +20,20 @@ const dropped = missing('closed', 'no connection in 1000 ms');
 const denied = missing('denied', 'etcdserver: user name is empty');
 const untrusted = missing('refused', 'unable to verify the first certificate');
 
+/** A member on another host that advertises the default client URL. */
+function local(id: number): MemberFacts {
+  const url = 'http://localhost:2379';
+  const endpoints = [endpointWith(url, { state: 'closed', problem: 'connect ECONNREFUSED' })];
+  return { ...silentMember(id), clientUrls: [url], endpoints };
+}
+const onThisHost = (id: number): MemberFacts => ({ ...local(id), peerUrls: [`http://127.0.0.1:238${id}`] });
+
 for (const [name, members, self, state, isForceNamed] of [
   ['two members are down', [survivor, down(2), down(3)], undefined, 'stopped', true],
   ['one is down, and one out of reach', [survivor, down(2), dropped(3)], undefined, 'stopped', false],
   ['two are out of reach', [survivor, dropped(2), dropped(3)], undefined, 'cut-off', false],
+  ['two on other hosts advertise loopback', [survivor, local(2), local(3)], undefined, 'cut-off', false],
+  ['two on this host are down', [survivor, onThisHost(2), onThisHost(3)], undefined, 'stopped', true],
   ['the one in reach has a leader', [memberWith(1), down(2), down(3)], undefined, 'cut-off', false],
   ['a member finds the ports of its peers closed', [survivor, down(2), down(3)], 1n, 'stopped', false],
   ['a member cannot reach its peers', [survivor, dropped(2), dropped(3)], 1n, 'cut-off', false],
