@@ -14,19 +14,6 @@ export class ConsoleError extends Error {
   }
 }
 
-export const HTTP_STATUS: Readonly<Record<Failure['code'], number>> = {
-  session: 401,
-  proxy: 403,
-  'overview-only': 403,
-  'read-only': 403,
-  denied: 403,
-  compacted: 410,
-  unavailable: 503,
-  'unknown-outcome': 504,
-  invalid: 400,
-  other: 409,
-};
-
 /** Returns undefined for an error that is not expected. */
 export function failureOf(error: unknown): Failure | undefined {
   if (error instanceof ConsoleError) return { code: error.code, message: error.message };

@@ -41,6 +41,13 @@ export class Fields {
     throw new ConsoleError('invalid', `${name} must be a hexadecimal ID`);
   }
 
+  /** A client may choose a negative ID. The page writes it with a sign, and a file without. */
+  leaseId(name: string): bigint {
+    const [, sign, digits] = /^(-?)([0-9a-f]{1,16})$/.exec(this.text(name)) ?? [];
+    if (digits === undefined) throw new ConsoleError('invalid', `${name} must be a hexadecimal ID`);
+    return BigInt.asIntN(64, BigInt(`0x${digits}`) * (sign === '' ? 1n : -1n));
+  }
+
   list(name: string): Fields[] {
     const value = this.#record[name];
     if (Array.isArray(value) && value.length <= BATCH_KEYS_MAX) return value.map((item) => new Fields(item));

@@ -6,10 +6,11 @@ import { setMaxListeners } from 'node:events';
 import { isLoopback } from '../doctor/index.js';
 import type { HttpRequest, HttpResponse, Respond } from '../platform/index.js';
 import type { Console } from './console.js';
-import { ConsoleError, failureOf, HTTP_STATUS } from './failure.js';
+import { ConsoleError, failureOf } from './failure.js';
 import { Fields } from './fields.js';
 import { BODY_BYTES_MAX, LOGIN_BODY_BYTES_MAX } from './limits.js';
 import { PageFiles, type ReadPage, SAFE_HEADERS, textResponse } from './page-files.js';
+import { HTTP_STATUS } from './protocol.js';
 import type { Source } from './source.js';
 
 const API_ROOT = '/api/';

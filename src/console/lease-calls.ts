@@ -5,15 +5,8 @@ import type { KeyValue } from '../wire/index.js';
 import type { LeaseDetails } from './admin-protocol.js';
 import type { Context, Handlers } from './context.js';
 import { ConsoleError, failureOf } from './failure.js';
-import type { Fields } from './fields.js';
 import { leaseOf } from './key-calls.js';
 import { CONTENDER_VALUE_BYTES, CONTENDERS_MAX, CONTENDERS_SHOWN, LEASE_KEYS_SHOWN } from './limits.js';
-
-function leaseIdOf(request: Fields): bigint {
-  const [, sign, digits] = /^(-?)([0-9a-f]{1,16})$/.exec(request.text('id')) ?? [];
-  if (digits === undefined) throw new ConsoleError('invalid', 'id must be a hexadecimal ID');
-  return BigInt.asIntN(64, BigInt(`0x${digits}`) * (sign === '' ? 1n : -1n));
-}
 
 /** Undefined if the lease has ended. The cluster denies it to a user who may not read all of its keys. */
 async function detailsOf(
@@ -39,7 +32,7 @@ async function contendersOf({ rpc, options, serializable }: Context, prefix: str
 
 export const LEASE_READS: Handlers<'lease' | 'lock'> = {
   async lease(context, request) {
-    const lease = await detailsOf(context, leaseIdOf(request));
+    const lease = await detailsOf(context, request.leaseId('id'));
     return lease === undefined ? {} : { lease };
   },
 
@@ -73,7 +66,7 @@ export const LEASE_READS: Handlers<'lease' | 'lock'> = {
 export const LEASE_WRITES: Handlers<'revokeLease'> = {
   /** A revocation cannot be part of a transaction, so the keys are compared just before it. */
   async revokeLease(context, request) {
-    const id = leaseIdOf(request);
+    const id = request.leaseId('id');
     const lease = await detailsOf(context, id);
     const isAgreed = request.is('force') || lease?.digest === request.text('digest');
     if (lease === undefined || !isAgreed) return { succeeded: false, deleted: 0 };

@@ -79,6 +79,20 @@ export interface Failure {
   readonly message: string;
 }
 
+/** The page also uses this table, to tell the server's errors from a proxy's. */
+export const HTTP_STATUS: Readonly<Record<Failure['code'], number>> = {
+  session: 401,
+  proxy: 403,
+  'overview-only': 403,
+  'read-only': 403,
+  denied: 403,
+  compacted: 410,
+  unavailable: 503,
+  'unknown-outcome': 504,
+  invalid: 400,
+  other: 409,
+};
+
 /** `impossible`: the console listens beyond loopback, and the cluster has no users. */
 export type LoginKind = 'code' | 'password' | 'impossible';
 

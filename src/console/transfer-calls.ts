@@ -50,7 +50,7 @@ function scanned({ next = EMPTY_BYTES, revision, limit, remaining }: ScanPage): 
 }
 
 function entryIn(entry: Fields): KeyEntry {
-  const lease = entry.has('lease') ? BigInt.asIntN(64, entry.id('lease')) : 0n;
+  const lease = entry.has('lease') ? entry.leaseId('lease') : 0n;
   return { key: entry.bytes('key'), value: entry.bytes('value'), lease };
 }
 

@@ -140,6 +140,19 @@ describe('a console that cannot see', { skip: skipWithoutBrowser }, () => {
     await claimsNoOutage(page);
   });
 
+  test("a proxy's own error is not taken for silence", async (t) => {
+    const page = await openTool(t, `--endpoints=${(await launch(t, 'quoin')).endpoint}`);
+    await sees(page, 'is the only voting member');
+    for (const [status, body] of [
+      [413, '<html>Request Entity Too Large</html>'],
+      [401, '{"code":401,"message":"Unauthorized"}'],
+    ] as const) {
+      await page.route('**/api/overview', (route) => route.fulfill({ status, body }));
+      await sees(page.getByTestId('banner'), `rejected the request with HTTP status ${status}`);
+    }
+    await page.close();
+  });
+
   test('a proxy that replaces Host, and a path without its last slash, are explained', async (t) => {
     const link = new URL(await linkOf(await launch(t, 'quoin', CONSOLE_FLAG)));
     const proxy = createServer((from, to) => {

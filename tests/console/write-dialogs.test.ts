@@ -159,6 +159,47 @@ for (const program of ['quoin', 'etcd'] as const) {
       assert.equal(await sheet().count(), 1);
     });
 
+    async function type(text: string): Promise<void> {
+      await page.locator('.cm-content[contenteditable=true]').click();
+      await page.keyboard.press('End');
+      await page.keyboard.type(text);
+    }
+
+    async function edit(key: string, text: string): Promise<void> {
+      await open('key', key, 'Edit');
+      await page.getByRole('button', { name: /^Review/ }).waitFor();
+      await type(text);
+      await page.getByRole('button', { name: /^Review/ }).click();
+    }
+
+    test('what is typed while a slow save is under way is kept', async () => {
+      await client.put('/typing', 'a');
+      await edit('/typing', 'b');
+      const release = await hold('put');
+      await press(sheet(), 'Save');
+      await press(sheet(), 'Cancel');
+      await type('c');
+      release();
+      await sees(page, 'The key is saved.');
+      assert.deepEqual(
+        [await stored('/typing'), await page.locator('.cm-content').innerText()],
+        ['ab', 'abc'],
+      );
+      await page.getByRole('button', { name: /^Discard/ }).click();
+    });
+
+    test('a deleted key is written again with a lease whose ID is negative', async () => {
+      const key = Buffer.from('/negative');
+      await client.rpc.lease.grant({ id: -26n, ttl: 600 });
+      await attach('/negative', -26n);
+      await edit('/negative', 'x');
+      await client.rpc.kv.deleteRange({ key });
+      await press(sheet(), 'Save');
+      await press(sheet(), 'Overwrite theirs');
+      await sheet().waitFor({ state: 'detached' });
+      assert.equal((await client.rpc.kv.range({ key })).kvs[0]?.lease, -26n);
+    });
+
     test('a long restore shows its progress, stops on request, and then goes on', async () => {
       await Promise.all(Array.from({ length: 300 }, (_, i) => client.put(`/many/${i}`, '')));
       await client.rpc.kv.deleteRange(rangeOf('/many'));

@@ -44,7 +44,11 @@ export function ValueEditor(props: EditorProps): JSX.Element {
       props.onRebase(theirs);
       review(theirs, merged);
     };
-    openSheet(() => <SaveKey name={key} base={from} text={edited} onSaved={end} onMerged={onMerged} />);
+    // The user may close the dialog of a slow write and type on.
+    const onSaved = (): void => {
+      if ((draftOf(key)?.text ?? edited) === edited) end();
+    };
+    openSheet(() => <SaveKey name={key} base={from} text={edited} onSaved={onSaved} onMerged={onMerged} />);
   };
   return (
     <>

@@ -5,7 +5,7 @@ import { Problem } from '../parts/small.js';
 import { safe } from '../texts/format.js';
 import { t } from '../texts/index.js';
 import { hasDrafts } from '../values/drafts.js';
-import { asCallError, type CallError, call, setToken } from './api.js';
+import { asCallError, type CallError, call, isFromProxy, setToken } from './api.js';
 import { hasExpired } from './session.js';
 
 const ASK_AGAIN_MS = 2000;
@@ -45,7 +45,7 @@ export function Login(): JSX.Element {
           <Match when={kind() === 'impossible'}>
             <p>{t('login.impossible')}</p>
           </Match>
-          <Match when={failure()?.code === 'proxy'}>
+          <Match when={isFromProxy(failure())}>
             <Problem failure={failure()} />
           </Match>
           <Match when={failure()}>

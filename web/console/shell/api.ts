@@ -1,16 +1,25 @@
 /** Calls the console's server. */
 import { createSignal } from 'solid-js';
-import type { Calls, Failure, RequestOf, ResponseOf } from '../../../src/console/protocol.js';
+import {
+  type Calls,
+  type Failure,
+  HTTP_STATUS,
+  type RequestOf,
+  type ResponseOf,
+} from '../../../src/console/protocol.js';
 
-/** `gone`: the console's own server does not respond. */
+/** `gone`: the console's own server does not respond. `blocked`: a proxy has rejected the request, with the status in `message`. */
 export class CallError extends Error {
-  readonly code: Failure['code'] | 'gone';
+  readonly code: Failure['code'] | 'gone' | 'blocked';
 
   constructor(code: CallError['code'], message: string) {
     super(message);
     this.code = code;
   }
 }
+
+export const isFromProxy = (failure: CallError | undefined): boolean =>
+  failure?.code === 'proxy' || failure?.code === 'blocked';
 
 export function asCallError(error: unknown): CallError {
   return error instanceof CallError
@@ -37,12 +46,15 @@ export async function call<Name extends keyof Calls>(
       body: JSON.stringify(request),
       signal: signal ?? null,
     });
-    body = await response.json();
+    body = await response.json().catch((error) => (response.ok ? Promise.reject(error) : undefined));
   } catch (error) {
     throw new CallError('gone', (error as Error).message);
   }
   if (response.ok) return body as ResponseOf<Name>;
-  const { code, message } = body as Failure;
+  const { code, message } = (body ?? {}) as Failure;
+  // After a proxy's 5xx, the request may have been carried out.
+  if (!Object.hasOwn(HTTP_STATUS, code))
+    throw new CallError(response.status < 500 ? 'blocked' : 'gone', String(response.status));
   if (code === 'session' && used === token()) setToken('');
   throw new CallError(code, message);
 }

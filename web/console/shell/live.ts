@@ -2,7 +2,7 @@
 import { createEffect, createSignal, onCleanup } from 'solid-js';
 import { createStore, reconcile } from 'solid-js/store';
 import type { Overview, Sample } from '../../../src/console/protocol.js';
-import { asCallError, type CallError, call, sleep } from './api.js';
+import { asCallError, type CallError, call, isFromProxy, sleep } from './api.js';
 
 const POLL_MS = 500;
 /** A healthy cluster with this many requests per second is asked less often, unless its state changes. */
@@ -18,7 +18,7 @@ const [store, setStore] = createStore<{ overview?: Overview }>({});
 export const [samples, setSamples] = createSignal<readonly Sample[]>([]);
 /** When the last picture arrived, by this machine's clock, while the server does not respond. */
 export const [goneSince, setGoneSince] = createSignal<number>();
-/** Set while the server rejects the page's headers. */
+/** Set while the server rejects the page's headers, or a proxy rejects its requests. */
 export const [proxyFailure, setProxyFailure] = createSignal<CallError>();
 const [isSearching, setSearching] = createSignal(false);
 /** This machine's clock, once a second. */
@@ -66,7 +66,7 @@ export function followCluster(): void {
       arrivedAt = Date.now();
     } catch (error) {
       const failure = asCallError(error);
-      setProxyFailure(failure.code === 'proxy' ? failure : undefined);
+      setProxyFailure(isFromProxy(failure) ? failure : undefined);
       if (isOn) setGoneSince(arrivedAt);
     } finally {
       clearTimeout(late);

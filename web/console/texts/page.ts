@@ -78,6 +78,10 @@ export const PAGE_TEXTS = {
     "The console's server rejects the headers of this page's requests ({message}). A proxy must pass them on unchanged, Host with its port (in nginx: proxy_set_header Host $http_host), and its name must be in --console-hosts.",
     '控制台的服务器拒绝了本页面请求的请求头（{message}）。代理必须原样转发它们，Host 需包含端口（nginx：proxy_set_header Host $http_host），并且代理的域名必须列在 --console-hosts 中。',
   ],
+  'failure.blocked': [
+    "A proxy in front of the console rejected the request with HTTP status {message}. Check the proxy's login (401, 403) or its size limit (413; in nginx: client_max_body_size).",
+    '控制台前面的代理拒绝了该请求，HTTP 状态码为 {message}。请检查代理的登录（401、403）或大小限制（413；nginx：client_max_body_size）。',
+  ],
   'failure.gone': ["The console's server does not respond.", '控制台的服务器没有响应。'],
   'right.root': ['the root role', 'root 角色'],
   'right.read': ['read permission for {key}', '{key} 的读权限'],
