@@ -1,6 +1,6 @@
 /**
  * Runs the simulator: `npm run sim -- [--seed N] [--minutes M] [--seeds COUNT] [--workers N] [--lease-clients
- * N] [--guests N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--failover] [--light] [--twice] [--legacy]
+ * N] [--users N] [--slice-keys N] [--autopilot] [--mistakes] [--backup] [--failover] [--light] [--twice] [--legacy]
  * [--protocol-change] [--regressions]`.
  *
  * Members use etcd's protocol (`--etcd` is accepted and changes nothing). With `--legacy` they use that of
@@ -53,7 +53,7 @@ function printReplay(job: Job): void {
   if (job.mistakes) return console.log(`replay: npm run sim -- --seed ${job.seed} --mistakes`);
   const { seed, minutes, leaseClients = 0, guests = 0, sliceKeys = 0, protocol = 'etcd' } = job;
   const leases = leaseClients > 0 ? ` --lease-clients ${leaseClients}` : '';
-  const users = guests > 0 ? ` --guests ${guests}` : '';
+  const users = guests > 0 ? ` --users ${guests}` : '';
   const slices = sliceKeys > 0 ? ` --slice-keys ${sliceKeys}` : '';
   const flag = {
     etcd: job.autopilot ? ' --autopilot' : '',

@@ -41,7 +41,7 @@ export function parseSimOptions(argv: readonly string[], now: number): SimOption
     seeds,
     minutes: numberOf(argv, 'minutes', 1),
     leaseClients: numberOf(argv, 'lease-clients', 0),
-    guests: numberOf(argv, 'guests', 0),
+    guests: numberOf(argv, 'users', numberOf(argv, 'guests', 0)),
     sliceKeys: numberOf(argv, 'slice-keys', 0),
     autopilot: argv.includes('--autopilot'),
     mistakes: argv.includes('--mistakes'),
@@ -64,7 +64,7 @@ export function partOf(options: SimOptions, first: number, seeds: number): strin
   const { minutes, leaseClients, guests, sliceKeys, isTwice, protocol } = options;
   const words = ['--seed', `${first}`, '--seeds', `${seeds}`, '--minutes', `${minutes}`];
   if (leaseClients > 0) words.push('--lease-clients', `${leaseClients}`);
-  if (guests > 0) words.push('--guests', `${guests}`);
+  if (guests > 0) words.push('--users', `${guests}`);
   if (sliceKeys > 0) words.push('--slice-keys', `${sliceKeys}`);
   if (options.autopilot) words.push('--autopilot');
   if (options.mistakes) words.push('--mistakes');

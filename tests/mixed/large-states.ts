@@ -8,6 +8,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
+import { shortLog } from '../faults/cluster.js';
 import {
   ClusterProcess,
   freePort,
@@ -19,7 +20,6 @@ import {
   sleep,
   TcpRelay,
 } from '../harness/index.js';
-import { shortLog } from '../robustness/chaos-run.js';
 import { Throttle, type ThrottleOptions } from './throttle.js';
 
 const MEBIBYTE = 2 ** 20;

@@ -2,7 +2,7 @@
  * Random operations through the members of a cluster of both kinds: after every thousand all of them must have equal hashes.
  * Exit code 0: they had; 1: they differ.
  *
- *   npm run mixed -- [--ops 100000] [--seed N] [--guests 1|2]
+ *   npm run mixed -- [--ops 100000] [--seed N] [--quoin-members 1|2]
  *
  * Up to 3.6 a member of etcd's that is asked for a transaction refuses it for the revision of a range, and the others carry it
  * out: such transactions are asked of members of Quoin's, which look before they propose.
@@ -11,8 +11,8 @@ import { parseArgs } from 'node:util';
 import { Prng } from '../../src/stdx/index.js';
 import { nextOperation, TXN } from '../differential/generate.js';
 import type { StoreState, UnaryOperation } from '../differential/operation.js';
+import { FaultCluster } from '../faults/cluster.js';
 import { decode, type MemberProcess, type Message, RawClient } from '../harness/index.js';
-import { ChaosCluster } from '../robustness/chaos-cluster.js';
 import { untilEqual } from './equality.js';
 
 const CLIENTS = 8;
@@ -24,16 +24,17 @@ const { values } = parseArgs({
   options: {
     ops: { type: 'string', default: '100000' },
     seed: { type: 'string' },
+    'quoin-members': { type: 'string' },
     guests: { type: 'string', default: '1' },
   },
 });
 const seed = values.seed === undefined ? Math.floor(Math.random() * 1e6) : Number(values.seed);
-const guests = Number(values.guests);
+const quoinMembers = Number(values['quoin-members'] ?? values.guests);
 const ops = Number(values.ops);
-console.log(`seed ${seed}: 3 members, ${guests} of them of Quoin's`);
+console.log(`seed ${seed}: 3 members, ${quoinMembers} of them Quoin members`);
 const prng = new Prng(seed);
 const state: StoreState = { revision: 1, compacted: -1 };
-const cluster = await ChaosCluster.launch('etcd', 3, [], { guest: 'quoin', guests });
+const cluster = await FaultCluster.launch('etcd', 3, [], { quoinMembers });
 const { members } = cluster.processes;
 const clients = new Map(members.map((member) => [member, new RawClient(member.endpoint)] as const));
 let code = 0;
@@ -48,13 +49,10 @@ try {
     }
   }
   await untilEqual(members);
+  cluster.checkLogs();
 } catch (error) {
   console.log(`FAULT ${(error as Error).message}`);
-  console.log(`replay: npm run mixed -- --ops ${ops} --seed ${seed} --guests ${guests}`);
-  code = 1;
-}
-for (const fault of cluster.complaints()) {
-  console.log(`FAULT ${fault}`);
+  console.log(`replay: npm run mixed -- --ops ${ops} --seed ${seed} --quoin-members ${quoinMembers}`);
   code = 1;
 }
 for (const client of clients.values()) client.close();

@@ -78,13 +78,18 @@ export class NetnsMember {
     return members;
   }
 
-  /** etcd founds a cluster at the first node and the others join it, the last `guests` of them Quoin's. */
-  static async launchMixed(network: Network, guests: number): Promise<NetnsMember[]> {
+  /** etcd founds a cluster at the first node and the others join it, the last `quoinMembers` of them Quoin's. */
+  static async launchMixed(network: Network, quoinMembers: number): Promise<NetnsMember[]> {
     const options = { count: 1, flags: ['--strict-reconfig-check=false'] };
     const members: NetnsMember[] = [];
     try {
       for (let i = 0; i < network.size; i++) {
-        const member = new NetnsMember(network, i < network.size - guests ? 'etcd' : 'quoin', i, options);
+        const member = new NetnsMember(
+          network,
+          i < network.size - quoinMembers ? 'etcd' : 'quoin',
+          i,
+          options,
+        );
         if (i > 0)
           await eventually(() => members[0]!.client.cluster.memberAdd({ peerUrls: [member.peerUrl] }));
         members.push(member);

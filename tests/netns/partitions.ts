@@ -4,9 +4,9 @@
  * with the errors of etcd; it still answers from its own state. After the cables are whole again, everything works at
  * every member within three seconds, and nothing that was acknowledged is missing anywhere.
  *
- *   npm run netns -- [--program quoin|etcd] [--guests 1|2] [--leader quoin|etcd] [--only WORDS]
+ *   npm run netns -- [--program quoin|etcd] [--quoin-members 1|2] [--leader quoin|etcd] [--only WORDS]
  *
- * `--guests`: so many members are Quoin's, in a cluster of etcd's. `--leader`: the kind that leads before each cut.
+ * `--quoin-members`: the number of Quoin members in an etcd cluster. `--leader`: the kind that leads before each cut.
  *
  * Not a part of `npm test`: it takes a minute, and needs root.
  */
@@ -20,14 +20,15 @@ import { Network, whyNoNetwork } from './network.js';
 const { values } = parseArgs({
   options: {
     program: { type: 'string' },
+    'quoin-members': { type: 'string' },
     guests: { type: 'string', default: '0' },
     leader: { type: 'string' },
     only: { type: 'string', default: '' },
   },
   allowPositionals: true,
 });
-const guests = Number(values.guests);
-const program = (guests > 0 ? 'etcd' : (values.program ?? programUnderTest())) as Program;
+const quoinMembers = Number(values['quoin-members'] ?? values.guests);
+const program = (quoinMembers > 0 ? 'etcd' : (values.program ?? programUnderTest())) as Program;
 const skip = whyNoNetwork() ?? skipWithoutServer(program);
 
 /** etcd 3.5 takes up to 5.5 s: TCP's own retransmissions have become rare, and it dials anew only then. */
@@ -188,11 +189,11 @@ async function blackHole(context: Diagnostics): Promise<void> {
   await healAndCheck(context);
 }
 
-describe(`partitions of three members of ${guests > 0 ? 'both kinds' : program}`, { skip }, () => {
+describe(`partitions of three members of ${quoinMembers > 0 ? 'both kinds' : program}`, { skip }, () => {
   before(async () => {
     network = new Network(3);
-    members = await (guests > 0
-      ? NetnsMember.launchMixed(network, guests)
+    members = await (quoinMembers > 0
+      ? NetnsMember.launchMixed(network, quoinMembers)
       : NetnsMember.launchAll(network, program));
     for (const member of members) assert.equal(await put(member), undefined);
   });

@@ -12,7 +12,7 @@ test('rights count when a request is carried out, whatever happens to the member
   const sums = { revocations: 0, denials: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
     const result = await simulate({ seed, minutes: MINUTES, guests: GUESTS, ...environment });
-    const replay = `npm run sim -- --seed ${seed} --minutes ${MINUTES} --guests ${GUESTS}`;
+    const replay = `npm run sim -- --seed ${seed} --minutes ${MINUTES} --users ${GUESTS}`;
     assert.equal(
       result.violation,
       undefined,

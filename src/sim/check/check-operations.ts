@@ -66,9 +66,10 @@ export class OperationCheck {
     this.#outlivesRanges = outlivesRanges;
   }
 
-  check(operations: readonly Operation[]): void {
+  /** `needsNoRequest` accepts the revisions that the recorded clients did not make. */
+  check(operations: readonly Operation[], needsNoRequest = isLeaseEnd): void {
     for (const operation of operations) this.#checkOne(operation);
-    this.#explainTheRest();
+    this.#explainTheRest(needsNoRequest);
   }
 
   #checkOne(operation: Operation): void {
@@ -180,7 +181,7 @@ export class OperationCheck {
   /**
    * Matches unacknowledged revisions one to one with requests whose outcome is unknown (Kuhn's algorithm).
    */
-  #explainTheRest(): void {
+  #explainTheRest(needsNoRequest: typeof isLeaseEnd): void {
     const { states, events, revision: last } = this.#truth;
     const chosen = new Map<Operation, number>();
     const assign = (revision: number, tried: Set<Operation>): boolean => {
@@ -200,7 +201,7 @@ export class OperationCheck {
       return false;
     };
     for (let revision = 2; revision <= last; revision++) {
-      if (this.#makers.has(revision) || isLeaseEnd(events[revision]!)) continue;
+      if (this.#makers.has(revision) || needsNoRequest(events[revision]!)) continue;
       if (!assign(revision, new Set())) {
         throw new Violation(`nobody asked for what revision ${revision} did`);
       }

@@ -13,7 +13,6 @@ export class Contenders {
   taken = 0;
   writes = 0;
   refusals = 0;
-  #greatest = 0;
 
   constructor(clients: readonly Client[], name: string) {
     this.#name = name;
@@ -57,18 +56,13 @@ export class Contenders {
           { if: [lock.condition], do: [operation] },
           { timeoutMs: 3000 },
         );
-        if (succeeded) this.#accept(lock.fence);
+        if (succeeded) this.writes++;
         else this.refusals++;
         await sleep(50);
       } catch (error) {
         if (!(error instanceof EtcdError)) throw error;
       }
     }
-  }
-
-  #accept(fence: number): void {
-    this.writes++;
-    this.#greatest = Math.max(this.#greatest, fence);
   }
 
   async close(): Promise<void> {

@@ -1,4 +1,4 @@
-/** The verdict is judged by histories made by hand, right ones and wrong ones; then a few rounds for real. */
+/** The checker on right and wrong histories that are made by hand. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { execute, type KvRequest } from '../../src/sim/check/model.js';
@@ -21,11 +21,10 @@ import {
   TxnRequest,
   TxnResponse,
 } from '../../src/wire/index.js';
-import { programUnderTest, skipWithoutServer } from '../harness/index.js';
-import { type ChaosHistory, checkHashes, checkHistory, standOnOne } from './chaos-check.js';
-import { isHealedInTime } from './chaos-report.js';
-import { agreesInEtcd } from './chaos-requests.js';
-import { type ChaosResult, chaosRun, shortLog } from './chaos-run.js';
+import { freePort } from '../harness/index.js';
+import { agreesInEtcd } from './load.js';
+import { checkFailovers } from './presets/chaos.js';
+import { checkHashes, checkHistory, checkLogs, type History } from './verdict.js';
 
 const ALL = new Uint8Array([0]);
 
@@ -106,7 +105,7 @@ class Clients {
     this.session.begin(request).outcome = { kind: 'lost' };
   }
 
-  history(changes: Partial<ChaosHistory> = {}): ChaosHistory {
+  history(changes: Partial<History> = {}): History {
     const { operations } = this.session;
     return { operations, observer: watchOf(CHANGES), watches: [], ...changes };
   }
@@ -121,7 +120,7 @@ function threeWrites(): Clients {
   return clients;
 }
 
-const faultsOf = (history: ChaosHistory): string => checkHistory(history).join('\n');
+const faultsOf = (history: History): string => checkHistory(history).join('\n');
 
 test('a history in which all is right has no fault', () => {
   const clients = threeWrites();
@@ -131,7 +130,7 @@ test('a history in which all is right has no fault', () => {
   assert.equal(faultsOf(clients.history({ watches })), '');
 });
 
-test('an acknowledged write that no member holds is told', () => {
+test('an acknowledged write that no member holds is reported', () => {
   const clients = threeWrites();
   clients.answered(putOf('c', '9'), 4, 1);
   assert.match(
@@ -140,7 +139,7 @@ test('an acknowledged write that no member holds is told', () => {
   );
 });
 
-test('an acknowledged write beyond the end of the history is told', () => {
+test('an acknowledged write beyond the end of the history is reported', () => {
   const clients = threeWrites();
   const observer = watchOf(CHANGES.slice(0, 2));
   assert.match(
@@ -149,13 +148,13 @@ test('an acknowledged write beyond the end of the history is told', () => {
   );
 });
 
-test('a linearizable read of a state older than what had been seen is told', () => {
+test('a linearizable read of a state older than what had been seen is reported', () => {
   const clients = threeWrites();
   clients.answered(read(false), 3, 4);
   assert.match(faultsOf(clients.history()), /answered at revision 3, but 4 had been seen before it began/);
 });
 
-test('a read that shows what was never there is told', () => {
+test('a read that shows what was never there is reported', () => {
   const clients = threeWrites();
   const operation = clients.answered(read(true), 3, 3);
   const header: ResponseHeader = { clusterId: 1n, memberId: 1n, revision: 3, raftTerm: 2 };
@@ -164,7 +163,7 @@ test('a read that shows what was never there is told', () => {
   assert.match(faultsOf(clients.history()), /got a wrong answer at revision 3/);
 });
 
-test('a swap that won although the value had changed is told', () => {
+test('a swap that won although the value had changed is reported', () => {
   const clients = new Clients();
   clients.answered(putOf('a', '1'), 2, 1);
   clients.answered(putOf('b', '2'), 3, 1);
@@ -176,7 +175,7 @@ test('a swap that won although the value had changed is told', () => {
   );
 });
 
-test('a write without an answer may have happened, once', () => {
+test('a write without a response may have happened, once', () => {
   const clients = new Clients();
   clients.answered(putOf('a', '1'), 2, 1);
   clients.lost(putOf('b', '2'), 1);
@@ -185,7 +184,7 @@ test('a write without an answer may have happened, once', () => {
   assert.equal(faultsOf(clients.history()), '');
 });
 
-test('a change that nobody asked for is told, and so is one made before it was asked for', () => {
+test('a change that nobody asked for is reported, and so is one made before it was asked for', () => {
   const clients = new Clients();
   clients.answered(putOf('a', '1'), 2, 1);
   clients.answered(swap('a', '1', '3'), 4, 2);
@@ -194,14 +193,14 @@ test('a change that nobody asked for is told, and so is one made before it was a
   assert.match(faultsOf(clients.history()), /nobody asked for what revision 3 did/);
 });
 
-test('one write that made two revisions is told', () => {
+test('one write that made two revisions is reported', () => {
   const clients = threeWrites();
   const again = Event.create({ type: EventType.PUT, kv: kv('a', '3', 2, 5, 3) });
   const observer = watchOf([...CHANGES, again]);
   assert.match(faultsOf(clients.history({ observer })), /nobody asked for what revision 5 did/);
 });
 
-test('a watch that leaves out, repeats, or stops short is told', () => {
+test('a watch that leaves out, repeats, or stops short is reported', () => {
   const clients = threeWrites();
   const onlyA = (events: readonly Event[]): string =>
     faultsOf(clients.history({ watches: [watchOf(events, encodeUtf8('a'))] }));
@@ -211,26 +210,39 @@ test('a watch that leaves out, repeats, or stops short is told', () => {
   assert.match(onlyA([CHANGES[0]!, CHANGES[1]!]), /got b at 3, but revision 4 was next/);
 });
 
-test('a gap in the history of all keys is told', () => {
+test('a gap in the history of all keys is reported', () => {
   const clients = threeWrites();
   const observer = watchOf([CHANGES[0]!, CHANGES[2]!]);
   assert.match(faultsOf(clients.history({ observer })), /delivered revision 4 where 3 was next/);
 });
 
-test('members that hold different things, or do not say what they hold, are told', () => {
-  const names = ['m1', 'm2'];
-  assert.deepEqual(checkHashes(names, ['7 above 1', '7 above 1'], 9), []);
-  assert.match(checkHashes(names, ['7 above 1', '8 above 1'], 9).join(), /at revision 9 differ: m1 7.*m2 8/);
-  assert.equal(checkHashes(names, ['none (m1: dead)', 'none (m1: dead)'], 9).length, 1);
-  assert.equal(standOnOne(['7 above 1', '8 above 1']), true);
-  assert.equal(standOnOne(['7 above 1', '7 above 2']), false);
+test('only the keys of a preset may change without a request', () => {
+  const clients = new Clients();
+  clients.answered(putOf('a', '1'), 2, 1);
+  clients.answered(swap('a', '1', '3'), 4, 2);
+  assert.equal(faultsOf(clients.history({ ownPrefix: 'b' })), '');
+  assert.match(faultsOf(clients.history({ ownPrefix: 'c' })), /nobody asked for what revision 3 did/);
 });
 
-test('healing is late when the median is, and not before three leaders died', () => {
-  const result = (...healMs: number[]): ChaosResult => ({ healMs }) as unknown as ChaosResult;
-  assert.equal(isHealedInTime(result(1500, 9000, 1900)), true);
-  assert.equal(isHealedInTime(result(2500, 9000, 1900)), false);
-  assert.equal(isHealedInTime(result(9000, 9000)), true);
+test('a stored history that differs from the live one is reported', () => {
+  const reread = (...events: Event[]): string =>
+    faultsOf(threeWrites().history({ rereads: [watchOf(events)] }));
+  assert.equal(reread(CHANGES[0]!, CHANGES[1]!), '');
+  assert.match(reread(CHANGES[0]!, CHANGES[2]!), /got a at 4, but revision 3 was next/);
+});
+
+test('different hashes and forbidden log lines are reported', async () => {
+  const endpoint = `127.0.0.1:${await freePort()}`;
+  const members = ['m1', 'm2'].map((name) => ({ name, endpoint, log: `ready\n${name} panics` }));
+  await checkHashes(members, [7, 7], 10, 9);
+  await assert.rejects(checkHashes(members, [7, 8], 10, 9), /at revision 9 differ:\nm1 7.*\nm2 8/);
+  assert.throws(() => checkLogs(members, /m2 panics/), /m2 has logged: m2 panics/);
+});
+
+test('failovers are too slow if their median is, and if there are at least three', () => {
+  checkFailovers([1500, 9000, 1900]);
+  assert.throws(() => checkFailovers([2500, 9000, 1900]), /too slow/);
+  checkFailovers([9000, 9000]);
 });
 
 test('what members of etcd disagree on is a read of the past within a transaction', () => {
@@ -241,31 +253,3 @@ test('what members of etcd disagree on is a read of the past within a transactio
   assert.equal(agreesInEtcd({ kind: 'range', range: past }), true);
   assert.equal(agreesInEtcd(swap('a', '1', '2')), true);
 });
-
-/** A few rounds on every run; `npm run chaos` for the full proof. */
-const program = programUnderTest();
-test(
-  'the leader of three is killed, then all at once; nothing is lost',
-  { skip: skipWithoutServer(program) },
-  async () => {
-    const seed = Number(process.env['QUOIN_SEED'] ?? 1);
-    const rounds = 3;
-    const result = await chaosRun({
-      program,
-      size: 3,
-      rounds,
-      seed,
-      clients: 16,
-      thinkMsMax: 40,
-      flags: shortLog(program),
-      kinds: ['kill the leader', 'kill all'],
-    });
-    const replay = `node dist/tests/robustness/chaos.js --program ${program} --rounds ${rounds} --only kill --seed ${seed}`;
-    assert.deepEqual(result.faults, [], `${replay}\n${result.faults.join('\n')}`);
-    assert.equal(result.rounds, rounds);
-    assert.ok(
-      result.answered > 0 && result.watchedEvents > 0,
-      'no call was answered: the test proved nothing',
-    );
-  },
-);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { programUnderTest, skipWithoutServer } from '../harness/index.js';
-import { killRounds } from './kill-rounds.js';
+import { kill9 } from './presets/kill9.js';
 
 /** A few rounds on every run; `QUOIN_KILL_ROUNDS=100` for the full proof. */
 const rounds = Number(process.env['QUOIN_KILL_ROUNDS'] ?? '3');
@@ -17,23 +17,12 @@ const VARIANTS = [
 for (const { name, flags, valueBytesMax } of VARIANTS) {
   test(`${rounds} rounds of kill -9 under load lose nothing${name}`, { skip }, async () => {
     const seed = Number(process.env['QUOIN_SEED'] ?? 1);
-    const result = await killRounds({
-      program,
-      rounds,
-      seed,
-      writers: 16,
-      loadMsMax: 300,
-      flags,
-      valueBytesMax,
-    });
-    const options = [
-      `--seed ${seed}`,
-      `--value-bytes ${valueBytesMax}`,
+    const changes = { program, rounds, 'load-ms': 300, flag: flags, 'value-bytes': valueBytesMax };
+    const { problems } = await kill9.run({ ...kill9.defaults, ...changes }, seed, () => {});
+    const words = [
+      `--program ${program} --rounds ${rounds} --load-ms 300 --seed ${seed} --value-bytes ${valueBytesMax}`,
       ...flags.map((flag) => `--flag=${flag}`),
     ];
-    const replay = `node dist/tests/robustness/kill9.js --program ${program} --rounds ${rounds} ${options.join(' ')}`;
-    assert.deepEqual(result.faults, [], `${replay}\n${result.faults.join('\n')}`);
-    assert.equal(result.rounds, rounds);
-    assert.ok(result.acknowledged > 0, 'no write was acknowledged: the test proved nothing');
+    assert.deepEqual(problems, [], `npm run kill9 -- ${words.join(' ')}\n${problems.join('\n')}`);
   });
 }

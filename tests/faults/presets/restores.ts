@@ -15,7 +15,17 @@ import {
 } from '../../../src/backup/index.js';
 import type { Rpcs } from '../../../src/client/index.js';
 import { NodeWorkspace } from '../../../src/node/backup/workspace.js';
+import type { Truth } from '../../../src/sim/check/truth.js';
 import type { Prng } from '../../../src/stdx/index.js';
+import type { HashKVResponse } from '../../../src/wire/index.js';
+import {
+  ALL_KEYS,
+  clientOf,
+  FAST_ELECTIONS,
+  lineOf,
+  restoreFlagsOf,
+  succeeds,
+} from '../../backup/support.js';
 import {
   eventually,
   findEtcdProgram,
@@ -25,8 +35,7 @@ import {
   runCommand,
   tempDir,
 } from '../../harness/index.js';
-import { ALL_KEYS, clientOf, FAST_ELECTIONS, lineOf, restoreFlagsOf, succeeds } from '../support.js';
-import type { Load } from './load.js';
+import type { Load } from '../load.js';
 
 const PRECISION_MS = 1000;
 
@@ -44,7 +53,8 @@ export interface Finished {
   readonly archiveFlags: readonly string[];
   readonly program: Program;
   readonly load: Load;
-  readonly revision: number;
+  readonly truth: Truth;
+  readonly hashes: readonly HashKVResponse[];
   readonly leasesAndUsers: string;
   readonly password: string | undefined;
   readonly skewMs: number;
@@ -60,7 +70,7 @@ export async function leasesAndUsersOf(rpc: Rpcs): Promise<string> {
 }
 
 export async function checkArchive(run: Finished, random: Prng): Promise<Counts> {
-  const { archive, load } = run;
+  const { archive } = run;
   const workspace = new NodeWorkspace(tempDir('replay'));
   const [summary, ...others] = (await summarizeAll(archive)) as [Summary, ...Summary[]];
   assert.equal(others.length, 0, 'one cluster has one timeline');
@@ -76,7 +86,7 @@ export async function checkArchive(run: Finished, random: Prng): Promise<Counts>
     const replica = await replayTo({ archive, workspace, warn: () => (isWarned = true) }, summary, target);
     assert.deepEqual(
       [...keysOf(replica.machine.store, ALL_KEYS)].map(lineOf),
-      load.keysAt(replica.point.revision),
+      keysAt(run, replica.point.revision),
     );
     check(replica, isWarned);
     await replica.remove();
@@ -84,7 +94,7 @@ export async function checkArchive(run: Finished, random: Prng): Promise<Counts>
   };
   const isKept = (revision: number): boolean =>
     spans.some(({ first, last }) => first.revision <= revision && revision <= last.revision);
-  const samples = load.hashes.filter(({ header }) => isKept(header!.revision));
+  const samples = run.hashes.filter(({ header }) => isKept(header!.revision));
   for (let i = 0; i < 3; i++) {
     const { header, hash, compactRevision } = samples[random.below(samples.length)]!;
     await restored({ kind: 'revision', revision: header!.revision }, ({ machine: { store } }) => {
@@ -106,10 +116,16 @@ export async function checkArchive(run: Finished, random: Prng): Promise<Counts>
   removeDir(workspace.path);
   await checkWithServer(
     run,
-    random.chance(0.5) ? run.revision : samples[random.below(samples.length)]!.header!.revision,
+    random.chance(0.5) ? run.truth.revision : samples[random.below(samples.length)]!.header!.revision,
   );
   counts.restores++;
   return counts;
+}
+
+function keysAt({ truth }: Finished, revision: number): string[] {
+  const state = truth.states[revision];
+  assert.ok(state !== undefined, `revision ${revision} never existed`);
+  return [...state.keys()].sort().map((key) => lineOf(state.get(key)!));
 }
 
 function checkTime(
@@ -118,7 +134,7 @@ function checkTime(
   restoredRevision: number,
   isWarned: boolean,
 ): void {
-  for (const { sentAt, acknowledgedAt, revision } of load.writes) {
+  for (const { sentAt, acknowledgedAt, revision } of load.puts) {
     if (sentAt > time + skewMs)
       assert.ok(revision > restoredRevision, `revision ${revision} came after ${time}`);
     if (acknowledgedAt >= time - skewMs - PRECISION_MS || isWarned) continue;
@@ -152,13 +168,13 @@ async function checkWithServer(run: Finished, revision: number): Promise<void> {
     const { rpc } = client;
     // Short leases may expire at once, so the revision is named.
     const { kvs } = await eventually(() => rpc.kv.range({ ...ALL_KEYS, revision }), 10_000);
-    assert.deepEqual(kvs.map(lineOf), run.load.keysAt(revision));
-    const sample = run.load.hashes.findLast(({ header }) => header!.revision === revision)!;
+    assert.deepEqual(kvs.map(lineOf), keysAt(run, revision));
+    const sample = run.hashes.findLast(({ header }) => header!.revision === revision)!;
     const own = await rpc.maintenance.hashKv();
     if (own.header!.revision === revision && own.compactRevision === sample.compactRevision) {
       assert.equal(own.hash, sample.hash, `the hash of the restored server at revision ${revision}`);
     }
-    if (revision === run.revision) assert.equal(await leasesAndUsersOf(rpc), run.leasesAndUsers);
+    if (revision === run.truth.revision) assert.equal(await leasesAndUsersOf(rpc), run.leasesAndUsers);
   } finally {
     client.close();
     if (member.isRunning) await member.kill9();

@@ -1,10 +1,9 @@
 /**
- * A watch over the whole run: when its stream breaks, and sometimes because it wants to, it goes on at another member with
- * the revision after the last it got, as etcd's clients do.
+ * A watch over the whole run. When its stream breaks, and now and then by choice, it resumes at another member after the last
+ * revision that it got, as etcd's clients do.
  */
 import type { WatchRecord } from '../../src/sim/check/record.js';
 import type { Session } from '../../src/sim/workload/session.js';
-import type { Prng } from '../../src/stdx/index.js';
 import {
   FilterType,
   WatchCreateRequest,
@@ -17,20 +16,27 @@ import { RawClient, type RawStream, sleep } from '../harness/index.js';
 const RECONNECT_MS = 50;
 /** Messages of one stream after which a watcher that moves goes to another member. */
 const MESSAGES_BEFORE_MOVE = 400;
-/** A stream that says nothing at all for so long is given up: its member may be paused. */
+/** A stream that is silent for this long is given up: its member may be paused. */
 const SILENCE_MS_MAX = 4000;
 const PROGRESS_MS = 500;
 const WATCH_PATH = '/etcdserverpb.Watch/Watch';
-/** The id of answers to progress requests. */
+/** The id of responses to progress requests. */
 const EVERY_WATCH = -1;
 
-export interface ChaosWatcherParts {
+export interface WatcherParts {
   readonly session: Session;
-  readonly prng: Prng;
-  readonly endpoints: () => readonly string[];
+  /** Chooses the endpoint of the next stream. */
+  readonly endpoint: () => string;
+  readonly metadata: () => Record<string, string>;
+  readonly onCancel: () => Promise<void>;
+  /**
+   * Identifies the process at the endpoint; undefined while it is down. With this the watch never moves or asks for progress,
+   * and its stream must last as long as the process.
+   */
+  readonly life?: () => object | undefined;
 }
 
-export interface WatchWish {
+export interface WatchOptions {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
   /** The first revision wanted, 2 or more. */
@@ -40,27 +46,35 @@ export interface WatchWish {
   readonly wantsDeletes: boolean;
 }
 
-export class ChaosWatcher {
+export function everythingFrom(start: number): WatchOptions {
+  const all = new Uint8Array([0]);
+  return { key: all, rangeEnd: all, start, prevKv: false, wantsPuts: true, wantsDeletes: true };
+}
+
+export class Watcher {
   readonly record: WatchRecord;
   /** The number of new streams. */
   streams = 0;
-  readonly #parts: ChaosWatcherParts;
+  /** Set if a stream broke that had to last. */
+  failure: string | undefined;
+  readonly #parts: WatcherParts;
   /** All events up to here have been delivered. */
-  #reached = 0;
+  #reached: number;
   #stopped = false;
 
-  constructor(parts: ChaosWatcherParts, wish: WatchWish) {
+  constructor(parts: WatcherParts, options: WatchOptions) {
     this.#parts = parts;
-    this.record = { ...wish, deliveries: [], compactRevision: undefined, next: wish.start };
+    this.#reached = options.start - 1;
+    this.record = { ...options, deliveries: [], compactRevision: undefined, next: options.start };
   }
 
   get reached(): number {
     return this.#reached;
   }
 
-  /** The next revision may have been compacted: no member can serve it any more. */
+  /** It has failed, or its next revision is compacted. */
   get isOver(): boolean {
-    return this.record.compactRevision !== undefined;
+    return this.record.compactRevision !== undefined || this.failure !== undefined;
   }
 
   stop(): void {
@@ -68,10 +82,8 @@ export class ChaosWatcher {
   }
 
   async run(): Promise<void> {
-    const { prng, endpoints } = this.#parts;
     while (!this.#stopped && !this.isOver) {
-      const all = endpoints();
-      const client = new RawClient(all[prng.below(all.length)]!);
+      const client = new RawClient(this.#parts.endpoint());
       try {
         await this.#follow(client);
       } finally {
@@ -83,30 +95,41 @@ export class ChaosWatcher {
 
   async #follow(client: RawClient): Promise<void> {
     this.streams++;
+    const { life, metadata, onCancel } = this.#parts;
+    const lifeAtStart = life?.();
     let messages = 0;
     let heardMs = performance.now();
     let isOpen = true;
-    const stream: RawStream = client.stream(WATCH_PATH, (body) => {
-      if (!isOpen) return;
-      messages++;
-      heardMs = performance.now();
-      isOpen = this.#take(WatchResponse.decode(body));
-    });
+    const stream: RawStream = client.stream(
+      WATCH_PATH,
+      (body) => {
+        if (!isOpen) return;
+        messages++;
+        heardMs = performance.now();
+        isOpen = this.#take(WatchResponse.decode(body));
+      },
+      metadata(),
+    );
     stream.send(WatchRequest.toBytes(WatchRequest.create({ createRequest: this.#request() })));
     const progress = WatchRequest.toBytes(
       WatchRequest.create({ progressRequest: WatchProgressRequest.create({}) }),
     );
     let askedMs = performance.now();
-    while (!this.#stopped && isOpen && stream.ended === undefined && messages < MESSAGES_BEFORE_MOVE) {
+    while (!this.#stopped && isOpen && stream.ended === undefined) {
       await sleep(10);
+      if (life !== undefined) continue;
       const nowMs = performance.now();
-      if (nowMs - heardMs > SILENCE_MS_MAX) break;
+      if (nowMs - heardMs > SILENCE_MS_MAX || messages >= MESSAGES_BEFORE_MOVE) break;
       if (messages === 0 || nowMs - askedMs < PROGRESS_MS) continue;
       askedMs = nowMs;
       stream.send(progress);
     }
+    if (!this.#stopped && lifeAtStart !== undefined && lifeAtStart === life?.())
+      this.failure = `a watch at ${client.endpoint} has ended: ${stream.ended?.message ?? 'canceled'}`;
+    const isCanceled = !isOpen;
     isOpen = false;
     stream.cancel();
+    if (isCanceled) await onCancel();
   }
 
   #request(): WatchCreateRequest {
