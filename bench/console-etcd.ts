@@ -30,7 +30,7 @@ const FOLLOWING_MAX = 0.03;
 const PUT_INTERVAL_MS = 200;
 const FOLLOWING_MS = 15_000;
 const SETTLE_MS = 1500;
-const PATIENCE_MS = 120_000;
+const LOADED_TIMEOUT_MS = 120_000;
 
 const keyOf = (i: number): string =>
   `/app/${['jobs', 'users', 'orders', 'events'][i % 4]}/team-${(i >> 2) % 10}/${i}`;
@@ -58,7 +58,7 @@ async function fill(): Promise<void> {
     const success = Array.from({ length: Math.min(TXN_PUTS, KEYS - from) }, (_, i) => ({
       requestPut: { key: Buffer.from(keyOf(from + i)), value },
     }));
-    await client.rpc.kv.txn({ success }, { timeoutMs: PATIENCE_MS });
+    await client.rpc.kv.txn({ success }, { timeoutMs: LOADED_TIMEOUT_MS });
   }
 }
 
@@ -100,7 +100,7 @@ const served = await serveConsole(`--endpoints=${member.endpoint}`);
 try {
   await fill();
   const page = await browser.open(served.link);
-  page.setDefaultTimeout(PATIENCE_MS);
+  page.setDefaultTimeout(LOADED_TIMEOUT_MS);
   const historyEnd = /Show older changes|no earlier changes|Nothing has changed/;
   // A full read leaves etcd with a larger heap, so the screens come first.
   await open(page, '#/overview', 'voting member');
@@ -134,7 +134,10 @@ try {
   await page.close();
   const duMs = await cpuMsOf(() => run('du', '/app/', `--endpoints=${member.endpoint}`));
   const read = () =>
-    client.rpc.kv.range({ key: Buffer.from('/'), rangeEnd: Buffer.from('0') }, { timeoutMs: PATIENCE_MS });
+    client.rpc.kv.range(
+      { key: Buffer.from('/'), rangeEnd: Buffer.from('0') },
+      { timeoutMs: LOADED_TIMEOUT_MS },
+    );
   const readMs = Math.min(await cpuMsOf(read), await cpuMsOf(read));
   rows.push(['CPU time of one full read', `${Math.round(readMs)} ms`, '']);
   for (const [name, ms] of Object.entries({ Usage: usageMs, du: duMs }))

@@ -18,7 +18,7 @@ import {
   skipWithoutBrowser,
   visit,
 } from '../tests/console/browser.js';
-import { ClusterProcess, MemberProcess, removeDir, sleep } from '../tests/harness/index.js';
+import { ClusterProcess, MemberProcess, removeDir, sleep, WAIT_TIMEOUT_MS } from '../tests/harness/index.js';
 import { formatColumns } from './samples.js';
 
 const { values: flags } = parseArgs({
@@ -36,7 +36,6 @@ const PUTS_PER_SECOND = 1000;
 /** Just under one cycle of the page's requests. */
 const ROUND_MS = 5450;
 const SCROLL_FRAMES = 240;
-const PATIENCE_MS = 30_000;
 const KINDS = ['pods', 'events', 'leases', 'configmaps'];
 
 type Client = ReturnType<typeof connect>;
@@ -71,7 +70,7 @@ async function fill(client: Client): Promise<void> {
 /** Runs `action` in the page, and returns the time until a frame in which `condition` holds has been painted. */
 function timeInPage(page: Page, action: string, condition: string): Promise<number> {
   return page.evaluate(`new Promise((resolve, reject) => {
-    setTimeout(reject, ${PATIENCE_MS}, new Error('the page does not show the result'));
+    setTimeout(reject, ${WAIT_TIMEOUT_MS}, new Error('the page does not show the result'));
     const began = performance.now();
     ${action};
     const end = () => resolve(performance.now() - began);

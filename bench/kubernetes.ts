@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { call, callUnary, Histogram, type LoadConnection, PUT, RANGE, TXN } from '../src/bench/index.js';
 import { ByteReader, EMPTY_BYTES, encodeUtf8 } from '../src/stdx/index.js';
 import { WatchCreateRequest, WatchProgressRequest, WatchRequest } from '../src/wire/index.js';
-import { sleep, waitUntil } from '../tests/harness/index.js';
+import { eventually, sleep } from '../tests/harness/index.js';
 import { closedLoop, fillWith } from './closed-calls.js';
 import { drainAnswers } from './h2load.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';
@@ -148,9 +148,9 @@ const lag = (value: Uint8Array): Load => ({
       await sleep(1);
     }
     await Promise.all(puts);
-    if (!(await waitUntil(() => latencies.count === sent.length * WATCHERS, 30_000))) {
-      throw new Error(`${contender.label}: events are missing`);
-    }
+    await eventually(() => latencies.count === sent.length * WATCHERS, {
+      details: () => `${contender.label}: events are missing`,
+    });
     await sleep(SETTLE_MS);
     const spent = cpuSeconds(contender.pids) - cpu;
     for (const connection of [...watching, writing]) connection.close();

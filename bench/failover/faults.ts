@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findInPath, type MemberProcess, waitUntil } from '../../tests/harness/index.js';
+import { eventually, findInPath, type MemberProcess } from '../../tests/harness/index.js';
 import type { Testbed } from './testbed.js';
 
 const ATTACH_TIMEOUT_MS = 5000;
@@ -43,8 +43,8 @@ export async function delaySyncs(testbed: Testbed, member: MemberProcess, delayM
   strace.stderr.on('data', (chunk) => {
     trace += chunk;
   });
-  if (!(await waitUntil(() => /(sync|write\w*)\(\d/.test(trace), ATTACH_TIMEOUT_MS)))
-    throw new Error(`strace has delayed no sync of ${member.program}: ${trace}`);
+  const details = (): string => `strace has delayed no sync of ${member.program}: ${trace}`;
+  await eventually(() => /(sync|write\w*)\(\d/.test(trace), { timeoutMs: ATTACH_TIMEOUT_MS, details });
 }
 
 /** Lets the member run for 20 ms of every 400 ms. */

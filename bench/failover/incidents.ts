@@ -1,5 +1,5 @@
 /** One member fails or slows down, while a client of a follower keeps sending requests. */
-import { type MemberProcess, sleep, waitUntil } from '../../tests/harness/index.js';
+import { eventually, type MemberProcess, sleep } from '../../tests/harness/index.js';
 import { whyNoNetwork } from '../../tests/netns/network.js';
 import { delaySyncs, starveByQuota, starveBySignals, whyNoQuota, whyNoSlowDisk } from './faults.js';
 import type { Figures, Round, Row } from './row.js';
@@ -27,7 +27,6 @@ interface Incident {
 
 const ELECTION_TIMEOUT_MS = 1000;
 const HEARTBEAT_MS = 100;
-const FIRST_PUT_TIMEOUT_MS = 10_000;
 const WARM_UP_MS = 1000;
 const TAIL_MS = 500;
 const SLOW_SYNC_MS = 400;
@@ -40,13 +39,17 @@ async function play(testbed: Testbed, incident: Incident): Promise<Round> {
   const client = new SteadyClient(await testbed.connect(own));
   let from: number;
   try {
-    await waitUntil(() => client.term > 0, FIRST_PUT_TIMEOUT_MS);
+    await eventually(() => client.term > 0);
     // The fault falls anywhere between two heartbeats.
     await sleep(WARM_UP_MS + Math.random() * HEARTBEAT_MS);
     if (client.term !== term) throw new Error('the leader was not stable before the fault');
     from = performance.now();
     await incident.strike(testbed, incident.victim === undefined ? leader : own);
-    if (await waitUntil(() => client.term > term, incident.limitMs, 10)) {
+    if (
+      await eventually(() => client.term > term, { timeoutMs: incident.limitMs, pollMs: 10 }).catch(
+        () => false,
+      )
+    ) {
       // A Quoin member that was asked to lead stays for a minute, unless the member that asked has restarted.
       testbed.onRepair(() => leader.kill9());
       await sleep(incident.tailMs ?? TAIL_MS);

@@ -7,10 +7,9 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from 'node:http2';
 import { connect as connectTcp } from 'node:net';
 import { describe, test } from 'node:test';
-import { MemberProcess, programUnderTest, skipWithoutServer, sleep, waitUntil } from '../harness/index.js';
+import { eventually, MemberProcess, programUnderTest, skipWithoutServer, sleep } from '../harness/index.js';
 
 const program = programUnderTest();
-const PATIENCE_MS = 15_000;
 
 async function withSession(
   flags: readonly string[],
@@ -57,14 +56,14 @@ async function codeOfPings(session: ClientHttp2Session, count: number): Promise<
     await ping(session).catch(() => {});
     await sleep(20);
   }
-  await waitUntil(() => code !== undefined, 500);
+  await eventually(() => code !== undefined, 500).catch(() => false);
   return code;
 }
 
 describe('connection flags', { skip: skipWithoutServer(program) }, () => {
   test('max-concurrent-streams is announced', async () => {
     await withSession(['--max-concurrent-streams=7'], async (session) => {
-      assert.ok(await waitUntil(() => session.remoteSettings.maxConcurrentStreams === 7, PATIENCE_MS));
+      await eventually(() => session.remoteSettings.maxConcurrentStreams === 7);
     });
   });
 
@@ -94,7 +93,7 @@ describe('connection flags', { skip: skipWithoutServer(program) }, () => {
       const talkative = connect(member.clientUrl);
       await once(talkative, 'connect');
       openStream(talkative);
-      assert.ok(await waitUntil(() => isClosed, PATIENCE_MS));
+      await eventually(() => isClosed);
       await ping(talkative);
       talkative.destroy();
     } finally {

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { connect, type TestClient } from '../harness/clients/client.js';
 import {
+  eventually,
   findEtcdProgram,
   findServer,
   freePort,
@@ -17,7 +18,6 @@ import {
   skipWithoutServer,
   sleep,
   tempDir,
-  waitUntil,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -138,7 +138,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
   test('log-outputs, log-level and log-format', async () => {
     const file = join(tempDir('log'), 'member.log');
     await withMember([`--log-outputs=${file}`, '--log-level=debug'], async () => {
-      assert.ok(await waitUntil(() => existsSync(file) && readFileSync(file, 'utf8').includes('\n'), 5000));
+      await eventually(() => existsSync(file) && readFileSync(file, 'utf8').includes('\n'));
       const first = JSON.parse(readFileSync(file, 'utf8').split('\n')[0]!) as Record<string, unknown>;
       assert.ok(['debug', 'info', 'warn'].includes(first['level'] as string));
       assert.equal(typeof first['msg'], 'string');
@@ -210,7 +210,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
           const told = JSON.parse(line) as Record<string, unknown>;
           return told['response type'] === '/etcdserverpb.KV/Put' && told['request size'] !== 0;
         });
-      assert.ok(await waitUntil(isTold, 5000), member.log);
+      await eventually(isTold, { details: () => member.log });
     });
     await withMember([`${slow}=1h`], async (client, member) => {
       await client.kv.put({ key: 'a', value: 'v' });
@@ -244,7 +244,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
     await withMember(flags, async () => {
       const isRotated = (): boolean =>
         readdirSync(folder).some((name) => /^member-\d{4}-\d\d-\d\dT.*\.log$/.test(name));
-      assert.ok(await waitUntil(isRotated, 10_000));
+      await eventually(isRotated);
       assert.ok(statSync(join(folder, 'member.log')).size < 1024 * 1024);
     });
   });

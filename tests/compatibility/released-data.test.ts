@@ -8,13 +8,13 @@ import { archiveAt, archived, bytes, clientOf, succeeds } from '../backup/suppor
 import {
   decode,
   encode,
+  eventually,
   MemberProcess,
   type Message,
   RawClient,
   removeDir,
   sleep,
   tempDir,
-  waitUntil,
 } from '../harness/index.js';
 import { unpackReleased } from './released-data.js';
 
@@ -128,10 +128,10 @@ for (const release of RELEASES) {
     }
     // The conversion to the current format is killed a moment after it has begun.
     const logged = (text: string): Promise<boolean> =>
-      waitUntil(() => members.every(({ log }) => log.includes(text)), 60_000);
+      eventually(() => members.every(({ log }) => log.includes(text)));
     if (release.isCurrent !== true) {
       for (const member of members) member.spawn();
-      assert.ok(await logged('converting the database'));
+      await logged('converting the database');
       await sleep(30);
       await Promise.all(members.map((member) => member.kill9()));
     }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import {
   ClusterProcess,
+  eventually,
   findInPath,
   freePort,
   MemberProcess,
@@ -14,7 +15,6 @@ import {
 } from '../harness/index.js';
 import type { Outcome } from './mask.js';
 import { QUOINCTL, runQuoinctl, type Typed } from './runners.js';
-import { until } from './until.js';
 
 const skip = skipWithoutServer('quoin');
 const TIMEOUT_MS = 60_000;
@@ -127,7 +127,9 @@ test('without a leader, quoinctl still reads what one member knows', { skip }, a
   await ok(`${at} lease grant 600`);
   await Promise.all(others.map((member) => member.kill9()));
   const metrics = async (): Promise<string> => (await fetch(`http://${last!.endpoint}/metrics`)).text();
-  await until(async () => (await metrics()).includes('etcd_server_has_leader 0'), 'the loss of the leader');
+  await eventually(async () => (await metrics()).includes('etcd_server_has_leader 0'), {
+    details: () => 'the loss of the leader',
+  });
   for (const line of ['get city --consistency=s', 'get city --consistency=s --stream']) {
     assert.equal(await ok(`${at} ${line}`), 'city\nOslo\n');
   }

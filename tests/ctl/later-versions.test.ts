@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import { GLOBAL_FLAGS } from '../../src/ctl/global-flags.js';
 import { connect } from '../../src/exports/client.js';
 import { type RunningServer, startServer } from '../../src/exports/server.js';
+import { eventually } from '../harness/index.js';
 import type { Outcome } from './mask.js';
 import { runQuoinctl } from './runners.js';
-import { until } from './until.js';
 
 function run({ endpoints }: RunningServer, line: string): Promise<Outcome> {
   const env = { ETCDCTL_ENDPOINTS: endpoints.join(), ETCDCTL_COMMAND_TIMEOUT: '60s' };
@@ -57,7 +57,7 @@ test('--auth-jwt-token stands for a login, and --debug shows no secret', async (
 test('downgrade validate, enable and cancel', async () => {
   await using server = await startServer({ memory: true, flags: { 'peer-version': '3.6' } });
   const isValid = async (): Promise<boolean> => (await run(server, 'downgrade validate 3.5')).code === 0;
-  await until(isValid, 'the version to rise');
+  await eventually(isValid, { details: () => 'the version to rise' });
   assert.equal((await run(server, 'downgrade enable')).code, 128);
   assert.match(
     (await run(server, 'downgrade enable 3.5')).stdout,
@@ -65,7 +65,7 @@ test('downgrade validate, enable and cancel', async () => {
   );
   assert.equal(await isValid(), false);
   assert.match((await run(server, 'downgrade cancel')).stdout, /^Downgrade cancel success/);
-  await until(isValid, 'the downgrade to end');
+  await eventually(isValid, { details: () => 'the downgrade to end' });
 });
 
 test('options', async () => {

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import {
   type CommandResult,
+  eventually,
   MemberProcess,
   REPOSITORY_ROOT,
   runCommand,
   skipWithoutServer,
 } from '../harness/index.js';
-import { until } from './until.js';
 
 const QUOINCTL = join(REPOSITORY_ROOT, 'bin/quoinctl');
 const TIMEOUT_MS = 60_000;
@@ -32,7 +32,7 @@ class Running {
   }
 
   async says(text: string): Promise<void> {
-    await until(() => this.output.includes(text), text);
+    await eventually(() => this.output.includes(text), { details: () => text });
   }
 
   type(text: string): void {
@@ -68,17 +68,20 @@ describe('quoinctl as a process', { skip: skipWithoutServer('quoin') }, () => {
   test('check perf that is interrupted takes its keys with it', async () => {
     const check = new Running(member, 'check', 'perf', '--prefix=perf/');
     const firstKey = (): Promise<string> => ok('get', '--prefix', 'perf/', '--limit=1', '--keys-only');
-    await until(async () => (await firstKey()) !== '', 'a write');
+    await eventually(async () => (await firstKey()) !== '', { details: () => 'a write' });
     assert.equal(await check.stop('SIGINT'), 130);
     assert.equal(await firstKey(), '');
   });
 
   test('watch prints changes as they come, until it is stopped', async () => {
     const watch = new Running(member, 'watch', '--prefix', 'w', '--progress-notify');
-    await until(async () => {
-      await ok('put', 'w/1', 'seen');
-      return watch.output.includes('PUT\nw/1\nseen\n');
-    }, 'the change');
+    await eventually(
+      async () => {
+        await ok('put', 'w/1', 'seen');
+        return watch.output.includes('PUT\nw/1\nseen\n');
+      },
+      { details: () => 'the change' },
+    );
     await ok('del', 'w/1');
     await watch.says('DELETE\nw/1\n\n');
     await watch.stop();
@@ -87,11 +90,14 @@ describe('quoinctl as a process', { skip: skipWithoutServer('quoin') }, () => {
   test('an interactive watch takes more watches, and asks how far the server is', async () => {
     const watch = new Running(member, 'watch', '-i');
     watch.type('watch i1\nwatch i2 --prefix\n');
-    await until(async () => {
-      await ok('put', 'i1', 'x');
-      await ok('put', 'i2/y', 'z');
-      return watch.output.includes('PUT\ni1\nx\n') && watch.output.includes('PUT\ni2/y\nz\n');
-    }, 'both changes');
+    await eventually(
+      async () => {
+        await ok('put', 'i1', 'x');
+        await ok('put', 'i2/y', 'z');
+        return watch.output.includes('PUT\ni1\nx\n') && watch.output.includes('PUT\ni2/y\nz\n');
+      },
+      { details: () => 'both changes' },
+    );
     watch.type('progress\n');
     await watch.says('progress notify: ');
     await watch.stop();
@@ -103,7 +109,7 @@ describe('quoinctl as a process', { skip: skipWithoutServer('quoin') }, () => {
     const second = new Running(member, 'lock', 'one');
     const isWaiting = async (): Promise<boolean> =>
       (await ok('get', '--prefix', 'one/')).match(/one\//g)?.length === 2;
-    await until(isWaiting, 'the second in line');
+    await eventually(isWaiting, { details: () => 'the second in line' });
     assert.equal(second.output, '');
     assert.equal(await first.stop(), 0);
     await second.says('one/');
@@ -144,10 +150,14 @@ describe('quoinctl as a process', { skip: skipWithoutServer('quoin') }, () => {
             timeoutMs: TIMEOUT_MS,
           })
         ).stdout;
-      await until(async () => (await copy()) === 'copy/1\nold\ncopy/2\nold\n', 'the copy');
+      await eventually(async () => (await copy()) === 'copy/1\nold\ncopy/2\nold\n', {
+        details: () => 'the copy',
+      });
       const input = '\nput m/3 new\ndel m/1\n\n\n';
       await runCommand(QUOINCTL, [`--endpoints=${member.endpoint}`, 'txn'], { input, timeoutMs: TIMEOUT_MS });
-      await until(async () => (await copy()) === 'copy/2\nold\ncopy/3\nnew\n', 'the changes');
+      await eventually(async () => (await copy()) === 'copy/2\nold\ncopy/3\nnew\n', {
+        details: () => 'the changes',
+      });
       await mirror.stop();
     } finally {
       await target.stop();

@@ -6,9 +6,8 @@ import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { runCtl } from '../../src/ctl/run-ctl.js';
 import { Terminal } from '../../src/ctl/terminal.js';
-import { REPOSITORY_ROOT, tempDir } from '../harness/index.js';
+import { eventually, REPOSITORY_ROOT, tempDir } from '../harness/index.js';
 import type { Outcome } from './mask.js';
-import { until } from './until.js';
 
 export interface Typed {
   readonly input: string;
@@ -65,7 +64,9 @@ export function runnerOf(program: string): Run {
     if (isEnough !== undefined) {
       const what = `${program} ${argv.join(' ')}`;
       try {
-        await until(() => child.exitCode !== null || isEnough(Buffer.concat(output).toString()), what);
+        await eventually(() => child.exitCode !== null || isEnough(Buffer.concat(output).toString()), {
+          details: () => what,
+        });
       } catch (error) {
         child.kill('SIGKILL');
         throw error;

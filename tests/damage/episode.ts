@@ -15,12 +15,12 @@ import {
   RawClient,
   removeDir,
   sleep,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 import { FAULTS, type Fault, inflict, isLogPlace, type Place, readFiles } from './faults.js';
 import { Model } from './model.js';
 
 const STATES = ['running', 'running', 'running', 'killed', 'stopped'] as const;
-const PATIENCE_MS = 30_000;
 const SCRUB_MS = 150;
 
 export interface Trial {
@@ -116,7 +116,7 @@ class Episode {
     // The others keep writing, which also makes lmdb rewrite damaged pages.
     const writing = others.length > 0 && this.#prng.chance(0.5) ? model.write(others) : undefined;
     if (writing !== undefined) await Promise.all([checks[0]!(), writing]);
-    const deadline = Date.now() + PATIENCE_MS;
+    const deadline = Date.now() + WAIT_TIMEOUT_MS;
     for (let calmRounds = 0; calmRounds < 2; await sleep(calmRounds === 1 ? SCRUB_MS : 40)) {
       if (!target.isRunning) return this.#checkRefusal(target);
       assert.ok(Date.now() < deadline, 'the member does not recover');
@@ -126,7 +126,7 @@ class Episode {
       isWell &&= !awaitsScrub || (await isLogIntact(target));
       calmRounds = isWell ? calmRounds + 1 : 0;
     }
-    if (others.length > 0) await eventually(() => this.#cluster.agree(2000), PATIENCE_MS);
+    if (others.length > 0) await eventually(() => this.#cluster.agree(2000));
     return true;
   }
 

@@ -10,7 +10,7 @@ import {
   SnapshotResponse,
   WatchResponse,
 } from '../../src/wire/index.js';
-import { decode, encode, type Message, type RawClient, sleep, waitUntil } from '../harness/index.js';
+import { decode, encode, eventually, type Message, type RawClient, sleep } from '../harness/index.js';
 
 const RPC = '/etcdserverpb.';
 const COUNTER = 'counter';
@@ -181,8 +181,9 @@ export class Model {
     stream.send(new Uint8Array(0));
     stream.halfClose();
     const began = new Date().toISOString();
-    const hasEnded = await waitUntil(() => stream.ended !== undefined, 30_000);
-    assert.ok(hasEnded, `the backup that began at ${began} has not ended, after ${blobs.length} messages`);
+    const details = (): string =>
+      `the backup that began at ${began} has not ended, after ${blobs.length} messages`;
+    await eventually(() => stream.ended !== undefined, { details });
     if (stream.ended!.code !== 0) return false;
     const bytes = new Uint8Array(Buffer.concat(blobs.slice(0, -1)));
     const file = new BoltFile({

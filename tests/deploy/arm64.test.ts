@@ -8,7 +8,7 @@ import { MemberProcess } from '../harness/index.js';
 import { readImage, skipWithoutRelease } from './release-files.js';
 
 const QEMU = 'qemu-aarch64-static';
-const PATIENCE_MS = 300_000;
+const EMULATED_TIMEOUT_MS = 300_000;
 
 test('the arm64 image takes a password and a put', { skip: skipWithoutRelease(QEMU) }, async (t) => {
   const image = readImage(`quoin-${QUOIN_VERSION}.oci.tar`, 'arm64');
@@ -20,15 +20,15 @@ test('the arm64 image takes a password and a put', { skip: skipWithoutRelease(QE
     env: { ETCD_ROOT_PASSWORD: 'secret' },
     // A long election timeout also lengthens the server's time limit for a request.
     flags: ['--bcrypt-cost=4', '--election-timeout=20000'],
-    readyTimeoutMs: PATIENCE_MS,
+    readyTimeoutMs: EMULATED_TIMEOUT_MS,
   });
   t.after(() => member.stop('SIGKILL'));
   await member.start();
   const client = connect({
     endpoints: member.endpoint,
     user: { name: 'root', password: 'secret' },
-    timeoutMs: PATIENCE_MS,
-    pingTimeoutMs: PATIENCE_MS,
+    timeoutMs: EMULATED_TIMEOUT_MS,
+    pingTimeoutMs: EMULATED_TIMEOUT_MS,
   });
   t.after(() => client.close());
   await client.put('key', 'value');

@@ -17,7 +17,7 @@ import {
 import { skipWithout } from './release-files.js';
 
 const RULES = join(REPOSITORY_ROOT, 'deploy/monitoring/rules.yaml');
-const PATIENCE_MS = 180_000;
+const PROMETHEUS_TIMEOUT_MS = 180_000;
 
 interface Rule {
   readonly alert: string;
@@ -163,7 +163,9 @@ test('each alert fires when it should, and only then', { skip: skipWithout('prom
     ['check', 'rules', RULES],
     ['test', 'rules', file],
   ]) {
-    const { code, stdout, stderr } = await runCommand('promtool', words, { timeoutMs: PATIENCE_MS });
+    const { code, stdout, stderr } = await runCommand('promtool', words, {
+      timeoutMs: PROMETHEUS_TIMEOUT_MS,
+    });
     assert.equal(code, 0, stdout + stderr);
   }
 });
@@ -190,13 +192,13 @@ async function startPrometheus(
       const response = await fetch(`http://${address}/api/v1/query?${new URLSearchParams({ query })}`);
       const text = await response.text();
       assert.ok(JSON.parse(text).data?.result.length > 0, `${query}: ${text}`);
-    }, PATIENCE_MS);
+    }, PROMETHEUS_TIMEOUT_MS);
 }
 
 test('the dashboard and the rules match a live scrape', { skip: skipWithout('prometheus') }, async (t) => {
   const archive = tempDir('archive');
   const flags = ['--autopilot', `--backup-url=${archive}`, '--backup-verify-interval=5s'];
-  const cluster = await prepare(t, { flags, readyTimeoutMs: PATIENCE_MS });
+  const cluster = await prepare(t, { flags, readyTimeoutMs: PROMETHEUS_TIMEOUT_MS });
   await cluster.start();
   const [first, second, third] = cluster.members;
   const standby = await MemberProcess.prepare('quoin', { flags: ['--standby', `--restore-from=${archive}`] });

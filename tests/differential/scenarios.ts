@@ -2,7 +2,7 @@
  * Cases that chance would rarely meet: sizes at the limits, large batches, calls with the wrong number of messages. They run
  * after the random part, on whatever the store then holds, with keys of their own.
  */
-import { type Message, waitUntil } from '../harness/index.js';
+import { eventually, type Message } from '../harness/index.js';
 import { COMPACT, DELETE_RANGE, PUT, RANGE, TXN, unary } from './generate.js';
 import type { Run } from './run.js';
 
@@ -180,7 +180,7 @@ async function streamEnds(run: Run): Promise<void> {
       stream.halfClose();
     }
     const isOver = (): boolean => streams.every((stream) => stream.ended !== undefined);
-    await waitUntil(isOver, ends ? 5000 : 300);
+    await eventually(isOver, ends ? 5000 : 300).catch(() => false);
     const [a, b] = streams.map((stream) =>
       JSON.stringify(stream.ended ?? 'open').replace(
         /(unmarshalling request: |unmarshal the received message: )[^"]*/,

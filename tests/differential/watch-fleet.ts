@@ -5,7 +5,7 @@
  * says a watcher must have got is awaited, then both sides' events are compared. A barrier stands before each compaction
  * (a watcher that still reads history would be canceled, or not, by timing) and before each cancel.
  */
-import { encode, type Message, type RawClient, sleep, waitUntil } from '../harness/index.js';
+import { encode, eventually, type Message, type RawClient, sleep } from '../harness/index.js';
 import type {
   StoreState,
   WatchCancelOperation,
@@ -126,7 +126,7 @@ export class WatchFleet {
     for (let waited = 0; waited < ANSWER_TIMEOUT_MS && !answered(); waited += PROGRESS_POLL_MS) {
       pair.a.send(body);
       pair.b.send(body);
-      await waitUntil(answered, isBlocked ? SILENCE_MS : PROGRESS_POLL_MS);
+      await eventually(answered, isBlocked ? SILENCE_MS : PROGRESS_POLL_MS).catch(() => false);
       if (isBlocked) break;
     }
     const [a, b] = [pair.a.progress.at(-1), pair.b.progress.at(-1)];
@@ -158,7 +158,9 @@ export class WatchFleet {
     const isOld = revision === this.#logFrom;
     const reached = (side: WatchSide): boolean =>
       isOld || (side.watchers.get(0)?.lastRevision ?? 0) >= revision;
-    const inTime = await waitUntil(() => reached(log.a) && reached(log.b), DELIVERY_TIMEOUT_MS);
+    const inTime = await eventually(() => reached(log.a) && reached(log.b), DELIVERY_TIMEOUT_MS).catch(
+      () => false,
+    );
     if (!inTime) {
       const [a, b] = [log.a, log.b].map((side) => side.watchers.get(0)?.lastRevision);
       this.#report(`the log of all events does not reach revision ${revision}: a is at ${a}, b at ${b}`);
@@ -243,7 +245,7 @@ export class WatchFleet {
     pair.a.send(body, live);
     pair.b.send(body, live);
     const answered = (): boolean => pair.a.controls.length > before && pair.b.controls.length > beforeB;
-    if (await waitUntil(answered, ANSWER_TIMEOUT_MS, 1)) {
+    if (await eventually(answered, ANSWER_TIMEOUT_MS).catch(() => false)) {
       this.#compareControls(this.#pairs.indexOf(pair), pair);
       return;
     }
@@ -273,7 +275,7 @@ export class WatchFleet {
       this.superseded += dropSuperseded(model, this.#log, side.events);
       return model.isCompacted ? side.compacted !== undefined : side.events.length >= expected;
     };
-    const inTime = await waitUntil(() => complete(a) && complete(b), DELIVERY_TIMEOUT_MS, 1);
+    const inTime = await eventually(() => complete(a) && complete(b), DELIVERY_TIMEOUT_MS).catch(() => false);
     const where = `watcher ${index}/${model.id} ${describe([model])}`;
     if (!inTime || a.events.length > expected || b.events.length > expected) {
       model.isReported = true;

@@ -18,11 +18,11 @@ import {
   skipWithoutServer,
   TestAuthority,
   tempDir,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
-const PATIENCE_MS = 20_000;
 
 const hasIpv6 = Object.values(networkInterfaces()).some((all) =>
   all?.some(({ address }) => address === '::1'),
@@ -121,7 +121,7 @@ for (const any of ['0.0.0.0', '[::]']) {
     const flags = [`--listen-client-urls=http://${any}:${clientPort}`];
     await withMembers([{ clientPort, flags }], async (member) => {
       await member!.start();
-      const answer = await httpGet(`http://[::1]:${clientPort}/version`, PATIENCE_MS);
+      const answer = await httpGet(`http://[::1]:${clientPort}/version`, WAIT_TIMEOUT_MS);
       assert.equal(answer.status, 200);
     });
   });
@@ -136,7 +136,7 @@ test('http and https share a port', { skip }, async () => {
   await withMembers([{ clientPort, flags }], async (member) => {
     await member!.start();
     for (const url of urls) {
-      const answer = await httpGet(`${url}/version`, PATIENCE_MS, { ca: authority.ca });
+      const answer = await httpGet(`${url}/version`, WAIT_TIMEOUT_MS, { ca: authority.ca });
       assert.equal(answer.status, 200, url);
     }
   });
@@ -155,7 +155,7 @@ test('a socket that was left behind is taken over', { skip }, async () => {
       if (program === 'etcd') return;
       // etcd would take it from under the first one, whose clients would meet another cluster.
       other!.spawn();
-      assert.notEqual((await other!.waitExit(PATIENCE_MS)).code, 0);
+      assert.notEqual((await other!.waitExit(WAIT_TIMEOUT_MS)).code, 0);
       assert.match(other!.log, /address already in use/);
       assert.ok(await member!.isHealthy());
     },

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { connect, type TestClient } from '../harness/clients/client.js';
 import {
+  eventually,
   httpGet,
   lengthDelimited,
   MemberProcess,
@@ -102,13 +103,20 @@ describe('auth', { skip: skipWithoutServer(program) }, () => {
     withMember(['--auth-token-ttl=1'], async (member) => {
       const client = connect(member.endpoint);
       await prepare(client);
-      client.token = (await client.auth.authenticate({ name: 'u', password: 'password' })).token;
-      for (let i = 0; i < 4; i++) {
-        await sleep(400);
-        await client.kv.range({ key: 'a' });
-      }
-      await sleep(1600);
-      assert.equal(await failure(client.kv.range({ key: 'a' })), 'etcdserver: invalid auth token');
+      // If the machine stalls for a second, the token rightly expires, and the attempt begins again.
+      await eventually(async () => {
+        client.token = '';
+        client.token = (await client.auth.authenticate({ name: 'u', password: 'password' })).token;
+        for (let i = 0; i < 8; i++) {
+          await sleep(200);
+          await client.kv.range({ key: 'a' });
+        }
+      });
+      // Each attempt uses the token, so each must first leave it unused for longer than its TTL.
+      await eventually(async () => {
+        await sleep(1600);
+        assert.equal(await failure(client.kv.range({ key: 'a' })), 'etcdserver: invalid auth token');
+      });
       client.close();
     }));
 

@@ -8,6 +8,7 @@ import { after, before, describe, test } from 'node:test';
 import {
   ClusterProcess,
   describeExit,
+  eventually,
   freePort,
   get,
   httpGet,
@@ -17,7 +18,6 @@ import {
   RawClient,
   skipWithoutServer,
   tempDir,
-  waitUntil,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -96,7 +96,7 @@ test(
       alone!.spawn();
       const isUp = (): boolean =>
         /"(starting local member|raft\.node: .*)"|became follower|waiting for its peers/.test(alone!.log);
-      assert.ok(await waitUntil(isUp, 15_000), alone!.log);
+      await eventually(isUp, { details: () => alone!.log });
       assert.equal(await alone!.isHealthy(), false);
       const exit = await alone!.stop('SIGTERM');
       assert.equal(describeExit(exit), 'signal SIGTERM');
@@ -125,7 +125,7 @@ test('a member that asks a silent peer who it is ends by a signal', { skip }, as
   });
   try {
     member.spawn();
-    assert.ok(await waitUntil(() => asked > 0, 15_000), member.log);
+    await eventually(() => asked > 0, { details: () => member.log });
     assert.equal(describeExit(await member.stop('SIGTERM')), 'signal SIGTERM');
   } finally {
     await member.stop('SIGKILL');
@@ -254,7 +254,7 @@ test('two clusters with equal URLs and other tokens do not meet', { skip }, asyn
     stranger.spawn();
     const isRefused = (): boolean =>
       [first!, second!, stranger].some(({ log }) => /cluster ID mismatch/.test(log));
-    assert.ok(await waitUntil(isRefused, 15_000), stranger.log);
+    await eventually(isRefused, { details: () => stranger.log });
     assert.equal(await stranger.isHealthy(), false);
     await stranger.stop('SIGKILL');
     await third!.start();

@@ -10,6 +10,7 @@ import { createServer, type Server, type TLSSocket } from 'node:tls';
 import {
   type CertificateFiles,
   type CertificateOptions,
+  eventually,
   freePort,
   httpGet,
   MemberProcess,
@@ -17,11 +18,10 @@ import {
   skipWithoutServer,
   TestAuthority,
   tempDir,
-  waitUntil,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
-const PATIENCE_MS = 30_000;
 const HOUR_MS = 3_600_000;
 
 type Verdict = 'taken' | 'refused';
@@ -121,7 +121,7 @@ describe('certificates', { skip: skipWithoutServer(program) }, () => {
     });
     try {
       for (const [what, expected, files] of await casesOf(company, 'clientAuth')) {
-        const answer = httpGet(`${member.clientUrl}/version`, PATIENCE_MS, {
+        const answer = httpGet(`${member.clientUrl}/version`, WAIT_TIMEOUT_MS, {
           cert: files.cert,
           key: files.key,
         });
@@ -138,7 +138,7 @@ describe('certificates', { skip: skipWithoutServer(program) }, () => {
         'certificate has expired or is not yet valid',
       ]) {
         const line = new RegExp(`rejected connection on client endpoint.*${reason}`);
-        assert.ok(await waitUntil(() => line.test(member.log), PATIENCE_MS), `${line}`);
+        await eventually(() => line.test(member.log), { details: () => `${line}` });
       }
     } finally {
       await member.kill9();
@@ -193,7 +193,7 @@ describe('certificates', { skip: skipWithoutServer(program) }, () => {
     const taken = cases.filter(([, expected]) => expected === 'taken').map(([what]) => what);
     try {
       member.spawn();
-      await waitUntil(() => taken.every((what) => spoken.has(what)), PATIENCE_MS);
+      await eventually(() => taken.every((what) => spoken.has(what)));
       assert.deepEqual([...spoken].sort(), taken.sort(), member.log.slice(-2000));
     } finally {
       if (member.isRunning) await member.kill9();
@@ -228,9 +228,7 @@ describe('certificates', { skip: skipWithoutServer(program) }, () => {
       if (program === 'quoin') {
         // Members without data wait for each other, so the rest needs a cluster that has run.
         const waiting = /waiting for its peers.*certificate signed by unknown authority/;
-        assert.ok(
-          await waitUntil(() => [strict, doubted].every(({ log }) => waiting.test(log)), PATIENCE_MS),
-        );
+        await eventually(() => [strict, doubted].every(({ log }) => waiting.test(log)));
         await strict.kill9();
         strict.addFlags(`--peer-trusted-ca-file=${everybody}`);
         await Promise.all([strict.start(), doubted.waitReady()]);
@@ -249,8 +247,9 @@ describe('certificates', { skip: skipWithoutServer(program) }, () => {
             ] as const)),
       ] as const;
       for (const [member, line] of expected) {
-        const isLogged = await waitUntil(() => line.test(member.log), PATIENCE_MS);
-        assert.ok(isLogged, `${line} of ${member.name}: ${member.log.slice(-1500)}`);
+        await eventually(() => line.test(member.log), {
+          details: () => `${line} of ${member.name}: ${member.log.slice(-1500)}`,
+        });
       }
     } finally {
       for (const member of [strict, doubted]) if (member.isRunning) await member.kill9();

@@ -3,11 +3,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Status } from '../../src/transport/index.js';
 import { connect, type TestClient } from '../harness/clients/client.js';
-import { ClusterProcess, programUnderTest, skipWithoutServer, sleep, waitUntil } from '../harness/index.js';
+import {
+  ClusterProcess,
+  eventually,
+  programUnderTest,
+  skipWithoutServer,
+  sleep,
+  WAIT_TIMEOUT_MS,
+} from '../harness/index.js';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
-const PATIENCE_MS = 15_000;
 /** Of sixteen under way; on a busy machine one may be on the wire when the connection ends. */
 const LOST_MAX = 2;
 
@@ -33,7 +39,7 @@ test('a write that failed for want of a leader is not carried out later', { skip
     const failed = await Promise.all([
       // One is given up by its client, one by the member.
       outcome(client.kv.put({ key: 'k', value: 'stale' }, { timeoutMs: 500 })),
-      outcome(client.kv.put({ key: 'k', value: 'stale, too' }, { timeoutMs: PATIENCE_MS })),
+      outcome(client.kv.put({ key: 'k', value: 'stale, too' }, { timeoutMs: WAIT_TIMEOUT_MS })),
     ]);
     assert.deepEqual(failed, [Status.DEADLINE_EXCEEDED, Status.DEADLINE_EXCEEDED]);
     for (const other of others) await other.start();
@@ -80,10 +86,10 @@ test(
           return write(client, `${at}/${i}`);
         }),
       );
-      assert.ok(await waitUntil(() => writes > 200, PATIENCE_MS), 'the writers write');
+      await eventually(() => writes > 200, { details: () => 'the writers write' });
       await leader.stop('SIGTERM');
       const atStop = writes;
-      assert.ok(await waitUntil(() => writes > atStop + 200, PATIENCE_MS), 'and go on');
+      await eventually(() => writes > atStop + 200, { details: () => 'and go on' });
       isOver = true;
       await Promise.all(writers);
       t.diagnostic(`${writes} writes, the slowest took ${slowestMs.toFixed(0)} ms`);

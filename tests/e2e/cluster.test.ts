@@ -9,6 +9,7 @@ import {
   decode,
   describeExit,
   encode,
+  eventually,
   get,
   type MemberProcess,
   programUnderTest,
@@ -18,28 +19,13 @@ import {
   revisionNow,
   revisionOf,
   skipWithoutServer,
-  sleep,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
-/** Long enough for an election (one to two seconds), on a busy machine too. */
-const PATIENCE_MS = 20_000;
 
 /** A leader that lost its followers says that it timed out, a follower that knows no leader, that the time is over. */
 const NO_QUORUM = /code (14|4) (etcdserver: .*|context deadline exceeded)$/;
-
-/** Repeats what may fail while a leader is missing. */
-async function eventually<T>(work: () => Promise<T>): Promise<T> {
-  const deadline = Date.now() + PATIENCE_MS;
-  for (;;) {
-    try {
-      return await work();
-    } catch (error) {
-      if (Date.now() > deadline) throw error;
-      await sleep(50);
-    }
-  }
-}
 
 async function withClient<T>(member: MemberProcess, use: (client: RawClient) => Promise<T>): Promise<T> {
   const client = new RawClient(member.endpoint);
@@ -153,7 +139,7 @@ describe('a cluster of three', { skip: skipWithoutServer(program) }, () => {
     await cluster.remove(fourth, removed);
     for (const isAgain of [false, true]) {
       if (isAgain) removed.spawn();
-      assert.equal(describeExit(await removed.waitExit(PATIENCE_MS)), 'exit code 0', removed.log);
+      assert.equal(describeExit(await removed.waitExit(WAIT_TIMEOUT_MS)), 'exit code 0', removed.log);
       assert.match(removed.log, /permanently removed from the cluster/);
     }
     removeDir(removed.dataDir);

@@ -9,9 +9,8 @@ import {
   programUnderTest,
   skipWithoutServer,
   TestAuthority,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
-
-const PATIENCE_MS = 60_000;
 
 describe(
   'discovery by another cluster',
@@ -51,7 +50,7 @@ describe(
         '--discovery-user=root:secret',
         ...more,
       ];
-      return MemberProcess.prepare('quoin', { name, peerPort, flags, readyTimeoutMs: PATIENCE_MS });
+      return MemberProcess.prepare('quoin', { name, peerPort, flags, readyTimeoutMs: WAIT_TIMEOUT_MS });
     };
 
     test('they become one cluster, and there is no place for a fourth', async () => {
@@ -70,7 +69,7 @@ describe(
 
         const fourth = await prepare('d');
         fourth.spawn();
-        assert.equal((await fourth.waitExit(PATIENCE_MS)).code, 1);
+        assert.equal((await fourth.waitExit(WAIT_TIMEOUT_MS)).code, 1);
         assert.match(fourth.log, /discovery: cluster is full/);
 
         // Afterwards no member asks any more: the registry could be gone.
@@ -87,7 +86,7 @@ describe(
     test('a wrong password is told at once', async () => {
       const member = await prepare('e', ['--discovery-user=root:wrong']);
       member.spawn();
-      assert.equal((await member.waitExit(PATIENCE_MS)).code, 1);
+      assert.equal((await member.waitExit(WAIT_TIMEOUT_MS)).code, 1);
       assert.match(member.log, /discovery: etcdserver: authentication failed, invalid user ID or password/);
     });
   },

@@ -18,13 +18,13 @@ import {
   RawClient,
   removeDir,
   skipWithoutServer,
-  sleep,
 } from '../harness/index.js';
 
 const skip = skipWithoutServer('quoin');
 const hasProc = process.platform === 'linux' ? false : 'there is no /proc here';
 const READY = { readyTimeoutMs: 60_000 };
 const LOGINS = 150;
+const POOL_THREADS = 8;
 
 async function end(member: MemberProcess, client: RawClient): Promise<void> {
   client.close();
@@ -46,7 +46,7 @@ async function enableAuth(client: RawClient): Promise<void> {
   }
 }
 
-test(`${LOGINS} clients log in at once, and nobody else has to wait for them`, { skip }, async (t) => {
+test(`${LOGINS} clients log in at once, and nobody else has to wait for them`, { skip }, async () => {
   const member = await MemberProcess.launch('quoin', { ...READY, flags: ['--bcrypt-cost=9'] });
   const client = new RawClient(member.endpoint);
   await enableAuth(client);
@@ -57,27 +57,15 @@ test(`${LOGINS} clients log in at once, and nobody else has to wait for them`, {
     return AuthenticateResponse.decode(answer.body!, 0, answer.body!.length).token;
   };
   const token = await login();
-  const began = performance.now();
-  let areIn = false;
-  const logins = Promise.all(Array.from({ length: LOGINS }, login)).finally(() => {
-    areIn = true;
-  });
-  let [puts, slowestMs] = [0, 0];
-  while (!areIn) {
-    const since = performance.now();
-    const body = encode('PutRequest', { key: Buffer.from('a'), value: Buffer.from(`${puts}`) });
-    const answer = await client.unary('/etcdserverpb.KV/Put', body, { token });
-    assert.equal(answer.code, 0, answer.message);
-    slowestMs = Math.max(slowestMs, performance.now() - since);
-    puts++;
-    await sleep(10);
-  }
+  let pending = LOGINS;
+  const logins = Promise.all(Array.from({ length: LOGINS }, () => login().finally(() => pending--)));
+  await eventually(() => pending < LOGINS);
+  const body = encode('PutRequest', { key: Buffer.from('a'), value: Buffer.from('1') });
+  const { code, message } = await client.unary('/etcdserverpb.KV/Put', body, { token }, 300_000);
+  assert.equal(code, 0, message);
+  // In a queue behind the logins, the put could overtake only those that were already on a thread.
+  assert.ok(pending > 2 * POOL_THREADS, `the put has waited for all but ${pending} logins`);
   assert.equal(new Set(await logins).size, LOGINS);
-  const tookMs = performance.now() - began;
-  t.diagnostic(
-    `${puts} puts, the slowest in ${slowestMs.toFixed(0)} ms; all logins in ${tookMs.toFixed(0)} ms`,
-  );
-  assert.ok(slowestMs < Math.max(1000, tookMs / 2), 'a put waited for the logins');
   await end(member, client);
 });
 

@@ -1,12 +1,19 @@
 /** Real processes: the clients of the other members do not notice that the leader fails. `npm run bench:failover` has the times. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ClusterProcess, decode, encode, RawClient, skipWithoutServer, waitUntil } from '../harness/index.js';
+import {
+  ClusterProcess,
+  decode,
+  encode,
+  eventually,
+  RawClient,
+  skipWithoutServer,
+  WAIT_TIMEOUT_MS,
+} from '../harness/index.js';
 
 const KEY = Buffer.from('counted');
 const WRITERS = 8;
 const PUTS_AROUND_FAULT = 200;
-const PATIENCE_MS = 30_000;
 
 for (const signal of ['SIGKILL', 'SIGSTOP'] as const) {
   test(
@@ -30,17 +37,17 @@ for (const signal of ['SIGKILL', 'SIGSTOP'] as const) {
             '/etcdserverpb.KV/Put',
             encode('PutRequest', { key: KEY }),
             {},
-            PATIENCE_MS,
+            WAIT_TIMEOUT_MS,
           );
           if (code === 0) puts++;
           else errors.push(message);
         }
       };
       const writers = Array.from({ length: WRITERS }, write);
-      assert.ok(await waitUntil(() => puts >= PUTS_AROUND_FAULT, PATIENCE_MS));
+      await eventually(() => puts >= PUTS_AROUND_FAULT);
       process.kill(leader.pid, signal);
       const before = puts;
-      await waitUntil(() => puts >= before + PUTS_AROUND_FAULT || errors.length > 0, PATIENCE_MS);
+      await eventually(() => puts >= before + PUTS_AROUND_FAULT || errors.length > 0);
       isOver = true;
       await Promise.all(writers);
       assert.deepEqual(errors, []);

@@ -7,7 +7,7 @@ import { WebSocket } from 'ws';
 import { Prng } from '../../src/stdx/index.js';
 import { RPC_METHODS } from '../../src/wire/index.js';
 import { LineStream, post, postJson } from '../harness/clients/gateway.js';
-import { httpGet, MemberProcess, sleep, waitUntil } from '../harness/index.js';
+import { eventually, httpGet, MemberProcess, sleep } from '../harness/index.js';
 
 const SEED = Number(process.env['QUOIN_SEED'] ?? 1);
 const BODIES = Number(process.env['QUOIN_GATEWAY_BODIES'] ?? 10_000);
@@ -116,9 +116,9 @@ describe('the JSON gateway', () => {
     socket.on('message', (message: Buffer) => void lines.push(JSON.parse(message.toString()) as WatchLine));
     await new Promise((resolve) => socket.on('open', resolve));
     socket.send(JSON.stringify({ create_request: { key: base64('ws') } }));
-    await waitUntil(() => lines.length === 1, 10_000);
+    await eventually(() => lines.length === 1);
     await put('ws', '1');
-    await waitUntil(() => lines.length === 2, 10_000);
+    await eventually(() => lines.length === 2);
     assert.equal(lines[1]!.result.events!.length, 1);
     socket.terminate();
   });
@@ -134,7 +134,7 @@ describe('the JSON gateway', () => {
     });
     await new Promise((resolve) => socket.on('open', resolve));
     socket.send(JSON.stringify({ create_request: { key: base64('ws-slow') } }));
-    await waitUntil(() => created === 1, 10_000);
+    await eventually(() => created === 1);
     socket.pause();
     const expected: string[] = [];
     for (let i = 0; i < 100; i++) {
@@ -143,7 +143,7 @@ describe('the JSON gateway', () => {
     }
     assert.deepEqual(revisions, []);
     socket.resume();
-    await waitUntil(() => revisions.length >= expected.length, 30_000);
+    await eventually(() => revisions.length >= expected.length);
     assert.deepEqual(revisions, expected);
     socket.terminate();
   });

@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import {
+  eventually,
   freePort,
   get,
   put,
@@ -11,7 +12,6 @@ import {
   REPOSITORY_ROOT,
   skipWithoutServer,
   tempDir,
-  waitUntil,
 } from '../harness/index.js';
 
 interface Run {
@@ -43,7 +43,7 @@ test('a cluster on this machine, twice on the same data', { skip: skipWithoutSer
     const cluster = run([`--data-dir=${dataDir}`, `--base-port=${basePort}`, '--size=3']);
     try {
       const isReady = (): boolean => cluster.output().includes('3 members serve the etcd v3 API');
-      assert.ok(await waitUntil(() => isReady() || cluster.ended() !== undefined, 30_000), cluster.output());
+      await eventually(() => isReady() || cluster.ended() !== undefined, { details: () => cluster.output() });
       assert.ok(isReady(), cluster.output());
       for (const name of ['m1', 'm2', 'm3']) {
         assert.match(cluster.output(), new RegExp(`^${name} \\| .*ready to serve client requests`, 'm'));
@@ -54,7 +54,7 @@ test('a cluster on this machine, twice on the same data', { skip: skipWithoutSer
       assert.equal(await get(clients[0]!, 'a'), String(round));
       for (const client of clients) client.close();
       cluster.child.kill('SIGTERM');
-      assert.ok(await waitUntil(() => cluster.ended() !== undefined, 30_000), cluster.output());
+      await eventually(() => cluster.ended() !== undefined, { details: () => cluster.output() });
       assert.equal(cluster.ended(), 143);
       assert.equal(cluster.output().match(/ ended: SIGTERM/g)?.length, 3, cluster.output());
     } finally {
@@ -62,7 +62,7 @@ test('a cluster on this machine, twice on the same data', { skip: skipWithoutSer
     }
   }
   const other = run([`--data-dir=${dataDir}`, '--size=5']);
-  assert.ok(await waitUntil(() => other.ended() !== undefined, 10_000));
+  await eventually(() => other.ended() !== undefined);
   assert.equal(other.ended(), 2);
   assert.match(other.output(), /holds a cluster of 3/);
 });

@@ -5,11 +5,10 @@
 import type { KeyValue, LeaderKey, LeaderResponse, ResponseHeader } from '../../src/wire/index.js';
 import { connect, type TestClient } from '../harness/clients/client.js';
 import type { RpcStream } from '../harness/clients/stream.js';
-import { sleep } from '../harness/index.js';
+import { sleep, WAIT_TIMEOUT_MS } from '../harness/index.js';
 
 const ROOT = { name: 'root', password: 'secret' };
 const USER = { name: 'u', password: 'password' };
-const PATIENCE_MS = 15_000;
 /** Messages to a waiting call before it is given up. */
 const DEADLINE_MS = 400;
 
@@ -88,7 +87,7 @@ export class LocksScenario {
   }
 
   async #untilKeys(prefix: string, count: number): Promise<void> {
-    const givenUpAt = Date.now() + PATIENCE_MS;
+    const givenUpAt = Date.now() + WAIT_TIMEOUT_MS;
     for (;;) {
       const keys = await this.#keysUnder(prefix);
       if (keys.length === count) return;
@@ -97,7 +96,7 @@ export class LocksScenario {
     }
   }
 
-  #lock(name: string, lease: bigint, timeoutMs = PATIENCE_MS): Promise<unknown> {
+  #lock(name: string, lease: bigint, timeoutMs = WAIT_TIMEOUT_MS): Promise<unknown> {
     return this.#note(
       `lock ${name} by ${lease}`,
       this.#client.lock.lock({ name, lease }, { timeoutMs }),
@@ -113,7 +112,7 @@ export class LocksScenario {
     name: string,
     lease: bigint,
     value: string,
-    timeoutMs = PATIENCE_MS,
+    timeoutMs = WAIT_TIMEOUT_MS,
   ): Promise<LeaderKey | undefined> {
     const call = this.#client.election.campaign({ name, lease, value }, { timeoutMs });
     return this.#note(`campaign ${name} by ${lease}: ${value}`, call, (answer) => [

@@ -11,12 +11,12 @@ import {
   programUnderTest,
   skipWithoutServer,
   sleep,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 import { LocksScenario } from './locks-scenario.js';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
-const PATIENCE_MS = 15_000;
 
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
 
@@ -32,7 +32,7 @@ async function keysUnder({ kv }: TestClient, name: string): Promise<string[]> {
 }
 
 async function untilKeys(client: TestClient, name: string, expected: readonly string[]): Promise<void> {
-  const givenUpAt = Date.now() + PATIENCE_MS;
+  const givenUpAt = Date.now() + WAIT_TIMEOUT_MS;
   for (;;) {
     const keys = await keysUnder(client, name);
     if (keys.join() === expected.join()) return;

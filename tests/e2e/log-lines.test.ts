@@ -2,9 +2,15 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { connect, type TestClient } from '../harness/clients/client.js';
-import { ClusterProcess, MemberProcess, removeDir, skipWithoutServer, waitUntil } from '../harness/index.js';
+import {
+  ClusterProcess,
+  eventually,
+  MemberProcess,
+  removeDir,
+  skipWithoutServer,
+  WAIT_TIMEOUT_MS,
+} from '../harness/index.js';
 
-const PATIENCE_MS = 30_000;
 const QUOTA_BYTES = 2 * 1024 * 1024;
 const SECRET = 'not for the log';
 
@@ -23,7 +29,7 @@ async function lineOf(member: MemberProcess, message: string | RegExp): Promise<
     linesOf(member).find(({ msg }) =>
       typeof message === 'string' ? msg === message : message.test(String(msg)),
     );
-  assert.ok(await waitUntil(() => find() !== undefined, PATIENCE_MS), `no line "${message}"`);
+  await eventually(() => find() !== undefined, { details: () => `no line "${message}"` });
   return find()!;
 }
 
@@ -125,7 +131,7 @@ describe("a member's log", { skip: skipWithoutServer('quoin') }, () => {
 });
 
 test('members say who leads, who comes and who goes', { skip: skipWithoutServer('quoin') }, async () => {
-  const cluster = await ClusterProcess.launch('quoin', { size: 3, readyTimeoutMs: 3 * PATIENCE_MS });
+  const cluster = await ClusterProcess.launch('quoin', { size: 3, readyTimeoutMs: WAIT_TIMEOUT_MS });
   const members = [...cluster.members];
   try {
     const leader = await cluster.leader();

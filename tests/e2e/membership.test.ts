@@ -8,30 +8,18 @@ import { describe, test } from 'node:test';
 import { connect, type TestClient } from '../harness/clients/client.js';
 import {
   ClusterProcess,
+  eventually,
   type MemberProcess,
   programUnderTest,
   skipWithoutServer,
   sleep,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
-const PATIENCE_MS = 60_000;
 /** A connection is relied on after 5 s. */
 const HEALTHY_AFTER_MS = 6000;
 const REMOVED = 'the member has been permanently removed from the cluster';
-
-/** Repeats what may fail while a leader is missing or connections are young. */
-async function eventually<T>(work: () => Promise<T>): Promise<T> {
-  const deadline = Date.now() + PATIENCE_MS;
-  for (;;) {
-    try {
-      return await work();
-    } catch (error) {
-      if (Date.now() > deadline) throw error;
-      await sleep(20);
-    }
-  }
-}
 
 async function ask<T>(member: MemberProcess, call: (client: TestClient) => Promise<T>): Promise<T> {
   const client = connect(member.endpoint);
@@ -83,7 +71,7 @@ async function removeAndWatch(
     await cluster.remove(via, gone);
   }
   for (const attempt of ['at once', 'when started again']) {
-    await gone.waitExit(PATIENCE_MS);
+    await gone.waitExit(WAIT_TIMEOUT_MS);
     assert.ok(gone.log.includes(REMOVED), `${attempt}:\n${gone.log.slice(-2000)}`);
     if (program === 'quoin') assert.deepEqual(gone.exited, { code: 0, signal: null });
     if (attempt === 'at once') gone.spawn();

@@ -12,9 +12,8 @@ import {
   removeDir,
   skipWithoutServer,
   sleep,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
-
-const PATIENCE_MS = 30_000;
 
 /** Without a prefix: `etcd_`. */
 const NAMES = `
@@ -96,7 +95,7 @@ test(
         };
       };
       const expected = { puts: 5, ranges: 7, refused: 1, alarms: 1, events: 5, control: 1 };
-      const deadline = Date.now() + PATIENCE_MS;
+      const deadline = Date.now() + WAIT_TIMEOUT_MS;
       while (!isDeepStrictEqual(await counts(), expected) && Date.now() < deadline) await sleep(20);
       assert.deepEqual(await counts(), expected);
       const names = NAMES.trim().split(/\s+/).flatMap(expand);

@@ -6,6 +6,7 @@ import {
   ClusterProcess,
   call,
   encode,
+  eventually,
   freePort,
   httpGet,
   MemberProcess,
@@ -17,23 +18,11 @@ import {
   remove,
   removeDir,
   skipWithoutServer,
-  sleep,
-  waitUntil,
 } from '../harness/index.js';
 
 const PUTS = 200;
-/** Long enough for an election, a lease and a commit of the backend, on a busy machine too. */
-const PATIENCE_MS = 30_000;
 
 type Metrics = ReadonlyMap<string, MetricFamily>;
-
-async function eventually(condition: () => Promise<boolean>, problem: () => string): Promise<void> {
-  const deadline = Date.now() + PATIENCE_MS;
-  while (!(await condition())) {
-    assert.ok(Date.now() < deadline, problem());
-    await sleep(50);
-  }
-}
 
 async function scrape(member: MemberProcess): Promise<Metrics> {
   const { status, headers, body } = await httpGet(`${member.clientUrl}/metrics`);
@@ -113,7 +102,7 @@ describe('metrics of a cluster', { skip: skipWithoutServer('quoin') }, () => {
     watch.send(
       encode('WatchRequest', { create_request: { key: Buffer.from('k'), range_end: Buffer.from('l') } }),
     );
-    assert.ok(await waitUntil(() => events > 0, PATIENCE_MS), 'the watcher is there');
+    await eventually(() => events > 0, { details: () => 'the watcher is there' });
     await Promise.all(Array.from({ length: PUTS }, (_, i) => put(client, `k${i % 50}`, 'x'.repeat(100))));
     await remove(client, 'k1');
     await call(client, 'Range', 'Range', { key: Buffer.from('k2') });
@@ -143,7 +132,7 @@ describe('metrics of a cluster', { skip: skipWithoutServer('quoin') }, () => {
       for (const member of cluster.members) left.push(...(await stuck(member, MOVED_ON_FOLLOWERS)));
       return left.length === 0;
     };
-    await eventually(allMoved, () => `${left.join(', ')} did not move`);
+    await eventually(allMoved, { details: () => `${left.join(', ')} did not move` });
     const now = await scrape(leader);
     const puts = { grpc_method: 'Put', grpc_service: 'etcdserverpb.KV' };
     assert.equal(metricSum(now, 'grpc_server_handled_total', { ...puts, grpc_code: 'OK' }), PUTS);
@@ -167,7 +156,7 @@ describe('metrics of a cluster', { skip: skipWithoutServer('quoin') }, () => {
     for (const [i, member] of others.entries()) {
       const isNewer = async (): Promise<boolean> =>
         metricSum(await scrape(member), 'etcd_server_leader_changes_seen_total') > changes[i]!;
-      await eventually(isNewer, () => 'no other leader was seen');
+      await eventually(isNewer, { details: () => 'no other leader was seen' });
       assert.ok(metricSum(await scrape(member), 'etcd_network_disconnected_peers_total') > 0);
     }
   });

@@ -4,12 +4,12 @@ import { describe, test } from 'node:test';
 import { connect, type TestClient } from '../harness/clients/client.js';
 import {
   ClusterProcess,
+  eventually,
   httpGet,
   MemberProcess,
   programUnderTest,
   skipWithoutServer,
   sleep,
-  waitUntil,
 } from '../harness/index.js';
 import { UPKEEP_EXPECTED } from './upkeep-expected.js';
 import { UpkeepScenario } from './upkeep-scenario.js';
@@ -79,7 +79,7 @@ describe('quota', { skip: skipWithoutServer(program) }, () => {
       await member.stop('SIGKILL');
       member.spawn();
       // It is not healthy, but it serves.
-      assert.ok(await waitUntil(() => member.log.includes('ready to serve client requests'), 20_000));
+      await eventually(() => member.log.includes('ready to serve client requests'));
       const again = connect(member.endpoint);
       assert.deepEqual(await alarmsOf(again), alarms);
       assert.equal(await failure(again.kv.put({ key: 'small' })), NO_SPACE);

@@ -7,32 +7,20 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   ClusterProcess,
+  eventually,
   get,
   type MemberProcess,
   programUnderTest,
   put,
   RawClient,
   skipWithoutServer,
-  sleep,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
 const skip = skipWithoutServer(program);
-const PATIENCE_MS = 30_000;
 /** Otherwise each change waits until connections have stood for five seconds. */
 const FLAGS = ['--strict-reconfig-check=false'];
-
-async function eventually<T>(work: () => Promise<T>): Promise<T> {
-  const deadline = Date.now() + PATIENCE_MS;
-  for (;;) {
-    try {
-      return await work();
-    } catch (error) {
-      if (Date.now() > deadline) throw error;
-      await sleep(50);
-    }
-  }
-}
 
 async function withClient<T>(member: MemberProcess, use: (client: RawClient) => Promise<T>): Promise<T> {
   const client = new RawClient(member.endpoint);
@@ -55,17 +43,17 @@ test('all first members are replaced, one after the other', { skip }, async (t) 
     const first = [...cluster.members];
     for (const [round, old] of first.entries()) {
       await write(old, `round/${round}`, old.name);
-      const added = await cluster.add(old, { timeoutMs: PATIENCE_MS });
+      const added = await cluster.add(old, { timeoutMs: WAIT_TIMEOUT_MS });
       await added.start();
-      await cluster.remove(added, old, PATIENCE_MS);
-      await old.waitExit(PATIENCE_MS);
+      await cluster.remove(added, old, WAIT_TIMEOUT_MS);
+      await old.waitExit(WAIT_TIMEOUT_MS);
       gone.push(old);
       t.diagnostic(`${added.name} for ${old.name}`);
       for (let i = 0; i <= round; i++) assert.equal(await read(added, `round/${i}`), first[i]!.name);
     }
     assert.equal(cluster.members.length, 3);
-    const leader = await cluster.leader(PATIENCE_MS);
-    const last = await cluster.add(leader, { timeoutMs: PATIENCE_MS });
+    const leader = await cluster.leader(WAIT_TIMEOUT_MS);
+    const last = await cluster.add(leader, { timeoutMs: WAIT_TIMEOUT_MS });
     await last.start();
     assert.equal(await read(last, 'round/0'), 'm1');
     await cluster.agree();
@@ -86,8 +74,8 @@ test('a member that lost its disk is replaced by a new one at its address', { sk
     const [first, , lost] = cluster.members;
     for (let i = 0; i < 200; i++) await write(first!, `key/${i % 20}`, `${i}`);
     await lost!.kill9();
-    await cluster.remove(first!, lost!, PATIENCE_MS);
-    const again = await cluster.add(first!, { peerPort: lost!.peerPort, timeoutMs: PATIENCE_MS });
+    await cluster.remove(first!, lost!, WAIT_TIMEOUT_MS);
+    const again = await cluster.add(first!, { peerPort: lost!.peerPort, timeoutMs: WAIT_TIMEOUT_MS });
     await again.start();
     assert.equal(await read(again, 'key/19'), '199');
     await write(again, 'written by', 'the new one');

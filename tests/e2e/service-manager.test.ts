@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import koffi from 'koffi';
 import {
+  eventually,
   MemberProcess,
   programUnderTest,
   skipUnless,
   skipWithoutServer,
   tempDir,
-  waitUntil,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -63,7 +63,7 @@ for (const [kind, name] of [
         messages.push(...socket.read());
         return messages.includes(state);
       };
-      assert.ok(await waitUntil(() => hears('READY=1') || !member.isRunning, 30_000), member.log);
+      await eventually(() => hears('READY=1') || !member.isRunning, { details: () => member.log });
       assert.deepEqual(messages, ['READY=1'], member.log);
       assert.ok(await member.isHealthy(), 'it is not ready yet');
       await member.stop('SIGTERM');
@@ -79,7 +79,7 @@ test('a service manager that has gone is no reason to end', { skip }, async () =
   const member = await MemberProcess.prepare(program, { env: { NOTIFY_SOCKET: '/nowhere/notify' } });
   try {
     await member.start();
-    assert.ok(await waitUntil(() => /failed to notify systemd/.test(member.log), 10_000), member.log);
+    await eventually(() => /failed to notify systemd/.test(member.log), { details: () => member.log });
     assert.ok(await member.isHealthy());
   } finally {
     await member.stop('SIGKILL');

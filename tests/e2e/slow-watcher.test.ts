@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import {
   decode,
   encode,
+  eventually,
   MemberProcess,
   type Message,
   programUnderTest,
@@ -11,7 +12,6 @@ import {
   RawClient,
   type RawStream,
   skipWithoutServer,
-  waitUntil,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -55,10 +55,9 @@ test('a watcher that stops reading', { skip: skipWithoutServer(program) }, async
     const awake = watch(reader, everything);
     await put(writer, 'first', Buffer.alloc(VALUE_BYTES));
     const all = [asleep, beside, awake];
-    assert.ok(
-      await waitUntil(() => all.every((each) => each.revisions.length === 1), 10_000),
-      'the watches do not stand',
-    );
+    await eventually(() => all.every((each) => each.revisions.length === 1), {
+      details: () => 'the watches do not stand',
+    });
     asleep.stream.pause();
     beside.stream.pause();
     const value = Buffer.alloc(VALUE_BYTES, 'v');
@@ -66,25 +65,23 @@ test('a watcher that stops reading', { skip: skipWithoutServer(program) }, async
       await Promise.all(Array.from({ length: 50 }, (_, j) => put(writer, `k${(i + j) % 7}`, value)));
     }
     const expected = Array.from({ length: PUTS + 1 }, (_, i) => i + 2);
-    assert.ok(
-      await waitUntil(() => awake.revisions.length >= expected.length, 30_000),
-      'the reader is held up',
-    );
+    await eventually(() => awake.revisions.length >= expected.length, {
+      details: () => 'the reader is held up',
+    });
     assert.deepEqual(awake.revisions, expected);
     assert.ok(asleep.revisions.length < PUTS, 'the paused watcher was never behind: the test proves nothing');
     asleep.stream.resume();
     beside.stream.resume();
     for (const each of [asleep, beside]) {
-      assert.ok(
-        await waitUntil(() => each.revisions.length >= expected.length, 30_000),
-        `${each.revisions.length} events`,
-      );
+      await eventually(() => each.revisions.length >= expected.length, {
+        details: () => `${each.revisions.length} events`,
+      });
       assert.deepEqual(each.revisions, expected);
       assert.deepEqual(each.faults, []);
     }
     await put(writer, 'last', value);
     const last = (): boolean => all.every((each) => each.revisions.at(-1) === PUTS + 3);
-    assert.ok(await waitUntil(last, 10_000), 'a watcher is not live again');
+    await eventually(last, { details: () => 'a watcher is not live again' });
     for (const each of all) each.stream.cancel();
   } finally {
     for (const client of [writer, reader, sleeper]) client.close();

@@ -8,6 +8,7 @@ import {
   ClusterProcess,
   decode,
   encode,
+  eventually,
   get,
   type MemberProcess,
   programUnderTest,
@@ -70,8 +71,9 @@ async function compact(member: MemberProcess, revision: number): Promise<void> {
 /** Two election time-outs and some: until then a leader keeps its log for a member that it has heard from. */
 const FORGOTTEN_MS = 2500;
 
-/** A member's log lines when a snapshot begins to come, and when it is in place. */
+/** A member's log lines when a snapshot begins to arrive, when it is saved, and when it is in place. */
 const RECEIVING = 'receiving database snapshot';
+const SAVED = 'received and saved database snapshot';
 const INSTALLED = 'applied snapshot';
 
 describe('members that lag beyond the log', { skip: skipWithoutServer(program) }, () => {
@@ -105,18 +107,15 @@ describe('members that lag beyond the log', { skip: skipWithoutServer(program) }
     const leader = await cluster.leader();
     const [away] = await cluster.followers();
     let killed = 0;
-    for (const moment of [RECEIVING, RECEIVING, INSTALLED]) {
+    for (const moment of [RECEIVING, SAVED, INSTALLED]) {
       await away!.kill9();
       await sleep(FORGOTTEN_MS);
       await fill(leader, `round ${killed}`, LAG);
       away!.spawn();
-      const deadline = Date.now() + 20_000;
-      while (!away!.log.includes(moment)) {
-        assert.ok(Date.now() < deadline, `"${moment}" is not in the log:\n${away!.log}`);
-        await sleep(1);
-      }
-      // On odd rounds a little later: within the work.
-      await sleep(killed % 2 === 1 ? 15 : 0);
+      await eventually(() => away!.log.includes(moment), {
+        pollMs: 1,
+        details: () => `${moment}\n${away!.log}`,
+      });
       await away!.kill9();
       killed++;
       await away!.start();

@@ -7,6 +7,7 @@ import {
   call,
   decode,
   encode,
+  eventually,
   freePort,
   get,
   httpGet,
@@ -20,7 +21,6 @@ import {
   skipWithoutServer,
   sleep,
   tempDir,
-  waitUntil,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -66,7 +66,7 @@ test('who connects while the member starts is answered when it serves', { skip }
       [...new Set(statuses)].filter((status) => ![REFUSED, 200, 503].includes(status)),
       [],
     );
-    assert.ok(await waitUntil(() => member.log.includes('ready to serve'), 10_000), member.log);
+    await eventually(() => member.log.includes('ready to serve'), { details: () => member.log });
     assert.equal(await put(client, 'a', '1'), 2);
   } finally {
     client.close();
@@ -131,7 +131,7 @@ test('a stop by signal waits for calls under way, and ends watches', { skip }, (
     await member.stop('SIGTERM');
     assert.ok(performance.now() - began < 10_000, 'the stop took ten seconds');
     await Promise.all(puts);
-    assert.ok(await waitUntil(() => stream.ended !== undefined, 5000), 'the watch has not ended');
+    await eventually(() => stream.ended !== undefined, { details: () => 'the watch has not ended' });
     await member.start();
     for (const i of acknowledged)
       assert.equal(await get(client, `call/${i}`), `${i}`, `put ${i} of ${acknowledged.length}`);
@@ -188,7 +188,7 @@ test('several client listeners serve the same store', { skip }, async () => {
   try {
     member.spawn();
     const ready = (): boolean => member.log.includes('ready to serve client requests');
-    assert.ok(await waitUntil(ready, 15_000), member.log);
+    await eventually(ready, { details: () => member.log });
     await put(clients[0]!, 'a', 'through the first');
     assert.equal(await get(clients[1]!, 'a'), 'through the first');
     const answer = await clients[1]!.unary('/etcdserverpb.Cluster/MemberList', new Uint8Array(0));

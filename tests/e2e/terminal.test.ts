@@ -7,20 +7,20 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { shellWord } from '../../src/stdx/index.js';
 import {
+  eventually,
   findInPath,
   freePort,
   REPOSITORY_ROOT,
   runCommand,
   skipUnless,
   tempDir,
-  waitUntil,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const skip = skipUnless(
   process.platform === 'linux' && findInPath('script') !== undefined,
   "util-linux's script is not in the PATH",
 );
-const PATIENCE_MS = 60_000;
 const bin = (name: string): string => join(REPOSITORY_ROOT, 'bin', name);
 
 function onTerminal(name: string, ...args: string[]) {
@@ -31,8 +31,7 @@ function onTerminal(name: string, ...args: string[]) {
   const ended = once(child, 'close').then(([code]) => ({ code: code as number, screen }));
   return {
     ended,
-    shows: async (text: string) =>
-      assert.ok(await waitUntil(() => screen.includes(text), PATIENCE_MS), screen),
+    shows: async (text: string) => await eventually(() => screen.includes(text), { details: () => screen }),
     interrupt: () => {
       if (child.exitCode === null) child.stdin.write('\x03');
       return ended;
@@ -62,7 +61,7 @@ test('a terminal gets plain lines and progress, while a file and a pipe do not',
       (await onTerminal('quoinctl', ...save).ended).screen,
       /saving the snapshot: \d+%.*\[KSnapshot saved/s,
     );
-    assert.equal((await runCommand(bin('quoinctl'), save, { timeoutMs: PATIENCE_MS })).stderr, '');
+    assert.equal((await runCommand(bin('quoinctl'), save, { timeoutMs: WAIT_TIMEOUT_MS })).stderr, '');
   } finally {
     await member.interrupt();
   }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import {
   ClusterProcess,
+  eventually,
   httpGet,
   MemberProcess,
   programUnderTest,
@@ -12,11 +13,10 @@ import {
   RawClient,
   skipWithoutServer,
   TestAuthority,
-  waitUntil,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
-const PATIENCE_MS = 30_000;
 
 describe('TLS between members', { skip: skipWithoutServer(program) }, () => {
   let authority: TestAuthority;
@@ -33,7 +33,7 @@ describe('TLS between members', { skip: skipWithoutServer(program) }, () => {
     const cluster = await ClusterProcess.prepare(program, {
       tls: { peers: true },
       flags,
-      readyTimeoutMs: PATIENCE_MS,
+      readyTimeoutMs: WAIT_TIMEOUT_MS,
     });
     clusters.push(cluster);
     await cluster.start();
@@ -47,7 +47,7 @@ describe('TLS between members', { skip: skipWithoutServer(program) }, () => {
       await put(client, `by-${member.name}`, 'v');
       client.close();
     }
-    await cluster.agree(PATIENCE_MS);
+    await cluster.agree(WAIT_TIMEOUT_MS);
   }
 
   test('members that make their certificates themselves replicate, also after a restart', async () => {
@@ -57,7 +57,7 @@ describe('TLS between members', { skip: skipWithoutServer(program) }, () => {
     assert.ok(existsSync(join(first!.dataDir, 'fixtures', 'peer', 'cert.pem')));
     await first!.stop();
     await first!.start();
-    await cluster.leader(PATIENCE_MS);
+    await cluster.leader(WAIT_TIMEOUT_MS);
     await assertReplicates(cluster);
     await cluster.stop('SIGKILL');
   });
@@ -77,23 +77,23 @@ describe('TLS between members', { skip: skipWithoutServer(program) }, () => {
       '--peer-cert-allowed-cn=member',
     ]);
     await assertReplicates(cluster);
-    const leader = await cluster.leader(PATIENCE_MS);
-    const newcomer = await cluster.add(leader, { timeoutMs: PATIENCE_MS });
+    const leader = await cluster.leader(WAIT_TIMEOUT_MS);
+    const newcomer = await cluster.add(leader, { timeoutMs: WAIT_TIMEOUT_MS });
     await newcomer.start();
     await assertReplicates(cluster);
     const url = `${leader.peerUrl}/members`;
-    assert.equal((await httpGet(url, PATIENCE_MS, { ca: authority.ca, ...peer })).status, 200);
+    assert.equal((await httpGet(url, WAIT_TIMEOUT_MS, { ca: authority.ca, ...peer })).status, 200);
     for (const [access, error] of [
       [{ ca: authority.ca }, "client didn't provide a certificate"],
       [{ ca: authority.ca, ...foreign }, 'signed by unknown authority'],
       [{ ca: authority.ca, ...other }, 'client certificate authentication failed'],
     ] as const) {
-      await assert.rejects(httpGet(url, PATIENCE_MS, access));
+      await assert.rejects(httpGet(url, WAIT_TIMEOUT_MS, access));
       const logged = (): boolean =>
         leader.log
           .split('\n')
           .some((line) => line.includes('rejected connection on peer endpoint') && line.includes(error));
-      assert.ok(await waitUntil(logged, PATIENCE_MS), `${error} in ${leader.log.slice(-2000)}`);
+      await eventually(logged, { details: () => `${error} in ${leader.log.slice(-2000)}` });
     }
     await cluster.stop('SIGKILL');
   });
@@ -126,7 +126,7 @@ describe('TLS between members', { skip: skipWithoutServer(program) }, () => {
     try {
       const rejected =
         /rejected connection on peer endpoint.*"ip-addresses":\["192\.0\.2\.1"\].*certificate is valid for 192\.0\.2\.1, not 127\.0\.0\.1/;
-      assert.ok(await waitUntil(() => rejected.test(good!.log), PATIENCE_MS), good!.log.slice(-3000));
+      await eventually(() => rejected.test(good!.log), { details: () => good!.log.slice(-3000) });
       assert.equal(await good!.isHealthy(), false, 'two members that do not speak elect nobody');
     } finally {
       await Promise.all([good!, bad!].map((member) => member.kill9()));
@@ -167,11 +167,11 @@ describe('TLS between members', { skip: skipWithoutServer(program) }, () => {
     });
     try {
       const url = `${member.peerUrl}/members`;
-      assert.equal((await httpGet(url, PATIENCE_MS, { ca: authority.ca, ...peer })).status, 200);
-      await assert.rejects(httpGet(url, PATIENCE_MS, { ca: authority.ca, ...revoked }));
+      assert.equal((await httpGet(url, WAIT_TIMEOUT_MS, { ca: authority.ca, ...peer })).status, 200);
+      await assert.rejects(httpGet(url, WAIT_TIMEOUT_MS, { ca: authority.ca, ...revoked }));
       const logged = (): boolean =>
         member.log.includes(`transport: certificate serial ${revoked.serial} revoked`);
-      assert.ok(await waitUntil(logged, PATIENCE_MS), member.log.slice(-2000));
+      await eventually(logged, { details: () => member.log.slice(-2000) });
     } finally {
       await member.kill9();
     }

@@ -12,6 +12,7 @@ import {
   type CertificateFiles,
   ClusterProcess,
   channelCredentials,
+  eventually,
   MemberProcess,
   put,
   RawClient,
@@ -20,10 +21,9 @@ import {
   type TlsAccess,
   tempDir,
   tlsOptions,
-  waitUntil,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
-const PATIENCE_MS = 30_000;
 const REFUSED_MS = 2000;
 
 /** In one step, as tools that rotate certificates do. */
@@ -93,10 +93,7 @@ describe('files that change', { skip: skipWithoutServer('quoin') }, () => {
       client.close();
     }
     written++;
-    assert.ok(
-      await waitUntil(() => seen === written, PATIENCE_MS),
-      `the watch saw ${seen} of ${written} writes`,
-    );
+    await eventually(() => seen === written, { details: () => `the watch saw ${seen} of ${written} writes` });
     return true;
   }
 
@@ -184,11 +181,11 @@ describe('files that change', { skip: skipWithoutServer('quoin') }, () => {
       const [another] = (await cluster.followers()).filter((each) => each !== restarted);
       await another!.kill9();
       await another!.start();
-      const leader = await cluster.leader(PATIENCE_MS);
+      const leader = await cluster.leader(WAIT_TIMEOUT_MS);
       const client = new RawClient(leader.endpoint);
       await put(client, 'k', 'v');
       client.close();
-      await cluster.agree(PATIENCE_MS);
+      await cluster.agree(WAIT_TIMEOUT_MS);
     } finally {
       await cluster.stop('SIGKILL');
     }

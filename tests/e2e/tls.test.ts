@@ -14,6 +14,7 @@ import { connect, type TestClient } from '../harness/clients/client.js';
 import {
   type CertificateFiles,
   channelCredentials,
+  eventually,
   httpGet,
   MemberProcess,
   programUnderTest,
@@ -22,13 +23,11 @@ import {
   type TlsAccess,
   tempDir,
   tlsOptions,
-  waitUntil,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
 const isQuoin = program === 'quoin';
-/** Long enough for a machine that is busy; nothing waits for it when all is well. */
-const PATIENCE_MS = 20_000;
 /** A call that is expected to fail is given up after this. */
 const REFUSED_MS = 2000;
 
@@ -79,10 +78,7 @@ function rangeByGateway(member: MemberProcess, access: TlsAccess): Promise<strin
 }
 
 async function assertLogged(member: MemberProcess, line: RegExp): Promise<void> {
-  assert.ok(
-    await waitUntil(() => line.test(member.log), PATIENCE_MS),
-    `${line} in ${member.log.slice(-2000)}`,
-  );
+  await eventually(() => line.test(member.log), { details: () => `${line} in ${member.log.slice(-2000)}` });
 }
 
 describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
@@ -115,9 +111,9 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     const member = await launch({ ca: authority.ca }, []);
     assert.equal(await reach(member, { ca: authority.ca }), 'ok');
     assert.equal(await reach(member, { ca: stranger.ca }), 'refused', 'the client does not trust it');
-    const version = await httpGet(`${member.clientUrl}/version`, PATIENCE_MS, { ca: authority.ca });
+    const version = await httpGet(`${member.clientUrl}/version`, WAIT_TIMEOUT_MS, { ca: authority.ca });
     assert.match(version.body, /"etcdserver"/);
-    await assert.rejects(httpGet(`http://${member.endpoint}/version`, PATIENCE_MS));
+    await assert.rejects(httpGet(`http://${member.endpoint}/version`, WAIT_TIMEOUT_MS));
     await assertLogged(
       member,
       /rejected connection on client endpoint.*first record does not look like a TLS handshake/,
@@ -203,8 +199,8 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     await assertLogged(member, /rejected connection on client endpoint.*signed by unknown authority/);
     assert.equal(await reach(member, { ca: authority.ca, ...old }), 'refused');
     await assertLogged(member, /rejected connection on client endpoint.*has expired or is not yet valid/);
-    await assert.rejects(httpGet(`${member.clientUrl}/health`, PATIENCE_MS, { ca: authority.ca }));
-    assert.equal((await httpGet(`${member.clientUrl}/health`, PATIENCE_MS, access)).status, 200);
+    await assert.rejects(httpGet(`${member.clientUrl}/health`, WAIT_TIMEOUT_MS, { ca: authority.ca }));
+    assert.equal((await httpGet(`${member.clientUrl}/health`, WAIT_TIMEOUT_MS, access)).status, 200);
     await member.stop();
   });
 
@@ -438,7 +434,12 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     assert.equal(await reach(member, { ca: authority.ca }), 'ok');
     const gone = (): boolean => silent.every((socket) => socket.readyState === 'closed');
     for (const socket of silent) socket.resume();
-    if (isQuoin) assert.ok(await waitUntil(gone, 3 * PATIENCE_MS, 100), 'and is dropped after a while');
+    if (isQuoin)
+      await eventually(gone, {
+        timeoutMs: WAIT_TIMEOUT_MS,
+        pollMs: 100,
+        details: () => 'and is dropped after a while',
+      });
     for (const socket of silent) socket.destroy();
     await member.stop();
   });
@@ -464,7 +465,7 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     for (const [flags, message] of cases) {
       const member = await MemberProcess.prepare(program, { tls: { clients: {} }, flags });
       member.spawn();
-      const exit = await member.waitExit(PATIENCE_MS);
+      const exit = await member.waitExit(WAIT_TIMEOUT_MS);
       assert.equal(exit.code, 1, member.log);
       assert.match(member.log, message);
     }

@@ -4,9 +4,8 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startServer } from '../../src/exports/server.js';
-import { REPOSITORY_ROOT, runCommand } from '../harness/index.js';
+import { REPOSITORY_ROOT, runCommand, WAIT_TIMEOUT_MS } from '../harness/index.js';
 
-const PATIENCE_MS = 60_000;
 const BUILT = join(REPOSITORY_ROOT, 'dist/tests/etcd3');
 
 /** The file's text with another import. */
@@ -23,7 +22,7 @@ async function printed(program: string, ...words: string[]): Promise<string> {
       process.execPath,
       [program, server.endpoints[0]!, ...words],
       {
-        timeoutMs: PATIENCE_MS,
+        timeoutMs: WAIT_TIMEOUT_MS,
       },
     );
     assert.equal(code, 0, stderr);
@@ -54,7 +53,7 @@ test('its types fit', async () => {
     const tsc = join(REPOSITORY_ROOT, 'node_modules/typescript/bin/tsc');
     const flags = ['--ignoreConfig', '--noEmit', '--strict', '--target', 'es2022', '--module', 'nodenext'];
     const { code, stdout } = await runCommand(process.execPath, [tsc, ...flags, '--types', 'node', program], {
-      timeoutMs: PATIENCE_MS,
+      timeoutMs: WAIT_TIMEOUT_MS,
     });
     assert.equal(code, 0, stdout);
   } finally {

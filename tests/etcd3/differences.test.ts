@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as original from 'etcd3';
 import * as ours from '../../src/exports/etcd3.js';
+import { WAIT_TIMEOUT_MS } from '../harness/index.js';
 import { next, outcome, type Package, type Scenario } from './scenarios.js';
-import { openQuoin, PATIENCE_MS, releaseTimers, stageOn } from './stage.js';
+import { openQuoin, releaseTimers, stageOn } from './stage.js';
 
 interface Difference {
   readonly run: Scenario;
@@ -104,7 +105,7 @@ releaseTimers();
 describe('quoin/etcd3 and etcd3 differ', () => {
   const run = stageOn(openQuoin);
   for (const [name, difference] of Object.entries(DIFFERENCES)) {
-    test(name, { timeout: PATIENCE_MS }, async () => {
+    test(name, { timeout: WAIT_TIMEOUT_MS }, async () => {
       assert.deepEqual(await run(original, difference.run), difference.original, 'the original');
       assert.deepEqual(await run(ours as unknown as Package, difference.run), difference.ours, 'ours');
     });

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as original from 'etcd3';
 import * as ours from '../../src/exports/etcd3.js';
-import { findEtcdServers, versionOf } from '../harness/index.js';
+import { findEtcdServers, versionOf, WAIT_TIMEOUT_MS } from '../harness/index.js';
 import { COORDINATION_SCENARIOS } from './coordination-scenarios.js';
 import { KEY_SCENARIOS, type Package } from './scenarios.js';
 import { SERVICE_SCENARIOS } from './service-scenarios.js';
-import { openEtcd, openQuoin, PATIENCE_MS, releaseTimers, stageOn, type Target } from './stage.js';
+import { openEtcd, openQuoin, releaseTimers, stageOn, type Target } from './stage.js';
 
 const GROUPS = { ...KEY_SCENARIOS, ...COORDINATION_SCENARIOS, ...SERVICE_SCENARIOS };
 
@@ -17,7 +17,7 @@ function compare(server: string, open: () => Promise<Target>): void {
     for (const [group, scenarios] of Object.entries(GROUPS)) {
       describe(group, () => {
         for (const [name, scenario] of Object.entries(scenarios)) {
-          test(name, { timeout: PATIENCE_MS }, async () => {
+          test(name, { timeout: WAIT_TIMEOUT_MS }, async () => {
             const expected = await run(original, scenario);
             assert.deepEqual(await run(ours as unknown as Package, scenario), expected);
           });

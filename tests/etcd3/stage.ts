@@ -1,10 +1,9 @@
 /** Where a {@link Scenario} is run: a server, and a client of one of the packages with a few keys. */
 import { after, before } from 'node:test';
 import { startServer } from '../../src/exports/server.js';
-import { MemberProcess, removeDir } from '../harness/index.js';
+import { MemberProcess, removeDir, WAIT_TIMEOUT_MS } from '../harness/index.js';
 import { fill, type Package, type Scenario } from './scenarios.js';
 
-export const PATIENCE_MS = 60_000;
 const REVISIONS = new Set(['revision', 'create_revision', 'mod_revision', 'start_revision']);
 const IDS = new Set(['lease', 'ID']);
 
@@ -60,7 +59,7 @@ export function stageOn(
   let target: Target;
   let awake: NodeJS.Timeout;
   before(async () => {
-    awake = setInterval(() => {}, PATIENCE_MS);
+    awake = setInterval(() => {}, WAIT_TIMEOUT_MS);
     awake.ref();
     target = await open();
   });

@@ -5,9 +5,9 @@ import { after, before, describe, test } from 'node:test';
 import * as original from 'etcd3';
 import * as ours from '../../src/exports/etcd3.js';
 import { type RunningServer, startServer } from '../../src/exports/server.js';
-import { type CertificateFiles, removeDir, TestAuthority } from '../harness/index.js';
+import { type CertificateFiles, removeDir, TestAuthority, WAIT_TIMEOUT_MS } from '../harness/index.js';
 import { outcome, type Package } from './scenarios.js';
-import { PATIENCE_MS, releaseTimers } from './stage.js';
+import { releaseTimers } from './stage.js';
 
 releaseTimers();
 describe('etcd3 and quoin/etcd3 by TLS', () => {
@@ -17,7 +17,7 @@ describe('etcd3 and quoin/etcd3 by TLS', () => {
   let server: RunningServer;
   let awake: NodeJS.Timeout;
   before(async () => {
-    awake = setInterval(() => {}, PATIENCE_MS);
+    awake = setInterval(() => {}, WAIT_TIMEOUT_MS);
     awake.ref();
     [authority, stranger] = [await TestAuthority.make('one'), await TestAuthority.make('another')];
     const { cert, key } = await authority.issue();
@@ -66,16 +66,20 @@ describe('etcd3 and quoin/etcd3 by TLS', () => {
     etcd3: original,
     'quoin/etcd3': ours as unknown as Package,
   })) {
-    test(`${name} shows its certificate`, { timeout: PATIENCE_MS }, async () => {
-      assert.equal(await read(etcd3, PATIENCE_MS, authority, own), '1');
+    test(`${name} shows its certificate`, { timeout: WAIT_TIMEOUT_MS }, async () => {
+      assert.equal(await read(etcd3, WAIT_TIMEOUT_MS, authority, own), '1');
     });
 
-    test(`${name} trusts nobody else, and is not trusted without one`, { timeout: PATIENCE_MS }, async () => {
-      for (const end of [await read(etcd3, 200, stranger, own), await read(etcd3, 200, authority)]) {
-        const { error, isRecoverable } = end as Record<string, unknown>;
-        assert.deepEqual([error, isRecoverable], ['GRPCUnavailableError', true]);
-      }
-    });
+    test(
+      `${name} trusts nobody else, and is not trusted without one`,
+      { timeout: WAIT_TIMEOUT_MS },
+      async () => {
+        for (const end of [await read(etcd3, 200, stranger, own), await read(etcd3, 200, authority)]) {
+          const { error, isRecoverable } = end as Record<string, unknown>;
+          assert.deepEqual([error, isRecoverable], ['GRPCUnavailableError', true]);
+        }
+      },
+    );
 
     test(`${name} refuses a key that is none`, () => {
       const credentials = {

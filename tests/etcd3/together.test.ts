@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as original from 'etcd3';
 import * as ours from '../../src/exports/etcd3.js';
+import { WAIT_TIMEOUT_MS } from '../harness/index.js';
 import { next, type Package } from './scenarios.js';
-import { openQuoin, PATIENCE_MS, releaseTimers, stageOn } from './stage.js';
+import { openQuoin, releaseTimers, stageOn } from './stage.js';
 
 const PACKAGES = { etcd3: original, 'quoin/etcd3': ours as unknown as Package };
 
@@ -17,7 +18,7 @@ describe('etcd3 and quoin/etcd3 together', () => {
   ] as const) {
     const other = PACKAGES[second];
 
-    test(`a lock held by ${first} is refused to ${second}`, { timeout: PATIENCE_MS }, async () => {
+    test(`a lock held by ${first} is refused to ${second}`, { timeout: WAIT_TIMEOUT_MS }, async () => {
       await run(PACKAGES[first], async ({ client, hosts }) => {
         const neighbour = new other.Etcd3({ hosts });
         const lock = await client.lock('resource').acquire();
@@ -28,7 +29,7 @@ describe('etcd3 and quoin/etcd3 together', () => {
       });
     });
 
-    test(`${second} leads when ${first} resigns`, { timeout: PATIENCE_MS }, async () => {
+    test(`${second} leads when ${first} resigns`, { timeout: WAIT_TIMEOUT_MS }, async () => {
       await run(PACKAGES[first], async ({ client, hosts }) => {
         const neighbour = new other.Etcd3({ hosts });
         const leader = await client.election('job').campaign('first').wait();

@@ -46,13 +46,3 @@ export async function eventually<R>(
     await sleep(pollMs ?? pauseMs);
   }
 }
-
-/** Polls until the condition holds. Returns false when it still does not after `timeoutMs`. */
-export async function waitUntil(condition: () => boolean, timeoutMs: number, stepMs = 2): Promise<boolean> {
-  const deadline = Date.now() + timeoutMs;
-  while (!condition()) {
-    if (Date.now() > deadline) return false;
-    await sleep(stepMs);
-  }
-  return true;
-}

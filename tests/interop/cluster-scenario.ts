@@ -6,14 +6,14 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { connect } from '../harness/clients/client.js';
 import {
   ClusterProcess,
+  eventually,
   type MemberProcess,
   type Program,
   runCommand,
   sleep,
-  waitUntil,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
-const PATIENCE_MS = 20_000;
 const ENVIRONMENT = { ETCDCTL_API: '3' };
 const UNKNOWN_ID = 'badbadbad';
 
@@ -118,7 +118,7 @@ export class ClusterScenario {
     await this.#ctl(written, 'put', 'w1', 'first');
     await this.#ctl(written, 'put', 'w2', 'second');
     await this.#ctl(written, 'del', 'w', '--prefix');
-    await waitUntil(() => text.endsWith('DELETE\nw1\n\nDELETE\nw2\n\n'), PATIENCE_MS, 10);
+    await eventually(() => text.endsWith('DELETE\nw1\n\nDELETE\nw2\n\n'));
     child.kill('SIGKILL');
     this.transcript.push(`watch at ${watched.name}:\n${text}`);
   }
@@ -156,7 +156,7 @@ export class ClusterScenario {
 
   /** Moves the lead until the member has it. */
   async #leadBy(member: MemberProcess): Promise<void> {
-    const deadline = Date.now() + PATIENCE_MS;
+    const deadline = Date.now() + WAIT_TIMEOUT_MS;
     for (;;) {
       const leader = await this.#cluster.leader();
       if (leader === member) return;

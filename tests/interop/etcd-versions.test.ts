@@ -17,11 +17,11 @@ import {
   skipWithoutServer,
   sleep,
   versionOf,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 import { untilEqual } from '../mixed/equality.js';
 import { useEveryService } from '../robustness/upgrade-services.js';
 
-const PATIENCE_MS = 60_000;
 const DOWNGRADE_ENABLE = 1;
 
 /** By `major.minor`. */
@@ -54,7 +54,7 @@ async function versionsOf(member: MemberProcess): Promise<{ etcdserver: string; 
 }
 
 async function untilVersion(cluster: ClusterProcess, version: string): Promise<void> {
-  const deadline = Date.now() + PATIENCE_MS;
+  const deadline = Date.now() + WAIT_TIMEOUT_MS;
   for (;;) {
     const all = await Promise.all(cluster.members.map(versionsOf));
     if (all.every(({ etcdcluster }) => etcdcluster === version)) return;
@@ -92,7 +92,7 @@ for (const [older, newer] of [
     const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
     assert.equal((await versionsOf(third)).etcdserver, `${older}.0`);
     await cluster.remove(third, first);
-    await first.waitExit(PATIENCE_MS);
+    await first.waitExit(WAIT_TIMEOUT_MS);
     await cluster.lead(second);
     // The leader looks at the members' versions each four seconds.
     await sleep(5000);

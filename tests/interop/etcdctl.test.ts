@@ -4,13 +4,13 @@ import { spawn } from 'node:child_process';
 import { after, before, describe, test } from 'node:test';
 import {
   type CommandResult,
+  eventually,
   installedEtcdctls,
   MemberProcess,
   programUnderTest,
   runCommand,
   skipUnless,
   skipWithoutServer,
-  waitUntil,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -156,10 +156,9 @@ for (const { path, version } of clients) {
             .filter((line) => line.startsWith('{') && line.endsWith('}'))
             .flatMap((line) => (JSON.parse(line).Events ?? []) as { kv: { mod_revision: number } }[])
             .map((event) => event.kv.mod_revision);
-        assert.ok(
-          await waitUntil(() => revisions().at(-1) === revision, 10_000, 20),
-          `saw ${revisions().join()}`,
-        );
+        await eventually(() => revisions().at(-1) === revision, {
+          details: () => `saw ${revisions().join()}`,
+        });
         const seen = revisions();
         assert.deepEqual(
           [...seen].sort((a, b) => a - b),
@@ -181,7 +180,7 @@ for (const { path, version } of clients) {
         const stands = (): boolean => watch.output().includes('PUT');
         for (let i = 0; i < 100 && !stands(); i++) {
           await ok('put', 'prev', `again ${i}`);
-          await waitUntil(stands, 100, 5);
+          await eventually(stands, 100).catch(() => false);
         }
         await ok('put', 'prev', 'last but one');
         await ok('put', 'prev', 'last');
@@ -264,11 +263,11 @@ function startWatch(path: string, member: MemberProcess, args: readonly string[]
   return {
     output: () => text,
     async reads(expected) {
-      await waitUntil(() => text.length >= expected.length, 10_000);
+      await eventually(() => text.length >= expected.length);
       assert.equal(text, expected);
     },
     async readsAtEnd(expected) {
-      assert.ok(await waitUntil(() => text.endsWith(expected), 10_000), `the watch shows:\n${text}`);
+      await eventually(() => text.endsWith(expected), { details: () => `the watch shows:\n${text}` });
     },
     async stop() {
       child.kill('SIGKILL');

@@ -5,11 +5,11 @@ import { after, before, describe, test } from 'node:test';
 import * as grpc from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import {
+  eventually,
   MemberProcess,
   programUnderTest,
   REPOSITORY_ROOT,
   skipWithoutServer,
-  waitUntil,
 } from '../harness/index.js';
 
 const program = programUnderTest();
@@ -117,12 +117,12 @@ describe('@grpc/grpc-js with proto/', { skip: skipWithoutServer(program) }, () =
     stream.on('data', (answer: Answer) => answers.push(answer));
     stream.on('error', () => {});
     stream.write({ create_request: { key: key('w'), range_end: key('x'), prev_kv: true } });
-    assert.ok(await waitUntil(() => answers.length === 1, 5000));
+    await eventually(() => answers.length === 1);
     assert.equal(answers[0]!['created'], true);
     await unary(kv, 'Put')({ key: key('w1'), value: key('1') });
     await unary(kv, 'Put')({ key: key('w1'), value: key('2') });
     await unary(kv, 'DeleteRange')({ key: key('w1') });
-    assert.ok(await waitUntil(() => answers.length === 4, 5000), `${answers.length} answers`);
+    await eventually(() => answers.length === 4, { details: () => `${answers.length} answers` });
     const events = answers.slice(1).flatMap((answer) => answer['events'] as Answer[]);
     assert.deepEqual(
       events.map((event) => [
@@ -137,7 +137,7 @@ describe('@grpc/grpc-js with proto/', { skip: skipWithoutServer(program) }, () =
       ],
     );
     stream.write({ cancel_request: { watch_id: answers[0]!['watch_id'] } });
-    assert.ok(await waitUntil(() => answers.length === 5, 5000));
+    await eventually(() => answers.length === 5);
     assert.equal(answers[4]!['canceled'], true);
     stream.cancel();
   });

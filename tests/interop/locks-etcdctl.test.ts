@@ -9,6 +9,7 @@ import { after, before, describe, test } from 'node:test';
 import { connect, type TestClient } from '../harness/clients/client.js';
 import {
   ClusterProcess,
+  eventually,
   findEtcdProgram,
   findInPath,
   programUnderTest,
@@ -16,14 +17,13 @@ import {
   skipUnless,
   skipWithoutServer,
   versionOf,
-  waitUntil,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
 const program = programUnderTest();
 const paths = [findInPath('etcdctl'), findEtcdProgram('etcdctl')].filter((path) => path !== undefined);
 const etcdctls = [...new Set(paths.map((path) => realpathSync(path)))];
 const ENVIRONMENT = { ETCDCTL_API: '3' };
-const PATIENCE_MS = 15_000;
 
 test('etcdctl is there', { skip: skipUnless(etcdctls.length > 0, 'no etcdctl installed') }, () => {
   assert.ok(etcdctls.length > 0);
@@ -45,10 +45,7 @@ class Running {
   }
 
   async prints(pattern: RegExp): Promise<void> {
-    assert.ok(
-      await waitUntil(() => pattern.test(this.text), PATIENCE_MS, 10),
-      `${pattern} is not in ${this.text}`,
-    );
+    await eventually(() => pattern.test(this.text), { details: () => `${pattern} is not in ${this.text}` });
   }
 
   /** As by the keyboard. */
@@ -91,7 +88,7 @@ for (const path of etcdctls) {
       const count = async (name: string): Promise<number> =>
         (await client.kv.range({ key: `${name}/`, rangeEnd: `${name}0`, countOnly: true })).count;
       const untilCount = async (name: string, expected: number): Promise<void> => {
-        const givenUpAt = Date.now() + PATIENCE_MS;
+        const givenUpAt = Date.now() + WAIT_TIMEOUT_MS;
         while ((await count(name)) !== expected) assert.ok(Date.now() < givenUpAt, `${expected} in ${name}`);
       };
 

@@ -5,10 +5,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { type Campaign, Etcd3, EtcdLockFailedError, type IKeyValue, type Watcher } from 'etcd3';
-import { ClusterProcess, programUnderTest, skipWithoutServer, waitUntil } from '../harness/index.js';
+import { ClusterProcess, eventually, programUnderTest, skipWithoutServer } from '../harness/index.js';
 
 const program = programUnderTest();
-const PATIENCE_MS = 30_000;
 
 /** A watcher's events, as `+key=value` and `-key`. */
 function record(watcher: Watcher): string[] {
@@ -16,22 +15,6 @@ function record(watcher: Watcher): string[] {
   watcher.on('put', (kv: IKeyValue) => void seen.push(`+${kv.key}=${kv.value}`));
   watcher.on('delete', (kv: IKeyValue) => void seen.push(`-${kv.key}`));
   return seen;
-}
-
-async function until(condition: () => boolean, what: string): Promise<void> {
-  assert.ok(await waitUntil(condition, PATIENCE_MS, 10), what);
-}
-
-async function eventually<T>(work: () => Promise<T>): Promise<T> {
-  const deadline = Date.now() + PATIENCE_MS;
-  for (;;) {
-    try {
-      return await work();
-    } catch (error) {
-      if (Date.now() > deadline) throw error;
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-  }
 }
 
 describe('npm etcd3', { skip: skipWithoutServer(program) }, () => {
@@ -128,7 +111,7 @@ describe('npm etcd3', { skip: skipWithoutServer(program) }, () => {
     const seen = record(watcher);
     await client.put('y').value('out');
     await space.put('y').value('in');
-    await until(() => seen.length > 0, 'the watch sees the key of its namespace');
+    await eventually(() => seen.length > 0, { details: () => 'the watch sees the key of its namespace' });
     assert.deepEqual(seen, ['+y=in']);
     await watcher.cancel();
     await space.delete().all();
@@ -173,7 +156,7 @@ describe('npm etcd3', { skip: skipWithoutServer(program) }, () => {
     await first.wait();
     assert.equal(await election.leader(), 'first');
     await first.proclaim('first again');
-    await until(() => heard.includes('first again'), 'the proclamation is heard');
+    await eventually(() => heard.includes('first again'), { details: () => 'the proclamation is heard' });
     const second = election.campaign('second');
     let isElected = false;
     second.on('elected', () => {
@@ -183,8 +166,8 @@ describe('npm etcd3', { skip: skipWithoutServer(program) }, () => {
     await eventually(async () => assert.equal(await client.getAll().prefix('election/').count(), 2));
     assert.equal(isElected, false);
     await first.resign();
-    await until(() => isElected, 'the second is elected');
-    await until(() => heard.includes('second'), 'the second is heard');
+    await eventually(() => isElected, { details: () => 'the second is elected' });
+    await eventually(() => heard.includes('second'), { details: () => 'the second is heard' });
     assert.equal(await election.leader(), 'second');
     await second.resign();
     await observer.cancel();
@@ -196,10 +179,10 @@ describe('npm etcd3', { skip: skipWithoutServer(program) }, () => {
     const watcher = await alone.watch().prefix('restart/').create();
     const seen = record(watcher);
     await client.put('restart/a').value('1');
-    await until(() => seen.length === 1, 'the watch works before');
+    await eventually(() => seen.length === 1, { details: () => 'the watch works before' });
     const lease = alone.lease(60);
     await lease.put('restart/lease').value('kept');
-    await until(() => seen.length === 2, 'the watch works before');
+    await eventually(() => seen.length === 2, { details: () => 'the watch works before' });
     const campaign: Campaign = alone.election('restart-election', 60).campaign('stays');
     await campaign.wait();
 
@@ -211,7 +194,7 @@ describe('npm etcd3', { skip: skipWithoutServer(program) }, () => {
     await eventually(() => others.put('restart/b').value('2').exec());
     await eventually(() => others.delete().key('restart/a').exec());
     await first!.start();
-    await until(() => seen.length >= 4, `the watch catches up: ${seen}`);
+    await eventually(() => seen.length >= 4, { details: () => `the watch catches up: ${seen}` });
     assert.deepEqual(seen, ['+restart/a=1', '+restart/lease=kept', '+restart/b=2', '-restart/a']);
 
     assert.equal(await eventually(() => alone.get('restart/lease').string()), 'kept');

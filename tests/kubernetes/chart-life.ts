@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { sleep } from '../harness/index.js';
-import { apply, CHART, field, helm, kubectl, run, secret, step, until } from './commands.js';
+import { eventually, sleep } from '../harness/index.js';
+import { apply, CHART, field, helm, kubectl, run, SLOWLY, secret, step } from './commands.js';
 import { ctr, QUOIN_IMAGE } from './images.js';
 import { Release } from './release.js';
 import { Writer } from './writer.js';
@@ -54,9 +54,9 @@ async function corruptDatabase(): Promise<void> {
   const noise = randomBytes(fstatSync(file).size - 8192);
   writeSync(file, noise, 0, noise.length, 8192);
   closeSync(file);
-  await until(async () => {
+  await eventually(async () => {
     assert.match(await release.page(2, 'metrics'), /^quoin_automatic_actions_total\{action="repair-/m);
-  });
+  }, SLOWLY);
 }
 
 /** `resize` must not return before the surplus members have left. */
@@ -74,7 +74,7 @@ async function failToShrink(): Promise<void> {
   const running = async (): Promise<string[]> => (await release.podIds()).filter((_, number) => number !== 1);
   const before = await running();
   await kubectl('set', 'image', 'pod/quoin-1', 'quoin=localhost/absent:1');
-  await until(() => assert.rejects(release.page(1, 'livez')));
+  await eventually(() => assert.rejects(release.page(1, 'livez')), SLOWLY);
   await assert.rejects(
     upgrade('--set=replicaCount=3,shrinkHook.timeoutSeconds=20'),
     /pre-upgrade hooks failed/,
@@ -93,7 +93,10 @@ async function failToShrink(): Promise<void> {
   // The smaller size may still be on its way to the members, and must be withdrawn before they can follow it.
   await sleep(KUBELET_SYNC_MS_MAX);
   for (const number of [0, 2, 3, 4])
-    await until(async () => assert.match(await release.page(number, 'metrics'), /^quoin_members_wanted 5$/m));
+    await eventually(
+      async () => assert.match(await release.page(number, 'metrics'), /^quoin_members_wanted 5$/m),
+      SLOWLY,
+    );
   await kubectl('delete', 'pod/quoin-1');
   await release.settle(5);
   assert.deepEqual(await release.memberIds(), members);
@@ -106,8 +109,10 @@ async function loseTwoPods(
 ): Promise<void> {
   const members = await release.memberIds();
   await takeAway();
-  await until(async () =>
-    assert.match(await release.page(0, 'readyz'), /not connected: (quoin-[12] \S+ ?){2}.*scale up/),
+  await eventually(
+    async () =>
+      assert.match(await release.page(0, 'readyz'), /not connected: (quoin-[12] \S+ ?){2}.*scale up/),
+    SLOWLY,
   );
   for (let probe = 0; probe < 5; probe++) {
     assert.equal(await release.page(0, 'livez'), 'ok\n');
@@ -167,13 +172,13 @@ async function rotateCertificates(): Promise<void> {
   ]);
   assert.notEqual(cert, before);
   for (const number of [0, 1, 2]) {
-    await until(async () => {
+    await eventually(async () => {
       const socket = connect({ host: release.hostOf(number), port: 2380, cert, key, ca });
       await once(socket, 'secureConnect');
       const { serialNumber } = socket.getPeerCertificate();
       socket.destroy();
       assert.equal(serialNumber, new X509Certificate(cert).serialNumber);
-    });
+    }, SLOWLY);
   }
   assert.deepEqual(await release.podIds(), pods);
 }

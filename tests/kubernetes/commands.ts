@@ -1,15 +1,15 @@
 /** The command-line tools of Kubernetes, and the steps of a scenario. Time limits allow for a very busy machine. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { REPOSITORY_ROOT, runCommand, sleep } from '../harness/index.js';
+import { REPOSITORY_ROOT, runCommand } from '../harness/index.js';
 
 export const CHART = join(REPOSITORY_ROOT, 'deploy/helm/quoin');
 export const ADMIN_CONFIG = '/etc/kubernetes/super-admin.conf';
 
-const PATIENCE_MS = 360_000;
+const POD_TIMEOUT_MS = 360_000;
 
 export async function run(program: string, words: readonly string[], input = ''): Promise<string> {
-  const options = { env: { KUBECONFIG: ADMIN_CONFIG }, input, timeoutMs: PATIENCE_MS };
+  const options = { env: { KUBECONFIG: ADMIN_CONFIG }, input, timeoutMs: POD_TIMEOUT_MS };
   const { code, stdout, stderr } = await runCommand(program, words, options);
   assert.equal(code, 0, `${program} ${words.join(' ')}: ${stderr}`);
   return stdout.trim();
@@ -32,18 +32,8 @@ export async function secret(name: string, key: string): Promise<string> {
   ).toString();
 }
 
-/** Repeats `attempt` until it does not throw. The pauses are long, because most attempts start a program. */
-export async function until<T>(attempt: () => T | Promise<T>): Promise<T> {
-  const deadline = Date.now() + PATIENCE_MS;
-  for (;;) {
-    try {
-      return await attempt();
-    } catch (error) {
-      if (Date.now() > deadline) throw error;
-      await sleep(1500);
-    }
-  }
-}
+/** For `eventually`. Pods take minutes, and most attempts start a program. */
+export const SLOWLY = { timeoutMs: POD_TIMEOUT_MS, pollMs: 1500 };
 
 /** Prints the step with its duration and with what it reports. */
 export async function step(title: string, act: () => Promise<unknown>): Promise<void> {

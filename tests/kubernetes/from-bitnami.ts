@@ -6,7 +6,8 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { join } from 'node:path';
 import { writeFile } from '../../scripts/release/tools.js';
-import { CHART, helm, secret, step, until } from './commands.js';
+import { eventually } from '../harness/index.js';
+import { CHART, helm, SLOWLY, secret, step } from './commands.js';
 import { REAL_ETCD_IMAGE } from './images.js';
 import { Release } from './release.js';
 import { Writer } from './writer.js';
@@ -96,7 +97,7 @@ export async function fromBitnami(folder: string): Promise<void> {
   await step("install etcd with the layout of Bitnami's chart", async () => {
     writeOldChart(join(folder, 'old-chart'), tokenKey);
     await helm('install', 'old', join(folder, 'old-chart'));
-    await until(() => release.use((client) => client.put('key', 'value')));
+    await eventually(() => release.use((client) => client.put('key', 'value')), SLOWLY);
     await release.use(async (client) => {
       await client.users.add('root', PASSWORD);
       await client.users.grant('root', 'root');

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { parse, stringify } from 'yaml';
-import { httpGet, REPOSITORY_ROOT } from '../harness/index.js';
-import { apply, kubectl, until } from './commands.js';
+import { eventually, httpGet, REPOSITORY_ROOT } from '../harness/index.js';
+import { apply, kubectl, SLOWLY } from './commands.js';
 import { REAL_ETCD_IMAGE, STAND_IN_IMAGE } from './images.js';
 
 const MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
@@ -14,13 +14,13 @@ async function switchTo(server: 'quoin' | 'etcd', manifest: string): Promise<voi
   await apply({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
   writeFileSync('/etc/kubernetes/next.yaml', manifest);
   renameSync('/etc/kubernetes/next.yaml', MANIFEST);
-  await until(async () => {
+  await eventually(async () => {
     assert.equal((await httpGet('http://127.0.0.1:2381/readyz')).status, 200);
     const { body } = await httpGet('http://127.0.0.1:2381/metrics');
     assert.equal(body.includes('nodejs_') ? 'quoin' : 'etcd', server);
-  });
+  }, SLOWLY);
   // A change goes to the store, whereas a read might come from a cache.
-  await until(() => kubectl('label', '--overwrite', `configmap/${name}`, 'seen=yes'));
+  await eventually(() => kubectl('label', '--overwrite', `configmap/${name}`, 'seen=yes'), SLOWLY);
 }
 
 export function moveStoreToQuoin(): Promise<void> {

@@ -2,7 +2,8 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { ADMIN_CONFIG, apply, kubectl, run, until } from './commands.js';
+import { eventually } from '../harness/index.js';
+import { ADMIN_CONFIG, apply, kubectl, run, SLOWLY } from './commands.js';
 import { loadImages, PAUSE_IMAGE, REAL_ETCD_TAG } from './images.js';
 import { BRIDGE, NODE_ADDRESS, NODE_NAME, POD_RANGE, SERVICE_RANGE, type Setup } from './sandbox.js';
 
@@ -45,7 +46,7 @@ async function startContainerd(): Promise<void> {
     'cni = { bin_dir = "/usr/lib/cni", conf_dir = "/etc/cni/quoin" }',
   ];
   start('containerd', { config: write('/etc/containerd/config.toml', lines.join('\n')) });
-  await until(() => run('ctr', ['version']));
+  await eventually(() => run('ctr', ['version']), SLOWLY);
 }
 
 async function runKubeadm(): Promise<void> {
@@ -162,15 +163,15 @@ function addVolumes(): Promise<void> {
 export async function startNode(setup: Setup): Promise<string> {
   await Promise.all([startContainerd().then(() => loadImages(setup)), runKubeadm()]);
   startKubelet();
-  await until(async () => {
+  await eventually(async () => {
     if (!(await fetch('http://127.0.0.1:2381/health')).ok) throw new Error('etcd is not healthy');
-  });
+  }, SLOWLY);
   startApiServer();
-  await until(() => kubectl('get', '--raw=/readyz'));
+  await eventually(() => kubectl('get', '--raw=/readyz'), SLOWLY);
   startControllers();
   await addVolumes();
-  await until(() => kubectl('wait', '--for=condition=Ready', `node/${NODE_NAME}`));
-  await until(() => kubectl('get', 'serviceaccount/default'));
+  await eventually(() => kubectl('wait', '--for=condition=Ready', `node/${NODE_NAME}`), SLOWLY);
+  await eventually(() => kubectl('get', 'serviceaccount/default'), SLOWLY);
   await kubectl('label', 'namespace/default', 'pod-security.kubernetes.io/enforce=restricted');
   return run('kubelet', ['--version']);
 }

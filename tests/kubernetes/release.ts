@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type Client, type ClientOptions, connect } from '../../src/exports/client.js';
-import { httpGet } from '../harness/index.js';
-import { field, kubectl, until } from './commands.js';
+import { eventually, httpGet } from '../harness/index.js';
+import { field, kubectl, SLOWLY } from './commands.js';
 import { volumeFolder } from './node.js';
 
 interface Pod {
@@ -61,14 +61,14 @@ export class Release {
   }
 
   async memberIds(): Promise<Map<string, bigint>> {
-    const members = await until(() => this.use((client) => client.members.list()));
+    const members = await eventually(() => this.use((client) => client.members.list()), SLOWLY);
     return new Map(members.map(({ name, id }) => [name, id]));
   }
 
   /** Waits until exactly `size` current pods are ready and are the cluster's voters. No container may have restarted. */
   async settle(size: number): Promise<void> {
     const names = Array.from({ length: size }, (_, number) => `${this.name}-${number}`);
-    const pods = await until(async () => {
+    const pods = await eventually(async () => {
       const { metadata, status } = JSON.parse(await kubectl('get', `statefulset/${this.name}`, '-o', 'json'));
       assert.deepEqual([status.observedGeneration, status.updatedReplicas], [metadata.generation, size]);
       const found = await this.pods();
@@ -81,7 +81,7 @@ export class Release {
       const members = await this.use((client) => client.members.list());
       assert.deepEqual(members.map(({ name, isLearner }) => !isLearner && name).sort(), names);
       return found;
-    });
+    }, SLOWLY);
     const restarted = pods.filter(({ status }) => status.containerStatuses![0].restartCount > 0);
     assert.deepEqual(
       restarted.map(({ metadata }) => metadata.name),
@@ -94,14 +94,16 @@ export class Release {
   async agree(size: number): Promise<void> {
     const endpoints = Array.from({ length: size }, (_, number) => `${this.hostOf(number)}:2379`);
     const options = { ...this.options, endpoints };
-    await until(() =>
-      this.use(async (client) => {
-        const revision = (await client.maintenance.status()).header!.revision;
-        const hashes = await Promise.all(
-          endpoints.map((endpoint) => client.maintenance.hash(revision, { endpoint })),
-        );
-        assert.equal(new Set(hashes.map(({ hash }) => hash)).size, 1);
-      }, options),
+    await eventually(
+      () =>
+        this.use(async (client) => {
+          const revision = (await client.maintenance.status()).header!.revision;
+          const hashes = await Promise.all(
+            endpoints.map((endpoint) => client.maintenance.hash(revision, { endpoint })),
+          );
+          assert.equal(new Set(hashes.map(({ hash }) => hash)).size, 1);
+        }, options),
+      SLOWLY,
     );
   }
 }

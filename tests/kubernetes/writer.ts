@@ -1,7 +1,7 @@
 /** Writes through a release's Service without end, and remembers what was acknowledged. */
 import assert from 'node:assert/strict';
-import { sleep } from '../harness/index.js';
-import { until } from './commands.js';
+import { eventually, sleep } from '../harness/index.js';
+import { SLOWLY } from './commands.js';
 import type { Release } from './release.js';
 
 const PAUSE_MS = 40;
@@ -51,8 +51,9 @@ export class Writer {
   /** Returns how long before the last acknowledgement each missing write was acknowledged, in milliseconds. */
   async agesOfLost(): Promise<number[]> {
     const expected = [...this.#acknowledged];
-    const stored = await until(() =>
-      this.#release.use((client) => client.list({ startsWith: 'written/' }).toMap()),
+    const stored = await eventually(
+      () => this.#release.use((client) => client.list({ startsWith: 'written/' }).toMap()),
+      SLOWLY,
     );
     return expected.filter(([key]) => stored.get(key) !== valueFor(key)).map(([, at]) => this.#lastAt - at);
   }
@@ -60,7 +61,7 @@ export class Writer {
   /** Checks that writes still succeed and that none is lost. The summary covers the time since the last check. */
   async check(): Promise<string> {
     const count = this.#acknowledged.size;
-    await until(() => assert.ok(this.#acknowledged.size > count, 'no write succeeds'));
+    await eventually(() => assert.ok(this.#acknowledged.size > count, 'no write succeeds'), SLOWLY);
     assert.deepEqual(await this.agesOfLost(), [], 'acknowledged writes are lost');
     const gap = (this.#longestGapMs / 1000).toFixed(1);
     this.#longestGapMs = 0;

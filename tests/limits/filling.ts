@@ -15,7 +15,7 @@ import {
   SMALL_VALUE_BYTES,
   TXNS_IN_FLIGHT,
 } from './key-set.js';
-import { LimitedCluster, PATIENCE_MS, type Setting, WrongResponse } from './limited-cluster.js';
+import { LimitedCluster, type Setting, TRIAL_TIMEOUT_MS, WrongResponse } from './limited-cluster.js';
 
 const LEASE_CALLS_IN_FLIGHT = 256;
 const OVERWRITTEN_KEYS = 1024;
@@ -86,7 +86,7 @@ class Filling {
     await this.#step('restart', () => cluster.restart());
     await this.#step('check', async (connection) => {
       this.#keys.checkAll((await callPatiently(connection, RANGE, ALL_KEYS)).kvs, 0, KEYS_AFTER_CLEAN_UP);
-      await cluster.processes.agree(PATIENCE_MS);
+      await cluster.processes.agree(TRIAL_TIMEOUT_MS);
     });
   }
 
@@ -147,7 +147,7 @@ class Filling {
   async #replace(): Promise<void> {
     const { log } = await this.#cluster.replaceFollower();
     if (!log.includes('applied snapshot')) throw new Error('the new member has not received a snapshot');
-    await this.#cluster.processes.agree(PATIENCE_MS);
+    await this.#cluster.processes.agree(TRIAL_TIMEOUT_MS);
   }
 
   async #checkKept(connection: LoadConnection): Promise<void> {

@@ -4,7 +4,7 @@ import type { Method } from '../../src/client/index.js';
 import { Prng } from '../../src/stdx/index.js';
 import { type KeyValue, PutRequest, RequestOp, TxnRequest } from '../../src/wire/index.js';
 import { varint } from '../harness/index.js';
-import { PATIENCE_MS, WrongResponse } from './limited-cluster.js';
+import { TRIAL_TIMEOUT_MS, WrongResponse } from './limited-cluster.js';
 
 const PREFIX = 'data/';
 const DIGITS = 10;
@@ -119,5 +119,5 @@ export async function callPatiently<Q, A>(
   fields: Partial<Q>,
 ): Promise<A> {
   const body = request.toBytes(request.create(fields));
-  return answer.decode(await callUnary(connection, path, body, undefined, PATIENCE_MS));
+  return answer.decode(await callUnary(connection, path, body, undefined, TRIAL_TIMEOUT_MS));
 }

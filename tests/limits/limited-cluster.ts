@@ -16,7 +16,7 @@ import { makeMemoryGroup } from '../harness/memory-group.js';
 
 export const MIB = 2 ** 20;
 /** How long a request, a start or a catch-up may take. */
-export const PATIENCE_MS = 180_000;
+export const TRIAL_TIMEOUT_MS = 180_000;
 const SAMPLE_MS = 50;
 /** A client can notice that a member has ended before its parent process does. */
 const EXIT_NOTICE_MS = 300;
@@ -102,7 +102,7 @@ export class LimitedCluster {
 
   /** Connects to the leader, or to a follower if there is one. */
   async connectTo(role: 'leader' | 'follower'): Promise<LoadConnection> {
-    const leader = await this.processes.leader(PATIENCE_MS);
+    const leader = await this.processes.leader(TRIAL_TIMEOUT_MS);
     const follower = this.processes.members.find((member) => member !== leader);
     return this.connect(role === 'follower' ? (follower ?? leader) : leader);
   }
@@ -138,7 +138,7 @@ export class LimitedCluster {
 
   /** Repeats `attempt` until it succeeds, the cluster is closed, or patience runs out. */
   async retry<R>(attempt: () => Promise<R>): Promise<R> {
-    const deadline = Date.now() + PATIENCE_MS;
+    const deadline = Date.now() + TRIAL_TIMEOUT_MS;
     for (; ; await sleep(100)) {
       try {
         return await attempt();
@@ -166,11 +166,11 @@ export class LimitedCluster {
   /** Replaces a follower with an empty member, and returns that once it has caught up. */
   async replaceFollower(): Promise<MemberProcess> {
     const { processes } = this;
-    const leader = await processes.leader(PATIENCE_MS);
+    const leader = await processes.leader(TRIAL_TIMEOUT_MS);
     const old = processes.members.find((member) => member !== leader)!;
     await this.#kill(old);
-    await processes.remove(leader, old, PATIENCE_MS);
-    const added = await processes.add(leader, { timeoutMs: PATIENCE_MS });
+    await processes.remove(leader, old, TRIAL_TIMEOUT_MS);
+    const added = await processes.add(leader, { timeoutMs: TRIAL_TIMEOUT_MS });
     this.#spawn(added);
     await this.caughtUp();
     return added;

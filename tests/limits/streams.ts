@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { CallError, type LoadConnection } from '../../src/bench/index.js';
 import { SNAPSHOT, WATCH } from '../../src/client/index.js';
 import { type Event, WatchCreateRequest, WatchRequest, type WatchResponse } from '../../src/wire/index.js';
-import { waitUntil } from '../harness/index.js';
-import { PATIENCE_MS, WrongResponse } from './limited-cluster.js';
+import { eventually } from '../harness/index.js';
+import { TRIAL_TIMEOUT_MS, WrongResponse } from './limited-cluster.js';
 
 /** Downloads a snapshot, and checks the SHA-256 hash with which it ends. */
 export async function checkSnapshot(connection: LoadConnection): Promise<void> {
@@ -20,7 +20,7 @@ export async function checkSnapshot(connection: LoadConnection): Promise<void> {
   stream.onStatus = (status, text) => (end = new CallError(status, text));
   stream.send(new Uint8Array(0), 0, 0);
   stream.halfClose();
-  if (!(await waitUntil(() => end !== undefined, PATIENCE_MS, 20))) throw new Error('a snapshot has stalled');
+  await eventually(() => end !== undefined, { timeoutMs: TRIAL_TIMEOUT_MS, pollMs: 20 });
   if (end!.status !== 0) throw end;
   if (!hash.digest().equals(tail)) throw new WrongResponse('a snapshot has a wrong hash');
 }
@@ -62,8 +62,10 @@ export class WatchStream {
 
   /** Rejects if a watcher or the stream ends first. */
   async until(condition: () => boolean): Promise<void> {
-    const isOver = await waitUntil(() => this.#failure !== undefined || condition(), PATIENCE_MS, 20);
+    await eventually(() => this.#failure !== undefined || condition(), {
+      timeoutMs: TRIAL_TIMEOUT_MS,
+      pollMs: 20,
+    });
     if (this.#failure !== undefined) throw this.#failure;
-    if (!isOver) throw new Error('the watch has stalled');
   }
 }

@@ -7,7 +7,7 @@
  * prints what they have logged. Needs root, iproute2, VDE and etcdctl. The result is a line of JSON; times are in seconds.
  */
 import { parseArgs } from 'node:util';
-import { type Program, programUnderTest, sleep, TestAuthority } from '../harness/index.js';
+import { eventually, type Program, programUnderTest, sleep, TestAuthority } from '../harness/index.js';
 import { FarClient } from './far-client.js';
 import { NetnsMember, type NetnsMemberOptions } from './member.js';
 import { Network, whyNoNetwork } from './network.js';
@@ -59,12 +59,13 @@ function note(name: string, value: number): void {
 }
 
 /** How long it took, in seconds. */
-async function until(what: string, isTrue: () => Promise<boolean>): Promise<number> {
+async function secondsUntil(what: string, isTrue: () => Promise<boolean>): Promise<number> {
   const began = performance.now();
-  while (!(await isTrue().catch(() => false))) {
-    if (performance.now() - began > GIVE_UP_MS) throw new Error(`${what}: not after ${GIVE_UP_MS} ms`);
-    await sleep(50);
-  }
+  await eventually(() => isTrue().catch(() => false), {
+    timeoutMs: GIVE_UP_MS,
+    pollMs: 50,
+    details: () => what,
+  });
   return (performance.now() - began) / 1000;
 }
 
@@ -82,10 +83,10 @@ async function start(options: NetnsMemberOptions): Promise<void> {
   for (let i = 0; i < MEMBERS; i++) members.push(new NetnsMember(network, program, i, options));
   for (const member of members) member.start();
   // To load the programs takes another time on each machine; the rest is the network's.
-  await Promise.all(members.map((member) => until('listening', () => member.isListening())));
+  await Promise.all(members.map((member) => secondsUntil('listening', () => member.isListening())));
   const [links, put] = await Promise.all([
-    until('links', allLinksStand),
-    until('first put', () => isWritten(members[0]!)),
+    secondsUntil('links', allLinksStand),
+    secondsUntil('first put', () => isWritten(members[0]!)),
   ]);
   note('start: links', links);
   note('start: put', put);
@@ -96,8 +97,8 @@ async function outage(): Promise<void> {
   await sleep(OUTAGE_MS);
   network.heal();
   const [links, ...puts] = await Promise.all([
-    until('links', allLinksStand),
-    ...members.map((member) => until('put', () => isWritten(member))),
+    secondsUntil('links', allLinksStand),
+    ...members.map((member) => secondsUntil('put', () => isWritten(member))),
   ]);
   note('outage: links', links);
   note('outage: puts at all members', Math.max(...puts));
@@ -109,11 +110,11 @@ async function join(options: NetnsMemberOptions): Promise<void> {
   await cluster.memberAdd({ peerUrls: [newcomer.peerUrl], isLearner: true });
   members.push(newcomer);
   newcomer.start(true);
-  await until('listening', () => newcomer.isListening());
+  await secondsUntil('listening', () => newcomer.isListening());
   const keys = await members[0]!.metric('etcd_debugging_mvcc_keys_total');
   const isThere = async (): Promise<boolean> =>
     (await newcomer.metric('etcd_debugging_mvcc_keys_total')) === keys;
-  note('join', await until('join', isThere));
+  note('join', await secondsUntil('join', isThere));
 }
 
 async function measure(): Promise<void> {
@@ -135,7 +136,7 @@ async function measure(): Promise<void> {
   }
   if (['range', 'watch', 'join'].some((step) => steps.has(step))) {
     note('fill', (await client.put(VALUES, VALUE_BYTES, 48)).seconds);
-    await until('last put', () => isWritten(members[0]!, LAST_KEY));
+    await secondsUntil('last put', () => isWritten(members[0]!, LAST_KEY));
   }
   if (steps.has('range')) note('range', await client.readAll());
   if (steps.has('watch')) note('watch', await client.watchFromStart(LAST_KEY));

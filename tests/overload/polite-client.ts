@@ -18,7 +18,7 @@ import {
   WatchRequest,
   WatchResponse,
 } from '../../src/wire/index.js';
-import { sleep, waitUntil } from '../harness/index.js';
+import { eventually, sleep } from '../harness/index.js';
 
 const KEY = encodeUtf8('polite');
 const PAUSE_MS = 10;
@@ -51,7 +51,7 @@ export class PoliteClient {
       });
       await sleep(PAUSE_MS);
     }
-    if (!(await waitUntil(() => this.#watchedRevision >= revision, TIMEOUT_MS)))
+    if (!(await eventually(() => this.#watchedRevision >= revision, TIMEOUT_MS).catch(() => false)))
       this.problems.push('the watch did not deliver the last put');
     this.#isOver = true;
     for (const stream of streams) stream.cancel();

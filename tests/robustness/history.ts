@@ -1,5 +1,5 @@
 /** The whole history of a store, read through a watch, and kept over crashes to be compared with what comes later. */
-import { decode, encode, type Message, type RawClient, waitUntil } from '../harness/index.js';
+import { decode, encode, eventually, type Message, type RawClient } from '../harness/index.js';
 import type { Change } from './writer.js';
 
 /** Everything that one revision changed, in order. */
@@ -60,10 +60,9 @@ export async function readHistory(client: RawClient, from: number, to: number): 
   stream.send(encode('WatchRequest', { create_request }));
   const done = (): boolean =>
     fault !== undefined || stream.ended !== undefined || (revisions.at(-1)?.revision ?? 0) >= to;
-  const inTime = to < from || (await waitUntil(done, 60_000));
-  stream.cancel();
+  await eventually(() => to < from || done()).finally(() => stream.cancel());
   if (fault !== undefined) throw new Error(fault);
-  if (!inTime || (to >= from && (revisions.at(-1)?.revision ?? 0) < to)) {
+  if (to >= from && (revisions.at(-1)?.revision ?? 0) < to) {
     throw new Error(`history from ${from} ends at ${revisions.at(-1)?.revision} instead of ${to}`);
   }
   return revisions;

@@ -15,7 +15,7 @@ import {
   type RpcMethod,
 } from '../../src/wire/index.js';
 import { damage, randomRecord } from '../harness/clients/random-record.js';
-import { MemberProcess, removeDir, sleep } from '../harness/index.js';
+import { MemberProcess, removeDir, sleep, WAIT_TIMEOUT_MS } from '../harness/index.js';
 import { ProxyProcess } from '../proxy/proxy-process.js';
 
 export interface BodiesOptions {
@@ -54,7 +54,6 @@ const CALLS_AT_ONCE = 32;
 const CALLS_PER_CONNECTION = 500;
 /** A valid lock or campaign waits for its turn, a valid observation for news. */
 const VALID_PATIENCE_MS = 300;
-const PATIENCE_MS = 30_000;
 const FAULTS_MAX = 20;
 
 function bodyOf(prng: Prng, method: RpcMethod): Uint8Array {
@@ -85,14 +84,14 @@ function send(
   isValid: boolean,
 ): Promise<number> {
   if (method.kind === 'unary') {
-    const timeoutMs = isValid ? VALID_PATIENCE_MS : PATIENCE_MS;
+    const timeoutMs = isValid ? VALID_PATIENCE_MS : WAIT_TIMEOUT_MS;
     return new Promise((resolve) =>
       connection.unary(method.path, body, undefined, (status) => resolve(status), timeoutMs),
     );
   }
   return new Promise((resolve) => {
     const stream = connection.stream(method.path);
-    const timer = setTimeout(() => end(-1), isValid ? VALID_PATIENCE_MS : PATIENCE_MS);
+    const timer = setTimeout(() => end(-1), isValid ? VALID_PATIENCE_MS : WAIT_TIMEOUT_MS);
     const end = (status: number): void => {
       clearTimeout(timer);
       stream.onStatus = undefined;

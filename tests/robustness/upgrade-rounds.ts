@@ -5,6 +5,7 @@
  * members' hashes equal.
  */
 import assert from 'node:assert/strict';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { openDatabase } from '../../src/embed/database.js';
 import { Store } from '../../src/mvcc/index.js';
@@ -14,9 +15,10 @@ import {
   ClusterProcess,
   eventually,
   type MemberProcess,
+  put,
   RawClient,
+  remove,
   sleep,
-  waitUntil,
 } from '../harness/index.js';
 import { currentRevision } from './history.js';
 import { Ledger } from './ledger.js';
@@ -44,7 +46,8 @@ export interface UpgradeResult {
 const VALUE_BYTES_MAX = 4000;
 const LOAD_MS = 300;
 const STOP_MS = 20_000;
-const CONVERSION_MS = 60_000;
+/** A member converts one megabyte and then rests, so this keeps the conversion going for many commits. */
+const BALLAST_MEGABYTES = 40;
 
 export async function upgradeRounds(options: UpgradeOptions): Promise<UpgradeResult> {
   const cluster = await ClusterProcess.prepare('quoin', { size: 3, readyTimeoutMs: 60_000 });
@@ -59,6 +62,28 @@ export async function upgradeRounds(options: UpgradeOptions): Promise<UpgradeRes
     await cluster.stop();
   }
   return run.result();
+}
+
+/** Starts the member and kills it when it has written a part of the conversion. Throws if the kill comes too late. */
+async function killDuringConversion(member: MemberProcess): Promise<void> {
+  const path = join(member.dataDir, 'member', 'db');
+  // A write after the log line need not be the conversion's, so each attempt waits for one write more.
+  for (let writes = 1; ; writes++) {
+    member.spawn();
+    await eventually(() => member.log.includes('converting the database'), {
+      details: () => member.log.slice(-2000),
+    });
+    for (let i = 0; i < writes; i++) {
+      const { mtimeMs } = statSync(path);
+      await eventually(() => statSync(path).mtimeMs !== mtimeMs);
+    }
+    await member.kill9();
+    const database = await openDatabase(path);
+    const { conversion } = database;
+    await database.close();
+    assert.notEqual(conversion, 'complete', `the kill of ${member.name} has missed the conversion`);
+    if (conversion !== 'not-begun') return;
+  }
 }
 
 class UpgradeRun {
@@ -91,12 +116,31 @@ class UpgradeRun {
       await this.#replace(`round ${round}, there`, some, to);
       await this.#replace(`round ${round}, back`, some, from);
     }
-    await this.#replace(`round ${rounds}, there`, this.#cluster.members, to);
-    if (this.#options.isSameFormat === true) return this.#backAndAgain();
-    const [victim] = this.#cluster.members as [MemberProcess];
-    await waitUntil(() => victim.log.includes('converting the database'), CONVERSION_MS);
-    await this.#step('a kill during the conversion', victim, to, 'SIGKILL');
+    if (this.#options.isSameFormat === true) {
+      await this.#replace(`round ${rounds}, there`, this.#cluster.members, to);
+      return this.#backAndAgain();
+    }
+    // The conversion begins when the last member is upgraded.
+    const [last, ...others] = this.#prng.shuffle([...this.#cluster.members]) as [
+      MemberProcess,
+      ...MemberProcess[],
+    ];
+    await this.#replace(`round ${rounds}, there`, others, to);
+    await this.#addBallast(last);
+    await this.#step(`a kill of ${last.name} during the conversion`, last, to, killDuringConversion);
     await this.#checkConverted(from);
+  }
+
+  /** Adds to the history, and leaves no key. */
+  async #addBallast(member: MemberProcess): Promise<void> {
+    const client = new RawClient(member.endpoint);
+    try {
+      for (let i = 0; i < BALLAST_MEGABYTES; i++)
+        await put(client, 'ballast', Buffer.alloc(1_000_000, i + 1));
+      this.#ledger.revision = await remove(client, 'ballast');
+    } finally {
+      client.close();
+    }
   }
 
   /** The members get a history once all are upgraded, and keep it while the old release runs. */
@@ -109,7 +153,7 @@ class UpgradeRun {
         );
         assert.ok(ids.size === 1 && !ids.has(undefined), 'the members have no common history');
         return [...ids][0];
-      }, CONVERSION_MS);
+      });
     const history = await historyOfAll();
     await this.#replace('all back', members, this.#options.from);
     await this.#replace('all there again', members, this.#options.to);
@@ -124,7 +168,7 @@ class UpgradeRun {
 
   async #checkConverted(oldProgram: string): Promise<void> {
     const isConverted = ({ log }: MemberProcess): boolean => log.includes('has the current format');
-    await waitUntil(() => this.#cluster.members.every(isConverted), CONVERSION_MS);
+    await eventually(() => this.#cluster.members.every(isConverted));
     for (const member of this.#cluster.members) {
       await member.stop('SIGTERM', STOP_MS);
       const database = await openDatabase(join(member.dataDir, 'member', 'db'));
@@ -144,16 +188,17 @@ class UpgradeRun {
     name: string,
     member: MemberProcess,
     program: string,
-    signal: NodeJS.Signals = 'SIGTERM',
+    beforeStart?: (member: MemberProcess) => Promise<void>,
   ): Promise<void> {
     this.#steps++;
     const { members } = this.#cluster;
     const clients = members.map(({ endpoint }) => new RawClient(endpoint));
     let isOver = false;
     const loads = this.#writers.map((writer, i) => writer.run(clients[i % clients.length]!, () => isOver));
-    if (signal === 'SIGTERM') await sleep(this.#prng.below(LOAD_MS));
-    await member.stop(signal, STOP_MS);
+    await sleep(this.#prng.below(LOAD_MS));
+    await member.stop('SIGTERM', STOP_MS);
     member.replaceProgram(program);
+    await beforeStart?.(member);
     await member.start();
     await sleep(this.#prng.below(LOAD_MS));
     isOver = true;

@@ -7,10 +7,9 @@ import {
   type MemberProcess,
   type Message,
   RawClient,
-  sleep,
+  WAIT_TIMEOUT_MS,
 } from '../harness/index.js';
 
-const PATIENCE_MS = 20_000;
 const LEASE_SECONDS = 60;
 
 /** The services' errors. All keys, leases, users and members that it makes are gone afterwards. */
@@ -50,7 +49,7 @@ async function call(
     `/etcdserverpb.${path}`,
     encode(`${type}Request`, request),
     metadata,
-    PATIENCE_MS,
+    WAIT_TIMEOUT_MS,
   );
   if (answer.code !== 0) throw new Error(`${path} at ${client.endpoint}: ${answer.code} ${answer.message}`);
   return decode(`${type}Response`, answer.body!);
@@ -58,14 +57,6 @@ async function call(
 
 async function count(client: RawClient, key: Buffer): Promise<number> {
   return Number((await call(client, 'KV/Range', 'Range', { key }))['count'] ?? 0);
-}
-
-async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + PATIENCE_MS;
-  while (!(await isSo())) {
-    if (Date.now() > deadline) throw new Error(`not within ${PATIENCE_MS} ms: ${what}`);
-    await sleep(50);
-  }
 }
 
 async function useLeases(at: At): Promise<void> {
@@ -79,7 +70,9 @@ async function useLeases(at: At): Promise<void> {
     throw new Error('the key does not hang on its lease');
   await call(at(2), 'Lease/LeaseRevoke', 'LeaseRevoke', { ID: id! });
   if ((await count(at(0), kept)) !== 0) throw new Error('a revoked lease has left its key');
-  await until('a lease ends with its key', async () => (await count(at(0), short)) === 0);
+  await eventually(async () => (await count(at(0), short)) === 0, {
+    details: () => 'a lease ends with its key',
+  });
 }
 
 async function useAuth(at: At): Promise<void> {
@@ -93,13 +86,16 @@ async function useAuth(at: At): Promise<void> {
   await call(at(1), 'KV/Put', 'Put', { key, value: key }, String(token));
   // Every member knows the token; one of etcd's may refuse it just before it applies its entry.
   for (const i of [0, 2]) {
-    await eventually(() => call(at(i), 'KV/DeleteRange', 'DeleteRange', { key }, String(token)), PATIENCE_MS);
+    await eventually(() => call(at(i), 'KV/DeleteRange', 'DeleteRange', { key }, String(token)));
   }
   await call(at(1), 'Auth/AuthDisable', 'AuthDisable', {}, String(token));
-  await until('auth is off everywhere', async () => {
-    const all = [0, 1, 2].map((i) => call(at(i), 'Auth/AuthStatus', 'AuthStatus'));
-    return (await Promise.all(all)).every((status) => status['enabled'] !== true);
-  });
+  await eventually(
+    async () => {
+      const all = [0, 1, 2].map((i) => call(at(i), 'Auth/AuthStatus', 'AuthStatus'));
+      return (await Promise.all(all)).every((status) => status['enabled'] !== true);
+    },
+    { details: () => 'auth is off everywhere' },
+  );
   await call(at(2), 'Auth/UserDelete', 'AuthUserDelete', { name: 'root' });
   await call(at(0), 'Auth/RoleDelete', 'AuthRoleDelete', { role: 'root' });
 }
@@ -108,10 +104,13 @@ async function useAlarms(at: At): Promise<void> {
   const member = (await call(at(0), 'Maintenance/Status', 'Status'))['header'] as Message;
   const alarm = { memberID: member['member_id']!, alarm: 1 };
   await call(at(1), 'Maintenance/Alarm', 'Alarm', { action: 1, ...alarm });
-  await until('an alarm is seen everywhere', async () => {
-    const { alarms } = await call(at(2), 'Maintenance/Alarm', 'Alarm', { action: 0 });
-    return ((alarms ?? []) as unknown[]).length === 1;
-  });
+  await eventually(
+    async () => {
+      const { alarms } = await call(at(2), 'Maintenance/Alarm', 'Alarm', { action: 0 });
+      return ((alarms ?? []) as unknown[]).length === 1;
+    },
+    { details: () => 'an alarm is seen everywhere' },
+  );
   await call(at(2), 'Maintenance/Alarm', 'Alarm', { action: 2, ...alarm });
 }
 
@@ -120,22 +119,28 @@ async function useMembers(at: At): Promise<void> {
   const peerURLs = [`http://127.0.0.1:${await freePort()}`];
   let added: Message | undefined;
   // Refused for the first seconds after a restart, while connections are young.
-  await until('a member may be added', async () => {
-    try {
-      added = await call(at(0), 'Cluster/MemberAdd', 'MemberAdd', { peerURLs, isLearner: true });
-    } catch (error) {
-      if (!/unhealthy cluster/.test((error as Error).message)) throw error;
-    }
-    return added !== undefined;
-  });
+  await eventually(
+    async () => {
+      try {
+        added = await call(at(0), 'Cluster/MemberAdd', 'MemberAdd', { peerURLs, isLearner: true });
+      } catch (error) {
+        if (!/unhealthy cluster/.test((error as Error).message)) throw error;
+      }
+      return added !== undefined;
+    },
+    { details: () => 'a member may be added' },
+  );
   const { ID: id } = added!['member'] as Message;
   await call(at(1), 'Cluster/MemberRemove', 'MemberRemove', { ID: id! });
-  await until('members are of one mind', async () => {
-    const lists = await Promise.all(
-      [0, 1, 2].map((i) => call(at(i), 'Cluster/MemberList', 'MemberList', { linearizable: true })),
-    );
-    return lists.every(({ members }) => (members as unknown[]).length === 3);
-  });
+  await eventually(
+    async () => {
+      const lists = await Promise.all(
+        [0, 1, 2].map((i) => call(at(i), 'Cluster/MemberList', 'MemberList', { linearizable: true })),
+      );
+      return lists.every(({ members }) => (members as unknown[]).length === 3);
+    },
+    { details: () => 'members are of one mind' },
+  );
 }
 
 async function useLocks(at: At): Promise<void> {
@@ -144,7 +149,7 @@ async function useLocks(at: At): Promise<void> {
       `/v3lockpb.Lock/${path}`,
       encode(`${type}Request`, request),
       {},
-      PATIENCE_MS,
+      WAIT_TIMEOUT_MS,
     );
     if (answer.code !== 0) throw new Error(`${path}: ${answer.code} ${answer.message}`);
     return decode(`${type}Response`, answer.body!);

@@ -5,7 +5,7 @@ import grpc from '@grpc/grpc-js';
 import { systemClock } from '../../src/node/clock.js';
 import { connect } from '../../src/node/net/connector.js';
 import { ClientConnection } from '../../src/transport/index.js';
-import { freePort, sleep, waitUntil } from '../harness/index.js';
+import { eventually, freePort, sleep } from '../harness/index.js';
 import { type EchoServer, startEchoServer } from './echo-server.js';
 
 const bytes = (b: Buffer): Buffer => b;
@@ -18,9 +18,6 @@ const method = (path: string, stream = false): grpc.MethodDefinition<Buffer, Buf
   responseSerialize: bytes,
   responseDeserialize: bytes,
 });
-
-/** Longer than anything here takes on a busy machine. */
-const WAIT_MS = 10_000;
 
 describe('@grpc/grpc-js calls our server', () => {
   let server: EchoServer;
@@ -90,10 +87,9 @@ describe('@grpc/grpc-js calls our server', () => {
         code: 4,
       },
     );
-    assert.ok(
-      await waitUntil(() => server.cancelled === before + 1, WAIT_MS),
-      'the handler hears of the deadline',
-    );
+    await eventually(() => server.cancelled === before + 1, {
+      details: () => 'the handler hears of the deadline',
+    });
   });
 
   test('too large a message', async () => {
@@ -141,7 +137,7 @@ describe('@grpc/grpc-js calls our server', () => {
     call.write(Buffer.from('x'));
     await new Promise((resolve) => call.once('data', resolve));
     call.cancel();
-    assert.ok(await waitUntil(() => server.cancelled === before + 1, WAIT_MS), 'the handler hears of it');
+    await eventually(() => server.cancelled === before + 1, { details: () => 'the handler hears of it' });
   });
 
   test('a graceful GOAWAY loses no call', async () => {

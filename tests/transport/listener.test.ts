@@ -5,11 +5,8 @@ import { after, before, describe, test } from 'node:test';
 import { systemClock } from '../../src/node/clock.js';
 import { connect } from '../../src/node/net/connector.js';
 import { ClientConnection } from '../../src/transport/index.js';
-import { freePort, sleep, waitUntil } from '../harness/index.js';
+import { eventually, freePort, sleep } from '../harness/index.js';
 import { type EchoServer, startEchoServer } from './echo-server.js';
-
-/** Longer than anything here takes on a busy machine. */
-const WAIT_MS = 10_000;
 
 describe('the client listener', () => {
   let server: EchoServer;
@@ -46,7 +43,7 @@ describe('the client listener', () => {
       socket.write(Buffer.from(piece, 'latin1'));
       await sleep(10);
     }
-    assert.ok(await waitUntil(() => closed || enough(text), WAIT_MS), 'an answer');
+    await eventually(() => closed || enough(text), { details: () => 'an answer' });
     socket.destroy();
     return text;
   };
@@ -83,19 +80,18 @@ describe('the client listener', () => {
     assert.ok(statuses.every((status) => status === 0));
     assert.ok(server.connections.size >= 50);
     for (const c of clients) c.close();
-    assert.ok(await waitUntil(() => server.connections.size === 0, WAIT_MS), 'the server notices the ends');
+    await eventually(() => server.connections.size === 0, { details: () => 'the server notices the ends' });
   });
 
   test('a client that goes away in mid-call', async () => {
     const before = server.cancelled;
     const c = client();
     c.unary('/test.Echo/Never', Buffer.from('x'), undefined, () => {});
-    assert.ok(
-      await waitUntil(() => [...server.connections].some((s) => s.streamCount === 1), WAIT_MS),
-      'the call runs',
-    );
+    await eventually(() => [...server.connections].some((s) => s.streamCount === 1), {
+      details: () => 'the call runs',
+    });
     c.close();
-    assert.ok(await waitUntil(() => server.cancelled === before + 1, WAIT_MS), 'the handler hears of it');
+    await eventually(() => server.cancelled === before + 1, { details: () => 'the handler hears of it' });
   });
 
   test('a slow reader of large answers gets them whole', async () => {

@@ -2,22 +2,13 @@ import assert from 'node:assert/strict';
 import { createServer as createHttpServer } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { test } from 'node:test';
-import { freePort } from '../../../tests/harness/index.js';
+import { eventually, freePort } from '../../../tests/harness/index.js';
 import { parseMemberUrl } from '../config/urls.js';
 import { HELD_MAX, HeldListeners } from './held-listeners.js';
 
-const PATIENCE_MS = 10_000;
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 /** An empty SETTINGS frame, which the server's own begins like. */
 const SETTINGS = Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]);
-
-async function until(condition: () => boolean): Promise<void> {
-  const deadline = Date.now() + PATIENCE_MS;
-  while (!condition()) {
-    assert.ok(Date.now() < deadline, 'it happens in time');
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}
 
 class Client {
   readonly socket: Socket;
@@ -63,9 +54,9 @@ test('connections wait until the member serves; of too many the oldest go', asyn
     await begin(2, 'GET / HTTP/1.1\r\nHost: x\r\n\r\n');
     await begin(2, http2);
     await begin(HELD_MAX - 2, 'GET / HTTP/1.1\r\nHost: x\r\n\r\n');
-    await until(() => clients[0]!.isClosed && clients[1]!.isClosed);
+    await eventually(() => clients[0]!.isClosed && clients[1]!.isClosed);
     await begin(1, http2);
-    await until(() => clients[2]!.isClosed);
+    await eventually(() => clients[2]!.isClosed);
     assert.equal(clients.filter((client) => client.isClosed).length, 3);
     assert.ok(
       clients.every((client) => client.heard === ''),
@@ -76,7 +67,7 @@ test('connections wait until the member serves; of too many the oldest go', asyn
       http: createHttpServer((_request, response) => response.end('served')),
     });
     const rest = clients.slice(3);
-    await until(() => rest.every((client) => client.heard !== ''));
+    await eventually(() => rest.every((client) => client.heard !== ''));
     assert.ok(rest.every(({ heard }) => heard.startsWith('HTTP/1.1 200') || heard.charCodeAt(3) === 4));
     assert.equal(rest.filter(({ heard }) => heard.charCodeAt(3) === 4).length, 2);
   } finally {

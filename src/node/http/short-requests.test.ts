@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { waitUntil } from '../../../tests/harness/wait.js';
+import { eventually } from '../../../tests/harness/wait.js';
 import type { HttpRequest, Respond } from '../../platform/index.js';
 import { createHttpServer } from './http-server.js';
 import { parseShortHead } from './short-head.js';
@@ -45,10 +45,9 @@ async function serve(t: TestContext) {
   socket.on('data', (chunk) => (text += chunk));
   t.after(() => void [socket.destroy(), server.close()]);
   const responses = async (count: number): Promise<string[]> => {
-    assert.ok(
-      await waitUntil(() => text.split('>').length > count && /(>|0\r\n\r\n)$/.test(text), 10_000),
-      text,
-    );
+    await eventually(() => text.split('>').length > count && /(>|0\r\n\r\n)$/.test(text), {
+      details: () => text,
+    });
     return text.replace(/^Date: .* GMT/gm, 'Date').split(/(?=HTTP\/1\.1 )/);
   };
   return { socket, events, responses };

@@ -6,13 +6,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { connect as connectByTls } from 'node:tls';
+import { eventually } from '../../../tests/harness/wait.js';
 import { makeCertificate } from '../../../tests/support/node/certificate-fixture.js';
 import { type Rejection, TlsAcceptor } from './acceptor.js';
 import { ReloadingFiles, TlsFileError } from './reloading-files.js';
 import { settingsToConnect } from './settings.js';
 
 const SILENT = { log: () => {} };
-const PATIENCE_MS = 20_000;
 const folder = mkdtempSync(join(tmpdir(), 'quoin-tls-'));
 const certFile = join(folder, 'cert.pem');
 const keyFile = join(folder, 'key.pem');
@@ -70,14 +70,6 @@ function silentSocket(port: number): Promise<Socket> {
   });
 }
 
-async function until(condition: () => boolean, what: string): Promise<void> {
-  const deadline = Date.now() + PATIENCE_MS;
-  while (!condition()) {
-    assert.ok(Date.now() < deadline, what);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-}
-
 /** A handshake; the connection goes on. */
 async function shakeHands(port: number): Promise<void> {
   await new Promise<void>((resolve, reject) => {
@@ -90,15 +82,15 @@ async function shakeHands(port: number): Promise<void> {
 test('who says nothing is dropped after a while, and told about', async () => {
   const { port, rejections, accepted } = await accepting({ handshakeTimeoutMs: 2000 });
   const socket = await silentSocket(port);
-  await until(() => socket.destroyed, 'it is dropped');
-  await until(() => rejections.length === 1, 'once');
+  await eventually(() => socket.destroyed, { details: () => 'it is dropped' });
+  await eventually(() => rejections.length === 1, { details: () => 'once' });
   assert.equal(rejections[0]!.error, 'i/o timeout');
   assert.equal(
     rejections[0]!.remoteAddress,
     `127.0.0.1:${socket.localPort ?? rejections[0]!.remoteAddress.split(':')[1]}`,
   );
   await shakeHands(port);
-  await until(() => accepted.length === 1, 'others are let in');
+  await eventually(() => accepted.length === 1, { details: () => 'others are let in' });
 });
 
 test('beyond the bound who has waited for longest goes, so that others come in', async () => {
@@ -107,29 +99,33 @@ test('beyond the bound who has waited for longest goes, so that others come in',
   for (let i = 0; i < 5; i++) {
     silent.push(await silentSocket(port));
     const dropped = Math.max(0, i - 2);
-    await until(() => rejections.length === dropped, `${dropped} are dropped`);
+    await eventually(() => rejections.length === dropped, { details: () => `${dropped} are dropped` });
   }
-  await until(() => silent[0]!.destroyed && silent[1]!.destroyed, 'the oldest are dropped');
+  await eventually(() => silent[0]!.destroyed && silent[1]!.destroyed, {
+    details: () => 'the oldest are dropped',
+  });
   assert.ok(silent.slice(2).every((socket) => !socket.destroyed));
   assert.ok(rejections.every(({ error }) => error === 'too many handshakes in progress'));
   await shakeHands(port);
-  await until(() => accepted.length === 1, 'who speaks is let in');
+  await eventually(() => accepted.length === 1, { details: () => 'who speaks is let in' });
   await shakeHands(port);
-  await until(() => accepted.length === 2, 'those who speak are let in');
+  await eventually(() => accepted.length === 2, { details: () => 'those who speak are let in' });
   // The first took the place of a silent one, and gave it back for the second.
   assert.equal(rejections.length, 3);
   acceptor.close();
-  await until(() => silent.every((socket) => socket.destroyed), 'closing drops the rest');
+  await eventually(() => silent.every((socket) => socket.destroyed), {
+    details: () => 'closing drops the rest',
+  });
 });
 
 test('what is no TLS is dropped and told about', async () => {
   const { port, rejections } = await accepting({});
   const socket = await silentSocket(port);
   socket.write('GET / HTTP/1.1\r\n\r\n');
-  await until(() => rejections.length === 1, 'it is told');
+  await eventually(() => rejections.length === 1, { details: () => 'it is told' });
   assert.equal(rejections[0]!.error, 'tls: first record does not look like a TLS handshake');
   assert.equal(rejections[0]!.remoteAddress.split(':')[0], '127.0.0.1');
-  await until(() => socket.destroyed, 'it is dropped');
+  await eventually(() => socket.destroyed, { details: () => 'it is dropped' });
 });
 
 test('files that cannot be used are told when they are opened', async () => {

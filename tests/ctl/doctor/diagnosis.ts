@@ -6,8 +6,7 @@ import { text } from 'node:stream/consumers';
 import { runCtl } from '../../../src/ctl/run-ctl.js';
 import { Terminal } from '../../../src/ctl/terminal.js';
 import { startServer } from '../../../src/exports/server.js';
-import { type MemberProcess, REPOSITORY_ROOT, runCommand, tempDir } from '../../harness/index.js';
-import { until } from '../until.js';
+import { eventually, type MemberProcess, REPOSITORY_ROOT, runCommand, tempDir } from '../../harness/index.js';
 
 export interface Diagnosis {
   readonly code: number;
@@ -54,11 +53,14 @@ export async function untilFound(
   ...flags: string[]
 ): Promise<readonly string[]> {
   let subjects: readonly string[] | undefined;
-  await until(async () => {
-    const { output } = await run('doctor', '--json', `--endpoints=${endpoints.join(',')}`, ...flags);
-    subjects = (JSON.parse(output) as Diagnosis).findings.find((each) => each.code === code)?.subjects;
-    return subjects !== undefined;
-  }, code);
+  await eventually(
+    async () => {
+      const { output } = await run('doctor', '--json', `--endpoints=${endpoints.join(',')}`, ...flags);
+      subjects = (JSON.parse(output) as Diagnosis).findings.find((each) => each.code === code)?.subjects;
+      return subjects !== undefined;
+    },
+    { details: () => code },
+  );
   return subjects!;
 }
 

@@ -7,7 +7,6 @@ import { type RunningServer, type ServerOptions, startServer } from '../../../sr
 import { AlarmAction, AlarmType } from '../../../src/wire/index.js';
 import { eventually, freePort, TcpRelay, TestAuthority } from '../../harness/index.js';
 import { ClosedPort } from '../closed-port.js';
-import { until } from '../until.js';
 import { codesOf, type Diagnosis, doctor, run, untilFound } from './diagnosis.js';
 
 const MEMORY: ServerOptions = { memory: true };
@@ -79,7 +78,7 @@ describe('a cluster of three', () => {
     const peer = `http://127.0.0.1:${await freePort()}`;
     // Members must have been connected for some seconds before a newcomer is taken.
     const added = client.rpc.cluster.memberAdd.bind(undefined, { peerUrls: [peer], isLearner: true });
-    await until(() => added().then(Boolean, () => false), 'the learner to be taken');
+    await eventually(() => added().then(Boolean, () => false), { details: () => 'the learner to be taken' });
     await settled(1, ['member-unstarted']);
     const { members } = await client.rpc.cluster.memberList({ linearizable: true });
     const cluster = members.map(({ name, peerUrls }) => `${name || 'd'}=${peerUrls[0]}`).join(',');
@@ -109,10 +108,13 @@ test('a database near its quota', async () => {
   const value = 'x'.repeat(500_000);
   for (let i = 0; i < 7; i++) await client.put(`key${i}`, value);
   // Sizes are those of flushed data.
-  await until(async () => {
-    const found = await doctor(server.endpoints);
-    return found.code === 1 && codesOf(found).join() === 'quota-nearly-used';
-  }, 'the finding');
+  await eventually(
+    async () => {
+      const found = await doctor(server.endpoints);
+      return found.code === 1 && codesOf(found).join() === 'quota-nearly-used';
+    },
+    { details: () => 'the finding' },
+  );
 });
 
 test('a member that is well is told so in words, with a table', async () => {
@@ -194,7 +196,7 @@ test('a learner that the log does not reach', async (t) => {
   await using client = connect(leader.endpoints);
   await client.rpc.cluster.memberAdd({ peerUrls: [b], isLearner: true });
   const isJoinable = async () => /"etcdcluster":"3/.test(await (await fetch(`${a}/version`)).text());
-  await until(isJoinable, "the cluster's version");
+  await eventually(isJoinable, { details: () => "the cluster's version" });
   const joining = { ...behind(1), 'initial-cluster-state': 'existing' };
   await using _learner = await startServer(memberOf('b', b, `a=${a},b=${b}`, joining));
   cut();
@@ -210,7 +212,9 @@ test('a cluster without a leader is reported by doctor and by preflight', async 
   await using survivor = left!;
   await stopped!.close();
   await using client = connect(survivor.endpoints);
-  await until(async () => (await client.maintenance.status()).leader === 0n, 'the loss of the leader');
+  await eventually(async () => (await client.maintenance.status()).leader === 0n, {
+    details: () => 'the loss of the leader',
+  });
   const flags = [`--endpoints=${survivor.endpoints}`, '--command-timeout=2s'];
   const [checked, diagnosed] = await Promise.all([run('preflight', ...flags), run('doctor', ...flags)]);
   assert.match(checked.output, /The cluster has no leader.*b does not respond/s);

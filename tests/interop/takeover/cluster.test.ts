@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Client, connect } from '../../../src/exports/client.js';
 import { Prng } from '../../../src/stdx/index.js';
-import { ClusterProcess, MemberProcess, skipWithoutServer, sleep, waitUntil } from '../../harness/index.js';
+import { ClusterProcess, eventually, MemberProcess, skipWithoutServer, sleep } from '../../harness/index.js';
 
 const skip = skipWithoutServer('etcd') || skipWithoutServer('quoin');
 
@@ -44,7 +44,7 @@ for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
     const clients = cluster.members.map(({ endpoint }) => connect({ endpoints: [endpoint] }));
     const acknowledged = clients.map(() => new Map<string, string>());
     const writers = clients.map((client, i) => writeOn(client, `w${i}`, acknowledged[i]!));
-    assert.ok(await waitUntil(() => acknowledged.every(({ size }) => size >= WRITES_MIN), 60_000, 10));
+    await eventually(() => acknowledged.every(({ size }) => size >= WRITES_MIN));
     // One after the other: their logs end at different places.
     for (const member of cluster.members) {
       await member.stop(signal);
@@ -108,7 +108,7 @@ test('three members, one after the other under load', { skip }, async (t) => {
   })();
   for (const [i, etcd] of members.entries()) {
     const before = acknowledged.get('0');
-    assert.ok(await waitUntil(() => acknowledged.get('0') !== before, 60_000, 10));
+    await eventually(() => acknowledged.get('0') !== before);
     await etcd.stop();
     members[i] = await asQuoin(etcd);
     await members[i]!.start();

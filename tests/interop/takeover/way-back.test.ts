@@ -6,13 +6,13 @@ import { connect } from '../../../src/exports/client.js';
 import { Prng } from '../../../src/stdx/index.js';
 import {
   ClusterProcess,
+  eventually,
   findEtcdServers,
   MemberProcess,
   REPOSITORY_ROOT,
   runCommand,
   skipWithoutServer,
   tempDir,
-  waitUntil,
 } from '../../harness/index.js';
 import { enableAuth, Load, ROOT } from '../../takeover/load.js';
 import { stateOf } from '../../takeover/state.js';
@@ -80,7 +80,7 @@ describe('etcd starts on what quoinutl export-data-dir makes', { skip }, () => {
     })();
     for (const [i, quoin] of members.entries()) {
       const before = written;
-      assert.ok(await waitUntil(() => written > before + 20, 60_000, 10));
+      await eventually(() => written > before + 20);
       await quoin.kill9();
       const dataDir = join(tempDir('exported'), 'data');
       await utl('export-data-dir', dataDir, '--data-dir', quoin.dataDir);

@@ -1,5 +1,5 @@
 /** Lock and Election: queues of keys in the order of their creation. */
-import { sleep } from '../../../harness/index.js';
+import { sleep, WAIT_TIMEOUT_MS } from '../../../harness/index.js';
 import { CaseList } from '../case.js';
 import type { Outcome } from '../channel.js';
 import type { Conversation } from '../conversation.js';
@@ -10,15 +10,13 @@ const locks = new CaseList('lock');
 const elections = new CaseList('election');
 export const LOCK_CASES = [locks, elections];
 
-const PATIENCE_MS = 20_000;
-
 async function grants(t: Conversation, ...ids: readonly number[]): Promise<void> {
   for (const id of ids) await grant(t, id);
 }
 
 /** Waits until so many keys are queued under the name. */
 async function queued(t: Conversation, name: string, count: number): Promise<void> {
-  const givenUpAt = Date.now() + PATIENCE_MS;
+  const givenUpAt = Date.now() + WAIT_TIMEOUT_MS;
   for (;;) {
     const answer = await t.do('KV/Range', { key: `${name}/`, range_end: `${name}0`, count_only: true });
     if (Number(answer['count'] ?? 0) === count) return;
