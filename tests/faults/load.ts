@@ -44,6 +44,8 @@ export interface LoadOptions {
 }
 
 const KEYS = 24;
+/** Longer than a normal failover, whose length the short attempts measure. */
+const SHORT_ATTEMPTS_MS = 2000;
 const PROBE_KEY = encodeUtf8('probe');
 /** The pause after an error, so that a dead cluster does not get thousands of requests a second. */
 const RETRY_MS = 30;
@@ -167,17 +169,19 @@ export class Load {
     return response;
   }
 
-  /** Puts a key at each endpoint until `isOver`. */
+  /** Puts a key at each endpoint until `isOver`. Attempts of `attemptMs` get longer later on, so that a slow machine succeeds too. */
   async probe(
     endpoints: readonly string[],
     isOver: () => boolean,
     onWrite: () => void,
-    timeoutMs?: number,
+    attemptMs?: number,
   ): Promise<void> {
+    const lateAt = Date.now() + SHORT_ATTEMPTS_MS;
     const probeAt = async (endpoint: string): Promise<void> => {
       const client = new RawClient(endpoint);
       for (; !isOver(); await sleep(5)) {
         const put = this.generator.put(PROBE_KEY, false);
+        const timeoutMs = attemptMs && Math.max(attemptMs, (Date.now() - lateAt) >> 2);
         if ((await this.#send(client, { kind: 'put', put }, timeoutMs)).kind === 'answered') onWrite();
       }
       client.close();

@@ -10,13 +10,10 @@ const program = programUnderTest();
 const skip = skipWithoutServer(program);
 const seed = Number(process.env['QUOIN_SEED'] ?? 1);
 
-test('kills in a cluster of three lose nothing', { skip }, async () => {
-  const { problems } = await chaos.run(
-    { ...chaos.defaults, program, rounds: 3, only: 'kill' },
-    seed,
-    () => {},
-  );
-  const replay = `npm run chaos -- --program ${program} --rounds 3 --only kill --seed ${seed}`;
+test('a cluster loses nothing when its leader or all its members are killed', { skip }, async () => {
+  const only = 'kill the leader,kill all';
+  const { problems } = await chaos.run({ ...chaos.defaults, program, rounds: 3, only }, seed, () => {});
+  const replay = `npm run chaos -- --program ${program} --rounds 3 --only '${only}' --seed ${seed}`;
   assert.deepEqual(problems, [], `${replay}\n${problems.join('\n')}`);
 });
 

@@ -67,7 +67,7 @@ export const chaos = preset({
       load,
       log,
       rounds: flags.rounds,
-      faults: faults.filter(([name]) => name.includes(flags.only)),
+      faults: faults.filter(([name]) => flags.only.split(',').some((word) => name.includes(word))),
       calmMs: [200, 1200],
       afterRound: () => checkMembers(load).then(() => cluster.checkLogs()),
       afterVerdict: async () => checkFailovers(scene.failoverMs),
