@@ -53,7 +53,7 @@ const CALLS_AT_ONCE = 32;
 /** Calls given up count against a connection, so it is changed for a new one after so many. */
 const CALLS_PER_CONNECTION = 500;
 /** A valid lock or campaign waits for its turn, a valid observation for news. */
-const VALID_PATIENCE_MS = 300;
+const VALID_TIMEOUT_MS = 300;
 const FAULTS_MAX = 20;
 
 function bodyOf(prng: Prng, method: RpcMethod): Uint8Array {
@@ -84,14 +84,14 @@ function send(
   isValid: boolean,
 ): Promise<number> {
   if (method.kind === 'unary') {
-    const timeoutMs = isValid ? VALID_PATIENCE_MS : WAIT_TIMEOUT_MS;
+    const timeoutMs = isValid ? VALID_TIMEOUT_MS : WAIT_TIMEOUT_MS;
     return new Promise((resolve) =>
       connection.unary(method.path, body, undefined, (status) => resolve(status), timeoutMs),
     );
   }
   return new Promise((resolve) => {
     const stream = connection.stream(method.path);
-    const timer = setTimeout(() => end(-1), isValid ? VALID_PATIENCE_MS : WAIT_TIMEOUT_MS);
+    const timer = setTimeout(() => end(-1), isValid ? VALID_TIMEOUT_MS : WAIT_TIMEOUT_MS);
     const end = (status: number): void => {
       clearTimeout(timer);
       stream.onStatus = undefined;

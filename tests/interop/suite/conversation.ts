@@ -4,7 +4,6 @@
  */
 import { Status } from '../../../src/transport/index.js';
 import type { MessageType } from '../../../src/wire/index.js';
-import { WAIT_TIMEOUT_MS } from '../../harness/index.js';
 import type { CallOptions, Channel, ChannelStream, Outcome } from './channel.js';
 import type { Cluster, Role } from './cluster.js';
 import type { Coverage } from './coverage.js';
@@ -29,6 +28,9 @@ export interface How extends CallOptions {
   /** In place of the method's name in what is written down. */
   readonly label?: string;
 }
+
+/** A message that is late is a difference; one that comes is waited for no longer than it takes. */
+const SILENCE_MS = 15_000;
 
 export class Conversation {
   readonly lines: Line[] = [];
@@ -189,7 +191,7 @@ export class Stream {
   }
 
   /** Writes down the next message, or the stream's end; gives back the message. */
-  async next(what: string, timeoutMs = WAIT_TIMEOUT_MS): Promise<Fields | undefined> {
+  async next(what: string, timeoutMs = SILENCE_MS): Promise<Fields | undefined> {
     const arrival = await this.#stream.next(timeoutMs);
     if (arrival === 'silence') {
       this.#port.write(what, 'silence');
@@ -204,7 +206,7 @@ export class Stream {
   }
 
   /** The next message without a word about it; undefined for an end or silence. */
-  async take(timeoutMs = WAIT_TIMEOUT_MS): Promise<Fields | undefined> {
+  async take(timeoutMs = SILENCE_MS): Promise<Fields | undefined> {
     const arrival = await this.#stream.next(timeoutMs);
     return arrival === 'silence' || 'end' in arrival ? undefined : arrival.answer;
   }
