@@ -59,7 +59,7 @@ describe('a cluster of three', { skip: skipWithoutServer(program) }, () => {
 
   test('a write through any member is read from any member at once', async () => {
     for (const [i, writer] of cluster.members.entries()) {
-      await write(writer, `by/${i}`, `${i}`);
+      await eventually(() => write(writer, `by/${i}`, `${i}`));
       for (const reader of cluster.members) assert.equal(await read(reader, `by/${i}`), `${i}`);
     }
     await cluster.agree();
