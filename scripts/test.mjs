@@ -68,7 +68,10 @@ const TIMEOUT_MS = 15 * 60_000;
 /** Many tests wait for clocks and disks: three at a time keep two processors busy. */
 const CONCURRENCY = 3;
 
-const REPORTERS = ['spec', ...(process.env.QUOIN_LISTED_SKIPS_ONLY === '1' ? ['./scripts/skipped-tests.mjs'] : [])];
+const REPORTERS = [
+  'spec',
+  ...(process.env.QUOIN_LISTED_SKIPS_ONLY === '1' ? ['./scripts/skipped-tests.mjs'] : []),
+];
 // Tests start test runs of their own, in other folders.
 delete process.env.QUOIN_LISTED_SKIPS_ONLY;
 
