@@ -46,9 +46,11 @@ export function isVacant({ state, problem }: EndpointFacts): boolean {
   return state === 'closed' && /ECONNREFUSED|ENOENT/.test(problem);
 }
 
-export function isKnownDown(member: MemberFacts): boolean {
+export function isKnownDown({ seenFrom }: Facts, member: MemberFacts): boolean {
   const { name, endpoints, peerUrls } = member;
   if (name === '' || idlePhaseOf(member) !== undefined) return true;
+  // A member learns the state of the others from their peer URLs.
+  if (seenFrom !== undefined) return endpoints.length > 0 && endpoints.every(isVacant);
   // A loopback address is the observer's own host, or a tunnel, so it says nothing about a member on another host.
   const isLocal = peerUrls.every((url) => isLoopback(url) || url.startsWith('unix'));
   return endpoints.every(isVacant) && endpoints.some(({ endpoint }) => isLocal || !isLoopback(endpoint));
@@ -61,6 +63,6 @@ export function mayBeCutOff(facts: Facts): boolean {
   if (notIdle.length < quorumOf(facts)) return false;
   // A member drops its leader within two election timeouts of losing the majority.
   if (facts.seenFrom === undefined && facts.members.some(({ status }) => status?.leader)) return true;
-  const unknown = votersOf(facts).filter((member) => !isAlive(facts, member) && !isKnownDown(member));
+  const unknown = votersOf(facts).filter((member) => !isAlive(facts, member) && !isKnownDown(facts, member));
   return unknown.length >= quorumOf(facts);
 }

@@ -79,7 +79,7 @@ function adviceFor(facts: Facts): Advice {
   if (mayBeCutOff(facts)) return CUT_OFF;
   if (facts.seenFrom !== undefined) return OWN_VIEW;
   if (!facts.members.some((member) => isAlive(facts, member) || idlePhaseOf(member))) return NO_SURVIVOR;
-  const mayRun = votersOf(facts).filter((member) => isAlive(facts, member) || !isKnownDown(member));
+  const mayRun = votersOf(facts).filter((member) => isAlive(facts, member) || !isKnownDown(facts, member));
   return mayRun.length < quorumOf(facts) ? lost(bestSurvivor(facts)) : UNCONFIRMED;
 }
 
@@ -102,7 +102,9 @@ export function withoutLogin(endpoints: readonly EndpointFacts[]): Finding | und
   const { size, connected } = seen[0]!;
   const quorum = Math.floor(size / 2) + 1;
   if (connected >= quorum) return undefined;
-  const mayRun = size - endpoints.filter(isVacant).length;
+  // Endpoints beyond the size of the cluster are former members or second names, and may be the closed ones.
+  const surplus = Math.max(0, endpoints.length - size);
+  const mayRun = size - Math.max(0, endpoints.filter(isVacant).length - surplus);
   const advice =
     mayRun < quorum ? lost('one survivor') : mayRun - seen.length < quorum ? UNCONFIRMED : CUT_OFF;
   return findingOf(`${connected} of ${size} members`, quorum, advice);

@@ -147,7 +147,7 @@ function down(facts: Facts, member: MemberFacts): Finding {
     const remedy = 'Check the files of --peer-cert-file and --peer-trusted-ca-file on both members.';
     return { ...finding, variant: 'peer', reason: 'The two members cannot exchange messages.', remedy };
   }
-  const isUnknown = state === 'refused' || (mayBeCutOff(facts) && !isKnownDown(member));
+  const isUnknown = state === 'refused' || (mayBeCutOff(facts) && !isKnownDown(facts, member));
   if (isUnknown && !isAlive(facts, member)) {
     const reason = 'It cannot be checked from here, and may be working.';
     if (state === 'refused') return { ...finding, reason };

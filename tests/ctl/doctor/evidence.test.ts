@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { clusterNameOf, Identity } from '../../../src/console/identity.js';
 import { pictureOf } from '../../../src/console/picture.js';
+import { withoutLogin } from '../../../src/doctor/checks/majority.js';
 import type { EndpointFacts, MemberFacts } from '../../../src/doctor/facts.js';
 import { Metrics } from '../../../src/doctor/index.js';
 import { endpointWith, factsOf, memberWith, metricsWith, silentMember, statusWith } from './healthy.js';
@@ -33,6 +34,7 @@ for (const [name, members, self, state, isForceNamed] of [
   ['one is down, and one out of reach', [survivor, down(2), dropped(3)], undefined, 'stopped', false],
   ['two are out of reach', [survivor, dropped(2), dropped(3)], undefined, 'cut-off', false],
   ['two on other hosts advertise loopback', [survivor, local(2), local(3)], undefined, 'cut-off', false],
+  ['peers that advertise loopback are down', [survivor, local(2), local(3)], 1n, 'stopped', false],
   ['two on this host are down', [survivor, onThisHost(2), onThisHost(3)], undefined, 'stopped', true],
   ['the one in reach has a leader', [memberWith(1), down(2), down(3)], undefined, 'cut-off', false],
   ['a member finds the ports of its peers closed', [survivor, down(2), down(3)], 1n, 'stopped', false],
@@ -49,6 +51,16 @@ for (const [name, members, self, state, isForceNamed] of [
     assert.deepEqual([picture.state, advice.includes('--force-new-cluster')], [state, isForceNamed]);
   });
 }
+
+test('without a login, closed endpoints count only if they can all be members', () => {
+  const peers = [2, 3].map((id) => `etcd_network_active_peers{Local="1",Remote="${id}"} 0\n`).join('');
+  const first = endpointWith('http://10.0.0.1:2379', { state: 'leaderless', metrics: new Metrics(peers) });
+  const isForceNamed = (...others: MemberFacts[]): boolean =>
+    withoutLogin([first, ...others.flatMap(({ endpoints }) => endpoints)])!.remedy.includes('--force-new');
+  assert.equal(isForceNamed(down(2), down(3)), true);
+  // The list still has two members that were replaced.
+  assert.equal(isForceNamed(dropped(2), dropped(3), down(4), down(5)), false);
+});
 
 test('a disk that was slow in the past needs no attention', () => {
   const stateWith = (seconds: number) => {
