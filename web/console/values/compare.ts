@@ -112,13 +112,24 @@ function runsOf(before: string, after: string, deadline: number): [Run[], Run[]]
     Math.max(1, deadline - performance.now()),
   )) {
     const same = { text: equal + words.slice(at, from).join(''), isChanged: false };
-    sides[0].push(same, { text: words.slice(from, to).join(''), isChanged: true });
-    sides[1].push(same, { text: items.join(''), isChanged: true });
+    const [removed, added] = distinct(words.slice(from, to).join(''), items.join(''));
+    sides[0].push(same, { text: removed, isChanged: true });
+    sides[1].push(same, { text: added, isChanged: true });
     [equal, at] = ['', to];
   }
   const text = equal + words.slice(at).join('') + before.slice(before.length - tail);
   for (const side of sides) side.push({ text, isChanged: false });
   return sides;
+}
+
+/** Spells out the bytes of two texts that would look the same, such as an accent in its two Unicode forms. */
+function distinct(before: string, after: string): [string, string] {
+  const look = (text: string): string =>
+    printable(text)
+      .replace(/\p{DI}/gu, '')
+      .normalize();
+  const spelt = (text: string): string => text.replace(/[^\p{ASCII}]|\\/gu, hexEscapes);
+  return look(before) === look(after) ? [spelt(before), spelt(after)] : [before, after];
 }
 
 /** An empty changed run stays, because it is the place at which the other side has something. */

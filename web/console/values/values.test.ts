@@ -74,6 +74,12 @@ test('a difference in white space, line endings or layout is visible', async () 
   assert.equal((await difference('{"a":1}', '{"a": 2}')).at(-1), 'layout');
 });
 
+test('changes that would look the same are shown as bytes', async () => {
+  assert.deepEqual(await difference('caf\u00e9', 'cafe\u0301'), ['-[caf\\xc3\\xa9]', '+[cafe\\xcc\\x81]']);
+  assert.deepEqual(await difference(';\ufe0f', ';'), ['-;[\\xef\\xb8\\x8f]', '+;']);
+  assert.deepEqual(await difference(';\\x0d;', ';\r;'), ['-;[\\x5cx0d];', '+;[\\x0d];']);
+});
+
 test('managedFields are folded, unless only they differ', async () => {
   const object = (time: number, image: string): string =>
     JSON.stringify({ apiVersion: 'v1', kind: 'X', metadata: { managedFields: [{ time }] }, image });
