@@ -98,7 +98,7 @@ export class Console {
     const isWrite = WRITES.has(name);
     if (isWrite && !this.#options.mayWrite) throw new ConsoleError('read-only', 'this console is read-only');
     const picture = await this.#monitor.picture(source, isWrite ? undefined : READ_PICTURE_AGE_MS);
-    if (isWrite && picture.leader === undefined)
+    if (isWrite && picture.leader === undefined && picture.rejection?.kind !== 'permission')
       throw new ConsoleError(
         'unavailable',
         isBlind(picture) ? 'no leader can be reached' : 'the cluster has no leader',
@@ -152,7 +152,8 @@ export class Console {
     if (session.isOverviewOnly && picture.leader !== undefined)
       session.isOverviewOnly = !(await source.users!.catchUp());
     const { isOverviewOnly, user } = session;
-    const isRoot = user === undefined ? !picture.lacksRoot : !isOverviewOnly && source.users!.isRoot(user);
+    const lacksRoot = picture.lacksRoot || picture.rejection?.kind === 'permission';
+    const isRoot = user === undefined ? !lacksRoot : !isOverviewOnly && source.users!.isRoot(user);
     const members = facts.members.map((member) => {
       const row = rowOf(picture, member);
       const lastSeenMs = row.state === 'down' ? monitor.lastSeenMs(member) : undefined;

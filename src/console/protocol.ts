@@ -121,7 +121,9 @@ export interface Overview {
   readonly identity: ClusterName;
   readonly state: ClusterState;
   /** Set in the state `refused`. */
-  readonly rejection?: { readonly kind: 'login' | 'certificate'; readonly problem: string } | undefined;
+  readonly rejection?:
+    | { readonly kind: 'login' | 'permission' | 'certificate'; readonly problem: string }
+    | undefined;
   readonly voters: number;
   readonly aliveVoters: number;
   readonly quorum: number;

@@ -12,7 +12,8 @@ import {
 import { isLoopback } from './hosts.js';
 
 export interface Rejection {
-  readonly kind: 'login' | 'certificate';
+  /** `permission`: the login is valid, but some versions of etcd report their status only to the root role. */
+  readonly kind: 'login' | 'permission' | 'certificate';
   readonly problem: string;
 }
 
@@ -21,7 +22,8 @@ export function isCertificateProblem(problem: string): boolean {
 }
 
 export function rejectionAt({ state, problem, certificate }: EndpointFacts): Rejection | undefined {
-  if (state === 'denied') return { kind: 'login', problem };
+  if (state === 'denied')
+    return { kind: /permission denied/.test(problem) ? 'permission' : 'login', problem };
   // A server that rejects a client certificate may close the connection without saying why.
   const isTls = state === 'refused' && (certificate !== undefined || isCertificateProblem(problem));
   return isTls ? { kind: 'certificate', problem } : undefined;

@@ -289,6 +289,10 @@ for (const program of ['quoin', 'etcd'] as const) {
       await Promise.all([page.waitForResponse('**/api/rights'), visit(page, '#/keys?key=/ro/a')]);
       await sees(page.locator('.cm-content'), 'read');
       assert.equal(await buttons().count(), 0);
+      assert.doesNotMatch(await page.getByTestId('banner').innerText(), /rejects/);
+      await open('key', '/rw/a', 'Delete…');
+      await press(sheet(), 'Delete');
+      await sees(page, 'Deleted.');
     });
   });
 }

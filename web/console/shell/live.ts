@@ -31,7 +31,10 @@ export const cluster = (): Overview => store.overview!;
 export const hasLeader = (): boolean => cluster().members.some(({ state }) => state === 'leader');
 /** True if the console cannot tell whether the cluster serves. */
 export const isBlind = (): boolean => ['unreachable', 'cut-off', 'refused'].includes(cluster().state);
-export const mayWrite = (): boolean => cluster().session.mayWrite && hasLeader() && goneSince() === undefined;
+/** A user who may not see the leader can still write. */
+const mayHaveLeader = (): boolean => hasLeader() || cluster().rejection?.kind === 'permission';
+export const mayWrite = (): boolean =>
+  cluster().session.mayWrite && mayHaveLeader() && goneSince() === undefined;
 
 /** Changes whenever a read that has failed, or has been stale, is worth repeating. */
 export const situation = (): string =>

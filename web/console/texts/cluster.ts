@@ -21,6 +21,14 @@ export const CLUSTER_TEXTS = {
     '它只能联系到 {voters} 个投票成员中的 {alive} 个，其他成员可能仍在服务。',
   ],
   'refused.login': ["The cluster rejects this console's login.", '集群拒绝了此控制台的登录。'],
+  'refused.permission': [
+    'This cluster reports its state only to the root role.',
+    '此集群只向 root 角色报告其状态。',
+  ],
+  'refused.permission-help': [
+    'You can work with the keys that your roles allow. To see the state, start the console as a user with the root role.',
+    '你仍可以操作角色允许的键。要查看集群状态，请以具有 root 角色的用户启动控制台。',
+  ],
   'refused.certificate': [
     'TLS fails between this console and the cluster.',
     '此控制台与集群之间的 TLS 验证失败。',
