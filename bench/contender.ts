@@ -19,7 +19,12 @@ export class Contender {
     this.#members = members;
   }
 
-  static async launch(label: string, program: string, memberCount: number): Promise<Contender> {
+  static async launch(
+    label: string,
+    program: string,
+    memberCount: number,
+    flags: readonly string[] = [],
+  ): Promise<Contender> {
     const peerPorts: number[] = [];
     for (let i = 0; i < memberCount; i++) peerPorts.push(await freePort());
     const initialCluster = peerPorts.map((port, i) => `m${i + 1}=http://127.0.0.1:${port}`).join(',');
@@ -27,7 +32,7 @@ export class Contender {
     for (const [i, peerPort] of peerPorts.entries()) {
       const folder = tempDir(`versus-${label}`);
       const files = { dataDir: join(folder, 'member.etcd'), logFile: join(folder, 'server.log') };
-      const options = { ...files, path: program, name: `m${i + 1}`, peerPort, initialCluster };
+      const options = { ...files, path: program, name: `m${i + 1}`, peerPort, initialCluster, flags };
       members.push(await MemberProcess.prepare(label === 'etcd' ? 'etcd' : 'quoin', options));
     }
     const contender = new Contender(label, members);

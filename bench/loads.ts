@@ -88,9 +88,9 @@ async function charged<R>(
   return { result, charge: (cpuSeconds(pids) - before) * 1e6 };
 }
 
-function requestOf(
+export function requestOf(
   kind: RequestKind,
-  context: LoadContext,
+  context: Pick<LoadContext, 'key' | 'value'>,
 ): { readonly path: string; readonly bytes: Uint8Array } {
   const { key, value } = context;
   if (kind === 'put') return { path: PUT_PATH, bytes: encodePut(key, value) };

@@ -1,0 +1,98 @@
+/**
+ * The CPU time per request of two builds or settings of Quoin, for differences of a few percent. Both are saturated at the
+ * same time on one core, so that they see the same machine, and each round starts new processes.
+ *
+ * usage: npm run bench:overhead -- [--base PATH] [--sampling-rate N] [--members 1] [--rounds 8] [--only WORD]
+ *
+ * `--base` is the other build, by default this one. With `--sampling-rate`, this build traces that many calls per million.
+ */
+import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { call, PUT } from '../src/bench/index.js';
+import { encodeUtf8 } from '../src/stdx/index.js';
+import { Collector } from '../tests/diagnostics/collector.js';
+import { findServer, tempDir } from '../tests/harness/index.js';
+import { Contender } from './contender.js';
+import { grpcFrame, runH2load } from './h2load.js';
+import { requestOf } from './loads.js';
+import { runningMs } from './process-usage.js';
+import { formatColumns, formatRatio, median, pairedRatio } from './samples.js';
+
+const { values: flags } = parseArgs({
+  options: {
+    base: { type: 'string' },
+    'sampling-rate': { type: 'string' },
+    members: { type: 'string', default: '1' },
+    rounds: { type: 'string', default: '8' },
+    only: { type: 'string', default: '' },
+  },
+});
+
+const RECORD = { key: encodeUtf8('abcdefgh'), value: new Uint8Array(256).fill(0x76) };
+const members = Number(flags.members);
+const folder = tempDir('overhead');
+
+/** Each load with its number of requests to one member. */
+const LOADS = (
+  [
+    ['serializable range', 100_000],
+    ['linearizable range', 100_000],
+    ['put', 45_000],
+    ['compare and put', 36_000],
+  ] as const
+).filter(([kind]) => kind.includes(flags.only));
+
+/** Returns the microseconds of CPU time per request. */
+async function saturate(contender: Contender, [kind, count]: (typeof LOADS)[number]): Promise<number> {
+  const { path, bytes } = requestOf(kind, RECORD);
+  const bodyPath = join(folder, `${contender.label}.bin`);
+  writeFileSync(bodyPath, grpcFrame(bytes));
+  const before = runningMs(contender.pids);
+  const url = `http://${contender.leaderEndpoint}${path}`;
+  const { done, answerBytes } = await runH2load({
+    url,
+    bodyPath,
+    connections: 8,
+    streams: 64,
+    requests: Math.ceil(count / members),
+  });
+  if (done === 0 || answerBytes < 20 * done)
+    throw new Error(`${contender.label}, ${kind}: requests have failed`);
+  return (1000 * (runningMs(contender.pids) - before)) / done;
+}
+
+async function launch(label: string, program: string, serverFlags: readonly string[]): Promise<Contender> {
+  const contender = await Contender.launch(label, program, members, serverFlags);
+  for (const pid of contender.pids) execFileSync('taskset', ['--all-tasks', '--pid', '1', String(pid)]);
+  const connection = await contender.connect();
+  await call(connection, PUT, RECORD);
+  connection.close();
+  return contender;
+}
+
+const collector = await Collector.start();
+const rate = flags['sampling-rate'];
+const tracing = rate === undefined ? [] : [...collector.flags, `--distributed-tracing-sampling-rate=${rate}`];
+const own = findServer('quoin')!;
+const samples = LOADS.map((): [number[], number[]] => [[], []]);
+for (let round = 0; round < Number(flags.rounds); round++) {
+  const pair = await Promise.all([launch('base', flags.base ?? own, []), launch('quoin', own, tracing)]);
+  for (const [at, load] of LOADS.entries()) {
+    const order = round % 2 === 0 ? [0, 1] : [1, 0];
+    // The first run warms up.
+    await Promise.all(order.map((side) => saturate(pair[side]!, load)));
+    await Promise.all(order.map(async (side) => samples[at]![side]!.push(await saturate(pair[side]!, load))));
+  }
+  await Promise.all(pair.map((contender) => contender.stop('SIGKILL')));
+  collector.exports.length = 0;
+}
+collector.close();
+const rows = samples.map(([base, quoin], at) => [
+  LOADS[at]![0],
+  median(base).toFixed(2),
+  median(quoin).toFixed(2),
+  formatRatio(pairedRatio(base, quoin)),
+]);
+console.log(formatColumns([['CPU us per request', 'base', 'quoin', 'ratio (min-max)'], ...rows]));
