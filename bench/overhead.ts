@@ -81,8 +81,8 @@ for (let round = 0; round < Number(flags.rounds); round++) {
   const pair = await Promise.all([launch('base', flags.base ?? own, []), launch('quoin', own, tracing)]);
   for (const [at, load] of LOADS.entries()) {
     const order = round % 2 === 0 ? [0, 1] : [1, 0];
-    // The first run warms up.
-    await Promise.all(order.map((side) => saturate(pair[side]!, load)));
+    // The compiler and the files take two runs to settle.
+    for (let run = 0; run < 2; run++) await Promise.all(order.map((side) => saturate(pair[side]!, load)));
     await Promise.all(order.map(async (side) => samples[at]![side]!.push(await saturate(pair[side]!, load))));
   }
   await Promise.all(pair.map((contender) => contender.stop('SIGKILL')));

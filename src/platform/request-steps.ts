@@ -25,7 +25,7 @@ export type Phase = Step | 'handle' | 'propose' | 'slices';
 
 /** A request that keeps a record of its phases. */
 export interface PhaseRecorder {
-  /** The meaning of `detail` depends on the phase. */
+  /** `detail` is the request's ID for `propose`, the times of its entry for `apply`, and the first key for `read`. */
   enter?(phase: Phase, detail?: unknown): void;
 }
 

@@ -159,8 +159,11 @@ export class Timeline {
 
   /** Returns the times of an entry that is about to be applied. */
   timesOf(index: number): AppendTimes | undefined {
-    for (const append of this.#appends)
+    const appends = this.#appends;
+    for (let at = 0; at < appends.length; at++) {
+      const append = appends[at]!;
       if (index <= append.lastIndex) return index >= append.firstIndex ? append : undefined;
+    }
     return undefined;
   }
 

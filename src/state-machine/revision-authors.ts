@@ -33,6 +33,7 @@ export class RevisionAuthors {
     if (revision === this.#revision) return;
     const first = this.#revision + 1;
     this.#revision = revision;
+    if (author === NOBODY && this.#lastName.length === 0) return;
     const isKnown = author.usernameEnd - author.usernameStart <= NAME_BYTES_MAX;
     const { buf, usernameStart: start, usernameEnd: end } = isKnown ? author : NOBODY;
     if (compareSlices(this.#lastName, 0, this.#lastName.length, buf, start, end) === 0) return;

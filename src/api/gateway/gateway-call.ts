@@ -59,6 +59,8 @@ export class GatewayCall implements StreamCall {
   receiveMs = 0;
   endMessage = '';
   mark: PhaseMark | undefined;
+  firstPhase: Phase | undefined;
+  firstDetail: unknown;
   trace: CallTrace | undefined;
   #sentBytes = 0;
   readonly #parts: CallParts;

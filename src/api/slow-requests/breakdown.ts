@@ -130,7 +130,8 @@ export function intervalsOf(
     const next = marks[at + 1];
     const to = Math.max(from, Math.min(endedAt, next?.at ?? endedAt));
     if (phase === 'propose') {
-      const times = next?.phase === 'apply' ? next.detail : member.timeline.find(detail as number);
+      const known = next?.phase === 'apply' ? next.detail : detail;
+      const times = typeof known === 'number' ? member.timeline.find(known) : known;
       append(intervals, proposalIntervals(member, times as AppendTimes | undefined, from, to));
     } else if (phase === 'slices') {
       append(intervals, sliceIntervals(detail as SliceWaits, from, to));

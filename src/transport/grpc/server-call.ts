@@ -53,6 +53,8 @@ export class GrpcServerCall extends Http2Stream implements StreamCall {
   /** How long the request took to arrive, in whole milliseconds. */
   receiveMs = 0;
   mark: PhaseMark | undefined = undefined;
+  firstPhase: Phase | undefined = undefined;
+  firstDetail: unknown = undefined;
   trace: CallTrace | undefined = undefined;
   /** Received while paused and not credited to the caller yet. */
   uncreditedBytes = 0;

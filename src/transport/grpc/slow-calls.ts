@@ -23,6 +23,9 @@ export interface TimedCall extends ServerCall {
   readonly head: { readonly counters: { readonly times: CallTimes } };
   receiveMs: number;
   mark: PhaseMark | undefined;
+  /** A phase that began with the call, and has no mark yet. Most calls that wait have only this one, and need no object for it. */
+  firstPhase: Phase | undefined;
+  firstDetail: unknown;
 }
 
 /** Finds out where slow calls have spent their time. */
@@ -32,11 +35,21 @@ export interface SlowCallObserver {
   fieldsOf(call: TimedCall, now: number): Readonly<Record<string, unknown>>;
 }
 
+function markOf({
+  mark,
+  firstPhase: phase,
+  firstDetail: detail,
+  dispatchedAt: at,
+}: TimedCall): PhaseMark | undefined {
+  return mark ?? (phase && { phase, at, detail, previous: undefined });
+}
+
 export class SlowCalls {
   readonly #clock: Clock;
   readonly #sink: LogSink;
   readonly #thresholdMs: number;
   readonly #rangeThresholdMs: number;
+  readonly #lowerThresholdMs: number;
   readonly #observer: SlowCallObserver | undefined;
   /** When this event-loop iteration began; undefined before its first call. */
   #turnBegan: number | undefined;
@@ -73,6 +86,7 @@ export class SlowCalls {
     observer?: SlowCallObserver,
   ) {
     this.#observer = observer;
+    this.#lowerThresholdMs = Math.min(thresholdMs, rangeThresholdMs);
     this.#rangeThresholdMs = rangeThresholdMs;
     this.#clock = clock;
     this.#sink = sink;
@@ -86,10 +100,26 @@ export class SlowCalls {
     return this.#time();
   }
 
-  /** A traced call is worth a reading of the clock. */
+  /** An ordinary read or write needs no mark. The times of a write's entry show when its applying began. */
   enter(call: TimedCall, phase: Phase, detail?: unknown): void {
+    if (call.mark === undefined && call.trace === undefined) {
+      if (call.firstPhase === undefined && this.#turnBegan === call.dispatchedAt) {
+        call.firstPhase = phase;
+        call.firstDetail = detail;
+        return;
+      }
+      if (phase === 'apply' && call.firstPhase === 'propose' && detail !== undefined) {
+        call.firstDetail = detail;
+        return;
+      }
+    }
+    this.#mark(call, phase, detail);
+  }
+
+  /** A traced call is worth a reading of the clock. */
+  #mark(call: TimedCall, phase: Phase, detail: unknown): void {
     const at = call.trace === undefined ? this.#time() : this.#clock.now();
-    call.mark = { phase, at, detail, previous: call.mark };
+    call.mark = { phase, at, detail, previous: markOf(call) };
   }
 
   /** A request that came in several parts is complete. */
@@ -100,24 +130,33 @@ export class SlowCalls {
 
   /** A call has its response. If a part of that must wait, {@link endSending} follows. */
   end(call: TimedCall, code: number, responseBytes: number, isSending = false): void {
-    const times = call.head.counters.times.of(code);
-    if (times.note(this.#time() - call.dispatchedAt)) this.#ended.push(times);
+    const tookMs = this.#time() - call.dispatchedAt;
+    const { times } = call.head.counters;
+    const outcome = times.of(code);
+    if (outcome.note(tookMs)) this.#ended.push(outcome);
     this.#turnEnds++;
+    if (isSending || call.trace !== undefined || tookMs + call.receiveMs > this.#lowerThresholdMs)
+      this.#endNotable(call, code, responseBytes, isSending);
+    else if (tookMs === 0 && times.isRange) this.#noteInTurn(call, responseBytes);
+  }
+
+  #endNotable(call: TimedCall, code: number, responseBytes: number, isSending: boolean): void {
     if (isSending) this.enter(call, 'send', responseBytes);
     else this.report(call, code, responseBytes);
   }
 
   /** Does nothing unless the call's response was waiting. */
   endSending(call: TimedCall, code: number): void {
-    const { mark } = call;
+    const mark = markOf(call);
     if (mark?.phase !== 'send' || mark.detail === undefined) return;
     this.report(call, code, mark.detail as number, mark.at);
-    call.mark = undefined;
+    call.mark = call.firstPhase = undefined;
   }
 
   /** Like {@link end}, for a call that does not count in the histograms. */
   report(call: TimedCall, code: number, responseBytes: number, respondedAt?: number): void {
     const now = this.#time();
+    call.mark = markOf(call);
     call.trace?.end(code, call.endMessage);
     const { isRange } = call.head.counters.times;
     const rangeMs = (respondedAt ?? now) - call.dispatchedAt;
