@@ -54,3 +54,31 @@ test('this V8 optimizes nothing after the call, and does again under load', () =
   );
   assert.deepEqual([stdout, stderr], ['false\ntrue\n', '']);
 });
+
+test('a function that became hot while the optimizer was off is fully optimized later', () => {
+  const program = `
+    import { postponeOptimizer } from '${new URL('./optimizer.js', import.meta.url).href}';
+    const step = (a, b) => (a + b) | 0;
+    const isFullyOptimized = () => {
+      for (let i = 0, sum = 0; i < 2_000_000; i++) sum = step(sum, i);
+      return %ActiveTierIsTurbofan(step);
+    };
+    %NeverOptimizeFunction(isFullyOptimized);
+    let cpuMs = 0;
+    process.cpuUsage = () => ({ user: cpuMs * 1000, system: 0 });
+    postponeOptimizer(() => 0);
+    console.log(isFullyOptimized());
+    cpuMs = 60_000;
+    await new Promise((resolve) => setTimeout(resolve, 600));
+    gc();
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    console.log(isFullyOptimized());`;
+  const flags = [
+    '--allow-natives-syntax',
+    '--no-concurrent-recompilation',
+    '--expose-gc',
+    '--input-type=module',
+  ];
+  const { stdout, stderr } = spawnSync(process.execPath, [...flags, '--eval', program], { encoding: 'utf8' });
+  assert.deepEqual([stdout, stderr], ['false\ntrue\n', '']);
+});

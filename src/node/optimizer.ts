@@ -63,5 +63,7 @@ export function postponeOptimizer(countOperations: () => number): void {
   const collections = new PerformanceObserver(check);
   collections.observe({ entryTypes: ['gc'] });
   const timer = setInterval(check, CHECK_MS).unref();
+  // Without this, what V8's middle tier compiles meanwhile would never count its calls, and so never be optimized.
+  setFlagsFromString('--force-emit-interrupt-budget-checks');
   setFlagsFromString('--no-turbofan');
 }
