@@ -105,7 +105,7 @@ export function withoutLogin(endpoints: readonly EndpointFacts[]): Finding | und
   // Endpoints beyond the size of the cluster are former members or second names, and may be the closed ones.
   const surplus = Math.max(0, endpoints.length - size);
   const mayRun = size - Math.max(0, endpoints.filter(isVacant).length - surplus);
-  const advice =
-    mayRun < quorum ? lost('one survivor') : mayRun - seen.length < quorum ? UNCONFIRMED : CUT_OFF;
+  // Without the member list, a closed endpoint may be a stale entry or a tunnel, so it never proves a loss.
+  const advice = mayRun - seen.length < quorum ? UNCONFIRMED : CUT_OFF;
   return findingOf(`${connected} of ${size} members`, quorum, advice);
 }

@@ -52,14 +52,16 @@ for (const [name, members, self, state, isForceNamed] of [
   });
 }
 
-test('without a login, closed endpoints count only if they can all be members', () => {
+test('without a login, closed endpoints are no evidence for --force-new-cluster', () => {
   const peers = [2, 3].map((id) => `etcd_network_active_peers{Local="1",Remote="${id}"} 0\n`).join('');
   const first = endpointWith('http://10.0.0.1:2379', { state: 'leaderless', metrics: new Metrics(peers) });
-  const isForceNamed = (...others: MemberFacts[]): boolean =>
-    withoutLogin([first, ...others.flatMap(({ endpoints }) => endpoints)])!.remedy.includes('--force-new');
-  assert.equal(isForceNamed(down(2), down(3)), true);
+  const findingWith = (...others: MemberFacts[]) =>
+    withoutLogin([first, ...others.flatMap(({ endpoints }) => endpoints)])!;
+  const { remedy, variant } = findingWith(down(4), down(5));
+  assert.doesNotMatch(remedy, /--force-new-cluster/);
+  assert.equal(variant, 'unconfirmed');
   // The list still has two members that were replaced.
-  assert.equal(isForceNamed(dropped(2), dropped(3), down(4), down(5)), false);
+  assert.equal(findingWith(dropped(2), dropped(3), down(4), down(5)).variant, 'cut-off');
 });
 
 test('a disk that was slow in the past needs no attention', () => {
