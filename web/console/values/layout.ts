@@ -43,6 +43,12 @@ function textLayout(value: string): Layout {
   return { lines, write };
 }
 
+/** Splits a line of JSON before its last comma and the white space around it, or before the white space at its end. */
+function splitEnd(line: string): [string, string] {
+  const content = line.trimEnd().replace(/,$/, '').trimEnd();
+  return [content, line.slice(content.length)];
+}
+
 /** A new line gets the spacing of the value's first colon and comma. */
 function jsonLayout(value: string): Layout {
   const body = value.trim();
@@ -62,9 +68,13 @@ function jsonLayout(value: string): Layout {
   const store = (line: string, replaced = ''): string => {
     const ownColon = NAME.exec(replaced)?.[2] ?? colon;
     const text = line.trim().replace(NAME, (_, name: string) => name + ownColon);
-    const gap = replaced.slice(replaced.trimEnd().length);
-    const isAlike = replaced !== '' && text.endsWith(',') === replaced.trimEnd().endsWith(',');
-    return isAlike ? text + gap : text.replace(/,$/, comma);
+    const [old, oldEnd] = splitEnd(replaced);
+    const [own, ownEnd] = splitEnd(text);
+    const isAlike = replaced !== '' && ownEnd.includes(',') === oldEnd.includes(',');
+    // The editor shows an empty object or list without the white space in it.
+    const empty = /(\{[ \t]+\}|\[[ \t]+\])$/.exec(old)?.[0];
+    const isStillEmpty = empty !== undefined && own.endsWith(empty.replace(/[ \t]/g, ''));
+    return (isStillEmpty ? own.slice(0, -2) + empty : own) + (isAlike ? oldEnd : ownEnd.replace(/,$/, comma));
   };
   const [lead, trail] = [
     value.slice(0, value.length - value.trimStart().length),

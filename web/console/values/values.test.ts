@@ -104,6 +104,8 @@ test('an edit changes no byte outside the lines that it touches', () => {
   assert.equal(edit('\ufeffa\n', 0, 0, 'z'), '\ufeffz\na\n');
   const json = '{ "a" : 1.0, "s": "x,  \\u00e9",\t"e": { }, "n": [1e400,2] }\n';
   assert.equal(edit(json, 1, 1, '  "a": 2,'), json.replace('1.0', '2'));
+  assert.equal(edit('{"a":1 , "b":2}', 1, 1, '  "a": 3,'), '{"a":3 , "b":2}');
+  assert.equal(edit('{"a":[ ]\t,"b":2}', 1, 1, '  "c": [],'), '{"c":[ ]\t,"b":2}');
   assert.equal(edit('{"a":1}', 1, 1, '  "a": 1,', '  "b": "c: d"'), '{"a":1,"b":"c: d"}');
 });
 
