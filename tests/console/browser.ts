@@ -104,19 +104,27 @@ export async function checkAccessibility(page: Page, name: string): Promise<void
 export async function inspect(page: Page, name: string): Promise<void> {
   const folder = process.env['QUOIN_SCREENSHOTS'];
   if (folder === undefined) return checkAccessibility(page, name);
+  const current = await page.evaluate<string>('document.documentElement.lang');
+  // A script can reach the switch behind an open dialog.
+  const speak = (language: string) => page.getByTestId(`language-${language}`).dispatchEvent('click');
   for (const [width, height] of [
     [390, 664],
     [1440, 900],
   ] as const) {
     await page.setViewportSize({ width, height });
-    for (const colorScheme of ['dark', 'light'] as const) {
-      await page.emulateMedia({ colorScheme });
+    for (const [language, colorScheme] of [
+      ['en', 'dark'],
+      ['zh-CN', 'light'],
+      ['en', 'light'],
+    ] as const) {
+      await Promise.all([speak(language), page.emulateMedia({ colorScheme })]);
       await page.screenshot({
-        path: join(folder, `${name}-${width}-${colorScheme}.png`),
+        path: join(folder, `${name}-${width}-${language}-${colorScheme}.png`),
         animations: 'disabled',
         caret: 'initial',
       });
     }
   }
+  await speak(current);
   await checkAccessibility(page, name);
 }

@@ -84,6 +84,10 @@ describe('on call', { skip: skipWithoutBrowser }, () => {
       await sees(holder, 'worker-7');
       assert.match(await page.title(), /^staging \w{6} · Usage/);
       await inspect(page, `${program}-lock`);
+      await page.setViewportSize({ width: 390, height: 664 });
+      const cutOff = await page.evaluate(`[...document.querySelectorAll('.bar-session, .bar-user')]
+        .filter((part) => part.scrollWidth > part.clientWidth).map((part) => part.textContent)`);
+      assert.deepEqual(cutOff, []);
       await press(holder, 'Release…');
       await sees(sheet, 'Revoking it deletes 1 key:');
       await sees(sheet.getByTestId('cluster'), 'staging');
@@ -104,6 +108,7 @@ describe('on call', { skip: skipWithoutBrowser }, () => {
       const { page, sheet, as } = await open(t, program);
       const [ann, readers] = [page.getByTestId('user-ann'), page.getByTestId('role-readers')];
       await visit(page, '#/access?user=ann&key=/app/pay');
+      await sees(page, 'There is no user ann.');
       await press(page, 'Add role…');
       await fill(page, { Name: 'readers' }, 'Add');
       await press(readers, 'Grant permission…');

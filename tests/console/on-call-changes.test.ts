@@ -112,7 +112,7 @@ for (const program of ['quoin', 'etcd'] as const) {
       await press(page, '中文');
       await page.getByRole('link', { name: '/app/jobs/' }).click();
       await sees(page, isQuoin ? '由 batch' : 'etcd 不记录变更由谁做出。');
-      await inspect(page, `${program}-changes-chinese`);
+      await inspect(page, `${program}-changes-of-prefix`);
     });
 
     // etcd records no users.

@@ -16,7 +16,7 @@ for (const program of ['quoin', 'etcd'] as const) {
     let client: ReturnType<typeof connect>;
     let tool: Awaited<ReturnType<typeof serveConsole>>;
     const sheet = () => page.getByTestId('sheet');
-    const look = async (name: string) => program === 'quoin' && inspect(page, name);
+    const look = (name: string) => inspect(page, `${program}-${name}`);
     const kvOf = async (key: string) => (await client.rpc.kv.range({ key: Buffer.from(key) })).kvs[0];
     const stored = async (key: string) => (await client.get(key))?.value;
     const countOf = async (prefix: string) =>

@@ -90,7 +90,12 @@ function Question(props: { readonly access: Access }): JSX.Element {
         />
         {t('access.mark')}
       </div>
-      <Problem failure={answer.failure()} />
+      <Show
+        when={answer.failure()?.message.endsWith('user name not found')}
+        fallback={<Problem failure={answer.failure()} />}
+      >
+        <p class="notice">{t('access.no-user', { user: safe(question().user) })}</p>
+      </Show>
       <p class="answer" aria-live="polite" data-testid="answer">
         <Show
           when={answer.value()}

@@ -135,9 +135,15 @@ function Bar(): JSX.Element {
       </button>
       <Show when={hasPicture()}>
         <span class="bar-session quiet small">
-          {[safe(cluster().session.user ?? ''), t(mayWrite() ? 'page.writable' : 'page.read-only')]
-            .filter(Boolean)
-            .join(' · ')}
+          <Show when={cluster().session.user}>
+            {(user) => (
+              <>
+                <span class="bar-user">{safe(user())}</span>
+                <span class="bar-dot"> · </span>
+              </>
+            )}
+          </Show>
+          {t(mayWrite() ? 'page.writable' : 'page.read-only')}
         </span>
         <Show when={cluster().session.user !== undefined && cluster().servedBy !== undefined}>
           <button type="button" class="plain" onClick={() => void logOut()}>
