@@ -51,6 +51,7 @@ function Question(props: { readonly access: Access }): JSX.Element {
     () => [question(), props.access] as const,
     async ([asked], signal) => (asked.key === '' ? undefined : call('explain', asked, signal)),
   );
+  const isUnknownUser = () => answer.failure()?.message.endsWith('user name not found');
   const set = (name: string) => (event: { currentTarget: { value: string } }) =>
     go(hrefWith({ [name]: event.currentTarget.value }), true);
   const reason = ({ grant, roles }: NonNullable<ReturnType<typeof answer.value>>): string => {
@@ -90,10 +91,7 @@ function Question(props: { readonly access: Access }): JSX.Element {
         />
         {t('access.mark')}
       </div>
-      <Show
-        when={answer.failure()?.message.endsWith('user name not found')}
-        fallback={<Problem failure={answer.failure()} />}
-      >
+      <Show when={isUnknownUser()} fallback={<Problem failure={answer.failure()} />}>
         <p class="notice">{t('access.no-user', { user: safe(question().user) })}</p>
       </Show>
       <p class="answer" aria-live="polite" data-testid="answer">
