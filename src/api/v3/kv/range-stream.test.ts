@@ -143,7 +143,7 @@ test('so does a change of users and roles', () => {
   auth.enable();
   const caller = { user: 'root', revision: auth.revision };
   Object.assign(fixture.context, {
-    logins: { identify: (_token: string, next: (caller: object) => void) => next(caller) },
+    logins: { known: () => caller },
   });
   const call = new SlowCall(1, { token: 't' });
   fixture.callWith(call, STREAM, RangeRequest, range(everything));
