@@ -25,6 +25,7 @@ import * as rpcLease from './rpc-lease.js';
 import * as rpcLock from './rpc-lock.js';
 import * as rpcMaintenance from './rpc-maintenance.js';
 import { RPC_METHODS } from './rpc-methods.js';
+import * as rpcSlowRequests from './rpc-slow-requests.js';
 import * as rpcWatch from './rpc-watch.js';
 
 type Rec = Record<string, unknown>;
@@ -41,6 +42,7 @@ const MODULES = [
   rpcAuth,
   rpcCluster,
   rpcCondition,
+  rpcSlowRequests,
   rpcElection,
   rpcHealth,
   rpcInspection,
