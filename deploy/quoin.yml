@@ -1,0 +1,48 @@
+# A sample configuration for the member "a" of three, with TLS, authentication, the autopilot, compaction and a backup.
+# Use it with `quoin --config-file FILE`, or with ETCD_CONFIG_FILE=FILE in /etc/default/quoin. Other flags and variables
+# are then ignored, except for the root password. Each key is a flag of `quoin --help`.
+# TUTORIAL.md in the manual creates the files that are named here.
+
+# These differ on each host. The certificate must name the advertised addresses.
+name: a
+listen-client-urls: https://10.0.0.1:2379
+advertise-client-urls: https://10.0.0.1:2379
+listen-peer-urls: https://10.0.0.1:2380
+initial-advertise-peer-urls: https://10.0.0.1:2380
+# Metrics and health checks. They need no login, so keep this port on a private network.
+listen-metrics-urls: http://10.0.0.1:2381
+
+data-dir: /var/lib/quoin
+
+# The wanted members. The autopilot replaces one that has lost its disk.
+autopilot: true
+initial-cluster: a=https://10.0.0.1:2380,b=https://10.0.0.2:2380,c=https://10.0.0.3:2380
+# Give each cluster its own token.
+initial-cluster-token: production
+# Change this to "existing" once the cluster runs, so that hosts that boot without their data never start an empty one.
+initial-cluster-state: new
+
+# Clients verify the member, and log in with a password. A trusted-ca-file here would require a certificate of each client.
+client-transport-security:
+  cert-file: /etc/quoin/member.crt
+  key-file: /etc/quoin/member.key
+# Turns authentication on before the first client is served.
+root-password-file: /etc/quoin/root-password
+
+# Whoever has a certificate from this authority can read and change everything, so it must sign only members.
+peer-transport-security:
+  cert-file: /etc/quoin/member.crt
+  key-file: /etc/quoin/member.key
+  trusted-ca-file: /etc/quoin/ca.crt
+  client-cert-auth: true
+
+# Without compaction, old revisions fill the quota.
+auto-compaction-retention: 24h
+# 2 GiB. The disk needs three times the quota, plus 1 GB.
+quota-backend-bytes: 2147483648
+
+# A bucket, with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment, or a folder that all members share.
+backup-url: s3://backups/quoin
+# Keep a copy of the key elsewhere. The backup cannot be read without it.
+backup-key-file: /etc/quoin/backup.key
+backup-verify-interval: 24h
