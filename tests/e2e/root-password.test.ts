@@ -73,7 +73,22 @@ test('the password counts beside a configuration file, and an unusable one is re
     return command.config.rootPassword;
   };
   const config = [`--config-file=${fileWith('name: a\n')}`];
-  assert.equal(passwordOf([], { ETCD_ROOT_PASSWORD: '' }), undefined);
+  for (const name of ['ETCD', 'QUOIN'].flatMap((prefix) => [
+    `${prefix}_ROOT_PASSWORD`,
+    `${prefix}_ROOT_PASSWORD_FILE`,
+  ])) {
+    const error = new RegExp(`${name} is set but empty`);
+    assert.throws(() => passwordOf([], { [name]: '' }), error);
+    assert.throws(() => passwordOf(config, { [name]: '', ALLOW_NONE_AUTHENTICATION: 'no' }), error);
+    assert.equal(passwordOf([], { [name]: '', ALLOW_NONE_AUTHENTICATION: 'yes' }), undefined);
+    assert.equal(passwordOf([`--root-password-file=${fileWith('d')}`], { [name]: '' }), 'd');
+  }
+  assert.equal(passwordOf([], { ETCD_ROOT_PASSWORD: 'a', ALLOW_NONE_AUTHENTICATION: 'yes' }), 'a');
+  assert.throws(() => passwordOf(['--root-password-file='], {}), /is set but empty/);
+  assert.throws(
+    () => passwordOf([`--config-file=${fileWith('root-password-file: ""\n')}`], {}),
+    /is set but empty/,
+  );
   assert.equal(passwordOf(config, { ETCD_ROOT_PASSWORD: 'a' }), 'a');
   assert.equal(passwordOf(config, { ETCD_ROOT_PASSWORD_FILE: fileWith('b\r\n') }), 'b');
   assert.equal(passwordOf([`--config-file=${fileWith(`root-password-file: ${fileWith('c')}\n`)}`], {}), 'c');
@@ -81,4 +96,11 @@ test('the password counts beside a configuration file, and an unusable one is re
   assert.throws(() => passwordOf(['--root-password-file=/nonexistent'], {}), /no such file/);
   assert.throws(() => passwordOf(['--root-password-file=f'], { ETCD_ROOT_PASSWORD: 'a' }), /cannot both/);
   assert.throws(() => passwordOf([], { ETCD_ROOT_PASSWORD: 'a'.repeat(73) }), /at most 72 bytes/);
+});
+
+test('an empty setting for the key of the backup is an error', () => {
+  const backup = '--backup-url=archive';
+  assert.throws(() => readServerConfig([backup], { ETCD_BACKUP_KEY_FILE: '' }), /KEY_FILE is set but empty/);
+  assert.throws(() => readServerConfig([backup, '--backup-key-file='], {}), /key-file is set but empty/);
+  assert.equal(readServerConfig([], { ETCD_BACKUP_KEY_FILE: '' }).kind, 'run');
 });

@@ -58,6 +58,11 @@ export function variableValue(environment: Environment, name: string): string | 
   return PREFIXES.map((prefix) => environment[variableOf(prefix, name)]).find(Boolean);
 }
 
+/** The name of a variable of this setting that is set but empty, as a shell leaves it when a secret is missing. */
+export function emptyVariable(environment: Environment, name: string): string | undefined {
+  return PREFIXES.map((prefix) => variableOf(prefix, name)).find((variable) => environment[variable] === '');
+}
+
 /** The configuration file that command line or environment name, if they do. */
 export function configFileOf(parsed: ParsedFlags, environment: Environment): string | undefined {
   return (parsed.given.get('config-file') as string | undefined) || variableValue(environment, 'config-file');

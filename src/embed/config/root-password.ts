@@ -1,7 +1,7 @@
 /** The root password with which a member turns authentication on. */
 import { readFileSync } from 'node:fs';
 import { ConfigError } from './config-error.js';
-import { type Environment, type ResolvedFlags, variableValue } from './resolved-flags.js';
+import { type Environment, emptyVariable, type ResolvedFlags, variableValue } from './resolved-flags.js';
 
 /** bcrypt ignores the rest. */
 const PASSWORD_BYTES_MAX = 72;
@@ -18,6 +18,19 @@ function readPasswordFile(path: string): string {
   }
 }
 
+/** An empty setting asks for authentication too, unless the variable of Bitnami's image says that none is wanted. */
+function refuseEmptySetting(flags: ResolvedFlags, environment: Environment): void {
+  if (/^(yes|true|1)$/i.test(environment['ALLOW_NONE_AUTHENTICATION'] ?? '')) return;
+  const empty =
+    emptyVariable(environment, 'root-password') ??
+    emptyVariable(environment, 'root-password-file') ??
+    (flags.isSet('root-password-file') ? '--root-password-file' : undefined);
+  if (empty === undefined) return;
+  refuse(
+    `${empty} is set but empty. Give root a password. To start without one, remove the setting or set ALLOW_NONE_AUTHENTICATION=yes`,
+  );
+}
+
 /**
  * Undefined if none is given. Unlike all others, these variables also count beside a configuration file, because
  * ignoring them would leave the store open. Throws {@link ConfigError}.
@@ -30,6 +43,7 @@ export function readRootPassword(flags: ResolvedFlags, environment: Environment)
     refuse('ETCD_ROOT_PASSWORD and --root-password-file cannot both be set');
   }
   const password = path === undefined ? given : readPasswordFile(path);
+  if (password === undefined) refuseEmptySetting(flags, environment);
   if (password === '') refuse(`--root-password-file: ${path} is empty`);
   if (password !== undefined && Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
     refuse(`the root password must have at most ${PASSWORD_BYTES_MAX} bytes`);
