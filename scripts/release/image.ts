@@ -108,10 +108,13 @@ export function buildRoot(payload: Payload, root: string): void {
   chmodSync(join(root, 'tmp'), 0o1777);
 }
 
-/** The second layer is only the user's folder, from which a container engine's new volume takes its owner. */
+/**
+ * The second layer is only the user's folder, from which a container engine's new volume takes its owner. Group 0 may write
+ * to it, because OpenShift runs a container as a random user of that group.
+ */
 export function layersOf(root: string): Layer[] {
   const home = `${root}-home`;
   mkdirSync(join(home, HOME), { recursive: true });
-  chmodSync(join(home, HOME), 0o700);
+  chmodSync(join(home, HOME), 0o770);
   return [layerOf(root), layerOf(home, [HOME.slice(1)], USER_ID)];
 }

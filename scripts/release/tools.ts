@@ -46,7 +46,7 @@ export function sha256(content: string | Uint8Array): string {
 
 export const sha256OfFile = (path: string): string => sha256(readFileSync(path));
 
-/** Writes `names` below `folder` to a tar file, in which they belong to the user and group `owner`. */
+/** Writes `names` below `folder` to a tar file, in which they belong to the user `owner` and to group 0. */
 export function tar(
   path: string,
   folder: string,
@@ -54,6 +54,6 @@ export function tar(
   owner = 0,
   more: readonly string[] = [],
 ): void {
-  const fixed = [`--owner=${owner}`, `--group=${owner}`, '--numeric-owner', `--mtime=@${FILE_TIME}`];
+  const fixed = [`--owner=${owner}`, '--group=0', '--numeric-owner', `--mtime=@${FILE_TIME}`];
   run('tar', ['-cf', path, '-C', folder, '--sort=name', '--format=gnu', ...fixed, ...more, ...names]);
 }
