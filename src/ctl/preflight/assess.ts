@@ -232,5 +232,10 @@ function needs(facts: Facts): Remark[] {
       code: 'flags',
       message: `Flags: a swapped member keeps etcd's${walDir}. A member that joins needs ${['--initial-cluster-state=existing', ...shared].join(' ')}.`,
     },
+    {
+      code: 'removal-hook',
+      message:
+        "If a hook removes a member as it stops, as in Bitnami's charts before 11, Quoin needs --autopilot. It then keeps the data as a copy, and joins as a new member.",
+    },
   ];
 }
