@@ -52,7 +52,7 @@ const { values: flags } = parseArgs({
 const CONNECTIONS = 100;
 const STREAMS = 10;
 /** Prefix and header of any answer. */
-const ANSWER_BYTES_MIN = 20;
+const RESPONSE_BYTES_MIN = 20;
 const ROLES = 10;
 const PASSWORD = 'a password';
 /** The lowest cost there is: passwords are not what is measured. */
@@ -98,7 +98,7 @@ async function drive(
     headers: token === undefined ? [] : [`token: ${token}`],
   });
   // A refusal is an answer without a message.
-  if (failed > 0 || answerBytes < done * ANSWER_BYTES_MIN)
+  if (failed > 0 || answerBytes < done * RESPONSE_BYTES_MIN)
     throw new Error(`${name}: not all answers are OK (${failed} of ${done} failed, ${answerBytes} bytes)`);
   return { perSecond, cpuMicroseconds: ((cpuSeconds([member.pid]) - before) * 1e6) / done };
 }

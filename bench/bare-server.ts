@@ -27,10 +27,10 @@ export const KEY_VALUE = KeyValue.create({
   version: 1,
 });
 
-export const RANGE_ANSWER = RangeResponse.toBytes(
+export const RANGE_RESPONSE = RangeResponse.toBytes(
   RangeResponse.create({ header: HEADER, kvs: [KEY_VALUE], count: 1 }),
 );
-export const PUT_ANSWER = PutResponse.toBytes(PutResponse.create({ header: HEADER }));
+export const PUT_RESPONSE = PutResponse.toBytes(PutResponse.create({ header: HEADER }));
 
 const HEALTHY = 'HTTP/1.1 200 OK\r\nContent-Length: 17\r\nConnection: close\r\n\r\n{"health":"true"}';
 

@@ -7,11 +7,11 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { PUT_PATH, RANGE_PATH, STATUS, TXN_PATH } from '../src/bench/index.js';
-import { NodeDisk } from '../src/node/disk.js';
+import { NodeDisk } from '../src/node/fs/disk.js';
 import { ByteWriter } from '../src/stdx/index.js';
 import type { MethodHandler, ServerCall, StreamCall } from '../src/transport/index.js';
 import { Event, StatusResponse, TxnResponse, WatchResponse } from '../src/wire/index.js';
-import { answering, HEADER, KEY_VALUE, PUT_ANSWER, RANGE_ANSWER, serveBare } from './bare-server.js';
+import { answering, HEADER, KEY_VALUE, PUT_RESPONSE, RANGE_RESPONSE, serveBare } from './bare-server.js';
 
 /** Written before it is used, as a segment of the log is, and then round and round. */
 const FILE_BYTES = 64 * 1024 * 1024;
@@ -73,13 +73,13 @@ function logging(answer: Uint8Array): MethodHandler {
   };
 }
 
-const watchAnswer = (fields: Partial<WatchResponse>): Uint8Array =>
+const watchResponse = (fields: Partial<WatchResponse>): Uint8Array =>
   WatchResponse.toBytes(WatchResponse.create({ header: HEADER, ...fields }));
 /** The key of a WatchRequest's first field. */
 const CREATE_REQUEST = 0x0a;
-const CREATED = watchAnswer({ created: true });
-const PROGRESS = watchAnswer({ watchId: -1 });
-const EVENT = watchAnswer({ events: [Event.create({ kv: KEY_VALUE })] });
+const CREATED = watchResponse({ created: true });
+const PROGRESS = watchResponse({ watchId: -1 });
+const EVENT = watchResponse({ events: [Event.create({ kv: KEY_VALUE })] });
 
 function watch(call: StreamCall): void {
   call.onMessage = (buf, start) => {
@@ -94,8 +94,8 @@ const status = StatusResponse.create({ header: HEADER, leader: HEADER.memberId, 
 await serveBare(
   Number(new URL(String(flags['listen-client-urls'])).port),
   new Map<string, MethodHandler>([
-    [RANGE_PATH, answering(RANGE_ANSWER)],
-    [PUT_PATH, logging(PUT_ANSWER)],
+    [RANGE_PATH, answering(RANGE_RESPONSE)],
+    [PUT_PATH, logging(PUT_RESPONSE)],
     [TXN_PATH, logging(TxnResponse.toBytes(TxnResponse.create({ header: HEADER, succeeded: true })))],
     [STATUS.path, answering(StatusResponse.toBytes(status))],
     ['/etcdserverpb.Watch/Watch', { kind: 'stream', handle: watch }],

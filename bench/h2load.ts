@@ -50,7 +50,7 @@ export function grpcFrame(message: Uint8Array): Uint8Array {
 }
 
 /** Long answers, one after the other, to a reader that drops them: one in Node.js takes more time than the server. */
-export function drainAnswers(url: string, request: Uint8Array, requests: number): Promise<H2loadResult> {
+export function drainResponses(url: string, request: Uint8Array, requests: number): Promise<H2loadResult> {
   const bodyPath = join(tempDir('h2load'), 'request.bin');
   writeFileSync(bodyPath, grpcFrame(request));
   return runH2load({ url, bodyPath, connections: 1, streams: 1, requests });

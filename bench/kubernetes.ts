@@ -11,7 +11,7 @@ import { ByteReader, EMPTY_BYTES, encodeUtf8 } from '../src/stdx/index.js';
 import { WatchCreateRequest, WatchProgressRequest, WatchRequest } from '../src/wire/index.js';
 import { eventually, sleep } from '../tests/harness/index.js';
 import { closedLoop, fillWith } from './closed-calls.js';
-import { drainAnswers } from './h2load.js';
+import { drainResponses } from './h2load.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';
 import { cpuSeconds } from './process-usage.js';
 import { SteadyPuts } from './steady-puts.js';
@@ -175,7 +175,7 @@ const snapshot: Load = {
     puts.take();
     const began = performance.now();
     const url = `http://${contender.leaderEndpoint}/etcdserverpb.Maintenance/Snapshot`;
-    const { answerBytes: bytes } = await drainAnswers(url, EMPTY_BYTES, SNAPSHOTS);
+    const { answerBytes: bytes } = await drainResponses(url, EMPTY_BYTES, SNAPSHOTS);
     if (bytes < SNAPSHOTS * SNAPSHOT_KEYS * OBJECT.length)
       throw new Error(`${contender.label}: a snapshot failed`);
     const seconds = (performance.now() - began) / 1000;

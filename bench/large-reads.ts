@@ -13,7 +13,7 @@ import { encodeUtf8 } from '../src/stdx/index.js';
 import { PutRequest, RequestOp, WatchCreateRequest, WatchRequest } from '../src/wire/index.js';
 import { sleep } from '../tests/harness/index.js';
 import type { Contender } from './contender.js';
-import { drainAnswers } from './h2load.js';
+import { drainResponses } from './h2load.js';
 import { type Load, measure, report, withPair } from './paired-loads.js';
 import { cpuSeconds } from './process-usage.js';
 import { type RangeTask, readRange, readRanges } from './range-reader.js';
@@ -31,7 +31,7 @@ const { values: flags } = parseArgs({
   },
 });
 
-const ANSWER_BYTES = 5_000_000;
+const RESPONSE_BYTES = 5_000_000;
 const TXN_PUTS = 100;
 const TXN_BYTES = 1_000_000;
 const MANY_VALUE_BYTES = 256;
@@ -104,7 +104,7 @@ const putsBesideLists: Load = {
     const limit = Math.ceil(LIST_BYTES / MANY_VALUE_BYTES);
     const request = RANGE.request.create({ key: encodeUtf8('many/'), rangeEnd: encodeUtf8('many0'), limit });
     const url = `http://${contender.leaderEndpoint}${RANGE.path}`;
-    const { answerBytes, done, perSecond } = await drainAnswers(url, RANGE.request.toBytes(request), 10);
+    const { answerBytes, done, perSecond } = await drainResponses(url, RANGE.request.toBytes(request), 10);
     const bytes = answerBytes / done;
     const beside = puts.take();
     await puts.stop();
@@ -194,8 +194,8 @@ async function fill(contender: Contender, prefix: string, keys: number, valueByt
 function loadsFor(keys: number): readonly Load[] {
   const tenThousand = { connections: 1, reads: 20, limit: 10_000 };
   return [
-    costOf('answers of 5 MB in values of 50 kB', 'large', ANSWER_BYTES / 50_000),
-    costOf('answers of 5 MB in values of 1 kB', 'small', ANSWER_BYTES / 1000),
+    costOf('answers of 5 MB in values of 50 kB', 'large', RESPONSE_BYTES / 50_000),
+    costOf('answers of 5 MB in values of 1 kB', 'small', RESPONSE_BYTES / 1000),
     costOf('ranges of 10,000 keys', 'many', 10_000, tenThousand),
     besideReads,
     putsBesideLists,
@@ -208,8 +208,8 @@ async function main(): Promise<void> {
   const keys = Number(flags.keys);
   await withPair({ etcd: flags.etcd, quoin: flags.quoin, members: 1 }, async (pair) => {
     for (const contender of pair) {
-      await fill(contender, 'large', ANSWER_BYTES / 50_000, 50_000);
-      await fill(contender, 'small', ANSWER_BYTES / 1000, 1000);
+      await fill(contender, 'large', RESPONSE_BYTES / 50_000, 50_000);
+      await fill(contender, 'small', RESPONSE_BYTES / 1000, 1000);
       await fill(contender, 'many', keys, MANY_VALUE_BYTES);
     }
     report(await measure(pair, loadsFor(keys), Number(flags.rounds)), flags.json);

@@ -5,10 +5,10 @@
  * usage: node dist/bench/responder.js PORT
  */
 import { PUT_PATH, RANGE_PATH } from '../src/bench/index.js';
-import { answering, PUT_ANSWER, RANGE_ANSWER, serveBare } from './bare-server.js';
+import { answering, PUT_RESPONSE, RANGE_RESPONSE, serveBare } from './bare-server.js';
 
 const services = new Map([
-  [RANGE_PATH, answering(RANGE_ANSWER)],
-  [PUT_PATH, answering(PUT_ANSWER)],
+  [RANGE_PATH, answering(RANGE_RESPONSE)],
+  [PUT_PATH, answering(PUT_RESPONSE)],
 ]);
 console.log(`127.0.0.1:${await serveBare(Number(process.argv[2] ?? 0), services)}`);

@@ -24,7 +24,10 @@ test("an update's bytes are those of the table codec", () => {
 
 test('only an update that has succeeded has a revision', () => {
   const header = ResponseHeader.create({ clusterId: 2n ** 63n, memberId: 5n, revision: 4711, raftTerm: 2 });
-  const answerOf = (succeeded: boolean): Uint8Array =>
+  const responseOf = (succeeded: boolean): Uint8Array =>
     TxnResponse.toBytes(TxnResponse.create({ header, succeeded }));
-  assert.deepEqual([revisionOfUpdate(answerOf(true)), revisionOfUpdate(answerOf(false))], [4711, undefined]);
+  assert.deepEqual(
+    [revisionOfUpdate(responseOf(true)), revisionOfUpdate(responseOf(false))],
+    [4711, undefined],
+  );
 });

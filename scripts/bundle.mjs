@@ -40,7 +40,7 @@ const WITHOUT_PROXY_OPTIONS = {
 
 const PROGRAMS = { quoinutl: 'cmd/quoinutl', 'quoin-bench': 'cmd/quoin-bench' };
 /** bin/quoin needs `debugger` before the program is there. */
-const MEMBER = { quoin: 'cmd/quoin', debugger: 'node/debugger' };
+const MEMBER = { quoin: 'cmd/quoin', debugger: 'node/runtime/debugger' };
 /**
  * CommonJS, because an ES import of a Node.js module loads everything that it could export. Line breaks are
  * kept for the log's `caller`.
@@ -61,7 +61,7 @@ const MEMBER_OUTPUT = {
   },
 };
 /** People run this tool often, so its startup time matters. */
-const TOOL = { quoinctl: 'cmd/quoinctl', 'compiled-file': 'node/compiled-file' };
+const TOOL = { quoinctl: 'cmd/quoinctl', 'compiled-file': 'node/runtime/compiled-file' };
 /**
  * A short command loads one file, stripped of whitespace and precompiled here. Names are kept for stack
  * traces.
@@ -114,7 +114,7 @@ async function bundleMember(root, folder) {
 }
 
 async function compile(root, file) {
-  const { compileFile } = await import(pathToFileURL(join(root, 'dist/src/node/compiled-file.js')));
+  const { compileFile } = await import(pathToFileURL(join(root, 'dist/src/node/runtime/compiled-file.js')));
   await compileFile(file);
 }
 

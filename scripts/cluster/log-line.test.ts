@@ -4,7 +4,7 @@ import { readLogLine } from './log-line.js';
 
 test('a log line becomes short, and tells of roles and of serving', () => {
   const role = readLogLine(
-    '{"level":"info","ts":"2026-01-02T03:04:05.678000Z","logger":"raft","caller":"embed/raft-log.js:25","msg":"1f became leader at term 2","urls":["a","b"]}',
+    '{"level":"info","ts":"2026-01-02T03:04:05.678000Z","logger":"raft","caller":"embed/raft-logging.js:25","msg":"1f became leader at term 2","urls":["a","b"]}',
   );
   assert.equal(role.text, '03:04:05.678 1f became leader at term 2 urls=a,b');
   assert.deepEqual([role.role, role.serves, role.level], ['leader', false, 'info']);

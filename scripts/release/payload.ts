@@ -48,7 +48,7 @@ function addDependencies({ folder, runtime }: Payload, scratch: string): void {
 
 /** V8 accepts only a code cache of its own. Without one the programs start a little later. */
 function compileForRuntime({ folder, runtime }: Payload): void {
-  const compiler = pathToFileURL(join(REPOSITORY, 'dist/src/node/compiled-file.js')).href;
+  const compiler = pathToFileURL(join(REPOSITORY, 'dist/src/node/runtime/compiled-file.js')).href;
   const built = join(folder, 'dist/package');
   for (const name of filesBelow(built).filter((each) => each.endsWith('.v8'))) {
     rmSync(join(built, name));

@@ -9,7 +9,7 @@ import {
   keySizeProblem,
   putTemplate,
   txnPutTemplate,
-  WatchAnswer,
+  WatchResponseReader,
 } from './requests.js';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
@@ -96,7 +96,7 @@ test("a watch answer gives its events' values", () => {
   out.intField(2, 7);
   out.bytesFieldAlways(11, event('first'));
   out.bytesFieldAlways(11, event('second'));
-  const answer = new WatchAnswer();
+  const answer = new WatchResponseReader();
   answer.decode(out.buf, 1, out.len);
   const texts: string[] = [];
   for (let i = 0; i < answer.values.length; i += 2) {

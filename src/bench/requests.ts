@@ -117,7 +117,7 @@ export function decodeToken(answer: Uint8Array): string {
 }
 
 /** The part of a WatchResponse that the watch workload needs; reused for the next. */
-export class WatchAnswer {
+export class WatchResponseReader {
   created = false;
   canceled = false;
   cancelReason = '';

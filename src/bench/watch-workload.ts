@@ -18,7 +18,7 @@ import {
   PUT_PATH,
   putTemplate,
   WATCH_PATH,
-  WatchAnswer,
+  WatchResponseReader,
 } from './requests.js';
 import type { LoadStream } from './rpc.js';
 import type { Session } from './session.js';
@@ -89,7 +89,7 @@ export class WatchLoad {
     const { connections, metadata } = this.#session;
     const stream = connections[index % connections.length]!.stream(WATCH_PATH, metadata);
     this.#streams.push(stream);
-    const answer = new WatchAnswer();
+    const answer = new WatchResponseReader();
     const key = new Uint8Array(this.#options.count('key-size'));
     let opened = 0;
     let sentMs = 0;

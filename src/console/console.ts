@@ -17,14 +17,14 @@ import { backupOf, isBlind, type Picture, revisionOf, rowOf } from './picture.js
 import type { Overview } from './protocol.js';
 import { type Session, type SessionOptions, Sessions } from './sessions.js';
 import type { Source } from './source.js';
-import { SURVEY_CALLS } from './survey-calls.js';
 import { TRANSFER_READS, TRANSFER_WRITES } from './transfer-calls.js';
+import { USAGE_CALLS } from './usage-calls.js';
 import { WRITE_CALLS } from './write-calls.js';
 
 type Handler = (context: Context, request: Fields) => Promise<object>;
 
 const READS = new Map<string, Handler>(
-  Object.entries({ ...KEY_CALLS, ...HISTORY_CALLS, ...SURVEY_CALLS, ...TRANSFER_READS, ...LEASE_READS }),
+  Object.entries({ ...KEY_CALLS, ...HISTORY_CALLS, ...USAGE_CALLS, ...TRANSFER_READS, ...LEASE_READS }),
 );
 const WRITES = new Map<string, Handler>(
   Object.entries({ ...WRITE_CALLS, ...TRANSFER_WRITES, ...LEASE_WRITES, ...ACCESS_WRITES }),

@@ -59,17 +59,17 @@ export function compaction(facts: Facts, { isSlow = false } = {}): string[] {
   const compacted = members.map(({ metrics }) => metrics?.sum('etcd_debugging_mvcc_compact_revision') ?? 0);
   if (Math.max(...compacted) >= revision) return [];
   return [
-    `compaction ${revision} --physical${isSlow ? LONG_TIMEOUT : patience(members)}${throughSoundMembers(facts)}`,
+    `compaction ${revision} --physical${isSlow ? LONG_TIMEOUT : timeoutFlag(members)}${throughSoundMembers(facts)}`,
   ];
 }
 
 /** Names the members, because `--cluster` fails if one is down, is a learner, or advertises an unreachable URL. */
 export function defragmentation(members: readonly MemberFacts[]): string {
   const voters = members.filter(({ isLearner }) => !isLearner);
-  return `defrag${patience(voters)} ${endpointsFlag(voters)}`;
+  return `defrag${timeoutFlag(voters)} ${endpointsFlag(voters)}`;
 }
 
-function patience(members: readonly MemberFacts[]): string {
+function timeoutFlag(members: readonly MemberFacts[]): string {
   const isLarge = members.some(({ status }) => status!.dbSize > QUICK_DEFRAGMENTATION_BYTES_MAX);
   return isLarge ? LONG_TIMEOUT : '';
 }

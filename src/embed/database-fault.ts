@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DAMAGE_MARK_NAME, damageMarkText } from '../lifecycle/index.js';
 import { CorruptBackendError, checkLmdbFile } from '../node/lmdb/check.js';
-import { catchMappedFileFaults } from '../node/mapped-file-fault.js';
+import { catchMappedFileFaults } from '../node/runtime/mapped-file-fault.js';
 import type { LogSink } from '../platform/index.js';
 import type { DataDir } from '../storage/index.js';
 

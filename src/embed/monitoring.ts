@@ -16,7 +16,7 @@ import {
   writeMemberMetrics,
 } from '../api/index.js';
 import type { Condition } from '../lifecycle/index.js';
-import { fileDescriptorLimit, RuntimeMetrics } from '../node/runtime-metrics.js';
+import { fileDescriptorLimit, RuntimeMetrics } from '../node/runtime/runtime-metrics.js';
 import type { AutomaticActions } from '../server/index.js';
 import { CallCounters, type ServiceTable } from '../transport/index.js';
 import { API_VERSION } from '../wire/index.js';

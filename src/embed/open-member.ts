@@ -8,12 +8,12 @@ import { type Store, WatchableStore } from '../mvcc/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { serverClock } from '../node/clock.js';
 import { openJwtSigner } from '../node/jwt.js';
-import { cacheBytes, memoryBytes, requestBytesMax } from '../node/memory-limit.js';
 import { resolveHost } from '../node/net/host-resolver.js';
 import { NodeServiceResolver } from '../node/net/service-resolver.js';
 import { hashPasswordSync } from '../node/password-hash-sync.js';
-import { systemProcessor } from '../node/processor.js';
 import { systemRandom } from '../node/random.js';
+import { cacheBytes, memoryBytes, requestBytesMax } from '../node/runtime/memory-limit.js';
+import { systemProcessor } from '../node/runtime/processor.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import {
   type Disk,
@@ -33,7 +33,7 @@ import { discoverCluster } from './discovery/discover-cluster.js';
 import { RegistryClient } from './discovery/registry-client.js';
 import { passwordHasher } from './password-hasher.js';
 import { openNetworkOf, type ServedPeerNetwork } from './peer-network.js';
-import { raftLog } from './raft-log.js';
+import { raftLog } from './raft-logging.js';
 import { restoreStore } from './restore-store.js';
 import type { MemberStorage, ServedBackend } from './storage.js';
 import { newTraffic } from './traffic.js';

@@ -6,7 +6,7 @@ import type { NetworkIdentity } from '../lifecycle/index.js';
 import { NODE_CRC32 } from '../node/checksum.js';
 import { serverClock } from '../node/clock.js';
 import { NodeHttpCaller } from '../node/http/http-caller.js';
-import type { HttpAnswer } from '../node/http/http-exchange.js';
+import type { HttpReply } from '../node/http/http-exchange.js';
 import { type ConnectTarget, connect, connectByTls } from '../node/net/connector.js';
 import { dial } from '../node/net/dial.js';
 import { systemRandom } from '../node/random.js';
@@ -44,7 +44,7 @@ export interface ServedPeerNetwork extends PeerNetwork {
   /** The largest message that connections by HTTP/2 must let in. */
   readonly messageBytesMax: number;
   /** Serves an HTTP/1.1 request. Returns false if the path does not belong to the network. */
-  serve?(request: HttpRequest, respond: (answer: HttpAnswer) => void, view: ClusterView): boolean;
+  serve?(request: HttpRequest, respond: (answer: HttpReply) => void, view: ClusterView): boolean;
 }
 
 /** Starts a connection to a peer URL. Returns undefined for an unsupported URL, and throws if Node.js rejects it. */

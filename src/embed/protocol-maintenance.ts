@@ -4,7 +4,7 @@ import { systemClock } from '../node/clock.js';
 import { NodeHttpClient } from '../node/http/http-client.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import type { LogSink } from '../platform/index.js';
-import { type MemberQuestions, VersionMonitor } from '../server/index.js';
+import { type MemberRequests, VersionMonitor } from '../server/index.js';
 import type { ServerConfig } from './config/server-config.js';
 import type { OpenMember } from './open-member.js';
 
@@ -16,7 +16,7 @@ export function startProtocolMaintenance(
   log: LogSink,
 ): () => void {
   // Peers cannot be asked for their versions until the cluster uses etcd's protocol.
-  const questions: Pick<MemberQuestions, 'versions'> = {
+  const questions: Pick<MemberRequests, 'versions'> = {
     versions: (peer, done) =>
       network.questions === undefined ? done(undefined) : network.questions.versions(peer, done),
   };

@@ -1,8 +1,8 @@
 /** Builds a starting member's store from its backend. */
 import { type Backend, Store, type StoreBuilder } from '../mvcc/index.js';
 import { serverClock } from '../node/clock.js';
-import { cacheBytes, memoryBytes } from '../node/memory-limit.js';
 import { systemRandom } from '../node/random.js';
+import { cacheBytes, memoryBytes } from '../node/runtime/memory-limit.js';
 import { DiskError, durationText, type LogSink } from '../platform/index.js';
 import { dataBytesMax, memoryFields } from '../server/index.js';
 import { MalformedError } from '../stdx/index.js';

@@ -45,7 +45,7 @@ export interface MemberStorage {
 export type OpenStorage = (config: ServerConfig, log: LogSink, closing: Closing) => Promise<MemberStorage>;
 
 /** A process that was killed may take a moment to end. */
-const LOCK_PATIENCE_MS = 3000;
+const LOCK_TIMEOUT_MS = 3000;
 
 /** Beside the backend, where there must be room for a database. */
 const SPOOL_NAME = 'received';
@@ -62,13 +62,13 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     { FileCopies },
     { NodeTemporaryFiles },
   ] = await Promise.all([
-    import('../node/data-dir-lock.js'),
-    import('../node/data-dir-permission.js'),
-    import('../node/disk.js'),
+    import('../node/fs/data-dir-lock.js'),
+    import('../node/fs/data-dir-permission.js'),
+    import('../node/fs/disk.js'),
     import('./database.js'),
     import('../node/checksum.js'),
     import('./copies/file-copies.js'),
-    import('../node/temporary-files.js'),
+    import('../node/fs/temporary-files.js'),
   ]);
   const disk = new NodeDisk();
   const dataDir = resolve(config.dataDir);
@@ -77,7 +77,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   if (mayNeedTakeover(layout)) {
     const { takeOverEtcdData } = await import('./takeover/take-over.js');
     await takeOverEtcdData(layout, log, {
-      patienceMs: LOCK_PATIENCE_MS,
+      waitLimitMs: LOCK_TIMEOUT_MS,
       hasAutopilot: config.autopilot !== undefined,
       checkPeers: async (others) => {
         // The start opens the certificates again, and logs then.
@@ -91,7 +91,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
   if (problem !== undefined) log.log('warn', 'check file permission', { error: problem });
   const lock = await DataDirLock.acquire(dataDir, {
     walDir: found.walDir,
-    patienceMs: LOCK_PATIENCE_MS,
+    waitLimitMs: LOCK_TIMEOUT_MS,
     log,
   });
   closing.add(() => log.log('info', 'closed etcd server', closingFields(config, found)));
@@ -108,7 +108,7 @@ export const openOnDisk: OpenStorage = async (config, log, closing) => {
     temporaryFiles: new NodeTemporaryFiles(join(dirname(folders.backendPath), RESPONSE_NAME), log),
     openBackend: (onDamage) => openDatabase(folders.backendPath, onDamage),
     openSpool: async () => {
-      const { FileSpool } = await import('../node/file-spool.js');
+      const { FileSpool } = await import('../node/fs/file-spool.js');
       return FileSpool.open(join(dirname(folders.backendPath), SPOOL_NAME));
     },
   };

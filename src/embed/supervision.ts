@@ -14,7 +14,7 @@ import { systemClock } from '../node/clock.js';
 import { createHttpServer } from '../node/http/http-server.js';
 import { OpenConnections } from '../node/net/open-connections.js';
 import { systemRandom } from '../node/random.js';
-import { fileDescriptorLimit } from '../node/runtime-metrics.js';
+import { fileDescriptorLimit } from '../node/runtime/runtime-metrics.js';
 import type { ReloadingFiles } from '../node/tls/reloading-files.js';
 import { asksForCertificate } from '../node/tls/settings.js';
 import { OutsideClient, RepairPeerNetwork } from '../peer/index.js';

@@ -6,7 +6,7 @@ import {
   responseBytesBeside,
   responseBytesMax,
   waitingBytesBeside,
-} from '../node/memory-limit.js';
+} from '../node/runtime/memory-limit.js';
 import type { TemporaryFiles } from '../platform/index.js';
 import type { MemoryBudget } from '../server/index.js';
 

@@ -16,8 +16,7 @@ export {
   type RaftChoices,
 } from './start/bootstrap.js';
 export { BootstrapError } from './start/bootstrap-error.js';
+export { AbandonedError } from './start/cancellable-wait.js';
 export { type FirstStart, firstStart, type Waiting } from './start/first-start.js';
-
 export { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.js';
-export { AbandonedError } from './start/patience.js';
 export { type ServerEnd, Supervisor, type SupervisorPorts, type SupervisorSettings } from './supervisor.js';

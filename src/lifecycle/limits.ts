@@ -18,7 +18,7 @@ export const REPAIR_DONOR_ROUNDS = 20;
 /** A member that knows no peers waits so many rounds for one to call. */
 export const REPAIR_CALLERS_ROUNDS = 10;
 /** With the autopilot, a repair that a working cluster cannot complete ends in a new ID after so long. */
-export const REPAIR_PATIENCE_MS = 15_000;
+export const REPAIR_TIMEOUT_MS = 15_000;
 /** A snapshot for a repair is given up after so many election timeouts without data. */
 export const REPAIR_SILENCE_ELECTIONS = 10;
 

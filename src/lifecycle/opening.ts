@@ -14,9 +14,9 @@ import { guardRestored, isJustRestored } from './history/restore-guard.js';
 import { SnapshotGuard } from './history/snapshot-guard.js';
 import type { PeerClient, Shared } from './ports.js';
 import type { BootstrapPorts } from './start/bootstrap.js';
+import { AbandonedError, CancellableWait } from './start/cancellable-wait.js';
 import { type OwnReport, parseReport, REPORT_HEADER } from './start/member-report.js';
-import { AbandonedError, Patience } from './start/patience.js';
-import { answerAt, PeerSurvey, REACH_PATH, withoutForeign } from './start/peer-survey.js';
+import { PeerPoller, REACH_PATH, responseAt, withoutForeign } from './start/peer-poller.js';
 import { setAsideText } from './ways-out.js';
 
 /** The member's files are another member's. It takes no part, and the message says what a person can do. */
@@ -38,7 +38,7 @@ export class Opening {
   readonly isForced: boolean;
   readonly events: MemberEvents;
   readonly #shared: Shared;
-  readonly #patience: Patience;
+  readonly #waits: CancellableWait;
   #client: PeerClient | undefined;
   #autopilot: Autopilot | undefined;
   #hasWaited = false;
@@ -50,7 +50,7 @@ export class Opening {
     this.report = report;
     this.isForced = shared.isForced;
     this.events = { ...events, doubtsRemoval: () => this.#doubtsRemoval() };
-    this.#patience = new Patience(clock, sink, (reason) => this.noteWaiting(reason));
+    this.#waits = new CancellableWait(clock, sink, (reason) => this.noteWaiting(reason));
     this.#stopAtClosing();
   }
 
@@ -65,7 +65,7 @@ export class Opening {
     const { history, intention, files } = this.#shared;
     this.#client = client;
     this.#stopAtClosing();
-    const waiting = { patience: this.#patience, survey: this.#newSurvey(), report: this.report };
+    const waiting = { waits: this.#waits, poller: this.#newCursor(), report: this.report };
     const ports = { events: this.events, history, waiting };
     if (intention === undefined) return ports;
     const enrolment = new Enrolment(intention, {
@@ -101,18 +101,18 @@ export class Opening {
     report.member = member;
     report.databaseBytes = () => backend.size().inUseBytes;
     if (this.#hasWaited) report.note('starting');
-    const parts = { ...this.#shared, member, patience: this.#patience };
+    const parts = { ...this.#shared, member, waits: this.#waits };
     if (history.id === undefined && isJustRestored(member))
-      this.#follow(guardRestored({ ...parts, survey: this.#newSurvey() }));
+      this.#follow(guardRestored({ ...parts, poller: this.#newCursor() }));
     if (intention === undefined) return;
     this.#autopilot = new Autopilot(intention, {
       ...parts,
-      survey: this.#newSurvey(),
+      poller: this.#newCursor(),
       onRemoved: this.events.onRemoved,
     });
     const freeBytes = async (): Promise<number> => (await room?.freeBytes()) ?? Number.POSITIVE_INFINITY;
     this.#follow(this.#autopilot.run());
-    this.#follow(new SpaceKeeper({ ...parts, backend, freeBytes, survey: this.#newSurvey() }).run());
+    this.#follow(new SpaceKeeper({ ...parts, backend, freeBytes, poller: this.#newCursor() }).run());
   }
 
   /** Called by the supervisor once the member serves. */
@@ -120,11 +120,11 @@ export class Opening {
     const { history, room, sink } = this.#shared;
     const { report } = this;
     const member = must(report.member, 'a member is attached before it serves');
-    const patience = this.#patience;
+    const waits = this.#waits;
     history.noteCaughtUp();
-    this.#follow(seekHistory({ member, history, report, patience, survey: this.#newSurvey() }));
+    this.#follow(seekHistory({ member, history, report, waits, poller: this.#newCursor() }));
     const holdings = () => ({ ...report.current(), history: history.id });
-    const keeping = room?.keepFree(member, holdings, patience).catch((error: unknown) => {
+    const keeping = room?.keepFree(member, holdings, waits).catch((error: unknown) => {
       if (error instanceof AbandonedError) return;
       const isOfDisk = error instanceof DiskError || (error instanceof Error && 'code' in error);
       if (!isOfDisk) throw error;
@@ -176,8 +176,8 @@ export class Opening {
     const { intention, history, files } = this.#shared;
     if (intention === undefined || stored === undefined || hasUrlIn(stored, intention.settings.peerUrls))
       return;
-    const answers = withoutForeign(await this.#newSurvey().ask(stored.peerUrls), history);
-    const theirs = answerAt(answers, stored.peerUrls)?.report;
+    const answers = withoutForeign(await this.#newCursor().ask(stored.peerUrls), history);
+    const theirs = responseAt(answers, stored.peerUrls)?.report;
     const id = stored.id.toString(16);
     const isRunning =
       theirs?.instance !== this.report.instance && (theirs?.memberId ?? theirs?.condition?.memberId) === id;
@@ -190,14 +190,14 @@ export class Opening {
     );
   }
 
-  #newSurvey(): PeerSurvey {
-    return new PeerSurvey(must(this.#client, 'the start ports come first'), this.#patience);
+  #newCursor(): PeerPoller {
+    return new PeerPoller(must(this.#client, 'the start ports come first'), this.#waits);
   }
 
   /** The loops end before whatever has been opened so far is closed. */
   #stopAtClosing(): void {
-    this.closing.add(() => this.#patience.stop());
-    if (this.closing.hasBegun) this.#patience.stop();
+    this.closing.add(() => this.#waits.stop());
+    if (this.closing.hasBegun) this.#waits.stop();
   }
 
   #follow(loop: Promise<void>): void {

@@ -9,14 +9,14 @@ import { DataDirError } from '../storage/index.js';
 import { lackOfConsent } from './autopilot/consent.js';
 import { Brake } from './brake.js';
 import type { CopyNote } from './copies.js';
-import { REPAIR_PATIENCE_MS, RETRY_PAUSE_MS_MAX, WAIT_LOG_MS } from './limits.js';
+import { REPAIR_TIMEOUT_MS, RETRY_PAUSE_MS_MAX, WAIT_LOG_MS } from './limits.js';
 import type { IdlePorts, Shared } from './ports.js';
 import { DAMAGE_MARK_NAME } from './repair/damage-mark.js';
+import { assessDamage, type DamageReport } from './repair/damage-report.js';
 import { RepairImpossibleError } from './repair/remedy.js';
 import { Repair } from './repair/repair.js';
-import { type Survey, surveyDamage } from './repair/survey.js';
-import { Patience } from './start/patience.js';
-import { PeerSurvey } from './start/peer-survey.js';
+import { CancellableWait } from './start/cancellable-wait.js';
+import { PeerPoller } from './start/peer-poller.js';
 import { salvageText, setAsideText } from './ways-out.js';
 
 export interface RecoveryParts extends Shared, IdlePorts {
@@ -33,8 +33,8 @@ const isDiskFull = (error: unknown): error is DiskError =>
 /** Each method rejects with AbandonedError when the process is closed. */
 export class Recovery {
   readonly #parts: RecoveryParts;
-  readonly #patience: Patience;
-  readonly #survey: PeerSurvey;
+  readonly #waits: CancellableWait;
+  readonly #poller: PeerPoller;
   readonly #retries: Brake;
   #loggedAt = Number.NEGATIVE_INFINITY;
   #stopRepair: (() => Promise<void>) | undefined;
@@ -42,19 +42,19 @@ export class Recovery {
   constructor(parts: RecoveryParts) {
     const { clock, sink, closing, electionMs } = parts;
     this.#parts = parts;
-    this.#patience = new Patience(clock, sink);
-    this.#survey = new PeerSurvey(parts.client, this.#patience);
+    this.#waits = new CancellableWait(clock, sink);
+    this.#poller = new PeerPoller(parts.client, this.#waits);
     this.#retries = new Brake(clock, electionMs / 2, RETRY_PAUSE_MS_MAX);
     closing.add(() => this.#stopRepair?.());
-    closing.add(() => this.#patience.stop());
-    if (closing.hasBegun) this.#patience.stop();
+    closing.add(() => this.#waits.stop());
+    if (closing.hasBegun) this.#waits.stop();
   }
 
   /** Keeps the files as they are for a while. */
   async wait(reason: string, ms: number): Promise<void> {
     this.#parts.report.note('waiting', reason);
     this.#log('the member keeps its files and waits', { reason });
-    await this.#patience.within(ms);
+    await this.#waits.within(ms);
   }
 
   /** Rejects with {@link DataDirError}, whose message has the remedy, if the member can neither repair itself nor get a new ID. */
@@ -77,7 +77,7 @@ export class Recovery {
         if (!(error instanceof RepairImpossibleError)) throw error;
         if (!error.mayHavePeers || isForced || intention?.wantsRejoining !== true)
           throw this.#refusalOf(damage, error);
-        const lack = await this.#setAside(await this.#surveyFiles(damage), error.message, damage);
+        const lack = await this.#setAside(await this.#assessFiles(damage), error.message, damage);
         if (lack === undefined) return;
         await this.#retry(
           `${error.message}. The member would join as a new one, but ${lack}. ${damagedText(files.folderFlags)}`,
@@ -91,9 +91,9 @@ export class Recovery {
     const { intention, files } = this.#parts;
     const reason = 'the cluster has removed its id';
     await this.#brake(reason);
-    const survey = await this.#surveyFiles(undefined);
+    const assessment = await this.#assessFiles(undefined);
     while (intention?.wantsRejoining === true) {
-      const lack = await this.#setAside(survey, reason);
+      const lack = await this.#setAside(assessment, reason);
       if (lack === undefined) return true;
       await this.#retry(
         `this member was removed from its cluster, but ${lack}. Start the other members. If they are lost, save this data with ` +
@@ -123,12 +123,12 @@ export class Recovery {
 
   #runRepair(damage: DamageError): Promise<string | undefined> {
     const { files, history, report, closing, intention, isForced } = this.#parts;
-    const patienceMs = intention?.wantsRejoining === true ? REPAIR_PATIENCE_MS : undefined;
+    const waitLimitMs = intention?.wantsRejoining === true ? REPAIR_TIMEOUT_MS : undefined;
     const options = {
       ...this.#parts,
       ...files,
       isAlone: isForced,
-      patienceMs,
+      waitLimitMs,
       ownUrls: intention?.settings.peerUrls,
     };
     const repair = new Repair(damage, options, {
@@ -141,7 +141,7 @@ export class Recovery {
         history.bind(self);
         return this.#parts.openRepairNetwork(self, history);
       },
-      noteOf: (survey) => this.#noteOf(survey, damage.message, damage instanceof DivergedError),
+      noteOf: (assessment) => this.#noteOf(assessment, damage.message, damage instanceof DivergedError),
       onTwin: (text) => report.settings.conflicts.note('twin', text),
       onContradiction: () => {
         if (!history.wasContradicted) history.noteContradiction(history.id);
@@ -162,16 +162,20 @@ export class Recovery {
     return running;
   }
 
-  async #surveyFiles(damage: DamageError | undefined): Promise<Survey> {
+  async #assessFiles(damage: DamageError | undefined): Promise<DamageReport> {
     const { files, checksum, history } = this.#parts;
     const ports = { disk: files.disk, checksum, openBackend: () => files.openBackend() };
-    const survey = await surveyDamage(damage, files.folders.walDir, ports);
-    if (survey.identity !== undefined) history.bind(survey.identity);
-    return { ...survey, identity: survey.identity ?? history.identity };
+    const assessment = await assessDamage(damage, files.folders.walDir, ports);
+    if (assessment.identity !== undefined) history.bind(assessment.identity);
+    return { ...assessment, identity: assessment.identity ?? history.identity };
   }
 
   /** Resolves with undefined if the data has been set aside, and otherwise with what is lacking. */
-  async #setAside(survey: Survey, reason: string, damage?: DamageError): Promise<string | undefined> {
+  async #setAside(
+    assessment: DamageReport,
+    reason: string,
+    damage?: DamageError,
+  ): Promise<string | undefined> {
     const { files, history, report, actions, intention, closing } = this.#parts;
     assert(intention !== undefined && files.copies !== undefined, 'only the autopilot gives up an ID');
     let isKept = damage instanceof DivergedError;
@@ -179,14 +183,14 @@ export class Recovery {
       onUnconfirmed: () => {
         isKept = true;
       },
-      survey: this.#survey,
+      poller: this.#poller,
       wanted: intention.wanted,
       token: report.settings.token,
       needsRemoval: damage === undefined,
     };
-    const lack = await lackOfConsent({ ...survey, history }, request);
+    const lack = await lackOfConsent({ ...assessment, history }, request);
     if (lack !== undefined) return lack;
-    const moving = files.copies.setAside(this.#noteOf(survey, reason, isKept));
+    const moving = files.copies.setAside(this.#noteOf(assessment, reason, isKept));
     closing.add(() => moving.then(() => {}).catch(() => {}));
     try {
       actions.record(
@@ -200,7 +204,7 @@ export class Recovery {
     }
   }
 
-  #noteOf({ identity, committed }: Survey, reason: string, isKept: boolean): CopyNote {
+  #noteOf({ identity, committed }: DamageReport, reason: string, isKept: boolean): CopyNote {
     const { clock, history } = this.#parts;
     return {
       reason,

@@ -10,8 +10,8 @@ import {
   SNAPSHOT_ROOM_FACTOR,
   SNAPSHOT_ROOM_FACTOR_MIN,
 } from './limits.js';
+import type { CancellableWait } from './start/cancellable-wait.js';
 import type { OwnReport } from './start/member-report.js';
-import type { Patience } from './start/patience.js';
 
 /** What a running member says of the data that it holds. etcd and release 0.3 say none of it. */
 export interface Holdings {
@@ -66,15 +66,13 @@ export class Room {
   }
 
   /** Runs beside a member that serves, for as long as there are copies. */
-  async keepFree(member: Member, holdings: () => Holdings, patience: Patience): Promise<void> {
+  async keepFree(member: Member, holdings: () => Holdings, waits: CancellableWait): Promise<void> {
     for (let round = 1; this.#parts.report.copies.count > 0; round++) {
-      await patience.within(ROOM_CHECK_MS);
+      await waits.within(ROOM_CHECK_MS);
       const neededBytes = (holdings().databaseBytes ?? 0) + LOG_ROOM_BYTES;
       if (round % ROOM_CHECKS_PER_LIST === 0) await this.list();
       if ((await this.freeBytes()) >= neededBytes) continue;
-      const isCurrent = await patience.succeeds(member.options.electionMs, (done) =>
-        member.readBarrier(done),
-      );
+      const isCurrent = await waits.succeeds(member.options.electionMs, (done) => member.readBarrier(done));
       if (isCurrent) await this.#free(neededBytes, holdings());
     }
   }

@@ -16,8 +16,8 @@ import type { Environment, IdlePorts, MemberFiles, Shared } from './ports.js';
 import { Recovery } from './recovery.js';
 import { clearDamageMark, readDamageMark, writeDamageMark } from './repair/damage-mark.js';
 import { Room } from './room.js';
+import { AbandonedError } from './start/cancellable-wait.js';
 import { OwnReport } from './start/member-report.js';
-import { AbandonedError } from './start/patience.js';
 import { choiceText } from './ways-out.js';
 
 export interface SupervisorSettings {

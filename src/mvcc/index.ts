@@ -13,6 +13,7 @@ export type { CommitListener, CommittedRevision, RevisionRecord } from './commit
 export type { CompactionHash } from './compaction-hashes.js';
 export { CorruptStoreError, describeRecord } from './corrupt-store.js';
 export { HashKvRun } from './hash-kv.js';
+export type { IndexCursor } from './index-cursor.js';
 export type { ImageWriter } from './index-image/image-writer.js';
 export type { IndexImages } from './index-image/index-images.js';
 export type { LeaseChangeListener } from './lease-listener.js';
@@ -46,7 +47,6 @@ export { Store } from './store.js';
 export { StoreBuilder } from './store-builder.js';
 export { StoreCounters } from './store-counters.js';
 export type { StoreOptions } from './store-options.js';
-export type { Survey } from './survey.js';
 export { revisionHash, Tally } from './tally.js';
 export type {
   EventPieces,

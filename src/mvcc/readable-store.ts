@@ -1,6 +1,7 @@
 /** The read half of the store: keys, ranges and history. `store.ts` describes the whole store and adds the writes. */
 import { assert, type ByteWriter } from '../stdx/index.js';
 import type { RevisionRecord } from './commit-listener.js';
+import { IndexCursor } from './index-cursor.js';
 import { Interval } from './interval.js';
 import { NO_PAGE } from './key-index/page-pool.js';
 import { RangeReader } from './range/range.js';
@@ -13,7 +14,6 @@ import { LogRecord } from './records/log-record.js';
 import { StoredKeyValue } from './records/stored-key-value.js';
 import { type ScanPlace, scanLog } from './scan-log.js';
 import type { StoreState } from './state.js';
-import { Survey } from './survey.js';
 
 export abstract class ReadableStore {
   #state: StoreState;
@@ -21,7 +21,7 @@ export abstract class ReadableStore {
   #cursor: StoredKeyValue;
   #interval: Interval;
   #scanned: LogRecord;
-  #survey: Survey | undefined;
+  #indexCursor: IndexCursor | undefined;
   readonly #rangedParts = (): RangedParts => {
     const { revision, compactedRevision, isTxnOpen, isTxnSuspended } = this.#state;
     return { reader: this.#reader, revision, compactedRevision, isWriting: isTxnOpen && !isTxnSuspended };
@@ -42,12 +42,12 @@ export abstract class ReadableStore {
     this.#cursor = new StoredKeyValue(state);
     this.#interval = new Interval(state.index.tree);
     this.#scanned = new LogRecord(state);
-    this.#survey = undefined;
+    this.#indexCursor = undefined;
   }
 
   /** The cursor for inspection. It is a different object once a snapshot has replaced the store's content. */
-  get survey(): Survey {
-    return (this.#survey ??= new Survey(this.#state));
+  get indexCursor(): IndexCursor {
+    return (this.#indexCursor ??= new IndexCursor(this.#state));
   }
 
   /** The newest revision that is complete; 1 in an empty store. */

@@ -37,14 +37,14 @@ function find(store: Store, key: string) {
   return store.find(k, 0, k.length);
 }
 
-interface Answer {
+interface Reply {
   readonly status: string;
   readonly count: number;
   readonly more: boolean;
   readonly kvs: string[];
 }
 
-function range(store: Store, key: string, rangeEnd: string, options: Partial<RangeQuery> = {}): Answer {
+function range(store: Store, key: string, rangeEnd: string, options: Partial<RangeQuery> = {}): Reply {
   const query = new RangeQuery();
   query.keyBuf = bytesOf(key);
   query.keyEnd = query.keyBuf.length;

@@ -5,7 +5,7 @@
  */
 import { createHash, type Hash } from 'node:crypto';
 import { assert, ByteWriter } from '../stdx/index.js';
-import { loadPackage } from './load-package.js';
+import { loadPackage } from './runtime/load-package.js';
 
 /** Smaller inputs take less time to hash than the library takes to load. */
 export const BACKGROUND_BYTES_MIN = 16 * 1024 * 1024;

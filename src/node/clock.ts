@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../platform/index.js';
-import { realImmediate, runDeferred, serverWork } from './deferred-work.js';
+import { realImmediate, runDeferred, serverWork } from './runtime/deferred-work.js';
 
 /** The time of day, also while a program's tests fake `Date`. */
 export const realWallTime: () => number = Date.now;

@@ -4,8 +4,8 @@
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { LogLevel, LogSink, Progress } from '../platform/index.js';
+import { type LogRotation, RotatingFile } from './fs/rotating-file.js';
 import { LogCallers, mayRepeat } from './log-caller.js';
-import { type LogRotation, RotatingFile } from './rotating-file.js';
 
 const SEVERITY: Record<LogLevel, number> = { debug: 0, info: 1, warn: 2, error: 3, fatal: 6 };
 

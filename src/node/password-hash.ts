@@ -6,7 +6,7 @@
 import { availableParallelism } from 'node:os';
 import type { PasswordHasher } from '../platform/index.js';
 import { encodeLossless } from '../stdx/index.js';
-import { loadPackage } from './load-package.js';
+import { loadPackage } from './runtime/load-package.js';
 
 const { compare, hash } = loadPackage<typeof import('bcrypt')>('bcrypt');
 

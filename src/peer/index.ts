@@ -1,13 +1,13 @@
 export { AddressBook } from './address-book.js';
 export { BackOff } from './back-off.js';
-export type { ClusterView } from './etcd/answers.js';
 export { EtcdPeerNetwork, type EtcdPeerNetworkOptions } from './etcd/etcd-peer-network.js';
-export type { Answer, IncomingRequest, Respond } from './etcd/incoming-request.js';
+export type { IncomingRequest, PeerResponse, Respond } from './etcd/incoming-request.js';
 export { OutsideClient } from './etcd/outside-client.js';
 export { RepairPeerNetwork } from './etcd/repair-peer-network.js';
+export type { ClusterView } from './etcd/request-handlers.js';
 export {
   ANNOUNCED_URLS_MAX,
-  CALL_ANSWER_BYTES_MAX,
+  CALL_RESPONSE_BYTES_MAX,
   CALL_TIMEOUT_FACTOR,
   REFUSED_RETRY_MS,
   SNAPSHOT_FINISH_MS,

@@ -41,7 +41,7 @@ export const SNAPSHOT_STALL_FACTOR = 20;
 export const SNAPSHOT_FINISH_MS = 600_000;
 
 /** The largest response to a call. A lease may have a million keys. */
-export const CALL_ANSWER_BYTES_MAX = 67_108_864;
+export const CALL_RESPONSE_BYTES_MAX = 67_108_864;
 
 /** A call without a response after this many election timeouts is retried with the current leader. */
 export const CALL_TIMEOUT_FACTOR = 2;

@@ -3,7 +3,7 @@ export { type Clock, setAlignedTimer, type Timer } from './clock.js';
 export type { Disk, DiskErrorCode, DiskFile, DiskFileMode, DiskOperation } from './disk.js';
 export { DISK_ERROR_CODES, DiskError } from './disk.js';
 export type { HttpCall, HttpCaller, HttpCallHandlers, OutgoingRequest } from './http-caller.js';
-export type { HttpClient, HttpClientAnswer } from './http-client.js';
+export type { HttpClient, HttpClientResponse } from './http-client.js';
 export type {
   BodyFlow,
   BodyReader,

@@ -7,7 +7,7 @@ export { DEFAULT_RAFT_CONFIG } from './config.js';
 export type { RaftCore } from './core.js';
 export type { ConfState, Entry, HardState, NodeId } from './entry.js';
 export { EMPTY_CONF_STATE, EMPTY_HARD_STATE, EntryKind, NOBODY } from './entry.js';
-export { etcdLogLines } from './etcd-log.js';
+export { etcdLogLines } from './etcd-logging.js';
 export type { RaftEvent, StepResult } from './event.js';
 export { assertStep } from './invariants.js';
 export { entryBytes } from './log/entry-bytes.js';

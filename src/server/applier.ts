@@ -7,12 +7,12 @@ import { type Entry, EntryKind, type RaftNode } from '../raft/index.js';
 import type { StateMachine } from '../state-machine/index.js';
 import { assert, ByteWriter, discardPieces, joinPieces } from '../stdx/index.js';
 import { type Refusal, ReplicatedRequestView, RequestKind } from '../wire/index.js';
-import { AppliedLog } from './applied-log.js';
+import { AppliedLog } from './applied-logging.js';
 import type { MemberHistory } from './history/member-history.js';
 import {
-  ANSWER_BYTES_KEPT,
-  SLICE_ANSWERS,
+  RESPONSE_BYTES_KEPT,
   SLICE_MS,
+  SLICE_RESPONSES,
   TIMED_ENTRY_BYTES,
   WARNING_APPLY_MS_DEFAULT,
 } from './limits.js';
@@ -156,7 +156,7 @@ export class Applier {
       if (!isApplied) break;
       count++;
       this.observer?.applied(entry, store.revision);
-      if (store.slice.isOver || this.#answers === SLICE_ANSWERS) break;
+      if (store.slice.isOver || this.#answers === SLICE_RESPONSES) break;
       if (isLong(entry) && this.#clock.now() - sliceBegan >= SLICE_MS) break;
     }
     assert(count < entries.length || !this.#machine.isBusy, 'an entry with slices left stays in the queue');
@@ -246,7 +246,7 @@ export class Applier {
     this.#noteRequest(request, refusal);
     if (refusal !== undefined) waiter.finish(refusal.code, refusal.message);
     else waiter.reply(answer.buf, 0, answer.len);
-    answer.resetWithin(ANSWER_BYTES_KEPT);
+    answer.resetWithin(RESPONSE_BYTES_KEPT);
     return true;
   }
 

@@ -46,8 +46,8 @@ export { fetchRemoteCluster, parseRemoteCluster, type RemoteCluster } from './me
 export { fetchVersions, oldPeerAmong } from './membership/remote-protocol.js';
 export {
   type EntryDigest,
-  type MemberAnswers,
-  type MemberQuestions,
+  type MemberRequests,
+  type MemberResponder,
   type MemberVersions,
   NO_NETWORK,
   type Peer,
@@ -68,8 +68,8 @@ export type {
   SnapshotSource,
 } from './protocol.js';
 export type { ReadContinuation } from './read-barrier.js';
-export type { RepairAnswers, RepairRequest, ServingStatus } from './repair/repair-answers.js';
 export type { PeerStatus, RepairNetwork, RepairSnapshotMessage } from './repair/repair-network.js';
+export type { RepairRequest, RepairResponder, ServingStatus } from './repair/repair-responder.js';
 export { EtcdSnapshots } from './snapshot/etcd-snapshots.js';
 export { PacedChunks } from './snapshot/paced-chunks.js';
 export type { SnapshotPace } from './snapshot/snapshot-pace.js';

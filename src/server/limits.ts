@@ -22,7 +22,7 @@ export const BATCH_BYTES_MAX = 8 * 1024 * 1024;
 /**
  * After this many responses a batch pauses until they are sent, so that their clients work while the rest is applied.
  */
-export const SLICE_ANSWERS = 128;
+export const SLICE_RESPONSES = 128;
 
 /**
  * A slice also ends after this time, which matters before V8 has compiled the code. The clock is read only after large
@@ -54,7 +54,7 @@ export const BACKEND_BACKLOG_BYTES_MAX = 64 * 1024 * 1024;
 export const LOG_BYTES_MAX = 16 * 1024 * 1024;
 
 /** How much memory the response buffer may keep after a large response. */
-export const ANSWER_BYTES_KEPT = 2 * 1024 * 1024;
+export const RESPONSE_BYTES_KEPT = 2 * 1024 * 1024;
 
 /** How long the log waits before it retries a write to a full disk. */
 export const DISK_FULL_RETRY_MS = 1000;
@@ -134,7 +134,7 @@ export const SNAPSHOT_RETRY_MS_MAX = 8000;
  * While clients are active, background work runs for this long and then pauses for a multiple of the time it ran. The
  * factor allows for the receiver of its output, which often runs on the same machine.
  */
-export const BACKGROUND_STRETCH_MS = 0.5;
+export const BACKGROUND_SLICE_MS = 0.5;
 export const BACKGROUND_REST_FACTOR = 10;
 export const BACKGROUND_REST_MS_MAX = 40;
 
@@ -186,7 +186,7 @@ export const COMPARISON_INTERVAL_MS = 5 * 60 * 1000;
 export const COMPARED_BYTES_MAX = 8 * 1024 ** 3;
 
 /** Bulk hashing or removal of records runs for this long at a time, and checks the clock after each step. */
-export const RECORDS_STRETCH_MS = 4;
+export const RECORDS_SLICE_MS = 4;
 export const RECORDS_PER_STEP = 32;
 
 /**

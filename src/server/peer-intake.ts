@@ -8,14 +8,14 @@ import { LeaderCheck } from './history/leader-check.js';
 import type { LeaseResponder } from './lease/lease-forwarder.js';
 import type { PeerComparison } from './maintenance/peer-comparison.js';
 import type { MemberOptions, MemberParts } from './member-parts.js';
-import { PeerAnswers } from './membership/peer-answers.js';
+import { PeerResponder } from './membership/peer-responder.js';
 import type { Reconfiguration } from './membership/reconfiguration.js';
 import type { Roster } from './membership/roster.js';
-import type { MemberAnswers, PeerNetwork, PeerReceiver, SnapshotWriter } from './peer-network.js';
+import type { MemberResponder, PeerNetwork, PeerReceiver, SnapshotWriter } from './peer-network.js';
 import type { Proposals } from './proposals.js';
 import type { ReadContinuation } from './read-barrier.js';
-import type { RepairAnswers } from './repair/repair-answers.js';
 import { RepairDonor } from './repair/repair-donor.js';
+import type { RepairResponder } from './repair/repair-responder.js';
 import type { SnapshotExchange } from './snapshot/snapshot-exchange.js';
 import type { Ticker } from './ticker.js';
 
@@ -46,8 +46,8 @@ export interface PeerIntakeParts extends Pick<MemberParts, 'backend' | 'events' 
 
 export class PeerIntake implements PeerReceiver {
   readonly leases: LeaseResponder;
-  readonly answers: MemberAnswers;
-  readonly repairs: RepairAnswers;
+  readonly answers: MemberResponder;
+  readonly repairs: RepairResponder;
   readonly etcdPeers: EtcdPeers;
   readonly failover: Failover | undefined;
   /** The members that have sent this process a vote, an entry or an acknowledgement, and so have a log. */
@@ -62,7 +62,7 @@ export class PeerIntake implements PeerReceiver {
 
   constructor(options: Pick<MemberOptions, 'electionMs' | 'savesNoWakeUps'>, parts: PeerIntakeParts) {
     this.leases = parts.leases;
-    this.answers = new PeerAnswers(parts);
+    this.answers = new PeerResponder(parts);
     this.repairs = new RepairDonor({
       ...parts,
       isInDoubt: () => parts.comparison.isInDoubt,

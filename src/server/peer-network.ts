@@ -9,7 +9,7 @@ import type { EtcdPeers } from '../state-machine/index.js';
 import type { Refusal, StateHash } from '../wire/index.js';
 import type { FailoverNetwork, FailoverReceiver } from './failover/failover-network.js';
 import type { LeaseForwarder, LeaseResponder } from './lease/lease-forwarder.js';
-import type { RepairAnswers } from './repair/repair-answers.js';
+import type { RepairResponder } from './repair/repair-responder.js';
 
 /** Another member and its peer URLs. */
 export interface Peer {
@@ -46,7 +46,7 @@ export interface PeerNetwork {
   /** Forwards lease requests to the leader. Without it a follower cannot serve them. */
   readonly leases?: LeaseForwarder;
   /** The other peer requests of etcd's protocol. Undefined if the log carries their results instead. */
-  readonly questions?: MemberQuestions | undefined;
+  readonly questions?: MemberRequests | undefined;
   /** Undefined if the protocol has no room for bound proposals and notices. */
   readonly failover?: FailoverNetwork | undefined;
   /** Stops delivering messages and closes all connections. */
@@ -69,16 +69,16 @@ export interface PeerReceiver {
   readonly leases?: LeaseResponder;
   /** Is notified of which program each peer runs, before any of its messages is delivered. */
   readonly etcdPeers?: Pick<EtcdPeers, 'noteConnected' | 'noteFormer' | 'lastRelease'>;
-  /** Serves {@link MemberQuestions}. */
-  readonly answers?: MemberAnswers;
+  /** Serves {@link MemberRequests}. */
+  readonly answers?: MemberResponder;
   /** Helps damaged members. */
-  readonly repairs?: RepairAnswers;
+  readonly repairs?: RepairResponder;
   /** If it is defined, the network tells the peers that this member understands bound proposals and notices. */
   readonly failover?: FailoverReceiver | undefined;
 }
 
 /** Requests to a single peer. If there is no response (no connection, a timeout), `done` receives undefined. */
-export interface MemberQuestions {
+export interface MemberRequests {
   /** Asks the leader to promote a learner, with the client's token. */
   promote(
     leader: bigint,
@@ -89,7 +89,7 @@ export interface MemberQuestions {
   /** Asks for the hash of the peer's keys at `revision`. */
   hashKv(peer: bigint, revision: number, done: (hash: StateHash | undefined) => void): void;
   versions(peer: bigint, done: (versions: MemberVersions | undefined) => void): void;
-  /** Asks for {@link MemberAnswers.digestOfEntry}. Only peers that have a history understand it. */
+  /** Asks for {@link MemberResponder.digestOfEntry}. Only peers that have a history understand it. */
   entryDigest?(peer: bigint, index: number, done: (digest: EntryDigest | undefined) => void): void;
 }
 
@@ -111,7 +111,7 @@ export interface EntryDigest {
   readonly checksum: number;
 }
 
-export interface MemberAnswers {
+export interface MemberResponder {
   promoteForPeer(learner: bigint, done: (outcome: PromotionOutcome | undefined) => void): void;
   /** An error means that the revision is compacted or in the future. */
   hashKvForPeer(revision: number, done: (hash: StateHash | Refusal) => void, isForEtcd?: boolean): void;

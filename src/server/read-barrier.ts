@@ -88,7 +88,7 @@ export class ReadBarrier {
       this.#confirmed.push(round);
       if (index > this.#appliedIndex) for (const { phases } of round.reads) phases?.enter?.('catch-up');
     }
-    this.#forgetQuestion(context);
+    this.#forgetRequest(context);
   }
 
   /** Handles a dropped request, which is retried with a new context. */
@@ -109,7 +109,7 @@ export class ReadBarrier {
   }
 
   /** Forgets the outstanding request if it is answered or no read waits for it. */
-  #forgetQuestion(answered?: bigint): void {
+  #forgetRequest(answered?: bigint): void {
     if (this.#question?.context === answered || this.#asked.length === 0) this.#question = undefined;
   }
 
@@ -129,7 +129,7 @@ export class ReadBarrier {
    * read waits for, so that the next one can be sent.
    */
   expire(now: number, ageMs: number): void {
-    if (this.isIdle) return this.#forgetQuestion();
+    if (this.isIdle) return this.#forgetRequest();
     const expired: WaitingRead[] = [];
     const young = (reads: WaitingRead[]): WaitingRead[] => {
       let cut = 0;
@@ -139,7 +139,7 @@ export class ReadBarrier {
     for (const round of this.#confirmed) round.reads = young(round.reads);
     for (const round of this.#asked) round.reads = young(round.reads);
     this.#asked = this.#asked.filter(({ reads }) => reads.length > 0);
-    this.#forgetQuestion();
+    this.#forgetRequest();
     this.#waiting = young(this.#waiting);
     if (expired.length === 0) return;
     this.#counters.slowReadIndexes += expired.length;

@@ -32,7 +32,7 @@ import type { SimulationInput, SimulationResult } from './simulation-types.js';
 import { Violation } from './violation.js';
 import { SimWeb } from './web/sim-web.js';
 import { AuthAdmin } from './workload/auth-admin.js';
-import { AuthGuest } from './workload/auth-guest.js';
+import { AuthUser } from './workload/auth-user.js';
 import { Client, type ClientParts, pickServing, send } from './workload/client.js';
 import { RequestGenerator } from './workload/generate.js';
 import { LeaseClient, type LeaseCounts } from './workload/lease-client.js';
@@ -88,7 +88,7 @@ export class Simulation {
   readonly #watches: WatchClient[] = [];
   readonly #leaseClients: LeaseClient[] = [];
   readonly #rights = new RightsRecord();
-  readonly #guests: (AuthAdmin | AuthGuest)[] = [];
+  readonly #guests: (AuthAdmin | AuthUser)[] = [];
   readonly #leases: LeaseCounts = { granted: 0, renewed: 0, ended: 0 };
   readonly #parts: ClientParts;
   readonly #observer: WatchClient;
@@ -267,19 +267,19 @@ export class Simulation {
       const firstId = BigInt(i * LEASES_PER_CLIENT_MAX);
       this.#leaseClients.push(new LeaseClient(this.#parts, this.#leases, timeoutMs, firstId));
     }
-    this.#addGuests(timeoutMs);
+    this.#addUsers(timeoutMs);
     for (let i = 0; i < workload.watchers; i++) {
       this.#queue.after(this.#prng.float() * 5000, 'watcher', () => this.#addWatcher());
     }
   }
 
-  #addGuests(timeoutMs: number): void {
+  #addUsers(timeoutMs: number): void {
     const { guests = 0 } = this.#input;
     if (guests === 0) return;
     this.#session.rightsChange = true;
     this.#guests.push(new AuthAdmin(this.#parts, this.#rights));
     for (let i = 1; i <= guests; i++) {
-      this.#guests.push(new AuthGuest(this.#parts, this.#rights, i, timeoutMs));
+      this.#guests.push(new AuthUser(this.#parts, this.#rights, i, timeoutMs));
     }
   }
 

@@ -3,9 +3,9 @@ import type { Lessor } from '../lease/index.js';
 import type { Store } from '../mvcc/index.js';
 import { assert, ByteWriter, type PieceFile, Status } from '../stdx/index.js';
 import type { Refusal } from '../wire/index.js';
-import { Answer, type LongOutcome } from './answer.js';
 import type { Slices } from './apply-kv.js';
 import type { HeaderWriter } from './response.js';
+import { type LongOutcome, ResponseBuilder } from './response-builder.js';
 import type { TxnView } from './txn/choose-path.js';
 
 /** Memory that the scratch buffer may keep after a large response. */
@@ -20,7 +20,7 @@ export class ApplyContext {
   term = 0;
   readonly #scratch = new ByteWriter(4096);
   /** The response of a sliced entry, without its header. It uses the scratch buffer. */
-  readonly body = new Answer(this.#scratch);
+  readonly body = new ResponseBuilder(this.#scratch);
   /** Returns the file to which a response moves if it outgrows its memory. */
   newFile: () => PieceFile | undefined = () => undefined;
   #rest: Slices<Refusal | undefined> | undefined;

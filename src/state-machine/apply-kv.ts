@@ -13,8 +13,8 @@ import {
 import { assert, ByteWriter, PieceWriter } from '../stdx/index.js';
 import type { RangeRequest } from '../wire/index.js';
 import { Reason, type Refusal } from '../wire/index.js';
-import type { Answer } from './answer.js';
 import { sortTargetOf } from './check-request.js';
+import type { ResponseBuilder } from './response-builder.js';
 
 /** Work that yields at the end of each slice and finally returns a result. */
 export type Slices<T> = Generator<void, T, void>;
@@ -120,7 +120,7 @@ export interface KeyInterval {
 export function* executeDeleteRange(
   store: Store,
   { buf, keyStart, keyEnd, rangeEndBuf, rangeEndStart, rangeEndEnd }: KeyInterval,
-  prev: Answer | undefined,
+  prev: ResponseBuilder | undefined,
 ): Slices<number> {
   const first =
     prev === undefined
@@ -148,7 +148,11 @@ export function* executeDeleteRange(
  * Runs `range` in slices and appends fields 2 to 4 of a RangeResponse. On an error nothing is appended. The error is
  * {@link OVERTAKEN} if the revision became unavailable between slices.
  */
-export function* executeQuery(store: Store, range: RangeQuery, answer: Answer): Slices<Refusal | undefined> {
+export function* executeQuery(
+  store: Store,
+  range: RangeQuery,
+  answer: ResponseBuilder,
+): Slices<Refusal | undefined> {
   const { out } = answer;
   const lengthBefore = out.len;
   firstPage.visits = 0;

@@ -28,9 +28,9 @@ import {
   TxnResponse,
 } from '../wire/index.js';
 import { Reason } from '../wire/refusal.js';
-import { Answer } from './answer.js';
 import { atOnce } from './apply-kv.js';
 import { isReadOnlyTxn, isSerializableTxn } from './apply-txn.js';
+import { ResponseBuilder } from './response-builder.js';
 
 const { EQUAL, GREATER, LESS, NOT_EQUAL } = CompareResult;
 const { VERSION, CREATE, MOD, VALUE, LEASE } = CompareTarget;
@@ -328,7 +328,7 @@ test('a read-only transaction is answered in place like one through the log', ()
     success: [rangeOp({ key: 'b', rangeEnd: 'c', keysOnly: true }), rangeOp({ key: 'zz', countOnly: true })],
   });
   const out = new ByteWriter();
-  const read = (asked: TxnRequest) => atOnce(fixture.machine.readTxn(asked, new Answer(out)));
+  const read = (asked: TxnRequest) => atOnce(fixture.machine.readTxn(asked, new ResponseBuilder(out)));
   assert.equal(read(request), undefined);
   const answer = TxnResponse.decode(out.buf, 0, out.len);
   assert.deepEqual(out.buf.slice(0, out.len), TxnResponse.toBytes(answer));

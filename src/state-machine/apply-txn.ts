@@ -13,9 +13,9 @@
  */
 import { assert, type ByteWriter } from '../stdx/index.js';
 import { Reason, type Refusal, type TxnRequest } from '../wire/index.js';
-import type { Answer } from './answer.js';
 import type { ApplyContext } from './apply-context.js';
 import type { LeaseTable, Slices } from './apply-kv.js';
+import type { ResponseBuilder } from './response-builder.js';
 import { checkRanges, checkTxnPath } from './txn/check-path.js';
 import { choosePlainPath, chooseTxnPath, type TxnView } from './txn/choose-path.js';
 import { changeByPlainPath, executePlainPath } from './txn/single-key.js';
@@ -57,13 +57,13 @@ function* applySliced(
   const path = yield* chooseTxnPath(newest, request);
   const refusal = checkTxnPath(store, lessor, path, outlives);
   if (refusal !== undefined) return refusal;
-  const lostAnswer = outlives ? checkRanges(store, path) : undefined;
+  const lostResponse = outlives ? checkRanges(store, path) : undefined;
   store.begin();
-  if (out === undefined || lostAnswer !== undefined) {
+  if (out === undefined || lostResponse !== undefined) {
     yield* changeByTxnPath(store, path);
     store.end();
     // The keys were changed, and any other error would imply that they were not.
-    return lostAnswer && Reason.TIMEOUT;
+    return lostResponse && Reason.TIMEOUT;
   }
   const lost = yield* executeTxnPath(newest, path, context.body);
   assert(lost === undefined, 'the ranges of a transaction were checked');
@@ -79,7 +79,7 @@ export function* readByTxn(
   view: TxnView,
   leases: LeaseTable,
   request: TxnRequest,
-  answer: Answer,
+  answer: ResponseBuilder,
   writeHeader: (out: ByteWriter) => void,
 ): Slices<Refusal | undefined> {
   const path = choosePlainPath(view, request) ?? (yield* chooseTxnPath(view, request));

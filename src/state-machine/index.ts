@@ -1,5 +1,4 @@
 export { Alarms, alarmName } from './alarms.js';
-export { Answer } from './answer.js';
 export type { LoginListener } from './apply-auth.js';
 export { type ConfChangeOutcome, changeMembers } from './apply-conf-change.js';
 export { atOnce, endRange, fillQuery, OVERTAKEN, type Slices } from './apply-kv.js';
@@ -35,4 +34,5 @@ export {
 export { wirePermission } from './persisted-auth.js';
 export { costOfPut, costOfTxn, LEASE_GRANT_COST } from './request-cost.js';
 export type { HeaderWriter } from './response.js';
+export { ResponseBuilder } from './response-builder.js';
 export { StateMachine } from './state-machine.js';

@@ -30,7 +30,6 @@ import {
   type TxnRequest,
 } from '../wire/index.js';
 import { Alarms } from './alarms.js';
-import type { Answer, LongOutcome } from './answer.js';
 import { applyAuth, isAuthKind, type LoginListener, loginToken, NO_LOGINS } from './apply-auth.js';
 import { type ConfChangeOutcome, changeMembers, NO_CHANGE } from './apply-conf-change.js';
 import { ApplyContext } from './apply-context.js';
@@ -58,6 +57,7 @@ import { Permissions } from './permissions.js';
 import { type Identity, Persisted } from './persisted.js';
 import { PersistedAuth } from './persisted-auth.js';
 import type { HeaderWriter } from './response.js';
+import type { LongOutcome, ResponseBuilder } from './response-builder.js';
 import { RevisionAuthors } from './revision-authors.js';
 import { checkTxnPath } from './txn/check-path.js';
 import { choosePlainPath, chooseTxnPath } from './txn/choose-path.js';
@@ -322,7 +322,7 @@ export class StateMachine {
   }
 
   /** Serves a read-only transaction from the current revision, whatever changes between slices. */
-  readTxn(request: TxnRequest, answer: Answer): Slices<Refusal | undefined> {
+  readTxn(request: TxnRequest, answer: ResponseBuilder): Slices<Refusal | undefined> {
     const { revision } = this.store;
     const term = this.appliedTerm;
     return readByTxn({ store: this.store, revision }, this.lessor, request, answer, (out) =>

@@ -22,7 +22,7 @@ export { ServerConnection } from './grpc/server-connection.js';
 export type { ServerKeepaliveOptions, ServerOptions } from './grpc/server-options.js';
 export { type SlowCallObserver, SlowCalls, type TimedCall } from './grpc/slow-calls.js';
 export { TIMEOUT_UNIT_MS } from './grpc/timeout.js';
-export { type AnswerHandlers, AnswerReader } from './http1/answer-reader.js';
+export { type ResponseHandlers, ResponseReader } from './http1/response-reader.js';
 export { refusalFrames } from './http2/control-frames.js';
 export { type Flushable, FlushQueue } from './http2/flush-queue.js';
 export type { KeepaliveOptions } from './http2/keepalive.js';

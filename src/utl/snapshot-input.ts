@@ -1,7 +1,7 @@
 /** Opens a snapshot file argument, and verifies its trailing hash and its structure. */
 import { createHash } from 'node:crypto';
 import { BoltFile, CorruptBoltError } from '../bolt/index.js';
-import { FileBoltSource } from '../node/bolt-source.js';
+import { FileBoltSource } from '../node/fs/bolt-source.js';
 import { isLmdbFileStart } from '../node/lmdb/check.js';
 import type { Progress } from '../platform/index.js';
 import { CommandError } from '../tool/command-error.js';

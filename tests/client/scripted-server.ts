@@ -21,7 +21,7 @@ export type Act =
   | { readonly code: number; readonly message: string };
 
 const HEADER = { clusterId: 1n, memberId: 2n, revision: 7, raftTerm: 1 };
-const ANSWERS: Readonly<Record<string, Uint8Array>> = {
+const RESPONSES: Readonly<Record<string, Uint8Array>> = {
   Range: RangeResponse.toBytes(RangeResponse.create({ header: HEADER })),
   Authenticate: AuthenticateResponse.toBytes(AuthenticateResponse.create({ token: 'issued' })),
   Put: PutResponse.toBytes(PutResponse.create({ header: HEADER })),
@@ -81,7 +81,7 @@ export class ScriptedServer {
     call.onCancel = () => this.cancelled++;
     const act = this.#script.shift() ?? 'answer';
     if (act === 'break') this.breakAll();
-    else if (act === 'answer') call.reply(ANSWERS[method]!, 0, ANSWERS[method]!.length);
+    else if (act === 'answer') call.reply(RESPONSES[method]!, 0, RESPONSES[method]!.length);
     else if (act !== 'ignore') call.finish(act.code, act.message);
   }
 

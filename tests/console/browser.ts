@@ -11,7 +11,7 @@ import { CHROMIUM_FLAGS, findChromium } from '../lab/page.js';
 export const CONSOLE_FLAG = '--listen-console-urls=http://127.0.0.1:0';
 
 /** Only a test that fails waits this long. */
-const PATIENCE_MS = 30_000;
+const WAIT_MS = 30_000;
 
 export const skipWithoutBrowser = skipUnless(
   findChromium() !== undefined && existsSync(join(REPOSITORY_ROOT, 'dist/console/index.html')),
@@ -39,7 +39,7 @@ export class ConsoleBrowser {
       locale: 'en',
       reducedMotion: 'reduce',
     });
-    context.setDefaultTimeout(PATIENCE_MS);
+    context.setDefaultTimeout(WAIT_MS);
     const page = await context.newPage();
     page.on('pageerror', (error) => this.problems.push(String(error.stack)));
     page.on('dialog', (dialog) => this.problems.push(`a script opened a dialog: ${dialog.message()}`));

@@ -9,8 +9,8 @@ import { KEY_CALLS } from '../../src/console/key-calls.js';
 import { LEASE_READS, LEASE_WRITES } from '../../src/console/lease-calls.js';
 import { MEMBER_PAGE, SESSION_IDLE_MS } from '../../src/console/limits.js';
 import { Sessions } from '../../src/console/sessions.js';
-import { SURVEY_CALLS } from '../../src/console/survey-calls.js';
 import { TRANSFER_READS, TRANSFER_WRITES } from '../../src/console/transfer-calls.js';
+import { USAGE_CALLS } from '../../src/console/usage-calls.js';
 import { WRITE_CALLS } from '../../src/console/write-calls.js';
 import { readServerConfig } from '../../src/embed/config/server-config.js';
 import { run } from '../ctl/doctor/diagnosis.js';
@@ -183,7 +183,7 @@ test('odd fields in any call are refused or served, and an export of large value
     'overview',
     ...Object.keys({
       ...KEY_CALLS,
-      ...SURVEY_CALLS,
+      ...USAGE_CALLS,
       ...WRITE_CALLS,
       ...LEASE_READS,
       ...LEASE_WRITES,

@@ -12,7 +12,7 @@ import { skipWithoutNamespaces } from '../e2e/namespaces.js';
 import { removeDir, skipWithoutServer, tempDir } from '../harness/index.js';
 import { DnsServer, KNOWN_HOST, type Services } from '../support/dns-server.js';
 import { DISCOVERY, SECURE_DISCOVERY } from './lines/discovery.js';
-import { besideAnswers, besideEtcd } from './suites.js';
+import { besideEtcd, besideRecorded } from './suites.js';
 
 /** The domain says where its one member serves, and which service it is: `plain2379.etcd.test`. */
 const SERVICES: Readonly<Record<string, string>> = {
@@ -34,7 +34,7 @@ if (process.env['QUOIN_OWN_NETWORK'] === '1') {
     server = await DnsServer.serve(services, 53);
   });
   after(() => server.close());
-  besideAnswers([DISCOVERY, SECURE_DISCOVERY]);
+  besideRecorded([DISCOVERY, SECURE_DISCOVERY]);
   besideEtcd([DISCOVERY, SECURE_DISCOVERY]);
 } else {
   const skip = skipWithoutServer('quoin') || skipWithoutNamespaces('--mount', '--net');

@@ -1,5 +1,5 @@
 /** quoinctl answers every line as etcdctl does: output, errors and exit code. */
 import { SCRIPTS } from './scripts.js';
-import { besideAnswers } from './suites.js';
+import { besideRecorded } from './suites.js';
 
-besideAnswers(SCRIPTS);
+besideRecorded(SCRIPTS);

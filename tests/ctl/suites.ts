@@ -1,16 +1,16 @@
 /** Two comparisons of the command lines: with the kept answers of etcdctl 3.5, and with an installed one, four ways. */
 import { after, before, describe, test } from 'node:test';
 import { findEtcdProgram, skipUnless, skipWithoutServer, versionOf } from '../harness/index.js';
-import { readAnswers, writeAnswers } from './answers.js';
 import { compare } from './compare.js';
 import type { Outcome } from './mask.js';
+import { readRecorded, writeRecorded } from './recorded.js';
 import { runAsEtcdctl, runnerOf } from './runners.js';
 import type { Script } from './script.js';
 import { Session } from './session.js';
 
 /** quoinctl with Quoin beside the answers that are kept. */
-export function besideAnswers(scripts: readonly Script[]): void {
-  const answers = readAnswers();
+export function besideRecorded(scripts: readonly Script[]): void {
+  const answers = readRecorded();
   for (const script of scripts) {
     const title = `quoinctl ${Object.keys(script.commands).join(', ')}`;
     describe(title, { skip: skipWithoutServer('quoin') }, () => {
@@ -46,7 +46,7 @@ export function besideEtcd(scripts: readonly Script[]): void {
   describe('quoinctl beside etcdctl', { skip: skipUnless(isKnown, 'QUOIN_ETCD names no etcd 3.5') }, () => {
     const recorded: Record<string, readonly Outcome[]> = {};
     after(() => {
-      if (process.env['QUOIN_RECORD'] === '1') writeAnswers({ ...readAnswers(), ...recorded });
+      if (process.env['QUOIN_RECORD'] === '1') writeRecorded({ ...readRecorded(), ...recorded });
     });
     for (const script of scripts) fourWays(script, etcdctl!, recorded);
   });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { openDatabase } from '../../src/embed/database.js';
 import { Store } from '../../src/mvcc/index.js';
 import { NODE_CRC32 } from '../../src/node/checksum.js';
-import { NodeDisk } from '../../src/node/disk.js';
+import { NodeDisk } from '../../src/node/fs/disk.js';
 import { Prng } from '../../src/stdx/index.js';
 import { IndexImageFile, recoverWal } from '../../src/storage/index.js';
 import { ReadOnlyDisk } from '../../src/utl/data-dir/read-only-disk.js';

@@ -5,7 +5,7 @@
  * and not 3.5, a rule here says so. A rule never looks away from more than it names.
  */
 import { decode, type Message, render } from '../harness/index.js';
-import type { ComparableAnswer } from './answer.js';
+import type { ComparableResponse } from './comparable-response.js';
 import { HASH_KV_PATH } from './generate.js';
 import type { UnaryOperation } from './operation.js';
 
@@ -13,7 +13,7 @@ export interface AcceptedDifference {
   readonly id: string;
   readonly reason: string;
   /** `a` is the oracle's answer. */
-  readonly accepts: (operation: UnaryOperation, a: ComparableAnswer, b: ComparableAnswer) => boolean;
+  readonly accepts: (operation: UnaryOperation, a: ComparableResponse, b: ComparableResponse) => boolean;
 }
 
 export const ACCEPTED_DIFFERENCES: readonly AcceptedDifference[] = [
@@ -84,7 +84,7 @@ function requestOf(operation: UnaryOperation): Message {
   }
 }
 
-function sameButForTies(request: Message, a: ComparableAnswer, b: ComparableAnswer): boolean {
+function sameButForTies(request: Message, a: ComparableResponse, b: ComparableResponse): boolean {
   if (a.code !== 0 || b.code !== 0 || a.response === undefined || b.response === undefined) return false;
   return rangesSameButForTies(request, a.response, b.response);
 }
@@ -119,7 +119,7 @@ function groupsOf(response: Message, field: string | undefined): { value: string
   return groups;
 }
 
-function txnSameButForTies(request: Message, a: ComparableAnswer, b: ComparableAnswer): boolean {
+function txnSameButForTies(request: Message, a: ComparableResponse, b: ComparableResponse): boolean {
   if (a.response === undefined || b.response === undefined) return false;
   return txnResponsesSame(request, a.response, b.response);
 }

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Prng } from '../../src/stdx/index.js';
-import { decode, encode, type Message, render, type UnaryAnswer } from '../harness/index.js';
+import { decode, encode, type Message, render, type UnaryResponse } from '../harness/index.js';
 import { ACCEPTED_DIFFERENCES } from './accepted-differences.js';
-import { comparable } from './answer.js';
+import { comparable } from './comparable-response.js';
 import { nextOperation, RANGE, unary } from './generate.js';
 import type { Operation } from './operation.js';
 import { fromJson, toJson } from './recording.js';
@@ -13,7 +13,7 @@ import { shrink } from './shrink.js';
 import { countExpected, type WatcherModel } from './watch-model.js';
 
 const key = (text: string): Buffer => Buffer.from(text);
-const ok = (type: string, message: Message): UnaryAnswer => ({
+const ok = (type: string, message: Message): UnaryResponse => ({
   code: 0,
   message: '',
   body: encode(type, message),
@@ -27,7 +27,7 @@ const kv = (name: string, version: number, value = 'v'): Message => ({
   value: key(value),
 });
 
-function judge(request: Message, a: UnaryAnswer, b: UnaryAnswer): string {
+function judge(request: Message, a: UnaryResponse, b: UnaryResponse): string {
   const operation = unary('range', RANGE, request);
   const [x, y] = [comparable(operation, a), comparable(operation, b)];
   if (x.text === y.text) return 'equal';
@@ -35,7 +35,7 @@ function judge(request: Message, a: UnaryAnswer, b: UnaryAnswer): string {
 }
 
 test('ids do not count, everything else does', () => {
-  const range = (message: Message): UnaryAnswer => ok('RangeResponse', message);
+  const range = (message: Message): UnaryResponse => ok('RangeResponse', message);
   const base = { header, kvs: [kv('a', 1)], count: 1 };
   const same = { ...base, header: { ...header, cluster_id: 9n, member_id: 8n, raft_term: 77 } };
   assert.equal(judge({}, range(base), range(same)), 'equal');
@@ -65,7 +65,7 @@ test('ids do not count, everything else does', () => {
 });
 
 test('only the order of equals may differ in a sorted range', () => {
-  const answer = (kvs: Message[], more = false): UnaryAnswer =>
+  const answer = (kvs: Message[], more = false): UnaryResponse =>
     ok('RangeResponse', { header, kvs, more, count: 9 });
   const byVersion = { key: key('a'), range_end: key('z'), sort_order: 1, sort_target: 1 };
   const [a, b, c, d] = [kv('a', 1), kv('b', 1), kv('c', 2), kv('d', 2)];

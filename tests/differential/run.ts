@@ -3,7 +3,7 @@ import { Prng } from '../../src/stdx/index.js';
 import { Status } from '../../src/transport/index.js';
 import { decode, RawClient, type RawClientOptions, render, renderBytes } from '../harness/index.js';
 import { ACCEPTED_DIFFERENCES, SUPERSEDED_AT_COMPACTION } from './accepted-differences.js';
-import { type ComparableAnswer, comparable, headerRevision } from './answer.js';
+import { type ComparableResponse, comparable, headerRevision } from './comparable-response.js';
 import { COMPACT, DELETE_RANGE, HASH_KV_PATH, nextOperation, PUT, TXN } from './generate.js';
 import type { Operation, StoreState, UnaryOperation } from './operation.js';
 import { SCENARIOS } from './scenarios.js';
@@ -140,7 +140,7 @@ export class Run {
   }
 
   /** Performs one unary call on both and compares. Gives back the oracle's answer. */
-  async unary(operation: UnaryOperation): Promise<ComparableAnswer> {
+  async unary(operation: UnaryOperation): Promise<ComparableResponse> {
     this.#operation = describeOperation(operation);
     if (operation.path === COMPACT.path) await this.fleet.settleHistory();
     let [a, b] = await this.#callBoth(operation);
@@ -193,11 +193,11 @@ export class Run {
     else await this.watch(operation);
   }
 
-  #callBoth(operation: UnaryOperation): Promise<[ComparableAnswer, ComparableAnswer]> {
+  #callBoth(operation: UnaryOperation): Promise<[ComparableResponse, ComparableResponse]> {
     return Promise.all([this.#call(operation, 0), this.#call(operation, 1)]);
   }
 
-  async #call(operation: UnaryOperation, side: 0 | 1): Promise<ComparableAnswer> {
+  async #call(operation: UnaryOperation, side: 0 | 1): Promise<ComparableResponse> {
     const client = (operation.gzip === true ? this.#gzipClients : this.clients)[side];
     const answer =
       operation.copies === undefined
@@ -206,13 +206,13 @@ export class Run {
     return comparable(operation, answer);
   }
 
-  #judge(operation: UnaryOperation, a: ComparableAnswer, b: ComparableAnswer): void {
+  #judge(operation: UnaryOperation, a: ComparableResponse, b: ComparableResponse): void {
     const rule = ruleFor(operation, a, b);
     if (rule !== undefined) this.#accepted.set(rule.id, (this.#accepted.get(rule.id) ?? 0) + 1);
     else this.report(`answers differ:\n    a ${a.text}\n    b ${b.text}`);
   }
 
-  #learn(operation: UnaryOperation, a: ComparableAnswer, b: ComparableAnswer): void {
+  #learn(operation: UnaryOperation, a: ComparableResponse, b: ComparableResponse): void {
     const [revisionA, revisionB] = [headerRevision(a), headerRevision(b)];
     const isWrite = WRITES.has(operation.path);
     if (revisionA !== revisionB && (isWrite || (a.code === 0 && b.code === 0))) this.#diverged = true;
@@ -235,7 +235,7 @@ export class Run {
   }
 }
 
-function ruleFor(operation: UnaryOperation, a: ComparableAnswer, b: ComparableAnswer) {
+function ruleFor(operation: UnaryOperation, a: ComparableResponse, b: ComparableResponse) {
   return ACCEPTED_DIFFERENCES.find((candidate) => candidate.accepts(operation, a, b));
 }
 

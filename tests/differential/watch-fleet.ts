@@ -25,7 +25,7 @@ interface Pair {
   faultsTold: number;
 }
 
-const ANSWER_TIMEOUT_MS = 5000;
+const RESPONSE_TIMEOUT_MS = 5000;
 /** Some scenarios send dozens of megabytes through a window of 64 KiB. */
 const DELIVERY_TIMEOUT_MS = 30_000;
 const PROGRESS_POLL_MS = 60;
@@ -123,7 +123,7 @@ export class WatchFleet {
     const [before, beforeB] = [pair.a.progress.length, pair.b.progress.length];
     const answered = (): boolean => pair.a.progress.length > before && pair.b.progress.length > beforeB;
     const body = encode('WatchRequest', { progress_request: {} });
-    for (let waited = 0; waited < ANSWER_TIMEOUT_MS && !answered(); waited += PROGRESS_POLL_MS) {
+    for (let waited = 0; waited < RESPONSE_TIMEOUT_MS && !answered(); waited += PROGRESS_POLL_MS) {
       pair.a.send(body);
       pair.b.send(body);
       await eventually(answered, isBlocked ? SILENCE_MS : PROGRESS_POLL_MS).catch(() => false);
@@ -245,7 +245,7 @@ export class WatchFleet {
     pair.a.send(body, live);
     pair.b.send(body, live);
     const answered = (): boolean => pair.a.controls.length > before && pair.b.controls.length > beforeB;
-    if (await eventually(answered, ANSWER_TIMEOUT_MS).catch(() => false)) {
+    if (await eventually(answered, RESPONSE_TIMEOUT_MS).catch(() => false)) {
       this.#compareControls(this.#pairs.indexOf(pair), pair);
       return;
     }

@@ -1,6 +1,6 @@
 /** One endpoint's half of a watch stream: what came, sorted by watcher, with the promises checked that hold on each side alone. */
 import { decode, type Message, type RawClient, type RawStream, render } from '../harness/index.js';
-import { withoutIds } from './answer.js';
+import { withoutIds } from './comparable-response.js';
 
 const WATCH_PATH = '/etcdserverpb.Watch/Watch';
 const REVISIONS_PER_RESPONSE_MAX = 1000;

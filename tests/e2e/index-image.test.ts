@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { openDatabase } from '../../src/embed/database.js';
 import { Store } from '../../src/mvcc/index.js';
 import { NODE_CRC32 } from '../../src/node/checksum.js';
-import { NodeDisk } from '../../src/node/disk.js';
+import { NodeDisk } from '../../src/node/fs/disk.js';
 import { IndexImageFile } from '../../src/storage/index.js';
 import { get, MemberProcess, put, RawClient } from '../harness/index.js';
 

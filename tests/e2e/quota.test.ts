@@ -11,8 +11,8 @@ import {
   skipWithoutServer,
   sleep,
 } from '../harness/index.js';
-import { UPKEEP_EXPECTED } from './upkeep-expected.js';
-import { UpkeepScenario } from './upkeep-scenario.js';
+import { MAINTENANCE_EXPECTED } from './maintenance-expected.js';
+import { MaintenanceScenario } from './maintenance-scenario.js';
 
 const program = programUnderTest();
 const QUOTA_BYTES = 2 * 1024 * 1024;
@@ -124,7 +124,7 @@ describe('quota', { skip: skipWithoutServer(program) }, () => {
   test('alarms and upkeep answer as etcd does', async () => {
     const member = await MemberProcess.launch(program);
     try {
-      assert.deepEqual(await UpkeepScenario.run(member.endpoint), UPKEEP_EXPECTED);
+      assert.deepEqual(await MaintenanceScenario.run(member.endpoint), MAINTENANCE_EXPECTED);
     } finally {
       await member.stop('SIGKILL');
     }

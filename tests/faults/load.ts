@@ -3,7 +3,7 @@
  * all keys, the observer, gives the order of all changes.
  */
 import assert from 'node:assert/strict';
-import { comparable } from '../../src/sim/check/answer.js';
+import { comparable } from '../../src/sim/check/comparable-response.js';
 import type { KvRequest } from '../../src/sim/check/model.js';
 import type { Outcome } from '../../src/sim/check/record.js';
 import { RequestGenerator } from '../../src/sim/workload/generate.js';
@@ -12,7 +12,7 @@ import { Session } from '../../src/sim/workload/session.js';
 import { encodeUtf8, Prng } from '../../src/stdx/index.js';
 import { Status } from '../../src/transport/index.js';
 import { CompactionRequest, type TxnRequest } from '../../src/wire/index.js';
-import { eventually, type Program, RawClient, sleep, type UnaryAnswer } from '../harness/index.js';
+import { eventually, type Program, RawClient, sleep, type UnaryResponse } from '../harness/index.js';
 import { everythingFrom, Watcher, type WatcherParts, type WatchOptions } from './watcher.js';
 
 export interface Member {
@@ -158,7 +158,7 @@ export class Load {
   }
 
   /** Sends a request without recording it. */
-  async call(client: RawClient, path: string, body: Uint8Array, timeoutMs?: number): Promise<UnaryAnswer> {
+  async call(client: RawClient, path: string, body: Uint8Array, timeoutMs?: number): Promise<UnaryResponse> {
     const response = await client.unary(
       path,
       body,

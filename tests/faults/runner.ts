@@ -1,6 +1,6 @@
 /** The fault runner: one fault in each round under the load, and then the simulator's checker on the whole history. */
 import assert from 'node:assert/strict';
-import { comparable } from '../../src/sim/check/answer.js';
+import { comparable } from '../../src/sim/check/comparable-response.js';
 import { Truth } from '../../src/sim/check/truth.js';
 import { HashKVRequest, HashKVResponse } from '../../src/wire/index.js';
 import { eventually, RawClient, sleep } from '../harness/index.js';

@@ -79,7 +79,7 @@ function swap(key: string, expected: string, value: string): KvRequest {
   return { kind: 'txn', txn: TxnRequest.create({ compare: [compare], success }) };
 }
 
-const ANSWERS = { put: PutResponse, range: RangeResponse, txn: TxnResponse } as const;
+const RESPONSES = { put: PutResponse, range: RangeResponse, txn: TxnResponse } as const;
 
 /** A client's record in which every answer is right, unless a test changes it. */
 class Clients {
@@ -93,7 +93,7 @@ class Clients {
     const before = request.kind === 'range' ? revision : revision - 1;
     const { answer } = execute(this.#truth.states, before, request);
     const header: ResponseHeader = { clusterId: 1n, memberId: 1n, revision, raftTerm: 2 };
-    const codec = ANSWERS[request.kind as keyof typeof ANSWERS];
+    const codec = RESPONSES[request.kind as keyof typeof RESPONSES];
     const record = { ...(codec.decode(answer) as object), header };
     operation.outcome = { kind: 'answered', bytes: codec.toBytes(record as never) };
     operation.ceiling = 4;

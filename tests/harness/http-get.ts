@@ -2,17 +2,17 @@ import { get, type IncomingMessage } from 'node:http';
 import { get as getSecurely } from 'node:https';
 import { type TlsAccess, tlsOptions } from './tls.js';
 
-export interface HttpAnswer {
+export interface HttpReply {
   readonly status: number;
   readonly body: string;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
 }
 
 /** One HTTP/1.1 GET on a fresh connection. Rejects when there is no complete answer in time. */
-export function httpGet(url: string, timeoutMs = 10_000, tls: TlsAccess = {}): Promise<HttpAnswer> {
+export function httpGet(url: string, timeoutMs = 10_000, tls: TlsAccess = {}): Promise<HttpReply> {
   return new Promise((resolve, reject) => {
     const options = { agent: false, timeout: timeoutMs };
-    const onAnswer = (response: IncomingMessage): void => {
+    const onResponse = (response: IncomingMessage): void => {
       const chunks: Buffer[] = [];
       response.on('data', (chunk: Buffer) => chunks.push(chunk));
       response.on('error', reject);
@@ -25,8 +25,8 @@ export function httpGet(url: string, timeoutMs = 10_000, tls: TlsAccess = {}): P
       );
     };
     const request = url.startsWith('https:')
-      ? getSecurely(url, { ...options, ...tlsOptions(tls) }, onAnswer)
-      : get(url, options, onAnswer);
+      ? getSecurely(url, { ...options, ...tlsOptions(tls) }, onResponse)
+      : get(url, options, onResponse);
     request.on('timeout', () => request.destroy(new Error(`GET ${url}: no response in ${timeoutMs} ms`)));
     request.on('error', reject);
   });

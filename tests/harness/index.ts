@@ -2,7 +2,7 @@ export { type ClusterOptions, ClusterProcess, type MemberStatus } from './cluste
 export { type CommandOptions, type CommandResult, runCommand } from './command.js';
 export { type EtcdctlClient, installedEtcdctls } from './etcdctl-clients.js';
 export { freePort } from './free-port.js';
-export { type HttpAnswer, httpGet } from './http-get.js';
+export { type HttpReply, httpGet } from './http-get.js';
 export { call, get, outcome, put, remove, revisionNow, revisionOf } from './kv.js';
 export {
   describeExit,
@@ -31,7 +31,7 @@ export {
   type Value,
   varint,
 } from './proto-codec.js';
-export { RawClient, type RawClientOptions, type RawStream, type UnaryAnswer } from './raw-client.js';
+export { RawClient, type RawClientOptions, type RawStream, type UnaryResponse } from './raw-client.js';
 export { render, renderBytes } from './render.js';
 export { REPOSITORY_ROOT } from './repository.js';
 export { skipUnless, skipWithoutServer } from './requirement.js';

@@ -1,6 +1,6 @@
 /** The few calls that most tests need, on text keys, each failing loudly unless it succeeds. */
 import { decode, encode, type Message } from './proto-codec.js';
-import type { RawClient, UnaryAnswer } from './raw-client.js';
+import type { RawClient, UnaryResponse } from './raw-client.js';
 
 const KV = '/etcdserverpb.KV';
 
@@ -49,6 +49,6 @@ export async function outcome(
   type: string,
   request: Message,
 ): Promise<string> {
-  const answer: UnaryAnswer = await client.unary(`${KV}/${method}`, encode(`${type}Request`, request));
+  const answer: UnaryResponse = await client.unary(`${KV}/${method}`, encode(`${type}Request`, request));
   return answer.code === 0 ? 'OK' : `${answer.code} ${answer.message}`;
 }

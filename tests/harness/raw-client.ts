@@ -5,7 +5,7 @@
 import * as grpc from '@grpc/grpc-js';
 import { channelCredentials, type TlsAccess } from './tls.js';
 
-export interface UnaryAnswer {
+export interface UnaryResponse {
   /** gRPC status code; 0 is OK. */
   readonly code: number;
   /** Status message; empty when OK. */
@@ -60,7 +60,7 @@ export class RawClient {
     body: Uint8Array,
     metadata: Readonly<Record<string, string>> = {},
     timeoutMs = TIMEOUT_MS_DEFAULT,
-  ): Promise<UnaryAnswer> {
+  ): Promise<UnaryResponse> {
     return new Promise((resolve) => {
       this.#client.makeUnaryRequest(
         path,
@@ -78,7 +78,7 @@ export class RawClient {
   }
 
   /** A unary method called with any number of request messages, which only a faulty client would do. */
-  unaryWithMessages(path: string, bodies: readonly Uint8Array[]): Promise<UnaryAnswer> {
+  unaryWithMessages(path: string, bodies: readonly Uint8Array[]): Promise<UnaryResponse> {
     return new Promise((resolve) => {
       const call = this.#client.makeClientStreamRequest<Buffer, Buffer>(
         path,

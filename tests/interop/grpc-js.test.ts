@@ -17,10 +17,10 @@ const program = programUnderTest();
 // biome-ignore lint/suspicious/noExplicitAny: proto-loader makes messages and services at run time, without types.
 type Untyped = any;
 
-interface Answer {
+interface Reply {
   readonly [field: string]: Untyped;
 }
-type Call = (request: object) => Promise<Answer>;
+type Call = (request: object) => Promise<Reply>;
 
 /** The fields of a loaded package are services by name; the loader gives them no types. */
 interface LoadedService {
@@ -62,7 +62,7 @@ describe('@grpc/grpc-js with proto/', { skip: skipWithoutServer(program) }, () =
   function unary(client: Record<string, Untyped>, method: string): Call {
     return (request) =>
       new Promise((resolve, reject) => {
-        client[method](request, (error: grpc.ServiceError | null, answer: Answer) =>
+        client[method](request, (error: grpc.ServiceError | null, answer: Reply) =>
           error === null ? resolve(answer) : reject(error),
         );
       });
@@ -77,7 +77,7 @@ describe('@grpc/grpc-js with proto/', { skip: skipWithoutServer(program) }, () =
     assert.ok(revision >= 2);
     const range = await unary(kv, 'Range')({ key: key('a') });
     assert.deepEqual(
-      range['kvs'].map((item: Answer) => [
+      range['kvs'].map((item: Reply) => [
         String(item['key']),
         String(item['value']),
         item['version'],
@@ -100,7 +100,7 @@ describe('@grpc/grpc-js with proto/', { skip: skipWithoutServer(program) }, () =
     assert.equal(txn['responses'][1].response_range.count, 2);
     const deleted = await unary(kv, 'DeleteRange')({ key: key('a'), range_end: key('c'), prev_kv: true });
     assert.deepEqual(
-      deleted['prev_kvs'].map((item: Answer) => String(item['key'])),
+      deleted['prev_kvs'].map((item: Reply) => String(item['key'])),
       ['a', 'b'],
     );
     await unary(kv, 'Compact')({ revision: revision + 1, physical: true });
@@ -113,8 +113,8 @@ describe('@grpc/grpc-js with proto/', { skip: skipWithoutServer(program) }, () =
   test('Watch: created, events, cancel', async () => {
     const kv = connect(services['KV']!);
     const stream = connect(services['Watch']!)['Watch']();
-    const answers: Answer[] = [];
-    stream.on('data', (answer: Answer) => answers.push(answer));
+    const answers: Reply[] = [];
+    stream.on('data', (answer: Reply) => answers.push(answer));
     stream.on('error', () => {});
     stream.write({ create_request: { key: key('w'), range_end: key('x'), prev_kv: true } });
     await eventually(() => answers.length === 1);
@@ -123,7 +123,7 @@ describe('@grpc/grpc-js with proto/', { skip: skipWithoutServer(program) }, () =
     await unary(kv, 'Put')({ key: key('w1'), value: key('2') });
     await unary(kv, 'DeleteRange')({ key: key('w1') });
     await eventually(() => answers.length === 4, { details: () => `${answers.length} answers` });
-    const events = answers.slice(1).flatMap((answer) => answer['events'] as Answer[]);
+    const events = answers.slice(1).flatMap((answer) => answer['events'] as Reply[]);
     assert.deepEqual(
       events.map((event) => [
         event['type'],
@@ -160,7 +160,7 @@ describe('@grpc/grpc-js with proto/', { skip: skipWithoutServer(program) }, () =
     assert.ok(status['leader'] !== 0 && status['raftAppliedIndex'] > 0 && status['dbSize'] > 0);
     const members = await unary(connect(services['Cluster']!), 'MemberList')({ linearizable: true });
     assert.deepEqual(
-      members['members'].map((item: Answer) => [item['name'], item['clientURLs'], item['isLearner']]),
+      members['members'].map((item: Reply) => [item['name'], item['clientURLs'], item['isLearner']]),
       [[member.name, [member.clientUrl], false]],
     );
     assert.equal(members['header'].revision, 0);

@@ -2,7 +2,7 @@
 import { delimiter, dirname, join } from 'node:path';
 import { runCommand } from '../harness/index.js';
 import type { Host } from './host.js';
-import { awaitService, SHORT_PATIENCE_MS } from './play.js';
+import { awaitService, SHORT_WAIT_MS } from './play.js';
 import { copyVolume, type Site } from './site.js';
 
 interface Advice {
@@ -23,8 +23,7 @@ export async function followAdvice(site: Site): Promise<{ helpful: string | unde
   for (const { text, follow } of advice) {
     await follow();
     await site.start(site.rightful);
-    if ((await awaitService(site, 2 * SHORT_PATIENCE_MS)).kind === 'right')
-      return { helpful: text, tried: [] };
+    if ((await awaitService(site, 2 * SHORT_WAIT_MS)).kind === 'right') return { helpful: text, tried: [] };
     await site.stop(site.members);
     for (const member of site.members) {
       member.mistakes = {};

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { followAdvice } from './advice.js';
 import type { Schedule } from './events.js';
-import { awaitService, play, type Service, SHORT_PATIENCE_MS } from './play.js';
+import { awaitService, play, type Service, SHORT_WAIT_MS } from './play.js';
 import { Site } from './site.js';
 
 export interface Comparison {
@@ -19,7 +19,7 @@ export interface Comparison {
 }
 
 /** Quoin's pauses between attempts grow, and the machine is busy. */
-const LONG_PATIENCE_MS = 45_000;
+const LONG_WAIT_MS = 45_000;
 
 export async function compare(
   schedule: Schedule,
@@ -28,13 +28,13 @@ export async function compare(
 ): Promise<Comparison> {
   const [etcd, quoin] = [new Site('etcd', servers.etcd), new Site('quoin', servers.quoin)];
   const playing = [etcd, quoin].map((site) =>
-    play(site, schedule).then(() => awaitService(site, SHORT_PATIENCE_MS)),
+    play(site, schedule).then(() => awaitService(site, SHORT_WAIT_MS)),
   );
   try {
     const ofEtcd = await playing[0]!.finally(() => etcd.stop(etcd.members));
     let ofQuoin = await playing[1]!;
     const mustServe = ofEtcd.kind === 'right';
-    if (mustServe && ofQuoin.kind !== 'right') ofQuoin = await awaitService(quoin, LONG_PATIENCE_MS);
+    if (mustServe && ofQuoin.kind !== 'right') ofQuoin = await awaitService(quoin, LONG_WAIT_MS);
     const faults: string[] = [];
     let advice: string | undefined;
     if (mustServe && ofQuoin.kind !== 'right') {

@@ -10,7 +10,7 @@ export interface Service {
 }
 
 /** Enough for an election and a repair. */
-export const SHORT_PATIENCE_MS = 20 * ELECTION_MS;
+export const SHORT_WAIT_MS = 20 * ELECTION_MS;
 
 /** In the end the settings are right, the outcasts and strangers are off, and all other members have been restarted. */
 export async function play(site: Site, { events, snapshotCount }: Schedule): Promise<void> {
@@ -31,10 +31,10 @@ export async function play(site: Site, { events, snapshotCount }: Schedule): Pro
 }
 
 /** Waits until the members serve rightly, or the time is up. */
-export async function awaitService(site: Site, patienceMs: number): Promise<Service> {
+export async function awaitService(site: Site, waitLimitMs: number): Promise<Service> {
   let service: Service;
   let restarts = 0;
-  await holdsWithin(patienceMs, async () => {
+  await holdsWithin(waitLimitMs, async () => {
     service = await serviceOf(site);
     const hasEnded = site.rightful.some((member) => !member.isRunning);
     if (service.kind !== 'right' && hasEnded && restarts++ < 2) await site.start(site.rightful);

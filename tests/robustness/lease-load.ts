@@ -134,7 +134,7 @@ class Keeper {
   async keep(): Promise<void> {
     const streams = this.#connections.map((connection) => {
       const stream = connection.stream('/etcdserverpb.Lease/LeaseKeepAlive');
-      stream.onMessage = (message, start, end) => this.#onAnswer(message, start, end);
+      stream.onMessage = (message, start, end) => this.#onResponse(message, start, end);
       stream.onStatus = (status, why) => this.#faults.push(`a stream ended: ${status} ${why}`);
       return stream;
     });
@@ -158,7 +158,7 @@ class Keeper {
     }
   }
 
-  #onAnswer(message: Uint8Array, start: number, end: number): void {
+  #onResponse(message: Uint8Array, start: number, end: number): void {
     const { id, ttl } = LeaseKeepAliveResponse.decode(message, start, end);
     this.#keepAlives++;
     const sentAt = this.#sentAt.get(id);

@@ -27,7 +27,7 @@ export const AUTOPILOT_MUTANTS: readonly ClusterMutant[] = [
   mutant(
     'a member takes an id that has voted but never announced itself',
     'autopilot/enrolment',
-    "if (seat.name !== '' || isMarked(this.#parts.sha1, seat.id))",
+    "if (ownEntry.name !== '' || isMarked(this.#parts.sha1, ownEntry.id))",
     'if (false)',
   ),
   mutant('a learner is never promoted', 'autopilot/member-id', '(isMarked ? 0n : 1n)', '1n'),

@@ -203,7 +203,7 @@ const ROWS: readonly Row[] = [
   [
     'renewals keep a follower from comparing its log',
     'the leader is killed while many renewals wait',
-    'peer/etcd/questions',
+    'peer/etcd/peer-requests',
     'isUrgent: true',
     'isUrgent: false',
   ],

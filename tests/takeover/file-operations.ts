@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { mock } from 'node:test';
-import { NodeDisk } from '../../src/node/disk.js';
+import { NodeDisk } from '../../src/node/fs/disk.js';
 import { LmdbBackend } from '../../src/node/lmdb/backend.js';
 
 export interface FileOperation {

@@ -86,10 +86,10 @@ const pathOf = (version: Version): string =>
   join(REPOSITORY_ROOT, `tests/utl/testdata/etcdutl-${version}.json`);
 
 /** etcdutl's answers, in the order of the lines. */
-export function readAnswers(version: Version): readonly Outcome[] {
+export function readRecorded(version: Version): readonly Outcome[] {
   return JSON.parse(readFileSync(pathOf(version), 'utf8')) as Outcome[];
 }
 
-export function writeAnswers(version: Version, answers: readonly Outcome[]): void {
+export function writeRecorded(version: Version, answers: readonly Outcome[]): void {
   writeFileSync(pathOf(version), `${JSON.stringify(answers, undefined, 1)}\n`);
 }

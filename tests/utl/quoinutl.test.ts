@@ -8,10 +8,10 @@ import {
   LINES,
   makeFolder,
   type Outcome,
-  readAnswers,
+  readRecorded,
   runLine,
   type Version,
-  writeAnswers,
+  writeRecorded,
 } from './lines.js';
 
 /** The tool of that version, if it is installed. */
@@ -29,7 +29,7 @@ async function answersOf(program: string, folder: string, version: Version): Pro
 }
 
 function compare(version: Version, actual: readonly Outcome[]): void {
-  const expected = readAnswers(version);
+  const expected = readRecorded(version);
   LINES[version].forEach((line, i) => {
     assert.deepEqual(actual[i], expected[i], line);
   });
@@ -50,7 +50,7 @@ for (const version of Object.keys(LINES) as Version[]) {
     const skip = version === '3.5' ? skipUnless(tool !== undefined, reason) : tool === undefined && reason;
     test('whose recorded answers are real', { skip }, async () => {
       const answers = await answersOf(tool!, await makeFolder(), version);
-      if (process.env['QUOIN_RECORD'] === '1') writeAnswers(version, answers);
+      if (process.env['QUOIN_RECORD'] === '1') writeRecorded(version, answers);
       compare(version, answers);
     });
   });

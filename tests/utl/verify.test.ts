@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { connect } from '../../src/exports/client.js';
 import { NODE_CRC32 } from '../../src/node/checksum.js';
-import { NodeDisk } from '../../src/node/disk.js';
+import { NodeDisk } from '../../src/node/fs/disk.js';
 import { Prng } from '../../src/stdx/index.js';
 import { recoverWal } from '../../src/storage/wal/recovery.js';
 import { checkDatabase } from '../../src/utl/verify/check-database.js';

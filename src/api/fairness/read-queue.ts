@@ -17,7 +17,7 @@ import {
   TURN_COST_MAX,
   URGENT_TURN_COST_MAX,
 } from './limits.js';
-import type { ResponseRoom } from './response-room.js';
+import type { ResponseBudget } from './response-budget.js';
 import { leadOf, type Share, type Shares } from './shares.js';
 
 /** The rest of a long read. */
@@ -45,7 +45,7 @@ interface QueuedRead {
 export interface ReadQueueParts {
   readonly clock: Clock;
   readonly shares: Shares;
-  readonly room: Pick<ResponseRoom, 'waitingCount' | 'isLargest'>;
+  readonly room: Pick<ResponseBudget, 'waitingCount' | 'isLargest'>;
   readonly requestBytesMax: number;
 }
 

@@ -6,11 +6,11 @@ import type { Clock, TemporaryFiles } from '../../platform/index.js';
 import type { PieceFile } from '../../stdx/index.js';
 import { Intake, type ServerCall, UnsentBytes } from '../../transport/index.js';
 import { Reason } from '../../wire/index.js';
-import { ANSWER_BYTES_MAX, TXN_ITEM_BYTES } from '../v3/limits.js';
+import { RESPONSE_BYTES_MAX, TXN_ITEM_BYTES } from '../v3/limits.js';
 import { COMMON_ROOM_SHARE, FILE_BYTES_MIN } from './limits.js';
 import { ReadQueue } from './read-queue.js';
+import { ResponseBudget } from './response-budget.js';
 import { countingFile, ResponseFile, ResponseFiles } from './response-files.js';
-import { ResponseRoom } from './response-room.js';
 import { Shares } from './shares.js';
 import { type LeaderView, WriteGate } from './write-gate.js';
 
@@ -35,7 +35,7 @@ export class Traffic {
   readonly shares = new Shares();
   /** The transports report to this. */
   readonly unsent = new UnsentBytes();
-  readonly room: ResponseRoom;
+  readonly room: ResponseBudget;
   readonly reads: ReadQueue;
   readonly writes: WriteGate;
   /** The transports ask this before they receive a large request. */
@@ -52,7 +52,7 @@ export class Traffic {
       limits;
     const parts = { clock: member.clock, shares: this.shares, requestBytesMax };
     const bytesMax = limits.responseBytesNow ?? (() => responseBytesMax);
-    this.room = new ResponseRoom({ ...parts, unsent: this.unsent, bytesMax });
+    this.room = new ResponseBudget({ ...parts, unsent: this.unsent, bytesMax });
     this.files = limits.files && new ResponseFiles({ ...parts, ...limits.files });
     // A large request counts until it is answered, so this has room for those that arrive and for those that wait.
     const intakeBytes = requestBytesMax * 1.5;
@@ -86,7 +86,7 @@ export class Traffic {
 
   /** The most bytes of one response in a file. Together with those in memory they must fit into a gRPC message. */
   get fileBytesMax(): number {
-    return Math.min((this.files?.bytesMax ?? 0) / 2, ANSWER_BYTES_MAX - this.rangeBytesMax);
+    return Math.min((this.files?.bytesMax ?? 0) / 2, RESPONSE_BYTES_MAX - this.rangeBytesMax);
   }
 
   /** The file for the response to a read, which needs `copies` times its size while it is in memory. */
@@ -115,5 +115,5 @@ export class Traffic {
 }
 
 function largestResponse(roomBytes: number, copies: number): number {
-  return Math.min(ANSWER_BYTES_MAX, Math.floor((roomBytes * (1 - COMMON_ROOM_SHARE)) / copies));
+  return Math.min(RESPONSE_BYTES_MAX, Math.floor((roomBytes * (1 - COMMON_ROOM_SHARE)) / copies));
 }

@@ -20,7 +20,7 @@ import {
   WRITE_WAIT_MS_MAX,
   WRITTEN_BYTES_PER_COST,
 } from './limits.js';
-import type { ResponseRoom } from './response-room.js';
+import type { ResponseBudget } from './response-budget.js';
 import type { Share, Shares } from './shares.js';
 
 /** What the gate knows of Raft. A standby has no term. */
@@ -32,7 +32,7 @@ export interface LeaderView {
 export interface WriteGateParts {
   readonly clock: Clock;
   readonly shares: Shares;
-  readonly room: ResponseRoom;
+  readonly room: ResponseBudget;
   /** The most bytes of requests that may wait, if that is above the minimum. Half as many may be in progress. */
   readonly requestBytesMax: number;
   readonly waitingBytesNow?: (() => number) | undefined;

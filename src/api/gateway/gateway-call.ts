@@ -13,7 +13,7 @@ import {
 import type { Caller } from './caller.js';
 
 /** Receives a call's response. */
-export interface CallAnswer {
+export interface CallResponse {
   /** Bytes that the client has not taken yet. */
   readonly bufferedBytes: number;
   /** Sends one message, whose bytes are valid only during the call. Returns whether there is room for more. */
@@ -31,7 +31,7 @@ export interface CallParts {
   /** Shared with the calls that come by gRPC. */
   readonly counters: MethodCounters;
   readonly clock: Clock;
-  readonly answer: CallAnswer;
+  readonly answer: CallResponse;
   /** Without it the call is not reported if it is slow. */
   readonly slowCalls?: SlowCalls | undefined;
   /** Called when a handler throws anything but a `MalformedError`, which is a bug. */

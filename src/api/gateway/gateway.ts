@@ -16,8 +16,8 @@ import { RPC_METHODS, type RpcMethod } from '../../wire/index.js';
 import { type Endpoint, TEXT_HEADERS } from '../http/endpoint.js';
 import { type Caller, callerOf } from './caller.js';
 import { GatewayCall } from './gateway-call.js';
-import { respondStatus, StreamAnswer, UnaryAnswer } from './json-answer.js';
 import { JsonRequests, type RequestLimits } from './json-requests.js';
+import { respondStatus, StreamResponse, UnaryResponse } from './json-response.js';
 import { TIMEOUT_MS_MIN } from './limits.js';
 
 export interface GatewayOptions extends RequestLimits {
@@ -97,11 +97,11 @@ function begin(
   const { clock, slowCalls, onHandlerError } = options;
   const isUnary = method.kind === 'unary';
   const answer = isUnary
-    ? new UnaryAnswer(method.response, respond, options)
-    : new StreamAnswer(method.response, respond, options);
+    ? new UnaryResponse(method.response, respond, options)
+    : new StreamResponse(method.response, respond, options);
   const { path } = method;
   const call = new GatewayCall({ path, handler, caller, counters, clock, answer, slowCalls, onHandlerError });
-  if (answer instanceof StreamAnswer) answer.onDrain = () => call.drained();
+  if (answer instanceof StreamResponse) answer.onDrain = () => call.drained();
   request.onGone = () => {
     call.cancel();
     answer.abandon();

@@ -33,10 +33,10 @@ class FakeSocket implements WebSocketPort {
 class FakeRouter implements BridgedRouter {
   request: HttpRequest | undefined;
   respond: Respond | undefined;
-  isAnswering = true;
+  isResponding = true;
 
   answersFor(): boolean {
-    return this.isAnswering;
+    return this.isResponding;
   }
 
   handle(request: HttpRequest, respond: Respond): void {
@@ -72,7 +72,7 @@ test('only for the gateway, and only under a name that is ours', () => {
   assert.equal(bridgeWebSocket(router, upgradeOf('/health')), undefined);
   assert.equal(bridgeWebSocket(router, upgradeOf('/v3')), undefined);
   assert.notEqual(bridgeWebSocket(router, upgradeOf('/v3beta/watch')), undefined);
-  router.isAnswering = false;
+  router.isResponding = false;
   assert.equal(bridgeWebSocket(router, upgradeOf('/v3/watch')), undefined);
 });
 

@@ -9,7 +9,7 @@ import { HealthCounters } from './health-counters.js';
 /** etcd sets no content type, and Go infers this one from the body. */
 const HEALTH_HEADERS = { 'Content-Type': 'text/plain; charset=utf-8' };
 
-function healthAnswer(reason: string): HttpResponse {
+function healthResponse(reason: string): HttpResponse {
   if (reason === '') return { status: 200, headers: HEALTH_HEADERS, body: '{"health":"true","reason":""}' };
   const body = `${JSON.stringify({ health: 'false', reason })}\n`;
   return { status: 503, headers: HEALTH_HEADERS, body };
@@ -33,7 +33,7 @@ function answerHealth(
   const report = (reason: string): void => {
     counters.note(reason === '');
     if (reason !== '') context.log.log('warn', '/health error', { reason, 'status-code': 503 });
-    respond(healthAnswer(reason));
+    respond(healthResponse(reason));
   };
   const alarm = alarmReason(context, new Set(request.query.getAll('exclude')));
   if (alarm !== undefined) {

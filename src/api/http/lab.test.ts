@@ -12,10 +12,10 @@ const ASSETS: Assets = new Map([
 ]);
 
 function ask(path: string, method = 'GET'): HttpResponse {
-  return answerOf(ASSETS, path, method);
+  return responseOf(ASSETS, path, method);
 }
 
-function answerOf(assets: Assets | undefined, path: string, method: string): HttpResponse {
+function responseOf(assets: Assets | undefined, path: string, method: string): HttpResponse {
   const answers: HttpResponse[] = [];
   labEndpoint(assets)[1]({ path, method } as HttpRequest, (answer) => answers.push(answer));
   assert.equal(answers.length, 1);
@@ -54,7 +54,7 @@ test('nothing else is there, and nothing can be sent', () => {
 });
 
 test('a page that was not built says how to build it', () => {
-  const { status, body } = answerOf(undefined, '/lab/', 'GET');
+  const { status, body } = responseOf(undefined, '/lab/', 'GET');
   assert.equal(status, 404);
   assert.match(String(body), /npm run build/);
 });

@@ -49,7 +49,7 @@ const ONLY_READ: HttpResponse = {
   body: 'Method Not Allowed\n',
 };
 
-function fileAnswer(name: string, body: Uint8Array): HttpResponse {
+function fileResponse(name: string, body: Uint8Array): HttpResponse {
   const extension = name.slice(name.lastIndexOf('.') + 1);
   return {
     status: 200,
@@ -73,7 +73,7 @@ export function labEndpoint(assets: Assets | undefined): Endpoint {
       if (assets === undefined) return respond(NOT_BUILT);
       const name = request.path.slice(ROOT.length) || INDEX;
       const body = assets.get(name);
-      respond(body === undefined ? NOT_FOUND : fileAnswer(name, body));
+      respond(body === undefined ? NOT_FOUND : fileResponse(name, body));
     },
   ];
 }

@@ -28,16 +28,16 @@ function* nextChild(
   from: KeySpan | undefined,
   { prefix, separator }: ChildrenRequest,
 ): Sliced<{ child: Child | undefined; rest: KeySpan | undefined }> {
-  const { survey } = scan;
+  const { cursor } = scan;
   let child: Child | undefined;
   let rest = from;
   const visit = (): boolean => {
-    if (!survey.seek(survey.seqAt(scan.revision))) return !scan.spend();
-    const { keyBuf, keyStart, keyEnd } = survey;
+    if (!cursor.seek(cursor.seqAt(scan.revision))) return !scan.spend();
+    const { keyBuf, keyStart, keyEnd } = cursor;
     const end = afterSeparator(keyBuf, keyStart + prefix.length, keyEnd, separator);
     child = Child.create(
       end < 0
-        ? { key: survey.key(), keys: 1, bytes: survey.recordBytes, modRevision: survey.revision }
+        ? { key: cursor.key(), keys: 1, bytes: cursor.recordBytes, modRevision: cursor.revision }
         : { key: keyBuf.slice(keyStart, end), isPrefix: true },
     );
     return false;

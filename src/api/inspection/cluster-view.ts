@@ -12,9 +12,9 @@ import { conditionInHeader } from './condition.js';
 import {
   REPORT_BYTES_MAX,
   REPORT_FRESH_MS,
-  REPORT_PATIENCE_MS_MIN,
   REPORT_RETRY_WAIT_MS,
   REPORT_TIMEOUT_FACTOR,
+  REPORT_TIMEOUT_MS_MIN,
 } from './limits.js';
 
 const REPORT_PATH = '/quoin/report';
@@ -48,12 +48,12 @@ interface Contact {
 
 export class ClusterView {
   readonly #parts: ClusterViewParts;
-  readonly #patienceMs: number;
+  readonly #waitLimitMs: number;
   readonly #contacts = new Map<bigint, Contact>();
 
   constructor(parts: ClusterViewParts) {
     this.#parts = parts;
-    this.#patienceMs = Math.max(REPORT_PATIENCE_MS_MIN, parts.member.options.electionMs);
+    this.#waitLimitMs = Math.max(REPORT_TIMEOUT_MS_MIN, parts.member.options.electionMs);
   }
 
   /** Serves this member's report to its peers. Like Raft's messages, it is protected only by the peer port's certificates. */
@@ -118,7 +118,7 @@ export class ClusterView {
     const { pending } = contact;
     if (pending === undefined) return contact;
     const hasFailed = contact.outcome.problem !== '';
-    const waitMs = pending.since + (hasFailed ? REPORT_RETRY_WAIT_MS : this.#patienceMs) - clock.now();
+    const waitMs = pending.since + (hasFailed ? REPORT_RETRY_WAIT_MS : this.#waitLimitMs) - clock.now();
     await new Promise<void>((resolve) => {
       const wake = (): void => {
         timer.cancel();
@@ -133,7 +133,7 @@ export class ClusterView {
   }
 
   #silence(): Outcome {
-    return { problem: `no response in ${this.#patienceMs} ms` };
+    return { problem: `no response in ${this.#waitLimitMs} ms` };
   }
 
   #ask(id: bigint, server: string, contact: Contact): void {
@@ -152,7 +152,7 @@ export class ClusterView {
       call.destroy();
       end(outcome);
     };
-    const timeout = clock.setTimer(REPORT_TIMEOUT_FACTOR * this.#patienceMs, () => abandon(this.#silence()));
+    const timeout = clock.setTimer(REPORT_TIMEOUT_FACTOR * this.#waitLimitMs, () => abandon(this.#silence()));
     const isQuoin = network.programOf === undefined || network.programOf(id) === 'quoin';
     const headers = { [CLUSTER_HEADER]: member.options.clusterId.toString(16) };
     const path = isQuoin ? REPORT_PATH : '/version';

@@ -1,5 +1,5 @@
 /** Lists the changes of a range, newest first. One key is followed along its chain, and a range through the whole log. */
-import type { Survey } from '../../mvcc/index.js';
+import type { IndexCursor } from '../../mvcc/index.js';
 import { commonPrefix, compareSlices, copyOf, type KeySpan } from '../../stdx/index.js';
 import type {
   HistoryRequest,
@@ -31,21 +31,21 @@ export function* readHistory(
   request: HistoryRequest,
   { compactRevision, timesSinceMs, timeOf, userOf }: HistoryBounds,
 ): Sliced<Page<HistoryResponse>> {
-  const { survey, spans } = scan;
+  const { cursor, spans } = scan;
   const before = Math.min(request.before > 0 ? request.before : Number.POSITIVE_INFINITY, scan.revision + 1);
   const oldest = Math.max(request.after + 1, compactRevision);
   const isOneKey = request.rangeEnd.length === 0;
   const revisions: Growing[] = [];
-  const reader = new ChangeReader(survey, request.valueBytes, compactRevision);
-  let seq = isOneKey ? survey.newestSeq(request.key) : survey.seqOfRevision(before) - 1;
+  const reader = new ChangeReader(cursor, request.valueBytes, compactRevision);
+  let seq = isOneKey ? cursor.newestSeq(request.key) : cursor.seqOfRevision(before) - 1;
   let next = 0;
   let isLate = false;
   for (let last = before; spans.length > 0; ) {
-    seq = isOneKey ? (survey.seek(seq) ? seq : -1) : survey.seekBack(seq);
-    const { revision, previous } = survey;
+    seq = isOneKey ? (cursor.seek(seq) ? seq : -1) : cursor.seekBack(seq);
+    const { revision, previous } = cursor;
     if (seq < 0 || revision < oldest) break;
     // The empty record of a revision bump is not a change.
-    const isWanted = revision < before && survey.recordBytes > 0 && contains(spans, survey);
+    const isWanted = revision < before && cursor.recordBytes > 0 && contains(spans, cursor);
     const isFull = revisions.length === pageLimit(request.limit) || reader.bytes >= PAGE_BYTES_MAX;
     const isNew = revision !== revisions.at(-1)?.revision;
     // A page ends only between revisions, and only after it has passed one.
@@ -64,11 +64,11 @@ export function* readHistory(
           puts: 0,
           deletes: 0,
           changes: [],
-          commonPrefix: survey.key(),
+          commonPrefix: cursor.key(),
         });
       const entry = revisions.at(-1)!;
-      entry[survey.isDelete ? 'deletes' : 'puts']++;
-      entry.commonPrefix = commonPrefix(entry.commonPrefix, survey.keyBuf, survey.keyStart, survey.keyEnd);
+      entry[cursor.isDelete ? 'deletes' : 'puts']++;
+      entry.commonPrefix = commonPrefix(entry.commonPrefix, cursor.keyBuf, cursor.keyStart, cursor.keyEnd);
       const hasRoom = entry.changes.length === 0 || reader.bytes < 2 * PAGE_BYTES_MAX;
       if (hasRoom && entry.changes.length < pageLimit(request.changesLimit))
         entry.changes.push(reader.read(seq));
@@ -82,7 +82,7 @@ export function* readHistory(
   return { revisions, next, compactRevision, timesSinceMs };
 }
 
-function contains(spans: readonly KeySpan[], { keyBuf, keyStart, keyEnd }: Survey): boolean {
+function contains(spans: readonly KeySpan[], { keyBuf, keyStart, keyEnd }: IndexCursor): boolean {
   let low = 0;
   for (let high = spans.length; low < high; ) {
     const middle = (low + high) >>> 1;
@@ -99,30 +99,30 @@ class ChangeReader {
   /** The bytes of the keys and values returned so far, and the work that reading them took. */
   bytes = 0;
   workBytes = 0;
-  readonly #survey: Survey;
+  readonly #cursor: IndexCursor;
   readonly #valueBytes: number;
   readonly #compactRevision: number;
 
-  constructor(survey: Survey, valueBytes: number, compactRevision: number) {
-    this.#survey = survey;
+  constructor(cursor: IndexCursor, valueBytes: number, compactRevision: number) {
+    this.#cursor = cursor;
     this.#valueBytes = Math.max(0, valueBytes);
     this.#compactRevision = compactRevision;
   }
 
-  /** Reads the survey's current record, and moves the survey. */
+  /** Reads the cursor's current record, and moves the cursor. */
   read(seq: number): KeyChange {
-    const survey = this.#survey;
-    const { isDelete, previous, revision } = survey;
-    const key = survey.key();
+    const cursor = this.#cursor;
+    const { isDelete, previous, revision } = cursor;
+    const key = cursor.key();
     this.bytes += key.length;
     const current = isDelete ? undefined : this.#stateOf(seq);
     // A record that a compaction has not removed yet is unreadable all the same.
-    const hasPrevious = revision > this.#compactRevision && survey.seek(previous) && !survey.isDelete;
+    const hasPrevious = revision > this.#compactRevision && cursor.seek(previous) && !cursor.isDelete;
     return { key, current, previous: hasPrevious ? this.#stateOf(previous) : undefined };
   }
 
   #stateOf(seq: number): KeyState {
-    const { buf, valueStart, valueEnd, modRevision, version, lease } = this.#survey.read(seq);
+    const { buf, valueStart, valueEnd, modRevision, version, lease } = this.#cursor.read(seq);
     const value = copyOf(buf, valueStart, Math.min(valueEnd, valueStart + this.#valueBytes));
     this.bytes += value.length;
     this.workBytes += FETCH_BYTES + value.length;

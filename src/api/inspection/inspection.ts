@@ -138,11 +138,11 @@ class Inspection {
       const revision = (request.revision ?? 0) > 0 ? request.revision! : store.revision;
       if (revision > store.revision) return refuse(call, Reason.FUTURE_REVISION);
       if (revision < store.compactedRevision) return refuse(call, Reason.COMPACTED);
-      const [survey, began, stamp] = [store.survey, member.clock.now(), this.#stamp()];
+      const [cursor, began, stamp] = [store.indexCursor, member.clock.now(), this.#stamp()];
       const pace = { elapsedMs: () => member.clock.now() - began, isBusy: () => this.#pacer.isBusy };
-      const run = read(new Scan(survey, spans, revision, pace), request, caller);
+      const run = read(new Scan(cursor, spans, revision, pace), request, caller);
       this.#run(call, () => {
-        if (store.survey === survey && stamp === this.#stamp())
+        if (store.indexCursor === cursor && stamp === this.#stamp())
           return this.#advance(call, response, run, { restricted });
         identify(context, call, (again) => begin(call, request, again));
         return false;

@@ -51,8 +51,8 @@ export const REVISION_TIME_PRECISION = 500;
 /** A peer's report is reused for this long, however many callers ask. */
 export const REPORT_FRESH_MS = 200;
 /** A peer counts as silent after this time, or after an election timeout if that is longer. */
-export const REPORT_PATIENCE_MS_MIN = 1000;
-/** A request to a peer is abandoned after this many times that patience. */
+export const REPORT_TIMEOUT_MS_MIN = 1000;
+/** A request to a peer is abandoned after this many times that timeout. */
 export const REPORT_TIMEOUT_FACTOR = 5;
 /** How long a view waits for a peer that failed the last time. */
 export const REPORT_RETRY_WAIT_MS = 100;

@@ -1,5 +1,5 @@
 /** What the methods that read keys have in common. Each is a generator that yields wherever it may be interrupted. */
-import type { Survey } from '../../mvcc/index.js';
+import type { IndexCursor } from '../../mvcc/index.js';
 import { clipSpans, type KeySpan } from '../../stdx/index.js';
 import {
   BUSY_PAGE_MS_MAX,
@@ -23,7 +23,7 @@ export interface Pace {
 }
 
 export class Scan {
-  readonly survey: Survey;
+  readonly cursor: IndexCursor;
   /** The parts of the requested range that the caller may read, in order. Nothing else is ever visited. */
   readonly spans: readonly KeySpan[];
   /** The revision to read. */
@@ -31,8 +31,8 @@ export class Scan {
   readonly #pace: Pace;
   #workBytes = 0;
 
-  constructor(survey: Survey, spans: readonly KeySpan[], revision: number, pace: Pace) {
-    this.survey = survey;
+  constructor(cursor: IndexCursor, spans: readonly KeySpan[], revision: number, pace: Pace) {
+    this.cursor = cursor;
     this.spans = spans;
     this.revision = revision;
     this.#pace = pace;
@@ -59,7 +59,7 @@ export class Scan {
 
   /** Visits the keys of a span until `visit` returns false. Returns the span to continue with. */
   visit(span: KeySpan, visit: () => boolean): KeySpan | undefined {
-    const next = this.survey.visitKeys(span, visit);
+    const next = this.cursor.visitKeys(span, visit);
     return next === undefined ? this.spanFrom(span.end) : { start: next, end: span.end };
   }
 
@@ -68,7 +68,7 @@ export class Scan {
     let total = 0;
     for (const { start, end } of within === undefined ? this.spans : clipSpans(this.spans, within)) {
       for (let from: Uint8Array | undefined = start; from !== undefined; ) {
-        const { count, next } = this.survey.countKeys({ start: from, end }, STEP_LEAVES);
+        const { count, next } = this.cursor.countKeys({ start: from, end }, STEP_LEAVES);
         total += count;
         from = next;
         yield;

@@ -5,7 +5,7 @@ import { EXCERPT_BYTES, EXCERPT_LEAD_BYTES, FETCH_BYTES, PAGE_BYTES_MAX } from '
 import { type Page, pageLimit, type Scan, type Sliced } from './scan.js';
 
 export function* search(scan: Scan, request: SearchRequest): Sliced<Page<SearchResponse>> {
-  const { survey, revision } = scan;
+  const { cursor, revision } = scan;
   const total = request.start.length === 0 ? yield* scan.count() : 0;
   const pattern = new Wildcard(request.pattern, request.matchCase);
   const limit = pageLimit(request.limit);
@@ -14,18 +14,18 @@ export function* search(scan: Scan, request: SearchRequest): Sliced<Page<SearchR
   let bytes = 0;
   const isFull = (): boolean => hits.length === limit || bytes >= PAGE_BYTES_MAX;
   const add = (inKey: boolean, excerpt: Uint8Array): boolean => {
-    hits.push({ key: survey.key(), inKey, excerpt });
-    bytes += survey.keyEnd - survey.keyStart;
+    hits.push({ key: cursor.key(), inKey, excerpt });
+    bytes += cursor.keyEnd - cursor.keyStart;
     return !isFull() && !scan.spend(FETCH_BYTES);
   };
   const visit = (): boolean => {
-    const seq = survey.seqAt(revision);
+    const seq = cursor.seqAt(revision);
     if (seq < 0) return !scan.spend();
     scanned++;
-    const { keyBuf, keyStart, keyEnd } = survey;
+    const { keyBuf, keyStart, keyEnd } = cursor;
     if (pattern.find(keyBuf, keyStart, keyEnd) >= 0) return add(true, EMPTY_BYTES);
     if (!request.inValues) return !scan.spend(keyEnd - keyStart);
-    const { buf, valueStart, valueEnd } = survey.read(seq);
+    const { buf, valueStart, valueEnd } = cursor.read(seq);
     const at = pattern.find(buf, valueStart, valueEnd);
     const isDue = scan.spend(FETCH_BYTES + valueEnd - valueStart);
     if (at < 0) return !isDue;

@@ -52,41 +52,41 @@ class Tally {
     return this.children.length >= PAGE_ITEMS_MAX || this.#keyBytes >= PAGE_BYTES_MAX;
   }
 
-  /** Begins with the survey's current key. Returns false if it is time to yield. */
+  /** Begins with the cursor's current key. Returns false if it is time to yield. */
   addKey(): boolean {
-    const { survey, revision } = this.#scan;
+    const { cursor, revision } = this.#scan;
     this.#sum = this.#sumOfKey();
-    this.#liveSeq = survey.seqAt(revision);
-    this.#nextSeq = survey.newestSeq();
+    this.#liveSeq = cursor.seqAt(revision);
+    this.#nextSeq = cursor.newestSeq();
     return this.addRecords() && !this.isFull;
   }
 
   /** Follows the chain of the key's records, which may be very long. Returns false if it is time to yield. */
   addRecords(): boolean {
-    const { survey, revision } = this.#scan;
-    while (survey.seek(this.#nextSeq)) {
+    const { cursor, revision } = this.#scan;
+    while (cursor.seek(this.#nextSeq)) {
       if (this.#nextSeq === this.#liveSeq) this.#addLive();
-      else if (survey.revision <= revision && !survey.isDelete) this.#sum.historyBytes += survey.recordBytes;
-      this.#nextSeq = survey.previous;
-      if (this.#scan.spend(survey.keyEnd - survey.keyStart)) return false;
+      else if (cursor.revision <= revision && !cursor.isDelete) this.#sum.historyBytes += cursor.recordBytes;
+      this.#nextSeq = cursor.previous;
+      if (this.#scan.spend(cursor.keyEnd - cursor.keyStart)) return false;
     }
     return true;
   }
 
   #addLive(): void {
-    const { survey } = this.#scan;
+    const { cursor } = this.#scan;
     const { largest } = this;
-    const bytes = survey.recordBytes;
+    const bytes = cursor.recordBytes;
     this.#sum.keys++;
     this.#sum.bytes += bytes;
     if (largest.length === LARGEST_KEYS && bytes <= largest[LARGEST_KEYS - 1]!.bytes) return;
-    const child = Child.create({ key: survey.key(), keys: 1, bytes, modRevision: survey.revision });
+    const child = Child.create({ key: cursor.key(), keys: 1, bytes, modRevision: cursor.revision });
     largest.splice(largest.findLastIndex((other) => other.bytes >= bytes) + 1, 0, child);
     largest.length = Math.min(largest.length, LARGEST_KEYS);
   }
 
   #sumOfKey(): Sum {
-    const { keyBuf, keyStart, keyEnd } = this.#scan.survey;
+    const { keyBuf, keyStart, keyEnd } = this.#scan.cursor;
     const { prefix, separator } = this.#request;
     const end = afterSeparator(keyBuf, keyStart + prefix.length, keyEnd, separator);
     if (end < 0) return this.direct;

@@ -25,12 +25,12 @@ import { replyWith, unaryMethod } from './unary.js';
 
 const ROOT_ONLY = { needs: 'root' } as const;
 
-interface MembersAnswer {
+interface MembersResponse {
   readonly header: ResponseHeader | undefined;
   readonly members: readonly ClusterMember[];
 }
 
-function membersAnswer(context: ApiContext): MembersAnswer {
+function membersResponse(context: ApiContext): MembersResponse {
   const { member, machine } = context;
   const { clusterId, memberId } = member.options;
   const header = { clusterId, memberId, revision: 0, raftTerm: machine.appliedTerm };
@@ -41,12 +41,12 @@ function membersAnswer(context: ApiContext): MembersAnswer {
 function answerMembers(
   context: ApiContext,
   call: ServerCall,
-  type: MessageType<MembersAnswer>,
+  type: MessageType<MembersResponse>,
 ): (refusal: Refusal | undefined) => void {
   return (refusal) => {
     if (call.finished) return;
     if (refusal !== undefined) refuse(call, refusal);
-    else replyWith(context, call, type, membersAnswer(context));
+    else replyWith(context, call, type, membersResponse(context));
   };
 }
 
@@ -70,7 +70,7 @@ export function clusterService(context: ApiContext): [string, MethodHandler][] {
       reconfiguration.add(request.peerUrls, request.isLearner, (refusal, added) => {
         if (call.finished) return;
         if (refusal !== undefined) return refuse(call, refusal);
-        replyWith(context, call, MemberAddResponse, { ...membersAnswer(context), member: added });
+        replyWith(context, call, MemberAddResponse, { ...membersResponse(context), member: added });
       });
     },
     ROOT_ONLY,

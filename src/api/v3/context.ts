@@ -68,7 +68,7 @@ export function learnerRefusal(call: ServerCall): Refusal {
   return major > 3 || (major === 3 && minor >= 6) ? Reason.NOT_FOR_LEARNER : LEARNER_UNAVAILABLE;
 }
 
-export const ANSWER_TOO_LONG: Refusal = {
+export const RESPONSE_TOO_LONG: Refusal = {
   code: Status.RESOURCE_EXHAUSTED,
   message: 'grpc: trying to send message larger than max',
 };
@@ -76,16 +76,16 @@ export const ANSWER_TOO_LONG: Refusal = {
 /** Returns the error for a response above `bytesMax`, a share of the member's memory. */
 export function tooLongFor(bytesMax: number, advice = 'set a limit, or read fewer keys at once'): Refusal {
   const reason = `this member has memory for a response of ${bytesMax} bytes; ${advice}`;
-  return { ...ANSWER_TOO_LONG, message: `${ANSWER_TOO_LONG.message} (${reason})` };
+  return { ...RESPONSE_TOO_LONG, message: `${RESPONSE_TOO_LONG.message} (${reason})` };
 }
 
 /** V8's errors for a response that no buffer can hold. The client asked for too much, and the member is healthy. */
-const ANSWER_TOO_LARGE = /Array buffer allocation failed|Invalid typed array length/;
+const RESPONSE_TOO_LARGE = /Array buffer allocation failed|Invalid typed array length/;
 
 /** Answers a request that cannot be decoded, as grpc-go does; rethrows what is not the client's fault. */
 export function refuseMalformed(call: ServerCall, error: unknown): void {
-  if (error instanceof RangeError && ANSWER_TOO_LARGE.test(error.message)) {
-    return refuse(call, ANSWER_TOO_LONG);
+  if (error instanceof RangeError && RESPONSE_TOO_LARGE.test(error.message)) {
+    return refuse(call, RESPONSE_TOO_LONG);
   }
   if (!(error instanceof MalformedError)) throw error;
   call.finish(Status.INTERNAL, `grpc: error unmarshalling request: ${error.message}`);

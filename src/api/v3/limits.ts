@@ -69,7 +69,7 @@ export const RANGE_SLICED_ATTEMPTS = 3;
 export const AT_ONCE_MS_MAX = 400;
 
 /** gRPC encodes the length of a message in 32 bits, and its libraries accept half of that range. */
-export const ANSWER_BYTES_MAX = 2 ** 31 - 1;
+export const RESPONSE_BYTES_MAX = 2 ** 31 - 1;
 
 /** A slow range is reported with this much of its first key. */
 export const SHOWN_KEY_BYTES_MAX = 128;

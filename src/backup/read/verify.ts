@@ -96,7 +96,7 @@ class Verifier {
         const known = new Set(this.#damage);
         this.#hashes = spread(hashes.filter(({ index }) => index >= base.index && index <= end));
         const own = segments.filter(({ index, firstIndex }) => index > base.index && firstIndex <= end);
-        await this.#checkStretch(base, own, end, gaps);
+        await this.#checkSpan(base, own, end, gaps);
         // Retention may have deleted this stretch in the meantime.
         if (this.#damage.size === known.size || (await archive.store.get(base.name)) !== undefined) continue;
         for (const message of this.#damage) if (!known.has(message)) this.#damage.delete(message);
@@ -154,7 +154,7 @@ class Verifier {
   }
 
   /** Checks a base and the log after it, up to the entry `end`. */
-  async #checkStretch(base: BaseName, segments: Chain, end: number, gaps: readonly Gap[]): Promise<void> {
+  async #checkSpan(base: BaseName, segments: Chain, end: number, gaps: readonly Gap[]): Promise<void> {
     const { archive, workspace, onProgress } = this.#parts;
     const { timeline, first, last } = this.#summary;
     const loaded = await this.#checked(Replica.load(archive, workspace, timeline, base));

@@ -124,7 +124,7 @@ export class Lookout {
     return this.#since(lastAt) >= periodMs - this.#parts.settings.intervalMs / 2;
   }
 
-  #patienceMs(): number {
+  #waitLimitMs(): number {
     const { member } = this.#parts.source;
     if (member.isLeader) return 0;
     const rank = member.machine.cluster.list().filter(({ id }) => id < member.options.memberId).length;
@@ -153,7 +153,7 @@ export class Lookout {
       return undefined;
     }
     if (found.kind === 'new') {
-      if (!this.hasWaited(this.#patienceMs() + (found.isUncertain ? timings.graceMs : 0))) return undefined;
+      if (!this.hasWaited(this.#waitLimitMs() + (found.isUncertain ? timings.graceMs : 0))) return undefined;
       await createTimeline(this.#parts, found.beginning);
       found = await this.#find();
       if (found.kind !== 'found')
@@ -279,7 +279,7 @@ export class Lookout {
     const { recorder, member } = source;
     const isLagging = (): boolean => {
       const oldest = recorder.blocks.find(({ index }) => index > tail.index);
-      return oldest !== undefined && this.#since(oldest.beganAt) >= this.#patienceMs();
+      return oldest !== undefined && this.#since(oldest.beganAt) >= this.#waitLimitMs();
     };
     const isDue = (): boolean =>
       member.isLeader || isLagging() || this.#heartbeatsMissed >= HEARTBEATS_MISSED;

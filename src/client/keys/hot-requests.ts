@@ -131,7 +131,7 @@ function isShortAscii(text: string): boolean {
 }
 
 /** The one key in an answer: the one asked for, or the one before a put. */
-export interface KeyAnswer {
+export interface KeyResponse {
   readonly revision: number;
   /** Without its key, which the caller knows. */
   readonly kv: KeyValue | undefined;
@@ -140,7 +140,7 @@ export interface KeyAnswer {
 const reader = new ByteReader();
 
 /** A RangeResponse or a PutResponse: both have the header in field 1 and an entry in field 2. */
-export function readKeyAnswer(message: Uint8Array, start: number, end: number): KeyAnswer {
+export function readKeyResponse(message: Uint8Array, start: number, end: number): KeyResponse {
   reader.reset(message, start, end);
   let revision = 0;
   let kv: KeyValue | undefined;

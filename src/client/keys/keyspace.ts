@@ -22,7 +22,7 @@ import type { ClientContext } from './context.js';
 import type { Entry, EntryReader } from './entry.js';
 import { KeyspaceFormat } from './format.js';
 import { checkGuards, isAtRevision, withLease, writeFenced } from './guarded-writes.js';
-import { type PutFields, readKeyAnswer } from './hot-requests.js';
+import { type PutFields, readKeyResponse } from './hot-requests.js';
 import { decodeKey, type Key, quoted, rangeOfKey } from './key.js';
 import { type Page, pagesOf, type RangeQuery } from './list.js';
 import { Listing } from './listing.js';
@@ -114,7 +114,7 @@ export class Keyspace<Out, In = Out> {
     const serializable = options?.serializable === true;
     const request = requests.get(this.#prefix, key, options?.revision ?? 0, serializable);
     try {
-      const { kv } = await engine.unary(KV_METHODS.range, request, readKeyAnswer, readOptions(options));
+      const { kv } = await engine.unary(KV_METHODS.range, request, readKeyResponse, readOptions(options));
       return kv && this.#reader.read(kv, nameOf(key));
     } catch (error) {
       throw withCallerStack(error);
@@ -135,7 +135,7 @@ export class Keyspace<Out, In = Out> {
     const { engine, requests } = this.context;
     const request = requests.put(this.#prefix, key, encoded, options ? putFields(options) : undefined);
     try {
-      const { revision, kv } = await engine.unary(KV_METHODS.put, request, readKeyAnswer, options);
+      const { revision, kv } = await engine.unary(KV_METHODS.put, request, readKeyResponse, options);
       return { revision, previous: kv && (await this.#reader.read(kv, nameOf(key))) };
     } catch (error) {
       throw withCallerStack(error);

@@ -18,7 +18,7 @@ export interface LeaseParts {
 /** A renewal is asked for when this part of the time has passed. */
 const RENEW_AFTER = 1 / 3;
 /** A member that has not answered after a further part is given up. */
-const PATIENCE = 1 / 6;
+const TIMEOUT_SHARE = 1 / 6;
 /** So much before the end the lease counts as lost: clocks run differently, and a holder must let go of its work. */
 const MARGIN = 1 / 10;
 
@@ -83,8 +83,8 @@ export class Lease {
 
   #waitForRenewal(): void {
     const leftMs = this.#leftMs();
-    const patienceMs = this.ttl * 1000 * PATIENCE;
-    this.#after(Math.min(leftMs, patienceMs), () => {
+    const waitLimitMs = this.ttl * 1000 * TIMEOUT_SHARE;
+    this.#after(Math.min(leftMs, waitLimitMs), () => {
       if (!this.isAlive) return;
       this.#renewals.goElsewhere();
       this.#waitForRenewal();

@@ -12,14 +12,14 @@ export type Renewed = (ttl: number, askedAt: number, answer: LeaseKeepAliveRespo
 
 export type OnBreak = (error: EtcdError | undefined) => void;
 
-interface Question {
+interface PendingRequest {
   readonly askedAt: number;
   readonly onRenewed: Renewed;
 }
 
 export class Renewals {
   readonly #engine: Engine;
-  readonly #open = new Map<bigint, Question>();
+  readonly #open = new Map<bigint, PendingRequest>();
   /** The leases that use the stream, each with the function that is told when it breaks. */
   readonly #users = new Map<bigint, OnBreak | undefined>();
   #stream: StreamCall | undefined;

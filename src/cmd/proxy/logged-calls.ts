@@ -23,12 +23,12 @@ function contentOf(type: MessageType<unknown>, message: Uint8Array, start: numbe
 class LoggedCall implements StreamCall {
   readonly #call: StreamCall;
   readonly #onRequest: NonNullable<OnMessage>;
-  readonly #onAnswer: NonNullable<OnMessage>;
+  readonly #onResponse: NonNullable<OnMessage>;
 
-  constructor(call: StreamCall, onRequest: NonNullable<OnMessage>, onAnswer: NonNullable<OnMessage>) {
+  constructor(call: StreamCall, onRequest: NonNullable<OnMessage>, onResponse: NonNullable<OnMessage>) {
     this.#call = call;
     this.#onRequest = onRequest;
-    this.#onAnswer = onAnswer;
+    this.#onResponse = onResponse;
   }
 
   get path(): string {
@@ -79,13 +79,13 @@ class LoggedCall implements StreamCall {
   }
 
   reply(...message: Parameters<NonNullable<OnMessage>>): void {
-    this.#onAnswer(...message);
+    this.#onResponse(...message);
     this.#call.reply(...message);
   }
 
   replyPieces(pieces: readonly Piece[]): void {
     const message = joinPieces(pieces);
-    this.#onAnswer(message, 0, message.length);
+    this.#onResponse(message, 0, message.length);
     this.#call.replyPieces(pieces);
   }
 
@@ -94,13 +94,13 @@ class LoggedCall implements StreamCall {
   }
 
   send(...message: Parameters<NonNullable<OnMessage>>): boolean {
-    this.#onAnswer(...message);
+    this.#onResponse(...message);
     return this.#call.send(...message);
   }
 
   sendPieces(pieces: readonly Piece[]): boolean {
     const message = joinPieces(pieces);
-    this.#onAnswer(message, 0, message.length);
+    this.#onResponse(message, 0, message.length);
     return this.#call.sendPieces(pieces);
   }
 

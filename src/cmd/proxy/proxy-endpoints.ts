@@ -4,7 +4,7 @@ import { CallMetrics } from '../../api/metrics/call-metrics.js';
 import type { Exposition } from '../../api/metrics/exposition.js';
 import { EtcdError } from '../../client/index.js';
 import { NodeHttpClient } from '../../node/http/http-client.js';
-import { RuntimeMetrics } from '../../node/runtime-metrics.js';
+import { RuntimeMetrics } from '../../node/runtime/runtime-metrics.js';
 import type { HttpResponse } from '../../platform/index.js';
 import type { ProxyCounters } from '../../proxy/index.js';
 import type { CallCounters, ServiceTable } from '../../transport/index.js';

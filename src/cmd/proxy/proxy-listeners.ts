@@ -2,7 +2,7 @@
 import { type MemberUrl, parseMemberUrl } from '../../embed/config/urls.js';
 import { HeldListeners, type Serving } from '../../embed/listeners/held-listeners.js';
 import { OpenConnections } from '../../node/net/open-connections.js';
-import { fileDescriptorLimit } from '../../node/runtime-metrics.js';
+import { fileDescriptorLimit } from '../../node/runtime/runtime-metrics.js';
 import type { ReloadingFiles } from '../../node/tls/reloading-files.js';
 import type { LogSink } from '../../platform/index.js';
 import { CommandLineError, type Settings } from './command-line.js';

@@ -7,7 +7,7 @@ import { addressesOf } from '../../node/net/host-resolver.js';
 import { OpenConnections } from '../../node/net/open-connections.js';
 import { SocketStream } from '../../node/net/socket-stream.js';
 import { systemRandom } from '../../node/random.js';
-import { fileDescriptorLimit } from '../../node/runtime-metrics.js';
+import { fileDescriptorLimit } from '../../node/runtime/runtime-metrics.js';
 import type { LogSink } from '../../platform/index.js';
 import { addressOf, Gateway, type Target } from '../../proxy/index.js';
 import { CommandLineError, type Settings } from './command-line.js';

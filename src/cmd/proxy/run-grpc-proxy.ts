@@ -7,7 +7,7 @@ import { answerHttp2 } from '../../embed/listeners/http2-exchange.js';
 import { systemClock } from '../../node/clock.js';
 import { gunzip } from '../../node/gunzip.js';
 import { createHttpServer } from '../../node/http/http-server.js';
-import { requestBytesMax } from '../../node/memory-limit.js';
+import { requestBytesMax } from '../../node/runtime/memory-limit.js';
 import type { LogSink } from '../../platform/index.js';
 import { GrpcProxy, ListedProxies, ProxyCounters, Registration, Upstream } from '../../proxy/index.js';
 import { encodeUtf8 } from '../../stdx/index.js';

@@ -2,8 +2,9 @@
  * `quoin gateway` and `quoin grpc-proxy` as programs: their log, the signals that stop them, and their exit
  * codes.
  */
+
+import { boundYoungGeneration } from '../../node/runtime/young-generation.js';
 import { notifyServiceManager } from '../../node/service-manager.js';
-import { boundYoungGeneration } from '../../node/young-generation.js';
 import type { LogSink } from '../../platform/index.js';
 import { openReadableLog } from '../../tool/terminal-log.js';
 import { onShutdownSignal } from '../signals.js';

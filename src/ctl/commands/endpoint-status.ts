@@ -21,7 +21,7 @@ const HEADERS = [
   'ERRORS',
 ];
 
-interface Answer {
+interface EndpointResult {
   readonly endpoint: string;
   readonly status: StatusResponse;
 }
@@ -33,7 +33,7 @@ export const endpointStatus: Command = {
   async run(call) {
     const endpoints = await call.endpoints(call.is('cluster'));
     const client = await call.connect();
-    const answers: Answer[] = [];
+    const answers: EndpointResult[] = [];
     for (const endpoint of endpoints) {
       try {
         answers.push({ endpoint, status: await client.rpc.maintenance.status({}, call.only(endpoint)) });
@@ -62,7 +62,7 @@ export const endpointStatus: Command = {
   },
 };
 
-function rowOf({ endpoint, status }: Answer): string[] {
+function rowOf({ endpoint, status }: EndpointResult): string[] {
   const { header, version, dbSize, leader, isLearner, raftTerm, raftIndex, raftAppliedIndex, errors } =
     status;
   return [
@@ -79,7 +79,7 @@ function rowOf({ endpoint, status }: Answer): string[] {
   ];
 }
 
-function fieldsOf(out: Output, { endpoint, status }: Answer): void {
+function fieldsOf(out: Output, { endpoint, status }: EndpointResult): void {
   headerFields(out, status.header);
   field(out, 'Version', goQuoted(status.version));
   field(out, 'DBSize', status.dbSize);

@@ -1,7 +1,7 @@
 import { AuthRoleGrantPermissionResponse, PermissionType } from '../../wire/index.js';
 import { badArguments, type Command } from '../command.js';
 import { permissionRange, RANGE_FLAGS } from '../permission-range.js';
-import { doneView } from '../print/answer-view.js';
+import { doneView } from '../print/done-view.js';
 
 export const roleGrantPermission: Command = {
   operands: '<role> <read|write|readwrite> <key> [range_end]',

@@ -1,7 +1,7 @@
 import { AuthRoleRevokePermissionResponse } from '../../wire/index.js';
 import { badArguments, type Command } from '../command.js';
 import { permissionRange, RANGE_FLAGS } from '../permission-range.js';
-import { doneView } from '../print/answer-view.js';
+import { doneView } from '../print/done-view.js';
 import { isOpen } from '../print/role-view.js';
 
 export const roleRevokePermission: Command = {

@@ -1,7 +1,7 @@
 import { AuthUserAddResponse } from '../../wire/index.js';
 import { badArguments, type Command, option } from '../command.js';
 import { newPassword } from '../new-password.js';
-import { doneView } from '../print/answer-view.js';
+import { doneView } from '../print/done-view.js';
 
 export const userAdd: Command = {
   operands: '<name>[:password]',

@@ -1,6 +1,6 @@
 import { AuthUserRevokeRoleResponse } from '../../wire/index.js';
 import { badArguments, type Command } from '../command.js';
-import { doneView } from '../print/answer-view.js';
+import { doneView } from '../print/done-view.js';
 
 export const userRevokeRole: Command = {
   operands: '<user> <role>',

@@ -7,9 +7,9 @@ import { Member, type MemberAddResponse, type MessageType, ResponseHeader } from
 import { field, headerFields } from './fields.js';
 import type { View } from './view.js';
 
-type Answer = Partial<MemberAddResponse>;
+type MembersResponse = Partial<MemberAddResponse>;
 
-export function membersView<T extends Answer>(
+export function membersView<T extends MembersResponse>(
   type: MessageType<T>,
   answer: T,
   simple: (out: Output) => void,
@@ -21,7 +21,7 @@ export function membersView<T extends Answer>(
   };
 }
 
-function hexJson({ header, member, members }: Answer): string {
+function hexJson({ header, member, members }: MembersResponse): string {
   return objectJson({
     header: hexHeader(header),
     member: member === undefined ? undefined : hexMember(member),

@@ -4,8 +4,8 @@ import { type BackupStatus, BUFFER_BYTES_MAX, Source, Uploader } from '../../bac
 import type { Closing, OwnReport } from '../../lifecycle/index.js';
 import { FileLocalState } from '../../node/backup/local-state.js';
 import { openArchive } from '../../node/backup/open-archive.js';
-import { cacheBytes } from '../../node/memory-limit.js';
 import { systemRandom } from '../../node/random.js';
+import { cacheBytes } from '../../node/runtime/memory-limit.js';
 import type { HttpClient, LogSink } from '../../platform/index.js';
 import type { Member } from '../../server/index.js';
 import type { BackupConfig } from '../config/backup.js';

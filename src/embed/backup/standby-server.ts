@@ -14,7 +14,7 @@ import { createHttpServer } from '../../node/http/http-server.js';
 import { openJwtSigner } from '../../node/jwt.js';
 import { OpenConnections } from '../../node/net/open-connections.js';
 import { systemRandom } from '../../node/random.js';
-import { fileDescriptorLimit, RuntimeMetrics } from '../../node/runtime-metrics.js';
+import { fileDescriptorLimit, RuntimeMetrics } from '../../node/runtime/runtime-metrics.js';
 import { type HttpRequest, type LogSink, type Respond, timeText } from '../../platform/index.js';
 import { API_VERSION } from '../../wire/index.js';
 import type { ServerConfig } from '../config/server-config.js';

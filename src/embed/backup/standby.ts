@@ -21,7 +21,7 @@ import { readNote, writeNote } from '../../node/backup/local-state.js';
 import { openArchive } from '../../node/backup/open-archive.js';
 import { NodeWorkspace } from '../../node/backup/workspace.js';
 import { systemClock } from '../../node/clock.js';
-import { makeFolder } from '../../node/make-folder.js';
+import { makeFolder } from '../../node/fs/make-folder.js';
 import { type LogSink, timeText } from '../../platform/index.js';
 import type { RestoreConfig } from '../config/backup.js';
 import type { ServerConfig } from '../config/server-config.js';

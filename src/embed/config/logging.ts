@@ -1,5 +1,5 @@
 /** `--logger`, `--log-...` and `--enable-log-rotation`. */
-import type { LogRotation } from '../../node/rotating-file.js';
+import type { LogRotation } from '../../node/fs/rotating-file.js';
 import type { LogLevel } from '../../platform/index.js';
 import { ConfigError } from './config-error.js';
 import type { ResolvedFlags } from './resolved-flags.js';

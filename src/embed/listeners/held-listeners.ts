@@ -21,7 +21,7 @@ import {
   type ServerOptions,
 } from '../../transport/index.js';
 import { addressOf, isSecure, type MemberUrl } from '../config/urls.js';
-import { OpenAnswers } from './open-answers.js';
+import { OpenResponses } from './open-responses.js';
 
 /** The protocols of an address. Connections that speak another one are closed. */
 export type Traffic = 'grpc' | 'http' | 'grpc+http';
@@ -87,7 +87,7 @@ interface HeldConnection {
  * Encodes the reason for rejecting a peer's certificate. For HTTP/1.1 it is deliberately not a valid response, so that
  * clients show it in their error.
  */
-function farewell(error: string, isHttp2: boolean): Uint8Array {
+function closingBytes(error: string, isHttp2: boolean): Uint8Array {
   return isHttp2 ? refusalFrames('server', error) : Buffer.from(`${error}\r\n\r\n`);
 }
 
@@ -107,7 +107,7 @@ export class HeldListeners {
   readonly #connections = new Set<ServerConnection>();
   /** The HTTP/1.1 connections. A Node.js server that does not listen itself keeps no list of them. */
   readonly #sockets = new Set<Socket>();
-  readonly #answers = new OpenAnswers();
+  readonly #answers = new OpenResponses();
   readonly #flushQueue = new FlushQueue(serverClock);
   /** Oldest first. */
   #held: HeldConnection[] = [];
@@ -186,7 +186,7 @@ export class HeldListeners {
       protocols: traffic === 'http' ? ['http/1.1'] : both,
       onRejected: (rejection) => this.#noteRejected(rejection),
       // Peers log this reason. gRPC clients would take it for a successful connection and reconnect immediately.
-      ...(side === 'peer' ? { farewell } : {}),
+      ...(side === 'peer' ? { closingBytes } : {}),
     };
   }
 

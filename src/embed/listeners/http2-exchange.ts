@@ -90,7 +90,7 @@ class CallWriter implements BodyWriter {
   }
 }
 
-function writeAnswer(call: HttpCall, method: string, { status, headers, body }: HttpResponse): void {
+function writeResponse(call: HttpCall, method: string, { status, headers, body }: HttpResponse): void {
   const fields = Object.entries(headers)
     .map(([name, value]): [string, string] => [name.toLowerCase(), value])
     .filter(([name]) => !HOP_FIELDS.has(name));
@@ -110,6 +110,6 @@ function writeAnswer(call: HttpCall, method: string, { status, headers, body }: 
 export function answerHttp2(answer: (request: HttpRequest, respond: Respond) => void): HttpCallHandler {
   return (call) => {
     const exchange = new Http2Exchange(call);
-    answer(exchange, (response) => writeAnswer(call, exchange.method, response));
+    answer(exchange, (response) => writeResponse(call, exchange.method, response));
   };
 }

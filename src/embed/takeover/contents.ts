@@ -3,7 +3,7 @@ import { lstatSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { BoltFile, CorruptBoltError } from '../../bolt/index.js';
 import { isEtcdLogFile } from '../../formats/index.js';
-import { FileBoltSource } from '../../node/bolt-source.js';
+import { FileBoltSource } from '../../node/fs/bolt-source.js';
 import { segmentNumber } from '../../storage/wal/segment-file.js';
 import { isPresent, type Layout, misplacedLogOf, namesIn, OLD_NAMES, SWITCH_NAME } from './layout.js';
 

@@ -1,7 +1,7 @@
 /** Writes Quoin's database and log from etcd's. */
 import { type TakenLog, takeState } from '../../formats/index.js';
 import { NODE_CRC32 } from '../../node/checksum.js';
-import { NodeDisk } from '../../node/disk.js';
+import { NodeDisk } from '../../node/fs/disk.js';
 import { systemRandom } from '../../node/random.js';
 import type { Entry, HardState } from '../../raft/index.js';
 import { type ProtocolName, Wal } from '../../storage/index.js';

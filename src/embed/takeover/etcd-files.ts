@@ -14,9 +14,9 @@ import {
   type TakenLog,
   unneededUpTo,
 } from '../../formats/index.js';
-import { FileBoltSource } from '../../node/bolt-source.js';
-import { NodeDisk } from '../../node/disk.js';
-import { tryLockFile } from '../../node/file-lock.js';
+import { FileBoltSource } from '../../node/fs/bolt-source.js';
+import { NodeDisk } from '../../node/fs/disk.js';
+import { tryLockFile } from '../../node/fs/file-lock.js';
 import { DataDirError } from '../../storage/index.js';
 import { type Layout, namesIn } from './layout.js';
 

@@ -2,7 +2,7 @@
 import { existsSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Member } from '../../membership/index.js';
-import { DataDirLock } from '../../node/data-dir-lock.js';
+import { DataDirLock } from '../../node/fs/data-dir-lock.js';
 import { bytesText, durationText, type LogSink, type Progress } from '../../platform/index.js';
 import { DataDirError } from '../../storage/index.js';
 import { MARK_FILE } from '../copies/files.js';
@@ -20,7 +20,7 @@ export const LOG_NOTE_NAME = 'log-is-elsewhere.wal';
 
 export interface TakeoverOptions {
   /** How long to wait for the lock. */
-  readonly patienceMs?: number;
+  readonly waitLimitMs?: number;
   /** The autopilot brings a member that was removed back into its cluster, so such a member is taken over too. */
   readonly hasAutopilot?: boolean;
   /** Resolves with the reason why Quoin cannot be in a cluster with these members, if there is one. */
@@ -38,9 +38,9 @@ export async function takeOverEtcdData(
   log: LogSink,
   options: TakeoverOptions = {},
 ): Promise<void> {
-  const { patienceMs = 0 } = options;
+  const { waitLimitMs = 0 } = options;
   const { dataDir, walDir } = layout;
-  const lock = await DataDirLock.acquire(dataDir, { ...(isPresent(walDir) && { walDir }), patienceMs, log });
+  const lock = await DataDirLock.acquire(dataDir, { ...(isPresent(walDir) && { walDir }), waitLimitMs, log });
   try {
     settleSwitch(layout, log);
     const contents = contentsOf(layout);

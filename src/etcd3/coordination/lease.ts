@@ -36,7 +36,7 @@ interface LeaseEvents {
 /** A renewal is asked for each time this part of the lease's time has passed. */
 const RENEW_AFTER = 1 / 3;
 /** In intervals: a renewal fails if it has no response shortly after the next one is due. */
-const PATIENCE = 1.1;
+const TIMEOUT_SHARE = 1.1;
 /** Timers cannot wait for as long as leases can last. */
 const RENEW_MS_MAX = 3_600_000;
 
@@ -219,11 +219,11 @@ export class Lease extends EventEmitter<LeaseEvents> {
         reject(new ClientClosedError('Lease'));
       });
       const leftMs = this.#isKeptAlive ? this.#expiresAt - ports.clock.now() : 0;
-      const patienceMs = Math.min(
-        this.#intervalMs * PATIENCE,
+      const waitLimitMs = Math.min(
+        this.#intervalMs * TIMEOUT_SHARE,
         leftMs > 0 ? leftMs : Number.POSITIVE_INFINITY,
       );
-      const timer = ports.clock.setTimer(patienceMs, () => {
+      const timer = ports.clock.setTimer(waitLimitMs, () => {
         end();
         renewals.goElsewhere();
         renewals.forget(BigInt(id));

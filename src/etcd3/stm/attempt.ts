@@ -56,9 +56,9 @@ export class Attempt implements ICallable {
     refuse(request, NOT_IN_READS, 'read');
     const key = request.key!;
     const written = this.#writes.find(key);
-    if (written === null) return answerOf([]);
+    if (written === null) return responseOf([]);
     if (written !== undefined && written.ignore_value !== true) {
-      return answerOf([{ key, value: written.value ?? Buffer.alloc(0) }]);
+      return responseOf([{ key, value: written.value ?? Buffer.alloc(0) }]);
     }
     const name = key.toString('latin1');
     let read = this.#reads.get(name);
@@ -121,6 +121,6 @@ function refuse(request: object, fields: readonly string[], kind: string): void 
   throw new Error(`"${found}" is not supported in ${kind} requests within STM transactions`);
 }
 
-function answerOf(kvs: { key: Buffer; value: Buffer }[]): IRangeResponse {
+function responseOf(kvs: { key: Buffer; value: Buffer }[]): IRangeResponse {
   return { kvs, more: false, count: String(kvs.length) } as unknown as IRangeResponse;
 }

@@ -18,7 +18,7 @@ export interface Floor {
 }
 
 /** A key as a read found it; revision 0: absent. */
-export interface ReadAnswer {
+export interface ReadResult {
   readonly modRevision: number;
   /** The revision of the state that was read. */
   readonly revision: number;
@@ -57,7 +57,7 @@ export class Consistency {
   }
 
   /** Returns why a read is older than what was acknowledged when it began, or undefined if it is not. */
-  staleness(key: string, { modRevision, revision }: ReadAnswer, floor: Floor): string | undefined {
+  staleness(key: string, { modRevision, revision }: ReadResult, floor: Floor): string | undefined {
     if (revision < floor.revision) {
       return `a read of ${key} was answered at revision ${revision}; revision ${floor.revision} had been acknowledged before it began`;
     }

@@ -194,14 +194,14 @@ function decodeScript(text: string): LabLink {
 
 function decodeSim(text: string): LabLink {
   const fields = text.split(',');
-  const [seedText, minutesText, version = '', leaseText = '0', guestText = '0', protocol = 'legacy'] = fields;
+  const [seedText, minutesText, version = '', leaseText = '0', userText = '0', protocol = 'legacy'] = fields;
   const linkVersion = parseVersion(fields[6] ?? (protocol === 'legacy' ? '1' : '2'));
   const seed = Number(seedText);
   const minutes = Number(minutesText);
   if (!Number.isSafeInteger(seed) || seed < 0) throw new LinkError('the link names no seed of the simulator');
   if (!(minutes > 0 && minutes <= 60)) throw new LinkError('the link names no simulated time');
   const leaseClients = Number(leaseText);
-  const guests = Number(guestText);
+  const guests = Number(userText);
   if (![leaseClients, guests].every((count) => Number.isInteger(count) && count >= 0 && count <= 100)) {
     throw new LinkError('the link names no number of clients');
   }

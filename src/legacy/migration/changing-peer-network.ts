@@ -15,7 +15,7 @@ import type { Message, SnapshotMessage } from '../../raft/index.js';
 import type {
   FailoverNetwork,
   LeaseForwarder,
-  MemberQuestions,
+  MemberRequests,
   Peer,
   PeerNetwork,
   PeerReceiver,
@@ -66,7 +66,7 @@ export class ChangingPeerNetwork implements PeerNetwork {
     return (this.#needed ?? this.#quoin).leases;
   }
 
-  get questions(): MemberQuestions | undefined {
+  get questions(): MemberRequests | undefined {
     return this.#needed?.questions;
   }
 

@@ -8,7 +8,7 @@ import { ProtocolChange, RequestKind } from '../../wire/index.js';
 import { WANTED_PROTOCOL_PATH } from './protocol-probe.js';
 
 const INTERVAL_MS = 2000;
-const ANSWER_MS = 2000;
+const RESPONSE_MS = 2000;
 
 export interface ProtocolMonitorParts {
   readonly clock: Clock;
@@ -64,7 +64,7 @@ export class ProtocolMonitor {
   async #isTold(peerUrls: readonly string[]): Promise<boolean> {
     for (const url of peerUrls) {
       try {
-        const { status, body } = await this.#parts.http.get(`${url}${WANTED_PROTOCOL_PATH}`, ANSWER_MS);
+        const { status, body } = await this.#parts.http.get(`${url}${WANTED_PROTOCOL_PATH}`, RESPONSE_MS);
         return status === 200 && body === 'etcd';
       } catch {
         // The next URL may work.

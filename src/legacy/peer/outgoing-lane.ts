@@ -23,7 +23,7 @@ import {
 } from './limits.js';
 
 /** The only response is a short greeting. */
-const ANSWER_BYTES_MAX = 1024;
+const RESPONSE_BYTES_MAX = 1024;
 
 export interface LaneOwner {
   /** The peer's URLs, best first; may change. */
@@ -159,7 +159,7 @@ export class OutgoingLane {
       flushQueue: this.#env.flushQueue,
       authority: authorityOf(url),
       userAgent: `quoin/${this.#env.self.version}`,
-      maxRecvMessageBytes: ANSWER_BYTES_MAX,
+      maxRecvMessageBytes: RESPONSE_BYTES_MAX,
       keepalive: this.#keepalive(),
       onRoundTrip: (ms) => this.#noteRoundTrip(ms),
     });
@@ -179,12 +179,12 @@ export class OutgoingLane {
   #keepalive(): KeepaliveOptions {
     const { electionMs } = this.#env;
     if (this.kind === 'bulk') return { intervalMs: electionMs, timeoutMs: BULK_SILENCE_FACTOR * electionMs };
-    const patienceMs = (): number =>
+    const waitLimitMs = (): number =>
       Math.min(SILENT_ROUND_TRIPS * this.#roundTripMs, SILENCE_FACTOR_MAX * electionMs);
     return {
       intervalMs: electionMs / 4,
       get timeoutMs() {
-        return (3 * electionMs) / 4 + patienceMs();
+        return (3 * electionMs) / 4 + waitLimitMs();
       },
     };
   }

@@ -4,7 +4,7 @@
  * peer's URLs.
  */
 
-import { CALL_ANSWER_BYTES_MAX, CALL_TIMEOUT_FACTOR } from '../../peer/index.js';
+import { CALL_RESPONSE_BYTES_MAX, CALL_TIMEOUT_FACTOR } from '../../peer/index.js';
 import type { ByteStream } from '../../platform/index.js';
 import { ClientConnection, Status } from '../../transport/index.js';
 import type { PeerEnvironment } from './environment.js';
@@ -85,7 +85,7 @@ export class PeerCalls {
       flushQueue: this.#env.flushQueue,
       authority: authorityOf(url),
       userAgent: `quoin/${this.#env.self.version}`,
-      maxRecvMessageBytes: CALL_ANSWER_BYTES_MAX,
+      maxRecvMessageBytes: CALL_RESPONSE_BYTES_MAX,
     });
     const connected = { wire, connection };
     this.#connections.set(peer, connected);

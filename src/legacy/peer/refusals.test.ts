@@ -132,11 +132,11 @@ function listenAndForbid(w: MemoryWeb, url: string): void {
   // HEADERS with END_STREAM and END_HEADERS of stream 1: `:status: 403`, as a literal with a name of the static table.
   const forbidden = [0, 0, 5, 1, 5, 0, 0, 0, 1, 8, 3, 0x34, 0x30, 0x33];
   w.listen(url, (stream) => {
-    let isAnswered = false;
+    let hasResponse = false;
     stream.handlers = {
       onData: () => {
-        if (!isAnswered) stream.write(Uint8Array.from([...settings, ...forbidden]));
-        isAnswered = true;
+        if (!hasResponse) stream.write(Uint8Array.from([...settings, ...forbidden]));
+        hasResponse = true;
       },
       onDrain: () => {},
       onClose: () => {},

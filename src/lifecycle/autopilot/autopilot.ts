@@ -8,17 +8,17 @@ import type { AutomaticActions, Member, MemberHistory } from '../../server/index
 import { AlarmType, type Refusal } from '../../wire/index.js';
 import { Brake } from '../brake.js';
 import { RECOVERY_PAUSE_MS_MAX, WAIT_LOG_MS } from '../limits.js';
+import type { CancellableWait } from '../start/cancellable-wait.js';
 import type { OwnReport } from '../start/member-report.js';
 import { runningIn } from '../start/never-ran.js';
-import type { Patience } from '../start/patience.js';
 import {
-  answerAt,
-  answerOf,
   isRunning,
-  type PeerAnswers,
-  type PeerSurvey,
+  type PeerPoller,
+  type PeerResponses,
+  responseAt,
+  responseOf,
   withoutForeign,
-} from '../start/peer-survey.js';
+} from '../start/peer-poller.js';
 import { lackOfConsent } from './consent.js';
 import { Durations } from './durations.js';
 import { isSilent } from './evidence.js';
@@ -36,8 +36,8 @@ import { type AutopilotSettings, hasUrlIn, isWanted, labelOf, type MemberList, u
 export interface AutopilotParts {
   readonly member: Member;
   readonly history: MemberHistory;
-  readonly survey: PeerSurvey;
-  readonly patience: Patience;
+  readonly poller: PeerPoller;
+  readonly waits: CancellableWait;
   readonly report: OwnReport;
   readonly actions: AutomaticActions;
   readonly sink: LogSink;
@@ -72,9 +72,9 @@ export class Autopilot {
 
   /** Runs until the member is closed. */
   async run(): Promise<void> {
-    const { member, patience, report, sink } = this.#parts;
+    const { member, waits, report, sink } = this.#parts;
     for (;;) {
-      await patience.within(this.#settings.electionMs / 2);
+      await waits.within(this.#settings.electionMs / 2);
       const reason = (await this.#round()) ?? '';
       report.obstacle = reason;
       if (reason === '' || member.clock.now() - this.#loggedAt < WAIT_LOG_MS) continue;
@@ -113,7 +113,7 @@ export class Autopilot {
 
   /** A learner that was removed before it had received the member list has no peer that could tell it, so every member asks. */
   async #checkMembership(wanted: MemberList): Promise<Obstacle> {
-    const { member, history, survey, report, onRemoved } = this.#parts;
+    const { member, history, poller, report, onRemoved } = this.#parts;
     const { cluster, appliedIndex: index, appliedTerm: term } = member.machine;
     const isSaidRemoved = this.#isSaidRemoved;
     this.#isSaidRemoved = false;
@@ -129,7 +129,7 @@ export class Autopilot {
       committed: { index, term },
     };
     const lack = await lackOfConsent(standing, {
-      survey,
+      poller,
       wanted,
       token: report.settings.token,
       needsRemoval: true,
@@ -168,7 +168,7 @@ export class Autopilot {
 
   /** Connections to the old address outlive a wrong new one, which would show only when all members have restarted. */
   async #move(self: ClusterMember): Promise<Obstacle> {
-    const { member, survey, report } = this.#parts;
+    const { member, poller, report } = this.#parts;
     const { peerUrls } = this.#settings;
     const change = `from ${self.peerUrls.join()} to ${peerUrls.join()}`;
     const running = runningIn(await this.#askMembers(), member.options.clusterId);
@@ -179,7 +179,7 @@ export class Autopilot {
       return text;
     }
     const isAlone = member.machine.cluster.list().length === 1;
-    const isReached = isAlone || (await survey.isReached(peers, peerUrls, report.instance));
+    const isReached = isAlone || (await poller.isReached(peers, peerUrls, report.instance));
     if (isReached === false) {
       return `the peer URLs are not changed ${change}, because the peers do not reach this member there: correct its flags`;
     }
@@ -194,14 +194,14 @@ export class Autopilot {
 
   /** Members that each began alone share a list, but never connect to each other. */
   async #askMissing(wanted: MemberList): Promise<void> {
-    const { member, history, survey, report } = this.#parts;
+    const { member, history, poller, report } = this.#parts;
     const members = member.machine.cluster.list();
     const missing = urlsOf(wanted).filter((url) => !members.some((each) => hasUrlIn(each, [url])));
     const now = member.clock.now();
     if (missing.length === 0 || now - this.#missingAskedAt < MISSING_ELECTIONS * this.#settings.electionMs)
       return;
     this.#missingAskedAt = now;
-    for (const { cluster, report: theirs } of [...(await survey.ask(missing)).values()].filter(isRunning)) {
+    for (const { cluster, report: theirs } of [...(await poller.ask(missing)).values()].filter(isRunning)) {
       if (cluster.clusterId === member.options.clusterId && !history.differsFrom(theirs?.history?.id))
         continue;
       report.settings.conflicts.note(
@@ -212,13 +212,13 @@ export class Autopilot {
   }
 
   /** Asks the members at their stored URLs, and at those in the list. */
-  async #askMembers(): Promise<PeerAnswers> {
-    const { member, history, survey } = this.#parts;
+  async #askMembers(): Promise<PeerResponses> {
+    const { member, history, poller } = this.#parts;
     const { candidates } = this.#settings;
     const urls = member.machine.cluster
       .list()
       .flatMap(({ name, peerUrls }) => [...peerUrls, ...(candidates.get(name) ?? [])]);
-    return withoutForeign(await survey.ask(urls), history);
+    return withoutForeign(await poller.ask(urls), history);
   }
 
   async #shrink(wanted: MemberList, self: ClusterMember, isSurplus: boolean): Promise<Obstacle> {
@@ -259,13 +259,13 @@ export class Autopilot {
     return undefined;
   }
 
-  #responds(answers: PeerAnswers, voter: ClusterMember): boolean {
+  #responds(answers: PeerResponses, voter: ClusterMember): boolean {
     const { clusterId, memberId } = this.#parts.member.options;
-    return voter.id === memberId || answerOf(answers, clusterId, voter) !== undefined;
+    return voter.id === memberId || responseOf(answers, clusterId, voter) !== undefined;
   }
 
   /** Nobody is removed until every wanted member is a running voter, so a successor always comes first. */
-  #areAllPresent(wanted: MemberList, answers: PeerAnswers): boolean {
+  #areAllPresent(wanted: MemberList, answers: PeerResponses): boolean {
     const live = this.#parts.member.machine.cluster
       .voters()
       .filter((voter) => this.#responds(answers, voter));
@@ -275,10 +275,10 @@ export class Autopilot {
   }
 
   /** During a rolling update the members disagree, and the longer list may be the newer one. */
-  #isUnanimous(wanted: MemberList, answers: PeerAnswers): boolean {
+  #isUnanimous(wanted: MemberList, answers: PeerResponses): boolean {
     const own = urlsOf(wanted).join();
     return this.#parts.member.machine.cluster.voters().every((voter) => {
-      const answer = answerAt(answers, voter.peerUrls);
+      const answer = responseAt(answers, voter.peerUrls);
       if (answer?.cluster === undefined) return true;
       // A member without an autopilot has no list. If it is not wanted either, the settings are incomplete.
       return answer.report?.wanted === undefined
@@ -297,8 +297,8 @@ export class Autopilot {
   }
 
   #isCurrent(): Promise<boolean> {
-    const { member, patience } = this.#parts;
-    return patience.succeeds(this.#settings.electionMs, (done) => member.readBarrier(done));
+    const { member, waits } = this.#parts;
+    return waits.succeeds(this.#settings.electionMs, (done) => member.readBarrier(done));
   }
 
   async #change(action: string, subject: ClusterMember, text: string, begin: Request): Promise<void> {
@@ -307,7 +307,7 @@ export class Autopilot {
 
   /** Resolves with whether the request succeeded in time. A later round tries again if it did not. */
   async #attempt(action: string, { id }: ClusterMember, begin: Request): Promise<boolean> {
-    const { member, patience } = this.#parts;
+    const { member, waits } = this.#parts;
     const { electionMs } = this.#settings;
     const key = `${action} ${id}`;
     const brake =
@@ -320,7 +320,7 @@ export class Autopilot {
     this.#brakes.set(key, brake);
     if (!brake.isDue) return false;
     brake.note();
-    return patience.succeeds(2 * member.requestTimeoutMs, begin);
+    return waits.succeeds(2 * member.requestTimeoutMs, begin);
   }
 }
 

@@ -1,14 +1,14 @@
 /** Decides which of the responding members belong to the cluster that a member without data is meant to join. */
 import type { Conflicts } from '../history/conflicts.js';
 import { quorumOf } from '../start/never-ran.js';
-import type { PeerAnswer, PeerAnswers } from '../start/peer-survey.js';
+import type { PeerResponse, PeerResponses } from '../start/peer-poller.js';
 import { listedAmong } from './evidence.js';
 import type { MemberList } from './settings.js';
 
-const nameOf = ({ cluster, report }: PeerAnswer): string =>
+const nameOf = ({ cluster, report }: PeerResponse): string =>
   `cluster ${cluster?.clusterId.toString(16)}${report?.history === undefined ? '' : ` with history ${report.history.id}`}`;
 
-function mayBeSame(a: PeerAnswer, b: PeerAnswer): boolean {
+function mayBeSame(a: PeerResponse, b: PeerResponse): boolean {
   const [ours, theirs] = [a.report?.history?.id, b.report?.history?.id];
   return (
     a.cluster?.clusterId === b.cluster?.clusterId &&
@@ -18,11 +18,11 @@ function mayBeSame(a: PeerAnswer, b: PeerAnswer): boolean {
 
 /** Returns the responses of that cluster, or the reason to wait. A stray member does not outweigh a majority of the list. */
 export function chooseCluster(
-  answers: PeerAnswers,
+  answers: PeerResponses,
   wanted: MemberList,
   token: string | undefined,
   conflicts: Conflicts,
-): PeerAnswers | string {
+): PeerResponses | string {
   const { known, strangers } = listedAmong(answers, wanted, token);
   for (const text of strangers) conflicts.note('cluster', text);
   if (known.length === 0) return `no running member is one that the settings name: ${strangers.join('; ')}`;

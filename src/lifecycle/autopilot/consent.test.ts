@@ -15,7 +15,7 @@ const memberOf = (n) => ({
 const WANTED = new Map([1, 2, 3].map((n) => [`m${n}`, [`u${n}`]]));
 
 /** Member `n` lists the members `listed`. Without `report` it is etcd. */
-function answerOf(n, listed, report) {
+function responseOf(n, listed, report) {
   const cluster = { peerUrl: `u${n}`, clusterId: 9n, members: listed.map(memberOf) };
   return [`u${n}`, { cluster, report: report && { memberId: String(n), ...report } }];
 }
@@ -24,7 +24,7 @@ const of = (id, more) => ({ history: { id, splitOff: [] }, ...more });
 
 /** Member 3 asks whether it was removed. */
 function lackFor(id, entries, hasQuorum = true, onUnconfirmed = undefined) {
-  const survey = {
+  const poller = {
     explore: async () => new Map(entries),
     current: async (peers) => (hasQuorum ? peers[0] : undefined),
   };
@@ -35,38 +35,43 @@ function lackFor(id, entries, hasQuorum = true, onUnconfirmed = undefined) {
     isJoining: false,
     committed: { index: 40, term: 2 },
   };
-  return lackOfConsent(standing, { survey, wanted: WANTED, token: 't', needsRemoval: true, onUnconfirmed });
+  return lackOfConsent(standing, { poller, wanted: WANTED, token: 't', needsRemoval: true, onUnconfirmed });
 }
 
 test('a member of the same history with a quorum confirms a removal', async () => {
-  assert.equal(await lackFor('aa', [answerOf(1, [1], of('aa'))]), undefined);
-  assert.match(await lackFor('aa', [answerOf(1, [1], of('aa'))], false), /no leader/);
-  assert.match(await lackFor('aa', [answerOf(1, [1, 2, 3], of('aa'))]), /no leader/);
+  assert.equal(await lackFor('aa', [responseOf(1, [1], of('aa'))]), undefined);
+  assert.match(await lackFor('aa', [responseOf(1, [1], of('aa'))], false), /no leader/);
+  assert.match(await lackFor('aa', [responseOf(1, [1, 2, 3], of('aa'))]), /no leader/);
   assert.match(
-    await lackFor('aa', [answerOf(1, [1, 2], of('bb')), answerOf(2, [1, 2], of('bb'))]),
+    await lackFor('aa', [responseOf(1, [1, 2], of('bb')), responseOf(2, [1, 2], of('bb'))]),
     /no leader/,
   );
 });
 
 test("a leader's word alone is reported as unconfirmed, so that the copy is kept", async () => {
   let count = 0;
-  await lackFor('aa', [answerOf(1, [1, 2], of('aa')), answerOf(2, [1, 2], of('aa'))], true, () => count++);
+  await lackFor(
+    'aa',
+    [responseOf(1, [1, 2], of('aa')), responseOf(2, [1, 2], of('aa'))],
+    true,
+    () => count++,
+  );
   assert.equal(count, 0);
-  await lackFor('aa', [answerOf(1, [1], of('aa'))], true, () => count++);
+  await lackFor('aa', [responseOf(1, [1], of('aa'))], true, () => count++);
   assert.equal(count, 1);
 });
 
 test('a cluster that has split this member off gets no consent', async () => {
   const forced = { history: { id: 'bb', splitOff: ['3'] } };
   assert.match(
-    await lackFor(undefined, [answerOf(1, [1, 2], forced), answerOf(2, [1, 2], forced)]),
+    await lackFor(undefined, [responseOf(1, [1, 2], forced), responseOf(2, [1, 2], forced)]),
     /--force-new-cluster/,
   );
 });
 
 test('one member does not outweigh a majority that still has this one', async () => {
   assert.match(
-    await lackFor('aa', [answerOf(1, [1], of('aa')), answerOf(2, [1, 2, 3], of('aa'))]),
+    await lackFor('aa', [responseOf(1, [1], of('aa')), responseOf(2, [1, 2, 3], of('aa'))]),
     /still has it/,
   );
 });
@@ -77,15 +82,18 @@ test('where a history is unknown, a majority of the last known voters must agree
     [undefined, of('aa')],
     [undefined, undefined],
   ]) {
-    assert.match(await lackFor(own, [answerOf(1, [1], report)]), /no majority/);
-    assert.equal(await lackFor(own, [answerOf(1, [1, 2], report), answerOf(2, [1, 2], report)]), undefined);
+    assert.match(await lackFor(own, [responseOf(1, [1], report)]), /no majority/);
+    assert.equal(
+      await lackFor(own, [responseOf(1, [1, 2], report), responseOf(2, [1, 2], report)]),
+      undefined,
+    );
   }
 });
 
 test('a replaced voter agrees through its successor, but not without an original voter', async () => {
   const replacing = (...numbers) =>
     [1, 2]
-      .map((n) => answerOf(n, [1, 2]))
+      .map((n) => responseOf(n, [1, 2]))
       .map(([url, { cluster }]) => {
         const members = cluster.members.map((each) =>
           numbers.includes(Number(each.id)) ? { ...each, id: each.id + 10n } : each,
@@ -100,7 +108,7 @@ test('a replaced voter agrees through its successor, but not without an original
 
 test('a cluster that lacks a committed entry gets no consent', async () => {
   const outline = { applied: 90, terms: [{ index: 30, term: 3 }] };
-  assert.match(await lackFor('aa', [answerOf(1, [1], of('aa', { outline }))]), /lacks the entry 40/);
+  assert.match(await lackFor('aa', [responseOf(1, [1], of('aa', { outline }))]), /lacks the entry 40/);
 });
 
 function chosenAmong(entries, wanted = WANTED) {
@@ -109,23 +117,23 @@ function chosenAmong(entries, wanted = WANTED) {
 }
 
 test('a joiner believes only members with the listed name and its own token', () => {
-  assert.equal(chosenAmong([answerOf(1, [1, 2], { token: 't' }), answerOf(2, [1, 2])]), 'u1,u2');
-  assert.match(chosenAmong([answerOf(1, [1], { token: 'other' })]), /another --initial-cluster-token/);
+  assert.equal(chosenAmong([responseOf(1, [1, 2], { token: 't' }), responseOf(2, [1, 2])]), 'u1,u2');
+  assert.match(chosenAmong([responseOf(1, [1], { token: 'other' })]), /another --initial-cluster-token/);
   assert.match(
-    chosenAmong([answerOf(1, [1])], new Map([['test', ['u1']]])),
+    chosenAmong([responseOf(1, [1])], new Map([['test', ['u1']]])),
     /named m1, but the list says test/,
   );
 });
 
 test('a joiner waits between two histories, unless one has a majority of the list', () => {
-  const [a, b] = [answerOf(1, [1], of('aa')), answerOf(2, [2, 3], of('bb'))];
+  const [a, b] = [responseOf(1, [1], of('aa')), responseOf(2, [2, 3], of('bb'))];
   assert.match(chosenAmong([a, b]), /different clusters/);
-  assert.equal(chosenAmong([a, b, answerOf(3, [2, 3], of('bb'))]), 'u2,u3');
+  assert.equal(chosenAmong([a, b, responseOf(3, [2, 3], of('bb'))]), 'u2,u3');
 });
 
 test("the leader's view decides who is silent", () => {
-  const follower = answerOf(2, [1, 2, 3], { leader: '1', hears: ['1'] });
-  const leader = (hears) => answerOf(1, [1, 2, 3], { leader: '1', hears });
+  const follower = responseOf(2, [1, 2, 3], { leader: '1', hears: ['1'] });
+  const leader = (hears) => responseOf(1, [1, 2, 3], { leader: '1', hears });
   const verdicts = [[follower], [follower, leader(['2', '3'])], [follower, leader(['2'])]].map((entries) =>
     isSilent(new Map(entries), follower[1], memberOf(3)),
   );

@@ -7,12 +7,12 @@ import { compareWithOutline, type LogPoint, type MemberHistory } from '../../ser
 import type { Identity } from '../../state-machine/index.js';
 import { hasHistory, lists, quorumOf, runningIn } from '../start/never-ran.js';
 import {
-  answerOf,
-  type PeerAnswers,
-  type PeerSurvey,
-  type RunningAnswer,
+  type PeerPoller,
+  type PeerResponses,
+  type RunningResponse,
+  responseOf,
   withoutForeign,
-} from '../start/peer-survey.js';
+} from '../start/peer-poller.js';
 import { listedAmong } from './evidence.js';
 import { type MemberList, urlsOf } from './settings.js';
 
@@ -30,7 +30,7 @@ export interface Standing {
 }
 
 export interface ConsentRequest {
-  readonly survey: PeerSurvey;
+  readonly poller: PeerPoller;
   readonly wanted: MemberList;
   /** The hash of this member's token. */
   readonly token: string;
@@ -46,17 +46,17 @@ export async function lackOfConsent(
   request: ConsentRequest,
 ): Promise<string | undefined> {
   const { identity, history, members = [], committed } = standing;
-  const { survey, wanted, token, needsRemoval } = request;
+  const { poller, wanted, token, needsRemoval } = request;
   const urls = [...urlsOf(wanted), ...members.flatMap(({ peerUrls }) => peerUrls)];
-  const answers = withoutForeign(await survey.explore(urls), history);
-  const agrees = (answer: RunningAnswer): boolean =>
+  const answers = withoutForeign(await poller.explore(urls), history);
+  const agrees = (answer: RunningResponse): boolean =>
     !history.differsFrom(answer.report?.history?.id) &&
     !(needsRemoval && identity && lists(answer, identity.memberId));
   const running =
     identity === undefined
       ? listedAmong(answers, wanted, token).known
       : runningIn(answers, identity.clusterId);
-  const view = await survey.current(running.filter(hasHistory).filter(agrees));
+  const view = await poller.current(running.filter(hasHistory).filter(agrees));
   if (view === undefined || !agrees(view)) return 'no leader of its own history confirms that with a quorum';
   if (needsRemoval && isKeptByMajority(standing, answers)) {
     return 'a majority of the voters that this member last knew still has it as a member';
@@ -79,11 +79,11 @@ export async function lackOfConsent(
 }
 
 /** An older release does not begin a new history when it is forced, so a member of the own history may still have split off. */
-function isKeptByMajority({ identity, members = [] }: Standing, answers: PeerAnswers): boolean {
+function isKeptByMajority({ identity, members = [] }: Standing, answers: PeerResponses): boolean {
   if (identity === undefined) return false;
   const voters = members.filter(({ isLearner }) => !isLearner);
   const keeping = voters.filter((voter) => {
-    const answer = answerOf(answers, identity.clusterId, voter);
+    const answer = responseOf(answers, identity.clusterId, voter);
     return voter.id === identity.memberId || (answer !== undefined && lists(answer, identity.memberId));
   });
   return keeping.length >= quorumOf(voters.length);
@@ -92,16 +92,16 @@ function isKeptByMajority({ identity, members = [] }: Standing, answers: PeerAns
 function agreeingMajority(
   { members }: Standing,
   wanted: MemberList,
-  answers: PeerAnswers,
-  view: RunningAnswer,
+  answers: PeerResponses,
+  view: RunningResponse,
 ): 'original' | 'with-successors' | 'none' {
   const { clusterId } = view.cluster;
-  const idsOf = ({ cluster }: RunningAnswer): string => cluster.members.map(({ id }) => id).join();
+  const idsOf = ({ cluster }: RunningResponse): string => cluster.members.map(({ id }) => id).join();
   const voters = members?.filter(({ isLearner }) => !isLearner);
   const asked =
     voters ?? view.cluster.members.filter(({ name, isLearner }) => !isLearner && wanted.has(name));
   const agrees = (current: ClusterMember | undefined): boolean => {
-    const answer = current && answerOf(answers, clusterId, current);
+    const answer = current && responseOf(answers, clusterId, current);
     return answer !== undefined && idsOf(answer) === idsOf(view);
   };
   const originals = asked.filter(({ id }) => agrees(view.cluster.members.find((member) => member.id === id)));

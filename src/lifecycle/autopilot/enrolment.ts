@@ -16,7 +16,13 @@ import type { Room } from '../room.js';
 import { BootstrapError } from '../start/bootstrap-error.js';
 import { type FirstStart, joiningOf, unlistedName } from '../start/first-start.js';
 import { hasHistory, type Identity, judgeId, quorumOf, type Verdict, votersOf } from '../start/never-ran.js';
-import { answerAt, answerOf, isRunning, type PeerAnswers, type RunningAnswer } from '../start/peer-survey.js';
+import {
+  isRunning,
+  type PeerResponses,
+  type RunningResponse,
+  responseAt,
+  responseOf,
+} from '../start/peer-poller.js';
 import { chooseCluster } from './choose-cluster.js';
 import { Durations } from './durations.js';
 import { isSilent, mayBeHeard } from './evidence.js';
@@ -58,8 +64,8 @@ type Outcome = FirstStart | string;
 /** The state of a cluster with a leader. */
 interface Situation {
   readonly wanted: MemberList;
-  readonly answers: PeerAnswers;
-  readonly view: RunningAnswer;
+  readonly answers: PeerResponses;
+  readonly view: RunningResponse;
   /** The voters that have responded. */
   readonly live: readonly ClusterMember[];
 }
@@ -96,13 +102,13 @@ export class Enrolment {
     for (;;) {
       const outcome = await this.#round(emptyLog);
       if (typeof outcome !== 'string') return outcome;
-      await this.#parts.waiting.patience.waitBecause(outcome);
+      await this.#parts.waiting.waits.waitBecause(outcome);
     }
   }
 
   async #round(emptyLog: Identity | undefined): Promise<Outcome> {
     const { name, peerUrls } = this.#settings;
-    const { survey, report } = this.#parts.waiting;
+    const { poller, report } = this.#parts.waiting;
     const { wanted } = this.#intention;
     if (!this.#settings.candidates.has(name)) throw unlistedName(name);
     if (!wanted.has(name)) {
@@ -110,14 +116,14 @@ export class Enrolment {
       return `${name} is not among the wanted members ${[...wanted.keys()].join(', ')}`;
     }
     const founding = this.#founding.offer(wanted);
-    const all = await survey.explore(urlsOf(wanted));
-    const own = answerAt(all, peerUrls);
+    const all = await poller.explore(urlsOf(wanted));
+    const own = responseAt(all, peerUrls);
     if ((own?.report ?? own?.cluster) !== undefined && own?.report?.instance !== report.instance) {
       return this.#twin(`another process responds at this member's peer URL ${peerUrls.join()}`);
     }
     if (![...all.values()].filter(isRunning).some(hasHistory)) return this.#founding.attempt(founding, all);
     // The others may have elected a leader in the moment since this process confirmed that the cluster is new.
-    const isCofounder = ({ cluster, report: theirs }: RunningAnswer): boolean =>
+    const isCofounder = ({ cluster, report: theirs }: RunningResponse): boolean =>
       cluster.clusterId === founding.metadata.clusterId &&
       theirs?.foundedWith?.includes(report.instance) === true;
     if (emptyLog === undefined && [...all.values()].filter(isRunning).some(isCofounder)) return founding;
@@ -127,7 +133,7 @@ export class Enrolment {
     const running = [...answers.values()].filter(isRunning).filter(hasHistory);
     if (running.length === 0) return NO_MAJORITY;
     if (emptyLog !== undefined) return this.#take(emptyLog.memberId, running[0]!, answers);
-    const view = await survey.current(running);
+    const view = await poller.current(running);
     return view === undefined ? this.#withoutLeader(running, answers) : this.#enter(wanted, answers, view);
   }
 
@@ -140,32 +146,39 @@ export class Enrolment {
    * An id that this process has proposed is unused. One that an operator has added is kept if the peers confirm that it
    * has never run. Any other is replaced, which is cheap and needs no such proof.
    */
-  async #judge(seat: ClusterMember, { cluster }: RunningAnswer, answers: PeerAnswers): Promise<Verdict> {
-    if (this.#proposedIds.has(seat.id)) return 'never-ran';
-    if (seat.name !== '' || isMarked(this.#parts.sha1, seat.id)) return 'ran';
-    return judgeId(this.#parts.waiting.survey, answers, { clusterId: cluster.clusterId, memberId: seat.id });
+  async #judge(
+    ownEntry: ClusterMember,
+    { cluster }: RunningResponse,
+    answers: PeerResponses,
+  ): Promise<Verdict> {
+    if (this.#proposedIds.has(ownEntry.id)) return 'never-ran';
+    if (ownEntry.name !== '' || isMarked(this.#parts.sha1, ownEntry.id)) return 'ran';
+    return judgeId(this.#parts.waiting.poller, answers, {
+      clusterId: cluster.clusterId,
+      memberId: ownEntry.id,
+    });
   }
 
   /** The cluster may be waiting for this very member, if it was added as a voter. */
-  async #withoutLeader(running: readonly RunningAnswer[], answers: PeerAnswers): Promise<Outcome> {
+  async #withoutLeader(running: readonly RunningResponse[], answers: PeerResponses): Promise<Outcome> {
     for (const view of running) {
-      const seat = view.cluster.members.find((member) => hasUrlIn(member, this.#settings.peerUrls));
-      if (seat === undefined) continue;
-      const verdict = await this.#judge(seat, view, answers);
-      return verdict === 'never-ran' ? this.#take(seat.id, view, answers) : NO_MAJORITY;
+      const ownEntry = view.cluster.members.find((member) => hasUrlIn(member, this.#settings.peerUrls));
+      if (ownEntry === undefined) continue;
+      const verdict = await this.#judge(ownEntry, view, answers);
+      return verdict === 'never-ran' ? this.#take(ownEntry.id, view, answers) : NO_MAJORITY;
     }
     return NO_MAJORITY;
   }
 
-  async #enter(wanted: MemberList, answers: PeerAnswers, view: RunningAnswer): Promise<Outcome> {
+  async #enter(wanted: MemberList, answers: PeerResponses, view: RunningResponse): Promise<Outcome> {
     const { name, peerUrls } = this.#settings;
     const { clusterId, members } = view.cluster;
     this.#observe(answers, view);
-    const live = votersOf(view).filter((voter) => answerOf(answers, clusterId, voter) !== undefined);
+    const live = votersOf(view).filter((voter) => responseOf(answers, clusterId, voter) !== undefined);
     const situation = { wanted, answers, view, live };
-    const seat = members.find((member) => hasUrlIn(member, peerUrls));
-    this.#former = seat ?? this.#former;
-    const namesake = members.find((member) => member.name === name && member !== seat);
+    const ownEntry = members.find((member) => hasUrlIn(member, peerUrls));
+    this.#former = ownEntry ?? this.#former;
+    const namesake = members.find((member) => member.name === name && member !== ownEntry);
     if (namesake !== undefined) {
       if (!this.#isGone(namesake)) {
         const text = `another member is named ${name}, and is replaced only if it stays silent at ${namesake.peerUrls.join()}`;
@@ -181,19 +194,19 @@ export class Enrolment {
         'it is silent, and its name has started without data at a new address',
       );
     }
-    if (seat === undefined) return this.#add(situation);
-    if (seat.name !== name && wanted.has(seat.name)) {
-      return `member ${labelOf(seat)} still has this member's peer URL`;
+    if (ownEntry === undefined) return this.#add(situation);
+    if (ownEntry.name !== name && wanted.has(ownEntry.name)) {
+      return `member ${labelOf(ownEntry)} still has this member's peer URL`;
     }
-    const verdict = await this.#judge(seat, view, answers);
-    if (verdict === 'never-ran') return this.#take(seat.id, view, answers);
+    const verdict = await this.#judge(ownEntry, view, answers);
+    if (verdict === 'never-ran') return this.#take(ownEntry.id, view, answers);
     if (verdict !== 'ran') return verdict.waitsFor;
-    if (mayBeHeard(answers, view, seat))
-      return `the cluster is still in touch with member ${labelOf(seat)}, which has this member's peer URL`;
-    return this.#remove(situation, seat, 'it has started without data');
+    if (mayBeHeard(answers, view, ownEntry))
+      return `the cluster is still in touch with member ${labelOf(ownEntry)}, which has this member's peer URL`;
+    return this.#remove(situation, ownEntry, 'it has started without data');
   }
 
-  #observe(answers: PeerAnswers, view: RunningAnswer): void {
+  #observe(answers: PeerResponses, view: RunningResponse): void {
     const { members } = view.cluster;
     this.#silent.observe(members.filter((member) => isSilent(answers, view, member)));
     this.#learning.observe(members.filter(({ isLearner }) => isLearner));
@@ -215,7 +228,7 @@ export class Enrolment {
       clock.now() - this.#reached.at >= (this.#reached.isReached === false ? PROPOSAL_RETRY_MS : EVIDENCE_MS)
     ) {
       const peers = [...answers.values()].filter(isRunning);
-      const isReached = await waiting.survey.isReached(
+      const isReached = await waiting.poller.isReached(
         peers,
         this.#settings.peerUrls,
         waiting.report.instance,
@@ -248,7 +261,7 @@ export class Enrolment {
   #isMeant({ wanted, answers, view }: Situation): boolean {
     const voters = votersOf(view);
     const listed = voters.filter((voter) => hasUrlIn(voter, urlsOf(wanted)));
-    const wantsThis = ({ report }: RunningAnswer): boolean =>
+    const wantsThis = ({ report }: RunningResponse): boolean =>
       report?.wanted?.includes(this.#settings.peerUrls[0]!) === true;
     const isWanted = [...answers.values()].filter(isRunning).some(wantsThis);
     return listed.length >= quorumOf(voters.length) || this.#former !== undefined || isWanted;
@@ -256,7 +269,7 @@ export class Enrolment {
 
   #isAdmitted({ answers, live }: Situation): boolean {
     const limits = live.flatMap((voter) => {
-      const admits = answerAt(answers, voter.peerUrls)?.report?.admits;
+      const admits = responseAt(answers, voter.peerUrls)?.report?.admits;
       return admits === undefined ? [] : [admits];
     });
     const isAdmitted = limits.some((urls) => this.#settings.peerUrls.every((url) => urls.includes(url)));
@@ -326,23 +339,27 @@ export class Enrolment {
       clusterId: view.cluster.clusterId,
       memberId: id,
     };
-    const problem = await waiting.patience.within(PROPOSAL_RETRY_MS, sendProposal(target, from, entry));
+    const problem = await waiting.waits.within(PROPOSAL_RETRY_MS, sendProposal(target, from, entry));
     if (problem === undefined) return what;
     return `${what} failed at ${target.url}: ${problem}; a cluster of release 0.1 needs --peer-protocol=etcd first`;
   }
 
-  async #take(memberId: bigint, { cluster, report }: RunningAnswer, answers: PeerAnswers): Promise<Outcome> {
+  async #take(
+    memberId: bigint,
+    { cluster, report }: RunningResponse,
+    answers: PeerResponses,
+  ): Promise<Outcome> {
     const asked = cluster.members.filter(
-      (member) => answerOf(answers, cluster.clusterId, member) !== undefined,
+      (member) => responseOf(answers, cluster.clusterId, member) !== undefined,
     );
     const joining = joiningOf(cluster, memberId, this.#parts, asked).catch((error: unknown) => {
       if (error instanceof BootstrapError) return error.message;
       throw error;
     });
-    const outcome = await this.#parts.waiting.patience.within(LEARNER_TURN_MS, joining);
+    const outcome = await this.#parts.waiting.waits.within(LEARNER_TURN_MS, joining);
     if (typeof outcome === 'object' && this.#proposedIds.has(memberId)) {
-      const seat = cluster.members.find(({ id }) => id === memberId)!;
-      const role = seat.isLearner ? 'a learner' : 'a voter, since the cluster allows no further learner';
+      const ownEntry = cluster.members.find(({ id }) => id === memberId)!;
+      const role = ownEntry.isLearner ? 'a learner' : 'a voter, since the cluster allows no further learner';
       this.#parts.actions.record(
         'add-member',
         `added ${this.#settings.name} (${memberId.toString(16)}) as ${role}`,

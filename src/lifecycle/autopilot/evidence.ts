@@ -1,9 +1,9 @@
 /** What the responses of peers prove about who they are, and about who is silent. */
 import type { Member as ClusterMember } from '../../membership/index.js';
-import { answerOf, isRunning, type PeerAnswers, type RunningAnswer } from '../start/peer-survey.js';
+import { isRunning, type PeerResponses, type RunningResponse, responseOf } from '../start/peer-poller.js';
 import type { MemberList } from './settings.js';
 
-function nameOf({ cluster, report }: RunningAnswer): string | undefined {
+function nameOf({ cluster, report }: RunningResponse): string | undefined {
   const isResponder = ({ id, peerUrls }: ClusterMember): boolean =>
     report === undefined ? peerUrls.includes(cluster.peerUrl) : id.toString(16) === report.memberId;
   return report?.condition?.name ?? cluster.members.find(isResponder)?.name;
@@ -11,14 +11,14 @@ function nameOf({ cluster, report }: RunningAnswer): string | undefined {
 
 export interface Listed {
   /** The running members that have the name which the list gives to their address, and no other token. */
-  readonly known: readonly RunningAnswer[];
+  readonly known: readonly RunningResponse[];
   /** A sentence for each of the others. */
   readonly strangers: readonly string[];
 }
 
 /** `token` is the hash of this member's, or undefined if any will do. */
-export function listedAmong(answers: PeerAnswers, wanted: MemberList, token: string | undefined): Listed {
-  const known: RunningAnswer[] = [];
+export function listedAmong(answers: PeerResponses, wanted: MemberList, token: string | undefined): Listed {
+  const known: RunningResponse[] = [];
   const strangers: string[] = [];
   for (const [name, urls] of wanted) {
     for (const answer of urls.map((url) => answers.get(url)).filter(isRunning)) {
@@ -41,21 +41,21 @@ export function listedAmong(answers: PeerAnswers, wanted: MemberList, token: str
  * cut off. If the leader is etcd or an older release, the other members' views remain.
  */
 export function mayBeHeard(
-  answers: PeerAnswers,
-  { cluster, report }: RunningAnswer,
+  answers: PeerResponses,
+  { cluster, report }: RunningResponse,
   member: ClusterMember,
 ): boolean {
   const others = cluster.members.filter(({ id }) => id !== member.id);
-  const views = others.flatMap((other) => answerOf(answers, cluster.clusterId, other) ?? []);
+  const views = others.flatMap((other) => responseOf(answers, cluster.clusterId, other) ?? []);
   if (views.some((view) => view.report?.hears?.includes(member.id.toString(16)))) return true;
   if (report?.leader === undefined) return false;
   const leader = others.find(({ id }) => id.toString(16) === report.leader);
-  return leader === undefined || answerOf(answers, cluster.clusterId, leader) === undefined;
+  return leader === undefined || responseOf(answers, cluster.clusterId, leader) === undefined;
 }
 
 /** True if the member neither responds at its URLs nor is in touch with the cluster. */
-export function isSilent(answers: PeerAnswers, view: RunningAnswer, member: ClusterMember): boolean {
+export function isSilent(answers: PeerResponses, view: RunningResponse, member: ClusterMember): boolean {
   return (
-    answerOf(answers, view.cluster.clusterId, member) === undefined && !mayBeHeard(answers, view, member)
+    responseOf(answers, view.cluster.clusterId, member) === undefined && !mayBeHeard(answers, view, member)
   );
 }

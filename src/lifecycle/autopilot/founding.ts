@@ -1,7 +1,7 @@
 /** Decides whether members without data may create a cluster. They may only if nothing shows that it exists already. */
 import { type FirstStart, type FirstStartPorts, foundingOf, type Waiting } from '../start/first-start.js';
 import { unconfirmed, waitingForFounders } from '../start/never-ran.js';
-import type { PeerAnswers } from '../start/peer-survey.js';
+import type { PeerResponses } from '../start/peer-poller.js';
 import { EVIDENCE_MS } from './limits.js';
 import type { AutopilotSettings, MemberList } from './settings.js';
 
@@ -42,14 +42,14 @@ export class Founding {
   }
 
   /** A majority is not enough here. The silent member may be the only one that still has its data. */
-  async attempt(founding: FirstStart, answers: PeerAnswers): Promise<FirstStart | string> {
-    const { survey, report } = this.#parts.waiting;
+  async attempt(founding: FirstStart, answers: PeerResponses): Promise<FirstStart | string> {
+    const { poller, report } = this.#parts.waiting;
     const refusal = this.#refusal() ?? (await this.#findToken());
     if (refusal !== undefined) return refusal;
     const { metadata, founders } = founding;
     const missing = unconfirmed(founders, answers, metadata, report.instance);
     if (missing.length > 0) {
-      const waiting = waitingForFounders(survey, answers, metadata, founders.length, missing);
+      const waiting = waitingForFounders(poller, answers, metadata, founders.length, missing);
       return `${waiting}. If the cluster exists, start a member that has its data, or mount the volumes. To create it without them, start a majority once without --autopilot`;
     }
     const reports = [...answers.values()].flatMap((answer) => answer.report ?? []);

@@ -5,9 +5,9 @@ import type { AutomaticActions, Member } from '../../server/index.js';
 import { AlarmAction, AlarmRequest, AlarmType, RequestKind } from '../../wire/index.js';
 import { Brake } from '../brake.js';
 import { LOG_ROOM_BYTES } from '../limits.js';
+import type { CancellableWait } from '../start/cancellable-wait.js';
 import type { OwnReport } from '../start/member-report.js';
-import type { Patience } from '../start/patience.js';
-import type { PeerSurvey } from '../start/peer-survey.js';
+import type { PeerPoller } from '../start/peer-poller.js';
 import {
   DEFRAGMENT_REST_MS,
   DISARM_PAUSE_MS_MAX,
@@ -20,8 +20,8 @@ import {
 export interface SpaceKeeperParts {
   readonly member: Member;
   readonly backend: Pick<Backend, 'size'> & { defragment(): Promise<boolean> };
-  readonly survey: PeerSurvey;
-  readonly patience: Patience;
+  readonly poller: PeerPoller;
+  readonly waits: CancellableWait;
   readonly report: OwnReport;
   readonly actions: AutomaticActions;
   readonly random: Random;
@@ -31,15 +31,15 @@ export interface SpaceKeeperParts {
 
 export class SpaceKeeper {
   readonly #parts: SpaceKeeperParts;
-  readonly #patience: Patience;
-  readonly #survey: PeerSurvey;
+  readonly #waits: CancellableWait;
+  readonly #poller: PeerPoller;
   readonly #disarming: Brake;
   #restsUntil = Number.NEGATIVE_INFINITY;
 
   constructor(parts: SpaceKeeperParts) {
     this.#parts = parts;
-    this.#patience = parts.patience;
-    this.#survey = parts.survey;
+    this.#waits = parts.waits;
+    this.#poller = parts.poller;
     this.#disarming = new Brake(parts.member.clock, SPACE_CHECK_MS, DISARM_PAUSE_MS_MAX);
   }
 
@@ -52,7 +52,7 @@ export class SpaceKeeper {
     const { member, random } = this.#parts;
     for (;;) {
       // Random intervals keep the members from claiming their turn at the same moment again and again.
-      await this.#patience.within(SPACE_CHECK_MS * (0.5 + random.float()));
+      await this.#waits.within(SPACE_CHECK_MS * (0.5 + random.float()));
       if (member.isReady && member.hasLeader) await check();
     }
   }
@@ -77,7 +77,7 @@ export class SpaceKeeper {
       const waiter = { reply: () => resolve(true), finish: () => resolve(false) };
       member.propose(RequestKind.ALARM, body, 0, body.length, waiter);
     });
-    if ((await this.#patience.within(member.requestTimeoutMs, request)) !== true) return;
+    if ((await this.#waits.within(member.requestTimeoutMs, request)) !== true) return;
     this.#disarming.note();
     const quota = quotaBytes < 0 ? 'there is no quota' : `the quota is ${bytesText(quotaBytes)}`;
     actions.record(
@@ -103,7 +103,7 @@ export class SpaceKeeper {
     report.claimsDefragmentation = true;
     try {
       const others = cluster.list().filter(({ id }) => id !== member.options.memberId);
-      const answers = await this.#survey.ask(others.flatMap(({ peerUrls }) => peerUrls));
+      const answers = await this.#poller.ask(others.flatMap(({ peerUrls }) => peerUrls));
       if (![...answers.values()].some((answer) => answer.report?.isDefragmenting)) await this.#defragment();
     } finally {
       report.claimsDefragmentation = false;
@@ -126,7 +126,7 @@ export class SpaceKeeper {
     if (failure !== undefined) return sink.log('warn', 'failed to defragment', { error: failure.message });
     counters.defragmentSeconds.observe((clock.now() - began) / 1000);
     // The backend may have been closed in the meantime, in which case this does not return.
-    await this.#patience.within(0);
+    await this.#waits.within(0);
     const after = bytesText(backend.size().allocatedBytes);
     actions.record(
       'defragment',

@@ -4,41 +4,41 @@
  */
 import type { Member } from '../../server/index.js';
 import { HISTORY_PAUSE_MS_MAX, HISTORY_PAUSE_MS_MIN } from '../limits.js';
+import type { CancellableWait } from '../start/cancellable-wait.js';
 import type { MemberReport, OwnReport } from '../start/member-report.js';
-import type { Patience } from '../start/patience.js';
-import { answerOf, type PeerSurvey } from '../start/peer-survey.js';
+import { type PeerPoller, responseOf } from '../start/peer-poller.js';
 import type { History } from './history.js';
 
 export interface HistorySeekerParts {
   readonly member: Member;
   readonly history: History;
   readonly report: OwnReport;
-  readonly survey: PeerSurvey;
-  readonly patience: Patience;
+  readonly poller: PeerPoller;
+  readonly waits: CancellableWait;
 }
 
 /** Resolves once the member has a history. The member must be ready, which shows that its log matches the leader's. */
 export async function seekHistory(parts: HistorySeekerParts): Promise<void> {
-  const { member, history, report, patience } = parts;
+  const { member, history, report, waits } = parts;
   for (let ms = HISTORY_PAUSE_MS_MIN; history.id === undefined; ms = Math.min(2 * ms, HISTORY_PAUSE_MS_MAX)) {
     // A leader claims its turn before it asks the others, so of two that ask at once, at least one sees a claim.
     report.claimsHistory = member.isLeader;
     if (member.hasLeader && member.machine.protocol.usesEtcdFormat) await askPeers(parts);
     report.claimsHistory = false;
-    if (history.id === undefined) await patience.within(ms);
+    if (history.id === undefined) await waits.within(ms);
   }
 }
 
-async function askPeers({ member, history, report, survey, patience }: HistorySeekerParts): Promise<void> {
+async function askPeers({ member, history, report, poller, waits }: HistorySeekerParts): Promise<void> {
   const { cluster, etcdPeers } = member.machine;
   const { clusterId, memberId } = member.options;
   const others = cluster.list().filter(({ id }) => id !== memberId);
   const asked = others.filter(({ id }) => !etcdPeers.has(id));
-  const answers = await survey.ask(
+  const answers = await poller.ask(
     asked.flatMap(({ peerUrls }) => peerUrls),
     'fresh',
   );
-  const reports = others.map((other) => answerOf(answers, clusterId, other)?.report);
+  const reports = others.map((other) => responseOf(answers, clusterId, other)?.report);
   const sharesLog = (theirs: MemberReport | undefined): boolean =>
     theirs?.leader === member.leader.toString(16) && theirs.outline?.terms[0]?.term === member.term;
   const known = reports.find((theirs) => sharesLog(theirs) && theirs?.history !== undefined)?.history;
@@ -48,7 +48,7 @@ async function askPeers({ member, history, report, survey, patience }: HistorySe
   const hasNone = (theirs: MemberReport | undefined): boolean =>
     theirs?.condition?.phase === 'serving' && theirs.history === undefined && theirs.claimsHistory !== true;
   if (!report.claimsHistory || !reports.every(hasNone)) return;
-  const isCurrent = await patience.succeeds(member.options.electionMs, (done) => member.readBarrier(done));
+  const isCurrent = await waits.succeeds(member.options.electionMs, (done) => member.readBarrier(done));
   const isComplete = cluster
     .list()
     .every(({ id }) => id === memberId || others.some((other) => other.id === id));

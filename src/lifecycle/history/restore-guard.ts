@@ -7,16 +7,16 @@
 import type { Member } from '../../server/index.js';
 import { assert } from '../../stdx/index.js';
 import { WAIT_PAUSE_MS_MAX, WAIT_PAUSE_MS_MIN } from '../limits.js';
+import type { CancellableWait } from '../start/cancellable-wait.js';
 import type { MemberReport } from '../start/member-report.js';
-import type { Patience } from '../start/patience.js';
-import { answerOf, type PeerSurvey } from '../start/peer-survey.js';
+import { type PeerPoller, responseOf } from '../start/peer-poller.js';
 import type { History } from './history.js';
 
 export interface RestoreGuardParts {
   readonly member: Member;
   readonly history: History;
-  readonly survey: PeerSurvey;
-  readonly patience: Patience;
+  readonly poller: PeerPoller;
+  readonly waits: CancellableWait;
 }
 
 /** True if no leader has added to the restored log. */
@@ -37,7 +37,7 @@ function beganOtherwise(member: Member, { outline, revision }: Partial<MemberRep
 }
 
 /** Resolves once the member has a leader. It must be called before the member starts. */
-export async function guardRestored({ member, history, survey, patience }: RestoreGuardParts): Promise<void> {
+export async function guardRestored({ member, history, poller, waits }: RestoreGuardParts): Promise<void> {
   const { clusterId, memberId } = member.options;
   const others = member.machine.cluster.list().filter(({ id }) => id !== memberId);
   const vetted = new Map<bigint, string | undefined>();
@@ -45,9 +45,9 @@ export async function guardRestored({ member, history, survey, patience }: Resto
   history.vetted = vetted;
   for (let ms = WAIT_PAUSE_MS_MIN; !member.hasLeader; ms = Math.min(1.2 * ms, WAIT_PAUSE_MS_MAX)) {
     // Vetted peers are asked too, because one may come back with its old volume.
-    const answers = await survey.ask(others.flatMap(({ peerUrls }) => peerUrls));
+    const answers = await poller.ask(others.flatMap(({ peerUrls }) => peerUrls));
     for (const other of others) {
-      const { cluster, report } = answerOf(answers, clusterId, other) ?? {};
+      const { cluster, report } = responseOf(answers, clusterId, other) ?? {};
       if (cluster === undefined || member.hasLeader) continue;
       const hasRun = cluster.members.find(({ id }) => id === memberId)?.clientUrls.length !== 0;
       if (!hasRun && !beganOtherwise(member, report)) {
@@ -63,7 +63,7 @@ export async function guardRestored({ member, history, survey, patience }: Resto
         `this member has been restored, but the member at ${cluster.peerUrl} ${finding}`,
       );
     }
-    await patience.within(ms);
+    await waits.within(ms);
   }
   history.vetted = undefined;
 }

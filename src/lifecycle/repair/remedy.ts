@@ -1,6 +1,6 @@
 import type { DamageError } from '../../stdx/index.js';
 import { salvageText } from '../ways-out.js';
-import type { Survey } from './survey.js';
+import type { DamageReport } from './damage-report.js';
 
 /** The member cannot repair itself. */
 export class RepairImpossibleError extends Error {
@@ -9,20 +9,20 @@ export class RepairImpossibleError extends Error {
   readonly mayHavePeers: boolean;
   readonly #hasMetPeers: boolean;
   readonly hasLostLog: boolean;
-  readonly #survey: Survey;
+  readonly #assessment: DamageReport;
 
   /** `reason` says why the peers cannot help. It is undefined if there are none. */
-  constructor(damage: DamageError, survey: Survey, reason?: string) {
+  constructor(damage: DamageError, assessment: DamageReport, reason?: string) {
     super(reason === undefined ? damage.message : `${damage.message}; ${reason}`);
-    this.mayHavePeers = survey.peerUrls?.length !== 0;
+    this.mayHavePeers = assessment.peerUrls?.length !== 0;
     this.#hasMetPeers = reason !== undefined;
-    this.hasLostLog = survey.log === undefined;
-    this.#survey = survey;
+    this.hasLostLog = assessment.log === undefined;
+    this.#assessment = assessment;
   }
 
   /** Says what the operator can do. `folderFlags` are the flags that name the member's directories. */
   remedy(folderFlags: string): string {
-    const { identity, isDatabaseUsable } = this.#survey;
+    const { identity, isDatabaseUsable } = this.#assessment;
     const member = identity === undefined ? 'this member' : `member ${identity.memberId.toString(16)}`;
     const replace = `remove ${member} from the cluster, and add it again with an empty data directory, which "quoinutl copies set-aside ${folderFlags}" makes`;
     if (this.#hasMetPeers) return replace;

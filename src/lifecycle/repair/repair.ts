@@ -22,11 +22,11 @@ import {
 import type { Room } from '../room.js';
 import { type Choice, chooseDonors, type Donor, holds, type Statuses } from './choose-donor.js';
 import { clearDamageMark } from './damage-mark.js';
+import { assessDamage, type DamagePorts, type DamageReport } from './damage-report.js';
 import { installBesideLog, installWithNewLog, keepIdentity } from './install.js';
 import { hasLastWrite } from './last-write.js';
 import { RepairImpossibleError } from './remedy.js';
 import { type ReceivedState, RepairIntake } from './repair-intake.js';
-import { type Survey, type SurveyPorts, surveyDamage } from './survey.js';
 
 export interface RepairOptions {
   readonly folders: Pick<DataDir, 'memberDir' | 'walDir'>;
@@ -38,11 +38,11 @@ export interface RepairOptions {
   /** True if the member must not turn to its peers. */
   readonly isAlone?: boolean;
   /** After so long, a repair that a working cluster cannot complete counts as impossible. By default it waits. */
-  readonly patienceMs?: number | undefined;
+  readonly waitLimitMs?: number | undefined;
   readonly segments?: Omit<WalOptions, 'checksum' | 'log'> | undefined;
 }
 
-export interface RepairPorts extends SurveyPorts {
+export interface RepairPorts extends DamagePorts {
   readonly clock: Clock;
   readonly random: Random;
   readonly sink: LogSink;
@@ -50,7 +50,7 @@ export interface RepairPorts extends SurveyPorts {
   readonly copies: CopyStore;
   readonly room: Pick<Room, 'prepareFor'>;
   /** Describes the files that the repair replaces. */
-  noteOf(survey: Survey): CopyNote;
+  noteOf(assessment: DamageReport): CopyNote;
   /** Called with the reason whenever the repair cannot go on. */
   onWait(reason: string): void;
   onTwin(text: string): void;
@@ -99,10 +99,10 @@ export class Repair {
    */
   async run(): Promise<string | undefined> {
     const { memberDir, walDir } = this.#options.folders;
-    const survey = await surveyDamage(this.#damage, walDir, this.#ports);
+    const assessment = await assessDamage(this.#damage, walDir, this.#ports);
     // Replaying the log would only repeat a divergence.
-    const isLogEnough = survey.log?.marker.index === 0 && !(this.#damage instanceof DivergedError);
-    const outcome = isLogEnough ? await this.#fromLog(survey) : await this.#fromPeers(survey);
+    const isLogEnough = assessment.log?.marker.index === 0 && !(this.#damage instanceof DivergedError);
+    const outcome = isLogEnough ? await this.#fromLog(assessment) : await this.#fromPeers(assessment);
     if (outcome !== undefined) await clearDamageMark(this.#ports.disk, memberDir);
     return outcome;
   }
@@ -113,42 +113,42 @@ export class Repair {
   }
 
   /** Returns the copy that takes the replaced files. */
-  async #copyFor(survey: Survey, isKept = false): Promise<string> {
+  async #copyFor(assessment: DamageReport, isKept = false): Promise<string> {
     const { copies } = this.#ports;
     // It may have been deleted to make room for the snapshot.
     if (!(await copies.list()).some(({ name }) => name === this.#copy)) this.#copy = undefined;
-    this.#copy ??= await copies.create({ ...this.#ports.noteOf(survey), ...(isKept && { isKept }) });
+    this.#copy ??= await copies.create({ ...this.#ports.noteOf(assessment), ...(isKept && { isKept }) });
     return this.#copy;
   }
 
   /** A repair that was interrupted has left an empty database, which is not worth keeping. */
-  async #moveDatabase(survey: Survey): Promise<void> {
+  async #moveDatabase(assessment: DamageReport): Promise<void> {
     const { copies } = this.#ports;
-    const name = await this.#copyFor(survey);
+    const name = await this.#copyFor(assessment);
     await copies.moveDatabase(name);
-    if (!survey.isDatabaseEmpty) return;
+    if (!assessment.isDatabaseEmpty) return;
     this.#copy = undefined;
     await copies.remove(name);
   }
 
-  async #fromLog(survey: Survey): Promise<string> {
-    await this.#moveDatabase(survey);
+  async #fromLog(assessment: DamageReport): Promise<string> {
+    await this.#moveDatabase(assessment);
     return "the database is rebuilt from this member's log";
   }
 
-  async #fromPeers(survey: Survey): Promise<string | undefined> {
-    const { identity, peerUrls } = survey;
+  async #fromPeers(assessment: DamageReport): Promise<string | undefined> {
+    const { identity, peerUrls } = assessment;
     if (identity === undefined || peerUrls?.length === 0 || this.#options.isAlone === true) {
-      throw new RepairImpossibleError(this.#damage, survey);
+      throw new RepairImpossibleError(this.#damage, assessment);
     }
     for (const url of peerUrls ?? this.#options.listedUrls) this.#urls.add(url);
     const network = this.#ports.openNetwork(identity);
     network.receive((message) =>
-      this.#isWanted(message, survey) ? this.#intake?.begin(message) : undefined,
+      this.#isWanted(message, assessment) ? this.#intake?.begin(message) : undefined,
     );
     try {
-      const received = await this.#fetch(network, identity, survey);
-      return received && (await this.#install(received, identity, survey));
+      const received = await this.#fetch(network, identity, assessment);
+      return received && (await this.#install(received, identity, assessment));
     } finally {
       network.stop();
       await this.#intake?.stop();
@@ -156,23 +156,23 @@ export class Repair {
     }
   }
 
-  #indexMin({ log }: Survey): number {
+  #indexMin({ log }: DamageReport): number {
     if (log === undefined) return 0;
     return Math.max(log.marker.index, this.#damage instanceof DivergedError ? log.hardState.commit : 0);
   }
 
-  #isWanted({ ticket, from, term, snapshot }: RepairSnapshotMessage, survey: Survey): boolean {
-    if (ticket !== this.#ticket || snapshot.index < this.#indexMin(survey)) return false;
-    if (snapshot.index > (survey.committed?.index ?? 0) && !this.#holders.has(from)) return false;
-    return survey.log !== undefined || this.#leaders.get(term) === from;
+  #isWanted({ ticket, from, term, snapshot }: RepairSnapshotMessage, assessment: DamageReport): boolean {
+    if (ticket !== this.#ticket || snapshot.index < this.#indexMin(assessment)) return false;
+    if (snapshot.index > (assessment.committed?.index ?? 0) && !this.#holders.has(from)) return false;
+    return assessment.log !== undefined || this.#leaders.get(term) === from;
   }
 
   async #fetch(
     network: RepairNetwork,
     identity: Identity,
-    survey: Survey,
+    assessment: DamageReport,
   ): Promise<ReceivedState | undefined> {
-    const { electionMs, patienceMs = Number.POSITIVE_INFINITY } = this.#options;
+    const { electionMs, waitLimitMs = Number.POSITIVE_INFINITY } = this.#options;
     const { clock } = this.#ports;
     const began = clock.now();
     for (let round = 0; !this.#pauses.isStopped && this.#intake?.received === undefined; round++) {
@@ -180,14 +180,14 @@ export class Repair {
       if (this.#intake?.isBusy !== true && this.#transfers.isDue) {
         const statuses = await this.#askAll(network, identity.memberId);
         if (statuses.size === 0 && round >= REPAIR_CALLERS_ROUNDS)
-          throw new RepairImpossibleError(this.#damage, survey);
-        const choice = this.#choose(identity.memberId, survey, statuses);
+          throw new RepairImpossibleError(this.#damage, assessment);
+        const choice = this.#choose(identity.memberId, assessment, statuses);
         if (choice.kind === 'wait' && choice.isContradicted) this.#ports.onContradiction();
-        const isOverdue = choice.kind === 'wait' && choice.hasLeader && clock.now() - began > patienceMs;
+        const isOverdue = choice.kind === 'wait' && choice.hasLeader && clock.now() - began > waitLimitMs;
         if (this.#twin !== undefined) this.#ports.onWait(this.#twin);
-        else if (choice.kind === 'ask') await this.#ask(network, choice.donors, round, identity, survey);
+        else if (choice.kind === 'ask') await this.#ask(network, choice.donors, round, identity, assessment);
         else if (choice.kind === 'wait' && !isOverdue) this.#ports.onWait(choice.reason);
-        else throw new RepairImpossibleError(this.#damage, survey, choice.reason);
+        else throw new RepairImpossibleError(this.#damage, assessment, choice.reason);
       }
       if (this.#intake?.received === undefined) await this.#pauses.wait(electionMs / 2);
     }
@@ -195,7 +195,7 @@ export class Repair {
   }
 
   /** A donor sends its snapshot to the address that it has stored, which is of no use if this member has moved. */
-  #choose(self: bigint, { log, committed }: Survey, statuses: Statuses): Choice {
+  #choose(self: bigint, { log, committed }: DamageReport, statuses: Statuses): Choice {
     const choice = chooseDonors(self, log === undefined, statuses, committed);
     const { ownUrls } = this.#options;
     if (choice.kind !== 'ask' || ownUrls === undefined) return choice;
@@ -237,22 +237,22 @@ export class Repair {
     donors: readonly Donor[],
     round: number,
     identity: Identity,
-    survey: Survey,
+    assessment: DamageReport,
   ): Promise<void> {
-    await this.#openIntake(identity, survey);
+    await this.#openIntake(identity, assessment);
     const first = Math.floor(round / REPAIR_DONOR_ROUNDS);
     const refusals: string[] = [];
     for (let i = 0; i < donors.length && !this.#pauses.isStopped; i++) {
       const { url, status } = donors[(first + i) % donors.length]!;
       const lack = await this.#ports.room.prepareFor(status);
       if (lack !== undefined) return this.#ports.onWait(lack);
-      const leaderTerm = survey.log === undefined ? status.term : undefined;
+      const leaderTerm = assessment.log === undefined ? status.term : undefined;
       if (leaderTerm !== undefined) this.#leaders.set(leaderTerm, status.id);
-      if (holds(status, survey.committed)) this.#holders.add(status.id);
+      if (holds(status, assessment.committed)) this.#holders.add(status.id);
       const request = {
         member: identity.memberId,
         ticket: this.#ticket,
-        indexMin: this.#indexMin(survey),
+        indexMin: this.#indexMin(assessment),
         leaderTerm,
       };
       const refusal = await network.request(url, request);
@@ -263,16 +263,16 @@ export class Repair {
   }
 
   /** The database is set aside only now that a peer can replace it. */
-  async #openIntake(identity: Identity, survey: Survey): Promise<void> {
+  async #openIntake(identity: Identity, assessment: DamageReport): Promise<void> {
     if (this.#intake !== undefined) return;
-    if (!survey.isDatabaseUsable) await this.#moveDatabase(survey);
+    if (!assessment.isDatabaseUsable) await this.#moveDatabase(assessment);
     this.#backend = await this.#ports.openBackend().catch(async (error: unknown) => {
-      // The database may have been damaged since the survey.
+      // The database may have been damaged since the assessment.
       if (!(error instanceof DamageError)) throw error;
-      await this.#moveDatabase(survey);
+      await this.#moveDatabase(assessment);
       return this.#ports.openBackend();
     });
-    if (survey.log === undefined) await keepIdentity(this.#backend, identity);
+    if (assessment.log === undefined) await keepIdentity(this.#backend, identity);
     const onEnd = (): void => {
       if (this.#intake?.received !== undefined) return this.#pauses.wake();
       this.#transfers.note();
@@ -283,16 +283,16 @@ export class Repair {
     this.#intake = new RepairIntake({ ...this.#ports, identity, backend: this.#backend, onEnd });
   }
 
-  async #install(received: ReceivedState, identity: Identity, survey: Survey): Promise<string> {
+  async #install(received: ReceivedState, identity: Identity, assessment: DamageReport): Promise<string> {
     const { disk, checksum, random, sink, copies } = this.#ports;
-    const { log } = survey;
-    assert(received.snapshot.index >= this.#indexMin(survey), 'a snapshot leaves no gap before the log');
+    const { log } = assessment;
+    assert(received.snapshot.index >= this.#indexMin(assessment), 'a snapshot leaves no gap before the log');
     if ((readStatePoint(this.#backend!)?.index ?? 0) > 0) {
       const isKept = !hasLastWrite(received.staged, this.#backend!);
-      await copies.keepDatabase(await this.#copyFor(survey, isKept));
+      await copies.keepDatabase(await this.#copyFor(assessment, isKept));
     }
     if (log === undefined && (await Wal.exists(disk, this.#options.folders.walDir)))
-      await copies.moveLog(await this.#copyFor(survey));
+      await copies.moveLog(await this.#copyFor(assessment));
     const options = { checksum, random, log: sink, ...this.#options.segments };
     const place = { disk, walDir: this.#options.folders.walDir, options };
     if (log === undefined) {

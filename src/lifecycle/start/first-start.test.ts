@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { sha1, VERSIONS } from '../../../tests/support/server/member-fixture.js';
-import type { HttpClient, HttpClientAnswer } from '../../platform/index.js';
+import type { HttpClient, HttpClientResponse } from '../../platform/index.js';
 import type { LegacyProtocol } from '../../server/protocol.js';
 import { BootstrapError } from './bootstrap-error.js';
 import { type FirstStart, type FirstStartOptions, type FirstStartPorts, firstStart } from './first-start.js';
@@ -45,7 +45,7 @@ function world(
   const asked: string[] = [];
   const lines: string[] = [];
   const http: HttpClient = {
-    get: async (url): Promise<HttpClientAnswer> => {
+    get: async (url): Promise<HttpClientResponse> => {
       asked.push(url);
       const body = answers[url] ?? (url.endsWith('/version') ? VERSIONS : undefined);
       if (body === undefined) throw new Error('connection refused');

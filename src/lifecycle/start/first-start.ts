@@ -26,10 +26,10 @@ import type { WalMetadata } from '../../storage/index.js';
 import type { SharedHistory } from '../history/history.js';
 import { RESOLVE_HOSTS_MS } from '../limits.js';
 import { BootstrapError } from './bootstrap-error.js';
+import type { CancellableWait } from './cancellable-wait.js';
 import type { OwnReport } from './member-report.js';
 import { alreadyBootstrapped, confirmNeverRan, runningIn } from './never-ran.js';
-import type { Patience } from './patience.js';
-import type { PeerSurvey } from './peer-survey.js';
+import type { PeerPoller } from './peer-poller.js';
 
 export interface FirstStartOptions {
   readonly name: string;
@@ -44,8 +44,8 @@ export interface FirstStartOptions {
 
 /** What a member without data needs to wait for its peers. */
 export interface Waiting {
-  readonly survey: PeerSurvey;
-  readonly patience: Patience;
+  readonly poller: PeerPoller;
+  readonly waits: CancellableWait;
   readonly report: OwnReport;
 }
 
@@ -180,9 +180,9 @@ async function found(options: FirstStartOptions, ports: FirstStartPorts): Promis
     refuseIfStarted(remote?.members.find(({ id }) => id === metadata.memberId));
     return founding;
   }
-  const { survey, patience, report } = ports.waiting;
+  const { poller, waits, report } = ports.waiting;
   report.founds = metadata.clusterId;
-  const answers = await confirmNeverRan(metadata, founders, true, survey, patience);
+  const answers = await confirmNeverRan(metadata, founders, true, poller, waits);
   // A restored cluster has the same first entries, but not an empty state after them. Only a snapshot brings that.
   const restored = runningIn(answers, metadata.clusterId).find(
     (answer) => answer.report?.isRestored === true,
@@ -206,8 +206,8 @@ async function join(
   // if the member has already published its URLs.
   if (!hasLog) refuseIfStarted(remote.members.find(({ id }) => id === memberId));
   if (!hasLog && ports.waiting !== undefined) {
-    const { survey, patience } = ports.waiting;
-    await confirmNeverRan({ clusterId: remote.clusterId, memberId }, remote.members, false, survey, patience);
+    const { poller, waits } = ports.waiting;
+    await confirmNeverRan({ clusterId: remote.clusterId, memberId }, remote.members, false, poller, waits);
   }
   return joiningOf(remote, memberId, ports);
 }

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ManualClock } from '../../../tests/support/manual-clock.js';
 import type { HttpClient } from '../../platform/index.js';
+import { AbandonedError, CancellableWait } from './cancellable-wait.js';
 import type { MemberReport } from './member-report.js';
 import { confirmNeverRan } from './never-ran.js';
-import { AbandonedError, Patience } from './patience.js';
-import { PeerSurvey } from './peer-survey.js';
+import { PeerPoller } from './peer-poller.js';
 
 /** What a peer says. Members are numbered from 1, and member 1 is the one that asks. */
 interface FakePeer {
@@ -54,8 +54,8 @@ async function outcomeOf(
   isFounder = true,
 ): Promise<string> {
   const clock = new ManualClock();
-  const patience = new Patience(clock, { log: () => {} });
-  const survey = new PeerSurvey(httpOf(size, peers, clock), patience);
+  const waits = new CancellableWait(clock, { log: () => {} });
+  const poller = new PeerPoller(httpOf(size, peers, clock), waits);
   const members = Array.from({ length: size }, (_, i) => ({
     id: BigInt(i + 1),
     name: `m${i + 1}`,
@@ -63,13 +63,7 @@ async function outcomeOf(
     clientUrls: [],
     isLearner: false,
   }));
-  const outcome = confirmNeverRan(
-    { clusterId: 0xc1n, memberId: 1n },
-    members,
-    isFounder,
-    survey,
-    patience,
-  ).then(
+  const outcome = confirmNeverRan({ clusterId: 0xc1n, memberId: 1n }, members, isFounder, poller, waits).then(
     () => 'starts',
     (error: Error) =>
       error instanceof AbandonedError ? 'waits' : error.message.replace(/.*already been.*/, 'refuses'),
@@ -78,7 +72,7 @@ async function outcomeOf(
     await new Promise((resolve) => setImmediate(resolve));
     clock.advance(500);
   }
-  patience.stop();
+  waits.stop();
   return outcome;
 }
 

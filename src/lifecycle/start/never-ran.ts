@@ -5,16 +5,16 @@
  */
 import type { Member as ClusterMember } from '../../membership/index.js';
 import { BootstrapError } from './bootstrap-error.js';
-import type { Patience } from './patience.js';
+import type { CancellableWait } from './cancellable-wait.js';
 import {
-  answerAt,
-  answerOf,
   isRunning,
-  type PeerAnswer,
-  type PeerAnswers,
-  type PeerSurvey,
-  type RunningAnswer,
-} from './peer-survey.js';
+  type PeerPoller,
+  type PeerResponse,
+  type PeerResponses,
+  type RunningResponse,
+  responseAt,
+  responseOf,
+} from './peer-poller.js';
 
 export interface Identity {
   readonly clusterId: bigint;
@@ -26,14 +26,14 @@ export type Verdict = 'ran' | 'never-ran' | { readonly waitsFor: string };
 
 export const quorumOf = (voters: number): number => Math.floor(voters / 2) + 1;
 
-export const votersOf = ({ cluster }: RunningAnswer): ClusterMember[] =>
+export const votersOf = ({ cluster }: RunningResponse): ClusterMember[] =>
   cluster.members.filter(({ isLearner }) => !isLearner);
 
-export const lists = ({ cluster }: RunningAnswer, id: bigint): boolean =>
+export const lists = ({ cluster }: RunningResponse, id: bigint): boolean =>
   cluster.members.some((member) => member.id === id);
 
 /** A member announces its client URLs when it runs for the first time. A joiner has no members at first. */
-export function hasHistory({ cluster: { members }, report }: RunningAnswer): boolean {
+export function hasHistory({ cluster: { members }, report }: RunningResponse): boolean {
   return (
     report?.hasHistory === true ||
     members.length === 0 ||
@@ -41,18 +41,18 @@ export function hasHistory({ cluster: { members }, report }: RunningAnswer): boo
   );
 }
 
-function knowsRunOf({ cluster, report }: RunningAnswer, id: bigint): boolean {
+function knowsRunOf({ cluster, report }: RunningResponse, id: bigint): boolean {
   // A member votes and acknowledges entries a moment before its announcement is committed.
   if (report?.heardFrom?.includes(id.toString(16)) === true) return true;
   return cluster.members.some((member) => member.id === id && member.clientUrls.length > 0);
 }
 
-export function runningIn(answers: PeerAnswers, clusterId: bigint): RunningAnswer[] {
+export function runningIn(answers: PeerResponses, clusterId: bigint): RunningResponse[] {
   return [...answers.values()].filter(isRunning).filter(({ cluster }) => cluster.clusterId === clusterId);
 }
 
 /** True if the peer is about to create this cluster, or has created it and nothing has happened since. */
-function isFresh(answer: PeerAnswer | undefined, clusterId: bigint): boolean {
+function isFresh(answer: PeerResponse | undefined, clusterId: bigint): boolean {
   if (isRunning(answer)) return answer.cluster.clusterId === clusterId && !hasHistory(answer);
   return answer?.report?.founds === clusterId.toString(16);
 }
@@ -63,14 +63,14 @@ function isFresh(answer: PeerAnswer | undefined, clusterId: bigint): boolean {
  */
 export function unconfirmed(
   founders: readonly ClusterMember[],
-  answers: PeerAnswers,
+  answers: PeerResponses,
   { clusterId, memberId }: Identity,
   ownInstance?: string,
 ): ClusterMember[] {
   const counted = new Set([ownInstance]);
   return founders.filter(({ id, peerUrls }) => {
     if (id === memberId) return false;
-    const answer = answerAt(answers, peerUrls);
+    const answer = responseAt(answers, peerUrls);
     const instance = answer?.report?.instance;
     if (instance !== undefined && counted.has(instance)) return true;
     counted.add(instance);
@@ -79,7 +79,7 @@ export function unconfirmed(
 }
 
 /** Judges an id in a cluster that has been running. */
-export async function judgeId(survey: PeerSurvey, answers: PeerAnswers, self: Identity): Promise<Verdict> {
+export async function judgeId(poller: PeerPoller, answers: PeerResponses, self: Identity): Promise<Verdict> {
   const { clusterId, memberId } = self;
   const running = runningIn(answers, clusterId);
   if (running.some((answer) => knowsRunOf(answer, memberId))) return 'ran';
@@ -88,18 +88,18 @@ export async function judgeId(survey: PeerSurvey, answers: PeerAnswers, self: Id
     const voters = votersOf(view);
     const others = voters.filter(({ id }) => id !== memberId);
     const witnesses = others
-      .flatMap((voter) => answerOf(answers, clusterId, voter) ?? [])
+      .flatMap((voter) => responseOf(answers, clusterId, voter) ?? [])
       .filter((answer) => lists(answer, memberId));
     // This many voters include one from every majority that may have committed the member's announcement.
     const needed = voters.length - quorumOf(voters.length) + 1;
     if (witnesses.length < needed) {
-      const silent = others.filter((voter) => answerOf(answers, clusterId, voter) === undefined);
-      waitsFor = `${needed} voters must confirm that this member has never run; not running: ${survey.describe(answers, silent)}`;
+      const silent = others.filter((voter) => responseOf(answers, clusterId, voter) === undefined);
+      waitsFor = `${needed} voters must confirm that this member has never run; not running: ${poller.describe(answers, silent)}`;
       continue;
     }
     // Fewer than a majority cannot commit anything without this member, so their lists are as current as they get.
     if (witnesses.length < quorumOf(voters.length)) return 'never-ran';
-    const current = await survey.current(witnesses);
+    const current = await poller.current(witnesses);
     if (current === undefined) return { waitsFor: 'the other members have no leader' };
     return knowsRunOf(current, memberId) ? 'ran' : 'never-ran';
   }
@@ -108,8 +108,8 @@ export async function judgeId(survey: PeerSurvey, answers: PeerAnswers, self: Id
 
 /** Judges the id of a founder. While the cluster has no history, a majority of the founders may begin. */
 async function judgeFounder(
-  survey: PeerSurvey,
-  answers: PeerAnswers,
+  poller: PeerPoller,
+  answers: PeerResponses,
   self: Identity,
   founders: readonly ClusterMember[],
 ): Promise<Verdict> {
@@ -118,8 +118,8 @@ async function judgeFounder(
   if (running.some((answer) => hasHistory(answer) || knowsRunOf(answer, memberId))) {
     const current = running.some((answer) => lists(answer, memberId))
       ? undefined
-      : await survey.current(running);
-    if (current === undefined || lists(current, memberId)) return judgeId(survey, answers, self);
+      : await poller.current(running);
+    if (current === undefined || lists(current, memberId)) return judgeId(poller, answers, self);
     throw new BootstrapError(
       `member ${memberId.toString(16)} has been permanently removed from the cluster: add it again, and start it with --initial-cluster-state=existing`,
     );
@@ -138,26 +138,26 @@ async function judgeFounder(
   const missing = unconfirmed(founders, answers, self);
   const quorum = quorumOf(founders.length);
   if (founders.length - missing.length >= quorum) return 'never-ran';
-  return { waitsFor: waitingForFounders(survey, answers, self, quorum, missing) };
+  return { waitsFor: waitingForFounders(poller, answers, self, quorum, missing) };
 }
 
 export function waitingForFounders(
-  survey: PeerSurvey,
-  answers: PeerAnswers,
+  poller: PeerPoller,
+  answers: PeerResponses,
   { clusterId }: Identity,
   needed: number,
   missing: readonly ClusterMember[],
 ): string {
   const differing = missing.filter(({ peerUrls }) => {
-    const answer = answerAt(answers, peerUrls);
+    const answer = responseAt(answers, peerUrls);
     const id = answer?.cluster?.clusterId.toString(16) ?? answer?.report?.founds;
     return id !== undefined && id !== clusterId.toString(16);
   });
   const mismatch =
     differing.length === 0
       ? ''
-      : `; cluster ID mismatch, because of another member list or token: ${survey.describe(answers, differing)}`;
-  return `a new cluster needs ${needed} members that confirm that it is new; missing: ${survey.describe(answers, missing)}${mismatch}`;
+      : `; cluster ID mismatch, because of another member list or token: ${poller.describe(answers, differing)}`;
+  return `a new cluster needs ${needed} members that confirm that it is new; missing: ${poller.describe(answers, missing)}${mismatch}`;
 }
 
 export function alreadyBootstrapped(id: bigint): BootstrapError {
@@ -171,18 +171,18 @@ export async function confirmNeverRan(
   self: Identity,
   members: readonly ClusterMember[],
   isFounder: boolean,
-  survey: PeerSurvey,
-  patience: Patience,
-): Promise<PeerAnswers> {
+  poller: PeerPoller,
+  waits: CancellableWait,
+): Promise<PeerResponses> {
   const own = members.find(({ id }) => id === self.memberId)!.peerUrls;
   const others = members.flatMap(({ peerUrls }) => peerUrls).filter((url) => !own.includes(url));
   for (;;) {
-    const answers = await survey.explore(others, own);
+    const answers = await poller.explore(others, own);
     const verdict = await (isFounder
-      ? judgeFounder(survey, answers, self, members)
-      : judgeId(survey, answers, self));
+      ? judgeFounder(poller, answers, self, members)
+      : judgeId(poller, answers, self));
     if (verdict === 'never-ran') return answers;
     if (verdict === 'ran') throw alreadyBootstrapped(self.memberId);
-    await patience.waitBecause(verdict.waitsFor);
+    await waits.waitBecause(verdict.waitsFor);
   }
 }

@@ -30,7 +30,7 @@ export function* sortIds(index: KeyIndex, sorted: Uint32Array | undefined): Gene
  */
 export function* sortIdsByKey(index: KeyIndex, from = 0): Generator<void, Uint32Array> {
   const { table } = index;
-  const { count, prefix } = yield* survey(index, from);
+  const { count, prefix } = yield* countAndPrefix(index, from);
   let ids = new Uint32Array(count);
   let heads = new Float64Array(count);
   for (let id = from, at = 0; id < table.idBound; id++) {
@@ -63,7 +63,7 @@ export function* sortIdsByKey(index: KeyIndex, from = 0): Generator<void, Uint32
 }
 
 /** Returns the number of used ids and the length of their keys' common prefix. */
-function* survey(index: KeyIndex, from: number): Generator<void, { count: number; prefix: number }> {
+function* countAndPrefix(index: KeyIndex, from: number): Generator<void, { count: number; prefix: number }> {
   const { arena, table } = index;
   let count = 0;
   let prefix = 0;

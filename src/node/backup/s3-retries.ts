@@ -21,7 +21,7 @@ export const REAL_TIMING: Timing = {
 };
 
 /** A restore that gives up starts again from nothing, so it waits longer than a bucket needs to scale up or restart. */
-const PATIENCE_MS = 100_000;
+const WAIT_MS = 100_000;
 
 /** If the bucket has never worked, the settings are more likely to be wrong than the bucket to be down. */
 const FIRST_CONTACT_MS = 2000;
@@ -57,11 +57,11 @@ export class Retries {
       return undefined;
     const attemptsMax = configuredAttempts() ?? (isPatient ? undefined : BRIEF_ATTEMPTS);
     const isOver =
-      attemptsMax === undefined ? now - this.#failedAt >= PATIENCE_MS : this.#attempts >= attemptsMax;
+      attemptsMax === undefined ? now - this.#failedAt >= WAIT_MS : this.#attempts >= attemptsMax;
     if (isOver) return undefined;
     if (isPatient && isOutage) {
       const limit =
-        attemptsMax === undefined ? `${PATIENCE_MS / 1000} s` : `${attemptsMax} attempts (AWS_MAX_ATTEMPTS)`;
+        attemptsMax === undefined ? `${WAIT_MS / 1000} s` : `${attemptsMax} attempts (AWS_MAX_ATTEMPTS)`;
       onRetry?.(`${problem}; trying again, for up to ${limit}`);
     }
     const pauses = isPatient ? PATIENT_PAUSES_MS : BRIEF_PAUSES_MS;

@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { ScratchBackend, ScratchFile, Workspace } from '../../backup/index.js';
 import { VerifiedBackend } from '../../storage/index.js';
-import { FileBoltSource } from '../bolt-source.js';
 import { NODE_CRC32 } from '../checksum.js';
+import { FileBoltSource } from '../fs/bolt-source.js';
+import { makeFolder } from '../fs/make-folder.js';
 import { LmdbBackend } from '../lmdb/backend.js';
-import { makeFolder } from '../make-folder.js';
 import { hashPasswordSync } from '../password-hash-sync.js';
 
 export class NodeWorkspace implements Workspace {

@@ -1,6 +1,6 @@
 /** Spans of requests by OpenTelemetry, if the program has it. */
 import type { CallTrace, Tracer } from '../../client/index.js';
-import { loadPackage } from '../load-package.js';
+import { loadPackage } from '../runtime/load-package.js';
 
 /** The part of `@opentelemetry/api` that the client uses. */
 export interface OpenTelemetryApi {

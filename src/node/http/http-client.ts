@@ -5,7 +5,7 @@
 import { type ClientRequest, get, type IncomingMessage } from 'node:http';
 import { get as getSecurely } from 'node:https';
 import type { Socket } from 'node:net';
-import type { HttpClient, HttpClientAnswer } from '../../platform/index.js';
+import type { HttpClient, HttpClientResponse } from '../../platform/index.js';
 import { systemClock } from '../clock.js';
 import { dial } from '../net/dial.js';
 import { secure } from '../tls/connector.js';
@@ -22,7 +22,7 @@ export class NodeHttpClient implements HttpClient {
     this.#tls = tls;
   }
 
-  get(url: string, timeoutMs: number): Promise<HttpClientAnswer> {
+  get(url: string, timeoutMs: number): Promise<HttpClientResponse> {
     return new Promise((resolve, reject) => {
       const givenUp = new AbortController();
       const fail = (error: Error): void => {
@@ -56,7 +56,7 @@ export class NodeHttpClient implements HttpClient {
     });
   }
 
-  #begin(url: string, signal: AbortSignal, onAnswer: (response: IncomingMessage) => void): ClientRequest {
+  #begin(url: string, signal: AbortSignal, onResponse: (response: IncomingMessage) => void): ClientRequest {
     const { hostname, port, protocol } = new URL(url);
     const host = hostname.replace(/^\[|\]$/g, '');
     const tls = protocol === 'https:' ? this.#tls : undefined;
@@ -74,6 +74,6 @@ export class NodeHttpClient implements HttpClient {
         (error: Error) => done(error, undefined as never),
       );
     };
-    return (tls === undefined ? get : getSecurely)(url, { createConnection }, onAnswer);
+    return (tls === undefined ? get : getSecurely)(url, { createConnection }, onResponse);
   }
 }

@@ -18,7 +18,7 @@ import { writeChunk } from '../write-chunk.js';
 /** Writes an HTTP/1.1 response body. */
 export type HttpBodyWriter = BodyWriter & BytesWriter;
 
-export type HttpAnswer = HttpResponse<HttpBodyWriter>;
+export type HttpReply = HttpResponse<HttpBodyWriter>;
 
 /**
  * Servers must accept an absolute URL as the target, although only proxies are sent one (RFC 9112, section
@@ -144,7 +144,7 @@ class ResponseWriter implements HttpBodyWriter {
   }
 }
 
-export function writeAnswer(method: string, response: ServerResponse, answer: HttpAnswer): void {
+export function writeResponse(method: string, response: ServerResponse, answer: HttpReply): void {
   if (response.destroyed) return;
   const { status, headers, body } = answer;
   if (typeof body === 'function') {

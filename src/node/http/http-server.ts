@@ -2,7 +2,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { HttpRequest } from '../../platform/index.js';
-import { type HttpAnswer, HttpExchange, writeAnswer } from './http-exchange.js';
+import { HttpExchange, type HttpReply, writeResponse } from './http-exchange.js';
 import { type NodeWebSocket, WebSocketAcceptor } from './web-socket.js';
 
 /** Returns the handler for a requested WebSocket, or undefined to serve the request without an upgrade. */
@@ -14,7 +14,7 @@ export interface HttpServerOptions {
   readonly upgrade?: { readonly handler: UpgradeHandler; readonly messageBytesMax: number };
 }
 
-export type HttpHandler = (request: HttpRequest, respond: (answer: HttpAnswer) => void) => void;
+export type HttpHandler = (request: HttpRequest, respond: (answer: HttpReply) => void) => void;
 
 /** A request's head must have arrived after this long (etcd's ReadHeaderTimeout). */
 export const HEAD_TIMEOUT_MS = 5 * 60 * 1000;
@@ -83,7 +83,7 @@ export function createHttpServer(handler: HttpHandler, options: HttpServerOption
     // An aborted body is reported by the response's close event.
     request.on('error', () => {});
     response.on('error', () => {});
-    handler(exchange, (answer) => writeAnswer(exchange.method, response, answer));
+    handler(exchange, (answer) => writeResponse(exchange.method, response, answer));
     exchange.dropBodyUnlessTaken();
   });
   server.on('connection', (socket: Socket) => heads.begin(socket));

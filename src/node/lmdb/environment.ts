@@ -20,7 +20,7 @@ import {
   type Table,
 } from '../../mvcc/index.js';
 import { assert, copyOf, EMPTY_BYTES, encodeUtf8 } from '../../stdx/index.js';
-import { loadPackage } from '../load-package.js';
+import { loadPackage } from '../runtime/load-package.js';
 import { CorruptBackendError, checkLmdbFile } from './check.js';
 import { commitFailure, readFailure, toBackendError } from './errors.js';
 import { prepareLmdbFiles } from './files.js';

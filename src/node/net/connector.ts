@@ -29,8 +29,8 @@ export function connect(target: ConnectTarget): ByteStream {
  * is refused gets the reason, for its log.
  */
 export function connectByTls(target: TlsTarget, files: TlsSource): ByteStream {
-  const farewell = (error: string): Uint8Array => refusalFrames('client', error);
-  return new PendingStream((signal) => connectedByTls(target, files, signal, farewell));
+  const closingBytes = (error: string): Uint8Array => refusalFrames('client', error);
+  return new PendingStream((signal) => connectedByTls(target, files, signal, closingBytes));
 }
 
 /** Resolves when the connection is established; rejects with the system's error. */
@@ -43,8 +43,8 @@ export async function connectedByTls(
   { address, serverName }: TlsTarget,
   files: TlsSource,
   signal?: AbortSignal,
-  farewell?: (error: string) => Uint8Array,
+  closingBytes?: (error: string) => Uint8Array,
 ): Promise<SocketStream> {
   const socket = await dial(address, signal);
-  return new SocketStream(await secure(socket, serverName, files, ['h2'], farewell, signal));
+  return new SocketStream(await secure(socket, serverName, files, ['h2'], closingBytes, signal));
 }

@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net';
 import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../platform/index.js';
 import { MalformedError } from '../../stdx/index.js';
-import { AnswerReader } from '../../transport/index.js';
+import { ResponseReader } from '../../transport/index.js';
 import { LAST_CHUNK, writeChunk } from '../write-chunk.js';
 import { SocketWriter } from './socket-writer.js';
 import { takeChunks } from './take-chunks.js';
@@ -28,7 +28,7 @@ function headOf({ method, path, body }: OutgoingRequest, headers: Readonly<Recor
 export class OwnConnectionCall implements HttpCall {
   readonly #handlers: HttpCallHandlers;
   readonly #givenUp = new AbortController();
-  readonly #answer: AnswerReader;
+  readonly #answer: ResponseReader;
   #socket: Socket | undefined;
   #writer: SocketWriter | undefined;
   /** Pieces of the body that wait for the connection. */
@@ -46,7 +46,7 @@ export class OwnConnectionCall implements HttpCall {
   ) {
     this.#handlers = handlers;
     this.#isBodyOver = request.body !== undefined;
-    this.#answer = new AnswerReader({
+    this.#answer = new ResponseReader({
       onHead: (status, header) => handlers.onHead(status, header),
       onData: (bytes) => {
         if (!this.#isOver) handlers.onData(bytes);

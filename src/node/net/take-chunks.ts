@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { serverWork } from '../deferred-work.js';
+import { serverWork } from '../runtime/deferred-work.js';
 
 /**
  * Like `socket.on('data', take)`, for a socket without other readers. A flowing stream would only pass the chunk on and

@@ -10,10 +10,10 @@ import { must } from '../../stdx/index.js';
 import { addressOf } from '../net/socket-address.js';
 import { type AlternativeNames, alternativeNames, commonNameOf } from './certificate-names.js';
 import { exclusionOf, foreignAddress, revocationOf } from './client-checks.js';
-import { closeWith } from './farewell.js';
 import { canonicalAddress } from './general-names.js';
 import { handshakeErrorText } from './go-errors.js';
 import { HANDSHAKE_TIMEOUT_MS, HANDSHAKES_MAX } from './limits.js';
+import { closeWith } from './rejection.js';
 import type { ReloadingFiles, TlsMaterial } from './reloading-files.js';
 import { asksForCertificate } from './settings.js';
 import { distrustOf, type ShownCertificates, shownCertificates } from './shown-certificates.js';
@@ -33,7 +33,7 @@ export interface TlsAcceptorOptions {
   readonly protocols: readonly string[];
   onRejected(rejection: Rejection): void;
   /** Returns the bytes to send to an HTTP/2 client whose certificate is rejected. Default: none. */
-  readonly farewell?: (error: string, isHttp2: boolean) => Uint8Array;
+  readonly closingBytes?: (error: string, isHttp2: boolean) => Uint8Array;
   /** Default: {@link HANDSHAKE_TIMEOUT_MS} and {@link HANDSHAKES_MAX}. */
   readonly handshakeTimeoutMs?: number;
   readonly handshakesMax?: number;
@@ -154,11 +154,11 @@ export class TlsAcceptor {
       names: certificate && alternativeNames(certificate),
       error,
     });
-    const { farewell } = this.#options;
-    if (certificate === undefined || farewell === undefined) {
+    const { closingBytes } = this.#options;
+    if (certificate === undefined || closingBytes === undefined) {
       socket.destroy();
       return;
     }
-    closeWith(socket, farewell(error, socket.alpnProtocol === 'h2'));
+    closeWith(socket, closingBytes(error, socket.alpnProtocol === 'h2'));
   }
 }

@@ -3,7 +3,7 @@ import { isIP, type Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { domainToASCII } from 'node:url';
 import { exclusionOf } from './client-checks.js';
-import { closeWith } from './farewell.js';
+import { closeWith } from './rejection.js';
 import type { TlsSource } from './reloading-files.js';
 import { distrustOf, shownCertificates } from './shown-certificates.js';
 
@@ -30,8 +30,8 @@ function problemOf(socket: TLSSocket, name: string, files: TlsSource): string | 
 
 /**
  * Performs the handshake on a connected socket. Resolves once the peer has proved that it is `serverName`, so
- * that no data goes to anyone else. Otherwise it sends `farewell`, closes the socket and rejects. A Quoin
- * member recognises the farewell as HTTP/2 by its first bytes, whatever was negotiated; to others it is
+ * that no data goes to anyone else. Otherwise it sends `closingBytes`, closes the socket and rejects. A Quoin
+ * member recognises them as HTTP/2 by their start, whatever was negotiated; to others they are
  * noise. `signal` aborts the handshake.
  */
 export function secure(
@@ -39,7 +39,7 @@ export function secure(
   serverName: string,
   files: TlsSource,
   protocols: readonly string[],
-  farewell?: (error: string) => Uint8Array,
+  closingBytes?: (error: string) => Uint8Array,
   signal?: AbortSignal,
 ): Promise<TLSSocket> {
   const name = asciiName(serverName);
@@ -63,9 +63,9 @@ export function secure(
     secured.once('secureConnect', () => {
       try {
         const problem = problemOf(secured, name, files);
-        if (problem !== undefined && farewell !== undefined) {
+        if (problem !== undefined && closingBytes !== undefined) {
           secured.off('error', fail).on('error', () => {});
-          closeWith(secured, farewell(problem));
+          closeWith(secured, closingBytes(problem));
           reject(new Error(problem));
           return;
         }

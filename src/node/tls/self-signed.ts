@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { LogSink } from '../../platform/index.js';
-import { makeFolder } from '../make-folder.js';
+import { makeFolder } from '../fs/make-folder.js';
 import { loadX509Library } from './x509-library.js';
 
 const DAY_MS = 24 * 60 * 60 * 1000;

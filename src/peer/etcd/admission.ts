@@ -8,7 +8,7 @@
 import { assert } from '../../stdx/index.js';
 import { ANNOUNCED_URLS_MAX } from '../limits.js';
 import type { EtcdPeerEnvironment } from './environment.js';
-import type { Answer, IncomingRequest } from './incoming-request.js';
+import type { IncomingRequest, PeerResponse } from './incoming-request.js';
 
 export const MIN_CLUSTER_VERSION = '3.0.0';
 /** etcd and releases up to 0.3 neither send nor read these two headers. */
@@ -74,11 +74,11 @@ export function answerHeaders({ self, version, history }: Responder): Record<str
   };
 }
 
-export function refusal(env: Responder, status: number, text: string): Answer {
+export function refusal(env: Responder, status: number, text: string): PeerResponse {
   return { status, headers: { ...answerHeaders(env), 'Content-Type': TEXT }, body: `${text}\n` };
 }
 
-export function wrongMethod(env: EtcdPeerEnvironment, allowed: string): Answer {
+export function wrongMethod(env: EtcdPeerEnvironment, allowed: string): PeerResponse {
   const { status, headers, body } = refusal(env, 405, 'Method Not Allowed');
   return { status, headers: { ...headers, Allow: allowed }, body };
 }
@@ -94,7 +94,7 @@ function releaseOf(version: string | undefined): number {
 }
 
 /** Checks the headers that all `/raft…` requests share, and returns an error response if they do not match. */
-export function clusterRefusal(env: EtcdPeerEnvironment, request: IncomingRequest): Answer | undefined {
+export function clusterRefusal(env: EtcdPeerEnvironment, request: IncomingRequest): PeerResponse | undefined {
   const isTooOld = releaseOf(request.header('x-server-version')) < releaseOf(MIN_CLUSTER_VERSION);
   const isTooNew = releaseOf(request.header('x-min-cluster-version')) > releaseOf(env.version());
   if (isTooOld || isTooNew) return refusal(env, 412, 'incompatible version');
@@ -103,7 +103,7 @@ export function clusterRefusal(env: EtcdPeerEnvironment, request: IncomingReques
 }
 
 /** Returns the error response if the sender has another history. */
-export function historyRefusal(env: Responder, request: IncomingRequest): Answer | undefined {
+export function historyRefusal(env: Responder, request: IncomingRequest): PeerResponse | undefined {
   const theirs = historyIn((name) => request.header(name));
   if (env.history?.differsFrom(theirs) !== true) return undefined;
   const [url] = announcedUrls(request);
@@ -121,7 +121,7 @@ function senderRefusal(
   members: Members,
   request: IncomingRequest,
   from: bigint,
-): Answer | undefined {
+): PeerResponse | undefined {
   const urls = announcedUrls(request);
   const { history } = env;
   if (history?.hasSplitOff(from) === true) {
@@ -154,7 +154,7 @@ export function streamRefusal(
   members: Members,
   request: IncomingRequest,
   from: bigint | undefined,
-): Answer | undefined {
+): PeerResponse | undefined {
   if (from === undefined || from === 0n) return refusal(env, 404, 'invalid from');
   const denial = senderRefusal(env, members, request, from);
   if (denial !== undefined) return denial;
@@ -169,7 +169,7 @@ export function messageRefusal(
   env: EtcdPeerEnvironment,
   members: Members,
   request: IncomingRequest,
-): Answer | undefined {
+): PeerResponse | undefined {
   const mismatch = clusterRefusal(env, request);
   if (mismatch !== undefined) return mismatch;
   const from = idOf(request.header('x-server-from'));

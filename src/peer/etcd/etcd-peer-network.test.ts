@@ -14,8 +14,8 @@ import {
 import type { Message, SnapshotMessage } from '../../raft/index.js';
 import type { PeerReceiver } from '../../server/index.js';
 import { concatBytes, PieceWriter, Prng } from '../../stdx/index.js';
-import type { ClusterView } from './answers.js';
 import { EtcdPeerNetwork } from './etcd-peer-network.js';
+import type { ClusterView } from './request-handlers.js';
 import { writeMessage } from './write-message.js';
 
 const ELECTION_MS = 1000;

@@ -11,7 +11,7 @@ import type {
   FailoverNetwork,
   LeaseForwarder,
   MemberHistory,
-  MemberQuestions,
+  MemberRequests,
   Peer,
   PeerReceiver,
   SnapshotReader,
@@ -22,12 +22,12 @@ import { AddressBook } from '../address-book.js';
 import { PeerCounterTable } from '../peer-counters.js';
 import { PeerLog } from '../peer-log.js';
 import { refusal } from './admission.js';
-import { Answers, type ClusterView } from './answers.js';
 import type { EtcdPeerEnvironment, EtcdSelf } from './environment.js';
 import { EtcdLinks } from './etcd-links.js';
 import type { IncomingRequest, Respond } from './incoming-request.js';
-import { Questions } from './questions.js';
+import { PeerRequests } from './peer-requests.js';
 import { serveMessage, serveProbe, serveStream } from './raft-endpoints.js';
+import { type ClusterView, RequestHandlers } from './request-handlers.js';
 import { Requests } from './requests.js';
 import { SnapshotTransfers } from './snapshot-transfers.js';
 
@@ -52,7 +52,7 @@ export class EtcdPeerNetwork {
   readonly counters = new PeerCounterTable();
   /** Lease requests go to the leader. The other requests may go to any member. */
   readonly leases: LeaseForwarder;
-  readonly questions: MemberQuestions;
+  readonly questions: MemberRequests;
   readonly failover: FailoverNetwork;
   /** This member's own version. */
   readonly version: () => string;
@@ -60,7 +60,7 @@ export class EtcdPeerNetwork {
   readonly #book = new AddressBook();
   readonly #links: EtcdLinks;
   readonly #snapshots: SnapshotTransfers;
-  readonly #answers: Answers;
+  readonly #answers: RequestHandlers;
   #receiver: PeerReceiver | undefined;
   #isStopped = false;
 
@@ -78,8 +78,8 @@ export class EtcdPeerNetwork {
     this.#links = new EtcdLinks(this.#env, this.#book);
     this.failover = this.#links;
     this.#snapshots = new SnapshotTransfers(this.#env, this.#links);
-    this.#answers = new Answers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
-    const questions = new Questions(this.#env, (peer) => this.#links.linkTo(peer)?.url);
+    this.#answers = new RequestHandlers(this.#env, () => (this.#isStopped ? undefined : this.#receiver));
+    const questions = new PeerRequests(this.#env, (peer) => this.#links.linkTo(peer)?.url);
     this.leases = questions;
     this.questions = questions;
   }

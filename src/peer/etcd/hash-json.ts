@@ -26,7 +26,7 @@ export function revisionAsked(bytes: Uint8Array): number | undefined {
   return request === undefined || revision === undefined || revision < 0 ? undefined : revision;
 }
 
-export function hashAnswer({ revision, hash, compactRevision }: StateHash): string {
+export function hashResponse({ revision, hash, compactRevision }: StateHash): string {
   return JSON.stringify({ header: { revision }, hash, compact_revision: compactRevision });
 }
 

@@ -4,9 +4,9 @@ import { concatBytes } from '../../stdx/index.js';
 
 export type IncomingRequest = Pick<HttpRequest, 'method' | 'path' | 'header' | 'readBody' | 'onGone'>;
 
-export type Answer = HttpResponse<BytesWriter>;
+export type PeerResponse = HttpResponse<BytesWriter>;
 
-export type Respond = (answer: Answer) => void;
+export type Respond = (answer: PeerResponse) => void;
 
 /** Reads a whole body. Yields undefined if it is longer than `bytesMax`. */
 export function readWhole(

@@ -46,7 +46,7 @@ export const POSTS_MAX = 4;
 export const REFUSAL_BYTES_MAX = 1024;
 
 /** The largest body of a peer request, which holds only a few numbers. */
-export const QUESTION_BYTES_MAX = 65_536;
+export const REQUEST_BYTES_MAX = 65_536;
 
 /** A learner promotion is a membership change, so it gets the timeout of a client request, as in etcd. */
 export const PROMOTION_MS = 7000;

@@ -109,8 +109,8 @@ export class OutgoingSnapshot {
       this.#leftBytes = leftBytes;
       this.#leftAt = now;
     }
-    const patienceMs = heldBytes > 0 ? SNAPSHOT_STALL_FACTOR * electionMs : SNAPSHOT_FINISH_MS;
-    if (now - this.#leftAt >= patienceMs) this.#finish(false, 'the peer has stopped reading');
+    const waitLimitMs = heldBytes > 0 ? SNAPSHOT_STALL_FACTOR * electionMs : SNAPSHOT_FINISH_MS;
+    if (now - this.#leftAt >= waitLimitMs) this.#finish(false, 'the peer has stopped reading');
     else this.#timer = clock.setTimer(electionMs, () => this.#look());
   }
 

@@ -1,11 +1,11 @@
 /** Requests to peer ports that need no peer network, so that a process can make them before it is a member. */
 
 import type { PeerClient, SendProposal } from '../../lifecycle/index.js';
-import type { HttpClientAnswer, OutgoingRequest } from '../../platform/index.js';
+import type { HttpClientResponse, OutgoingRequest } from '../../platform/index.js';
 import { concatBytes, decodeUtf8, EMPTY_BYTES, must, PieceWriter } from '../../stdx/index.js';
 import { MIN_CLUSTER_VERSION } from './admission.js';
 import { DIAL_MS } from './limits.js';
-import { type RequestPorts, Requests, type WholeAnswer } from './requests.js';
+import { type RequestPorts, Requests, type WholeResponse } from './requests.js';
 import { writeMessage } from './write-message.js';
 
 const NO_CONTENT = 204;
@@ -25,7 +25,7 @@ export class OutsideClient implements PeerClient {
     this.#requests = new Requests(ports);
   }
 
-  async get(url: string, timeoutMs: number): Promise<HttpClientAnswer> {
+  async get(url: string, timeoutMs: number): Promise<HttpClientResponse> {
     const [, server = '', path = ''] = must(
       SERVER_AND_PATH.exec(url) ?? undefined,
       'the peer endpoint is known',
@@ -64,7 +64,7 @@ export class OutsideClient implements PeerClient {
   #send(
     request: Omit<OutgoingRequest, 'sharesConnection'>,
     timeoutMs: number,
-  ): Promise<WholeAnswer | string> {
+  ): Promise<WholeResponse | string> {
     return new Promise((resolve) => {
       if (this.#isStopped) resolve('the server is closing');
       else this.#requests.send({ ...request, sharesConnection: false }, timeoutMs, resolve);

@@ -4,7 +4,7 @@ import { concatBytes, PieceWriter } from '../../stdx/index.js';
 import { requestHeaders } from './admission.js';
 import type { EtcdPeerEnvironment } from './environment.js';
 import { DIAL_MS, POSTS_MAX, POSTS_WAITING_MAX } from './limits.js';
-import type { AnswerDone } from './requests.js';
+import type { ResponseDone } from './requests.js';
 import { writeMessage } from './write-message.js';
 
 const NO_CONTENT = 204;
@@ -55,7 +55,7 @@ export class PostLane {
     writeMessage(this.#pieces, message, false);
     const body = concatBytes(this.#pieces.take());
     const headers = { ...requestHeaders(this.#env), 'Content-Type': 'application/protobuf' };
-    const done: AnswerDone = (answer) => {
+    const done: ResponseDone = (answer) => {
       this.#underWay--;
       if (this.#isStopped) return;
       if (typeof answer === 'string') this.#owner.onFailed(answer, server);

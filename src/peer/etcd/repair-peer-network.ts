@@ -23,7 +23,7 @@ import {
   REPAIR_SNAPSHOT_PATH,
   STATUS_PATH,
 } from './repair-messages.js';
-import { Requests, type WholeAnswer } from './requests.js';
+import { Requests, type WholeResponse } from './requests.js';
 
 export interface RepairPeerNetworkOptions {
   readonly self: Omit<EtcdSelf, 'peerUrls'>;
@@ -93,7 +93,7 @@ export class RepairPeerNetwork implements RepairNetwork {
     server: string,
     path: string,
     body: Uint8Array,
-  ): Promise<WholeAnswer | string> {
+  ): Promise<WholeResponse | string> {
     const { self, electionMs } = this.#options;
     const headers = { 'X-Etcd-Cluster-ID': self.clusterId.toString(16), ...historyHeaders(this.#options) };
     // A kept connection would stay with the wrong member for ever if the name was stale when it was opened.

@@ -1,17 +1,17 @@
 /** Short requests to peers whose responses are read in one piece. */
 import type { Clock, HttpCall, HttpCaller, OutgoingRequest, Timer } from '../../platform/index.js';
 import { concatBytes } from '../../stdx/index.js';
-import { CALL_ANSWER_BYTES_MAX } from '../limits.js';
+import { CALL_RESPONSE_BYTES_MAX } from '../limits.js';
 import { RESPONSE_MS } from './limits.js';
 
-export interface WholeAnswer {
+export interface WholeResponse {
   readonly status: number;
   readonly body: Uint8Array;
   header(name: string): string | undefined;
 }
 
 /** A string is the reason why there is no response. */
-export type AnswerDone = (answer: WholeAnswer | string) => void;
+export type ResponseDone = (answer: WholeResponse | string) => void;
 
 export interface RequestPorts {
   readonly http: HttpCaller;
@@ -32,14 +32,14 @@ export class Requests {
    * at least {@link RESPONSE_MS}, because a timeout would close the connection and the next request would be just as
    * slow. With `isPatient` every response gets that long once the request has a connection.
    */
-  send(request: OutgoingRequest, timeoutMs: number, done: AnswerDone, isPatient = false): void {
+  send(request: OutgoingRequest, timeoutMs: number, done: ResponseDone, isPatient = false): void {
     const { clock } = this.#ports;
     const chunks: Uint8Array[] = [];
     let bytes = 0;
     let status = 0;
-    let header: WholeAnswer['header'] = () => undefined;
+    let header: WholeResponse['header'] = () => undefined;
     let timer: Timer | undefined;
-    const end = (answer: WholeAnswer | string): void => {
+    const end = (answer: WholeResponse | string): void => {
       timer?.cancel();
       if (!this.#calls.delete(call)) return;
       if (typeof answer === 'string') call.destroy();
@@ -60,7 +60,7 @@ export class Requests {
       onData: (chunk) => {
         chunks.push(chunk);
         bytes += chunk.length;
-        if (bytes > CALL_ANSWER_BYTES_MAX) end('the response is too large');
+        if (bytes > CALL_RESPONSE_BYTES_MAX) end('the response is too large');
       },
       onEnd: (problem) => end(problem ?? { status, header, body: concatBytes(chunks) }),
     });

@@ -102,7 +102,7 @@ export class StreamListener {
     const { self, http, history, electionMs } = this.#env;
     let instance: string | undefined;
     const onMessage = (message: Message): void => this.#owner.onMessage(message, instance);
-    const stream = new StreamAnswer(
+    const stream = new StreamResponse(
       this.#kind === 'msgapp'
         ? new AppendStreamReader(this.#peer, self.memberId, onMessage)
         : new MessageStreamReader(onMessage, (notice) => this.#owner.onNotice(notice)),
@@ -171,7 +171,7 @@ export class StreamListener {
     }
   }
 
-  #read(call: HttpCall, stream: StreamAnswer, chunk: Uint8Array): void {
+  #read(call: HttpCall, stream: StreamResponse, chunk: Uint8Array): void {
     if (this.#call !== call) return;
     this.#heardAt = this.#env.clock.now();
     const counters = this.#env.counters.of(this.#peer);
@@ -185,7 +185,7 @@ export class StreamListener {
     }
   }
 
-  #ended(call: HttpCall, url: string, stream: StreamAnswer, problem: string | undefined): void {
+  #ended(call: HttpCall, url: string, stream: StreamResponse, problem: string | undefined): void {
     if (this.#call !== call) return;
     const { status, refusal } = stream;
     const { history } = this.#env;
@@ -240,7 +240,7 @@ export class StreamListener {
 }
 
 /** The response to one request, which is either a stream or an error. */
-class StreamAnswer {
+class StreamResponse {
   status = 0;
   history: string | undefined;
   readonly #reader: { push(chunk: Uint8Array): void };

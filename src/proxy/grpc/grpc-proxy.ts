@@ -77,7 +77,7 @@ export class GrpcProxy {
           path,
           metadata,
           rewriteRequest: request,
-          rewriteAnswer: answer,
+          rewriteResponse: answer,
           stateIn: stateOf(path),
         });
       },
@@ -109,11 +109,11 @@ export class GrpcProxy {
 
   #forward(
     call: ServerCall,
-    forwarded: Omit<ForwardedCall, 'onAnswer' | 'onFailure'>,
+    forwarded: Omit<ForwardedCall, 'onResponse' | 'onFailure'>,
     rewriters: Rewriters | undefined,
   ): void {
     const isKv = forwarded.path.startsWith(KV);
-    const onAnswer = (message: Uint8Array, start: number, end: number): void => {
+    const onResponse = (message: Uint8Array, start: number, end: number): void => {
       if (isKv) this.#latest?.note(message, start, end);
       if (rewriters?.answer === undefined) {
         replyWith(call, message, start, end);
@@ -125,7 +125,7 @@ export class GrpcProxy {
     const onFailure = ({ code, message }: { readonly code: number; readonly message: string }): void =>
       call.finish(code, message);
     const ask = (request: Uint8Array): void => {
-      const forward = new UnaryForward(this.#upstream, { ...forwarded, request, onAnswer, onFailure });
+      const forward = new UnaryForward(this.#upstream, { ...forwarded, request, onResponse, onFailure });
       call.onCancel = () => forward.cancel();
     };
     const { path, request } = forwarded;
@@ -135,9 +135,9 @@ export class GrpcProxy {
     }
     const onRange = (message: Uint8Array, start: number, end: number): void => {
       if (this.#latest?.note(message, start, end) === false) ask(linearizable(request));
-      else onAnswer(message, start, end);
+      else onResponse(message, start, end);
     };
-    call.onCancel = this.#ranges.ask(forwarded, { onAnswer: onRange, onFailure });
+    call.onCancel = this.#ranges.ask(forwarded, { onResponse: onRange, onFailure });
   }
 }
 

@@ -4,7 +4,7 @@
  * How long a call that a member could not take is tried elsewhere. An election takes one or two seconds; a caller with
  * `hasleader` wants to know soon.
  */
-export const PATIENCE_MS = 5000;
+export const WAIT_MS = 5000;
 
 /** Pause before a call is tried again: doubled each time. */
 export const RETRY_MS_MIN = 10;
@@ -14,7 +14,7 @@ export const RETRY_MS_MAX = 500;
 export const METADATA_REMEMBERED_MAX = 10_000;
 
 /** Responses of at least this size are forwarded without a copy. */
-export const LONG_ANSWER_BYTES = 65_536;
+export const LONG_RESPONSE_BYTES = 65_536;
 
 /**
  * When this many bytes wait for a slow client, it is moved to its own watch, where backpressure reaches the

@@ -2,7 +2,7 @@
 import { type Engine, isMemberUnfit, type Link, nextStep, reasonOf } from '../../client/index.js';
 import type { Clock, LogSink } from '../../platform/index.js';
 import { Status } from '../../stdx/index.js';
-import { PATIENCE_MS, RETRY_MS_MAX, RETRY_MS_MIN } from './limits.js';
+import { RETRY_MS_MAX, RETRY_MS_MIN, WAIT_MS } from './limits.js';
 
 /** How a call ended. */
 export interface Outcome {
@@ -40,7 +40,7 @@ export class Upstream {
 
   /**
    * Calls `next` with a connected member, immediately if possible, or with undefined after {@link
-   * PATIENCE_MS}. Members not in `tried` are preferred. The returned function cancels the wait.
+   * WAIT_MS}. Members not in `tried` are preferred. The returned function cancels the wait.
    */
   reach(next: (link: Link | undefined) => void, tried: ReadonlySet<Link> = NOBODY): GiveUp {
     const { links } = this.#engine;
@@ -56,7 +56,7 @@ export class Upstream {
       next(link);
       return true;
     };
-    const timer = this.clock.setTimer(PATIENCE_MS, () => {
+    const timer = this.clock.setTimer(WAIT_MS, () => {
       links.stopWaiting(look);
       this.#log.log('warn', 'no member can be reached', { error: links.problems });
       next(undefined);

@@ -2,7 +2,7 @@
 import type { RaftCore } from '../core.js';
 import type { NodeId } from '../entry.js';
 import { NOBODY } from '../entry.js';
-import { answerRead } from '../reads/answer.js';
+import { confirmRead } from '../reads/respond.js';
 
 /**
  * The lease: check-quorum deposes a leader that a quorum could replace, as long as clocks run alike (thesis 6.4.1). A
@@ -17,7 +17,7 @@ export function readAsLeader(raft: RaftCore, from: NodeId, context: bigint): voi
   // Until then the leader does not know what its predecessors committed (thesis 6.4, step 1).
   if (!raft.committedInTerm) raft.reads.postpone(from, context);
   else if (raft.tracker.isOnlyVoter(raft.id) || leaseHolds(raft)) {
-    answerRead(raft, from, context, raft.log.committed);
+    confirmRead(raft, from, context, raft.log.committed);
   } else raft.reads.wait(from, context, raft.log.committed);
 }
 
@@ -31,5 +31,5 @@ export function releasePostponedReads(raft: RaftCore): void {
 export function releaseConfirmedReads(raft: RaftCore): void {
   if (!raft.reads.hasWaiting) return;
   const round = raft.tracker.confirmedReadRound();
-  for (const read of raft.reads.takeConfirmed(round)) answerRead(raft, read.from, read.context, read.index);
+  for (const read of raft.reads.takeConfirmed(round)) confirmRead(raft, read.from, read.context, read.index);
 }

@@ -3,7 +3,7 @@ import { NOBODY } from '../entry.js';
 import type { StepResult } from '../event.js';
 import { readAsLeader } from '../leader/reads.js';
 import type { ReadIndexMessage, ReadIndexResponseMessage } from '../message.js';
-import { refuseRead } from '../reads/answer.js';
+import { refuseRead } from '../reads/respond.js';
 
 /** This node wants a read index: it confirms one as leader, or asks the leader (thesis 6.4). */
 export function requestReadIndex(raft: RaftCore, context: bigint): StepResult {

@@ -6,7 +6,7 @@ import { assert } from '../../stdx/index.js';
 import type { RaftCore } from '../core.js';
 import type { NodeId } from '../entry.js';
 import { NOBODY } from '../entry.js';
-import { dropReads } from '../reads/answer.js';
+import { dropReads } from '../reads/respond.js';
 import type { RoleReason } from '../trace.js';
 import type { Role } from '../update.js';
 import { abortTransfer } from './transfer.js';

@@ -19,13 +19,13 @@ import type { ReadContinuation } from '../read-barrier.js';
 import type { LeaseResponder, LeaseTimeToLive } from './lease-forwarder.js';
 import { LeaseNotices, type Proposer } from './lease-notices.js';
 import {
-  type LeaseAnswers,
-  type LeaseQuestion,
+  type LeaderLeases,
+  type LeaseQuery,
   type RenewalContinuation,
-  RenewalQuestion,
+  RenewalQuery,
   type TimeToLiveContinuation,
-  TimeToLiveQuestion,
-} from './lease-question.js';
+  TimeToLiveQuery,
+} from './lease-query.js';
 
 export interface LeaseKeeperOptions {
   readonly memberId: bigint;
@@ -53,7 +53,7 @@ const NOBODY = 0n;
 /** Matches no change count, so waiting requests are retried after the next entry. */
 const ANY_CHANGE = -1;
 
-export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
+export class LeaseKeeper implements LeaseResponder, LeaderLeases {
   readonly machine: StateMachine;
   readonly deadlines: LeaseDeadlines;
   readonly #options: LeaseKeeperOptions;
@@ -69,13 +69,13 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   #isFlushScheduled = false;
   #isStopped = false;
   /** All unsettled requests. */
-  readonly #questions = new Set<LeaseQuestion>();
+  readonly #questions = new Set<LeaseQuery>();
   /** The unsettled requests that wait for a leader. */
-  #parked: LeaseQuestion[] = [];
+  #parked: LeaseQuery[] = [];
   /** The requests that wait for the response of the current leader. */
-  readonly #forwarded = new Set<LeaseQuestion>();
+  readonly #forwarded = new Set<LeaseQuery>();
   /** The unsettled requests that wait for an entry to be applied. */
-  #waiting: LeaseQuestion[] = [];
+  #waiting: LeaseQuery[] = [];
 
   constructor(options: LeaseKeeperOptions, parts: LeaseKeeperParts) {
     const { machine, clock, proposals, schedule } = parts;
@@ -110,22 +110,22 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
 
   /** Restarts the TTL of the leases. */
   renew(ids: readonly bigint[], done: RenewalContinuation): void {
-    this.#ask(new RenewalQuestion(ids, this.#parts.clock.now(), false, done));
+    this.#ask(new RenewalQuery(ids, this.#parts.clock.now(), false, done));
   }
 
   /** Looks up the remaining TTL of a lease and, with `withKeys`, its attached keys. */
   timeToLive(id: bigint, withKeys: boolean, done: TimeToLiveContinuation): void {
-    this.#ask(new TimeToLiveQuestion(id, withKeys, this.#parts.clock.now(), false, done));
+    this.#ask(new TimeToLiveQuery(id, withKeys, this.#parts.clock.now(), false, done));
   }
 
   renewForPeer(ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void {
     const settle: RenewalContinuation = (answer) => done('message' in answer ? undefined : answer);
-    this.#ask(new RenewalQuestion(ids, this.#parts.clock.now(), true, settle));
+    this.#ask(new RenewalQuery(ids, this.#parts.clock.now(), true, settle));
   }
 
   timeToLiveForPeer(id: bigint, keys: boolean, done: (answer: LeaseTimeToLive | undefined) => void): void {
     const settle: TimeToLiveContinuation = (answer) => done('message' in answer ? undefined : answer);
-    this.#ask(new TimeToLiveQuestion(id, keys, this.#parts.clock.now(), true, settle));
+    this.#ask(new TimeToLiveQuery(id, keys, this.#parts.clock.now(), true, settle));
   }
 
   /** Returns the lease ids ordered by remaining TTL, as far as this member knows it. */
@@ -189,7 +189,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     this.#parts.clock.defer(next);
   }
 
-  askAgain(question: LeaseQuestion): void {
+  askAgain(question: LeaseQuery): void {
     this.#route(question);
   }
 
@@ -234,18 +234,18 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
     return this.#leader === NOBODY ? Reason.NO_LEADER : Reason.TIMEOUT;
   }
 
-  #ask(question: LeaseQuestion): void {
+  #ask(question: LeaseQuery): void {
     if (this.#isStopped) return question.fail(Reason.STOPPED);
     this.#questions.add(question);
     this.#route(question);
   }
 
-  #give(question: LeaseQuestion, refusal: Refusal): void {
+  #give(question: LeaseQuery, refusal: Refusal): void {
     this.#questions.delete(question);
     question.fail(refusal);
   }
 
-  #route(question: LeaseQuestion): void {
+  #route(question: LeaseQuery): void {
     if (question.isSettled) return;
     const forwarder = this.#parts.network.leases;
     if (this.#leader === this.#options.memberId) {
@@ -268,7 +268,7 @@ export class LeaseKeeper implements LeaseResponder, LeaseAnswers {
   }
 
   /** Responds after leadership was confirmed, unless it has been lost since. */
-  #answer(question: LeaseQuestion): void {
+  #answer(question: LeaseQuery): void {
     if (question.isSettled) return;
     if (this.#primaryTerm === 0) {
       if (question.isForwarded) this.#give(question, Reason.NOT_LEADER);

@@ -4,7 +4,7 @@
  * delayed by a slice in each.
  */
 import type { Clock } from '../../platform/index.js';
-import { BACKGROUND_REST_FACTOR, BACKGROUND_REST_MS_MAX, BACKGROUND_STRETCH_MS } from '../limits.js';
+import { BACKGROUND_REST_FACTOR, BACKGROUND_REST_MS_MAX, BACKGROUND_SLICE_MS } from '../limits.js';
 
 export class BackgroundWork {
   readonly #clock: Clock;
@@ -34,7 +34,7 @@ export class BackgroundWork {
   }
 
   #takeRestMs(): number {
-    if (this.#workedMs < BACKGROUND_STRETCH_MS) return 0;
+    if (this.#workedMs < BACKGROUND_SLICE_MS) return 0;
     const restMs = Math.min(this.#workedMs * BACKGROUND_REST_FACTOR, BACKGROUND_REST_MS_MAX);
     this.#workedMs = 0;
     return this.#pendingProposals() > 0 ? restMs : 0;

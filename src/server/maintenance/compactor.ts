@@ -7,7 +7,7 @@ import type { Clock, Timer } from '../../platform/index.js';
 import { Reason, type Refusal } from '../../wire/index.js';
 import { COMPACTION_READING_PAUSE_SHARE } from '../limits.js';
 import { MemberCounters } from '../member-counters.js';
-import { workAtStretch } from './stretch.js';
+import { workForSlice } from './time-slice.js';
 
 export interface CompactorOptions {
   readonly compactionBatchLimit: number;
@@ -128,7 +128,7 @@ export class Compactor {
     this.#beganAt ??= began;
     const { counters } = this.#store;
     const { compactionBatchLimit } = this.#options;
-    workAtStretch(this.#clock, compactionBatchLimit, (records) => {
+    workForSlice(this.#clock, compactionBatchLimit, (records) => {
       this.#working = this.#store.compactSome(records);
       return this.#working && counters.compactedRecords - compactedRecords < compactionBatchLimit;
     });

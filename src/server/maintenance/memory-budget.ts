@@ -24,7 +24,7 @@ const WARNING_SHARE = 0.75;
  * compaction is about to reduce, and for the first watchers. The stretch is the most for watchers and for data found at a start.
  */
 const GRACE_SHARE = 1 / 15;
-const STRETCH_SHARE = 1 / 5;
+const BURST_SHARE = 1 / 5;
 
 /** These follow the RSS of a member that has started with 100,000 leases, which includes the collector's room. */
 const LEASE_BYTES = 380;
@@ -134,7 +134,7 @@ export class MemoryBudget {
   }
 
   hasRoomForWatcher(bytes: number): boolean {
-    return bytes <= this.#roomForWatchers(STRETCH_SHARE - GRACE_SHARE);
+    return bytes <= this.#roomForWatchers(BURST_SHARE - GRACE_SHARE);
   }
 
   update(): void {
@@ -151,13 +151,13 @@ export class MemoryBudget {
     const regular = this.#regularBytes;
     const tolerated = Math.min(
       this.#foundBytes + this.#overheadBytes * GRACE_SHARE,
-      regular + this.#overheadBytes * STRETCH_SHARE,
+      regular + this.#overheadBytes * BURST_SHARE,
     );
     this.limitBytes = this.#foundBytes > regular ? Math.floor(Math.max(regular, tolerated)) : regular;
     if (store.finishedCompactRevision !== this.#compacted.revision)
       this.#compacted = { revision: store.finishedCompactRevision, dataBytes };
     this.isFull = dataBytes > this.limitBytes && !this.#isExcused(dataBytes);
-    const excessBytes = -this.#roomForWatchers(STRETCH_SHARE);
+    const excessBytes = -this.#roomForWatchers(BURST_SHARE);
     const { watcherBytes } = this.watchers;
     if (excessBytes > 0) this.watchers.shed(excessBytes);
     if (this.watchers.watcherBytes < watcherBytes)

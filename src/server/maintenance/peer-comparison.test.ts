@@ -6,7 +6,7 @@ import { EMPTY_CONF_STATE } from '../../raft/index.js';
 import { NO_CHANGE } from '../../state-machine/apply-conf-change.js';
 import { EMPTY_BYTES } from '../../stdx/index.js';
 import { MemberChange } from '../../wire/index.js';
-import type { MemberQuestions } from '../peer-network.js';
+import type { MemberRequests } from '../peer-network.js';
 import { PeerComparison } from './peer-comparison.js';
 
 const SELF = 1n;
@@ -36,7 +36,7 @@ function memberBeside(peers: Peer[], { leader = SELF, isLearner = false, connect
     return { revision: store.revision, compactRevision: -1, hash: run.hash };
   };
   const seen = { asked: [] as bigint[], alarms: new Set<bigint>(), stop: '' };
-  const hashKv: MemberQuestions['hashKv'] = (id, _revision, done) => {
+  const hashKv: MemberRequests['hashKv'] = (id, _revision, done) => {
     seen.asked.push(id);
     const peer = peers[Number(id) - 2]!;
     const hash = peer.endsWith('same') ? hashNow() : { ...hashNow(), hash: 7 };
@@ -48,7 +48,7 @@ function memberBeside(peers: Peer[], { leader = SELF, isLearner = false, connect
     clock,
     sink: { log: () => {} },
     network: {
-      questions: { hashKv } as MemberQuestions,
+      questions: { hashKv } as MemberRequests,
       connectedSince: () => (clock.now() >= began + connectsAt ? 0 : undefined),
     },
     intervalMs: INTERVAL_MS,
@@ -126,17 +126,17 @@ test('a hash that the etcd members contradict is withheld from them', () => {
 });
 
 test('a member that is still connecting, or has stopped, gives etcd no unchecked hash', () => {
-  const answerOf = ({ comparison, clock, hashNow }: ReturnType<typeof memberBeside>) => {
+  const responseOf = ({ comparison, clock, hashNow }: ReturnType<typeof memberBeside>) => {
     let isSafe: boolean | undefined;
     comparison.vouchFor(hashNow(), (answer) => (isSafe = answer));
     clock.advance(4000);
     return isSafe;
   };
-  assert.equal(answerOf(memberBeside(['etcd differs'], { connectsAt: 500 })), false);
-  assert.equal(answerOf(memberBeside(['etcd same'], { connectsAt: 500 })), true);
+  assert.equal(responseOf(memberBeside(['etcd differs'], { connectsAt: 500 })), false);
+  assert.equal(responseOf(memberBeside(['etcd same'], { connectsAt: 500 })), true);
   // An etcd member that checks at its start accepts no connection before it has the hash.
-  assert.equal(answerOf(memberBeside(['etcd differs'], { connectsAt: 60_000 })), true);
+  assert.equal(responseOf(memberBeside(['etcd differs'], { connectsAt: 60_000 })), true);
   const stopped = memberBeside(['etcd down']);
   stopped.comparison.stop();
-  assert.equal(answerOf(stopped), false);
+  assert.equal(responseOf(stopped), false);
 });

@@ -2,7 +2,7 @@ import type { HashKvRun } from '../../mvcc/index.js';
 import type { Clock, Timer } from '../../platform/index.js';
 import type { StateHash } from '../../wire/index.js';
 import { COMPARISON_PAUSE_MS, COMPARISON_RECORDS } from '../limits.js';
-import { workAtStretch } from './stretch.js';
+import { workForSlice } from './time-slice.js';
 
 /** Computes a HashKV in slices. `done` receives the hash, or an error if the revision cannot be read. */
 export function hashInSlices(
@@ -13,7 +13,7 @@ export function hashInSlices(
 ): Timer {
   const work = (): void => {
     if (isStopped?.() === true) return done('stopped');
-    if (workAtStretch(clock, COMPARISON_RECORDS, (records) => !run.step(records))) {
+    if (workForSlice(clock, COMPARISON_RECORDS, (records) => !run.step(records))) {
       timer = clock.setTimer(pauseMs, work);
       return;
     }

@@ -6,7 +6,7 @@ import type { Clock, LogSink, Timer } from '../../platform/index.js';
 import { ClusterVersion, DowngradeTarget, RequestKind } from '../../wire/index.js';
 import type { Member } from '../member.js';
 import { MINOR_MIN } from '../membership/etcd-version.js';
-import type { MemberQuestions } from '../peer-network.js';
+import type { MemberRequests } from '../peer-network.js';
 
 /** etcd polls at the same interval. */
 const INTERVAL_MS = 4000;
@@ -15,7 +15,7 @@ const FIRST_INTERVAL_MS = 100;
 
 export class VersionMonitor {
   readonly #member: Pick<Member, 'isLeader' | 'propose' | 'machine' | 'options'>;
-  readonly #questions: Pick<MemberQuestions, 'versions'>;
+  readonly #questions: Pick<MemberRequests, 'versions'>;
   readonly #clock: Clock;
   readonly #sink: LogSink;
   /** This member's own version. */
@@ -24,7 +24,7 @@ export class VersionMonitor {
 
   constructor(
     member: Pick<Member, 'isLeader' | 'propose' | 'machine' | 'options'>,
-    questions: Pick<MemberQuestions, 'versions'>,
+    questions: Pick<MemberRequests, 'versions'>,
     ports: { readonly clock: Clock; readonly sink: LogSink },
     ownVersion: () => string,
   ) {

@@ -3,7 +3,7 @@
  * own id this way, and a member of a new cluster verifies that it has not been started before.
  */
 import type { Member as ClusterMember } from '../../membership/index.js';
-import type { HttpClient, HttpClientAnswer, LogSink } from '../../platform/index.js';
+import type { HttpClient, HttpClientResponse, LogSink } from '../../platform/index.js';
 
 export interface RemoteCluster {
   /** The URL of the member that responded. */
@@ -37,7 +37,7 @@ export async function fetchRemoteCluster(
 }
 
 /** Throws if the response is malformed. */
-export function parseRemoteCluster(peerUrl: string, answer: HttpClientAnswer): RemoteCluster {
+export function parseRemoteCluster(peerUrl: string, answer: HttpClientResponse): RemoteCluster {
   const members = parseMembers(answer.body);
   return { peerUrl, clusterId: parseId(answer.header('x-etcd-cluster-id')), members };
 }

@@ -5,8 +5,8 @@ import { EMPTY_BYTES } from '../../stdx/index.js';
 import { outlineOf } from '../history/log-outline.js';
 import type { MemberParts } from '../member-parts.js';
 import type { ReadContinuation } from '../read-barrier.js';
-import type { RepairAnswers, RepairRequest, ServingStatus } from './repair-answers.js';
 import type { RepairSnapshotMessage } from './repair-network.js';
+import type { RepairRequest, RepairResponder, ServingStatus } from './repair-responder.js';
 
 export interface RepairDonorParts extends Pick<MemberParts, 'backend' | 'history'> {
   readonly node: RaftNode;
@@ -18,7 +18,7 @@ export interface RepairDonorParts extends Pick<MemberParts, 'backend' | 'history
   send(message: RepairSnapshotMessage): void;
 }
 
-export class RepairDonor implements RepairAnswers {
+export class RepairDonor implements RepairResponder {
   readonly #parts: RepairDonorParts;
 
   constructor(parts: RepairDonorParts) {

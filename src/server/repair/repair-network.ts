@@ -1,7 +1,7 @@
 /** How a damaged member and its peers talk. Only Quoin members of release 0.3 or later take part. */
 import type { SnapshotMessage } from '../../raft/index.js';
 import type { SnapshotWriter } from '../peer-network.js';
-import type { RepairRequest, ServingStatus } from './repair-answers.js';
+import type { RepairRequest, ServingStatus } from './repair-responder.js';
 
 export type PeerStatus =
   | ServingStatus

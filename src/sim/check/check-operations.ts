@@ -8,7 +8,7 @@ import { decodeLatin1, equalBytes } from '../../stdx/index.js';
 import { Status } from '../../transport/index.js';
 import type { RangeRequest, TxnRequest } from '../../wire/index.js';
 import { demand, Violation } from '../violation.js';
-import { comparable } from './answer.js';
+import { comparable } from './comparable-response.js';
 import { equalEvents } from './equal.js';
 import { isLeaseKey } from './lease-keys.js';
 import {
@@ -76,10 +76,10 @@ export class OperationCheck {
     const { outcome } = operation;
     if (outcome === undefined || outcome.kind === 'lost') this.#unknown.push(operation);
     else if (outcome.kind === 'refused') this.#checkRefusal(operation, outcome.code, outcome.message);
-    else this.#checkAnswer(operation, outcome.bytes);
+    else this.#checkResponse(operation, outcome.bytes);
   }
 
-  #checkAnswer(operation: Operation, bytes: Uint8Array): void {
+  #checkResponse(operation: Operation, bytes: Uint8Array): void {
     const { request, floor } = operation;
     const { revision, body } = comparable(request.kind, bytes);
     const truth = this.#truth;
@@ -98,7 +98,7 @@ export class OperationCheck {
       this.#checkNotCompacted(operation);
       const model = execute(truth.states, revision, request);
       demand(
-        isAnswer(model, body),
+        isResponse(model, body),
         () => `${describe(operation)} got a wrong answer at revision ${revision}`,
       );
     } else {
@@ -121,7 +121,11 @@ export class OperationCheck {
   #checkChange(operation: Operation, revision: number, body: Uint8Array): void {
     const { states, events } = this.#truth;
     const making = execute(states, revision - 1, operation.request);
-    if (isAnswer(making, body) && making.events.length > 0 && equalEvents(making.events, events[revision]!)) {
+    if (
+      isResponse(making, body) &&
+      making.events.length > 0 &&
+      equalEvents(making.events, events[revision]!)
+    ) {
       const other = this.#makers.get(revision);
       demand(
         other === undefined,
@@ -136,7 +140,7 @@ export class OperationCheck {
     }
     const idle = execute(states, revision, operation.request);
     demand(
-      isAnswer(idle, body) && idle.events.length === 0,
+      isResponse(idle, body) && idle.events.length === 0,
       () =>
         `${describe(operation)} was acknowledged at revision ${revision}, but that revision is not what it does`,
     );
@@ -238,6 +242,6 @@ function mayHaveMade(request: KvRequest, events: readonly ModelEvent[]): boolean
   return put.ignoreValue || equalBytes(event!.kv.value, put.value);
 }
 
-function isAnswer(execution: Execution, body: Uint8Array): boolean {
+function isResponse(execution: Execution, body: Uint8Array): boolean {
   return execution.refusal === undefined && equalBytes(execution.answer, body);
 }

@@ -23,7 +23,7 @@ export class Forbidden {
 }
 
 /** A response that the guest received. */
-export interface GuestAnswer {
+export interface UserResponse {
   readonly kind: 'read' | 'denied';
   readonly calledMs: number;
   readonly answeredMs: number;
@@ -37,7 +37,7 @@ interface Allowed {
 /** When the guest had the permission, as the administrator knows it. */
 export class RightsRecord {
   readonly forbidden: Forbidden[] = [];
-  readonly answers: GuestAnswer[] = [];
+  readonly answers: UserResponse[] = [];
   readonly #allowed: Allowed[] = [];
   /** The periods between an acknowledged revocation and the next grant. */
   readonly #gaps: Allowed[] = [];

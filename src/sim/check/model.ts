@@ -257,7 +257,7 @@ function holdsFor(compare: Compare, kv: KeyValue | undefined): boolean {
 export function execute(states: readonly KvState[], before: number, request: KvRequest): Execution {
   const executor = new Executor(states, before);
   try {
-    const answer = answerOf(executor, request);
+    const answer = responseOf(executor, request);
     return { refusal: undefined, answer, events: executor.events };
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
@@ -265,7 +265,7 @@ export function execute(states: readonly KvState[], before: number, request: KvR
   }
 }
 
-function answerOf(executor: Executor, request: KvRequest): Uint8Array {
+function responseOf(executor: Executor, request: KvRequest): Uint8Array {
   switch (request.kind) {
     case 'range':
       return RangeResponse.toBytes(executor.range(request.range));

@@ -5,7 +5,7 @@ import type { Message, SnapshotMessage } from '../../raft/index.js';
 import type {
   FailoverNetwork,
   LeaseForwarder,
-  MemberQuestions,
+  MemberRequests,
   Peer,
   PeerNetwork,
   PeerReceiver,
@@ -65,7 +65,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
       this.#call(leader, done, (there, back) => there.leases?.timeToLiveForPeer(id, keys, back)),
   };
   /** Undefined with the legacy protocol, where the log carries the responses. */
-  readonly questions: MemberQuestions | undefined;
+  readonly questions: MemberRequests | undefined;
   readonly #network: SimNetwork;
   readonly #eavesdrop: Eavesdropper;
   readonly #failover: SimFailover;
@@ -88,9 +88,9 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
     machine: Machine,
     self: Identity,
     eavesdrop: Eavesdropper,
-    hasQuestions: boolean,
+    hasRequests: boolean,
   ) {
-    this.questions = hasQuestions ? this.#questions(self.etcdVersion) : undefined;
+    this.questions = hasRequests ? this.#questions(self.etcdVersion) : undefined;
     this.#network = network;
     this.machine = machine;
     this.#self = self;
@@ -188,7 +188,7 @@ export class SimPeerNetwork implements PeerNetwork, Listener {
   }
 
   /** All simulated members run the same version. */
-  #questions(version: () => string): MemberQuestions {
+  #questions(version: () => string): MemberRequests {
     return {
       promote: (leader, learner, _token, done) =>
         this.#call(leader, done, (there, back) => there.answers?.promoteForPeer(learner, back)),

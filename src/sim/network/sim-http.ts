@@ -2,7 +2,7 @@
 
 import type { PeerClient } from '../../lifecycle/index.js';
 import type { Member } from '../../membership/index.js';
-import type { HttpClientAnswer } from '../../platform/index.js';
+import type { HttpClientResponse } from '../../platform/index.js';
 import type { Member as RunningMember } from '../../server/index.js';
 import type { Machine } from './machine.js';
 import type { SimNetwork } from './sim-network.js';
@@ -27,11 +27,11 @@ export function toJson(members: readonly Member[]): string {
 }
 
 /** Undefined if nothing listens. */
-function answerOf(
+function responseOf(
   path: string,
   { process, reportHeaders }: Responder,
   usesEtcdFormat: boolean,
-): HttpClientAnswer | undefined {
+): HttpClientResponse | undefined {
   if (process === undefined)
     return reportHeaders && { status: 503, body: '', header: (name) => reportHeaders[name] };
   const { options, machine } = process.member;
@@ -78,7 +78,7 @@ export class SimHttp implements PeerClient {
   /** Only the autopilot sends them, and it runs on the web. */
   readonly sendProposal = async (): Promise<string> => 'this network carries no proposals from outside';
 
-  get(url: string, timeoutMs: number): Promise<HttpClientAnswer> {
+  get(url: string, timeoutMs: number): Promise<HttpClientResponse> {
     const network = this.#network;
     const from = this.#machine.address;
     const [, host, path] = URL.exec(url) ?? [];
@@ -91,7 +91,7 @@ export class SimHttp implements PeerClient {
       const ms = network.transitMs(from, to, 100) + network.transitMs(to, from, 1000);
       if (ms >= timeoutMs) return fail(timeoutMs, 'timed out');
       this.#machine.later(ms, 'http-answer', () => {
-        const response = answerOf(path!, this.#hostAt(to)!, this.#usesEtcdFormat);
+        const response = responseOf(path!, this.#hostAt(to)!, this.#usesEtcdFormat);
         if (response === undefined) reject(new Error('connection refused'));
         else resolve(response);
       });

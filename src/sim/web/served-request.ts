@@ -1,11 +1,11 @@
 /** The server's end of a request, and its response. */
-import type { Answer, IncomingRequest } from '../../peer/index.js';
+import type { IncomingRequest, PeerResponse } from '../../peer/index.js';
 import type { BodyFlow, BodyReader, BytesWriter, OutgoingRequest } from '../../platform/index.js';
 import { concatBytes, encodeUtf8 } from '../../stdx/index.js';
 import type { Connection } from './connection.js';
 
 /** The client's end, which receives the response. */
-export interface AnswerReader {
+export interface ResponseReader {
   head(status: number, headers: Readonly<Record<string, string>>): void;
   data(chunk: Uint8Array): void;
   end(problem: string | undefined): void;
@@ -19,12 +19,12 @@ export class ServedRequest implements IncomingRequest, BytesWriter {
   onGone: (() => void) | undefined;
   readonly #request: OutgoingRequest;
   readonly #connection: Connection;
-  readonly #client: AnswerReader;
+  readonly #client: ResponseReader;
   #reader: BodyReader | undefined;
   /** True once the response is complete. */
-  #isAnswered = false;
+  #hasResponse = false;
 
-  constructor(request: OutgoingRequest, connection: Connection, client: AnswerReader) {
+  constructor(request: OutgoingRequest, connection: Connection, client: ResponseReader) {
     this.#request = request;
     this.#connection = connection;
     this.#client = client;
@@ -68,12 +68,12 @@ export class ServedRequest implements IncomingRequest, BytesWriter {
   }
 
   #lose(): void {
-    if (this.#isAnswered) return;
-    this.#isAnswered = true;
+    if (this.#hasResponse) return;
+    this.#hasResponse = true;
     this.onGone?.();
   }
 
-  #respond({ status, headers, body }: Answer): void {
+  #respond({ status, headers, body }: PeerResponse): void {
     const client = this.#client;
     if (typeof body === 'function') {
       this.#send(HEAD_BYTES, () => client.head(status, headers));
@@ -81,7 +81,7 @@ export class ServedRequest implements IncomingRequest, BytesWriter {
       return;
     }
     const bytes = typeof body === 'string' ? encodeUtf8(body) : body.slice();
-    this.#isAnswered = true;
+    this.#hasResponse = true;
     this.#send(HEAD_BYTES + bytes.length, () => {
       client.head(status, headers);
       if (bytes.length > 0) client.data(bytes);
@@ -108,13 +108,13 @@ export class ServedRequest implements IncomingRequest, BytesWriter {
   }
 
   end(): void {
-    if (this.#isAnswered) return;
-    this.#isAnswered = true;
+    if (this.#hasResponse) return;
+    this.#hasResponse = true;
     this.#send(0, () => this.#client.end(undefined));
   }
 
   destroy(): void {
-    this.#isAnswered = true;
+    this.#hasResponse = true;
     this.#connection.close(this.#connection.server);
   }
 }

@@ -1,13 +1,13 @@
 /** The client's end of a request. */
 import type { HttpCall, HttpCallHandlers, OutgoingRequest } from '../../platform/index.js';
 import type { Connection } from './connection.js';
-import { type AnswerReader, headerOf, ServedRequest } from './served-request.js';
+import { headerOf, type ResponseReader, ServedRequest } from './served-request.js';
 
 const HEAD_BYTES = 400;
 /** A body that breaks off does so within so many pieces. */
 const BREAK_PIECES_MAX = 8;
 
-export class SimHttpCall implements HttpCall, AnswerReader {
+export class SimHttpCall implements HttpCall, ResponseReader {
   readonly request: OutgoingRequest;
   readonly #handlers: HttpCallHandlers;
   /** `isWhole` means that the response is complete and the connection may be reused. */

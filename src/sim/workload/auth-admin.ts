@@ -14,8 +14,8 @@ import {
   PermissionType,
   PutRequest,
 } from '../../wire/index.js';
-import { comparable } from '../check/answer.js';
 import type { RightsRecord } from '../check/check-rights.js';
+import { comparable } from '../check/comparable-response.js';
 import { GUARDED_END, GUARDED_KEYS } from '../check/guarded-keys.js';
 import { type ClientParts, pickServing, send } from './client.js';
 

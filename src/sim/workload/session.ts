@@ -1,5 +1,5 @@
 /** The record that all clients of a run share, and what they have seen so far. */
-import { comparable } from '../check/answer.js';
+import { comparable } from '../check/comparable-response.js';
 import type { KvRequest } from '../check/model.js';
 import type { HashSample, Operation, WatchRecord } from '../check/record.js';
 import { demand } from '../violation.js';

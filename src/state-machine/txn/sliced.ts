@@ -2,7 +2,6 @@
 import { RangeQuery, type Store } from '../../mvcc/index.js';
 import { ByteWriter } from '../../stdx/index.js';
 import type { DeleteRangeRequest, RangeRequest, Refusal } from '../../wire/index.js';
-import { Answer } from '../answer.js';
 import {
   BYTES_PER_VISIT,
   executeDeleteRange,
@@ -13,6 +12,7 @@ import {
   type Slices,
 } from '../apply-kv.js';
 import { writeInnerHeader } from '../response.js';
+import { ResponseBuilder } from '../response-builder.js';
 import type { TxnPath, TxnView } from './choose-path.js';
 import { executeKeyOp, putFields } from './single-key.js';
 
@@ -21,7 +21,11 @@ import { executeKeyOp, putFields } from './single-key.js';
  * the TxnResponse. Only a read-only path can fail, when a range's revision becomes unavailable between slices. If
  * the response grows too long, all changes are still made.
  */
-export function* executeTxnPath(view: TxnView, path: TxnPath, answer: Answer): Slices<Refusal | undefined> {
+export function* executeTxnPath(
+  view: TxnView,
+  path: TxnPath,
+  answer: ResponseBuilder,
+): Slices<Refusal | undefined> {
   const { store } = view;
   const { out } = answer;
   out.boolField(2, path.succeeded);
@@ -81,7 +85,7 @@ function intervalOf({ key, rangeEnd }: DeleteRangeRequest): KeyInterval {
 function* executeOpRange(
   { store, revision }: TxnView,
   request: RangeRequest,
-  answer: Answer,
+  answer: ResponseBuilder,
 ): Slices<Refusal | undefined> {
   answer.out.byte(0x0a);
   const mark = answer.begin();
@@ -94,12 +98,12 @@ function* executeOpRange(
   return refusal;
 }
 
-function* executeOpDelete(store: Store, request: DeleteRangeRequest, answer: Answer): Slices<void> {
+function* executeOpDelete(store: Store, request: DeleteRangeRequest, answer: ResponseBuilder): Slices<void> {
   const { out } = answer;
   out.byte(0x1a);
   const mark = answer.begin();
   const prev = request.prevKv
-    ? new Answer(new ByteWriter(256), answer.bytesMax - answer.heldBytes)
+    ? new ResponseBuilder(new ByteWriter(256), answer.bytesMax - answer.heldBytes)
     : undefined;
   if (prev !== undefined) prev.file = answer.file;
   const deleted = yield* executeDeleteRange(store, intervalOf(request), prev);
@@ -109,7 +113,7 @@ function* executeOpDelete(store: Store, request: DeleteRangeRequest, answer: Ans
   answer.end(mark);
 }
 
-function* executeNested(view: TxnView, nested: TxnPath, answer: Answer): Slices<void> {
+function* executeNested(view: TxnView, nested: TxnPath, answer: ResponseBuilder): Slices<void> {
   const { out } = answer;
   out.byte(0x22);
   const mark = answer.begin();

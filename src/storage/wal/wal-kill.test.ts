@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { NODE_CRC32 } from '../../node/checksum.js';
-import { NodeDisk } from '../../node/disk.js';
+import { NodeDisk } from '../../node/fs/disk.js';
 import type { Entry } from '../../raft/index.js';
 import { Prng } from '../../stdx/index.js';
 import { type RecoveredWal, Wal } from './wal.js';

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { NODE_CRC32 } from '../../node/checksum.js';
-import { NodeDisk } from '../../node/disk.js';
+import { NodeDisk } from '../../node/fs/disk.js';
 import type { Entry } from '../../raft/index.js';
 import { Prng } from '../../stdx/index.js';
 import { Wal } from './wal.js';

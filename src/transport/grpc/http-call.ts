@@ -37,14 +37,14 @@ export interface HttpCall {
 export type HttpCallHandler = (call: HttpCall) => void;
 
 /** The connection as its calls need it. */
-export interface HttpCallAnswers {
+export interface HttpCallResponder {
   httpHead(call: GrpcServerCall, status: number, fields: readonly (readonly [string, string])[]): void;
   data(call: GrpcServerCall, bytes: Uint8Array): boolean;
   endData(call: GrpcServerCall): void;
 }
 
 export class HttpServerCall extends GrpcServerCall implements HttpCall {
-  readonly #answers: HttpCallAnswers;
+  readonly #answers: HttpCallResponder;
   #bodyBytes = 0;
 
   constructor(
@@ -52,7 +52,7 @@ export class HttpServerCall extends GrpcServerCall implements HttpCall {
     windows: { readonly send: number; readonly receive: number },
     head: RequestHead,
     owner: ServerCallOwner,
-    answers: HttpCallAnswers,
+    answers: HttpCallResponder,
   ) {
     super(id, windows.send, windows.receive, head, owner);
     this.#answers = answers;

@@ -24,7 +24,7 @@ import { HttpServerCall } from './http-call.js';
 import { Assembly, MessageAssembler } from './message-assembler.js';
 import { inflateMessage, isOneMessage, refuseFlag } from './message-encoding.js';
 import { parseRequestHead, type RequestHead, withOtherTimeout } from './request-head.js';
-import { ServerAnswers } from './server-answers.js';
+import { ResponseSender } from './response-sender.js';
 import { GrpcServerCall, type ServerCallOwner } from './server-call.js';
 import type { ServerOptions } from './server-options.js';
 import type { SlowCalls } from './slow-calls.js';
@@ -37,7 +37,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
   readonly #onPong: (payload: number) => void;
   readonly #onIdle: () => void;
   #connection!: Http2Connection<GrpcServerCall, RequestHead>;
-  #answers!: ServerAnswers;
+  #answers!: ResponseSender;
   #held!: HeldCalls;
   #requests!: HeldRequests;
   source!: ConnectionSource;
@@ -61,7 +61,7 @@ export class ServerHost implements ConnectionHost<GrpcServerCall, RequestHead>, 
     this.#connection = connection;
     this.#requests = new HeldRequests(connection, this.#options);
     this.source = new ConnectionSource(connection, this.#options.unsent);
-    this.#answers = new ServerAnswers(connection, this.source, this.#onIdle);
+    this.#answers = new ResponseSender(connection, this.source, this.#onIdle);
     this.#held = new HeldCalls(connection, (call, buf, start, end) => this.#handle(call, buf, start, end));
   }
 

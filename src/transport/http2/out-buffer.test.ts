@@ -23,7 +23,7 @@ test('a long answer takes several turns also where the peer takes everything at 
   const sender: Sender = new Sender(out);
   sender.window = 2 ** 30;
   const bytes = new Uint8Array(10 * TURN_BYTES_MAX);
-  sender.pieces(new OpenStream(1, 2 ** 30, 0), [{ bytes, block: undefined }], QueueContent.LONG_ANSWER);
+  sender.pieces(new OpenStream(1, 2 ** 30, 0), [{ bytes, block: undefined }], QueueContent.LONG_RESPONSE);
   assert.ok(written < 2 * TURN_BYTES_MAX, `${written} bytes in the first turn`);
   while (clock.runDeferred());
   assert.ok(written > bytes.length, `${written} bytes in all`);

@@ -32,7 +32,7 @@ function chunkFor(bytes: number, lastBytes: number): Uint8Array {
  * for each other. A large stream message, of which there is one at a time, blocks nothing, because its caller
  * may need another response before it reads on.
  */
-export const QueueContent = { SHORT: 0, LONG_ANSWER: 1, LONG_MESSAGE: 2 } as const;
+export const QueueContent = { SHORT: 0, LONG_RESPONSE: 1, LONG_MESSAGE: 2 } as const;
 export type QueueContent = (typeof QueueContent)[keyof typeof QueueContent];
 
 interface Chunk {

@@ -48,7 +48,7 @@ export class Sender {
 
   /** The queued bytes of large responses. */
   get longBytes(): number {
-    return this.#queued[QueueContent.LONG_ANSWER]!;
+    return this.#queued[QueueContent.LONG_RESPONSE]!;
   }
 
   get unsentBytes(): number {

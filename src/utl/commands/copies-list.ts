@@ -4,7 +4,7 @@ import { FileCopies } from '../../embed/copies/file-copies.js';
 import { bytesOf, dataFilesOf } from '../../embed/copies/files.js';
 import { isFileProblem } from '../../embed/takeover/inspect.js';
 import type { Copy } from '../../lifecycle/index.js';
-import { DataDirInUseError, DataDirLock } from '../../node/data-dir-lock.js';
+import { DataDirInUseError, DataDirLock } from '../../node/fs/data-dir-lock.js';
 import type { Progress } from '../../platform/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { humanBytes } from '../../tool/size.js';

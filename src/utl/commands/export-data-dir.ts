@@ -16,7 +16,7 @@ import {
 } from '../../formats/index.js';
 import { DAMAGE_MARK_NAME, readDamageMark } from '../../lifecycle/index.js';
 import type { Cluster, Member } from '../../membership/index.js';
-import { NodeDisk } from '../../node/disk.js';
+import { NodeDisk } from '../../node/fs/disk.js';
 import { syncDirOf } from '../../node/lmdb/environment.js';
 import { syncAncestors } from '../../storage/ancestors.js';
 import { CommandError } from '../../tool/command-error.js';

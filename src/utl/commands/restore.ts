@@ -15,8 +15,8 @@ import {
 import { restoreFolder } from '../../embed/backup/folders.js';
 import { installState, type Origin, tokenFor } from '../../embed/backup/install.js';
 import { NodeWorkspace, withCleanUp, withWorkspace } from '../../node/backup/workspace.js';
-import { DataDirLock } from '../../node/data-dir-lock.js';
-import { NodeDisk } from '../../node/disk.js';
+import { DataDirLock } from '../../node/fs/data-dir-lock.js';
+import { NodeDisk } from '../../node/fs/disk.js';
 import { timeText } from '../../platform/index.js';
 import { openDataDir, Wal } from '../../storage/index.js';
 import { ageText } from '../../tool/age-text.js';

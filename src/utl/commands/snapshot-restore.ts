@@ -18,8 +18,8 @@ import { BootstrapError, type FirstStart, firstStart } from '../../lifecycle/ind
 import type { Member } from '../../membership/index.js';
 import { CorruptStoreError, Store } from '../../mvcc/index.js';
 import { systemClock } from '../../node/clock.js';
-import { DataDirInUseError, DataDirLock } from '../../node/data-dir-lock.js';
-import { NodeDisk } from '../../node/disk.js';
+import { DataDirInUseError, DataDirLock } from '../../node/fs/data-dir-lock.js';
+import { NodeDisk } from '../../node/fs/disk.js';
 import { resolveHost } from '../../node/net/host-resolver.js';
 import { systemRandom } from '../../node/random.js';
 import type { LogSink } from '../../platform/index.js';

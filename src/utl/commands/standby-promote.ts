@@ -6,7 +6,7 @@ import { type Lineage, pointText } from '../../backup/index.js';
 import { promotionRequest, standbyFolder, standbyStatusFile } from '../../embed/backup/folders.js';
 import type { StandbyStatus } from '../../embed/backup/standby-status.js';
 import { readNote } from '../../node/backup/local-state.js';
-import { DataDirInUseError, DataDirLock } from '../../node/data-dir-lock.js';
+import { DataDirInUseError, DataDirLock } from '../../node/fs/data-dir-lock.js';
 import { timeText } from '../../platform/index.js';
 import { ageText } from '../../tool/age-text.js';
 import { CommandError } from '../../tool/command-error.js';

@@ -1,7 +1,7 @@
 /** `wal dump`: the entries of a stopped member's log. */
 
 import { NODE_CRC32 } from '../../node/checksum.js';
-import { NodeDisk } from '../../node/disk.js';
+import { NodeDisk } from '../../node/fs/disk.js';
 import { DiskError } from '../../platform/index.js';
 import type { Entry } from '../../raft/index.js';
 import type { EntryFormat } from '../../server/index.js';

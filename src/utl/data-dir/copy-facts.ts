@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { adopt, makeFolder } from '../../embed/copies/files.js';
 import { isPresent } from '../../embed/takeover/layout.js';
 import { type CopyNote, HISTORY_NAME, readHistory, writeHistory } from '../../lifecycle/index.js';
-import { NodeDisk } from '../../node/disk.js';
+import { NodeDisk } from '../../node/fs/disk.js';
 import type { Identity } from '../../state-machine/index.js';
 import type { MemberFolders } from './folders.js';
 import { type IntactLog, readIntactLog, StoppedMember } from './stopped-member.js';

@@ -1,7 +1,7 @@
 /** Backup scripts written for etcd copy the database file. This reads such a copy of `member/db` as a snapshot. */
 import { rmSync } from 'node:fs';
 import { BoltFile } from '../../bolt/index.js';
-import { FileBoltSource } from '../../node/bolt-source.js';
+import { FileBoltSource } from '../../node/fs/bolt-source.js';
 import { LmdbFileReader } from '../../node/lmdb/reader.js';
 import type { LogSink } from '../../platform/index.js';
 import { readStatePoint } from '../../state-machine/index.js';

@@ -5,7 +5,7 @@ import { restoreFolder, standbyFolder } from '../../embed/backup/folders.js';
 import { type Contents, contentsOf } from '../../embed/takeover/contents.js';
 import { databaseDirOf, layoutOf } from '../../embed/takeover/layout.js';
 import type { ToolFlag } from '../../flags/pflag.js';
-import { DataDirInUseError, DataDirLock, type DataDirLockOptions } from '../../node/data-dir-lock.js';
+import { DataDirInUseError, DataDirLock, type DataDirLockOptions } from '../../node/fs/data-dir-lock.js';
 import { CommandError } from '../../tool/command-error.js';
 import { fileProblem } from '../../tool/file-problem.js';
 import { type Call, flag } from '../command.js';
@@ -74,10 +74,10 @@ export async function lockFolders(
   options: Pick<DataDirLockOptions, 'isReader'> = {},
 ): Promise<DataDirLock> {
   const timeoutMs = call.number('timeout');
-  const patienceMs = timeoutMs === 0 ? FOREVER_MS : timeoutMs;
+  const waitLimitMs = timeoutMs === 0 ? FOREVER_MS : timeoutMs;
   try {
     const walFolder = existsSync(walDir) ? { walDir } : {};
-    return await DataDirLock.acquire(path, { ...walFolder, ...options, patienceMs });
+    return await DataDirLock.acquire(path, { ...walFolder, ...options, waitLimitMs });
   } catch (error) {
     if (error instanceof DataDirInUseError) throw new CommandError(error.message);
     throw error;

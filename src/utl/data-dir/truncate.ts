@@ -3,7 +3,7 @@ import type { FileCopies } from '../../embed/copies/file-copies.js';
 import { adopt, filesIn, makeFolder, SEGMENT_FILE } from '../../embed/copies/files.js';
 import { writeLog } from '../../embed/takeover/convert.js';
 import { clearDamageMark } from '../../lifecycle/index.js';
-import { NodeDisk } from '../../node/disk.js';
+import { NodeDisk } from '../../node/fs/disk.js';
 import { NOBODY } from '../../raft/index.js';
 import { CommandError } from '../../tool/command-error.js';
 import { historyIn, keptNote } from './copy-facts.js';

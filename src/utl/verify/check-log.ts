@@ -1,7 +1,7 @@
 /** Checks a log: each frame's checksum and position, and each entry's encoding. */
 
 import { NODE_CRC32 } from '../../node/checksum.js';
-import { NodeDisk } from '../../node/disk.js';
+import { NodeDisk } from '../../node/fs/disk.js';
 import type { Progress } from '../../platform/index.js';
 import { DiskError } from '../../platform/index.js';
 import type { Entry } from '../../raft/index.js';

@@ -34,12 +34,12 @@ function method(path: string, stream: boolean) {
 const seen: { body: string; token: unknown }[] = [];
 
 /** Answers in plain bytes, written down by hand: header {cluster_id 2^63, revision 300}, prev_kv {key "a", lease -1}. */
-const PUT_ANSWER = hex('0a0e088080808080808080800118ac02' + '120e0a016130ffffffffffffffffff01');
+const PUT_RESPONSE = hex('0a0e088080808080808080800118ac02' + '120e0a016130ffffffffffffffffff01');
 
 function put(call: Call, answer: sendUnaryData<Buffer>): void {
   seen.push({ body: call.request.toString('hex'), token: call.metadata.get('token')[0] });
   if (call.request.length === 0) answer({ code: 3, details: 'etcdserver: key is not provided' });
-  else answer(null, PUT_ANSWER);
+  else answer(null, PUT_RESPONSE);
 }
 
 function watch(call: ServerDuplexStream<Buffer, Buffer>): void {
@@ -99,7 +99,7 @@ describe('test client', () => {
     const answer = await client.raw('/etcdserverpb.KV/Put', hex('0001'));
     client.token = '';
     assert.deepEqual(seen.at(-1), { body: '0001', token: 'secret' });
-    assert.deepEqual(Buffer.from(answer), PUT_ANSWER);
+    assert.deepEqual(Buffer.from(answer), PUT_RESPONSE);
   });
 
   test('a status becomes a rejection with code and details', async () => {

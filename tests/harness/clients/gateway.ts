@@ -3,7 +3,7 @@ import { type Agent, type IncomingMessage, request } from 'node:http';
 import { request as requestByTls } from 'node:https';
 import { type TlsAccess, tlsOptions } from '../index.js';
 
-export interface GatewayAnswer {
+export interface GatewayResponse {
   readonly status: number;
   readonly headers: IncomingMessage['headers'];
   readonly text: string;
@@ -22,10 +22,10 @@ export function post(
   path: string,
   body: unknown,
   { headers = {}, method = 'POST', agent, tls }: PostOptions = {},
-): Promise<GatewayAnswer> {
+): Promise<GatewayResponse> {
   return new Promise((resolve, reject) => {
     const options = { method, headers, agent: agent ?? false };
-    const onAnswer = (answer: IncomingMessage): void => {
+    const onResponse = (answer: IncomingMessage): void => {
       const chunks: Buffer[] = [];
       answer.on('data', (chunk: Buffer) => chunks.push(chunk));
       answer.on('error', reject);
@@ -37,11 +37,11 @@ export function post(
     // Node.js would expect a certificate for what the Host header says.
     const sent =
       tls === undefined
-        ? request(`${url}${path}`, options, onAnswer)
+        ? request(`${url}${path}`, options, onResponse)
         : requestByTls(
             `${url}${path}`,
             { ...options, ...tlsOptions(tls), servername: 'localhost' },
-            onAnswer,
+            onResponse,
           );
     sent.on('error', reject);
     sent.end(typeof body === 'string' || Buffer.isBuffer(body) ? body : JSON.stringify(body));

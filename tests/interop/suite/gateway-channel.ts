@@ -18,7 +18,7 @@ import type { Fields } from './rpc.js';
 /** The deadline that a client sets is the server's affair; this one ends a call that stays unanswered. */
 const DEADLINE_SLACK_MS = 5000;
 
-interface HttpAnswer {
+interface HttpReply {
   readonly status: number;
   readonly body: string;
 }
@@ -42,7 +42,7 @@ export class GatewayChannel implements Channel {
   /** Any body to any path. */
   async post(path: string, body: string, options: CallOptions): Promise<Outcome> {
     const timeoutMs = (options.timeoutMs ?? CALL_TIMEOUT_MS) + DEADLINE_SLACK_MS;
-    let answer: HttpAnswer;
+    let answer: HttpReply;
     try {
       answer = await this.exchange('POST', path, body, headersOf(options), timeoutMs);
     } catch (error) {
@@ -57,7 +57,7 @@ export class GatewayChannel implements Channel {
     body: string,
     headers: http.OutgoingHttpHeaders,
     timeoutMs: number,
-  ): Promise<HttpAnswer> {
+  ): Promise<HttpReply> {
     return new Promise((resolve, reject) => {
       const request = this.#request(verb, path, headers);
       request.setTimeout(timeoutMs, () => request.destroy(new Error('timed out')));
@@ -159,7 +159,7 @@ function headersOf({ metadata, timeoutMs }: CallOptions): http.OutgoingHttpHeade
   return headers;
 }
 
-function outcomeOf({ status, body }: HttpAnswer): Outcome {
+function outcomeOf({ status, body }: HttpReply): Outcome {
   let answer: Fields;
   try {
     answer = JSON.parse(body) as Fields;

@@ -10,7 +10,7 @@ import { takeOverEtcdData } from '../../../src/embed/takeover/take-over.js';
 import { connect } from '../../../src/exports/client.js';
 import { frameAt } from '../../../src/formats/data-dir/wal-records.js';
 import { EtcdDataError, type EtcdLog, readEtcdLog } from '../../../src/formats/index.js';
-import { NodeDisk } from '../../../src/node/disk.js';
+import { NodeDisk } from '../../../src/node/fs/disk.js';
 import { Prng } from '../../../src/stdx/index.js';
 import {
   ClusterProcess,

@@ -30,7 +30,7 @@ export interface NaiveQuery {
   readonly maxCreate: number;
 }
 
-export interface NaiveAnswer {
+export interface NaiveResult {
   readonly status: 'ok' | 'compacted' | 'future';
   readonly kvs: readonly NaiveChange[];
   readonly count: number;
@@ -115,7 +115,7 @@ export class NaiveStore {
     return out.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
 
-  range(q: NaiveQuery): NaiveAnswer {
+  range(q: NaiveQuery): NaiveResult {
     if (q.revision > this.revision) return { status: 'future', kvs: [], count: 0, more: false };
     if (q.revision > 0 && q.revision < this.compacted) {
       return { status: 'compacted', kvs: [], count: 0, more: false };

@@ -1,5 +1,5 @@
 /** Servers that are asked by URL, in memory: calls that go through, stand still, or are never answered. */
-import type { Answer, IncomingRequest, Respond } from '../../../src/peer/etcd/incoming-request.js';
+import type { IncomingRequest, PeerResponse, Respond } from '../../../src/peer/etcd/incoming-request.js';
 import type {
   BodyFlow,
   BodyReader,
@@ -120,7 +120,7 @@ export class WebCall implements HttpCall, IncomingRequest, BytesWriter {
     else this.#web.clock.setTimer(this.delayMs, () => this.pass(serve));
   }
 
-  #respond({ status, headers, body }: Answer): void {
+  #respond({ status, headers, body }: PeerResponse): void {
     const header = (name: string): string | undefined =>
       Object.entries(headers).find(([key]) => key.toLowerCase() === name)?.[1];
     this.pass(() => this.#handlers.onHead(status, header));

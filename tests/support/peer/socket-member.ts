@@ -10,7 +10,7 @@ import type { LogSink } from '../../../src/platform/index.js';
 import { EntryKind, type Message, type SnapshotMessage } from '../../../src/raft/index.js';
 import type {
   LeaseResponder,
-  MemberAnswers,
+  MemberResponder,
   PeerReceiver,
   PromotionOutcome,
   SnapshotWriter,
@@ -52,7 +52,7 @@ export class SocketMember<Network extends ServedPeerNetwork = ServedPeerNetwork>
         keys: keys ? [{ bytes: encodeLeaseKeys([Uint8Array.of(7)]), block: undefined }] : [],
       }),
   };
-  readonly answers: MemberAnswers = {
+  readonly answers: MemberResponder = {
     promoteForPeer: (learner, done) => done(promotions[Number(learner)]),
     hashKvForPeer: (revision, done) =>
       done(

@@ -29,7 +29,7 @@ export function AccessScreen(): JSX.Element {
       </Show>
       <Problem failure={access.failure()} />
       <Show when={access.value()?.users.length}>
-        <Question access={access.value()!} />
+        <AccessCheck access={access.value()!} />
       </Show>
       <Show when={access.value()}>
         <div class="access-lists">
@@ -41,7 +41,7 @@ export function AccessScreen(): JSX.Element {
   );
 }
 
-function Question(props: { readonly access: Access }): JSX.Element {
+function AccessCheck(props: { readonly access: Access }): JSX.Element {
   const question = createMemo(() => ({
     user: parameter('user') ?? props.access.users[0]!.name,
     access: parameter('access') === 'write' ? ('write' as const) : ('read' as const),

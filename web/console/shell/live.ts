@@ -11,7 +11,7 @@ const BUSY_WAIT_MS = 1200;
 /** A search takes its own share of the member, so everything else is refreshed even less often meanwhile. */
 const SEARCH_WAIT_MS = 5000;
 /** The server observes the cluster within a second, or two election timeouts. Without a response by then it is gone. */
-const PATIENCE_MS_MIN = 1500;
+const TIMEOUT_MS_MIN = 1500;
 export const TIMELINE_MS = 15 * 60_000;
 
 const [store, setStore] = createStore<{ overview?: Overview }>({});
@@ -50,15 +50,15 @@ export function followCluster(): void {
   let isOn = true;
   let arrivedAt = Date.now();
   const poll = async (): Promise<void> => {
-    const patienceMs = Math.max(PATIENCE_MS_MIN, 1.5 * (store.overview?.electionMs ?? 0));
+    const waitLimitMs = Math.max(TIMEOUT_MS_MIN, 1.5 * (store.overview?.electionMs ?? 0));
     const isBusy = (samples().at(-1)?.requestsPerSecond ?? 0) >= BUSY_REQUESTS_MIN;
     const isWell =
       goneSince() === undefined && ['healthy', 'attention'].includes(store.overview?.state ?? '');
     const waitMs = isBusy && isWell ? (isSearching() ? SEARCH_WAIT_MS : BUSY_WAIT_MS) : 0;
-    const late = setTimeout(() => setGoneSince(arrivedAt), waitMs + patienceMs);
+    const late = setTimeout(() => setGoneSince(arrivedAt), waitMs + waitLimitMs);
     try {
       const sinceMs = samples().at(-1)?.atMs ?? 0;
-      const overview = await call('overview', { sinceMs, waitMs }, AbortSignal.timeout(10 * patienceMs));
+      const overview = await call('overview', { sinceMs, waitMs }, AbortSignal.timeout(10 * waitLimitMs));
       if (!isOn) return;
       const oldestMs = overview.nowMs - TIMELINE_MS;
       if (overview.samples.length > 0)

@@ -7,7 +7,7 @@ import { stateOf } from '../stage/member-look.js';
 import { ActionButton } from './ActionButton.js';
 import { isolate, serving } from './compose.js';
 
-/** A slow disk is slower than an election time-out is patient with. */
+/** A slow disk is slower than the election timeout allows. */
 const SLOW_DISK_MS = 400;
 /** The slow clock is that of the gallery's lease reads. */
 const CLOCK_RATES: readonly number[] = [0.1, 1, 2];

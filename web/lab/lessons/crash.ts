@@ -6,8 +6,8 @@ import {
   candidateOf,
   entryOf,
   followersOf,
+  hasResponse,
   holdsDurably,
-  isAnswered,
   leaderOf,
   memberOf,
   operationOf,
@@ -80,7 +80,7 @@ export const CRASH: Lesson = {
 /** The put of the card, once it is answered. */
 function answered(view: LabView, notes: Notes): Notes | null {
   const operation = numberIn(notes, 'operation');
-  return isAnswered(view, operation) ? { index: operationOf(view, operation)?.index ?? 0 } : null;
+  return hasResponse(view, operation) ? { index: operationOf(view, operation)?.index ?? 0 } : null;
 }
 
 export const REMAIN: Lesson = {

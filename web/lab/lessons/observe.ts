@@ -36,7 +36,7 @@ export function operationOf(view: LabView, id: number): OperationView | undefine
   return view.operations[id - 1];
 }
 
-export function isAnswered(view: LabView, operation: number): boolean {
+export function hasResponse(view: LabView, operation: number): boolean {
   return operationOf(view, operation)?.status === 'answered';
 }
 

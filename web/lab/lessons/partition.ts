@@ -1,7 +1,7 @@
 /** Step 6: two leaders on two sides of a partition, and three of five members down: late or no answers, no wrong ones. */
 import type { LabAction, LabView } from '../../../src/lab/index.js';
 import { type Card, card, type Lesson, type Notes, numberIn, TIMER_SPEED } from './card.js';
-import { agree, followersOf, holdsDurably, isAnswered, leaderOf, memberOf, operationOf } from './observe.js';
+import { agree, followersOf, hasResponse, holdsDurably, leaderOf, memberOf, operationOf } from './observe.js';
 
 /** How long a client is watched getting no answer. */
 const SHORT_WAIT_MS = 700;
@@ -61,7 +61,7 @@ const SIDES: readonly Card[] = [
     actions: (_, notes) => [{ kind: 'put', via: numberIn(notes, 'newLeader'), key: 'side', value: 'three' }],
     reached: (view, notes) => {
       const operation = numberIn(notes, 'operation');
-      return isAnswered(view, operation) ? { index: operationOf(view, operation)?.index ?? 0 } : null;
+      return hasResponse(view, operation) ? { index: operationOf(view, operation)?.index ?? 0 } : null;
     },
     look: (notes) => numberIn(notes, 'newLeader'),
     entry: minorityIn,
@@ -127,7 +127,7 @@ const DOWN: readonly Card[] = [
     actions: (_, notes) => [{ kind: 'restart', member: numberIn(notes, 'returning') }],
     reached: (view, notes) => {
       const [put, read] = [operationOf(view, numberIn(notes, 'operation')), numberIn(notes, 'read')];
-      if (put?.status !== 'answered' || !isAnswered(view, read)) return null;
+      if (put?.status !== 'answered' || !hasResponse(view, read)) return null;
       return { index: put.index, value: operationOf(view, read)?.result ?? '' };
     },
     look: (notes) => numberIn(notes, 'leader'),

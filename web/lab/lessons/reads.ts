@@ -1,7 +1,7 @@
 /** Steps 7 and 8: a serializable read that is stale, and a linearizable one that waits (thesis 6.4). */
 import type { LabView, OperationStepName } from '../../../src/lab/index.js';
 import { card, type Lesson, type Notes, numberIn, TIMER_SPEED } from './card.js';
-import { followersOf, isAnswered, leaderOf, memberOf, operationOf, valueIn } from './observe.js';
+import { followersOf, hasResponse, leaderOf, memberOf, operationOf, valueIn } from './observe.js';
 
 const SECTIONS = { paper: '8', thesis: '6.4' };
 /** Long enough for the linearizable read to come, and to be seen waiting; twice that, if a write is under way, is no time-out. */
@@ -69,7 +69,7 @@ export const SERIALIZABLE: Lesson = {
       actions: (_, notes) => [{ kind: 'read', via: slowIn(notes), key: 'hello', serializable: true }],
       reached: (view, notes) => {
         const operation = numberIn(notes, 'operation');
-        return isAnswered(view, operation) ? { value: operationOf(view, operation)?.result ?? '' } : null;
+        return hasResponse(view, operation) ? { value: operationOf(view, operation)?.result ?? '' } : null;
       },
       look: slowIn,
     }),
@@ -130,7 +130,7 @@ export const LINEARIZABLE: Lesson = {
       ...SECTIONS,
       reached: (view, notes) => {
         const operation = numberIn(notes, 'operation');
-        return isAnswered(view, operation) ? { value: operationOf(view, operation)?.result ?? '' } : null;
+        return hasResponse(view, operation) ? { value: operationOf(view, operation)?.result ?? '' } : null;
       },
       look: slowIn,
     }),

@@ -1,7 +1,7 @@
 /** Step 2: a write in its two phases: copied (dashed boxes), then committed (solid boxes) (thesis 3.5). */
 import type { LabView, OperationView } from '../../../src/lab/index.js';
 import { type Card, card, type Lesson, type Notes, numberIn } from './card.js';
-import { holdsDurably, isAnswered, leaderOf, memberOf, operationOf, running } from './observe.js';
+import { hasResponse, holdsDurably, leaderOf, memberOf, operationOf, running } from './observe.js';
 
 const SECTIONS = { paper: '5.3', thesis: '3.5' };
 
@@ -86,7 +86,7 @@ const COMMIT: readonly Card[] = [
     id: 'answer',
     phase: 'commit',
     ...SECTIONS,
-    reached: (view, notes) => (isAnswered(view, numberIn(notes, 'operation')) ? {} : null),
+    reached: (view, notes) => (hasResponse(view, numberIn(notes, 'operation')) ? {} : null),
     look: leaderIn,
   }),
   card({

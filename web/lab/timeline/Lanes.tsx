@@ -12,10 +12,10 @@ import {
   operationBars,
   ROLE_ROW,
   type SpanBar,
-  type Stretch,
   spanBars,
   type TrackGroup,
   trackPaths,
+  type VisibleRange,
 } from './lane-paths.js';
 
 const GROUPS: readonly TrackGroup[] = ['heartbeat', 'append', 'vote', 'other', 'lost'];
@@ -29,8 +29,8 @@ export function Lanes(props: {
 }): JSX.Element {
   /** Half a window more on either side is drawn, so that it need not be drawn anew at every frame. */
   const anchor = createMemo(() => Math.floor((props.windowStart / props.spanMs) * 2) * (props.spanMs / 2));
-  const stretch = createMemo(
-    (): Stretch => ({
+  const visibleRange = createMemo(
+    (): VisibleRange => ({
       anchorMs: anchor(),
       fromMs: anchor() - props.spanMs / 2,
       toMs: anchor() + props.spanMs * 2,
@@ -42,11 +42,15 @@ export function Lanes(props: {
     return props.session.run().history();
   };
   const tops = createMemo(() => laneTops(props.memberCount));
-  const bars = createMemo(() => spanBars(history().spans, stretch()));
+  const bars = createMemo(() => spanBars(history().spans, visibleRange()));
   const paths = createMemo(() =>
-    trackPaths(history().messages, (member) => tops().messages + (member - 0.5) * MESSAGE_ROW, stretch()),
+    trackPaths(
+      history().messages,
+      (member) => tops().messages + (member - 0.5) * MESSAGE_ROW,
+      visibleRange(),
+    ),
   );
-  const requests = createMemo(() => operationBars(history().operations, stretch().toMs, stretch()));
+  const requests = createMemo(() => operationBars(history().operations, visibleRange().toMs, visibleRange()));
   const shift = () => ((anchor() - props.windowStart) * props.pixelsPerMs).toFixed(1);
   const moved = () => `translate(${shift()} 0)`;
   return (
@@ -67,7 +71,7 @@ export function Lanes(props: {
         />
         <For each={GROUPS}>{(group) => <path class={`track track-${group}`} d={paths()[group]} />}</For>
         <RequestTexts bars={requests()} top={tops().operations} leftEdge={-Number(shift())} />
-        <For each={axisTimes(stretch(), props.spanMs)}>
+        <For each={axisTimes(visibleRange(), props.spanMs)}>
           {(ms) => (
             <text class="axis-time" x={((ms - anchor()) * props.pixelsPerMs).toFixed(1)} y={tops().axis + 11}>
               {(ms / 1_000).toFixed(props.spanMs <= 5_000 ? 1 : 0)} s

@@ -7,12 +7,12 @@ import {
   laneTops,
   OPERATION_ROWS,
   operationBars,
-  type Stretch,
   spanBars,
   trackPaths,
+  type VisibleRange,
 } from './lane-paths.js';
 
-const stretch: Stretch = { anchorMs: 1_000, fromMs: 1_000, toMs: 2_000, pixelsPerMs: 0.1 };
+const visibleRange: VisibleRange = { anchorMs: 1_000, fromMs: 1_000, toMs: 2_000, pixelsPerMs: 0.1 };
 
 test('binary search finds the first at least as great', () => {
   const list = [1, 3, 3, 7];
@@ -36,7 +36,7 @@ test('a span ends where the next one of its member begins, and the last is open'
   });
   const bars = spanBars(
     [span(1, 0, 'follower'), span(2, 0, 'follower'), span(1, 1_500, 'candidate'), span(1, 1_600, 'leader')],
-    stretch,
+    visibleRange,
   );
   assert.deepEqual(
     bars.map((bar) => [bar.member, bar.role, bar.x, bar.width]),
@@ -67,7 +67,7 @@ test('messages become lines between rows; a lost one ends half-way', () => {
     track('vote', 1_100, 'lost'),
     track('append', 9_000, 'flying'),
   ];
-  const paths = trackPaths(tracks, (member) => member * 10, stretch);
+  const paths = trackPaths(tracks, (member) => member * 10, visibleRange);
   assert.equal(paths.append, 'M0.0 10.0L10.0 20.0');
   assert.equal(paths.lost, 'M10.0 10.0L15.0 15.0');
   assert.equal(paths.vote, '');
@@ -84,7 +84,7 @@ test('requests at the same time stand in different rows', () => {
       operation(4, 500, 600),
     ],
     1_800,
-    stretch,
+    visibleRange,
   );
   assert.deepEqual(
     bars.map((bar) => [bar.operation.id, bar.row, bar.width]),
@@ -95,7 +95,9 @@ test('requests at the same time stand in different rows', () => {
     ],
   );
   const flood = Array.from({ length: 9 }, (_, i) => operation(i, 1_000 + i, undefined));
-  assert.ok(operationBars(flood, 1_800, stretch).every((bar) => bar.row >= 0 && bar.row < OPERATION_ROWS));
+  assert.ok(
+    operationBars(flood, 1_800, visibleRange).every((bar) => bar.row >= 0 && bar.row < OPERATION_ROWS),
+  );
 });
 
 test('lanes do not overlap, and the axis has few and round times', () => {
@@ -104,7 +106,7 @@ test('lanes do not overlap, and the axis has few and round times', () => {
     assert.ok(tops.roles < tops.messages && tops.messages < tops.operations && tops.operations < tops.axis);
   }
   for (const spanMs of [500, 1_000, 7_000, 60_000]) {
-    const times = axisTimes({ ...stretch, toMs: 1_000 + spanMs }, spanMs);
+    const times = axisTimes({ ...visibleRange, toMs: 1_000 + spanMs }, spanMs);
     assert.ok(times.length >= 2 && times.length <= 11, `${spanMs}: ${times.length}`);
     assert.ok(times.every((ms) => ms % 100 === 0));
   }

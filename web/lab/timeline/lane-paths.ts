@@ -12,7 +12,7 @@ const LANE_GAP = 8;
 export const AXIS_HEIGHT = 16;
 
 /** The stretch of time that is drawn, and its scale. */
-export interface Stretch {
+export interface VisibleRange {
   readonly anchorMs: number;
   readonly fromMs: number;
   readonly toMs: number;
@@ -58,17 +58,17 @@ export interface SpanBar {
 }
 
 /** Each member's spans within the stretch; the last one of a member is open and runs to the end of the stretch. */
-export function spanBars(spans: readonly MemberSpan[], stretch: Stretch): SpanBar[] {
+export function spanBars(spans: readonly MemberSpan[], visibleRange: VisibleRange): SpanBar[] {
   const bars: SpanBar[] = [];
   const endOf = new Map<number, number>();
   for (let i = spans.length - 1; i >= 0; i--) {
     const span = spans[i]!;
-    const endMs = endOf.get(span.member) ?? stretch.toMs;
+    const endMs = endOf.get(span.member) ?? visibleRange.toMs;
     endOf.set(span.member, span.fromMs);
-    if (endMs <= stretch.fromMs || span.fromMs >= stretch.toMs) continue;
-    const fromMs = Math.max(span.fromMs, stretch.fromMs);
-    const x = (fromMs - stretch.anchorMs) * stretch.pixelsPerMs;
-    const width = (Math.min(endMs, stretch.toMs) - fromMs) * stretch.pixelsPerMs;
+    if (endMs <= visibleRange.fromMs || span.fromMs >= visibleRange.toMs) continue;
+    const fromMs = Math.max(span.fromMs, visibleRange.fromMs);
+    const x = (fromMs - visibleRange.anchorMs) * visibleRange.pixelsPerMs;
+    const width = (Math.min(endMs, visibleRange.toMs) - fromMs) * visibleRange.pixelsPerMs;
     bars.push({ member: span.member, term: span.term, role: span.role, state: span.state, x, width });
   }
   return bars.reverse();
@@ -93,17 +93,17 @@ const TRACKS_MAX = 4_000;
 export function trackPaths(
   tracks: readonly MessageTrack[],
   rowOf: (member: number) => number,
-  stretch: Stretch,
+  visibleRange: VisibleRange,
 ): Record<TrackGroup, string> {
   const paths: Record<TrackGroup, string> = { heartbeat: '', vote: '', append: '', other: '', lost: '' };
-  const first = firstAtLeast(tracks, stretch.fromMs - FLIGHT_MS_MAX, (track) => track.sentMs);
+  const first = firstAtLeast(tracks, visibleRange.fromMs - FLIGHT_MS_MAX, (track) => track.sentMs);
   for (let i = first; i < tracks.length && i - first < TRACKS_MAX; i++) {
     const track = tracks[i]!;
-    if (track.sentMs > stretch.toMs) break;
+    if (track.sentMs > visibleRange.toMs) break;
     const group = groupOf(track);
     const part = group === 'lost' ? 0.5 : 1;
-    const x1 = (track.sentMs - stretch.anchorMs) * stretch.pixelsPerMs;
-    const x2 = x1 + (track.arrivesMs - track.sentMs) * part * stretch.pixelsPerMs;
+    const x1 = (track.sentMs - visibleRange.anchorMs) * visibleRange.pixelsPerMs;
+    const x2 = x1 + (track.arrivesMs - track.sentMs) * part * visibleRange.pixelsPerMs;
     const y1 = rowOf(track.from);
     const y2 = y1 + (rowOf(track.to) - y1) * part;
     paths[group] += `M${x1.toFixed(1)} ${y1.toFixed(1)}L${x2.toFixed(1)} ${y2.toFixed(1)}`;
@@ -122,33 +122,37 @@ export interface OperationBar {
 export function operationBars(
   operations: readonly OperationView[],
   endMs: number,
-  stretch: Stretch,
+  visibleRange: VisibleRange,
 ): OperationBar[] {
   const bars: OperationBar[] = [];
   const freeFrom = new Array<number>(OPERATION_ROWS).fill(0);
   for (const operation of operations) {
-    if (operation.calledMs > stretch.toMs) break;
+    if (operation.calledMs > visibleRange.toMs) break;
     const end = operation.answeredMs ?? endMs;
-    if (end < stretch.fromMs) continue;
+    if (end < visibleRange.fromMs) continue;
     let row = freeFrom.findIndex((free) => free <= operation.calledMs);
     if (row < 0) row = freeFrom.indexOf(Math.min(...freeFrom));
     freeFrom[row] = end;
     bars.push({
       operation,
       row,
-      x: (operation.calledMs - stretch.anchorMs) * stretch.pixelsPerMs,
-      width: Math.max(2, (end - operation.calledMs) * stretch.pixelsPerMs),
+      x: (operation.calledMs - visibleRange.anchorMs) * visibleRange.pixelsPerMs,
+      width: Math.max(2, (end - operation.calledMs) * visibleRange.pixelsPerMs),
     });
   }
   return bars;
 }
 
 /** Times at round numbers, so that about eight fit into a span. */
-export function axisTimes(stretch: Stretch, spanMs: number): number[] {
+export function axisTimes(visibleRange: VisibleRange, spanMs: number): number[] {
   const step =
     [100, 200, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000].find((one) => spanMs / one <= 9) ?? 300_000;
   const times: number[] = [];
-  for (let ms = Math.ceil(Math.max(0, stretch.fromMs) / step) * step; ms <= stretch.toMs; ms += step)
+  for (
+    let ms = Math.ceil(Math.max(0, visibleRange.fromMs) / step) * step;
+    ms <= visibleRange.toMs;
+    ms += step
+  )
     times.push(ms);
   return times;
 }

@@ -166,16 +166,16 @@ function reads(context: ApiContext): Methods {
     query: MessageType<Q>,
     answer: MessageType<A>,
     give: (request: Q, caller: Credentials | undefined) => A | Refusal,
-    isAnswer: (given: A | Refusal) => given is A,
+    isResponse: (given: A | Refusal) => given is A,
   ): MethodHandler =>
     unaryMethod(context, query, (call, request) =>
       afterBarrier(context, call, (caller) => {
         const given = give(request, caller);
-        if (isAnswer(given)) replyWith(context, call, answer, given);
+        if (isResponse(given)) replyWith(context, call, answer, given);
         else refuse(call, given);
       }),
     );
-  const isAnswer = <A extends object>(given: A | Refusal): given is A => 'header' in given;
+  const isResponse = <A extends object>(given: A | Refusal): given is A => 'header' in given;
   const status = unaryMethod(context, AuthStatusRequest, (call) =>
     afterBarrier(context, call, () => {
       const { enabled, revision: authRevision } = auth;
@@ -191,7 +191,7 @@ function reads(context: ApiContext): Methods {
       const user = auth.user(name);
       return user === undefined ? Reason.USER_NOT_FOUND : { header: header(), roles: user.roles };
     },
-    isAnswer<AuthUserGetResponse>,
+    isResponse<AuthUserGetResponse>,
   );
   const roleGet = read(
     AuthRoleGetRequest,
@@ -204,21 +204,21 @@ function reads(context: ApiContext): Methods {
       const perm = name === ROOT ? [ROOT_PERMISSION] : role.permissions.map(wirePermission);
       return { header: header(), perm };
     },
-    isAnswer<AuthRoleGetResponse>,
+    isResponse<AuthRoleGetResponse>,
   );
   const userList = read(
     AuthUserListRequest,
     AuthUserListResponse,
     (_request, caller) =>
       authReason(auth.checkAdmin(caller)) ?? { header: header(), users: auth.userNames() },
-    isAnswer<AuthUserListResponse>,
+    isResponse<AuthUserListResponse>,
   );
   const roleList = read(
     AuthRoleListRequest,
     AuthRoleListResponse,
     (_request, caller) =>
       authReason(auth.checkAdmin(caller)) ?? { header: header(), roles: auth.roleNames() },
-    isAnswer<AuthRoleListResponse>,
+    isResponse<AuthRoleListResponse>,
   );
   return [
     ['/etcdserverpb.Auth/AuthStatus', status],

@@ -9,12 +9,12 @@
 import type { Credentials } from '../../../auth/index.js';
 import type { Phase } from '../../../platform/index.js';
 import {
-  Answer,
   atOnce,
   authReason,
   checkTxn,
   contestedProposal,
   isReadOnlyTxn,
+  ResponseBuilder,
 } from '../../../state-machine/index.js';
 import { joinPieces } from '../../../stdx/index.js';
 import { type ServerCall, Status } from '../../../transport/index.js';
@@ -105,7 +105,7 @@ export class CallerKv {
       this.#identify((caller) => {
         const authRefusal = machine.permissions.txn(caller, request);
         if (authRefusal !== undefined) return refused(authReason(authRefusal));
-        const answer = new Answer(emptyScratch(this.context));
+        const answer = new ResponseBuilder(emptyScratch(this.context));
         const refusal = atOnce(machine.readTxn(request, answer));
         // Joining copies the bytes, so the response that is built from them may use the same scratch buffer.
         if (refusal === undefined) done(TxnResponse.decode(joinPieces(answer.finish())));

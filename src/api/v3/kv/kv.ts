@@ -25,7 +25,7 @@ import { RangeMethod } from './range.js';
 import { rangeStreamService } from './range-stream.js';
 import { readTxn } from './read-txn.js';
 import { withinQuota } from './within-quota.js';
-import { proposeSurveyed } from './write-txn.js';
+import { proposeEstimated } from './write-txn.js';
 
 const putView = new PutRequestView();
 const guardedPutView = new GuardedPutView();
@@ -50,7 +50,7 @@ function put(context: ApiContext, call: ServerCall, buf: Uint8Array, start: numb
   if (!putView.prevKv && !putView.ignoreValue)
     return propose(context, call, RequestKind.PUT, buf, start, end);
   const body = buf.subarray(start, end);
-  proposeSurveyed(context, call, RequestKind.PUT, body, txnOf({ requestPut: PutRequest.decode(body) }));
+  proposeEstimated(context, call, RequestKind.PUT, body, txnOf({ requestPut: PutRequest.decode(body) }));
 }
 
 function deleteRange(
@@ -66,7 +66,7 @@ function deleteRange(
   if (!deleteView.prevKv && deleteView.rangeEndEnd === deleteView.rangeEndStart)
     return propose(context, call, RequestKind.DELETE_RANGE, buf, start, end);
   const body = buf.subarray(start, end);
-  proposeSurveyed(
+  proposeEstimated(
     context,
     call,
     RequestKind.DELETE_RANGE,
@@ -102,7 +102,7 @@ function txn(context: ApiContext, call: ServerCall, buf: Uint8Array, start: numb
   if (isReadOnlyTxn(request)) return readTxn(context, call, request, end - start);
   const body = buf.subarray(start, end);
   if (context.machine.outlivesRanges(request)) proposeWithRanges(context, call, request, body);
-  else proposeSurveyed(context, call, RequestKind.TXN, body, request);
+  else proposeEstimated(context, call, RequestKind.TXN, body, request);
 }
 
 /** Checks the ranges before proposing, because the other members would change the keys even if a range fails here. */
@@ -117,7 +117,7 @@ function proposeWithRanges(
     // Permissions are checked first, because the other error reveals the outcome of the compares.
     const refusal = authReason(machine.permissions.txn(caller, request)) ?? machine.checkTxn(request);
     if (refusal !== undefined) refuse(call, refusal);
-    else proposeSurveyed(context, call, RequestKind.TXN, body, request);
+    else proposeEstimated(context, call, RequestKind.TXN, body, request);
   });
 }
 

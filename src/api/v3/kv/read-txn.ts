@@ -3,11 +3,11 @@
  */
 import type { Credentials } from '../../../auth/index.js';
 import {
-  Answer,
   atOnce,
   authReason,
   isSerializableTxn,
   OVERTAKEN,
+  ResponseBuilder,
   type Slices,
 } from '../../../state-machine/index.js';
 import { ByteWriter } from '../../../stdx/index.js';
@@ -19,7 +19,7 @@ import { emptyScratch, type ReadContext, refuse, tooLongFor } from '../context.j
 import { RANGE_SLICED_ATTEMPTS, TXN_ITEM_BYTES, TXN_START_BYTES } from '../limits.js';
 import { whenReadable } from '../when-readable.js';
 import { type Reading, SlicedRead } from './sliced-read.js';
-import { surveyTxn } from './txn-survey.js';
+import { estimateTxn } from './txn-estimate.js';
 
 const OWN_BYTES = 4096;
 
@@ -55,7 +55,7 @@ export function readInTurn(
   const asWrite = trial?.write;
   const { traffic, machine } = context;
   const share = traffic.shares.of(call, caller?.user);
-  const { items, hasIntervals } = surveyTxn(machine.store, request);
+  const { items, hasIntervals } = estimateTxn(machine.store, request);
   const reading = { call, share, requestBytes: requestBytes + items * TXN_ITEM_BYTES };
   const begin = (): void => {
     const { permissions } = machine;
@@ -64,7 +64,7 @@ export function readInTurn(
     if (authRefusal !== undefined && asWrite === undefined) return refuse(call, authReason(authRefusal));
     // The size of a response must not be revealed to a caller who may not read it.
     if (authRefusal !== undefined) return trial!.done(0, 0);
-    const { valueBytes } = surveyTxn(machine.store, request);
+    const { valueBytes } = estimateTxn(machine.store, request);
     const isShort = !hasIntervals && asWrite === undefined && valueBytes <= SMALL_RESPONSE_BYTES;
     const bytes = isShort
       ? valueBytes
@@ -86,15 +86,15 @@ export function readInTurn(
 
 function answerAtOnce(context: ReadContext, { call, share }: Reading, request: TxnRequest): void {
   const scratch = emptyScratch(context);
-  const answer = newAnswer(context, scratch);
+  const answer = newResponse(context, scratch);
   const refusal = atOnce(context.machine.readTxn(request, answer));
   context.traffic.reads.spend(share, READ_COST + scratch.len / READ_BYTES_PER_COST);
   if (refusal !== undefined || !answer.fits()) refuse(call, refusal ?? tooLongFor(answer.bytesMax));
   else call.reply(scratch.buf, 0, scratch.len);
 }
 
-function newAnswer({ traffic }: ReadContext, out = new ByteWriter(OWN_BYTES)): Answer {
-  return new Answer(out, traffic.txnBytesMax);
+function newResponse({ traffic }: ReadContext, out = new ByteWriter(OWN_BYTES)): ResponseBuilder {
+  return new ResponseBuilder(out, traffic.txnBytesMax);
 }
 
 class LongTxn extends SlicedRead {
@@ -102,7 +102,7 @@ class LongTxn extends SlicedRead {
   readonly #trial: Trial | undefined;
   #attempts = 0;
   #cost = 0;
-  #answer!: Answer;
+  #answer!: ResponseBuilder;
   #work!: Slices<Refusal | undefined>;
   /** A compaction beyond this revision invalidates the read. */
   #neededRevision = 0;
@@ -164,7 +164,7 @@ class LongTxn extends SlicedRead {
 
   #reset(): void {
     const { machine, traffic } = this.context;
-    this.#answer = newAnswer(this.context);
+    this.#answer = newResponse(this.context);
     this.file?.close();
     if (this.#trial === undefined) {
       // It moves at half of its limit, and the other half is for the operation during which it does.
@@ -176,6 +176,9 @@ class LongTxn extends SlicedRead {
     this.#work = machine.readTxn(this.#request, this.#answer);
     // A revision that is compacted already fails the read's own check, if its branch is taken.
     const { store } = machine;
-    this.#neededRevision = Math.max(store.compactedRevision, surveyTxn(store, this.#request).oldestRevision);
+    this.#neededRevision = Math.max(
+      store.compactedRevision,
+      estimateTxn(store, this.#request).oldestRevision,
+    );
   }
 }

@@ -9,20 +9,20 @@ import { identify } from '../auth/credentials.js';
 import { type ApiContext, refuse, tooLongFor } from '../context.js';
 import { propose } from '../propose.js';
 import { readInTurn } from './read-txn.js';
-import { readsOf, surveyTxn } from './txn-survey.js';
+import { estimateTxn, readsOf } from './txn-estimate.js';
 
 /** A value that is written again is also copied for the watchers, on every member. */
 const KEPT_VALUE_COPIES = 2;
 
 /** `body` is the request of that `kind`, and `request` is a transaction with the same effect. */
-export function proposeSurveyed(
+export function proposeEstimated(
   context: ApiContext,
   call: ServerCall,
   kind: RequestKind,
   body: Uint8Array,
   request: TxnRequest,
 ): void {
-  const { items, hasIntervals, deletedRanges, valueBytes, keptBytes } = surveyTxn(
+  const { items, hasIntervals, deletedRanges, valueBytes, keptBytes } = estimateTxn(
     context.machine.store,
     request,
   );

@@ -210,16 +210,16 @@ test('pages wait for a hash that is far behind, and the end for all of it', asyn
   const whenAdvanced = (next: () => void): void => void waiting.push(next);
   const digest = Object.assign(newSha256(), { backlogBytes: Infinity, whenAdvanced });
   const { clock, call, ends } = await fixture(() => digest);
-  const goOnWith = (backlogBytes: number): void => {
+  const resumeWith = (backlogBytes: number): void => {
     digest.backlogBytes = backlogBytes;
     for (const next of waiting.splice(0)) next();
     clock.run();
   };
-  goOnWith(Infinity);
+  resumeWith(Infinity);
   assert.equal(call.messages.length, 0);
-  goOnWith(1);
+  resumeWith(1);
   const blobs = call.messages.length;
   assert.deepEqual([blobs > 0, ends()], [true, 0]);
-  goOnWith(0);
+  resumeWith(0);
   assert.deepEqual([call.messages.length, call.status, ends()], [blobs + 1, '0', 1]);
 });

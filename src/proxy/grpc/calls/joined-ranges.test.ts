@@ -18,7 +18,7 @@ function scene() {
     ranges.ask(
       { ...traitsOf('/etcdserverpb.KV/Range'), request: Uint8Array.of(key), metadata: METADATA },
       {
-        onAnswer: (message) => answers.push(`${name} ${message[0]}`),
+        onResponse: (message) => answers.push(`${name} ${message[0]}`),
         onFailure: ({ message }) => answers.push(`${name} ${message}`),
       },
     );

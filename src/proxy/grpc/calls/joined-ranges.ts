@@ -7,14 +7,14 @@ import { decodeLatin1 } from '../../../stdx/index.js';
 import type { Metadata } from '../../../transport/index.js';
 import type { ProxyCounters } from '../proxy-counters.js';
 import type { Outcome, Upstream } from '../upstream.js';
-import { type ForwardedCall, type OnAnswer, UnaryForward } from './unary-forward.js';
+import { type ForwardedCall, type OnResponse, UnaryForward } from './unary-forward.js';
 
 export interface RangeWaiter {
-  readonly onAnswer: OnAnswer;
+  readonly onResponse: OnResponse;
   readonly onFailure: (outcome: Outcome) => void;
 }
 
-type AskedRange = Omit<ForwardedCall, 'onAnswer' | 'onFailure'>;
+type AskedRange = Omit<ForwardedCall, 'onResponse' | 'onFailure'>;
 
 /** One range in flight, and the callers that share the next one. */
 class JoinedRange {
@@ -57,7 +57,7 @@ class JoinedRange {
     this.#counters.rangesJoined += this.#asked.size - 1;
     this.#forward = new UnaryForward(this.#upstream, {
       ...this.#range,
-      onAnswer: (...answer) => this.#end((waiter) => waiter.onAnswer(...answer)),
+      onResponse: (...answer) => this.#end((waiter) => waiter.onResponse(...answer)),
       onFailure: (outcome) => this.#end((waiter) => waiter.onFailure(outcome)),
     });
   }

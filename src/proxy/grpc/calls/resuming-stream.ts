@@ -6,7 +6,7 @@ import type { Link } from '../../../client/index.js';
 import { Status } from '../../../stdx/index.js';
 import type { ClientStream, Metadata } from '../../../transport/index.js';
 import { demandsLeader } from '../caller-metadata.js';
-import { PATIENCE_MS } from '../limits.js';
+import { WAIT_MS } from '../limits.js';
 import type { GiveUp, Outcome, Upstream } from '../upstream.js';
 
 export interface ResumingStreamOwner {
@@ -119,6 +119,6 @@ export class ResumingStream {
 
   #mayWait(): boolean {
     if (this.#hasStood && !demandsLeader(this.#metadata)) return true;
-    return this.#upstream.clock.now() - this.#failingSince < PATIENCE_MS;
+    return this.#upstream.clock.now() - this.#failingSince < WAIT_MS;
   }
 }

@@ -6,7 +6,7 @@
 import type { Link } from '../../../client/index.js';
 import { equalBytes, Status } from '../../../stdx/index.js';
 import type { ClientStream, Metadata, StreamCall } from '../../../transport/index.js';
-import { PATIENCE_MS } from '../limits.js';
+import { WAIT_MS } from '../limits.js';
 import type { GiveUp, Outcome, Upstream } from '../upstream.js';
 
 /** Returns either new bytes or the original message. */
@@ -16,7 +16,7 @@ export interface ForwardedStream {
   readonly path: string;
   readonly metadata: Metadata;
   readonly rewriteRequest?: Rewrite | undefined;
-  readonly rewriteAnswer?: Rewrite | undefined;
+  readonly rewriteResponse?: Rewrite | undefined;
   /** Extracts the state from a message; undefined if the stream does not report a state. */
   readonly stateIn: ((message: Uint8Array) => Uint8Array) | undefined;
 }
@@ -30,7 +30,7 @@ export class StreamForward {
   #request: Uint8Array | undefined;
   #wire: ClientStream | undefined;
   #giveUp: GiveUp | undefined;
-  #hasAnswered = false;
+  #hasResponded = false;
   /** The last state sent to the caller. */
   #state: Uint8Array | undefined;
   #failures = 0;
@@ -67,23 +67,23 @@ export class StreamForward {
       }
       const wire = connection.stream(path, metadata);
       this.#wire = wire;
-      wire.onMessage = (message, start, end) => this.#onAnswer(message, start, end);
+      wire.onMessage = (message, start, end) => this.#onResponse(message, start, end);
       wire.onStatus = (code, message) => this.#onStatus({ code, message, untouched: wire.untouched }, link);
       if (this.#request !== undefined) wire.send(this.#request, 0, this.#request.length);
       wire.halfClose();
     });
   }
 
-  #onAnswer(message: Uint8Array, start: number, end: number): void {
-    this.#hasAnswered = true;
+  #onResponse(message: Uint8Array, start: number, end: number): void {
+    this.#hasResponded = true;
     this.#failures = 0;
-    const { rewriteAnswer, stateIn } = this.#options;
+    const { rewriteResponse, stateIn } = this.#options;
     if (stateIn !== undefined) {
       const state = stateIn(message.subarray(start, end));
       if (this.#state !== undefined && equalBytes(state, this.#state)) return;
       this.#state = state.slice();
     }
-    const answer = rewriteAnswer?.(message.subarray(start, end));
+    const answer = rewriteResponse?.(message.subarray(start, end));
     const hasRoom =
       answer === undefined
         ? this.#caller.send(message, start, end)
@@ -95,8 +95,8 @@ export class StreamForward {
     if (this.#caller.finished) return;
     const isResumed = this.#options.stateIn !== undefined;
     if (isResumed && this.#failures === 0) this.#since = this.#upstream.clock.now();
-    const hasTime = this.#upstream.clock.now() - this.#since < PATIENCE_MS;
-    const mayAsk = hasTime && (isResumed || !this.#hasAnswered);
+    const hasTime = this.#upstream.clock.now() - this.#since < WAIT_MS;
+    const mayAsk = hasTime && (isResumed || !this.#hasResponded);
     // A state stream never ends by itself, but etcd members end it with OK when they lose their leader.
     const isTemporary =
       this.#upstream.mayRetry(outcome, true, link) || (isResumed && outcome.code === Status.OK);

@@ -23,7 +23,7 @@ function ask(path: string, memberCount = 3): Scene {
     ...traitsOf(path),
     request: new Uint8Array(1),
     metadata: [],
-    onAnswer: (_message, start, end) => outcomes.push(`answer of ${end - start}`),
+    onResponse: (_message, start, end) => outcomes.push(`answer of ${end - start}`),
     onFailure: ({ code, message }) => outcomes.push(`${code} ${message}`),
   });
   return { ...cluster, clock, outcomes, forward };

@@ -2,11 +2,11 @@
 import type { Link } from '../../../client/index.js';
 import { Status } from '../../../stdx/index.js';
 import type { ClientCall, Metadata, ServerCall } from '../../../transport/index.js';
-import { LONG_ANSWER_BYTES, PATIENCE_MS } from '../limits.js';
+import { LONG_RESPONSE_BYTES, WAIT_MS } from '../limits.js';
 import type { GiveUp, Outcome, Upstream } from '../upstream.js';
 
 /** Receives the response bytes, which it may keep. */
-export type OnAnswer = (message: Uint8Array, start: number, end: number) => void;
+export type OnResponse = (message: Uint8Array, start: number, end: number) => void;
 
 export interface ForwardedCall {
   readonly path: string;
@@ -23,7 +23,7 @@ export interface ForwardedCall {
   readonly isForLeader:
     | ((outcome: Outcome, message: Uint8Array, start: number, end: number) => boolean)
     | undefined;
-  readonly onAnswer: OnAnswer;
+  readonly onResponse: OnResponse;
   readonly onFailure: (outcome: Outcome) => void;
 }
 
@@ -70,20 +70,20 @@ export class UnaryForward {
   }
 
   #onDone(link: Link, outcome: Outcome, message: Uint8Array, start: number, end: number): void {
-    const { isRepeatable, isOpenEnded, isForLeader, onAnswer } = this.#call;
+    const { isRepeatable, isOpenEnded, isForLeader, onResponse } = this.#call;
     if (isOpenEnded && this.#failures === 0) this.#since = this.#upstream.clock.now();
     this.#tried.add(link);
     const isElsewhere = isForLeader !== undefined && !isForLeader(outcome, message, start, end);
     if (isElsewhere && this.#tried.size < this.#upstream.memberCount) this.#attempt();
     else if (outcome.code === Status.OK) {
       this.#hasEnded = true;
-      onAnswer(message, start, end);
+      onResponse(message, start, end);
     } else if (this.#upstream.mayRetry(outcome, isRepeatable, link) && this.#hasTime()) this.#retry();
     else this.#fail(outcome);
   }
 
   #hasTime(): boolean {
-    return this.#upstream.clock.now() - this.#since < PATIENCE_MS;
+    return this.#upstream.clock.now() - this.#since < WAIT_MS;
   }
 
   #retry(): void {
@@ -101,6 +101,6 @@ export class UnaryForward {
 
 /** Large responses are not copied, since a member's message never changes. */
 export function replyWith(call: ServerCall, message: Uint8Array, start: number, end: number): void {
-  if (end - start < LONG_ANSWER_BYTES) call.reply(message, start, end);
+  if (end - start < LONG_RESPONSE_BYTES) call.reply(message, start, end);
   else call.replyPieces([{ bytes: message.subarray(start, end), block: undefined }]);
 }

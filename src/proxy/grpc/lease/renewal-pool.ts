@@ -16,7 +16,7 @@ export interface RenewalSink {
   onEnd(outcome: Outcome): void;
 }
 
-interface Question {
+interface PendingRequest {
   /** The callers of the renewal in flight, and those that share the next one. */
   asked: RenewalSink[];
   waiting: RenewalSink[];
@@ -25,7 +25,7 @@ interface Question {
 export class RenewalPool implements ResumingStreamOwner {
   readonly #upstream: Upstream;
   readonly #metadata: Metadata;
-  readonly #questions = new Map<bigint, Question>();
+  readonly #questions = new Map<bigint, PendingRequest>();
   #stream: ResumingStream | undefined;
 
   constructor(upstream: Upstream, metadata: Metadata) {

@@ -72,8 +72,8 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
     const header = watch.shared?.header ?? this.#own?.header ?? this.#pool.header;
     watch.isOver = true;
     this.#pool.withdraw(watch);
-    const isAnswered = watch.own !== undefined && this.#own?.remove(watch.own, true) === true;
-    if (!isAnswered) watch.confirmEnd(header);
+    const hasResponse = watch.own !== undefined && this.#own?.remove(watch.own, true) === true;
+    if (!hasResponse) watch.confirmEnd(header);
   }
 
   get own(): WatchSource | undefined {
@@ -93,7 +93,7 @@ export class ClientWatchStream implements WatchSourceOwner, WatchOwner, Progress
   }
 
   onProgress(message: WatchMessage): void {
-    this.#progress.onOwnAnswer(message);
+    this.#progress.onOwnResponse(message);
   }
 
   admit(watch: ClientWatch, message: WatchMessage): bigint | undefined {

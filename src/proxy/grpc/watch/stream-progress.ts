@@ -16,7 +16,7 @@ export interface ProgressSubject {
   answerProgress(message: WatchMessage): void;
 }
 
-interface Question {
+interface PendingRequest {
   /** How often watches had come or moved when it was asked. */
   readonly moves: number;
   /** The progress response of the shared watches. */
@@ -24,14 +24,14 @@ interface Question {
 }
 
 /** Members do not respond to every request, so beyond this many the oldest is dropped. */
-const QUESTIONS_MAX = 100;
+const REQUESTS_MAX = 100;
 
 export class StreamProgress {
   readonly #subject: ProgressSubject;
   readonly #pool: WatchPool;
   #moves = 0;
   /** Asked on the own source, which answers in order. */
-  #questions: Question[] = [];
+  #questions: PendingRequest[] = [];
 
   constructor(subject: ProgressSubject, pool: WatchPool) {
     this.#subject = subject;
@@ -51,17 +51,17 @@ export class StreamProgress {
     else this.#askOwn({ moves, shared: undefined });
   }
 
-  #askOwn(question: Question): void {
+  #askOwn(question: PendingRequest): void {
     const { own } = this.#subject;
     if (question.moves !== this.#moves) this.ask();
     else if (own !== undefined) {
       this.#questions.push(question);
-      if (this.#questions.length > QUESTIONS_MAX) this.#questions.shift();
+      if (this.#questions.length > REQUESTS_MAX) this.#questions.shift();
       own.askProgress();
     } else if (question.shared !== undefined) this.#subject.answerProgress(question.shared);
   }
 
-  onOwnAnswer(message: WatchMessage): void {
+  onOwnResponse(message: WatchMessage): void {
     const question = this.#questions.shift();
     if (question === undefined) return;
     const { moves, shared } = question;

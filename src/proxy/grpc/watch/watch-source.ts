@@ -59,7 +59,7 @@ export class WatchSource implements ResumingStreamOwner {
   /** Asked for and not confirmed: the member confirms in the order in which it was asked. */
   #creating: (Entry | undefined)[] = [];
   /** The number of progress requests to send once the stream is open. */
-  #progressQuestions = 0;
+  #progressRequests = 0;
   /** The header of the last message. */
   header: Uint8Array = new Uint8Array(0);
 
@@ -115,7 +115,7 @@ export class WatchSource implements ResumingStreamOwner {
   /** Requests the revision up to which all watches are current. A member that is behind does not respond. */
   askProgress(): void {
     if (this.#stream.isOpen) this.#send({ progressRequest: {} });
-    else this.#progressQuestions++;
+    else this.#progressRequests++;
   }
 
   pause(): void {
@@ -148,7 +148,7 @@ export class WatchSource implements ResumingStreamOwner {
 
   onOpen(): void {
     for (const entry of this.#entries) this.#create(entry);
-    for (; this.#progressQuestions > 0; this.#progressQuestions--) this.askProgress();
+    for (; this.#progressRequests > 0; this.#progressRequests--) this.askProgress();
   }
 
   onBreak(): void {

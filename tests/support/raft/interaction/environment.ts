@@ -1,8 +1,8 @@
 /** The world of a script: nodes, one queue of messages on their way, and the text it prints. */
 
 import type { NodeId } from '../../../../src/raft/entry.js';
-import type { LogLevel } from '../../../../src/raft/etcd-log.js';
-import { etcdLogLines, LOG_LEVELS } from '../../../../src/raft/etcd-log.js';
+import type { LogLevel } from '../../../../src/raft/etcd-logging.js';
+import { etcdLogLines, LOG_LEVELS } from '../../../../src/raft/etcd-logging.js';
 import type { StepResult } from '../../../../src/raft/event.js';
 import type { Message } from '../../../../src/raft/message.js';
 import type { TraceEvent } from '../../../../src/raft/trace.js';

@@ -42,7 +42,7 @@ export interface SimulationCounts {
   confChanges: number;
   jointConfigurations: number;
   snapshotsInstalled: number;
-  readsAnswered: number;
+  readsServed: number;
   readsDropped: number;
   crashes: number;
   partitions: number;
@@ -56,7 +56,7 @@ export const emptyCounts = (): SimulationCounts => ({
   confChanges: 0,
   jointConfigurations: 0,
   snapshotsInstalled: 0,
-  readsAnswered: 0,
+  readsServed: 0,
   readsDropped: 0,
   crashes: 0,
   partitions: 0,
@@ -209,12 +209,12 @@ export class SafetyChecker {
     this.#reads.set(context, this.maxCommitted);
   }
 
-  readAnswered({ context, index }: ReadState): void {
+  readServed({ context, index }: ReadState): void {
     const asked = this.#reads.get(context);
     assert(asked !== undefined, 'an answered read was asked, and is answered once');
     assert(index >= asked, 'a read sees all that was committed when it was asked');
     this.#reads.delete(context);
-    this.counts.readsAnswered++;
+    this.counts.readsServed++;
   }
 
   readDropped(context: bigint): void {

@@ -155,7 +155,7 @@ export class SimNode {
       this.mirror.push(...update.entries);
       this.#checker.appended(this, update.entries);
     }
-    for (const read of update.readStates) this.#checker.readAnswered(read);
+    for (const read of update.readStates) this.#checker.readServed(read);
     for (const context of update.readsDropped) this.#checker.readDropped(context);
   }
 

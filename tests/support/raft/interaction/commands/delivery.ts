@@ -1,5 +1,5 @@
-import type { LogLevel } from '../../../../../src/raft/etcd-log.js';
-import { LOG_LEVELS } from '../../../../../src/raft/etcd-log.js';
+import type { LogLevel } from '../../../../../src/raft/etcd-logging.js';
+import { LOG_LEVELS } from '../../../../../src/raft/etcd-logging.js';
 import { assert } from '../../../../../src/stdx/index.js';
 import type { Case } from '../datadriven.js';
 import { describeParts } from '../describe.js';

@@ -1,0 +1,224 @@
+/** Sends peer requests about leases, members, versions and hashes. */
+import type {
+  EntryDigest,
+  LeaseForwarder,
+  LeaseTimeToLive,
+  MemberRequests,
+  MemberVersions,
+  PromotionOutcome,
+} from '../../server/index.js';
+import { decodeUtf8, EMPTY_BYTES, MalformedError } from '../../stdx/index.js';
+import {
+  decodeTimeToLive,
+  LeaseKeepAliveRequest,
+  LeaseKeepAliveResponse,
+  LeaseTimeToLiveRequest,
+  Reason,
+  type StateHash,
+} from '../../wire/index.js';
+import { CALL_TIMEOUT_FACTOR } from '../limits.js';
+import { historyHeaders } from './admission.js';
+import type { EtcdPeerEnvironment } from './environment.js';
+import { hashOf, hashRequest } from './hash-json.js';
+import { unwrapped, wrapped } from './lease-envelope.js';
+import { HASH_MS, PROMOTION_MS, URGENT_BEHIND_MAX } from './limits.js';
+import { ENTRY_PATH } from './request-handlers.js';
+import type { WholeResponse } from './requests.js';
+
+const OK = 200;
+const NOT_FOUND = 404;
+const PRECONDITION_FAILED = 412;
+
+const PROTOBUF = { 'Content-Type': 'application/protobuf' };
+const JSON_TYPE = { 'Content-Type': 'application/json' };
+
+interface PendingRequest {
+  readonly method: 'GET' | 'POST';
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Uint8Array;
+  readonly timeoutMs: number;
+  /** True if it must not wait for a shared connection. */
+  readonly isUrgent?: boolean;
+}
+
+export class PeerRequests implements LeaseForwarder, MemberRequests {
+  readonly #env: EtcdPeerEnvironment;
+  readonly #urlOf: (peer: bigint) => string | undefined;
+  /** The number of requests in progress, by peer. */
+  readonly #open = new Map<bigint, number>();
+
+  /** `urlOf` gives a peer's URL. */
+  constructor(env: EtcdPeerEnvironment, urlOf: (peer: bigint) => string | undefined) {
+    this.#env = env;
+    this.#urlOf = urlOf;
+  }
+
+  renew(leader: bigint, ids: readonly bigint[], done: (ttls: readonly number[] | undefined) => void): void {
+    const ttls: number[] = new Array(ids.length).fill(0);
+    let left = ids.length;
+    if (left === 0) return this.#env.clock.defer(() => done(ttls));
+    let hasResponse = true;
+    ids.forEach((id, i) => {
+      this.#renewOne(leader, id, (ttl) => {
+        if (ttl === undefined) hasResponse = false;
+        else ttls[i] = ttl;
+        if (--left === 0) done(hasResponse ? ttls : undefined);
+      });
+    });
+  }
+
+  #renewOne(leader: bigint, id: bigint, done: (ttl: number | undefined) => void): void {
+    const body = LeaseKeepAliveRequest.toBytes({ id });
+    this.#ask(leader, { ...this.#leaseQuery, path: '/leases', body }, (answer) => {
+      if (answer?.status === NOT_FOUND) return done(0);
+      done(answer?.status === OK ? decoded(answer.body, LeaseKeepAliveResponse)?.ttl : undefined);
+    });
+  }
+
+  timeToLive(
+    leader: bigint,
+    id: bigint,
+    keys: boolean,
+    done: (answer: LeaseTimeToLive | undefined) => void,
+  ): void {
+    const body = wrapped(LeaseTimeToLiveRequest.toBytes({ id, keys }));
+    this.#ask(leader, { ...this.#leaseQuery, path: '/leases/internal', body }, (answer) => {
+      if (answer?.status === NOT_FOUND) return done({ ttl: -1, grantedTtl: 0, keys: [] });
+      const found = answer?.status === OK ? decodedWrapped(answer.body) : undefined;
+      done(found && { ...found, keys: [{ bytes: found.keys, block: undefined }] });
+    });
+  }
+
+  get #leaseQuery(): Pick<PendingRequest, 'method' | 'headers' | 'timeoutMs'> {
+    return { method: 'POST', headers: PROTOBUF, timeoutMs: CALL_TIMEOUT_FACTOR * this.#env.electionMs };
+  }
+
+  promote(
+    leader: bigint,
+    learner: bigint,
+    token: string | undefined,
+    done: (outcome: PromotionOutcome | undefined) => void,
+  ): void {
+    const path = `/members/promote/${learner}`;
+    const question = {
+      method: 'POST',
+      path,
+      headers: token === undefined ? {} : { Authorization: token },
+      body: EMPTY_BYTES,
+      timeoutMs: PROMOTION_MS,
+    } as const;
+    this.#ask(leader, question, (answer) => done(answer && outcomeOf(answer)));
+  }
+
+  hashKv(peer: bigint, revision: number, done: (hash: StateHash | undefined) => void): void {
+    const headers = {
+      ...JSON_TYPE,
+      'X-Etcd-Cluster-ID': this.#env.self.clusterId.toString(16),
+      'X-Server-Program': 'quoin',
+    };
+    const path = '/members/hashkv';
+    const question = {
+      method: 'GET',
+      path,
+      headers,
+      body: hashRequest(revision),
+      timeoutMs: HASH_MS,
+    } as const;
+    this.#ask(peer, question, (answer) => {
+      done(answer?.status === OK ? hashOf(answer.body, revision) : undefined);
+    });
+  }
+
+  versions(peer: bigint, done: (versions: MemberVersions | undefined) => void): void {
+    const timeoutMs = CALL_TIMEOUT_FACTOR * this.#env.electionMs;
+    const question = { method: 'GET', path: '/version', headers: {}, body: EMPTY_BYTES, timeoutMs } as const;
+    this.#ask(peer, question, (answer) => done(answer?.status === OK ? versionsOf(answer.body) : undefined));
+  }
+
+  entryDigest(peer: bigint, index: number, done: (digest: EntryDigest | undefined) => void): void {
+    const timeoutMs = this.#env.electionMs;
+    const question = {
+      method: 'GET',
+      path: ENTRY_PATH + index,
+      // A new leader renews no lease until its followers have compared their logs, so renewals may hold all connections.
+      isUrgent: true,
+      headers: {},
+      body: EMPTY_BYTES,
+      timeoutMs,
+    } as const;
+    this.#ask(peer, question, (answer) => {
+      // The address may belong to another cluster by now.
+      const isOwn =
+        answer?.status === OK && answer.header('x-etcd-cluster-id') === this.#env.self.clusterId.toString(16);
+      const text = isOwn ? decodeUtf8(answer.body, 0, answer.body.length) : '';
+      const match = /^(\d+) (\d+)$/.exec(text);
+      done(match === null ? undefined : { term: Number(match[1]), checksum: Number(match[2]) });
+    });
+  }
+
+  /** `done` is called once and asynchronously, with undefined if there is no response. */
+  #ask(peer: bigint, question: PendingRequest, done: (answer: WholeResponse | undefined) => void): void {
+    const server = this.#urlOf(peer);
+    if (server === undefined) {
+      this.#env.clock.defer(() => done(undefined));
+      return;
+    }
+    const { method, path, body, timeoutMs } = question;
+    const headers = { ...question.headers, ...historyHeaders(this.#env) };
+    const open = this.#open.get(peer) ?? 0;
+    const sharesConnection =
+      timeoutMs < PROMOTION_MS && (question.isUrgent !== true || open <= URGENT_BEHIND_MAX);
+    this.#open.set(peer, open + 1);
+    this.#env.requests.send(
+      { method, server, path, headers, body, sharesConnection },
+      timeoutMs,
+      (answer) => {
+        this.#open.set(peer, this.#open.get(peer)! - 1);
+        if (typeof answer !== 'string') return done(answer);
+        this.#env.log.warn(`ask ${peer} ${path}`, 'a peer does not answer', {
+          'remote-peer-id': peer,
+          path,
+          error: answer,
+        });
+        done(undefined);
+      },
+    );
+  }
+}
+
+function decoded<T>(body: Uint8Array, type: { decode(bytes: Uint8Array): T }): T | undefined {
+  try {
+    return type.decode(body);
+  } catch (error) {
+    if (!(error instanceof MalformedError)) throw error;
+    return undefined;
+  }
+}
+
+function decodedWrapped(body: Uint8Array): ReturnType<typeof decodeTimeToLive> | undefined {
+  return decoded(body, {
+    decode: (bytes) => {
+      const message = unwrapped(bytes);
+      return decodeTimeToLive(message, 0, message.length);
+    },
+  });
+}
+
+/** Returns undefined if the peer does not lead or timed out. */
+function outcomeOf({ status, body }: WholeResponse): PromotionOutcome | undefined {
+  if (status === OK) return { refusal: undefined };
+  if (status === NOT_FOUND) return { refusal: Reason.MEMBER_NOT_FOUND };
+  if (status !== PRECONDITION_FAILED) return undefined;
+  const isReady = !decodeUtf8(body, 0, body.length).includes(Reason.LEARNER_NOT_READY.message);
+  return { refusal: isReady ? Reason.MEMBER_NOT_LEARNER : Reason.LEARNER_NOT_READY };
+}
+
+const VERSION = /"etcdserver"\s*:\s*"(\d+\.\d+\.\d+)[^"]*"/;
+const CLUSTER_VERSION = /"etcdcluster"\s*:\s*"(\d+\.\d+\.\d+)"/;
+
+function versionsOf(body: Uint8Array): MemberVersions | undefined {
+  const text = decodeUtf8(body, 0, body.length);
+  const server = VERSION.exec(text)?.[1];
+  return server === undefined ? undefined : { server, cluster: CLUSTER_VERSION.exec(text)?.[1] };
+}
