@@ -99,7 +99,7 @@ async function drive(
   });
   // A refusal is an answer without a message.
   if (failed > 0 || answerBytes < done * RESPONSE_BYTES_MIN)
-    throw new Error(`${name}: not all answers are OK (${failed} of ${done} failed, ${answerBytes} bytes)`);
+    throw new Error(`${name}: not all responses are OK (${failed} of ${done} failed, ${answerBytes} bytes)`);
   return { perSecond, cpuMicroseconds: ((cpuSeconds([member.pid]) - before) * 1e6) / done };
 }
 

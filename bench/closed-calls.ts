@@ -44,7 +44,7 @@ export async function closedLoop(
     'calls/s': calls / seconds,
     'p50 ms': latencies.percentileMs(50),
     'p99 ms': latencies.percentileMs(99),
-    'CPU us a call': (spent * 1e6) / calls,
+    'CPU us per call': (spent * 1e6) / calls,
   };
 }
 

@@ -58,7 +58,7 @@ function compactionOf(valueBytes: number): Load {
       connection.close();
       return {
         'records/s': OVERWRITES / seconds,
-        'CPU us a record': (spent * 1e6) / OVERWRITES,
+        'CPU us per record': (spent * 1e6) / OVERWRITES,
         [`p99 of ${PUTS_PER_SECOND} puts/s, ms`]: p99Ms,
       };
     },

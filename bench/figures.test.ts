@@ -24,7 +24,7 @@ test("h2load's figures are read, and anything else is refused", () => {
   assert.throws(() => parseH2load('h2load: command not found'), /h2load printed no/);
 });
 
-test('ticks are found behind a name with spaces and parentheses', () => {
+test('CPU ticks are parsed after a process name with spaces and parentheses', () => {
   const stat = '17 (a (b) c) S 1 17 17 0 -1 4194560 100 0 0 0 1234 766 0 0 20 0 12 0 5000 0 0';
   assert.equal(parseCpuTicks(stat), 2000);
 });

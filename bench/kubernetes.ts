@@ -70,7 +70,7 @@ const gets: Load = {
 
 /** How a watch cache learns that it is up to date. */
 const progress: Load = {
-  name: 'progress of a watch, asked for',
+  name: 'watch progress request',
   async run(contender) {
     const connection = await contender.connect();
     const stream = connection.stream('/etcdserverpb.Watch/Watch');
@@ -157,7 +157,7 @@ const lag = (value: Uint8Array): Load => ({
     return {
       'lag p50 ms': latencies.percentileMs(50),
       'lag p99 ms': latencies.percentileMs(99),
-      'CPU us a put': (spent * 1e6) / sent.length,
+      'CPU us per put': (spent * 1e6) / sent.length,
     };
   },
 });

@@ -65,8 +65,8 @@ function costOf(name: string, prefix: string, keys: number, more: Partial<RangeT
       const { seconds, bytes } = await readRanges(task);
       await sleep(SETTLE_MS);
       const spentMs = (cpuSeconds(contender.pids) - before) * 1000;
-      if (bytes < keys) throw new Error(`${contender.label}: an answer of ${bytes} bytes only`);
-      return { 'CPU ms a read': spentMs / task.reads, 'keys/s': (keys * task.reads) / seconds };
+      if (bytes < keys) throw new Error(`${contender.label}: a response of ${bytes} bytes only`);
+      return { 'CPU ms per read': spentMs / task.reads, 'keys/s': (keys * task.reads) / seconds };
     },
   };
 }
@@ -194,8 +194,8 @@ async function fill(contender: Contender, prefix: string, keys: number, valueByt
 function loadsFor(keys: number): readonly Load[] {
   const tenThousand = { connections: 1, reads: 20, limit: 10_000 };
   return [
-    costOf('answers of 5 MB in values of 50 kB', 'large', RESPONSE_BYTES / 50_000),
-    costOf('answers of 5 MB in values of 1 kB', 'small', RESPONSE_BYTES / 1000),
+    costOf('responses of 5 MB in values of 50 kB', 'large', RESPONSE_BYTES / 50_000),
+    costOf('responses of 5 MB in values of 1 kB', 'small', RESPONSE_BYTES / 1000),
     costOf('ranges of 10,000 keys', 'many', 10_000, tenThousand),
     besideReads,
     putsBesideLists,

@@ -144,7 +144,7 @@ function h2loadOf(
       const complete = result.answerBytes >= bytesMin && result.answerBytes <= bytesMax;
       if (result.failed > 0 || result.done === 0 || !complete) {
         throw new Error(
-          `${context.contender.label}, ${kind}: not all answers are OK: ${JSON.stringify(result)}`,
+          `${context.contender.label}, ${kind}: not all responses are OK: ${JSON.stringify(result)}`,
         );
       }
       return { perSecond: result.perSecond, cpuMicros: charge / result.done, latencyMs: undefined };
@@ -186,7 +186,7 @@ function quoinBenchOf(kind: RequestKind, clients: number, conns: number): Load {
       );
       if (report.requests !== total) {
         const errors = JSON.stringify(report.errors);
-        throw new Error(`${context.contender.label}, ${kind}: not all answers are OK: ${errors}`);
+        throw new Error(`${context.contender.label}, ${kind}: not all responses are OK: ${errors}`);
       }
       return {
         perSecond: report.requestsPerSecond,

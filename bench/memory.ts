@@ -151,5 +151,5 @@ const lines = Object.entries(results).flatMap(([label, held]) => rowsOf(label, h
 console.log('RSS in MiB: all members, and of each the pages of no file + those of files\n');
 console.log(formatColumns([['', 'all', ...members], ...lines]));
 for (const [label, { cpuMicros }] of Object.entries(results))
-  console.log(`${label}: ${cpuMicros.toFixed(1)} us of processor time a put, all members together`);
+  console.log(`${label}: ${cpuMicros.toFixed(1)} us of CPU time per put, all members together`);
 if (flags.json !== undefined) writeFileSync(flags.json, `${JSON.stringify(results, undefined, 2)}\n`);

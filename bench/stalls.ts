@@ -354,7 +354,7 @@ async function main(): Promise<void> {
   meterTurns();
   const own = await measure('quoin', quoin);
   const lines = [...own].map(([name, { waitMs, turnMs }]) => [name, turnText(turnMs), waitMs.toFixed(1)]);
-  const head = ['', "quoin's longest turn, CPU", 'longest wait: quoin'];
+  const head = ['', "quoin's longest iteration, CPU", 'longest wait: quoin'];
   if (flags.etcd !== undefined) {
     const etcd = statSync(flags.etcd).isDirectory() ? join(flags.etcd, 'etcd') : flags.etcd;
     const others = await measure('etcd', etcd);

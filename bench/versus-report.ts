@@ -68,7 +68,7 @@ export function formatVersus({ members, rounds, samples, processes }: VersusRepo
   const table = samples.length === 0 ? '' : `${formatColumns([HEAD, ...samples.map(cellsOf)])}\n`;
   return (
     `etcd and Quoin, ${cluster}, ${rounds} rounds; medians, and the ratio quoin/etcd of the medians with the least ` +
-    `and greatest of the pairs;\nCPU us: processor time of the server(s) per request. ${machine()}\n\n` +
+    `and greatest of the pairs;\nCPU us: CPU time of the server(s) per request. ${machine()}\n\n` +
     table +
     processes.map(formatProcess).join('\n')
   );

@@ -61,7 +61,7 @@ test('each key does its thing to the chosen member, if it can be done', () => {
   assert.equal(said.at(-1), 'm1 killed (process 7)');
 });
 
-test('the leader is found while it runs, and a digit beyond the members chooses nobody', () => {
+test('the leader is found while it runs, and a digit above the member count selects no member', () => {
   const { press, states, said } = world({ m3: 'leader' });
   press('lk');
   assert.deepEqual(states(), ['running', 'running', 'stopped']);

@@ -27,7 +27,7 @@ test('members get ports and flags of their own, and the user’s flags last', ()
   assert.equal(flags.at(-1), '--snapshot-count=9');
 });
 
-test('a folder remembers what its cluster was begun with', () => {
+test('a folder remembers the options with which its cluster was created', () => {
   const dataDir = tempDir('local-cluster');
   readOptions(['--size=5', '--base-port=4000', '--data-dir', dataDir]);
   const again = readOptions(['--data-dir', dataDir]);
@@ -38,7 +38,7 @@ test('a folder remembers what its cluster was begun with', () => {
   );
 });
 
-test('what makes no sense is refused', () => {
+test('invalid options are rejected', () => {
   for (const argv of [['--size=0'], ['--size=10'], ['--size'], ['--base-port=x'], ['--data-dir=']]) {
     assert.throws(() => readOptions(argv), OptionsError, argv.join(' '));
   }

@@ -42,7 +42,7 @@ test('the revision counts effective changes, and disabling, but not enabling', (
   assert.equal(auth.revision, 9);
 });
 
-test('what does not exist, exists already, or has no name', () => {
+test('missing, duplicate and empty names are rejected', () => {
   const auth = withRoot();
   auth.addRole('r');
   assert.deepEqual(

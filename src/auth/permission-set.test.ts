@@ -20,14 +20,14 @@ test('a key, an interval and an open interval', () => {
   assert.ok(covers(set, 'y', 'z'));
 });
 
-test('grants that meet cover what spans them; a gap of one key does not', () => {
+test('adjacent grants cover a range that spans them, but not across a gap of one key', () => {
   assert.ok(covers(new PermissionSet([grant('a', 'c'), grant('c', 'e')]), 'a', 'e'));
   assert.ok(covers(new PermissionSet([grant('a'), grant('a\0', 'c')]), 'a', 'c'));
   assert.ok(!covers(new PermissionSet([grant('a', 'c'), grant('c\0', 'e')]), 'a', 'e'));
   assert.ok(covers(new PermissionSet([grant('a', 'm'), grant('c', 'd')]), 'b', 'l'), 'one inside another');
 });
 
-test('what can be granted', () => {
+test('only valid ranges can be granted', () => {
   const pairs = [
     ['', 'b'],
     ['a', ''],
@@ -77,7 +77,7 @@ test('the union equals its definition, key by key', () => {
   }
 });
 
-test('a single key in a larger buffer is covered as it is alone, whatever was asked before', () => {
+test('a key inside a larger buffer is checked correctly, regardless of earlier checks', () => {
   const seed = Number(process.env['QUOIN_SEED'] ?? 1);
   const random = new Prng(seed);
   const key = (): Uint8Array => Uint8Array.from({ length: 1 + random.below(3) }, () => 97 + random.below(4));

@@ -77,7 +77,7 @@ test('a run ends when every connection is lost', async () => {
   assert.deepEqual([...options.measurement.errors], [['connection lost', 2]]);
 });
 
-test('a rate holds the calls back however fast the answers are', async () => {
+test('a rate limits the calls, however fast the responses are', async () => {
   const server = new FakeServer(0, () => [0, '', EMPTY_BYTES]);
   const options = loopOptions(server, [server.connection()], {
     clients: 20,

@@ -42,7 +42,7 @@ test("etcd's own command lines parse, flags before, after and between", () => {
   assert.equal(new Options(parse('put --sequential-keys=false')).enabled('sequential-keys'), false);
 });
 
-test('what is wrong is said', () => {
+test('invalid flags give an error', () => {
   assert.equal(problem('frobnicate'), 'unknown command "frobnicate" for "quoin-bench"');
   assert.equal(problem('put --consistency l'), 'unknown flag: --consistency');
   assert.equal(problem('put --total'), 'flag needs an argument: --total');

@@ -52,7 +52,7 @@ test('the report has the shape that etcd prints', () => {
   );
 });
 
-test('without a success only the errors are told', () => {
+test('without a success, only the errors are reported', () => {
   const measurement = measure([], 5);
   measurement.recordError('etcdserver: no leader');
   measurement.recordError('etcdserver: no leader');

@@ -46,7 +46,7 @@ test('keys begin with the zig-zag varint of their number, as Go writes it', () =
   assert.match(keySizeProblem(2, 8193) ?? '', /need 3 bytes/);
 });
 
-test('a template with its key replaced equals the request encoded anew', () => {
+test('a template with its key replaced equals the re-encoded request', () => {
   const value = new Uint8Array(200).fill(7);
   const key = new Uint8Array(130);
   writeKey(key, 0, key.length, 12_345);
@@ -78,7 +78,7 @@ test('key sequences stay in their space', () => {
   assert.deepEqual([...seen].sort(), [0, 1, 2, 3, 4]);
 });
 
-test("a watch answer gives its events' values", () => {
+test("the values of a watch response's events are read", () => {
   const kv = (value: string): Uint8Array => {
     const out = new ByteWriter();
     out.stringField(1, 'key');

@@ -40,7 +40,7 @@ function field(message: Uint8Array, number: number): Uint8Array {
   return assert.fail(`no field ${number}`);
 }
 
-test('range asks for the range with the consistency of the flag', async () => {
+test('range uses the consistency level of the flag', async () => {
   const server = okServer();
   const outcome = await run(server, '--endpoints=a:1,b:2 --conns=3 range k m --consistency=s --total=5');
   assert.equal(outcome.code, 0, outcome.err);
@@ -64,7 +64,7 @@ test('range asks for the range with the consistency of the flag', async () => {
   }
 });
 
-test('put writes keys and values of the sizes asked for', async () => {
+test('put writes keys and values of the given sizes', async () => {
   const server = okServer();
   const outcome = await run(
     server,
@@ -94,7 +94,7 @@ test('a transaction puts different keys', async () => {
   }
 });
 
-test('a connection that does not stand in time, and samples by the second', async () => {
+test('a connection times out, and samples are taken each second', async () => {
   let err = '';
   const ports = {
     now: () => 0,
@@ -158,7 +158,7 @@ test("table runs the four rows and sets them beside etcd's figures", async () =>
   assert.match(rows[3]!, /1000 +100 +serializable +185,758 +2\.20 ms +1,000,000 +1\.00 ms .* 5\.38x/);
 });
 
-test('TLS is asked for by an endpoint or by a flag of it', async () => {
+test('an https endpoint or a TLS flag enables TLS', async () => {
   const asked: unknown[] = [];
   const ports = {
     now: () => 0,
@@ -183,7 +183,7 @@ test('TLS is asked for by an endpoint or by a flag of it', async () => {
   }
 });
 
-test('small pieces: endpoints, prefix ends, progress lines', () => {
+test('endpoints, prefix ends and progress lines are formatted correctly', () => {
   assert.deepEqual(parseEndpoint('http://127.0.0.1:2379'), { host: '127.0.0.1', port: 2379 });
   assert.deepEqual(parseEndpoint('https://h:2379/'), { host: 'h', port: 2379, isSecure: true });
   assert.deepEqual(parseEndpoint('[::1]:80'), { host: '::1', port: 80 });

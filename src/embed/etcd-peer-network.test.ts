@@ -57,7 +57,7 @@ async function exchange([a, b]: readonly [EtcdMember, EtcdMember]): Promise<void
   assert.deepEqual([a.unreachables, b.unreachables], [[], []]);
 }
 
-test('messages of all sizes arrive in order, both ways', async () => {
+test('messages of all sizes arrive in order, in both directions', async () => {
   await exchange(await pair());
 });
 
@@ -93,7 +93,7 @@ test('a member that comes back on its port is heard again', async () => {
   await again.until(() => again.received.length === 1);
 });
 
-test('a member that has no stream yet is sent messages one by one, and may answer', async () => {
+test('a member without a stream gets messages by single requests, and can respond', async () => {
   const a = newMember(1n, await freePort());
   const guest = newMember(2n, await freePort());
   await guest.open([a]);
@@ -107,7 +107,7 @@ test('a member that has no stream yet is sent messages one by one, and may answe
   assert.deepEqual([a.received, guest.received], [[heartbeat(2n, 1n, 5)], [heartbeat(1n, 2n, 6)]]);
 });
 
-test('a removed member is told so, and one of another cluster is refused without that', async () => {
+test('a removed member learns of its removal, and one of another cluster is only rejected', async () => {
   const [a, b] = await pair();
   a.network.setPeers([]);
   a.network.setRemoved(new Set([2n]));
@@ -119,7 +119,7 @@ test('a removed member is told so, and one of another cluster is refused without
   assert.deepEqual([stranger.removedCount, a.received, a.removedCount], [0, [], 0]);
 });
 
-test('a member is asked about leases, learners, checksums and versions', async () => {
+test('peer requests about leases, learners, hashes and versions are served', async () => {
   const [{ network }, b] = await pair();
   const answer = <T>(ask: (done: (answer: T) => void) => void): Promise<T> => new Promise(ask);
   assert.deepEqual(await answer((done) => network.leases.renew(2n, [5n, 0n, 7n], done)), [5, 0, 7]);
@@ -147,7 +147,7 @@ test('a member is asked about leases, learners, checksums and versions', async (
   assert.equal(await answer((done) => network.questions.versions(2n, done)), undefined);
 });
 
-test('who asks by HTTP is answered as by etcd', async () => {
+test("HTTP requests to the peer port get etcd's responses", async () => {
   const [a] = await pair();
   const ask = async (path: string, init?: RequestInit): Promise<string> => {
     const answer = await fetch(`${a.url}${path}`, init);

@@ -35,7 +35,7 @@ async function pair(): Promise<[GrpcMember, GrpcMember]> {
   return [a, b];
 }
 
-test('messages of all sizes arrive over sockets, both ways', async () => {
+test('messages of all sizes arrive over sockets, in both directions', async () => {
   const [a, b] = await pair();
   const prng = new Prng(3);
   const sizes = Array.from({ length: 300 }, () => prng.pick([0, 1, 100, 5000, 70_000, 400_000]));
@@ -69,7 +69,7 @@ test('a snapshot arrives over sockets', async () => {
   assert.ok(Buffer.concat(b.chunks).equals(Buffer.concat(chunks)));
 });
 
-test('the leader is asked about leases over sockets', async () => {
+test('lease requests reach the leader over sockets', async () => {
   const [a] = await pair();
   const ttls = new Promise((resolve) => a.network.leases.renew(2n, [5n, 6n], resolve));
   const answer = new Promise((resolve) => a.network.leases.timeToLive(2n, 9n, true, resolve));
@@ -113,7 +113,7 @@ test('a peer URL to which Node.js cannot even try to connect is a peer that is n
   assert.deepEqual(b.received, [heartbeat(1n, 2n, 9)]);
 });
 
-test('a connection that swallows everything is given up, and heartbeats go on once it does not', async () => {
+test('a connection that drops everything is closed, and heartbeats resume afterwards', async () => {
   const b = newMember(2n, await freePort());
   const sockets = new Set<Socket>();
   let isOpen = true;
@@ -155,7 +155,7 @@ test('a connection that swallows everything is given up, and heartbeats go on on
   assert.deepEqual(b.received, [heartbeat(1n, 2n, 8)]);
 });
 
-test("the peer port answers etcd's questions about the cluster", async () => {
+test("the peer port serves etcd's requests about the cluster", async () => {
   const [a] = await pair();
   const get = async (path: string, method = 'GET'): Promise<Response> => fetch(`${a.url}${path}`, { method });
   const members = await get('/members');

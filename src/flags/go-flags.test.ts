@@ -40,7 +40,7 @@ function problem(...argv: string[]): string {
   return 'none';
 }
 
-test('one or two dashes, a value behind an equals sign or in the next word', () => {
+test('a flag has one or two dashes, and its value follows an equals sign or is the next argument', () => {
   assert.deepEqual(given('--name=a', '-max-wals', '3'), { name: 'a', 'max-wals': 3 });
   assert.deepEqual(given('-name', '--max-wals'), { name: '--max-wals' });
   assert.deepEqual(given('--name=a=b=c'), { name: 'a=b=c' });
@@ -48,7 +48,7 @@ test('one or two dashes, a value behind an equals sign or in the next word', () 
   assert.deepEqual(given('--name=a', '--name=b'), { name: 'b' }, 'the last one wins');
 });
 
-test('a boolean takes no further word', () => {
+test('a boolean flag does not consume the next argument', () => {
   assert.deepEqual(parseFlags(SPECS, ['--pre-vote', 'false']), {
     given: new Map([['pre-vote', true]]),
     rest: ['false'],
@@ -68,13 +68,13 @@ test('a flag of old takes any value, or none', () => {
   assert.deepEqual(given('--force', '--name=a', '--force=x'), { force: 'x', name: 'a' });
 });
 
-test('it stops at the first word that is no flag, and behind two dashes', () => {
+test('parsing stops at the first argument that is not a flag, and after two dashes', () => {
   assert.deepEqual(parseFlags(SPECS, ['x', '--name=a']).rest, ['x', '--name=a']);
   assert.deepEqual(parseFlags(SPECS, ['--', '--name=a']).rest, ['--name=a']);
   assert.deepEqual(parseFlags(SPECS, ['-', '--name=a']).rest, ['-', '--name=a']);
 });
 
-test('help ends it: what stands behind is not looked at, what stands before is', () => {
+test('parsing stops at help, so only the flags before it are checked', () => {
   for (const word of ['-h', '--help', '-help', '--h']) {
     assert.equal(parseFlags(SPECS, [word, '--bogus']).help, true);
   }
@@ -82,7 +82,7 @@ test('help ends it: what stands behind is not looked at, what stands before is',
   assert.equal(parseFlags(SPECS, ['--name=a']).help, false);
 });
 
-test("mistakes are told in Go's words", () => {
+test("errors have Go's text", () => {
   assert.equal(problem('--bogus'), 'flag provided but not defined: -bogus');
   assert.equal(problem('--bogus=1'), 'flag provided but not defined: -bogus');
   assert.equal(problem('--name'), 'flag needs an argument: -name');

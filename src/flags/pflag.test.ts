@@ -25,7 +25,7 @@ test('a list is a line of CSV', () => {
   assert.throws(() => parse('--endpoints="a'), /invalid argument .* for "--endpoints" flag/);
 });
 
-test('a mistyped flag is answered with the one that was meant', () => {
+test('a mistyped flag gives a suggestion', () => {
   for (const word of ['--endpoint=a', '--endpionts', '-endpoints', '--ENDPOINTS']) {
     assert.throws(() => parse(word), /\(did you mean --endpoints\?\)$/, word);
   }

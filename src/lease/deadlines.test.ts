@@ -26,7 +26,7 @@ class Fixture {
   }
 }
 
-test('a lease ends when its time is up, and is given out again until it is revoked', () => {
+test('a lease expires when its time is up, and is reported again until it is revoked', () => {
   const f = new Fixture();
   f.deadlines.promote();
   f.grant(1n, 5);
@@ -46,7 +46,7 @@ test('a lease ends when its time is up, and is given out again until it is revok
   assert.deepEqual(f.due(), []);
 });
 
-test('a renewal counts from now, but not once the lease has ended', () => {
+test('a renewal counts from now, unless the lease has expired', () => {
   const f = new Fixture();
   f.deadlines.promote();
   f.grant(1n, 5);
@@ -65,7 +65,7 @@ test('a renewal counts from now, but not once the lease has ended', () => {
   assert.equal(f.deadlines.renew(1n), 'unknown');
 });
 
-test('the first renewal is told before the client hears of it, later ones are not', () => {
+test('the first renewal is logged before the response, and later ones are not', () => {
   const f = new Fixture();
   f.deadlines.promote();
   f.grant(1n, 5);
@@ -75,7 +75,7 @@ test('the first renewal is told before the client hears of it, later ones are no
   assert.equal(f.deadlines.renew(1n), 'renewed');
 });
 
-test('half of what the others believe is told, and half of that; a renewal behind it is told again', () => {
+test('a checkpoint is logged each time the remaining time halves, and a renewal after it is logged again', () => {
   const f = new Fixture();
   f.deadlines.promote();
   f.grant(1n, 60);
@@ -96,7 +96,7 @@ test('half of what the others believe is told, and half of that; a renewal behin
   assert.equal(f.remaining(1n), 60);
 });
 
-test('who renews after a third of the time causes no more entries', () => {
+test('renewing after a third of the TTL causes no further entries', () => {
   const f = new Fixture();
   f.deadlines.promote();
   f.grant(1n, 60);
@@ -107,7 +107,7 @@ test('who renews after a third of the time causes no more entries', () => {
   }
 });
 
-test('no checkpoint while a renewal is being told', () => {
+test('no checkpoint is made while a renewal is being logged', () => {
   const f = new Fixture();
   f.deadlines.promote();
   f.grant(1n, 60);
@@ -119,7 +119,7 @@ test('no checkpoint while a renewal is being told', () => {
   assert.deepEqual(f.due(), ['1:20']);
 });
 
-test('a new leader counts on from what every member knows', () => {
+test('a new leader continues from the replicated remaining time', () => {
   const f = new Fixture();
   f.grant(1n, 60);
   f.grant(2n, 60);
@@ -139,7 +139,7 @@ test('a new leader counts on from what every member knows', () => {
   assert.deepEqual(f.due(), []);
 });
 
-test('what was restored counts from then', () => {
+test('a restored lease counts from the time of the restore', () => {
   const f = new Fixture();
   f.nowMs = 5000;
   f.lessor.restore([{ id: 1n, ttl: 60, remainingTtl: 20, keptAlive: false }]);

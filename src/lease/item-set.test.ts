@@ -9,7 +9,7 @@ function sorted(items: Iterable<number>): number[] {
   return [...items].sort(ascending);
 }
 
-test('it holds what a Set does, few or many, and a copy does not change', () => {
+test('it behaves like a Set at any size, and a copy does not change', () => {
   for (const seed of [1, 2]) {
     const prng = new Prng(seed);
     const set = new ItemSet();

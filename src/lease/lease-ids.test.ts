@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LeaseIds } from './lease-ids.js';
 
-test('ids have the member in front, the start behind it, a counter at the end, and no sign', () => {
+test('an ID consists of the member, the start and a counter, and is positive', () => {
   const ids = new LeaseIds(0xab_8dcdn, 0x1ccae725f);
   assert.equal(ids.next().toString(16), 'dcd01ccae725f01');
   assert.equal(ids.next().toString(16), 'dcd01ccae725f02');

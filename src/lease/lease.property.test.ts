@@ -175,7 +175,7 @@ function run(seed: number): { expiries: number; checkpoints: number } {
   return cluster;
 }
 
-test('no lease ends early whatever becomes of leaders and entries, and each ends at last', () => {
+test('no lease expires early under leader changes and lost entries, and each expires eventually', () => {
   const seeds = Number(process.env['QUOIN_LEASE_SEEDS'] ?? 60);
   let expiries = 0;
   let checkpoints = 0;

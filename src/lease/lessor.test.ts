@@ -11,7 +11,7 @@ test('a grant is refused if it is too long, or its id is taken', () => {
   assert.equal(lessor.get(1n)?.ttl, 9_000_000_000);
 });
 
-test('leases and what is attached to them are as in the plain model, also after they were stored', () => {
+test('leases and their keys match the model, also after a restore', () => {
   for (let seed = 1; seed <= 30; seed++) {
     const prng = new Prng(seed);
     let lessor = new Lessor();
@@ -67,7 +67,7 @@ test('leases and what is attached to them are as in the plain model, also after 
   }
 });
 
-test('what is said of a lease that was granted anew for less is void', () => {
+test('a checkpoint is ignored if the lease was granted again with a shorter TTL', () => {
   const lessor = new Lessor();
   lessor.grant(7n, 60);
   lessor.revoke(7n);

@@ -4,7 +4,7 @@ import { Prng } from '../stdx/index.js';
 import { Lease } from './lease.js';
 import { WakeQueue } from './wake-queue.js';
 
-test('the first to wake stands first, whatever was added, moved and taken out', () => {
+test('the earliest deadline is first, after any additions, moves and removals', () => {
   for (let seed = 1; seed <= 50; seed++) {
     const prng = new Prng(seed);
     const queue = new WakeQueue();

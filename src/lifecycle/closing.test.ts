@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Closing } from './closing.js';
 
-test('what was opened last is closed first, one at a time, once', async () => {
+test('resources are closed in reverse order, one at a time, once', async () => {
   const closing = new Closing();
   const closed: string[] = [];
   for (const name of ['lock', 'log', 'listener']) {
@@ -27,7 +27,7 @@ test('what was opened last is closed first, one at a time, once', async () => {
   ]);
 });
 
-test('a step that fails ends it: what is below may depend on it', async () => {
+test('a failed step stops the closing, because later steps may depend on it', async () => {
   const closing = new Closing();
   let isLockReleased = false;
   closing.add(() => {

@@ -20,7 +20,7 @@ const clusterOf = (...members: readonly Member[]): Cluster => {
 
 const add = (one: Member, learnersMax = 1): MembershipChange => ({ kind: 'add', member: one, learnersMax });
 
-test('of several problems the one is told that etcd would find first', () => {
+test('of several problems, the one that etcd finds first is reported', () => {
   const cluster = clusterOf(member(1n), member(2n, true), member(3n));
   cluster.remove(3n);
   const removedWithUsedUrl = { ...member(3n), peerUrls: member(1n).peerUrls };

@@ -36,7 +36,7 @@ test('the list follows every change', () => {
   }
 });
 
-test('what is known of a member is replaced as a whole', () => {
+test("a member's attributes are replaced as a whole", () => {
   const cluster = new Cluster();
   cluster.add(member(1n));
   cluster.update(member(1n, 'renamed'));

@@ -49,7 +49,7 @@ test('a voter is added only if those that run will still be a quorum', () => {
     assert.equal(mayAdd(clusterOf(kinds), false, connections(states)), expected, `${kinds} ${states}`);
 });
 
-test('a learner may be added to what has a quorum, started or not', () => {
+test('a learner can be added to a cluster with a quorum, whether or not it has started', () => {
   assert.equal(mayAdd(clusterOf('uuS'), true, connections('+++')), undefined);
   assert.equal(mayAdd(clusterOf('SSS'), true, connections('++-')), 'unhealthy');
   assert.equal(mayAdd(clusterOf('SL'), true, connections('+-')), undefined);

@@ -115,7 +115,7 @@ test('at the revision of a compaction the checksum lasts, as in etcd 3.5.30', ()
   assert.deepEqual(lastingHash(store, 10), [1485885495, 8]);
 });
 
-test('a compaction that comes while another one is hashed waits for its own turn', () => {
+test('a compaction waits while another one is being hashed', () => {
   const store = new Store(new MapBackend());
   for (let i = 0; i < 20; i++) put(store, 'k', '1');
   store.compact(5);

@@ -108,7 +108,7 @@ test('the memory of deleted keys is also released if others lay between them', a
   );
 });
 
-test('work that outlasts a postponed replacement finds the old index empty, and goes on', async () => {
+test('work that outlasts a postponed replacement finds the old index empty, and continues', async () => {
   const { store, put } = open();
   await put(keysOf(5000, 20));
   const [hash, view, expected] = [store.hashKv(0), store.snapshot(), store.hashKv(0)];

@@ -41,7 +41,7 @@ async function commit(store: Store, backend: MapBackend): Promise<void> {
   await flushed;
 }
 
-test('what is known of a view is its beginning, whatever is being committed or compacted', async () => {
+test('the known lengths are a prefix of a view, during commits and compactions', async () => {
   let wholeViews = 0;
   for (let seed = 1; seed <= 20; seed++) {
     const prng = new Prng(seed);

@@ -45,7 +45,7 @@ function digest(store: Store): string[] {
   return lines;
 }
 
-test('a store takes over what was built in slices beside it, and goes on from there', async () => {
+test('a store adopts an index that was built in slices, and continues from it', async () => {
   for (let seed = 1; seed <= 10; seed++) {
     const prng = new Prng(seed);
     const sourceBackend = new MapBackend();

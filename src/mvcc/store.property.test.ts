@@ -471,7 +471,7 @@ class Life {
   }
 }
 
-test('a store answers every question as the plain list of changes does', async () => {
+test('a store gives the same results as a plain list of changes', async () => {
   const first = Number(process.env['MVCC_SEED'] ?? 1);
   for (let seed = first; seed < first + RUNS; seed++) {
     try {

@@ -105,7 +105,7 @@ test('a transaction that changes nothing has no revision', () => {
   );
 });
 
-test('create_revision and version belong to a life, which a delete ends', () => {
+test('create_revision and version restart after a delete', () => {
   const store = new Store(new MapBackend());
   for (let i = 0; i < 3; i++) txn(store, () => put(store, 'a', String(i)));
   assert.deepEqual(range(store, 'a', '').kvs, ['a=2 c2 m4 v3']);
@@ -175,7 +175,7 @@ test('filters bound both ends, combine, and leave the count alone', () => {
   assert.deepEqual(range(store, 'a', '', { minModRevision: 7 }).kvs, []);
 });
 
-test('compaction refuses what is compacted or not there yet; 0 works once', () => {
+test('compaction rejects compacted and future revisions, and accepts 0 once', () => {
   const store = new Store(new MapBackend());
   assert.equal(store.compact(-1), 'compacted');
   assert.equal(store.compact(2), 'future');
@@ -234,7 +234,7 @@ test('physical compaction is finished once its deletes are committed', async () 
   assert.equal(store.finishedCompactRevision, 11);
 });
 
-test('a compaction cut short by a restart goes on; no dead key comes back', async () => {
+test('a compaction continues after a restart, and no deleted key returns', async () => {
   for (let slices = 0; slices < 12; slices++) {
     const backend = new MapBackend();
     const store = new Store(backend);
@@ -259,7 +259,7 @@ test('a compaction cut short by a restart goes on; no dead key comes back', asyn
   }
 });
 
-test('a compaction asks for a flush whenever it cannot go on without one', async () => {
+test('a compaction requests a flush whenever it needs one to continue', async () => {
   const backend = new MapBackend();
   const store = new Store(backend);
   const flush = async (): Promise<void> => {
@@ -283,7 +283,7 @@ test('a compaction asks for a flush whenever it cannot go on without one', async
   assert.ok(flushes >= 4 && flushes <= 5, `${flushes} flushes`);
 });
 
-test('what is superseded before it was flushed never reaches the backend', () => {
+test('a record that is superseded before a flush never reaches the backend', () => {
   const backend = new MapBackend();
   const store = new Store(backend);
   for (let i = 0; i < 5000; i++) txn(store, () => put(store, 'a', 'x'));
@@ -394,7 +394,7 @@ test('previous skips the changes of the same revision and stops at the compactio
   assert.equal(store.previous(key, 0, 1, 3), undefined);
 });
 
-test('a scan keeps a revision whole and says where to go on', () => {
+test('a scan does not split a revision, and returns where to continue', () => {
   const store = new Store(new MapBackend());
   txn(store, ...Array.from({ length: 50 }, (_, i) => () => put(store, `k${i}`, '')));
   txn(store, () => put(store, 'x', ''));
@@ -468,7 +468,7 @@ test('compaction marks that do not fit the records are refused', () => {
   assert.throws(() => new Store(backend).restore(), /is not a revision/);
 });
 
-test('misuse is a bug, not an answer', () => {
+test('misuse throws instead of returning an error', () => {
   const store = new Store(new MapBackend());
   assert.throws(() => put(store, 'a', ''), /needs a transaction/);
   assert.throws(() => store.end(), /open transaction/);

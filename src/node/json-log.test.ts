@@ -34,7 +34,7 @@ test("a line is etcd's: level, time, message, then the fields in order", () => {
   assert.deepEqual(Object.keys(JSON.parse(lines[1]!)), ['level', 'ts', 'caller', 'msg']);
 });
 
-test('the caller is whoever logs, and each message has its own', () => {
+test('each message has the caller that logged it', () => {
   const lines = linesOf('callers', {}, (log) => {
     for (let i = 0; i < 2; i++) log.log('info', 'first');
     log.log('info', 'second');
@@ -57,7 +57,7 @@ test('a message that comes by the thousand is written a hundred times, then one 
   assert.equal(JSON.parse(lines.at(-1)!).msg, 'another');
 });
 
-test('what is below the level is left out', () => {
+test('messages below the level are dropped', () => {
   const lines = linesOf('level', { level: 'warn' }, (log) => {
     for (const level of ['debug', 'info', 'warn', 'error', 'fatal'] as const) log.log(level, level);
   });

@@ -35,7 +35,7 @@ function keyFiles(method: JwtMethod): { privateKeyFile: string; publicKeyFile: s
 }
 
 for (const method of ['HS256', 'HS512', 'RS256', 'PS384', 'ES256', 'ES512', 'EdDSA'] as const) {
-  test(`${method}: what is signed is verified, and nothing else`, async () => {
+  test(`${method}: only signed tokens are accepted`, async () => {
     const files = keyFiles(method);
     const signer = openJwtSigner({ method, ...files, ttlMs: 300_000 });
     const token = await signer.sign('root', 7);
@@ -75,7 +75,7 @@ test('a token of another issuer needs no time of its end', async () => {
   });
 });
 
-test('keys that are missing or broken are told to the operator', () => {
+test('missing or invalid keys give an error', () => {
   const none = { privateKeyFile: undefined, publicKeyFile: undefined, ttlMs: 1 };
   assert.throws(() => openJwtSigner({ method: 'HS256', ...none }), /HS256 needs priv-key/);
   assert.throws(() => openJwtSigner({ method: 'RS256', ...none }), /needs priv-key or pub-key/);
@@ -85,7 +85,7 @@ test('keys that are missing or broken are told to the operator', () => {
   );
 });
 
-test('a password matches its hash, and what is no hash matches nothing', async () => {
+test('a password matches its hash, and an invalid hash matches nothing', async () => {
   const hasher = bcryptHasher(4);
   const stored = await hasher.hash('pässword');
   assert.match(new TextDecoder().decode(stored), /^\$2b\$04\$/);

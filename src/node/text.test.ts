@@ -22,7 +22,7 @@ test('UTF-8 and UTF-16, with and without a byte order mark', () => {
   assert.equal(decodeText(Buffer.from('a\rb\r\nc\n')), 'a\nb\nc\n');
 });
 
-test('what is in an old code page is told with its line', () => {
+test('text in a legacy code page is reported with its line', () => {
   assert.throws(
     () => decodeText(Buffer.from('a: ä\nname: größe\nb', 'latin1').subarray(5)),
     (error: unknown) =>

@@ -123,7 +123,7 @@ test(`a message that is cut short is malformed, a damaged one is malformed or an
   }
 });
 
-test('bytes behind a message, unknown kinds and counts beyond the bytes are refused', () => {
+test('trailing bytes, unknown kinds and counts that exceed the data are rejected', () => {
   const heartbeat = encode({ kind: 'heartbeat', from: 1n, to: 2n, term: 3, commit: 4, readRound: 5 });
   assert.throws(() => readRaftMessage(concatBytes([heartbeat, Uint8Array.of(0)])), /after the end/);
   assert.throws(() => readRaftMessage(Uint8Array.of(15, ...heartbeat.slice(1))), /unknown kind/);

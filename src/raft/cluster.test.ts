@@ -24,7 +24,7 @@ function run(seed: number): Cluster {
   return cluster;
 }
 
-test('a cluster under random faults keeps every promise, and goes on when they end', (t) => {
+test('a cluster is safe under random faults, and makes progress when they end', (t) => {
   const total = emptyCounts();
   for (let seed = FROM; seed <= TO; seed++) {
     const { counts } = run(seed);
@@ -35,7 +35,7 @@ test('a cluster under random faults keeps every promise, and goes on when they e
   for (const [name, count] of Object.entries(total)) assert.ok(count > 0, `the seeds contain ${name}`);
 });
 
-test('who was promoted, does not know it and has the longest log can be elected', () => {
+test('a promoted member with the longest log can be elected before it learns of its promotion', () => {
   run(133953379);
 });
 

@@ -7,7 +7,7 @@ import { encodeConfChange } from './confchange/codec.js';
 import type { Entry, NodeId } from './entry.js';
 import { EntryKind } from './entry.js';
 
-test('nobody leads before the own vote is durable, whatever the others say', () => {
+test('a candidate does not lead before its own vote is durable', () => {
   const bench = new Bench();
   bench.node.step({ kind: 'campaign' });
   const update = bench.take();
@@ -21,7 +21,7 @@ test('nobody leads before the own vote is durable, whatever the others say', () 
   assert.equal(bench.sent('append').length, 2);
 });
 
-test('votes are asked for behind the write of the term, pre-votes at once', () => {
+test('votes are requested after the term is durable, and pre-votes at once', () => {
   const bench = new Bench({ preVote: true });
   bench.node.step({ kind: 'campaign' });
   const dryRun = bench.take();
@@ -43,7 +43,7 @@ test('votes are asked for behind the write of the term, pre-votes at once', () =
   );
 });
 
-test('a candidate that learns of its own removal, or demotion, leads nobody', () => {
+test('a candidate that learns of its removal or demotion does not become leader', () => {
   for (const type of ['remove', 'add-learner'] as const) {
     const change: ConfChange = {
       transition: 'auto',

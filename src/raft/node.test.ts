@@ -63,7 +63,7 @@ test('a write acknowledged in a later term does not count in it', () => {
   );
 });
 
-test('a late, shorter append does not truncate what matches', () => {
+test('a late, shorter append does not truncate matching entries', () => {
   const bench = new Bench();
   bench.append(BASE, BASE_TERM, [entry(6, 2), entry(7, 2), entry(8, 2)], BASE);
   bench.persist(bench.take());
@@ -89,7 +89,7 @@ test('a conflict truncates from the first difference only', () => {
   assert.deepEqual(logTerms(bench), [2, 3]);
 });
 
-test('a follower commits only what the append has verified', () => {
+test('a follower commits only the entries that the append has verified', () => {
   const bench = new Bench({}, [entry(6, 2), entry(7, 2)]);
   bench.append(BASE, BASE_TERM, [entry(6, 2)], 7, 3);
   assert.equal(bench.node.commitIndex, 6, 'entry 7 here may differ from what the leader committed at 7');
@@ -103,7 +103,7 @@ test('a rejection names where the logs may meet, skipping whole terms', () => {
   assert.deepEqual([rejection!.reject, rejection!.hintIndex, rejection!.hintTerm], [true, 6, 2]);
 });
 
-test('an answer leaves only after the write it speaks of, even if that write has no entries', () => {
+test('a response is sent only after the write that it refers to, even a write without entries', () => {
   const bench = new Bench();
   bench.append(BASE, BASE_TERM, [], BASE, 7);
   const update = bench.take();
@@ -163,7 +163,7 @@ test('a follower forwards proposals, unless it may not', () => {
   assert.equal(silent.node.step({ kind: 'propose', entries: [proposal()] }), 'forwarding-disabled');
 });
 
-test('an answer to a read counts once, and only while it is waited for', () => {
+test('a response to a read counts once, and only while the read is pending', () => {
   const bench = new Bench();
   bench.append(BASE, BASE_TERM, [], BASE);
   bench.node.step({ kind: 'read-index', context: 10n });
@@ -176,7 +176,7 @@ test('an answer to a read counts once, and only while it is waited for', () => {
   assert.throws(() => bench.node.step({ kind: 'read-index', context: 10n }), AssertionError);
 });
 
-test('a forwarded read without an answer is reported within two election time-outs', () => {
+test('a forwarded read without a response is reported within two election timeouts', () => {
   const bench = new Bench();
   bench.append(BASE, BASE_TERM, [], BASE);
   bench.node.step({ kind: 'read-index', context: 10n });
@@ -201,7 +201,7 @@ test('a heartbeat commits no more than its receiver is known to hold', () => {
   );
 });
 
-test('a heartbeat answer of an earlier round confirms no later read', () => {
+test('a heartbeat response of an earlier round confirms no later read', () => {
   const bench = new Bench().lead();
   bench.ack(2n, 6);
   const answer = (from: NodeId, readRound: number) =>
@@ -218,7 +218,7 @@ test('a heartbeat answer of an earlier round confirms no later read', () => {
   assert.deepEqual(bench.take().readStates, [{ context: 2n, index: 6 }]);
 });
 
-test('a snapshot at or below the commit index, or of others, is answered and not installed', () => {
+test('a snapshot at or below the commit index, or for other members, gets a response but is not installed', () => {
   const bench = new Bench({}, [entry(6, 2)]);
   bench.append(BASE, BASE_TERM, [entry(6, 2)], 6);
   bench.take();
@@ -258,13 +258,13 @@ test('a snapshot whose last entry the log has takes nothing away', () => {
   assert.equal(bench.node.lastIndex, 7, 'what was acknowledged behind it stays');
 });
 
-test('what was applied is committed, even if the stored commit index lags behind', () => {
+test('applied entries count as committed, even if the stored commit index is lower', () => {
   const bench = new Bench({ applied: 7 }, [entry(6, 2), entry(7, 2), entry(8, 2)]);
   assert.equal(bench.node.commitIndex, 7);
   assert.equal(bench.node.appliedIndex, 7);
 });
 
-test('a learner that refuses its vote is told what is committed: its own promotion may be among it', () => {
+test('a learner that rejects a vote is sent the commit index, which may include its promotion', () => {
   const bench = new Bench({ applied: 7 }, [entry(6, 2), entry(7, 2)]);
   bench.node.step({ kind: 'campaign' });
   bench.persist(bench.take());

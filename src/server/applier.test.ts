@@ -87,7 +87,7 @@ function answersByTurn(count: number, bytes: number, takesMs: number): number[] 
   return turns;
 }
 
-test('a batch is applied in several turns if it has many answers, or long entries that take their time', () => {
+test('a batch with many responses or slow entries is applied over several iterations', () => {
   assert.deepEqual(answersByTurn(300, 10, 0), [128, 128, 44]);
   assert.deepEqual(answersByTurn(5, 4096, 0), [5]);
   assert.deepEqual(answersByTurn(5, 4096, 1), [2, 2, 1]);

@@ -98,7 +98,7 @@ test('wrong passwords, unknown users and users of certificates do not get in', a
   assert.equal(await logIn('root', 'secret'), Reason.AUTH_NOT_ENABLED.message);
 });
 
-test('a login begins anew if users or roles change meanwhile', async () => {
+test('a login restarts if users or roles change meanwhile', async () => {
   const { member, logIn } = open();
   let changes = 2;
   member.beforeApply = () => {
@@ -121,7 +121,7 @@ test('a token from further on in the log waits for this member to come there', a
   assert.deepEqual(seen, [undefined, undefined, 'root']);
 });
 
-test('signed tokens say who logged in and when; they are verified once and end by their own time', async () => {
+test('signed tokens carry the user and the time, are verified once, and expire', async () => {
   let verified = 0;
   const signer: TokenSigner = {
     canSign: true,

@@ -28,7 +28,7 @@ test('a sole member leads at once, publishes itself and serves', async () => {
   await fixture.close();
 });
 
-test('a put is answered once its log entry is on the disk, not before', async () => {
+test('a put gets its response only when its log entry is on disk', async () => {
   const fixture = await started();
   const outcome = fixture.put('a', '1');
   fixture.clock.runDeferred();
@@ -41,7 +41,7 @@ test('a put is answered once its log entry is on the disk, not before', async ()
   await fixture.close();
 });
 
-test('requests of one turn share a write, in order', async () => {
+test('requests of one iteration share a write, in order', async () => {
   const fixture = await started();
   const before = fixture.member.commitIndex;
   const outcomes = Array.from({ length: 50 }, (_, i) => fixture.put('key', String(i)));
@@ -60,7 +60,7 @@ test('requests of one turn share a write, in order', async () => {
   await fixture.close();
 });
 
-test('an answer to a refused request is its reason, and the member goes on', async () => {
+test('a rejected request gets its error, and the member keeps serving', async () => {
   const fixture = await started();
   const refused = fixture.compact(99);
   const put = fixture.put('a', '1');
@@ -95,7 +95,7 @@ test('a request on a disk that hangs times out, and may still happen', async () 
   await fixture.close();
 });
 
-test('reads that come before there is a leader are answered once there is one', async () => {
+test('reads that arrive without a leader are served once there is one', async () => {
   const fixture = new MemberFixture(new Prng(2));
   await fixture.open();
   const answers: (Refusal | undefined)[] = [];
@@ -127,7 +127,7 @@ test('a clean stop leaves a backend that needs no replay', async () => {
   await fixture.close();
 });
 
-test('a stop waits for commits under way, also when nothing else is left to commit', async () => {
+test('a stop waits for commits in progress, also if nothing else is left to commit', async () => {
   const fixture = await started();
   const outcome = fixture.put('a', '1');
   await fixture.settle(outcome);
@@ -161,7 +161,7 @@ test('after a stop everything is refused, also what still waits', async () => {
   await fixture.close();
 });
 
-test('a request whose write is under way at a stop is answered', async () => {
+test('a request whose write is in progress at a stop gets its response', async () => {
   const fixture = await started();
   const put = fixture.put('a', '1');
   fixture.clock.runDeferred();
@@ -214,7 +214,7 @@ test('an entry that cannot be applied stops the member before the backend has a 
   assert.equal(fixture.backend.size().inUseBytes, inUseBytes);
 });
 
-test('a physical compaction is told of when its removals are durable', async () => {
+test('a physical compaction is reported when its removals are durable', async () => {
   const fixture = await started();
   for (let i = 0; i < 60; i++) await fixture.settle(fixture.put('key', String(i)));
   const compaction = fixture.compact(50);

@@ -21,7 +21,7 @@ function stepsOfProposal(role: 'leader' | 'follower'): string[] {
   return steps;
 }
 
-test('a follower relays a proposal before an entry can change the protocol; a leader gathers them for its turn', () => {
+test('a follower forwards a proposal before an entry can change the protocol, and a leader batches them', () => {
   assert.deepEqual(stepsOfProposal('follower'), ['step', 'process', 'schedule']);
   assert.deepEqual(stepsOfProposal('leader'), ['step', 'schedule']);
 });

@@ -131,7 +131,7 @@ test('requests expire by age; those not proposed yet are not proposed any more',
   assert.equal(proposals.take(1), undefined);
 });
 
-test('what was proposed is not forgotten with its waiter', () => {
+test('a proposed request is not forgotten with its waiter', () => {
   const proposals = new Proposals(0, etcdEntries());
   const waiter = new RecordingWaiter();
   add(proposals, 'under way', waiter);
@@ -142,7 +142,7 @@ test('what was proposed is not forgotten with its waiter', () => {
   assert.deepEqual([waiter.outcomes, proposals.queuedCount], [[Reason.TIMEOUT.message], 1]);
 });
 
-test('what nobody waits for any more is not proposed, and makes room', () => {
+test('a request without a waiter is not proposed, and frees its space', () => {
   const proposals = new Proposals(0, etcdEntries());
   const body = putOf('k', 90 * 1024 * 1024);
   let ended = 0;
@@ -160,7 +160,7 @@ test('what nobody waits for any more is not proposed, and makes room', () => {
   assert.deepEqual(taken.outcomes, []);
 });
 
-test('what was adopted is passed on in its place, or dropped when it is useless', () => {
+test('a forwarded proposal keeps its position, or is dropped when it has expired', () => {
   const proposals = new Proposals(0, etcdEntries());
   add(proposals, 'own', undefined);
   const data = encodeUtf8('of another member');
@@ -177,7 +177,7 @@ test('what was adopted is passed on in its place, or dropped when it is useless'
   );
 });
 
-test('what is adopted has a bound', () => {
+test('the number of forwarded proposals is limited', () => {
   const proposals = new Proposals(0, etcdEntries());
   const data = new Uint8Array(90 * 1024 * 1024);
   const entries = Array.from({ length: 5 }, () => ({ kind: EntryKind.NORMAL, data }));
@@ -185,7 +185,7 @@ test('what is adopted has a bound', () => {
   assert.equal(proposals.queuedCount, 3);
 });
 
-test('a waiter that asks again when it expires is not expired in the same breath', () => {
+test('a waiter that retries when it expires does not expire again in the same pass', () => {
   const proposals = new Proposals(0, etcdEntries());
   let asked = 0;
   const again: Waiter = {

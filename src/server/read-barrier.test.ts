@@ -16,7 +16,7 @@ class Reads {
   }
 }
 
-test('one question serves all reads before it; what comes later waits for the next', () => {
+test('one read index request serves all earlier reads, and later reads wait for the next', () => {
   const reads = new Reads();
   assert.equal(reads.barrier.nextContext(0), undefined);
   reads.add('a');
@@ -44,7 +44,7 @@ test('a confirmed read waits until its index is applied', () => {
   assert.deepEqual(reads.outcomes, ['a']);
 });
 
-test('an answer to an older question releases those who waited when it was asked, and nobody else', () => {
+test('a response to an older request releases only the reads that were waiting when it was sent', () => {
   const reads = new Reads();
   reads.add('a');
   const first = reads.barrier.nextContext(0)!;
@@ -66,7 +66,7 @@ test('an answer to an older question releases those who waited when it was asked
   assert.deepEqual(reads.outcomes, ['a', 'b']);
 });
 
-test('a leader whose answers take longer than questions are patient is heard', () => {
+test('a response that arrives after the retry interval still counts', () => {
   const reads = new Reads();
   reads.add('a');
   const contexts: bigint[] = [];
@@ -81,7 +81,7 @@ test('a leader whose answers take longer than questions are patient is heard', (
   assert.equal(reads.barrier.nextContext(2000), contexts[3]! + 1n, 'nobody waits for the other answers');
 });
 
-test('reads of a dropped question are asked for first', () => {
+test('reads of a dropped request are retried first', () => {
   const reads = new Reads();
   reads.add('a');
   const context = reads.barrier.nextContext(0)!;
@@ -92,7 +92,7 @@ test('reads of a dropped question are asked for first', () => {
   assert.deepEqual(reads.outcomes, ['a', 'b']);
 });
 
-test('a read times out by its own age, however often its question was dropped', () => {
+test('a read times out by its own age, however often its request was dropped', () => {
   const reads = new Reads();
   reads.add('old', 0);
   for (let now = 0; now < 1000; now += 100) {
@@ -108,7 +108,7 @@ test('a read times out by its own age, however often its question was dropped', 
   assert.ok(reads.barrier.isIdle);
 });
 
-test('a question that is never answered does not block those after it', () => {
+test('a request without a response does not block later ones', () => {
   const reads = new Reads();
   reads.add('lost', 0);
   const lost = reads.barrier.nextContext(0)!;
@@ -150,7 +150,7 @@ test('failing everything reaches reads in every state, each once', () => {
   assert.ok(reads.barrier.isIdle);
 });
 
-test('questions that were slow, and those that nobody confirmed, are counted', () => {
+test('slow and failed read index requests are counted', () => {
   const counters = new MemberCounters();
   const barrier = new ReadBarrier(0n, counters);
   barrier.add(() => {}, 0);
@@ -165,7 +165,7 @@ test('questions that were slow, and those that nobody confirmed, are counted', (
   assert.deepEqual([counters.slowReadIndexes, counters.failedReadIndexes], [2, 1], 'the read is too old');
 });
 
-test('the answer to a question of an earlier run serves no read', () => {
+test('a response to a request of an earlier run serves no read', () => {
   const reads = new Reads();
   reads.add('a');
   reads.barrier.nextContext(0);

@@ -46,7 +46,7 @@ function alarm(
 const grant = (fixture: StateMachineFixture, id: bigint): Uint8Array | string =>
   fixture.applyBytes(RequestKind.LEASE_GRANT, LeaseGrantRequest.toBytes({ id, ttl: 10 }));
 
-test('alarms are raised and ended one by one; neither twice', () => {
+test('alarms are raised and cleared individually, and never twice', () => {
   const fixture = new StateMachineFixture();
   const one = [{ memberId: 5n, alarm: NOSPACE }];
   assert.deepEqual(alarm(fixture, GET, NONE), []);
@@ -68,7 +68,7 @@ test('alarms are raised and ended one by one; neither twice', () => {
   assert.equal(alarm(fixture, ACTIVATE, 9), Reason.UNKNOWN_METHOD.message);
 });
 
-test('without space nothing is added, whatever branch is taken; all else goes on', () => {
+test('under NOSPACE nothing is added in either branch, and other requests work', () => {
   const fixture = new StateMachineFixture();
   accepted(fixture.put({ key: 'a', value: '1' }));
   accepted(grant(fixture, 3n));
@@ -88,7 +88,7 @@ test('without space nothing is added, whatever branch is taken; all else goes on
   accepted(fixture.put({ key: 'a', value: '3' }));
 });
 
-test('once states differ nothing is changed, and that wins over a lack of space', () => {
+test('under CORRUPT nothing is changed, and that takes precedence over NOSPACE', () => {
   const fixture = new StateMachineFixture();
   accepted(fixture.put({ key: 'a', value: '1' }));
   alarm(fixture, ACTIVATE, NOSPACE);

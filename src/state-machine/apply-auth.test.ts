@@ -109,7 +109,7 @@ test('a name that no backend could store is refused', () => {
   assert.equal(applied.apply(RequestKind.AUTH_ROLE_ADD, role), 'etcdserver: request is too large');
 });
 
-test('what the backend holds brings everything back, and only changes are written', async () => {
+test('the backend restores the whole auth state, and only changes are written', async () => {
   const backend = new MemoryBackend();
   const applied = new Applied();
   const persisted = new PersistedAuth(applied.auth);

@@ -33,7 +33,7 @@ test('first entries, whose context is a bare member, add it', () => {
   assert.deepEqual(cluster.get(5n), member);
 });
 
-test('a learner is added, promoted, told a new address, and removed', () => {
+test('a learner is added, promoted, updated and removed', () => {
   const cluster = three();
   const done = { requestId: 79, refusal: undefined };
   const addition = change('add-learner', 9n, { peerUrls: ['http://nine'], learnersMax: 1 });
@@ -49,7 +49,7 @@ test('a learner is added, promoted, told a new address, and removed', () => {
   assert.deepEqual(changeMembers(cluster, change('remove', 9n)).refusal, Reason.MEMBER_NOT_FOUND);
 });
 
-test('what cannot be is refused and leaves the members alone', () => {
+test('an invalid change is rejected and leaves the members unchanged', () => {
   const cases: readonly [ConfChange, { readonly message: string }][] = [
     [change('add-voter', 1n, { peerUrls: ['http://x'] }), Reason.MEMBER_EXISTS],
     [change('add-voter', 9n, { peerUrls: ['http://x', URLS[2][0]!] }), Reason.PEER_URL_EXISTS],
@@ -87,7 +87,7 @@ test('the last voter stays, whatever learners there are', () => {
   assert.equal(changeMembers(cluster, change('remove', 2n)).refusal, undefined);
 });
 
-test('what changes several members at once is a bug', () => {
+test('a change of several members at once throws', () => {
   const [step] = change('remove', 1n).changes;
   const both: ConfChange = { ...change('remove', 1n), changes: [step!, step!] };
   assert.throws(() => changeMembers(three(), both), AssertionError);

@@ -29,7 +29,7 @@ function randomUpdate(prng: Prng, revision: number): Uint8Array {
   });
 }
 
-test('a guarded put is answered, and changes the store, as any transaction is and does', () => {
+test('a guarded put has the same response and effect as the general transaction', () => {
   const prng = new Prng(SEED);
   const pair = [new StateMachineFixture(), new StateMachineFixture()] as const;
   const [direct, general] = pair;
@@ -51,7 +51,7 @@ test('a guarded put is answered, and changes the store, as any transaction is an
   assert.ok(direct.store.counters.puts > 300, `${direct.store.counters.puts} have succeeded`);
 });
 
-test('what the view takes of damaged requests is what they say, and passes the static checks', () => {
+test('the view decodes damaged requests like the codec, and what it accepts passes the static checks', () => {
   const prng = new Prng(SEED);
   const view = new GuardedPutView();
   let taken = 0;

@@ -67,7 +67,7 @@ class LeaseFixture extends StateMachineFixture {
   }
 }
 
-test('a lease is granted once, with the id and the time that were asked for', () => {
+test('a lease is granted once, with the requested ID and TTL', () => {
   const state = new LeaseFixture();
   const granted = accepted(state.grant(7n, 60));
   assert.deepEqual([granted.id, granted.ttl, granted.header?.revision], [7n, 60, 1]);
@@ -125,7 +125,7 @@ test('a revocation without keys makes no revision', () => {
   assert.equal(accepted(state.revoke(7n)).header?.revision, 1);
 });
 
-test('leases that ended go in one entry, each with a revision of its own', () => {
+test('expired leases share one entry, and each gets its own revision', () => {
   const state = new LeaseFixture();
   for (const id of [7n, 8n, 9n]) accepted(state.grant(id));
   for (const [key, lease] of [
@@ -138,7 +138,7 @@ test('leases that ended go in one entry, each with a revision of its own', () =>
   assert.deepEqual([state.store.revision, state.all(), state.machine.lessor.count], [6, [], 1]);
 });
 
-test('what a leader of another term says is void', () => {
+test('an entry from a leader of another term has no effect', () => {
   const state = new LeaseFixture();
   accepted(state.grant(7n, 60));
   state.expire(TERM - 1, 7n);

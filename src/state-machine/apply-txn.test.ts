@@ -154,7 +154,7 @@ describe('compares', () => {
   });
 });
 
-test('the chosen branch runs in order under one revision, and ranges see what was written before them', () => {
+test('the chosen branch runs in order under one revision, and ranges see its earlier writes', () => {
   const fixture = filled();
   const answer = run(fixture, {
     success: [
@@ -194,7 +194,7 @@ test('the failure branch runs when a compare does not hold', () => {
   assert.ok(fixture.all().some((line) => line.startsWith('no=')));
 });
 
-test('a nested transaction compares the state before all of it; its answer has an empty header', () => {
+test('a nested transaction compares the state before the whole transaction, and its response has an empty header', () => {
   const fixture = filled();
   const nested = txnOp({
     compare: [compare({ key: 'n', target: VERSION, result: EQUAL, version: 0 })],
@@ -321,7 +321,7 @@ describe('a put that needs a key which the same transaction takes away', () => {
   });
 });
 
-test('a read-only transaction is answered in place like one through the log', () => {
+test('a read-only transaction that is served directly equals one that goes through the log', () => {
   const fixture = filled();
   const request = TxnRequest.create({
     compare: [compare({ key: 'a', target: VERSION, version: 2 })],
@@ -346,7 +346,7 @@ test('a read-only transaction is answered in place like one through the log', ()
   assert.equal(out.len, 0);
 });
 
-test('thousands of keys in a transaction are answered like a few', () => {
+test('a transaction with thousands of keys responds like one with a few', () => {
   const fixture = new StateMachineFixture();
   const keyOf = (i: number): string => `k${String(i).padStart(4, '0')}`;
   for (let i = 0; i < 2500; i++) fixture.put({ key: keyOf(i), value: 'v'.repeat(i % 50) });
@@ -368,7 +368,7 @@ test('thousands of keys in a transaction are answered like a few', () => {
   assert.deepEqual(fixture.all(), ['m= 2502/2502/1']);
 });
 
-test('what counts as read-only and as serializable', () => {
+test('transactions are classified as read-only and serializable as in etcd', () => {
   const read = rangeOp({ key: 'a' });
   const stale = rangeOp({ key: 'a', serializable: true });
   const kinds = (fields: Partial<TxnRequest>): [boolean, boolean] => {
@@ -394,7 +394,7 @@ test('compares are made with the bytes of the key, not its text', () => {
   assert.equal(accepted(fixture.txn({ compare: [condition] })).succeeded, true);
 });
 
-test('beside members of etcd up to 3.6 a transaction changes keys though its range cannot be answered', () => {
+test('beside etcd members up to 3.6, a transaction changes keys although its range fails', () => {
   const wanted = (key: string) => ({ success: [putOp({ key }), rangeOp({ key, revision: 99 })] });
   const own = new StateMachineFixture(new MemoryBackend(), 'quoin');
   assert.equal(own.txn(wanted('k')), Reason.FUTURE_REVISION.message);

@@ -19,7 +19,7 @@ const check = (fields: Partial<TxnRequest>, opsMax = 128): string =>
 
 const DUPLICATE = Reason.DUPLICATE_KEY.message;
 
-test('keys must not be empty, and what is to be kept must not be given', () => {
+test('keys must not be empty, and an ignored value or lease must not be given', () => {
   assert.equal(checkRange(range({})), Reason.EMPTY_KEY);
   assert.equal(checkPut(put({})), Reason.EMPTY_KEY);
   assert.equal(checkDeleteRange(remove({ rangeEnd: 'b' })), Reason.EMPTY_KEY);
@@ -40,7 +40,7 @@ test('an unknown sort target is refused, and an unknown order is not', () => {
   assert.equal(check({ failure: [rangeOp({ key: 'a', sortTarget: 9 })] }), Reason.INVALID_SORT.message);
 });
 
-test('the largest of the three lists counts, and a nested transaction gets what its parent leaves', () => {
+test("the longest of the three lists counts, and a nested transaction gets the rest of its parent's limit", () => {
   const ranges = (count: number): RequestOp[] => Array.from({ length: count }, () => rangeOp({ key: 'a' }));
   const compares = (count: number) => Array.from({ length: count }, () => compare({ key: 'a' }));
   const tooMany = Reason.TOO_MANY_OPS.message;

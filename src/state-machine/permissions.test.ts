@@ -86,12 +86,12 @@ test('an open interval is more than its first key', () => {
   assert.equal(permissions.range(caller, { key: bytes('mine/'), rangeEnd: bytes('mine0') }), undefined);
 });
 
-test('a transaction that asks and does nothing needs nobody', () => {
+test('an empty transaction needs no user', () => {
   const { permissions } = fenced();
   assert.equal(permissions.txn(undefined, TxnRequest.create({})), undefined);
 });
 
-test('a transaction that names no key is for nobody with old credentials', () => {
+test('a transaction without keys is rejected with outdated credentials', () => {
   const { permissions, caller } = fenced();
   assert.equal(permissions.txn(caller, TxnRequest.create({})), undefined);
   assert.equal(permissions.upToDate(caller), undefined);

@@ -35,7 +35,7 @@ const header = (revision: number) => ({
   raftTerm: TERM,
 });
 
-test('a put answers with its revision; equal values count as changes', () => {
+test('a put returns its revision, and an equal value counts as a change', () => {
   const fixture = new StateMachineFixture();
   assert.deepEqual(fixture.put({ key: 'a', value: '1' }), { header: header(2), prevKv: undefined });
   assert.deepEqual(fixture.put({ key: 'a', value: '1' }), { header: header(3), prevKv: undefined });
@@ -74,7 +74,7 @@ test('a put that keeps something of an absent key, or names a lease, is refused 
   assert.deepEqual([fixture.store.revision, fixture.all(), fixture.machine.appliedIndex], [1, [], 4]);
 });
 
-test('a deletion counts, shows what was there in key order, and adds a revision only if it did something', () => {
+test('a deletion returns its count and the previous keys in order, and adds a revision only if it deleted a key', () => {
   const fixture = new StateMachineFixture();
   for (const key of ['c', 'a', 'b', 'd']) accepted(fixture.put({ key, value: key }));
   const answer = accepted(fixture.remove({ key: 'a', rangeEnd: 'd', prevKv: true }));
@@ -95,7 +95,7 @@ test('range ends of a deletion: open, empty, reversed', () => {
   assert.deepEqual(fixture.all(), ['a= 2/2/1']);
 });
 
-test('a compaction answers with the current revision; etcd lets 0 pass once', () => {
+test('a compaction returns the current revision, and revision 0 is accepted once as in etcd', () => {
   const fixture = new StateMachineFixture();
   assert.equal(fixture.compact(-1), Reason.COMPACTED.message);
   assert.deepEqual(fixture.compact(0), { header: header(1) });
@@ -129,7 +129,7 @@ function randomTxn(prng: Prng, depth: number): TxnRequest {
   return TxnRequest.create({ compare: prng.chance(0.5) ? [condition] : [], success: ops(), failure: ops() });
 }
 
-test('whether somebody waits for the answer makes no difference to the state', () => {
+test('the state is the same whether or not a client waits for the response', () => {
   const seed = Number(process.env['QUOIN_SEED'] ?? 21);
   const prng = new Prng(seed);
   const waited = new StateMachineFixture();
@@ -174,7 +174,7 @@ test('a request of an unknown kind stops the member rather than letting members 
   assert.throws(() => fixture.applyBytes(RequestKind.LEASE_GRANT, new Uint8Array(0)), AssertionError);
 });
 
-test('what belongs to the store besides keys comes back with it', async () => {
+test('the state other than keys is restored with the store', async () => {
   const fixture = new StateMachineFixture();
   const { machine, cluster } = fixture;
   machine.claim({ clusterId: CLUSTER_ID, memberId: MEMBER_ID });

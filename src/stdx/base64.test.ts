@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { decodeBase64, encodeBase64 } from './base64.js';
 import { Prng } from './prng.js';
 
-test('equals the system library, both ways', () => {
+test('equals the system library in both directions', () => {
   const prng = new Prng(1);
   for (let i = 0; i < 500; i++) {
     const bytes = prng.bytes(prng.below(50));
@@ -13,7 +13,7 @@ test('equals the system library, both ways', () => {
   }
 });
 
-test('what is no base64 is refused', () => {
+test('invalid base64 is rejected', () => {
   for (const text of ['A', 'AA', 'AAA', 'A===', '====', 'AA=A', 'AAA*', 'AAAé', 'AA==AAAA', '-_-_']) {
     assert.equal(decodeBase64(text), undefined, text);
   }

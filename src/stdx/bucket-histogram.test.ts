@@ -7,7 +7,7 @@ test('bounds grow by a factor', () => {
   assert.deepEqual(exponentialBounds(0.001, 2, 5), [0.001, 0.002, 0.004, 0.008, 0.016]);
 });
 
-test('a bound belongs to its bucket, and what is beyond the last one is counted', () => {
+test('a bound belongs to its bucket, and values above the last bound are counted', () => {
   const histogram = new BucketHistogram([1, 2, 4]);
   for (const value of [0, 1, 1.5, 2, 4, 5, 1e9]) histogram.observe(value);
   assert.deepEqual([...histogram.counts], [2, 2, 1, 2]);

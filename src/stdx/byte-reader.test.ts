@@ -23,7 +23,7 @@ describe('varint', () => {
     }
   });
 
-  test('as a number it is exact within 2^53 and keeps its sign beyond', () => {
+  test('as a number it is exact up to 2^53, and keeps its sign above that', () => {
     for (const edge of edges) {
       for (const value of [edge, -edge, -edge - 1n]) {
         const got = new ByteReader(varintOf(value)).varint();
@@ -34,7 +34,7 @@ describe('varint', () => {
     }
   });
 
-  test('what lies above bit 63 is cut off', () => {
+  test('bits above 63 are dropped', () => {
     const bytes = new Uint8Array(10).fill(0x80);
     bytes[0] = 0x85;
     bytes[9] = 0x7e;

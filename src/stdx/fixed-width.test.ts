@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { putUint32BE, putUint32LE, readUint32BE, readUint32LE } from './fixed-width.js';
 import { Prng } from './prng.js';
 
-test('reads and writes what a DataView does', () => {
+test('reads and writes the same as a DataView', () => {
   const prng = new Prng(1);
   const bytes = new Uint8Array(9);
   const view = new DataView(bytes.buffer);

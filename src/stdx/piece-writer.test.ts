@@ -6,7 +6,7 @@ import { joinPieces, type MemoryPiece } from './piece.js';
 import { PieceWriter } from './piece-writer.js';
 import { Prng } from './prng.js';
 
-test('pieces join to what was written, copied or referred to', () => {
+test('the pieces add up to the written bytes, whether copied or referenced', () => {
   const seed = Number(process.env['SEED'] ?? 3);
   console.log(`SEED=${seed}`);
   const prng = new Prng(seed);
@@ -59,7 +59,7 @@ test('a block that was given back is the next one taken; others are not', () => 
   assert.equal(takeBlock(), block);
 });
 
-test('what is taken stays as it is while the same block is written on', () => {
+test('taken pieces do not change while the same block is written further', () => {
   const writer = new PieceWriter();
   writer.makeRoom(8);
   writer.out.varint(1);
@@ -74,7 +74,7 @@ test('what is taken stays as it is while the same block is written on', () => {
   assert.deepEqual(writer.take(), []);
 });
 
-test('what was taken stays as it is until its writer is told to use the memory again', () => {
+test('taken pieces do not change until the writer is reset', () => {
   const writer = new PieceWriter();
   const write = (byte: number): Uint8Array => {
     const part = new Uint8Array(BLOCK_BYTES / 2 + 1).fill(byte);

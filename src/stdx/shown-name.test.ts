@@ -4,7 +4,7 @@ import { encodeLossless } from './lossless-text.js';
 import { nameOfShown, patternOfShown, shownName } from './shown-name.js';
 import { Wildcard } from './wildcard.js';
 
-test('every name is shown as no other, and is found by what is shown', () => {
+test('every name has a unique display form, by which it can be found', () => {
   const parts = ['', 'a', ' ', '\\', 'x0a', '\n', '*', '\u00a0', '\udcff', '\u200d', '👩'];
   for (const name of parts.flatMap((a) => parts.flatMap((b) => parts.map((c) => a + b + c)))) {
     const shown = shownName(name);

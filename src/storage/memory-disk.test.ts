@@ -27,7 +27,7 @@ async function syncedFile(disk: MemoryDisk, path: string, bytes: Uint8Array): Pr
   return file;
 }
 
-test('a crash keeps what was synced, and of the rest all, some sectors or nothing', async () => {
+test('a crash keeps synced data, and all, some or none of the other sectors', async () => {
   const disk = new MemoryDisk();
   const file = await syncedFile(disk, 'd/a', new Uint8Array(4096).fill(1));
   await write(file, new Uint8Array(2048).fill(2), 1024);
@@ -123,7 +123,7 @@ test('faults hit the operations they are meant for', async () => {
   await file.sync();
 });
 
-test('a full disk refuses to grow and goes on overwriting', async () => {
+test('a full disk rejects growth, but allows overwrites', async () => {
   const disk = new MemoryDisk({ capacityBytes: 10 });
   const file = await syncedFile(disk, 'd/a', new Uint8Array(8));
   await assert.rejects(write(file, new Uint8Array(3), 8), { code: 'ENOSPC' });

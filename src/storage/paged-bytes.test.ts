@@ -31,7 +31,7 @@ function contentOf(bytes: PagedBytes): Uint8Array {
   return all;
 }
 
-test('pages and their shared copies hold what plain bytes would', () => {
+test('pages and their shared copies behave like plain bytes', () => {
   for (let seed = 1; seed <= 20; seed++) {
     const prng = new Prng(seed);
     const pairs = [{ paged: new PagedBytes(), plain: new PlainBytes() }];

@@ -110,7 +110,7 @@ for (const [count, bytes, connections] of [
   });
 }
 
-test('connections take turns, and the messages of each are granted in order', () => {
+test('connections are served in rotation, and the messages of each are granted in order', () => {
   const { intake } = new Rig(MB, MB);
   const granted: string[] = [];
   const senders = { a: {}, b: {} };
@@ -152,7 +152,7 @@ test('small calls and streams pass the messages that wait, and so does a modest 
   );
 });
 
-test('a sender that stalls makes way, and may go on later', () => {
+test('a stalled sender yields to others, and can resume later', () => {
   const rig = new Rig(MB, MB);
   const stalled = rig.stall(MB, 32_000);
   rig.call(rig.connect(), 'next', MB, ECHO);
@@ -221,7 +221,7 @@ test('stalled messages are refused first when memory runs out, and then the one 
   assert.ok(isRefused(sendPart(third, 1, grpcMessage(new Uint8Array(MB)), 48_000, 64_000)));
 });
 
-test('a request that is never answered does not block others for ever', () => {
+test('a request that never gets a response does not block others forever', () => {
   const rig = new Rig(MB, 2 * MB);
   const client = rig.connect();
   rig.call(client, 'campaign', MB);
@@ -259,7 +259,7 @@ test('the window of the streams is wide again once nothing waits', () => {
   );
 });
 
-test('any mix of sizes, cancellations and pauses ends with every call answered and nothing held', () => {
+test('after any mix of sizes, cancellations and pauses, every call has a response and no memory is held', () => {
   for (let seed = 1; seed <= 10; seed++) {
     const prng = new Prng(seed);
     const rig = new Rig(MB, 8 * MB);
@@ -279,7 +279,7 @@ test('any mix of sizes, cancellations and pauses ends with every call answered a
   }
 });
 
-test('a large request counts until it is answered, and an unread response until its connection is gone', () => {
+test('a large request counts until its response, and an unread response until its connection closes', () => {
   const [{ intake }, unsent] = [new Rig(8 * MB, 0), new UnsentBytes()];
   const fixture = new ServerFixture({ intake, unsent }).open();
   for (const id of [1, 3, 5, 7]) {

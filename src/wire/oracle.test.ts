@@ -182,7 +182,7 @@ test('the methods are those of the services in proto/', () => {
   assert.deepEqual(described.sort(byPath), loaded.sort(byPath));
 });
 
-describe(`random messages pass both ways (seed ${SEED})`, () => {
+describe(`random messages convert in both directions (seed ${SEED})`, () => {
   for (const type of TYPES) {
     // A map's entry is no message of its own on the other side.
     if (type.protoName.endsWith('Entry')) continue;

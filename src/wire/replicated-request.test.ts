@@ -55,7 +55,7 @@ describe('replicated request', () => {
     );
   });
 
-  test('both encoders agree, and the view gives back what went in', () => {
+  test('both encoders agree, and the view returns the encoded fields', () => {
     const prng = new Prng(SEED);
     const view = new ReplicatedRequestView();
     const out = new ByteWriter(1);
@@ -98,7 +98,7 @@ describe('replicated request', () => {
     }
   });
 
-  test('what cannot have been written is refused', () => {
+  test('malformed requests are rejected', () => {
     const view = new ReplicatedRequestView();
     for (const bytes of [[], [0, 1], [99, 1], [1], [1, 0x80], [0x81, 1], [0x81, 1, 5, 1], [0x81, 1, 1, 1]]) {
       assert.throws(() => view.decode(Uint8Array.from(bytes)), MalformedError);

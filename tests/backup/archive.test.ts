@@ -180,7 +180,7 @@ test('another cluster writes nothing to an archive, even with the same ID, and c
   await fails(/is the archive of another cluster/, 'quoinctl', undo);
 });
 
-test('a cluster that was restored by way of a snapshot file starts a new timeline', async (t) => {
+test('a cluster that was restored from a snapshot file starts a new timeline', async (t) => {
   const [folder, file] = [tempDir('archive'), newPath()];
   const archive = await archiveAt(folder);
   const first = await backedUp(t, folder);
@@ -261,7 +261,7 @@ test("history reads a restored cluster's own timeline, and names the one before 
   );
 });
 
-test('history has times and users, and undo reaches behind a compaction', async (t) => {
+test('history has times and users, and undo reaches back before a compaction', async (t) => {
   const folder = tempDir('archive');
   const { member, rpc, put } = await backedUp(t, folder);
   await archived(await archiveAt(folder), 1);

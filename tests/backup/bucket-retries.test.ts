@@ -10,7 +10,7 @@ import { fails } from './support.js';
 
 const BODY = Buffer.from('content');
 
-test('a patient request outlasts 90 s of each passing failure, but not an endless one', async (t) => {
+test('a background request outlasts each transient failure of 90 s, but not a permanent one', async (t) => {
   const messages = new Set<string>();
   const { bucket, store, timing } = await bucketAndStore(t, { onRetry: (message) => messages.add(message) });
   const responses = [

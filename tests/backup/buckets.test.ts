@@ -100,7 +100,7 @@ test('a listing may be sorted folder by folder, as by SeaweedFS', async (t) => {
   assert.deepEqual(await collect(store.list('')), names);
 });
 
-test('a refusal is not repeated, and says whether the bucket is full', async (t) => {
+test('a rejected request is not retried, and the error says whether the bucket is full', async (t) => {
   const { bucket, store } = await bucketAndStore(t);
   for (const [response, isFull] of [
     [refusal(403, 'AccessDenied'), false],

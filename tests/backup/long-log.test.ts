@@ -51,7 +51,7 @@ async function open(t: TestContext) {
   return { generator, archive, store, parts, count, names };
 }
 
-test('merged segments spare requests, and the small ones stand in for a damaged one', async (t) => {
+test('merged segments save requests, and the small ones replace a damaged one', async (t) => {
   const { generator, archive, store, parts, count, names } = await open(t);
   await generator.run(1200);
   assert.equal(names('/log/').length, 1201);
@@ -78,7 +78,7 @@ test('merged segments spare requests, and the small ones stand in for a damaged 
   );
 });
 
-test('a merged segment stands in for a lost small one, which verification still reports', async (t) => {
+test('a merged segment replaces a lost small one, which verification still reports', async (t) => {
   const { generator, archive, store, parts, count, names } = await open(t);
   await generator.run(50);
   await store.delete(names('/log/')[10]!);

@@ -174,7 +174,7 @@ scenario('other endpoints can take the place of the first', [[], []], async ({ s
   assert.deepEqual(client.endpoints, [servers[1]!.endpoint]);
 });
 
-test('a request waits while nobody can be reached, and goes through when somebody can', async () => {
+test('a request waits while no member is reachable, and succeeds when one is', async () => {
   const port = await freePort();
   const client = connect(`127.0.0.1:${port}`);
   const put = client.put('a', '1');
@@ -195,7 +195,7 @@ test('it does not wait for ever', async () => {
   client.close();
 });
 
-test('a server that takes connections and says nothing is none', async () => {
+test('a server that accepts connections but never responds counts as unreachable', async () => {
   const { createServer } = await import('node:net');
   const mute = createServer(() => {});
   await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));

@@ -27,7 +27,7 @@ test('a login does not show the token that was refused', BOUNDED, async (t) => {
   assert.deepEqual(tokens, ['token: issued', 'token: issued']);
 });
 
-test('a login that is refused for a token fails, and the next call tries anew', BOUNDED, async (t) => {
+test('a rejected login fails the call, and the next call logs in again', BOUNDED, async (t) => {
   const { server, client } = await stage(t, [Reason.INVALID_AUTH_TOKEN]);
   assert.equal((await failureOf(client.put('a', '1')))['reason'], 'INVALID_AUTH_TOKEN');
   await client.put('a', '1');

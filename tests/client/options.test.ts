@@ -110,7 +110,7 @@ const REFUSED: readonly ((c: Untyped) => unknown)[] = [
   () => connect(2379 as Untyped),
 ];
 
-test('what would be ignored is refused, and nothing is written', async () => {
+test('an option that would be ignored is rejected, and nothing is written', async () => {
   const { revision } = await client.put('a', '0');
   for (const call of REFUSED) {
     const isRefusal = (error: unknown) => error instanceof EtcdError && error.reason === 'INVALID_ARGUMENT';

@@ -178,7 +178,7 @@ function numbers(isAsync: boolean): StandardSchema<number | string, number> {
 }
 
 for (const isAsync of [false, true]) {
-  test(`a schema that answers ${isAsync ? 'later' : 'at once'} checks what is written and read`, async () => {
+  test(`${isAsync ? 'an asynchronous' : 'a synchronous'} schema checks written and read values`, async () => {
     const codec = fromSchema(numbers(isAsync));
     assert.equal(await codec.encode('5'), '"5"');
     assert.equal(await codec.decode(new TextEncoder().encode('"5"')), 5);

@@ -67,7 +67,7 @@ describe('connection flags', { skip: skipWithoutServer(program) }, () => {
     });
   });
 
-  test('grpc-keepalive-min-time: who pings more often is sent away', async () => {
+  test('grpc-keepalive-min-time: a client that pings more often is disconnected', async () => {
     await withSession(['--grpc-keepalive-min-time=1h'], async (session) => {
       assert.equal(await codeOfPings(session, 20), constants.NGHTTP2_ENHANCE_YOUR_CALM);
     });
@@ -76,7 +76,7 @@ describe('connection flags', { skip: skipWithoutServer(program) }, () => {
     });
   });
 
-  test('grpc-keepalive-interval and grpc-keepalive-timeout: who answers no ping is hung up on', async () => {
+  test('grpc-keepalive-interval and grpc-keepalive-timeout: a client that ignores pings is disconnected', async () => {
     const member = await MemberProcess.launch(program, {
       flags: ['--grpc-keepalive-interval=1s', '--grpc-keepalive-timeout=500ms'],
     });

@@ -200,7 +200,7 @@ describe('server flags', { skip: skipWithoutServer(program) }, () => {
     await member.stop();
   });
 
-  test('warning-unary-request-duration: a put that took longer is told', { skip: notIn35 }, async () => {
+  test('warning-unary-request-duration: a slower put is logged', { skip: notIn35 }, async () => {
     const slow = '--warning-unary-request-duration';
     await withMember([`${slow}=1ns`], async (client, member) => {
       await client.kv.put({ key: 'a', value: 'v' });

@@ -84,7 +84,7 @@ describe('quoinctl with one member', { skip }, () => {
     assert.equal(stdout, 'PUT\nw1\nseen\n');
   });
 
-  test('ETCDCTL_CLUSTER stands for --cluster of the endpoint commands', async () => {
+  test('ETCDCTL_CLUSTER sets --cluster of the endpoint commands', async () => {
     assert.match(await ok(`${at} endpoint status`, { env: { ETCDCTL_CLUSTER: 'true' } }), /^http:/);
   });
 });

@@ -18,7 +18,7 @@ test('a mistyped flag takes two lines', async () => {
   assert.deepEqual([code, stdout, stderr], [1, '', expected]);
 });
 
-test("other tools' words lead to ours", async () => {
+test('commands of other tools give a hint to ours', async () => {
   for (const [typed, meant] of Object.entries({
     set: 'put',
     rm: 'del',

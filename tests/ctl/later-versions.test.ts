@@ -13,7 +13,7 @@ function run({ endpoints }: RunningServer, line: string): Promise<Outcome> {
   return runQuoinctl(line.split(' '), { input: '', env });
 }
 
-test('get --stream prints what get does, of more than one answer may have', async () => {
+test('get --stream prints the same as get, also above the limit of one response', async () => {
   await using server = await startServer({ memory: true });
   for (let i = 0; i < 10; i++) await run(server, `put k${i} ${'v'.repeat(40_000)}`);
   for (const flags of ['-w json', '-w fields --limit=7', '-w fields --count-only', '--rev=99']) {
@@ -41,7 +41,7 @@ test('--max-request-bytes keeps a larger request from being sent', async () => {
   assert.equal((await run(server, 'get k')).stdout, 'k\n12345\n');
 });
 
-test('--auth-jwt-token stands for a login, and --debug shows no secret', async () => {
+test('--auth-jwt-token replaces a login, and --debug shows no secret', async () => {
   await using server = await startServer({ memory: true, flags: { 'bcrypt-cost': 4 } });
   await using client = connect(server.endpoints);
   for (const line of ['user add root:secret', 'auth enable']) await run(server, line);

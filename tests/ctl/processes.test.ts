@@ -87,7 +87,7 @@ describe('quoinctl as a process', { skip: skipWithoutServer('quoin') }, () => {
     await watch.stop();
   });
 
-  test('an interactive watch takes more watches, and asks how far the server is', async () => {
+  test('an interactive watch accepts more watches and progress requests', async () => {
     const watch = new Running(member, 'watch', '-i');
     watch.type('watch i1\nwatch i2 --prefix\n');
     await eventually(
@@ -132,7 +132,7 @@ describe('quoinctl as a process', { skip: skipWithoutServer('quoin') }, () => {
       assert.equal((await ctl('elect', ...args)).code, 128);
   });
 
-  test('a mirror has what was there, and what comes, as transactions', async () => {
+  test('a mirror copies existing keys and later changes, as transactions', async () => {
     const target = await MemberProcess.launch('quoin');
     try {
       await ok('put', 'm/1', 'old');

@@ -84,7 +84,7 @@ const read = (member: { endpoint: string }, key: string) =>
 const lastError = ({ log }: MemberProcess): string => JSON.parse(log.trimEnd().split('\n').at(-1)!).error;
 
 describe('repair', { concurrency: 2 }, () => {
-  test('a member whose last write is damaged waits for the member that has it, and stops when told to', async (t) => {
+  test('a member whose last write is damaged waits for the member that has it, and stops on a signal', async (t) => {
     const cluster = await launch(t, 3, ['--backend-batch-interval=5s']);
     const leader = await cluster.leader();
     const [follower, away] = (await cluster.followers()) as [MemberProcess, MemberProcess];
@@ -241,7 +241,7 @@ describe('repair', { concurrency: 2 }, () => {
     },
   );
 
-  test('a single member with a damaged log refuses, and the command that it names lets it start', async (t) => {
+  test('a single member with a damaged log refuses to start, and the suggested command fixes that', async (t) => {
     const member = await MemberProcess.launch('quoin', {
       dataDir: join(tempDir('single'), "it's here"),
       flags: ['--backend-batch-interval=1m'],

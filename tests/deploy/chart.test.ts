@@ -154,7 +154,7 @@ describe('the chart', { skip: skipWithout('helm'), concurrency: 2 }, () => {
     );
   });
 
-  test('lets members start a cluster unless it is said to exist', async () => {
+  test('lets members found a cluster unless the values say that it exists', async () => {
     const rendered = await Promise.all([render(), render('initialClusterState=existing')]);
     assert.deepEqual(
       rendered.map((objects) => configOf(objects).initialClusterState),

@@ -133,7 +133,7 @@ test('the image', { skip: skipWithoutRelease('runc') }, async (t) => {
   );
   await t.test('stores more data than its 256 MiB of memory', options, (t) => staysWithinLimit(t, base));
   await t.test('forms the cluster of the compose file', options, (t) => runsComposeFile(t, base, name));
-  await t.test("has a variant that stands in for etcd's", options, (t) => standsInForEtcd(t, root));
+  await t.test("has a variant that replaces etcd's image", options, (t) => standsInForEtcd(t, root));
 });
 
 test('the Containerfile has the settings of the images', () => {

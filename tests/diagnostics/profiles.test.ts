@@ -77,7 +77,7 @@ describe('profiles', { skip: skipWithoutServer('quoin') }, () => {
     assert.ok(!bytes.includes(SECRET));
   });
 
-  test('a heap profile shows who holds memory, and holds no data', async () => {
+  test('a heap profile shows which functions hold memory, and contains no data', async () => {
     await using client = connect(member.endpoint);
     for (let round = 0; round < 30; round++)
       await Promise.all(Array.from({ length: 1000 }, () => client.rpc.lease.grant({ ttl: 600 })));

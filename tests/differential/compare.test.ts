@@ -122,7 +122,7 @@ test('operations survive being written down', () => {
   assert.deepEqual(bodies(again), bodies(operations));
 });
 
-test('shrinking keeps what is needed, and nothing else', async () => {
+test('shrinking keeps only the necessary operations', async () => {
   const prng = new Prng(10);
   const operations = Array.from({ length: 100 }, () => nextOperation(prng, { revision: 30, compacted: 10 }));
   const needed = [operations[13]!, operations[57]!, operations[58]!, operations[99]!];
@@ -166,7 +166,7 @@ test('the model of a watcher: range, start, filters', () => {
   assert.equal(expected({ range_end: Buffer.from([0]) }, 1), 4);
 });
 
-test('the codec of the proofs keeps what it is given', () => {
+test("the tests' codec round-trips its input", () => {
   const request = { key: key('k'), limit: -1, revision: 9223372036854775807n, keys_only: true };
   assert.deepEqual(decode('RangeRequest', encode('RangeRequest', request)), request);
   const packed = Buffer.from([0x2a, 0x02, 0x00, 0x01]);

@@ -19,7 +19,7 @@ const seeds = [
 
 for (const seed of seeds) {
   test(
-    `${ops} operations from seed ${seed} give equal answers and events`,
+    `${ops} operations from seed ${seed} give equal responses and events`,
     { skip, timeout: 300_000 },
     async () => {
       const [etcd, other] = [await MemberProcess.launch('etcd'), await MemberProcess.launch(program)];

@@ -76,7 +76,7 @@ const PATHS = [
   '/%20',
 ];
 
-describe('HTTP/1.1 as etcd answers it', { skip }, () => {
+describe("HTTP/1.1 responses equal etcd's", { skip }, () => {
   let members: MemberProcess[];
   before(async () => {
     members = [await MemberProcess.launch('etcd'), await MemberProcess.launch(program)];

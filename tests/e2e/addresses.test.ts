@@ -142,7 +142,7 @@ test('http and https share a port', { skip }, async () => {
   });
 });
 
-test('a socket that was left behind is taken over', { skip }, async () => {
+test('a stale Unix socket is replaced', { skip }, async () => {
   const clientPort = await freePort();
   const socket = join(tempDir('sockets'), 'client.sock');
   const flags = [`--listen-client-urls=http://127.0.0.1:${clientPort},unix://${socket}`];

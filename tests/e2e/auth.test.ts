@@ -57,7 +57,7 @@ describe('auth', { skip: skipWithoutServer(program) }, () => {
       assert.deepEqual(await AuthScenario.run(member.endpoint), AUTH_EXPECTED);
     }));
 
-  test('the refusal of a transaction does not tell how its compares came out', () =>
+  test('a denied transaction does not reveal the result of its comparisons', () =>
     withMember([], async (member) => {
       const client = connect(member.endpoint);
       await client.kv.put({ key: 'b', value: 'right' });

@@ -230,7 +230,7 @@ test('a member that the cluster cannot reach is not added', async (t) => {
   assert.equal((await listedBy(cluster.members[0]!)).length, 3);
 });
 
-test('a learner that has gone silent makes way for the next member', async (t) => {
+test('a silent learner is removed to admit the next member', async (t) => {
   const cluster = await prepare(t, { flags });
   await cluster.start();
   // The ID has the autopilot's mark, and its process never starts.

@@ -87,7 +87,7 @@ describe('settings of a first start', { skip }, () => {
 });
 
 test(
-  'a member that waits for the others ends by a signal, and starts with them later',
+  'a member that waits for the others stops on a signal, and starts with them later',
   { skip },
   async () => {
     const cluster = await ClusterProcess.prepare(program);
@@ -108,7 +108,7 @@ test(
   },
 );
 
-test('a member that asks a silent peer who it is ends by a signal', { skip }, async () => {
+test('a member that waits for a silent peer stops on a signal', { skip }, async () => {
   let asked = 0;
   const silent = createServer((socket) => {
     asked++;
@@ -152,12 +152,12 @@ describe('a running cluster', { skip }, () => {
     });
   const known = (): string[] => cluster.members.map(({ name, peerUrl }) => `${name}=${peerUrl}`);
 
-  test('who was not added cannot join', async () => {
+  test('a member that was not added cannot join', async () => {
     const log = await refused(await newcomer(known(), await freePort()));
     assert.match(log, /error validating peerURLs .*: member count is unequal/);
   });
 
-  test('who names other members than there are cannot join', async () => {
+  test('a member with a different member list cannot join', async () => {
     const log = await refused(await newcomer(known().slice(1), await freePort()));
     assert.match(
       log,
@@ -165,7 +165,7 @@ describe('a running cluster', { skip }, () => {
     );
   });
 
-  test('a member that lost its disk does not begin anew: it would vote twice', async () => {
+  test('a member that lost its disk does not bootstrap again, because it could vote twice', async () => {
     const wiped = cluster.members[2]!;
     await wiped.kill9();
     const { name, peerPort, initialCluster } = wiped;
@@ -180,7 +180,7 @@ describe('a running cluster', { skip }, () => {
     await cluster.agree();
   });
 
-  test('nor does it join anew under its old id', { skip: program === 'etcd' }, async () => {
+  test('nor does it join again under its old ID', { skip: program === 'etcd' }, async () => {
     const wiped = cluster.members[2]!;
     await wiped.kill9();
     const { name, peerPort } = wiped;
@@ -221,7 +221,7 @@ describe('a running cluster', { skip }, () => {
     await cluster.agree();
   });
 
-  test('members answer on their peer port who they are', async () => {
+  test('members report their identity on the peer port', async () => {
     const lists = new Set<string>();
     for (const { peerUrl } of cluster.members) {
       const { status, body, headers } = await httpGet(`${peerUrl}/members`);

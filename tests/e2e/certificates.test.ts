@@ -107,7 +107,7 @@ describe('certificates', { skip: skipWithoutServer(program) }, () => {
     company = await Company.found();
   });
 
-  test('clients are taken as Go takes them, and the log says why one is not', async () => {
+  test('client certificates are verified as in Go, and the log gives the reason for a rejection', async () => {
     const server = await company.old.issue();
     const { cert, key } = await company.renewed.issue();
     const member = await MemberProcess.launch(program, {
@@ -201,7 +201,7 @@ describe('certificates', { skip: skipWithoutServer(program) }, () => {
     }
   });
 
-  test('a member that is not believed learns why, whoever connects', async () => {
+  test('a member whose certificate is rejected learns why, whichever side connects', async () => {
     const [mine, foreign] = [await company.old.issue(), await company.stranger.issue()];
     const everybody = join(company.folder, 'everybody.pem');
     writeFileSync(everybody, `${company.old.pem}\n${company.stranger.pem}`);

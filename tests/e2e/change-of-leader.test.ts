@@ -56,7 +56,7 @@ test('a write that failed for want of a leader is not carried out later', { skip
 });
 
 test(
-  'a leader that is told to stop takes next to no write with it',
+  'a graceful stop of the leader fails almost no writes',
   {
     // etcd's followers wait in vain for what they have forwarded, and tell their clients after 7 s.
     skip: skip || (program === 'etcd' ? 'etcd loses what was forwarded' : false),

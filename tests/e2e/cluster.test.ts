@@ -79,7 +79,7 @@ describe('a cluster of three', { skip: skipWithoutServer(program) }, () => {
     await cluster.agree();
   });
 
-  test('a paused leader is replaced, and follows when it goes on', async () => {
+  test('a paused leader is replaced, and becomes a follower when it resumes', async () => {
     const paused = await cluster.leader();
     const others = await cluster.followers();
     paused.pause();
@@ -128,7 +128,7 @@ describe('a cluster of three', { skip: skipWithoutServer(program) }, () => {
     await cluster.agree();
   });
 
-  test('a fourth member joins, a wiped one is replaced, and who was removed stays out', async () => {
+  test('a fourth member joins, a wiped one is replaced, and a removed one cannot return', async () => {
     const [first] = cluster.members;
     await eventually(() => write(first!, 'known', 'words'));
     const fourth = await cluster.add(first!);

@@ -105,7 +105,7 @@ test('numbers of YAML 1.1', () => {
   assert.equal(configOf(`watch-progress-notify-interval: ${yearNs}`).watchProgressNotifyMs, yearNs / 1e6);
 });
 
-describe('a mistake is told by its cause, with its line', () => {
+describe('an error is reported with its cause and its line', () => {
   const mistakes: Readonly<Record<string, readonly [string | Buffer, RegExp]>> = {
     'a no-break space behind a key': ['pre-vote: true\nname:\u00a0m', /line 2: a no-break space \(U\+00A0\)/],
     'a no-break space before a key': ['a:\n\u00a0\u00a0b: 1', /line 2: a no-break space/],
@@ -132,7 +132,7 @@ describe('a mistake is told by its cause, with its line', () => {
   }
 });
 
-test('a comma behind the last member', () => {
+test('a comma after the last member', () => {
   const { initialCluster } = configOf('initial-cluster: a=http://127.0.0.1:1,,b=http://127.0.0.1:2,');
   assert.deepEqual([...initialCluster.keys()], ['a', 'b']);
 });
@@ -218,7 +218,7 @@ async function refusalOf(...flags: string[]): Promise<string> {
 
 const skipOurs = skip || (program === 'etcd' && 'the words are ours');
 
-test('what cannot be written is told at once', { skip: skipOurs }, async () => {
+test('an unwritable path is reported at once', { skip: skipOurs }, async () => {
   assert.match(
     await refusalOf('--log-outputs=/nowhere/quoin.log'),
     /cannot write the log to \/nowhere\/quoin\.log/,
@@ -227,7 +227,7 @@ test('what cannot be written is told at once', { skip: skipOurs }, async () => {
   assert.match(await refusalOf('--data-dir=/proc/quoin'), /\/proc\/quoin.*no such file or directory/);
 });
 
-test('an old flag that asks for what there is not is refused', { skip: skipOurs }, async () => {
+test('an old flag for an unsupported feature is rejected', { skip: skipOurs }, async () => {
   assert.match(await refusalOf('--proxy=on'), /--proxy=on is not supported: there is no v2 proxy/);
   assert.match(await refusalOf('--discovery=http://127.0.0.1:1/x'), /--discovery=.*there is no v2 discovery/);
 });

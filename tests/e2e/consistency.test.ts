@@ -58,7 +58,7 @@ describe('consistency under concurrency', { skip: skipWithoutServer(program) }, 
     assert.ok(conflicts > 0, 'the workers never met: the test proves nothing');
   });
 
-  test('a linearizable read sees what was acknowledged before it, on any connection', async () => {
+  test('a linearizable read sees every earlier acknowledged write, on any connection', async () => {
     let acknowledged = 0;
     let stopped = false;
     const writer = async (): Promise<void> => {

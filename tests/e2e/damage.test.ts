@@ -167,7 +167,7 @@ describe('damaged files', { skip }, () => {
     await servesEverything(folder);
   });
 
-  test('the last log segment cut below what was applied', async (t) => {
+  test('the last log segment is truncated below the applied index', async (t) => {
     const folder = copy('cut-last');
     const file = usedWalFiles(folder).at(-1)!;
     cut(file, 100);
@@ -200,7 +200,7 @@ describe('damaged files', { skip }, () => {
     await refuses(t, folder, join('member', 'wal'));
   });
 
-  test('the log of an earlier life of this member, shorter than what was applied', async (t) => {
+  test('an older log of this member ends before the applied index', async (t) => {
     const early = tempDir('early');
     const member = await MemberProcess.launch(program, { dataDir: early });
     const client = new RawClient(member.endpoint);

@@ -83,7 +83,7 @@ describe(
       }
     });
 
-    test('a wrong password is told at once', async () => {
+    test('a wrong password is reported at once', async () => {
       const member = await prepare('e', ['--discovery-user=root:wrong']);
       member.spawn();
       assert.equal((await member.waitExit(WAIT_TIMEOUT_MS)).code, 1);

@@ -80,7 +80,7 @@ test('three members 200 ms apart connect by TLS', { skip }, async () => {
   }
 });
 
-test('members most of a second apart answer linearizable reads', { skip }, async () => {
+test('members that are almost a second apart serve linearizable reads', { skip }, async () => {
   const cluster = await FarCluster.launch(700, ['--heartbeat-interval=700', '--election-timeout=7000']);
   const clients = cluster.members.map((member) => new RawClient(member.endpoint));
   try {

@@ -46,7 +46,7 @@ async function enableAuth(client: RawClient): Promise<void> {
   }
 }
 
-test(`${LOGINS} clients log in at once, and nobody else has to wait for them`, { skip }, async () => {
+test(`${LOGINS} simultaneous logins do not delay other clients`, { skip }, async () => {
   const member = await MemberProcess.launch('quoin', { ...READY, flags: ['--bcrypt-cost=9'] });
   const client = new RawClient(member.endpoint);
   await enableAuth(client);

@@ -73,7 +73,7 @@ function firstStart(freeBytes: number): void {
 }
 
 function defragmentation(): void {
-  test('a defragmentation without room is refused, and the member goes on', async () => {
+  test('a defragmentation without space fails, and the member keeps serving', async () => {
     const disk = new SmallDisk();
     const member = await MemberProcess.launch('quoin', { dataDir: disk.dataDir, readyTimeoutMs: 60_000 });
     const client = new RawClient(member.endpoint);
@@ -99,7 +99,7 @@ function defragmentation(): void {
 }
 
 function diagnosis(): void {
-  test('the doctor finds the member that a full disk has ended', async (t) => {
+  test('doctor finds a member that stopped because its disk is full', async (t) => {
     const disk = new SmallDisk();
     const cluster = await ClusterProcess.prepare('quoin');
     t.after(() => cluster.stop());

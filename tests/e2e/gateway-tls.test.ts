@@ -14,7 +14,7 @@ import {
 const program = programUnderTest();
 
 test(
-  'by TLS any host may be named, WebSockets are there, and a certificate is nobody once auth is on',
+  'over TLS any host name and WebSockets work, and a certificate is no user once auth is on',
   {
     skip: skipWithoutServer(program),
   },

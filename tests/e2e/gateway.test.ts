@@ -36,7 +36,7 @@ describe('the JSON gateway', () => {
   const put = (key: string, value: string): Promise<Record<string, unknown>> =>
     postJson(url, '/v3/kv/put', { key: base64(key), value: base64(value) });
 
-  test('a watch is a conversation: requests while answers come, and events as they happen', async () => {
+  test('a watch accepts requests while it sends responses and events', async () => {
     const stream = new LineStream(url, '/v3/watch');
     stream.send({ create_request: { key: base64('w1') } });
     assert.equal(((await stream.read()) as unknown as WatchLine).result.created, true);
@@ -52,7 +52,7 @@ describe('the JSON gateway', () => {
     stream.close();
   });
 
-  test('keep-alives are answered one by one, and the end of the requests is that of the answers', async () => {
+  test('each keep-alive gets a response, and the responses end with the requests', async () => {
     await postJson(url, '/v3/lease/grant', { ID: '77', TTL: '600' });
     const stream = new LineStream(url, '/v3/lease/keepalive');
     for (let i = 0; i < 3; i++) {
@@ -64,7 +64,7 @@ describe('the JSON gateway', () => {
     assert.equal(await stream.read(), undefined);
   });
 
-  test('who reads slowly delays itself only, and misses nothing', async () => {
+  test('a slow client delays only itself, and misses nothing', async () => {
     const rounds = 150;
     const value = 'v'.repeat(64 * 1024);
     const slow = new LineStream(url, '/v3/watch');
@@ -90,7 +90,7 @@ describe('the JSON gateway', () => {
     quick.close();
   });
 
-  test('a client that goes away leaves nothing behind', async () => {
+  test('a client that disconnects leaves no state behind', async () => {
     const watchers = async (): Promise<number> => {
       const { body } = await httpGet(`${url}/metrics`);
       return Number(/^etcd_debugging_mvcc_watcher_total (\S+)$/m.exec(body)?.[1] ?? Number.NaN);
@@ -178,7 +178,7 @@ describe('the JSON gateway', () => {
     assert.equal(bytes % 4096, 32, 'pages, and their hash');
   });
 
-  test('bodies beyond the limit are refused, whatever they pretend to be', async () => {
+  test('bodies above the limit are rejected, whatever their headers say', async () => {
     const large = await post(url, '/v3/kv/put', {
       key: 'YQ',
       value: Buffer.alloc(3_000_000).toString('base64'),
@@ -193,7 +193,7 @@ describe('the JSON gateway', () => {
     assert.equal(spaces.status, 200);
   });
 
-  test(`${BODIES} bodies of noise are answered, and others do not notice (seed ${SEED})`, async () => {
+  test(`${BODIES} random bodies get responses, and do not affect other clients (seed ${SEED})`, async () => {
     const prng = new Prng(SEED);
     const agent = new Agent({ keepAlive: true, maxSockets: 8 });
     const methods = RPC_METHODS.filter(({ kind, path }) => kind === 'unary' && /KV|Lease|Lock/.test(path));
@@ -256,7 +256,7 @@ function noise(prng: Prng): Buffer {
   return prng.chance(0.1) ? bytes.subarray(0, prng.below(bytes.length + 1)) : bytes;
 }
 
-describe('what flags say', () => {
+describe('the gateway follows its flags', () => {
   test('--enable-grpc-gateway=false and --enable-lab=false leave nothing of them', async () => {
     const member = await MemberProcess.launch('quoin', {
       flags: ['--enable-grpc-gateway=false', '--enable-lab=false'],

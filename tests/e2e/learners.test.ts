@@ -15,7 +15,7 @@ import {
 const options = { skip: skipWithoutServer('quoin'), timeout: 120_000 };
 const LENIENT = '--strict-reconfig-check=false';
 
-test('the limit of the member that is asked holds on all', options, async (t) => {
+test('the learner limit of the member that gets the request applies to all', options, async (t) => {
   const cluster = await ClusterProcess.prepare('quoin', { size: 2, flags: [LENIENT] });
   t.after(() => cluster.stop());
   for (const [i, member] of cluster.members.entries()) member.addFlags(`--max-learners=${3 - i}`);
@@ -31,7 +31,7 @@ test('the limit of the member that is asked holds on all', options, async (t) =>
   assert.equal((await other.cluster.memberList({ linearizable: true })).members.length, 5);
 });
 
-test('root, known by its certificate, has a promotion judged through a follower', options, async (t) => {
+test('root, identified by its certificate, can promote through a follower', options, async (t) => {
   const authority = await TestAuthority.make('clients');
   const [server, root] = await Promise.all([authority.issue(), authority.issue({ commonName: 'root' })]);
   const access = { ca: authority.ca, ...root };

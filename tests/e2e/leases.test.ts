@@ -44,7 +44,7 @@ const lease = async (client: RawClient, method: string, request: Message): Promi
 };
 
 test(
-  'what is left of a lease survives the loss of the leader, and so does what keeps it alive',
+  "a lease's remaining time and its keep-alive stream survive the loss of the leader",
   { skip: skip || (program === 'etcd' ? 'etcd begins anew with the full time' : false) },
   async () => {
     const cluster = await ClusterProcess.launch(program, { size: 3 });

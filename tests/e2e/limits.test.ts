@@ -51,7 +51,7 @@ describe('limits', { skip: skipWithoutServer(program) }, () => {
     assert.equal(answer['deleted'], 1);
   });
 
-  test('an answer may be far larger than a request', async () => {
+  test('a response may be far larger than a request', async () => {
     for (let i = 0; i < 20; i++) await put(client, `large/${i}`, Buffer.alloc(1_000_000, i));
     const answer = await call(client, 'Range', 'Range', { key: key('large/'), range_end: key('large0') });
     const kvs = answer['kvs'] as Message[];

@@ -69,7 +69,7 @@ describe('locks and elections of three members', { skip }, () => {
     await cluster.stop();
   });
 
-  test('one at a time holds a lock, in whatever order and through whatever member it is asked for', async () => {
+  test('a lock has one holder at a time, in any order and through any member', async () => {
     const rounds = 5;
     let holders = 0;
     let counter = 0;
@@ -92,7 +92,7 @@ describe('locks and elections of three members', { skip }, () => {
     assert.deepEqual(await keysUnder(clients[0]!, 'one'), []);
   });
 
-  test('who goes away while he waits leaves nothing behind', async () => {
+  test('a waiter that disconnects leaves no key behind', async () => {
     const [holder, other] = clients as [TestClient, TestClient];
     for (const id of [1n, 2n]) await holder.lease.grant({ id, ttl: 60 });
     await holder.lock.lock({ name: 'gone', lease: 1n });
@@ -150,7 +150,7 @@ describe('locks and elections of three members', { skip }, () => {
 describe('locks and elections of one member', { skip }, () => {
   const flags = ['--bcrypt-cost=4'];
 
-  test('answers are the same through the members of a cluster', async () => {
+  test('responses are the same through every member of a cluster', async () => {
     const member = await MemberProcess.launch(program, { flags });
     const cluster = await ClusterProcess.launch(program, { size: 3, flags });
     try {
@@ -168,7 +168,7 @@ describe('locks and elections of one member', { skip }, () => {
   });
 
   test(
-    'a candidate whose lease ended while it waited does not lead',
+    'a candidate whose lease expired while it waited does not lead',
     { skip: program === 'etcd' ? 'etcd tells it that it leads' : false },
     async () => {
       const member = await MemberProcess.launch(program);
@@ -189,7 +189,7 @@ describe('locks and elections of one member', { skip }, () => {
   );
 
   test(
-    'once auth is on, too, who gives up leaves nothing behind',
+    'with auth enabled, a waiter that cancels leaves no key behind',
     { skip: program === 'etcd' ? 'etcd clears up without rights, and so does not' : false },
     async () => {
       const member = await MemberProcess.launch(program, { flags });

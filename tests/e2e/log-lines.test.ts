@@ -52,7 +52,7 @@ describe("a member's log", { skip: skipWithoutServer('quoin') }, () => {
     removeDir(member.dataDir);
   });
 
-  test('each line has what pipelines parse', () => {
+  test('each line has the fields that log pipelines parse', () => {
     const lines = linesOf(member);
     assert.ok(lines.length > 10);
     for (const line of lines) {
@@ -63,7 +63,7 @@ describe("a member's log", { skip: skipWithoutServer('quoin') }, () => {
     }
   });
 
-  test('the start tells the whole configuration, but no secrets', async () => {
+  test('the start logs the whole configuration, but no secrets', async () => {
     const line = await lineOf(member, 'starting an etcd server');
     const expected = {
       name: member.name,
@@ -86,7 +86,7 @@ describe("a member's log", { skip: skipWithoutServer('quoin') }, () => {
     await lineOf(member, 'ready to serve client requests');
   });
 
-  test('upkeep says when it was through, and for how long it took', async () => {
+  test('maintenance logs its completion and its duration', async () => {
     for (let i = 0; i < 30; i++) await client.kv.put({ key: 'k', value: String(i) });
     await lineOf(member, 'saved snapshot to disk');
     await client.kv.compact({ revision: 20, physical: true });
@@ -105,7 +105,7 @@ describe("a member's log", { skip: skipWithoutServer('quoin') }, () => {
     assert.ok(Number(sent['total-bytes']) > 0);
   });
 
-  test('alarms are told when they are raised and disarmed', async () => {
+  test('alarms are logged when they are raised and disarmed', async () => {
     const value = 'v'.repeat(QUOTA_BYTES);
     await assert.rejects(client.kv.put({ key: 'large', value }));
     assert.equal((await lineOf(member, 'alarm raised'))['alarm'], 'NOSPACE');
@@ -116,7 +116,7 @@ describe("a member's log", { skip: skipWithoutServer('quoin') }, () => {
     assert.equal((await lineOf(member, 'alarm disarmed'))['alarm'], 'NOSPACE');
   });
 
-  test('changes of users and roles are told, passwords are not', async () => {
+  test('changes of users and roles are logged, and passwords are not', async () => {
     await client.auth.userAdd({ name: 'root', password: SECRET });
     await client.auth.roleAdd({ name: 'root' });
     await client.auth.userGrantRole({ user: 'root', role: 'root' });
@@ -130,7 +130,7 @@ describe("a member's log", { skip: skipWithoutServer('quoin') }, () => {
   });
 });
 
-test('members say who leads, who comes and who goes', { skip: skipWithoutServer('quoin') }, async () => {
+test('members log leader changes, additions and removals', { skip: skipWithoutServer('quoin') }, async () => {
   const cluster = await ClusterProcess.launch('quoin', { size: 3, readyTimeoutMs: WAIT_TIMEOUT_MS });
   const members = [...cluster.members];
   try {

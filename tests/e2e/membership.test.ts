@@ -159,7 +159,7 @@ describe('changes of the members', { skip: skipWithoutServer(program), concurren
     });
   });
 
-  test('of learners that are added at the same moment one is, and all who asked are told', async (t) => {
+  test('one of several concurrently added learners is accepted, and every request gets a response', async (t) => {
     if (program === 'etcd') return t.skip('etcd lets those wait whose change it passed over');
     await withCluster(3, async (cluster) => {
       await sleep(HEALTHY_AFTER_MS);
@@ -178,7 +178,7 @@ describe('changes of the members', { skip: skipWithoutServer(program), concurren
     });
   });
 
-  test('a learner at a port that no machine has harms nobody, also after a restart', async () => {
+  test('a learner with an invalid port does no harm, also after a restart', async () => {
     await withCluster(1, async (cluster) => {
       const [only] = cluster.members;
       const peerUrls = ['http://127.0.0.1:65536'];
@@ -198,7 +198,7 @@ describe('changes of the members', { skip: skipWithoutServer(program), concurren
     });
   });
 
-  test('who the members are survives a kill of all of them', async () => {
+  test('the member list survives a kill of all members', async () => {
     await withCluster(3, async (cluster) => {
       await sleep(HEALTHY_AFTER_MS);
       const [first, second, third] = cluster.members;

@@ -141,7 +141,7 @@ describe('metrics of a cluster', { skip: skipWithoutServer('quoin') }, () => {
     assert.equal(metricSum(now, 'etcd_mvcc_put_total'), PUTS + 2);
   });
 
-  test('say who leads, and who is connected', async () => {
+  test('show the leader and the connected peers', async () => {
     for (const member of cluster.members) {
       const now = await scrape(member);
       assert.equal(metricSum(now, 'etcd_server_has_leader'), 1);
@@ -208,7 +208,7 @@ test('the metrics port speaks TLS if its URL says so', { skip: skipWithoutServer
   }
 });
 
-test('/debug/vars is what it is in etcd', { skip: skipWithoutServer('quoin') }, async () => {
+test("/debug/vars has etcd's content", { skip: skipWithoutServer('quoin') }, async () => {
   const member = await MemberProcess.launch('quoin');
   try {
     const { status, body, headers } = await httpGet(`${member.clientUrl}/debug/vars`);

@@ -15,7 +15,7 @@ async function restart(member: MemberProcess, ...flags: string[]): Promise<void>
 }
 
 describe('from the own peer protocol to that of etcd', { skip: skipWithoutServer('quoin') }, () => {
-  test('all members are told one by one, while clients write', async (t) => {
+  test('all members are switched one by one, while clients write', async (t) => {
     const cluster = await ClusterProcess.prepare('quoin');
     t.after(() => cluster.stop());
     const { members } = cluster;

@@ -55,7 +55,7 @@ async function makeRoom(client: TestClient): Promise<void> {
 }
 
 describe('quota', { skip: skipWithoutServer(program) }, () => {
-  test('a full member says so, survives a restart as such, and takes puts again once there is room', async () => {
+  test('a full member raises NOSPACE, keeps it after a restart, and accepts puts once there is space', async () => {
     const member = await MemberProcess.launch(program, { flags: [`--quota-backend-bytes=${QUOTA_BYTES}`] });
     try {
       const client = connect(member.endpoint);
@@ -121,7 +121,7 @@ describe('quota', { skip: skipWithoutServer(program) }, () => {
     }
   });
 
-  test('alarms and upkeep answer as etcd does', async () => {
+  test('alarms and maintenance calls respond as in etcd', async () => {
     const member = await MemberProcess.launch(program);
     try {
       assert.deepEqual(await MaintenanceScenario.run(member.endpoint), MAINTENANCE_EXPECTED);

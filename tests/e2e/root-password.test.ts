@@ -24,7 +24,7 @@ async function startsLocked(member: MemberProcess): Promise<void> {
   assert.match(await response.text(), /user name is empty/);
 }
 
-test('three members serve nobody without a password, also after the loss of a disk', async (t) => {
+test('three members serve no client without a password, also after the loss of a disk', async (t) => {
   const flags = ['--autopilot', '--bcrypt-cost=4'];
   const cluster = await prepare(t, { flags, env: { ETCD_ROOT_PASSWORD: PASSWORD } });
   await Promise.all(cluster.members.map(startsLocked));

@@ -17,7 +17,7 @@ const codeOf = (call: Promise<unknown>): Promise<number> =>
     (error: { code: number }) => error.code,
   );
 
-test('a stop ends what would wait without end, and clients go on elsewhere', { skip }, async (t) => {
+test('a stop ends open-ended calls, and clients continue at other members', { skip }, async (t) => {
   const cluster = await ClusterProcess.launch(program, { size: 3 });
   const leader = await cluster.leader();
   const other = connect(cluster.members.find((member) => member !== leader)!.endpoint);

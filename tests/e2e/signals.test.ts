@@ -52,7 +52,7 @@ async function withMember(
   }
 }
 
-test('a member goes on after signals that are not for it', { skip }, () =>
+test('a member keeps running after unrelated signals', { skip }, () =>
   withMember({}, async (member) => {
     await member.start();
     for (const signal of IGNORED) {
@@ -81,7 +81,7 @@ test('SIGUSR1 opens no debugger, however early it comes', { skip }, async () => 
   }
 });
 
-test('a terminal that closes ends a member', { skip }, () =>
+test('closing the terminal stops a member', { skip }, () =>
   withMember({}, async (member) => {
     await member.start();
     assert.deepEqual(await member.stop('SIGHUP'), { code: null, signal: 'SIGHUP' });
@@ -123,7 +123,7 @@ for (const [signal, code] of [
   ['SIGINT', 0],
   ['SIGHUP', 2],
 ] as const) {
-  test(`the first process of a container ends at once by ${signal}`, { skip: skipApart }, () =>
+  test(`the first process of a container exits at once on ${signal}`, { skip: skipApart }, () =>
     withMember({ launcher: APART }, async (member) => {
       await member.start();
       const began = performance.now();
@@ -156,7 +156,7 @@ const skipBash =
   skipUnless(findInPath('bash') !== undefined, 'there is no bash');
 
 for (const redirection of ['>&- 2>&-', '> >(head -c 1 >/dev/null) 2>&1']) {
-  test(`a member goes on when nobody reads its log: ${redirection}`, { skip: skipBash }, () =>
+  test(`a member keeps running when its log has no reader: ${redirection}`, { skip: skipBash }, () =>
     withMember({ launcher: ['bash', '-c', `exec "$0" "$@" ${redirection}`] }, async (member) => {
       await member.start();
       await sleep(100);

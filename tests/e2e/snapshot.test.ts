@@ -76,7 +76,7 @@ const RECEIVING = 'receiving database snapshot';
 const SAVED = 'received and saved database snapshot';
 const INSTALLED = 'applied snapshot';
 
-describe('members that lag beyond the log', { skip: skipWithoutServer(program) }, () => {
+describe("members behind the leader's compacted log", { skip: skipWithoutServer(program) }, () => {
   let cluster: ClusterProcess;
 
   before(async () => {

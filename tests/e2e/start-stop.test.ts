@@ -47,32 +47,36 @@ test('the first start serves, and says so', { skip }, (t) =>
   }),
 );
 
-test('who connects while the member starts is answered when it serves', { skip }, async () => {
-  const member = await MemberProcess.prepare(program);
-  const client = new RawClient(member.endpoint);
-  try {
-    member.spawn();
-    const early: Promise<number>[] = [];
-    const deadline = Date.now() + 15_000;
-    // A connection that is refused came before the port was open; each that was accepted must get its answer.
-    while (!member.log.includes('ready to serve client requests') && Date.now() < deadline) {
-      early.push(
-        httpGet(`${member.clientUrl}/health`, 10_000).then((answer) => answer.status, refusedOrThrow),
+test(
+  'a client that connects during the start gets its response when the member is ready',
+  { skip },
+  async () => {
+    const member = await MemberProcess.prepare(program);
+    const client = new RawClient(member.endpoint);
+    try {
+      member.spawn();
+      const early: Promise<number>[] = [];
+      const deadline = Date.now() + 15_000;
+      // A connection that is refused came before the port was open; each that was accepted must get its answer.
+      while (!member.log.includes('ready to serve client requests') && Date.now() < deadline) {
+        early.push(
+          httpGet(`${member.clientUrl}/health`, 10_000).then((answer) => answer.status, refusedOrThrow),
+        );
+        await sleep(2);
+      }
+      const statuses = await Promise.all(early);
+      assert.deepEqual(
+        [...new Set(statuses)].filter((status) => ![REFUSED, 200, 503].includes(status)),
+        [],
       );
-      await sleep(2);
+      await eventually(() => member.log.includes('ready to serve'), { details: () => member.log });
+      assert.equal(await put(client, 'a', '1'), 2);
+    } finally {
+      client.close();
+      await member.stop('SIGKILL');
     }
-    const statuses = await Promise.all(early);
-    assert.deepEqual(
-      [...new Set(statuses)].filter((status) => ![REFUSED, 200, 503].includes(status)),
-      [],
-    );
-    await eventually(() => member.log.includes('ready to serve'), { details: () => member.log });
-    assert.equal(await put(client, 'a', '1'), 2);
-  } finally {
-    client.close();
-    await member.stop('SIGKILL');
-  }
-});
+  },
+);
 
 const REFUSED = -1;
 
@@ -115,7 +119,7 @@ for (const signal of ['SIGTERM', 'SIGINT', 'SIGKILL'] as const) {
   );
 }
 
-test('a stop by signal waits for calls under way, and ends watches', { skip }, () =>
+test('a stop by signal waits for calls in progress, and ends watches', { skip }, () =>
   withMember(async (member, client) => {
     const stream = client.stream('/etcdserverpb.Watch/Watch', () => {});
     stream.send(encode('WatchRequest', { create_request: { key: Buffer.from('a') } }));

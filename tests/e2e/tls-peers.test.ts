@@ -133,7 +133,7 @@ describe('TLS between members', { skip: skipWithoutServer(program) }, () => {
     }
   });
 
-  test('where the certificate comes from does not count if that is not asked for', async () => {
+  test("the peer's address is not checked against its certificate if that check is disabled", async () => {
     const [client, server] = await Promise.all([
       authority.issue({ hosts: ['192.0.2.1'] }),
       authority.issue({ hosts: ['127.0.0.1'] }),

@@ -109,7 +109,7 @@ describe('files that change', { skip: skipWithoutServer('quoin') }, () => {
     });
   }
 
-  test('a new certificate is shown to whoever connects next', async () => {
+  test('a new certificate is presented to the next connection', async () => {
     assert.equal(await serialShown(), byFirst.serial);
     assert.ok(await isLetIn(accessOf(first, byFirst)));
     const renewed = await first.issue();
@@ -120,7 +120,7 @@ describe('files that change', { skip: skipWithoutServer('quoin') }, () => {
     assert.match(member.log, /"reloaded TLS files"/);
   });
 
-  test('a certificate that cannot be used is told, and the former one goes on', async () => {
+  test('an unusable certificate is logged, and the previous one stays in use', async () => {
     const before = await serialShown();
     writeFileSync(at.cert, 'half a certif');
     assert.equal(await serialShown(), before);
@@ -132,7 +132,7 @@ describe('files that change', { skip: skipWithoutServer('quoin') }, () => {
     assert.equal(await serialShown(), bySecond.serial);
   });
 
-  test('a new authority lets its own in, and the former one is forgotten', async () => {
+  test('a new CA admits its certificates, and the previous CA no longer does', async () => {
     // The member shows the second authority's certificate by now.
     const oldClient = accessOf(second, byFirst);
     const newClient = accessOf(second, bySecond);
@@ -143,7 +143,7 @@ describe('files that change', { skip: skipWithoutServer('quoin') }, () => {
     assert.equal(await isLetIn(oldClient), false);
   });
 
-  test('who is revoked is not let in again', async () => {
+  test('a revoked certificate is rejected on the next connection', async () => {
     const other = accessOf(second, await second.issue());
     assert.ok(await isLetIn(other));
     assert.ok(await isLetIn(accessOf(second, bySecond)));

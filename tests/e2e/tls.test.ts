@@ -122,7 +122,7 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     await member.stop();
   });
 
-  test('ALPN chooses HTTP/2, else HTTP/1.1, and refuses who speaks neither', async () => {
+  test('ALPN selects HTTP/2 or else HTTP/1.1, and rejects a client that offers neither', async () => {
     const member = await launch({ ca: authority.ca }, []);
     const options = tlsOptions({ ca: authority.ca });
     for (const [offered, chosen] of [
@@ -184,7 +184,7 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     await member.stop();
   });
 
-  test('client certificates are asked for, and must be of the authority and of today', async () => {
+  test('client certificates are required, and must be from the CA and currently valid', async () => {
     const [good, foreign, old] = await Promise.all([
       authority.issue({ commonName: 'somebody' }),
       stranger.issue({ commonName: 'somebody' }),
@@ -204,7 +204,7 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     await member.stop();
   });
 
-  test('of certificates with other names than the allowed ones none is taken, as the file of flags says', async () => {
+  test('certificates without a name that the configuration file allows are rejected', async () => {
     const [good, other] = await Promise.all([
       authority.issue({ commonName: 'one' }),
       authority.issue({ commonName: 'two', hosts: ['one'] }),
@@ -267,7 +267,7 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
 
   // etcd takes the second alone.
   for (const format of isQuoin ? (['pem', 'der'] as const) : (['der'] as const)) {
-    test(`what a revocation list in ${format} names is not taken`, async () => {
+    test(`a certificate in a revocation list in ${format} is rejected`, async () => {
       const [good, revoked] = await Promise.all([authority.issue(), authority.issue()]);
       const crl = join(tempDir('crl'), `list.${format}`);
       await authority.revoke(crl, [revoked.serial], format);
@@ -410,7 +410,7 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     await member.kill9();
   });
 
-  test('a certificate that is checked, but not asked for as the user, is nobody', async () => {
+  test('a verified certificate is no user without --client-cert-auth', async () => {
     const root = await authority.issue({ commonName: 'root' });
     const access = { ca: authority.ca, ...root };
     const member = await launch(access, [`--trusted-ca-file=${authority.ca}`]);
@@ -426,7 +426,7 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     await member.stop();
   });
 
-  test('who connects and says nothing keeps nobody out', async () => {
+  test('a silent connection does not block other clients', async () => {
     const member = await launch({ ca: authority.ca }, []);
     const silent = Array.from({ length: 300 }, () =>
       connectPlain(member.clientPort, '127.0.0.1').on('error', () => {}),
@@ -444,7 +444,7 @@ describe('TLS for clients', { skip: skipWithoutServer(program) }, () => {
     await member.stop();
   });
 
-  test('what cannot be used is said at start', async () => {
+  test('unusable TLS files give an error at the start', async () => {
     const other = await authority.issue();
     const nonsense = join(tempDir('tls'), 'nonsense.pem');
     writeFileSync(nonsense, 'nonsense');

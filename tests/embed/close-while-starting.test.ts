@@ -6,7 +6,7 @@ import { openInMemory } from '../../src/embed/memory-storage.js';
 import { Server } from '../../src/embed/server.js';
 import { freePort } from '../harness/index.js';
 
-test('closed while it waits for the other members, its start ends with it', { timeout: 10_000 }, async () => {
+test('closing a server that waits for other members also ends its start', { timeout: 10_000 }, async () => {
   const [client, own, absent] = [await freePort(), await freePort(), await freePort()];
   const url = (port: number): string => `http://127.0.0.1:${port}`;
   const command = readServerConfig(

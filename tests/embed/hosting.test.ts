@@ -10,7 +10,7 @@ import { freePort, REPOSITORY_ROOT, removeDir, runCommand, tempDir } from '../ha
 
 const BOUNDED = { timeout: 60_000 };
 
-test('reset empties a server, and its clients go on', BOUNDED, async () => {
+test('reset empties a server, and its clients keep working', BOUNDED, async () => {
   await using server = await startServer({ memory: true });
   await using client = connect(server.endpoints);
   let hasEnded = false;

@@ -29,7 +29,7 @@ test('a server in memory serves at a free port, and leaves no file', async () =>
   assert.equal(existsSync('default.etcd'), before);
 });
 
-test('what was acknowledged on disk is there after a restart in the same process', async () => {
+test('acknowledged writes survive a restart in the same process', async () => {
   await withFolder(async (folder) => {
     const dataDir = join(folder, 'data');
     const listen = `http://127.0.0.1:${await freePort()}`;
@@ -59,7 +59,7 @@ test('a port in use is an error that leaves nothing open, and the same options w
   });
 });
 
-test('options that cannot be are refused with the words of the command line', async () => {
+test('invalid options give the same errors as on the command line', async () => {
   const unknown = startServer({ memory: true, flags: { 'no-such-flag': 1 } });
   await assert.rejects(
     unknown,

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { ClientClosedError, Etcd3 } from '../../src/exports/etcd3.js';
 import { startServer } from '../../src/exports/server.js';
 
-test('a closed client keeps nobody waiting', async () => {
+test('a closed client leaves no call pending', async () => {
   const server = await startServer({ memory: true });
   const client = new Etcd3({ hosts: [...server.endpoints] });
   await client.put('a').value('1');

@@ -5,7 +5,7 @@ import { startServer } from '../../src/exports/server.js';
 import { REPOSITORY_ROOT, removeDir, runCommand, TestAuthority } from '../harness/index.js';
 
 test(
-  'it ends without close, by TLS with NODE_EXTRA_CA_CERTS and another name',
+  'the process exits without close, over TLS with NODE_EXTRA_CA_CERTS and another name',
   { timeout: 60_000 },
   async (t) => {
     const authority = await TestAuthority.make('one');

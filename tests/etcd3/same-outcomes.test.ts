@@ -12,7 +12,7 @@ import { openEtcd, openQuoin, releaseTimers, stageOn, type Target } from './stag
 const GROUPS = { ...KEY_SCENARIOS, ...COORDINATION_SCENARIOS, ...SERVICE_SCENARIOS };
 
 function compare(server: string, open: () => Promise<Target>): void {
-  describe(`quoin/etcd3 does what etcd3 does, ${server}`, () => {
+  describe(`quoin/etcd3 behaves like etcd3, ${server}`, () => {
     const run = stageOn(open);
     for (const [group, scenarios] of Object.entries(GROUPS)) {
       describe(group, () => {

@@ -71,7 +71,7 @@ describe('etcd3 and quoin/etcd3 by TLS', () => {
     });
 
     test(
-      `${name} trusts nobody else, and is not trusted without one`,
+      `${name} trusts no other CA, and is rejected without a certificate`,
       { timeout: WAIT_TIMEOUT_MS },
       async () => {
         for (const end of [await read(etcd3, 200, stranger, own), await read(etcd3, 200, authority)]) {

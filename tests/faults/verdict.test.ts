@@ -154,7 +154,7 @@ test('a linearizable read of a state older than what had been seen is reported',
   assert.match(faultsOf(clients.history()), /answered at revision 3, but 4 had been seen before it began/);
 });
 
-test('a read that shows what was never there is reported', () => {
+test('a read of a value that was never written is reported', () => {
   const clients = threeWrites();
   const operation = clients.answered(read(true), 3, 3);
   const header: ResponseHeader = { clusterId: 1n, memberId: 1n, revision: 3, raftTerm: 2 };
@@ -184,7 +184,7 @@ test('a write without a response may have happened, once', () => {
   assert.equal(faultsOf(clients.history()), '');
 });
 
-test('a change that nobody asked for is reported, and so is one made before it was asked for', () => {
+test('a change without a request is reported, and so is one before its request', () => {
   const clients = new Clients();
   clients.answered(putOf('a', '1'), 2, 1);
   clients.answered(swap('a', '1', '3'), 4, 2);
@@ -245,7 +245,7 @@ test('failovers are too slow if their median is, and if there are at least three
   checkFailovers([9000, 9000]);
 });
 
-test('what members of etcd disagree on is a read of the past within a transaction', () => {
+test('etcd members disagree on a historical read within a transaction', () => {
   const past = RangeRequest.create({ key: ALL, revision: 3 });
   const inner = TxnRequest.create({ failure: [RequestOp.create({ requestRange: past })] });
   const txn = TxnRequest.create({ success: [RequestOp.create({ requestTxn: inner })] });

@@ -38,7 +38,7 @@ for (const program of ['quoin', 'etcd'] as const) {
       await member.kill9();
     });
 
-    test('ls lists one level, and escapes what a terminal would act on', async () => {
+    test('ls lists one level, and escapes terminal control characters', async () => {
       const { stdout } = await ctl('ls', '-l', '/app/');
       assert.equal(stdout, '           /app/\\x1b[2Jx\n     2500  /app/jobs/\n           /app/pay\n');
       assert.equal((await ctl('ls', '/app/jobs/')).stdout.split('\n').length, 2501);
@@ -88,7 +88,7 @@ for (const program of ['quoin', 'etcd'] as const) {
       assert.deepEqual([rest.revisions.length, rest.next, rest.compactRevision], [1, 0, next - 1]);
     });
 
-    test('a user sees only readable keys, and is told so', async () => {
+    test('a user sees only readable keys, with a notice', async () => {
       for (const line of [
         'user add root:r',
         'user add ann:a',

@@ -17,7 +17,7 @@ async function answersOf(program: Program): Promise<readonly string[]> {
 }
 
 test(
-  'auth answers as etcd does',
+  'auth responds as in etcd',
   { skip: skipWithoutServer('etcd') || skipWithoutServer('quoin') },
   async () => {
     const [etcd, quoin] = [await answersOf('etcd'), await answersOf('quoin')];

@@ -42,7 +42,7 @@ describe('the members of a cluster', { skip: needs }, () => {
     assert.equal(outcome('remove one that runs'), `14 ${ETCD}unhealthy cluster`);
   });
 
-  test('every answer is etcd’s', (t) => {
+  test("every response equals etcd's", (t) => {
     if (expected === undefined) return t.skip('etcd is not there to compare with');
     assert.deepEqual(transcript, expected);
   });

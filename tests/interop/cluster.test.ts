@@ -55,12 +55,12 @@ describe('etcdctl and a cluster of three', { skip: needs }, () => {
     );
   });
 
-  test('the lead moves where it is told to', () => {
+  test('leadership moves to the requested member', () => {
     const moves = transcript.filter((entry) => entry.startsWith('then leads'));
     assert.deepEqual(moves, ['then leads m2', 'then leads m1']);
   });
 
-  test('every answer is etcd’s', (t) => {
+  test("every response equals etcd's", (t) => {
     if (expected === undefined) return t.skip('etcd is not there to compare with');
     assert.deepEqual(transcript, expected);
   });

@@ -149,7 +149,7 @@ describe('curl', { skip }, () => {
     assert.match(unknown.stderr, /< grpc-message: unknown method Nope for service etcdserverpb.KV/);
   });
 
-  test('what is no gRPC over HTTP/2 is refused with 415', async () => {
+  test('a request that is not gRPC over HTTP/2 is rejected with 415', async () => {
     const { status, headers } = await request('/health', '--http2-prior-knowledge');
     assert.equal(status, 415);
     assert.match(headers, /grpc-status: 3/);

@@ -118,7 +118,7 @@ for (const { path, version } of clients) {
       assert.match(duplicate.stderr, /Error: etcdserver: duplicate key given in txn request/);
     });
 
-    test('errors reach the user as etcd words them', async () => {
+    test("errors reach the user with etcd's text", async () => {
       await refused('etcdserver: key is not provided', 'put', '', 'x');
       await refused('etcdserver: mvcc: required revision is a future revision', 'get', 'a', '--rev=100000');
       await refused('etcdserver: key not found', 'put', 'no-such-key', '--ignore-value');
@@ -128,7 +128,7 @@ for (const { path, version } of clients) {
       assert.match(large.stderr, /Error: etcdserver: request is too large/);
     });
 
-    test('watch replays history from a revision in order, and goes on live', async () => {
+    test('watch replays history from a revision in order, and continues with live events', async () => {
       await ok('put', 'w/a', '1');
       const first = JSON.parse(await ok('get', 'w/a', '-w', 'json')).header.revision as number;
       await ok('put', 'w/b', '2');
@@ -212,7 +212,7 @@ for (const { path, version } of clients) {
       assert.equal(list, `${id}, started, ${member.name}, ${peerUrl}, ${member.clientUrl}, false\n`);
     });
 
-    test('compaction, and what it takes away', async () => {
+    test('compaction removes old revisions', async () => {
       const revision = JSON.parse(await ok('get', 'a', '-w', 'json')).header.revision as number;
       await ok('put', 'a', 'newest');
       assert.equal(

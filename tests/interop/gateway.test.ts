@@ -14,7 +14,7 @@ async function answersOf(program: Program): Promise<readonly string[]> {
 }
 
 test(
-  'the JSON gateway answers as that of etcd',
+  "the JSON gateway responds like etcd's",
   { skip: skipWithoutServer('etcd') || skipWithoutServer('quoin') },
   async () => {
     const [etcd, quoin] = [await answersOf('etcd'), await answersOf('quoin')];

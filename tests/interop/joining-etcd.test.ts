@@ -9,7 +9,7 @@ import { freePort, MemberProcess, skipWithoutServer } from '../harness/index.js'
 import { sha1 } from '../support/server/member-fixture.js';
 
 test(
-  'a joiner learns who the members are, and that they are of etcd’s',
+  'a joiner learns the member list, and that the members run etcd',
   {
     skip: skipWithoutServer('etcd'),
   },

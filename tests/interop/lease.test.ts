@@ -80,7 +80,7 @@ for (const path of clients) {
         assert.equal(await ok('lease', 'list'), 'found 0 leases\n');
       });
 
-      test('a lease that nobody keeps alive ends, its keys with it', async () => {
+      test('a lease without keep-alives expires, and its keys are deleted', async () => {
         assert.match(await ok('lease', 'grant', '1'), / granted with TTL\(2s\)\n$/);
         const id = await grant(2);
         await ok('put', 'ends', 'v', `--lease=${id}`);
@@ -92,7 +92,7 @@ for (const path of clients) {
         assert.equal(await ok('lease', 'list'), 'found 0 leases\n');
       });
 
-      test('what is refused is refused in the same words', async () => {
+      test('invalid requests give the same errors', async () => {
         const refused = async (code: number, message: string, ...args: string[]): Promise<void> => {
           const result = await ctl(...args);
           assert.deepEqual([result.code, result.stderr.includes(message)], [code, true], result.stderr);

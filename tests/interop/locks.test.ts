@@ -14,7 +14,7 @@ async function answersOf(program: Program): Promise<readonly string[]> {
 }
 
 test(
-  'locks and elections answer as those of etcd do',
+  'locks and elections respond as in etcd',
   { skip: skipWithoutServer('etcd') || skipWithoutServer('quoin') },
   async () => {
     const [etcd, quoin] = await Promise.all([answersOf('etcd'), answersOf('quoin')]);

@@ -14,7 +14,7 @@ async function answersOf(program: Program): Promise<readonly string[]> {
 }
 
 test(
-  'alarms and upkeep answer as etcd does',
+  'alarms and maintenance calls respond as in etcd',
   { skip: skipWithoutServer('etcd') || skipWithoutServer('quoin') },
   async () => {
     const [etcd, quoin] = [await answersOf('etcd'), await answersOf('quoin')];

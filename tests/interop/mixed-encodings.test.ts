@@ -19,7 +19,7 @@ const PUT = field(2, KEY, field(2, encodeUtf8('v')));
 /** With a range at a revision, a transaction is proposed behind a read barrier. */
 const OLD_RANGE = field(2, field(1, KEY, Uint8Array.of(0x20, 1)));
 
-test('requests in odd words', { skip }, async (t) => {
+test('requests with unusual encodings', { skip }, async (t) => {
   const cluster = await ClusterProcess.launch('etcd', { size: 1 });
   t.after(() => cluster.stop());
   const quoin = await cluster.add(cluster.members[0]!, { program: 'quoin' });
@@ -33,7 +33,7 @@ test('requests in odd words', { skip }, async (t) => {
     await cluster.agree(5000);
   });
 
-  await t.test('an unknown group that ends by another number is passed over', async () => {
+  await t.test('an unknown group that ends with another field number is skipped', async () => {
     await txn(field(2, PUT), OLD_RANGE, Uint8Array.of(0x53, 0x5c));
     await txn(field(2, field(2, KEY, Uint8Array.of(0x53, 0x5c))));
     await client.raw('/etcdserverpb.KV/Put', concatBytes([KEY, Uint8Array.of(0x53, 0x5c)]));
@@ -45,12 +45,15 @@ test('requests in odd words', { skip }, async (t) => {
     await cluster.agree(5000);
   });
 
-  await t.test('what nests too deep is refused, even if a put takes its place', async () => {
-    let nested = field(4, field(2));
-    for (let depth = 2; depth < MESSAGE_DEPTH_MAX; depth += 2) nested = field(4, field(2, nested));
-    await assert.rejects(txn(field(2, nested, PUT), OLD_RANGE), /recursion depth/);
-    await cluster.agree(5000);
-  });
+  await t.test(
+    'a request that is nested too deeply is rejected, even if a put replaces that part',
+    async () => {
+      let nested = field(4, field(2));
+      for (let depth = 2; depth < MESSAGE_DEPTH_MAX; depth += 2) nested = field(4, field(2, nested));
+      await assert.rejects(txn(field(2, nested, PUT), OLD_RANGE), /recursion depth/);
+      await cluster.agree(5000);
+    },
+  );
 
   await t.test('names that are no UTF-8, which etcd takes, stay apart and outlast a start', async (inner) => {
     const etcd = connect(cluster.members[0]!.endpoint);

@@ -48,14 +48,17 @@ test('a transaction that puts, and reads at a revision that there is not', { ski
     }
   });
 
-  await t.test('through etcd, Quoin does as the member that was not asked, also after kill -9', async () => {
-    await cluster.processes.lead(other);
-    await cluster.untilServing(asked);
-    await refuses(asked, [false, !allCheck, !allCheck]);
-    await quoin.kill9();
-    await quoin.start();
-    await untilEqual(allCheck ? cluster.members : [other, quoin]);
-  });
+  await t.test(
+    'through etcd, Quoin behaves like the etcd member that did not get the request, also after kill -9',
+    async () => {
+      await cluster.processes.lead(other);
+      await cluster.untilServing(asked);
+      await refuses(asked, [false, !allCheck, !allCheck]);
+      await quoin.kill9();
+      await quoin.start();
+      await untilEqual(allCheck ? cluster.members : [other, quoin]);
+    },
+  );
 });
 
 async function login(cluster: MixedCluster, name: string): Promise<string> {
@@ -158,7 +161,7 @@ test('a user without rights under an alarm', { skip }, async (t) => {
   }
   await assert.rejects(kv.put({ key: 'more' }), NO_SPACE);
 
-  await t.test('through Quoin it is refused, and no member carries it out', async () => {
+  await t.test('through Quoin it is rejected, and no member applies it', async () => {
     await trespass(quoin);
     const metadata = { token: await login(cluster, 'nobody') };
     await assert.rejects(auth.userGrantRole({ user: 'nobody', role: 'root' }, { metadata }), DENIED);

@@ -60,7 +60,7 @@ describe('leases in a cluster of etcd and Quoin', { skip }, () => {
     await assertRenewed(id);
   });
 
-  test('a leader of etcd’s renews in full what has run down under one of Quoin’s', async () => {
+  test('an etcd leader fully renews a lease that ran down under a Quoin leader', async () => {
     const id = await pastItsHalf(quoin);
     await lead(etcd);
     await renew(id);

@@ -91,12 +91,12 @@ async function stopUnderLoad(cluster: MixedCluster, stopped: MemberProcess): Pro
   );
 }
 
-test('two of etcd’s and one of Quoin’s lead in turn', { skip }, async (t) => {
+test('two etcd members and one Quoin member each lead', { skip }, async (t) => {
   await workInTurn(await MixedCluster.launch(t, ['etcd', 'quoin']));
 });
 
 test(
-  'one of etcd’s and two of Quoin’s lead in turn, and one of each kind is stopped',
+  'one etcd member and two Quoin members each lead, and one of each kind is stopped',
   { skip },
   async (t) => {
     const cluster = await MixedCluster.launch(t, ['quoin', 'quoin']);

@@ -205,7 +205,7 @@ describe('npm etcd3', { skip: skipWithoutServer(program) }, () => {
     await lease.revoke();
   });
 
-  test('auth: users, roles, ranges, and a token that ends', async () => {
+  test('auth: users, roles, ranges, and a token that expires', async () => {
     const root = await client.user('root').create('secret');
     await client
       .role('root')
@@ -247,7 +247,7 @@ describe('npm etcd3', { skip: skipWithoutServer(program) }, () => {
     await assert.rejects(client.user('user').roles(), /user name not found/);
   });
 
-  test('upkeep and members', async () => {
+  test('maintenance and members', async () => {
     assert.deepEqual((await client.cluster.memberList({})).members.map(({ name }) => name).sort(), [
       'm1',
       'm2',

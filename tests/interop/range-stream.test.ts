@@ -50,7 +50,7 @@ describe('RangeStream', { skip: skipWithoutServer('quoin') }, () => {
     await member.stop();
   });
 
-  test('its pieces merge into the answer of Range', async () => {
+  test('its chunks add up to the response of Range', async () => {
     console.log(`SEED=${seed}`);
     const rng = new Prng(seed);
     for (let round = 0; round < 60; round++) {
@@ -83,7 +83,7 @@ describe('RangeStream', { skip: skipWithoutServer('quoin') }, () => {
     assert.deepEqual(kvs, before.kvs);
   });
 
-  test('what it cannot do is refused', async () => {
+  test('unsupported requests are rejected', async () => {
     await assert.rejects(merged(client, { key: 'k', sortOrder: SortOrder.DESCEND }), {
       code: 12,
       details: 'RangeStream does not support custom sort orders',
@@ -101,7 +101,7 @@ describe('RangeStream', { skip: skipWithoutServer('quoin') }, () => {
     });
   });
 
-  test('an answer that is not read takes no memory', { skip: process.platform !== 'linux' }, async () => {
+  test('an unread response takes no memory', { skip: process.platform !== 'linux' }, async () => {
     const value = 'x'.repeat(1_000_000);
     for (let i = 0; i < 150; i++) await client.kv.put({ key: `large/${i}`, value });
     const resting = residentBytes(member.pid);

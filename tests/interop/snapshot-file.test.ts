@@ -132,7 +132,7 @@ describe('a snapshot passes from etcd to Quoin and back', { skip }, () => {
     await etcd.stop();
   });
 
-  test('quoinutl says of the file what etcdutl says, in each format', async () => {
+  test('quoinutl reports the same status as etcdutl, in each format', async () => {
     for (const format of ['simple', 'json', 'fields', 'table']) {
       const args = ['snapshot', 'status', original, '-w', format];
       assert.equal(await ok(quoinutl, ...args), await ok(etcdutl, ...args), format);
@@ -143,7 +143,7 @@ describe('a snapshot passes from etcd to Quoin and back', { skip }, () => {
     assert.equal(found, hash);
   });
 
-  test('nothing is lost on the way, and both programs go on from it', async () => {
+  test('a round trip loses nothing, and both programs start from the file', async () => {
     const quoinFile = join(dir, 'quoin.db');
     const again = join(dir, 'again.db');
     await passThrough('quoin', original, quoinFile, async (member) => {
@@ -295,7 +295,7 @@ describe('a snapshot passes from etcd to Quoin and back', { skip }, () => {
     assert.deepEqual(readdirSync(join(target, 'member')).includes('wal'), true);
   });
 
-  test('wrong arguments are answered as etcdutl answers them', async () => {
+  test("wrong arguments give etcdutl's errors", async () => {
     const lines = [
       ['snapshot', 'status'],
       ['snapshot', 'status', join(dir, 'none.db')],

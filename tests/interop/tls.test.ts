@@ -134,7 +134,7 @@ describe('clients by TLS', { skip: skipWithoutServer('quoin') }, () => {
   for (const etcdctl of etcdctls) {
     const name = versionOf(etcdctl, ['version']);
     const skip = skipUnless(findServer('etcd') !== undefined, 'there is no etcd to compare with');
-    test(`${name} prints at Quoin what it prints at etcd`, { skip }, async () => {
+    test(`${name} prints the same against Quoin and etcd`, { skip }, async () => {
       const [etcd, quoin] = [await transcript('etcd', etcdctl), await transcript('quoin', etcdctl)];
       assert.deepEqual(quoin, etcd);
       assert.match(quoin.find((line) => line.startsWith('foreign'))!, /failed .*refused/);

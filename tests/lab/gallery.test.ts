@@ -127,7 +127,7 @@ test('a new cluster ends the scenario', { skip, timeout: 180_000 }, async () => 
   await lab.close();
 });
 
-test('no page asked elsewhere for anything, and none failed', { skip }, () => {
+test('no page contacted another origin, and none failed', { skip }, () => {
   assert.deepEqual(browser.foreign, []);
   assert.deepEqual(browser.errors, []);
 });

@@ -58,7 +58,7 @@ test('the bundle is small', { skip }, () => {
 });
 
 test(
-  'nobody meets a barrier, on a desk or on a phone, by day or by night',
+  'there are no accessibility violations, on desktop or phone, in light or dark mode',
   { skip, timeout: 240_000 },
   async () => {
     const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -163,7 +163,7 @@ test('keys step, play, select, crash, restart and cut off', { skip, timeout: 60_
 });
 
 test(
-  'a click cuts a link, the inspector one way of it, and a lasso parts the cluster',
+  'a click cuts a link, the inspector cuts one direction, and a lasso partitions the cluster',
   { skip, timeout: 60_000 },
   async () => {
     const lab = await browser.open();

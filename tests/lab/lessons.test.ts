@@ -133,7 +133,7 @@ test(
   },
 );
 
-test('no page asked elsewhere for anything, and none failed', { skip }, () => {
+test('no page contacted another origin, and none failed', { skip }, () => {
   assert.deepEqual(browser.foreign, []);
   assert.deepEqual(browser.errors, []);
 });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { REPOSITORY_ROOT, removeDir, runCommand } from '../harness/index.js';
 
-test('the reference is what the docstrings say today', async () => {
+test('the reference matches the current doc comments', async () => {
   const folder = `dist/reference-${process.pid}`;
   const script = join(REPOSITORY_ROOT, 'scripts/reference.mjs');
   try {

@@ -53,7 +53,7 @@ describe('quoin gateway', { skip: skipWithoutServer(programUnderTest()) }, () =>
     assert.match(gateway.log, new RegExp(`"activated".*${first!.endpoint}`));
   });
 
-  test('SIGTERM ends it', async () => {
+  test('SIGTERM stops it', async () => {
     assert.equal(await gateway.stop(), 'SIGTERM');
   });
 });

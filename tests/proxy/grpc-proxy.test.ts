@@ -105,7 +105,7 @@ describe('quoin grpc-proxy', { skip: skipWithoutServer(program) }, () => {
     assert.equal((await direct.get('outside'))?.value, 'x');
   });
 
-  test('proxies are registered, and callers are told of them in place of the members', async () => {
+  test('proxies register themselves, and the member list shows them instead of the members', async () => {
     const flags = ['--resolver-prefix=proxies', '--resolver-ttl=10'];
     const [one, two] = await Promise.all(
       ['one:1', 'two:2'].map((address) => launch(...flags, `--advertise-client-url=${address}`)),
@@ -133,7 +133,7 @@ describe('quoin grpc-proxy', { skip: skipWithoutServer(program) }, () => {
     assert.match(own, /grpc_server_handled_total\{grpc_code="OK",grpc_method="Range".* 50$/m);
   });
 
-  test('requests are logged if that is asked for, but no passwords', async () => {
+  test('requests are logged if that is enabled, without passwords', async () => {
     const { proxy, client } = await launch('--experimental-enable-grpc-logging');
     await client.put('logged', 'value');
     await client.rpc.auth.authenticate({ name: 'u', password: 'hidden' }).catch(() => {});
@@ -143,7 +143,7 @@ describe('quoin grpc-proxy', { skip: skipWithoutServer(program) }, () => {
     assert.doesNotMatch(proxy.log, /hidden|aGlkZGVu/);
   });
 
-  test('serializable reads do not go back in time if that is asked for', async () => {
+  test('serializable reads do not go back in time if ordering is enabled', async () => {
     const { client } = await launch('--experimental-serializable-ordering');
     for (let i = 0; i < 50; i++) {
       await client.put('ordered', String(i));

@@ -32,7 +32,7 @@ test('an unanswered write may be there or not', () => {
   assert.equal(d.found, true);
 });
 
-test('a lost, a moved, an invented, a repeated and a partial write are told', () => {
+test('a lost, moved, invented, repeated or partial write is reported', () => {
   const faultsOf = (...args: Parameters<typeof checkRound>): string => checkRound(...args).join('\n');
   assert.match(faultsOf([], [put('a', '1', 2)], 2), /LOST: a=1, acknowledged at revision 2/);
   const moved = put('a', '1', 2);
@@ -50,14 +50,14 @@ test('a lost, a moved, an invented, a repeated and a partial write are told', ()
   assert.match(half, /LOST/);
 });
 
-test('a gap or a reused number among the revisions is told', () => {
+test('a gap or a duplicate among the revisions is reported', () => {
   const [a, b] = [put('a', '1', 2), put('a', '2', 4)];
   assert.match(checkRound([revision(2, a), revision(4, b)], [a, b], 2).join(), /revision 4 follows 2/);
   const c = put('a', '3', 5);
   assert.match(checkRound([revision(5, c)], [c], 6).join(), /revision 5 follows 5/);
 });
 
-test('deletions, which carry no unique value, are told apart by their revision', () => {
+test('deletions, which carry no unique value, are distinguished by their revision', () => {
   const [a, b] = [del('a', 2), del('a', 4)];
   const between = put('a', '1', 3);
   assert.deepEqual(

@@ -22,7 +22,7 @@ import {
 } from '../harness/index.js';
 import { RELEASES, releasedProgram } from './released-program.js';
 
-test('a backup goes on through a rolling upgrade from 0.3 and back', async (t) => {
+test('a backup continues through a rolling upgrade from 0.3 and back', async (t) => {
   const released = releasedProgram(RELEASES.get('0.3')!);
   const folder = tempDir('archive');
   const archive = await archiveAt(folder);

@@ -8,7 +8,7 @@ const MINUTES = 0.5;
 const CLIENTS = 4;
 const SEEDS = Number(process.env['QUOIN_SIM_SEEDS'] ?? 6);
 
-test('a lease lives as long as its client was told, whatever happens to the members', async () => {
+test('a lease lives as long as its client was promised, under any faults', async () => {
   const sums = { granted: 0, renewed: 0, ended: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
     const result = await simulate({ seed, minutes: MINUTES, leaseClients: CLIENTS, ...environment });

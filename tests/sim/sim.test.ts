@@ -21,7 +21,7 @@ function report(result: SimulationResult): string {
   return `${log.join('\n')}\nseed ${seed}: ${violation?.stack}\nreplay: ${replay}`;
 }
 
-test('what clients see of clusters under crashes, disk and network faults is consistent', async () => {
+test('client histories are consistent under crashes, disk faults and network faults', async () => {
   let crashes = 0;
   let answered = 0;
   let elections = 0;
@@ -79,7 +79,7 @@ test('a seed gives the same run each time, another seed another one', async () =
   assert.notEqual(one.hash, three.hash);
 });
 
-test('a browser, which counts turns until all promises have run, sees the same run', async () => {
+test('a browser, which drains promises by counting iterations, sees the same run', async () => {
   const { sha1, settle } = environment;
   for (const seed of [5, 6, 7]) {
     const here = await simulate({ seed, minutes: MINUTES, sha1, settle });
@@ -102,7 +102,7 @@ test('work that keeps time from passing is noticed', async () => {
   assert.match(String(violation), /time stands still/);
 });
 
-test('what the mutants replace is in the product', () => {
+test("every mutant's patch applies to the product", () => {
   for (const { patches } of [
     ...CLUSTER_MUTANTS,
     ...ETCD_MUTANTS,

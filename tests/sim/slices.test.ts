@@ -7,7 +7,7 @@ import { environment } from './environment.js';
 const SEEDS = [1, 2];
 const MINUTES = 0.25;
 
-test('nobody sees a request half done, whatever happens between its slices', async () => {
+test('no client sees a partly applied request, whatever happens between its slices', async () => {
   for (const seed of SEEDS) {
     const result = await simulate({ seed, minutes: MINUTES, sliceKeys: 2, ...environment });
     assert.equal(

@@ -22,7 +22,7 @@ test('a seed gives the same run again, another one another run', async () => {
   assert.notEqual(await story(11), await story(12));
 });
 
-test('what was acknowledged survives the leader, and a power failure of all', async () => {
+test('acknowledged writes survive the loss of the leader, and a power failure of all members', async () => {
   await using cluster = await simulate(3, { seed: 1 });
   const client = cluster.client();
   await client.put('kept', 'yes');
@@ -34,7 +34,7 @@ test('what was acknowledged survives the leader, and a power failure of all', as
   assert.equal((await client.get('kept', { timeoutMs: 30_000 }))?.value, 'yes');
 });
 
-test('a minority neither writes nor reads; the majority goes on, and all agree once it is healed', async () => {
+test('a minority neither writes nor reads, the majority continues, and all agree after healing', async () => {
   await using cluster = await simulate(5, { seed: 2 });
   const [old] = [cluster.leader!];
   const cutOff = [old, cluster.followers[0]!];
@@ -51,7 +51,7 @@ test('a minority neither writes nor reads; the majority goes on, and all agree o
   assert.equal((await lonely.get('side'))?.value, 'majority');
 });
 
-test('time passes when it is told to: a lease lapses in no time, and not while the test thinks', async () => {
+test('time advances only on request, so a lease expires without a real wait', async () => {
   await using cluster = await simulate(1, { seed: 3 });
   const client = cluster.client();
   // Granted and left alone: a lease of `client.lease()` is kept alive.
@@ -83,7 +83,7 @@ test('ten minutes of leases, over a partition and the election that it causes', 
   assert.equal((await client.get('for 900 s'))?.value, 'here');
 });
 
-test('a paused member holds its clients up and goes on where it was', async () => {
+test('a paused member delays its clients, and resumes where it was', async () => {
   await using cluster = await simulate(1, { seed: 4 });
   const client = cluster.client();
   await client.put('a', '1');

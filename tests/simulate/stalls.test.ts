@@ -46,7 +46,7 @@ test('a request without a time limit fails when the cluster stays down', async (
   await assert.rejects(cluster.advance(1), /is closed/);
 });
 
-test('a script that awaits something unknown is told that time stands still', async () => {
+test('a script that awaits something unknown gets an error that time is stopped', async () => {
   const script = `import { simulate } from 'quoin/testing';
     const client = (await simulate(1, { seed: 5 })).client();
     await new Promise((resolve) => client.once('reconnecting', resolve));`;
@@ -57,7 +57,7 @@ test('a script that awaits something unknown is told that time stands still', as
   assert.match(stderr, /time stands still.*seed 5/);
 });
 
-test('a test that awaits an event or a timer is told that time stands still', async (t) => {
+test('a test that awaits an event or a timer gets an error that time is stopped', async (t) => {
   const { mock } = t.mock.method(process, 'emitWarning', () => {});
   await using cluster = await simulate(1, { seed: 6, stallMs: 20 });
   for (let i = 0; i < 500 && mock.callCount() === 0; i++) await sleep(10);
@@ -109,7 +109,7 @@ test("the program's timers follow simulated time, and stop with a paused client"
   assert.equal(ticks, 4);
 });
 
-test('what a timer throws fails the test', async () => {
+test('an exception in a timer fails the test', async () => {
   const cluster = await simulate(1, { seed: 5 });
   cluster.clock.setTimeout(() => assert.fail('boom'), 10);
   await assert.rejects(cluster.advance(20), /threw: boom/);

@@ -114,7 +114,7 @@ describe('@grpc/grpc-js calls our server', () => {
     zipped.close();
   });
 
-  test('a stream both ways', async () => {
+  test('a bidirectional stream', async () => {
     const call = client.makeBidiStreamRequest('/test.Echo/Bidi', bytes, bytes);
     const got: Buffer[] = [];
     const status = new Promise<number>((resolve, reject) => {
@@ -220,7 +220,7 @@ describe('our client calls @grpc/grpc-js', () => {
     );
   });
 
-  test('a stream both ways', async () => {
+  test('a bidirectional stream', async () => {
     const stream = client.stream('/test.Echo/Bidi');
     let received = 0;
     const status = new Promise<number>((resolve) => {

@@ -69,7 +69,7 @@ describe('the client listener', () => {
     assert.equal(text.charCodeAt(3), 4, 'SETTINGS come first');
   });
 
-  test('what is neither is left to HTTP/1.1, which refuses it', async () => {
+  test('unknown protocols are left to HTTP/1.1, which rejects them', async () => {
     const text = await talk(['PRI x HTTP/2.0\r\n\r\n'], (t) => t.length > 10);
     assert.match(text, /^HTTP\/1\.1 400/);
   });
@@ -94,7 +94,7 @@ describe('the client listener', () => {
     await eventually(() => server.cancelled === before + 1, { details: () => 'the handler hears of it' });
   });
 
-  test('a slow reader of large answers gets them whole', async () => {
+  test('a slow reader gets large responses intact', async () => {
     const c = client();
     const stream = c.stream('/test.Echo/Bidi');
     const chunk = new Uint8Array(1_000_000);

@@ -77,7 +77,7 @@ describe('a stopped member', { skip: skipWithoutServer('quoin') }, () => {
   });
 
   for (const program of ['quoin', 'etcd'] satisfies Program[]) {
-    test(`${program} restores what is exported`, { skip: skipWithoutServer(program) }, async () => {
+    test(`${program} restores an exported snapshot`, { skip: skipWithoutServer(program) }, async () => {
       const folder = tempDir('export');
       const [file, dataDir] = [join(folder, 'exported.db'), join(folder, 'data')];
       await ok(quoinutl, 'export', file, '--data-dir', member.dataDir);

@@ -37,7 +37,7 @@ function compare(version: Version, actual: readonly Outcome[]): void {
 
 for (const version of Object.keys(LINES) as Version[]) {
   describe(`the offline tool, by the lines of etcdutl ${version}`, () => {
-    test('answers as it does', async () => {
+    test('responds as it does', async () => {
       const folder = await makeFolder();
       const link = join(folder, 'etcdutl');
       symlinkSync(join(REPOSITORY_ROOT, 'bin', 'quoinutl'), link);
@@ -48,7 +48,7 @@ for (const version of Object.keys(LINES) as Version[]) {
     // Continuous integration has one version only.
     const reason = `there is no etcdutl ${version}`;
     const skip = version === '3.5' ? skipUnless(tool !== undefined, reason) : tool === undefined && reason;
-    test('whose recorded answers are real', { skip }, async () => {
+    test('whose recorded responses are real', { skip }, async () => {
       const answers = await answersOf(tool!, await makeFolder(), version);
       if (process.env['QUOIN_RECORD'] === '1') writeRecorded(version, answers);
       compare(version, answers);

@@ -273,7 +273,7 @@ describe('salvage', { skip: skipWithoutServer('quoin') }, () => {
     assert.equal(open.isAuthEnabled, false);
   });
 
-  test('without its log, the last writes are said to be missing', async () => {
+  test('without its log, the last writes are reported as missing', async () => {
     const dir = damaged();
     rmSync(join(dir, 'member/wal'), { recursive: true });
     assert.match(

@@ -45,7 +45,7 @@ describe('a stopped member', { skip: skipWithoutServer('quoin') }, () => {
   });
   after(() => member.stop());
 
-  test('while it runs, nobody else uses its data', async () => {
+  test('while it runs, no other program can use its data', async () => {
     for (const args of [
       ['hashkv', member.dataDir],
       ['defrag', '--data-dir', member.dataDir],

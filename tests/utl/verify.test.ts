@@ -79,7 +79,7 @@ describe('verify', { skip: skipWithoutServer('quoin') }, () => {
   });
   after(() => member.stop());
 
-  test('finds nothing in sound data, and says what its hash is', async () => {
+  test('finds nothing in intact data, and prints its hash', async () => {
     const { code, stdout, stderr } = await utl('verify', '--data-dir', member.dataDir, '-w', 'json');
     assert.equal(code, 0, stderr);
     const report = JSON.parse(stdout) as { isSound: boolean; damages: unknown[]; log: { lastIndex: number } };

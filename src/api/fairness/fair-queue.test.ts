@@ -80,7 +80,7 @@ test('a full queue refuses the newest request of the client that fills it', () =
   assert.deepEqual([heavy.connection.withheldBytes, heavy.share.refused], [20_000, 1]);
 });
 
-test('a request is refused when the queue stands still, or when only others are served for long', () => {
+test('a request is rejected when the queue stalls, or when only other clients are served for long', () => {
   const { fixture, add, serve } = setUp();
   const [heavy, light] = [fixture.client(), fixture.client()];
   fixture.traffic.shares.charge(heavy.share, 100 * QUANTUM_COST);

@@ -4,7 +4,7 @@ import { TrafficFixture } from '../../../tests/support/api/traffic-fixture.js';
 import { PROTECTED_PERIODS, SETTLING_PERIODS, SHARES_MAX } from './limits.js';
 import { leadOf } from './shares.js';
 
-test('among equal clients none is light, and nobody is held back', () => {
+test('among equal clients none is light, and none is held back', () => {
   const fixture = new TrafficFixture();
   const { shares } = fixture.traffic;
   const clients = Array.from({ length: 100 }, () => fixture.client());

@@ -23,7 +23,7 @@ const EMPTY = PutResponse.toBytes(PutResponse.create({}));
 const replies = unary((call) => call.reply(EMPTY, 0, EMPTY.length));
 
 describe('unary methods', () => {
-  test('a request goes to the service as over gRPC, as soon as it is whole, and what follows it does not count', () => {
+  test('a request reaches the service as soon as it is complete, and trailing bytes are ignored', () => {
     const keys: string[] = [];
     const exchange = new Exchange(
       {
@@ -148,7 +148,7 @@ describe('unary methods', () => {
     ]);
   });
 
-  test('Grpc-Timeout is a deadline, of which the service is told', () => {
+  test('Grpc-Timeout sets a deadline that is passed to the service', () => {
     let cancelled = 0;
     const slow = unary((call) => {
       call.onCancel = () => void cancelled++;
@@ -174,7 +174,7 @@ describe('unary methods', () => {
     assert.equal(answered.clock.timers[0]!.live, false, 'the timer of an answered call is gone');
   });
 
-  test('a client that goes away cancels the call, and nothing is answered', () => {
+  test('a client that disconnects cancels the call, and gets no response', () => {
     let call: ServerCall | undefined;
     let cancelled = 0;
     const slow = unary((each) => {
@@ -188,7 +188,7 @@ describe('unary methods', () => {
     assert.equal(exchange.answers.length, 0);
   });
 
-  test('what a service throws: malformed bytes are told, a bug is reported', () => {
+  test('malformed bytes give the client an error, and any other exception is reported as a bug', () => {
     const malformed = new Exchange(
       {
         [PUT]: unary(() => {
@@ -213,7 +213,7 @@ describe('unary methods', () => {
     assert.equal(bug.errors.length, 1);
   });
 
-  test('who is known by a certificate is told that its name does not count', () => {
+  test('a client with a certificate gets an error that its common name is not used', () => {
     const exchange = new Exchange({ [PUT]: replies }, '/v3/kv/put', { certificateName: 'root' });
     assert.equal(exchange.answers[0]!.status, 400);
     assert.match(
@@ -245,7 +245,7 @@ function watching(): { handler: MethodHandler; call: () => StreamCall; log: stri
 const created = WatchResponse.toBytes(WatchResponse.create({ created: true, watchId: 3 }));
 
 describe('streams', () => {
-  test('requests are taken one by one, and each message is a line; nothing is said before the first', () => {
+  test('requests are read one by one, each response is a line, and nothing is sent before the first', () => {
     const { handler, call, log } = watching();
     const exchange = new Exchange({ [WATCH]: handler }, '/v3/watch');
     exchange.send('{"create_request":{"key":"YQ"}}{"createRequest":').send('{"key":"Yg"}}');
@@ -262,7 +262,7 @@ describe('streams', () => {
     assert.equal(exchange.isEnded, true);
   });
 
-  test('an error before the first message chooses the status; a stream that ends without a word says nothing', () => {
+  test('an error before the first message sets the status, and an empty stream has an empty body', () => {
     const refused = new Exchange({ [WATCH]: stream((call) => call.finish(16, 'who?')) }, '/v3/watch');
     assert.equal(refused.answers[0]!.status, 401);
     assert.deepEqual(refused.lines, ['{"error":{"code":16,"message":"who?"}}\n']);
@@ -276,7 +276,7 @@ describe('streams', () => {
     );
   });
 
-  test('broken JSON ends the requests, not the answers', () => {
+  test('invalid JSON ends the request stream, but not the response stream', () => {
     const { handler, call, log } = watching();
     const exchange = new Exchange({ [WATCH]: handler }, '/v3/watch').send(
       '{"create_request":{"key":"YQ"}} garbage {"create_request":{}}',
@@ -369,7 +369,7 @@ test('a long message is converted as the client reads, and later messages and th
   assert.deepEqual([exchange.isEnded, drains], [true, 0]);
 });
 
-test('bodies on their way in share what all connections may hold', () => {
+test('incoming bodies share one memory limit across connections', () => {
   const handlers = { [PUT]: unary((call) => call.reply(new Uint8Array(0), 0, 0)) };
   const intake = intakeOf(0, 100);
   const begin = (): Exchange =>

@@ -101,7 +101,7 @@ function writeInSteps(type: AnyType, message: Uint8Array, prng: Prng): string {
   return Buffer.from(out.view()).toString();
 }
 
-describe('every message of the gateway, both ways', () => {
+describe('every message of the gateway converts in both directions', () => {
   const prng = new Prng(SEED);
   for (const type of gatewayTypes()) {
     test(`${type.protoName} (seed ${SEED})`, () => {
@@ -131,7 +131,7 @@ test('numbers of 64 bits keep all of them where they are ids, and are cut to the
   );
 });
 
-describe('what etcd takes', () => {
+describe('input that etcd accepts is accepted', () => {
   const cases: [json: string, expected: Rec][] = [
     ['{"key":"YQ","limit":"1.0"}', { limit: 1 }],
     ['{"limit":1e2}', { limit: 100 }],
@@ -164,13 +164,13 @@ describe('what etcd takes', () => {
     );
   });
 
-  test('characters beyond the first plane, escaped or not', () => {
+  test('characters outside the basic plane are read, escaped or not', () => {
     const { name } = read(AuthUserAddRequest as AnyType, '{"name":"\\ud835\\udd18\\u00e9𝔘\\/\\n"}');
     assert.equal(name, '𝔘é𝔘/\n');
   });
 });
 
-describe('what etcd refuses, in its words', () => {
+describe("input that etcd rejects is rejected with etcd's error", () => {
   const range = RangeRequest as AnyType;
   const txn = TxnRequest as AnyType;
   const cases: [type: AnyType, json: string, error: string][] = [

@@ -71,7 +71,7 @@ test('a value is bounded, a body is not', () => {
   );
 });
 
-describe('errors in the words of etcd', () => {
+describe("errors have etcd's text", () => {
   const cases: [body: string, error: string][] = [
     ['{"key":', 'unexpected EOF'],
     ['nonsense', "invalid character 'o' in literal null (expecting 'u')"],

@@ -76,7 +76,7 @@ test('only for the gateway, and only under a name that is ours', () => {
   assert.equal(bridgeWebSocket(router, upgradeOf('/v3/watch')), undefined);
 });
 
-test('messages are lines of the body, lines of the answer are messages', () => {
+test('messages become lines of the request, and lines of the response become messages', () => {
   const { socket, router } = bridged();
   assert.equal(router.request!.method, 'POST');
   let body = '';
@@ -106,13 +106,13 @@ test('messages are lines of the body, lines of the answer are messages', () => {
   assert.equal(socket.isClosed, true);
 });
 
-test('an answer in one piece is a message, and the end', () => {
+test('a unary response becomes one message and closes the socket', () => {
   const { socket, router } = bridged();
   router.respond!({ status: 404, headers: {}, body: '{"code":5}' });
   assert.deepEqual([socket.sent, socket.isClosed], [['{"code":5}'], true]);
 });
 
-test('who closes has gone away', () => {
+test('closing the socket cancels the call', () => {
   const { socket, router } = bridged();
   let gone = 0;
   router.request!.onGone = () => void gone++;

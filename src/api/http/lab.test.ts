@@ -22,7 +22,7 @@ function responseOf(assets: Assets | undefined, path: string, method: string): H
   return answers[0]!;
 }
 
-test('the page and its files, with types, caching and a policy that lets it talk to nobody else', () => {
+test('the page and its files are served with types, caching and a policy that allows no other origin', () => {
   const page = ask('/lab/');
   assert.deepEqual([page.status, page.body], [200, ASSETS.get('index.html')]);
   assert.equal(page.headers['Content-Type'], 'text/html; charset=utf-8');

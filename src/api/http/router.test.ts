@@ -77,14 +77,14 @@ function answered({ member, answers }: Asked, refusal?: typeof Reason.TIMEOUT): 
   return [answers[0]!.status, answers[0]!.body as string];
 }
 
-test('/version tells the API version', () => {
+test('/version reports the API version', () => {
   const { answers } = ask('/version');
   assert.equal(answers[0]!.body, '{"etcdserver":"3.6.0","etcdcluster":"3.6.0","storage":"3.6.0"}');
   assert.equal(answers[0]!.headers['Content-Type'], 'application/json');
 });
 
 describe('/health', () => {
-  test('tells of alarms first, unless they are excluded', () => {
+  test('reports alarms first, unless they are excluded', () => {
     const member = new FakeMember();
     member.hasLeader = false;
     member.alarms = [{ alarm: 1 }, { alarm: 2 }];
@@ -172,7 +172,7 @@ describe('/livez and /readyz', () => {
   }
 });
 
-test('only GET, told as etcd does', () => {
+test("methods other than GET get etcd's error", () => {
   for (const path of ['/version', '/health', '/livez', '/readyz/non_learner']) {
     for (const method of ['POST', 'HEAD', 'PUT']) {
       const { answers } = ask(path, { method });
@@ -184,7 +184,7 @@ test('only GET, told as etcd does', () => {
   }
 });
 
-test('a path with steps that lead nowhere is told the one that is meant', () => {
+test('a path with dot segments is redirected to the clean path', () => {
   for (const [path, meant] of [
     ['//version', '/version'],
     ['/a/../version', '/version'],
@@ -198,7 +198,7 @@ test('a path with steps that lead nowhere is told the one that is meant', () => 
   assert.equal(ask('/a..b/.c').answers[0]!.status, 404);
 });
 
-test('a path that lacks its last slash is told so', () => {
+test('a path without its trailing slash is redirected', () => {
   const answers: HttpResponse[] = [];
   const router = new HttpRouter(OPEN, [['/tree/', () => assert.fail('the path is another')]]);
   const request = { path: '/tree', method: 'GET', header: () => undefined } as unknown as HttpRequest;
@@ -225,7 +225,7 @@ describe('origins', () => {
     asked.answers[0]!.headers['Access-Control-Allow-Origin'];
   const options = { ...OPEN, cors: ['http://a:1'] };
 
-  test('any origin is allowed by default, on every answer', () => {
+  test('any origin is allowed by default, on every response', () => {
     for (const path of ['/version', '/nothing', '/livez']) assert.equal(origin(ask(path)), '*');
     assert.equal(origin(ask('/version', { method: 'POST' })), '*');
     assert.equal(origin(ask('/version', { options: { ...OPEN, cors: [] } })), '*');
@@ -237,7 +237,7 @@ describe('origins', () => {
     assert.equal(origin(ask('/version', { options })), undefined);
   });
 
-  test('OPTIONS is answered for any path', () => {
+  test('OPTIONS is served for any path', () => {
     const { answers } = ask('/any', { method: 'OPTIONS' });
     assert.deepEqual([answers[0]!.status, answers[0]!.body], [200, '']);
     assert.equal(answers[0]!.headers['Access-Control-Allow-Headers'], 'accept, content-type, authorization');
@@ -259,7 +259,7 @@ describe('hosts', () => {
     }
   });
 
-  test('a refusal says why and allows no origin', () => {
+  test('an error gives the reason and allows no origin', () => {
     const { answers } = ask('/version', { options, method: 'OPTIONS', headers: { host: 'evil:1' } });
     assert.equal(answers[0]!.status, 421);
     assert.match(String(answers[0]!.body), /--host-whitelist "evil:1"/);

@@ -76,7 +76,7 @@ test("a follower's write is divided at the arrival, the sync and the commit of i
   assert.equal(world.timeline.timesOf(2), undefined);
 });
 
-test('a commit that is known before the own sync has ended costs no time for the quorum', () => {
+test('a commit that is known before the local sync has ended adds no time to the quorum step', () => {
   const world = new World();
   world.enter('propose', 7);
   const entries = world.pass(10).append(1, 7);

@@ -58,7 +58,7 @@ beforeEach(() => {
   accepted(fixture.state.put({ key: 'a', value: '1' }));
 });
 
-test('a list is answered at once, a linearizable one after the barrier', () => {
+test('a member list is returned at once, and a linearizable one after the read barrier', () => {
   const list = (linearizable: boolean) =>
     fixture.call('/etcdserverpb.Cluster/MemberList', MemberListRequest, { linearizable });
   assert.deepEqual(list(false).answer(MemberListResponse), { header: HEADER, members: [SELF] });
@@ -73,7 +73,7 @@ test('a list is answered at once, a linearizable one after the barrier', () => {
   assert.equal(waiting[1]!.status, `14 ${Reason.TIMEOUT.message}`);
 });
 
-test('an addition is answered with the new member and the list after it', () => {
+test('an addition returns the new member and the updated list', () => {
   const call = fixture.call('/etcdserverpb.Cluster/MemberAdd', MemberAddRequest, {
     peerUrls: ADDED.peerUrls,
     isLearner: true,
@@ -86,7 +86,7 @@ test('an addition is answered with the new member and the list after it', () => 
   assert.deepEqual(answer, { header: HEADER, member: ADDED, members: [ADDED, SELF] });
 });
 
-test('removal, new addresses and promotion are answered with the list after them', () => {
+test('a removal, an update and a promotion return the updated list', () => {
   fixture.state.cluster.add(ADDED);
   const remove = fixture.call('/etcdserverpb.Cluster/MemberRemove', MemberRemoveRequest, { id: 5n });
   const update = fixture.call('/etcdserverpb.Cluster/MemberUpdate', MemberUpdateRequest, {
@@ -109,7 +109,7 @@ test('removal, new addresses and promotion are answered with the list after them
   assert.deepEqual(promote.answer(MemberPromoteResponse), answer);
 });
 
-test('a refusal is passed on; a call that has ended meanwhile is left alone', () => {
+test('an error is passed on, unless the call has already ended', () => {
   const add = () => fixture.call('/etcdserverpb.Cluster/MemberAdd', MemberAddRequest, {});
   const calls = [add(), add()];
   asked[0]!.done(Reason.PEER_URL_EXISTS);

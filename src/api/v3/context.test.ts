@@ -12,7 +12,7 @@ function statusOf(refusing: (call: ServerCall, error: unknown) => void, error: u
   return status;
 }
 
-test('what cannot be read is the client’s fault, and worded by kind of call', () => {
+test('a malformed request is a client error, whose text depends on the kind of call', () => {
   const error = new MalformedError('unexpected EOF');
   assert.deepEqual(statusOf(refuseMalformed, error), [
     13,
@@ -24,7 +24,7 @@ test('what cannot be read is the client’s fault, and worded by kind of call', 
   ]);
 });
 
-test('an answer that no buffer can hold is refused; the member goes on', () => {
+test('a response that is too large for any buffer gives an error, and the member keeps serving', () => {
   let error: unknown;
   try {
     new Uint8Array(2 ** 52);

@@ -24,7 +24,7 @@ function begin(services: ServiceTable, path: string): FakeCall {
   return call;
 }
 
-test('calls that may last are ended, their services told once, and others left alone', () => {
+test('open-ended calls are ended and their services notified once, and other calls continue', () => {
   const taken: ServerCall[] = [];
   const openEnded = new OpenEndedCalls();
   const services = openEnded.follow(idleServices(taken));
@@ -46,7 +46,7 @@ test('calls that may last are ended, their services told once, and others left a
   assert.equal(told.length, OPEN_ENDED_METHODS.length);
 });
 
-test('what is begun later is refused, and does not reach its service', () => {
+test('a later call is rejected before it reaches its service', () => {
   const taken: ServerCall[] = [];
   const openEnded = new OpenEndedCalls();
   const services = openEnded.follow(idleServices(taken));

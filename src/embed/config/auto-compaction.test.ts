@@ -10,7 +10,7 @@ test('a number is hours or revisions, anything else a duration, 0 is off', () =>
   for (const off of ['0', '0s', '0h']) assert.equal(parseAutoCompaction('periodic', off), undefined);
 });
 
-test('what cannot be read is said in etcd’s words', () => {
+test("an invalid value gives etcd's error", () => {
   assert.throws(
     () => parseAutoCompaction('sometimes', '1'),
     /^AutoCompactionError: unknown auto-compaction-mode "sometimes"$/,

@@ -113,7 +113,7 @@ test('a key "etcd" at the top may hold everything, or nothing', () => {
   assert.deepEqual(valuesOf('etcd:\n\nname: n1'), { name: 'n1' });
 });
 
-test('of a key that comes twice the last one counts; what stands for another is looked up', () => {
+test('the last of duplicate keys wins, and aliases are resolved', () => {
   assert.deepEqual(valuesOf('name: a\nname: b'), { name: 'b' });
   assert.deepEqual(valuesOf('name: &n a\nwal-dir: *n'), { name: 'a', 'wal-dir': 'a' });
 });
@@ -124,7 +124,7 @@ test('yes and no are booleans, as in the YAML that etcd reads', () => {
   assert.match(problemOf('name: yes'), /cannot unmarshal bool .* of type string/);
 });
 
-test('unknown keys are told with their place, and change nothing', () => {
+test('unknown keys are reported with their position, and ignored', () => {
   const { values, unknown } = parseConfigFile(
     'name: m\nno-such-key: off\npeer-transport-security:\n  x: 1\nversion: true\n',
     'c.yaml',
@@ -206,7 +206,7 @@ describe('wrong types', () => {
   }
 });
 
-test('what is no YAML is told with its line', () => {
+test('invalid YAML is reported with its line', () => {
   const told = (text: string): string => problemOf(text);
   assert.match(
     told('name: n1\n  foo: 1\n'),
@@ -243,7 +243,7 @@ test('the environment may name the file; the flag wins', () => {
   assert.equal(configOf('name: g', [], { ETCD_CONFIG_FILE: '/no/such/file' }).name, 'g');
 });
 
-describe('what a file cannot be started with', () => {
+describe('invalid configuration files are rejected', () => {
   const cases: [string, RegExp, boolean][] = [
     [
       'election-timeout: 400',

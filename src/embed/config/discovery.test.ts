@@ -16,7 +16,7 @@ function discoveryOf(...argv: string[]): unknown {
   }
 }
 
-test('the members are listed, or asked for by DNS', () => {
+test('members come from the list or from DNS', () => {
   assert.equal(discoveryOf(), undefined);
   assert.equal(discoveryOf('--initial-cluster=default=http://localhost:2380'), undefined);
   assert.deepEqual(discoveryOf('--discovery-srv=example.com'), {
@@ -31,7 +31,7 @@ test('the members are listed, or asked for by DNS', () => {
   });
 });
 
-test('one way only', () => {
+test('only one discovery method may be set', () => {
   const several =
     'multiple discovery or bootstrap flags are set. Choose one of "initial-cluster", "discovery-endpoints" or "discovery-srv"';
   const cluster = '--initial-cluster=default=http://localhost:2380';

@@ -10,7 +10,7 @@ const endpointsOf = (argv: readonly string[], host: string | undefined) =>
 
 const EVERYWHERE = ['--listen-peer-urls=http://0.0.0.0:12380', '--listen-client-urls=http://0.0.0.0:12379'];
 
-test('who listens everywhere and says nothing is found by the default route', () => {
+test("a member that listens on all addresses advertises the default route's address", () => {
   const found = endpointsOf(['--name=n', ...EVERYWHERE], '10.1.2.3');
   assert.deepEqual(found.advertisePeerUrls, ['http://10.1.2.3:12380']);
   assert.deepEqual(found.advertiseClientUrls, ['http://10.1.2.3:12379']);
@@ -18,13 +18,13 @@ test('who listens everywhere and says nothing is found by the default route', ()
   assert.equal(found.detectedHost, '10.1.2.3');
 });
 
-test('what is said stands', () => {
+test('an explicit advertise URL is kept', () => {
   const found = endpointsOf([...EVERYWHERE, '--initial-advertise-peer-urls=http://a:1'], '10.1.2.3');
   assert.deepEqual(found.advertisePeerUrls, ['http://a:1']);
   assert.deepEqual(found.advertiseClientUrls, ['http://10.1.2.3:12379']);
 });
 
-test('without a route it stays as it is, and elsewhere nobody looks', () => {
+test('the URL is unchanged without a default route, or with a specific listen address', () => {
   const found = endpointsOf(EVERYWHERE, undefined);
   assert.deepEqual(found.advertisePeerUrls, ['http://localhost:2380']);
   assert.equal(found.detectedHost, null);

@@ -22,7 +22,7 @@ function problemOf(...argv: string[]): string {
 const isOn = (config: ServerConfig): string[] =>
   [...config.featureGates].filter(([, gate]) => gate.isOn).map(([name]) => name);
 
-test("etcd's defaults, what is asked for, and whole stages", () => {
+test("gates follow etcd's defaults, explicit settings and stage settings", () => {
   assert.deepEqual(isOn(configOf()), ['FastLeaseKeepAlive', 'TxnModeWriteWithSharedBuffer']);
   assert.deepEqual(isOn(configOf('--feature-gates=FastLeaseKeepAlive=false, CompactHashCheck=T')), [
     'CompactHashCheck',
@@ -33,14 +33,14 @@ test("etcd's defaults, what is asked for, and whole stages", () => {
   assert.ok(isOn(configOf('--experimental-initial-corrupt-check')).includes('InitialCorruptCheck'));
 });
 
-test('what Quoin does otherwise is told, and nothing else', () => {
+test('only the gates in which Quoin differs cause a warning', () => {
   const told = (gates: string): unknown[] =>
     configOf('--name=a', `--feature-gates=${gates}`).notes.map(({ fields }) => fields['feature-gate']);
   assert.deepEqual(told('CompactHashCheck=true,InitialCorruptCheck=false'), []);
   assert.deepEqual(told('CompactHashCheck=false,InitialCorruptCheck=true'), ['CompactHashCheck=false']);
 });
 
-test("mistakes are told in etcd's words", () => {
+test("invalid gates give etcd's errors", () => {
   const invalid = (value: string, why: string): void =>
     assert.equal(
       problemOf(`--feature-gates=${value}`),

@@ -22,7 +22,7 @@ function problemOf(work: () => unknown): string {
 
 const MEGABYTE = 1024 * 1024;
 
-test("rotation is off unless asked for, and then as etcd's default says", () => {
+test("rotation is off by default, and uses etcd's defaults when enabled", () => {
   assert.equal(configOf('--log-rotation-config-json=nonsense').logRotation, undefined);
   assert.deepEqual(configOf('--enable-log-rotation', '--log-outputs=/x.log').logRotation, {
     bytesMax: 100 * MEGABYTE,
@@ -33,7 +33,7 @@ test("rotation is off unless asked for, and then as etcd's default says", () => 
   });
 });
 
-test('what is set is read; what is missing, 0 or below is no limit, but for the size', () => {
+test('a missing, zero or negative rotation setting means no limit, except for the size', () => {
   const text =
     '{"maxsize": 1, "maxage": 2, "maxbackups": 3, "localtime": true, "compress": true, "other": 1}';
   assert.deepEqual(readRotation(text), {
@@ -48,7 +48,7 @@ test('what is set is read; what is missing, 0 or below is no limit, but for the 
 });
 
 // The texts are those of etcd 3.5.30; what its library says of broken JSON is another.
-describe('what cannot be', () => {
+describe('invalid logging settings are rejected', () => {
   const rotating = ['--enable-log-rotation', '--log-outputs=/x.log'];
   const single = /^1 --log-outputs requires a single file path when --log-rotate-config-json is defined$/;
   const cases: [string[], RegExp][] = [

@@ -62,7 +62,7 @@ test('the name gives the data directory and the initial cluster', () => {
   assert.deepEqual([...config.initialCluster], [['n1', ['http://a:1', 'http://b:1']]]);
 });
 
-test('0 and what is below mean the default where etcd says so', () => {
+test('zero and negative values select the default where they do in etcd', () => {
   for (const value of ['0', '-3']) {
     const config = configOf([
       `--compaction-batch-limit=${value}`,
@@ -81,7 +81,7 @@ test('0 and what is below mean the default where etcd says so', () => {
 });
 
 describe('environment', () => {
-  test('a variable stands for its flag, and is told of', () => {
+  test('an environment variable sets its flag, and is logged', () => {
     const environment = { ETCD_NAME: 'n1', ETCD_HEARTBEAT_INTERVAL: '20', ETCD_WAL_DIR: '' };
     const config = configOf([], environment);
     assert.deepEqual([config.name, config.heartbeatMs, config.walDir], ['n1', 20, '']);
@@ -95,7 +95,7 @@ describe('environment', () => {
     assert.equal(configOf([], { ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT: '9' }).compactionBatchLimit, 9);
   });
 
-  test('QUOIN_ wins over ETCD_, which is told', () => {
+  test('QUOIN_ takes precedence over ETCD_, with a warning', () => {
     const both = { ETCD_NAME: 'n1', QUOIN_NAME: 'n2' };
     assert.equal(configOf([], both).name, 'n2');
     assert.deepEqual(notesOf([], both), [
@@ -111,7 +111,7 @@ describe('environment', () => {
     assert.equal(configOf(['--name=a'], { ETCD_NAME: '' }).name, 'a', 'an empty one is not set');
   });
 
-  test('a bad value ends it with 1, unlike a bad flag', () => {
+  test('a bad value exits with 1, unlike a bad flag', () => {
     assert.deepEqual(problem([], { ETCD_MAX_WALS: 'abc' }), [
       1,
       'invalid value "abc" for ETCD_MAX_WALS: parse error',
@@ -119,7 +119,7 @@ describe('environment', () => {
     assert.equal(problem(['--max-wals=abc'])[0], 2);
   });
 
-  test('a variable of no flag is told of, ETCD_VERSION as special, and neither is used', () => {
+  test('an unknown variable and ETCD_VERSION are logged and ignored', () => {
     assert.deepEqual(notesOf([], { ETCD_BOGUS: '1', ETCD_VERSION: 'v3.5.0', PATH: '/bin', QUOIN_X: '1' }), [
       'warn cannot set special environment variable {"key":"ETCD_VERSION","value":"v3.5.0"}',
       'warn unrecognized environment variable {"environment-variable":"ETCD_BOGUS"}',
@@ -128,7 +128,7 @@ describe('environment', () => {
   });
 });
 
-test('a flag without effect is told with the reason, and so is what is not wise', () => {
+test('a flag without effect, and an unwise setting, cause a warning with the reason', () => {
   const notes = (...argv: string[]): unknown[] =>
     configOf(['--name=a', ...argv]).notes.map(({ message, fields }) => [message, fields['flag']]);
   assert.deepEqual(notes(), []);
@@ -146,12 +146,12 @@ test('a flag without effect is told with the reason, and so is what is not wise'
   );
 });
 
-test('version and help win over what is wrong otherwise', () => {
+test('--version and --help take precedence over errors', () => {
   assert.equal(readServerConfig(['--version', '--heartbeat-interval=0'], {}).kind, 'version');
   assert.equal(readServerConfig(['--name=x', '-h', '--bogus'], {}).kind, 'help');
 });
 
-describe('what cannot be started with', () => {
+describe('invalid configurations are rejected', () => {
   const urls = '--listen-client-urls=http://127.0.0.1:1';
   const cases: [string, string[], number, RegExp][] = [
     ['an unknown flag', ['--bogus'], 2, /^flag provided but not defined: -bogus$/],

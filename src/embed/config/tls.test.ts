@@ -24,7 +24,7 @@ function read(given: Readonly<Record<string, string>> = {}): TlsConfig {
   return readTls(flagsOf(given));
 }
 
-test('without flags there is no TLS, and what there would be is TLS 1.2 or 1.3', () => {
+test('TLS is off without flags, and defaults to versions 1.2 and 1.3', () => {
   const { clientTls, peerTls, autoTls } = read();
   for (const settings of [clientTls, peerTls]) {
     assert.deepEqual([settings.certFile, settings.trustedCaFile, settings.clientCertAuth], ['', '', false]);
@@ -34,7 +34,7 @@ test('without flags there is no TLS, and what there would be is TLS 1.2 or 1.3',
   assert.deepEqual([clientTls.skipClientSanVerification, peerTls.skipClientSanVerification], [true, false]);
 });
 
-test("the clients' flags and the peers' are told apart", () => {
+test('client flags and peer flags are independent', () => {
   const { clientTls, peerTls } = read({
     'cert-file': 'c',
     'key-file': 'k',
@@ -61,7 +61,7 @@ test("cipher suites go by Go's names", () => {
   assert.equal(read({ 'tls-max-version': 'TLS1.2' }).clientTls.versions.max, 'TLSv1.2');
 });
 
-describe("what does not fit together is refused in etcd's words", () => {
+describe("conflicting flags give etcd's errors", () => {
   const cases: [given: Record<string, string>, message: string][] = [
     [{ 'tls-min-version': 'TLS1.1' }, 'unexpected TLS version "TLS1.1" (must be one of: TLS1.2, TLS1.3)'],
     [

@@ -30,7 +30,7 @@ test('a socket is the rest of the URL, host and path', () => {
   assert.equal(parseMemberUrl('unixs://a/b').scheme, 'unixs');
 });
 
-test("what is no such URL is told in etcd's words", () => {
+test("an invalid URL gives etcd's error", () => {
   const told = (text: string): string => problem(() => parseMemberUrl(text));
   assert.equal(told('ftp://a:1'), 'URL scheme must be http, https, unix, or unixs: ftp://a:1');
   assert.equal(told('127.0.0.1:2379'), 'URL scheme must be http, https, unix, or unixs: 127.0.0.1:2379');

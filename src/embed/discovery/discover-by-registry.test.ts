@@ -54,7 +54,7 @@ test('the first so many are the cluster, in whatever order they look', async () 
   await assert.rejects(world.find('c'), { message: 'discovery: cluster is full' });
 });
 
-test('who loses the race for the last place is told', async () => {
+test('the member that loses the race for the last place gets an error', async () => {
   const world = new World();
   world.put(SIZE, '1');
   const create = world.create.bind(world);
@@ -65,7 +65,7 @@ test('who loses the race for the last place is told', async () => {
   await assert.rejects(world.find('a'), { message: 'discovery: cluster is full' });
 });
 
-test('what is wrong with the registry', async () => {
+test('an invalid registry gives an error', async () => {
   const world = new World();
   await assert.rejects(world.find('a'), { message: 'discovery: size key not found' });
   for (const text of ['', '0', '-1', 'three', '1.5']) {

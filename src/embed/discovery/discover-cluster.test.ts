@@ -62,7 +62,7 @@ test('both services count, and the one over TLS means https', async () => {
   });
 });
 
-test('what cannot be is refused in the words of etcd', async () => {
+test("invalid discovery settings give etcd's errors", async () => {
   const here = { '_etcd-server-ssl._tcp.example.com': [['two.example.com', 2380]] } as const;
   await assert.rejects(found({}, resolver(here as never)), {
     name: 'DiscoveryError',

@@ -7,7 +7,7 @@ import { SERVER_FLAGS } from './server-flags.js';
 
 const renamed = (...argv: string[]) => renameOldFlags(parseFlags(KNOWN_FLAGS, argv).given);
 
-test("a name of 3.5 stands for today's, which wins", () => {
+test('a flag name of 3.5 is an alias, and the current name takes precedence', () => {
   const { values, old } = renamed('--experimental-compaction-batch-limit=7', '--name=a');
   assert.deepEqual(Object.fromEntries(values), { 'compaction-batch-limit': 7, name: 'a' });
   assert.deepEqual([...old], [['experimental-compaction-batch-limit', 'compaction-batch-limit']]);
@@ -15,7 +15,7 @@ test("a name of 3.5 stands for today's, which wins", () => {
   assert.equal(both.values.get('compaction-batch-limit'), 8);
 });
 
-test('some became feature gates; what is said of gates today comes last', () => {
+test('some old flags map to feature gates, which --feature-gates overrides', () => {
   const { values } = renamed(
     '--experimental-initial-corrupt-check',
     '--experimental-enable-lease-checkpoint=false',
@@ -26,7 +26,7 @@ test('some became feature gates; what is said of gates today comes last', () => 
   });
 });
 
-test('every old name stands for a flag that there is, or for none', () => {
+test('every old name maps to an existing flag, or to none', () => {
   for (const name of KNOWN_FLAGS.keys()) {
     if (SERVER_FLAGS.has(name)) continue;
     const { values, retired } = renameOldFlags(new Map([[name, true]]));
@@ -42,7 +42,7 @@ test('--debug is a level of the log, unless one is given', () => {
   assert.deepEqual([...renamed('--debug', '--log-level=warn').values], [['log-level', 'warn']]);
 });
 
-test('what would become something else is refused, and nothing else', () => {
+test('only old flags whose meaning would change are rejected', () => {
   const refused = (flag: string): boolean => {
     const [[name, value]] = [...renamed(flag).retired] as [[string, string]];
     return refusalOf(name, value) !== undefined;

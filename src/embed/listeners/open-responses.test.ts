@@ -23,7 +23,7 @@ function told(port: number, requests: string): Promise<string> {
 
 const get = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: h\r\n\r\n`;
 
-test('at the end answers that are owed are given, and nobody else is waited for', async () => {
+test('a shutdown waits for pending responses, and for nothing else', async () => {
   const owed: (() => void)[] = [];
   const asked: string[] = [];
   const http = createHttpServer((request, respond) => {
@@ -60,7 +60,7 @@ test('at the end answers that are owed are given, and nobody else is waited for'
   listener.close();
 });
 
-test('whoever is owed an answer and leaves is not waited for, and nobody at all is neither', async () => {
+test('a shutdown does not wait for a client that has disconnected, or if there are no clients', async () => {
   const http = createHttpServer(() => {});
   const answers = new OpenResponses();
   answers.follow(http);

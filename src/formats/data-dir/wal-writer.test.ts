@@ -31,14 +31,14 @@ async function readBack(promises?: Promises) {
   return readEtcdLog(disk, 'wal', 0, 'wal');
 }
 
-test('a log that begins anew holds its state and no vote', async () => {
+test('a new log holds its snapshot and no vote', async () => {
   const log = await readBack();
   assert.deepEqual([log.clusterId, log.memberId], [IDENTITY.clusterId, IDENTITY.memberId]);
   assert.deepEqual(log.snapshot, POINT);
   assert.deepEqual([log.hardState, log.entries], [{ term: 3, vote: 0n, commit: 40 }, []]);
 });
 
-test('a member that goes on keeps its vote and the entries behind its state', async () => {
+test('a continuing member keeps its vote and the entries after its snapshot', async () => {
   const prng = new Prng(1);
   const entries: Entry[] = [41, 42, 43].map((index) => ({
     index,

@@ -44,7 +44,7 @@ function newMachine(): StateMachine {
   return new StateMachine(store, new Cluster(), new HeaderEncoder(1n, 2n), 'etcd');
 }
 
-test('what etcd allowed before it proposed is carried out, whoever asks', () => {
+test('a request that etcd authorized before proposing is applied for any user', () => {
   const machine = newMachine();
   const put = (key: string): Uint8Array => PutRequest.toBytes(PutRequest.create({ key: encodeUtf8(key) }));
   for (const index of [1, 2, 3]) {
@@ -64,7 +64,7 @@ test('what etcd allowed before it proposed is carried out, whoever asks', () => 
   assert.equal(machine.lessor.get(9n)?.ttl, 2, 'no shorter than etcd allows');
 });
 
-test('before 3.7, transactions are carried out without the ranges that nobody waits for', () => {
+test('before 3.7, transactions skip their ranges on members where no client waits', () => {
   const key = encodeUtf8('k');
   const body = TxnRequest.toBytes({
     compare: [],

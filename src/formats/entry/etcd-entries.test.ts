@@ -35,7 +35,7 @@ function passed(kind: RequestKind, body: Uint8Array, user = '', reader = entries
   return { kind: view.kind, id: view.requestId, body: view.buf.slice(view.requestStart, view.requestEnd) };
 }
 
-test('an id says whose request it is, in as many bytes as etcd writes', () => {
+test('a request ID identifies its member, in as many bytes as etcd writes', () => {
   const prng = new Prng(7);
   for (let i = 0; i < 2000; i++) {
     const owner = i < 4 ? i : Math.floor(prng.float() * 65536);
@@ -67,7 +67,7 @@ test('an empty end of a range is not passed on: etcd would take it for all keys 
   assert.equal(DeleteRangeRequest.decode(meant).rangeEnd.length, 0);
 });
 
-test('what Quoin words in another way comes back as the same act', () => {
+test('a request that Quoin encodes differently decodes to the same operation', () => {
   const attributes = { memberId: 5n, name: 'm', clientUrls: ['http://a:1', 'http://b:1'] };
   const named = passed(RequestKind.MEMBER_ATTRIBUTES, MemberAttributes.toBytes(attributes));
   assert.deepEqual(

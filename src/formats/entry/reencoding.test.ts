@@ -25,7 +25,7 @@ function within(body: Uint8Array, ...fields: number[]): Uint8Array {
   }, body);
 }
 
-test('what clients usually write has none', () => {
+test('typical client requests have none', () => {
   const range = { key: KEY, rangeEnd: encodeUtf8('l') };
   const deletion = DeleteRangeRequest.toBytes(DeleteRangeRequest.create(range));
   assert.equal(has(RequestKind.DELETE_RANGE, deletion), false);
@@ -38,7 +38,7 @@ test('what clients usually write has none', () => {
   assert.equal(has(RequestKind.TXN, TxnRequest.toBytes(txn as unknown as TxnRequest)), false);
 });
 
-test('it is found wherever it stands', () => {
+test('it is found at any position', () => {
   assert.equal(has(RequestKind.DELETE_RANGE, withEmptyEnd(2)), true);
   for (const branch of [2, 3]) {
     for (const kind of [1, 3]) {

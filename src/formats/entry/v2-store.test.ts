@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Cluster } from '../../membership/index.js';
 import { v2StoreOf } from './v2-store.js';
 
-test('the store is JSON with a queue of events of its full length: a shorter one ends etcd', () => {
+test('the store is JSON with a full-length event queue, because a shorter one crashes etcd', () => {
   const { Root, WatcherHub } = JSON.parse(v2StoreOf(new Cluster(), '3.5.0'));
   const { Events, Capacity } = WatcherHub.EventHistory.Queue;
   assert.deepEqual([Events.length, Capacity], [1000, 1000]);

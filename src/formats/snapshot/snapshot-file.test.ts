@@ -115,7 +115,7 @@ function opened(backend: Backend): Store {
   return store;
 }
 
-test('users with long names stand in their order in the file, and come back', async () => {
+test('users with long names are stored in order, and are read back', async () => {
   const { backend } = await filled(new Prng(1));
   const userOf = (name: string): Uint8Array => User.toBytes(User.create({ name: encodeUtf8(name) }));
   const names = ['a', `b${'b'.repeat(3000)}`, `b${'b'.repeat(4000)}`, 'c', `d${'d'.repeat(2000)}`, 'user'];
@@ -144,7 +144,7 @@ test('a state in which auth was never used has its first revision in the file', 
   );
 });
 
-test('a state comes back from its file, whatever the slices', async () => {
+test('a snapshot is read back from its file, with any slice size', async () => {
   for (let seed = 1; seed <= 40; seed++) {
     const prng = new Prng(seed);
     const { backend, store } = await filled(prng);
@@ -163,7 +163,7 @@ test('a state comes back from its file, whatever the slices', async () => {
   }
 });
 
-test('the members are those of the new cluster, which begins behind one entry for each', async () => {
+test('the members are those of the new cluster, whose log starts after one entry for each', async () => {
   const { backend } = await filled(new Prng(1));
   const copy = new MemoryBackend();
   const members = [member(11n, 'x'), member(12n, 'y'), member(13n, 'z')];
@@ -179,7 +179,7 @@ test('the members are those of the new cluster, which begins behind one entry fo
   assert.deepEqual(persisted.identity, IDENTITY);
 });
 
-test('a bump leaves the keys, hides all old revisions, and goes on behind it', async () => {
+test('a revision bump keeps the keys, hides all old revisions, and continues after it', async () => {
   for (let seed = 1; seed <= 10; seed++) {
     const { backend, store } = await filled(new Prng(seed));
     const copy = new MemoryBackend();
@@ -214,7 +214,7 @@ async function importRecords(records: [Uint8Array, Uint8Array][], marks: [string
   return { imported: await importSnapshot(open(fileOf(backend, 100, 1e6)), copy, OPTIONS), copy };
 }
 
-test('a compaction behind the newest record keeps its revision: etcd removes the tombstone there', async () => {
+test('a compaction after the newest record keeps its revision, although etcd removes the tombstone', async () => {
   const { imported, copy } = await importRecords([], [['scheduledCompactRev', compactionMark(30)]]);
   assert.deepEqual([imported.revision, imported.compactRevision], [30, 30]);
   const store = opened(copy);

@@ -57,7 +57,7 @@ describe('machines', () => {
     sound(run);
   });
 
-  test('a paused member gets no time; what came meanwhile comes when it goes on', async () => {
+  test('a paused member does not run, and gets its pending messages when it resumes', async () => {
     const run = await led();
     await run.act({ kind: 'pause', member: 3 });
     assert.equal(member(run, 3).state, 'paused');
@@ -72,7 +72,7 @@ describe('machines', () => {
     sound(run);
   });
 
-  test('a slow disk is seen in what is durable', async () => {
+  test('a slow disk delays the durable index', async () => {
     const run = await led();
     await run.act({ kind: 'slow-disk', member: 2, writeMs: 3000 });
     assert.ok(member(run, 2).diskSlow);
@@ -99,7 +99,7 @@ describe('machines', () => {
 });
 
 describe('the network', () => {
-  test('a link that is cut one way lets the other direction through', async () => {
+  test('a one-way cut leaves the other direction open', async () => {
     const run = await led();
     await run.act({ kind: 'cut-link', from: 1, to: 2, oneWay: true });
     assert.deepEqual(run.view().cuts, [{ from: 1, to: 2 }]);
@@ -132,7 +132,7 @@ describe('the network', () => {
     sound(run);
   });
 
-  test('the smaller side makes no progress, two leaders of different terms are seen, and one gives way', async () => {
+  test('a minority makes no progress, and the leader of the older term steps down', async () => {
     const run = await led(5, { checkQuorum: false });
     await run.act({
       kind: 'partition',
@@ -204,7 +204,7 @@ describe('clients', () => {
     sound(run);
   });
 
-  test('a member that lags answers a serializable read from the past, and a linearizable one when it is there', async () => {
+  test('a lagging member serves a stale serializable read, and a linearizable one after catching up', async () => {
     const run = await led();
     await put(run, 1, 'x', 'old');
     await until(run, ({ members }) => members[2]!.revision === 2, 'it has the old value');
@@ -262,7 +262,7 @@ describe('members', () => {
     sound(run);
   });
 
-  test('who lags behind a log that was cut gets a snapshot', async () => {
+  test("a follower behind the leader's compacted log gets a snapshot", async () => {
     const run = await led();
     await run.act({ kind: 'crash', member: 3, losesUnsynced: false });
     await run.act({ kind: 'cut-log', member: 1 });

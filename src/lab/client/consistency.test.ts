@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Consistency } from './consistency.js';
 
-test('an answer older than what was acknowledged before the question is stale', () => {
+test('a response is stale if it is older than a write that was acknowledged before the request', () => {
   const consistency = new Consistency();
   const early = consistency.floorOf('x');
   consistency.changed('x', 2, false, early);
@@ -13,7 +13,7 @@ test('an answer older than what was acknowledged before the question is stale', 
   assert.equal(consistency.staleness('x', { modRevision: 2, revision: 2 }, late), undefined);
 });
 
-test('a state that is new enough must hold what was acknowledged', () => {
+test('a recent enough state must contain every acknowledged write', () => {
   const consistency = new Consistency();
   consistency.changed('x', 2, false, consistency.floorOf('x'));
   const floor = consistency.floorOf('x');
@@ -25,7 +25,7 @@ test('a state that is new enough must hold what was acknowledged', () => {
   assert.equal(consistency.staleness('x', absent, consistency.floorOf('x')), undefined);
 });
 
-test('a change is acknowledged behind all that was acknowledged before it', () => {
+test('a write is ordered after all writes that were acknowledged before it', () => {
   const consistency = new Consistency();
   const early = consistency.floorOf('y');
   consistency.changed('x', 5, false, early);

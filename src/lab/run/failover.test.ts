@@ -95,7 +95,7 @@ for (const [name, fault] of Object.entries(SILENT_FAULTS)) {
   });
 }
 
-test('a leader that is killed behind a cut is only silent', async () => {
+test('a leader that is killed during a partition only appears silent', async () => {
   const run = await withWaitingWrite();
   await run.act(SILENT_FAULTS['a cut']!);
   await run.act(KILL);

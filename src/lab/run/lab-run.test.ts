@@ -16,7 +16,7 @@ async function ledRun(seed: number, size = 3): Promise<{ run: LabRun; leader: nu
   return { run, leader: leaderOf(run.view()) };
 }
 
-test('a cluster elects a leader, and a put goes its way step by step', async () => {
+test('a cluster elects a leader, and a put advances step by step', async () => {
   const { run, leader } = await ledRun(1, 5);
   assert.ok(leader > 0);
   const via = (leader % 5) + 1;
@@ -69,7 +69,7 @@ test('a linearizable read at a follower asks the leader; a serializable one does
   assert.ok(serializable!.answeredMs! - serializable!.calledMs < 1);
 });
 
-test('views share what did not change, and every event changes something', async () => {
+test('views share unchanged parts, and every event changes something', async () => {
   const { run } = await ledRun(3, 5);
   for (let event = 1; event <= run.eventCount; event++) {
     const before = run.viewAt(event - 1);
@@ -109,7 +109,7 @@ test('a script replays to the same hash, a fork too, and forks leave their origi
   assert.equal(run.hash, end.hash);
 });
 
-test('a crash of the leader ends in another election, and time travel shows both', async () => {
+test("a leader's crash causes another election, and rewinding shows both", async () => {
   const { run, leader } = await ledRun(5, 3);
   const { term } = run.view().members[leader - 1]!;
   await run.act({ kind: 'crash', member: leader, losesUnsynced: false });

@@ -31,7 +31,7 @@ test('random scripts replay from their links to the same hash, and break nothing
   assert.equal(hashes.size, SCRIPTS, 'different scripts have different runs');
 });
 
-test('a run goes the same way however it is walked', async () => {
+test('a run is the same in whatever order it is stepped through', async () => {
   const script = randomScript(3);
   const whole = await LabRun.create(script);
   await whole.runUntil({ ms: END_MS });

@@ -9,7 +9,7 @@ const MINUTES = 0.02;
 const sha1 = (bytes: Uint8Array): Uint8Array => createHash('sha1').update(bytes).digest();
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test('a seed of the simulator ends in the same hash when it is looked at', async () => {
+test('observing a simulator seed does not change its final hash', async () => {
   for (const seed of [1, 3, 8]) {
     const expected = await simulate({ seed, minutes: MINUTES, sha1, settle });
     const run = SimRun.create({ seed, minutes: MINUTES });
@@ -41,7 +41,7 @@ test('it is stepped, stopped and wound back like any run', async () => {
   assert.ok(run.event(paused).lines.some(({ text }) => /m\d@\d+ became leader/.test(text)));
 });
 
-test('what the simulator finds wrong is seen in the picture, at its event', async () => {
+test('a violation that the simulator finds is shown at its event', async () => {
   // Acknowledges what it never writes.
   const disk = (inner: Disk, later: (fn: () => void) => void): Disk =>
     diskWith(inner, (file) => fileWith(file, { write: (_bytes, _offset, done) => later(done) }));

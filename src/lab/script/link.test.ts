@@ -76,7 +76,7 @@ test('a damaged link is refused with a reason, whatever was done to it', () => {
   }
 });
 
-test('links of other versions, of no kind, and with a sound checksum over nonsense say what they are', () => {
+test('links of other versions, of unknown kind, or with invalid content give a specific error', () => {
   assert.throws(() => decodeFragment('lab=4.00000000.abc'), /of version 4; this Lab reads versions 1 to 3/);
   assert.throws(() => decodeFragment('lab='), /of version \(none\)/);
   assert.throws(() => decodeFragment('lab=1.00000000'), /incomplete/);

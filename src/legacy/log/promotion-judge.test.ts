@@ -38,7 +38,7 @@ test('the leader’s verdict on a promotion travels with it, whoever proposed it
   ]);
 });
 
-test('a follower passes a promotion on as it is, and the leader judges it anew', () => {
+test('a follower forwards a promotion unchanged, and the leader checks it again', () => {
   const follower = new Setting({}, FROZEN_LEGACY_PROTOCOL);
   follower.role = 'follower';
   follower.addMember(9n, 'm9', true);
@@ -71,7 +71,7 @@ test('a follower passes a promotion on as it is, and the leader judges it anew',
   );
 });
 
-test('a change that no member of this version would propose becomes nothing on its way into the log', () => {
+test('a change that this version would not propose becomes an empty entry', () => {
   const setting = new Setting({}, FROZEN_LEGACY_PROTOCOL);
   const { reconfiguration } = setting;
   const context = MemberChange.toBytes(MemberChange.create({ verdict: 99 }));

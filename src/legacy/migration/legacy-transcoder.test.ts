@@ -46,7 +46,7 @@ function proposal(kind: RequestKind, body: Uint8Array, user?: typeof ANN): Propo
 
 const CHANGE = proposal(RequestKind.PROTOCOL_CHANGE, EMPTY_BYTES);
 
-test('what stands behind the change is worded anew, with its user and for its proposer', () => {
+test('proposals after the format change are re-encoded, and keep their user and proposer', () => {
   const { words, etcdOf } = leader();
   const put = proposal(RequestKind.PUT, PUT, ANN);
   assert.equal(words.fit([put], FOLLOWER), undefined, 'there is no change yet');
@@ -73,7 +73,7 @@ test('a change that raft did not take has changed nothing, one of an earlier lea
   assert.equal(words.fit([put], LEADER), undefined, 'the leader will word it');
 });
 
-test('what is in the words of etcd stays, what comes again or wants a right is dropped', () => {
+test("proposals in etcd's format are kept, and duplicates and those that need a permission are dropped", () => {
   const { words, protocol, etcdOf } = leader();
   protocol.usesEtcdFormat = true;
   protocol.changedAt = 5;
@@ -121,7 +121,7 @@ test('entries are read by their place', () => {
   }
 });
 
-test('a follower that has come to the change words anew what has waited: its leader will not', () => {
+test('a follower that has reached the format change re-encodes its waiting proposals itself', () => {
   const { words, node, protocol, etcdOf } = leader();
   node.role = 'follower';
   const waiting = [proposal(RequestKind.PUT, PUT)];
@@ -132,7 +132,7 @@ test('a follower that has come to the change words anew what has waited: its lea
   assert.deepEqual([view.kind, view.requestId], [RequestKind.PUT, 77]);
 });
 
-test("what was adopted from a member of etcd's stays, though its header comes last", () => {
+test('a proposal from an etcd member is kept, although its header comes last', () => {
   const { words, protocol } = leader();
   Object.assign(protocol, { changedAt: 5, usesEtcdFormat: true });
   const data = Uint8Array.of(0x22, PUT.length, ...PUT, 0xa2, 0x06, 2, 0x08, 1);

@@ -32,7 +32,7 @@ function leaderOf(member: TestMember): { calls: (readonly bigint[])[]; answers: 
   return leader;
 }
 
-test('renewals of one turn go as one call, as far as one call holds', () => {
+test("renewals of one iteration are sent in one call, up to the call's limit", () => {
   const web = new MemoryWeb(new ManualClock());
   const [a, b] = pairOf(web);
   const leader = leaderOf(b);
@@ -54,7 +54,7 @@ test('renewals of one turn go as one call, as far as one call holds', () => {
   assert.deepEqual(got.slice(2), [many.map(Number), [7]]);
 });
 
-test('how long a lease lives is told, or that nobody there knows', () => {
+test('a time-to-live request returns the TTL, or that the lease is unknown', () => {
   const web = new MemoryWeb(new ManualClock());
   const [a, b] = pairOf(web);
   leaderOf(b);
@@ -73,7 +73,7 @@ test('how long a lease lives is told, or that nobody there knows', () => {
   );
 });
 
-test('who cannot be asked is told at once or in time; a peer that is back is asked again', () => {
+test('a request to an unreachable peer fails in time, and is sent again when the peer returns', () => {
   const web = new MemoryWeb(new ManualClock());
   const [a, b] = pairOf(web);
   const leader = leaderOf(b);
@@ -103,7 +103,7 @@ test('who cannot be asked is told at once or in time; a peer that is back is ask
   assert.deepEqual(got[4], [6]);
 });
 
-test('where somebody else answers at the first URL of a peer, another one is asked', () => {
+test("if another server responds at a peer's first URL, the next URL is tried", () => {
   const web = new MemoryWeb(new ManualClock());
   const [b, c] = [2n, 3n].map((id) => new TestMember(web, id).start()) as [TestMember, TestMember];
   leaderOf(b);
@@ -126,7 +126,7 @@ test('where somebody else answers at the first URL of a peer, another one is ask
   assert.deepEqual(got[3], [3]);
 });
 
-test('a peer that answers that it does not lead keeps its connection', () => {
+test('a peer that responds that it is not the leader keeps its connection', () => {
   const web = new MemoryWeb(new ManualClock());
   const [a, b] = pairOf(web);
   const leader = leaderOf(b);
@@ -139,7 +139,7 @@ test('a peer that answers that it does not lead keeps its connection', () => {
   assert.deepEqual([got, leader.calls, web.links.length], [[undefined, [1]], [[1n]], links + 1]);
 });
 
-test('a removed member is not answered, and a stop leaves nobody waiting', () => {
+test('a removed member gets no response, and a stop fails all waiting calls', () => {
   const web = new MemoryWeb(new ManualClock());
   const [a, b] = pairOf(web);
   const leader = leaderOf(b);
@@ -158,7 +158,7 @@ test('a removed member is not answered, and a stop leaves nobody waiting', () =>
   assert.deepEqual([...got], [undefined, undefined, undefined]);
 });
 
-test('strangers and those who were removed are refused, and malformed questions too', () => {
+test('unknown members, removed members and malformed requests are rejected', () => {
   const web = new MemoryWeb(new ManualClock());
   const [a, b] = pairOf(web);
   const leader = leaderOf(b);

@@ -67,7 +67,7 @@ test('as large an entry as may be proposed passes, also above what a connection 
   assert.deepEqual(a.unreachables, []);
 });
 
-test('a peer that takes no messages as large as this one sends is told of', () => {
+test('a peer with a smaller message limit is reported', () => {
   const w = web();
   const a = new TestMember(w, 1n, { entryBytesMax: 104_857_600 });
   const b = new TestMember(w, 2n);
@@ -148,7 +148,7 @@ test('a bulk lane on a very slow link is not taken for a dead one', () => {
   assert.equal(a.log.count('peer became inactive'), 0);
 });
 
-test('what a peer does not take in time is dropped beyond the bound, and reported once a turn', () => {
+test('messages for a slow peer are dropped above the limit, and reported once per iteration', () => {
   const w = web();
   const [a, b] = pairOf(w);
   for (const link of w.links) link.isFrozen = link.url === b.url;
@@ -200,7 +200,7 @@ test('a URL of a kind that cannot be reached is noted, and the next one tried', 
   assert.deepEqual(b.received, [heartbeat(1n, 2n, 2)]);
 });
 
-test('a connector that throws is no way to connect, for lanes, calls and snapshots, and is asked again', async () => {
+test('an exception from the connector counts as a failed connection, which is retried', async () => {
   const w = web();
   let isBroken = true;
   const a = new TestMember(w, 1n, {
@@ -229,7 +229,7 @@ test('a connector that throws is no way to connect, for lanes, calls and snapsho
   assert.deepEqual(b.received, [heartbeat(1n, 2n, 2)]);
 });
 
-test('whoever has connected can be answered without being in the configuration', () => {
+test('a connected member gets responses without being in the configuration', () => {
   const w = web();
   const leader = new TestMember(w, 1n);
   const joiner = new TestMember(w, 2n, { remotes: [{ id: 9n, peerUrls: ['http://nowhere:9'] }] });
@@ -253,7 +253,7 @@ test('whoever has connected can be answered without being in the configuration',
   assert.equal(joiner.network.connectedSince(1n), undefined);
 });
 
-test('a link to a guest that is connected, and not used, is closed in the end; one to a peer is not', () => {
+test('an idle link to an unlisted member is closed eventually, and one to a peer is not', () => {
   const w = web();
   const member = new TestMember(w, 1n);
   const guest = new TestMember(w, 2n);
@@ -279,7 +279,7 @@ test('a link to a guest that is connected, and not used, is closed in the end; o
   assert.deepEqual([w.openCount, w.clock.timerCount], [0, 0]);
 });
 
-test('of guests beyond the bound the link of the oldest is closed', () => {
+test('above the limit of unlisted members, the oldest link is closed', () => {
   const w = web();
   const member = new TestMember(w, 1n).start();
   const guests = Array.from({ length: GUESTS_MAX + 1 }, (_, i) => new TestMember(w, BigInt(10 + i)));
@@ -304,7 +304,7 @@ test('members beyond a bound are counted as one', () => {
   assert.equal([...table.all()].length, PEERS_COUNTED_MAX + 1);
 });
 
-test('guests beyond the bound are forgotten, oldest first', () => {
+test('unlisted members above the limit are forgotten, oldest first', () => {
   const book = new AddressBook();
   for (let i = 0; i <= GUESTS_MAX; i++) {
     book.announce(1000n, ['http://again']);
@@ -325,7 +325,7 @@ test('guests beyond the bound are forgotten, oldest first', () => {
   assert.deepEqual(book.urlsOf(3n), []);
 });
 
-test('a peer that is not in the configuration any more is let go', () => {
+test('a peer that has left the configuration is disconnected', () => {
   const w = web();
   const [a, b] = pairOf(w);
   a.network.send(append(1n, 2n, 1, 10));

@@ -33,7 +33,7 @@ test('a peer that restarts is heard again within a fraction of the election time
   assert.ok(a.network.connectedSince(2n)! > since!);
 });
 
-test('a peer that says nothing itself is found again by back-off', () => {
+test('a silent peer is reconnected with back-off', () => {
   const w = web();
   const a = new TestMember(w, 1n);
   const b = new TestMember(w, 2n);
@@ -90,7 +90,7 @@ test('a peer that is far away may be silent for longer', () => {
   assert.notEqual(a.network.connectedSince(2n), since);
 });
 
-test('an attempt that waits in vain is begun anew when the peer is heard of', () => {
+test('a hanging connection attempt is restarted when a message from the peer arrives', () => {
   const w = web();
   w.onConnect = (link) => {
     link.isFrozen = true;
@@ -108,7 +108,7 @@ test('an attempt that waits in vain is begun anew when the peer is heard of', ()
   assert.equal(w.links.length, 6);
 });
 
-test('a handshake of many round trips is given its time, whoever is heard of meanwhile', () => {
+test('a handshake of many round trips is not interrupted by incoming messages', () => {
   const w = web();
   w.onConnect = (link) => {
     // Answered after a round trip, and longer than an election time-out on the way to the greeting.
@@ -137,7 +137,7 @@ test('a handshake of many round trips is given its time, whoever is heard of mea
   assert.equal(w.links.length, 12, 'none was begun anew');
 });
 
-test('a peer that can be connected to and never greets is given up, and asked again', () => {
+test('a connection to a peer that never greets is closed and retried', () => {
   const w = web();
   w.onConnect = (link) => {
     link.isFrozen = true;
@@ -158,7 +158,7 @@ test('a peer that can be connected to and never greets is given up, and asked ag
   assert.notEqual(a.network.connectedSince(2n), undefined);
 });
 
-test('with the control lane the bulk lane is made anew', () => {
+test('the bulk lane reconnects together with the control lane', () => {
   const w = web();
   const [a, b] = pairOf(w);
   for (const link of w.links) link.isFrozen = true;

@@ -59,7 +59,7 @@ function without(metadata: Metadata, name: string, value?: string): Metadata {
   return value === undefined ? rest : [...rest, [name, value]];
 }
 
-test('a member of another cluster is refused, and says so in its log now and then', () => {
+test('a member of another cluster is rejected, and logs that at intervals', () => {
   const w = web();
   const a = new TestMember(w, 1n);
   const b = new TestMember(w, 2n, {
@@ -80,7 +80,7 @@ test('a member of another cluster is refused, and says so in its log now and the
   assert.ok(w.links.length <= 24, `${w.links.length} connections of two members with two lanes in 10 s`);
 });
 
-test('a message meant for whoever had the address before is refused', () => {
+test('a message for the previous owner of the address is rejected', () => {
   const w = web();
   const a = new TestMember(w, 1n);
   const b = new TestMember(w, 2n);
@@ -94,7 +94,7 @@ test('a message meant for whoever had the address before is refused', () => {
   assert.equal(b.log.count('refused a stream of another member', 'to field mismatch'), 1);
 });
 
-test('a removed member is told so, on the streams it has and on new ones', () => {
+test('a removed member learns of its removal, on existing and new streams', () => {
   const w = web();
   const [a, b] = pairOf(w);
   a.network.setPeers([]);
@@ -144,7 +144,7 @@ function listenAndForbid(w: MemoryWeb, url: string): void {
   });
 }
 
-test('who denies access in other words, or by HTTP, does not make a member believe that it was removed', () => {
+test('a different access error, or an HTTP error, does not count as a removal', () => {
   const w = web();
   const a = new TestMember(w, 1n);
   listenAndRefuse(w, 'http://proxy:1', REMOVED.code, 'RBAC: access denied');

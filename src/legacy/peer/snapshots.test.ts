@@ -104,7 +104,7 @@ test('a slow writer holds back the reader, and messages pass by meanwhile', asyn
   assert.ok(joined([b.writer.content]).equals(joined(chunks)));
 });
 
-test('a connection that breaks in the middle ends both sides; a second try begins anew', async () => {
+test('a broken connection ends the transfer on both sides, and a retry starts from the beginning', async () => {
   const w = web();
   const [a, b] = pairOf(w);
   const chunks = chunksOf(Array.from({ length: 64 }, () => 65_536));
@@ -214,7 +214,7 @@ test('frames that do not add up are malformed', () => {
   for (const [name, frames] of bad) assert.throws(() => read(...frames), MalformedError, name);
 });
 
-test('a receiver that takes nothing any more, though it answers pings, is given up', async () => {
+test('a transfer to a receiver that stops reading is aborted, although it responds to pings', async () => {
   const w = web();
   const [a, b] = pairOf(w);
   b.writer = new RecordingWriter();
@@ -227,7 +227,7 @@ test('a receiver that takes nothing any more, though it answers pings, is given 
   assert.equal(a.log.count('failed to send a snapshot', 'the peer has stopped reading'), 1);
 });
 
-test('a receiver that never says that it has the whole is given up in the end', async () => {
+test('a transfer that the receiver never confirms is aborted eventually', async () => {
   const w = web();
   const [a, b] = pairOf(w);
   b.writer = new RecordingWriter();
@@ -320,7 +320,7 @@ test('a reader or writer that fails ends the transfer', async () => {
   }
 });
 
-test('a stop ends what is under way, in both directions', async () => {
+test('a stop aborts transfers in both directions', async () => {
   const w = web();
   const [a, b] = pairOf(w);
   const chunks = chunksOf(Array.from({ length: 64 }, () => 65_536));

@@ -80,7 +80,7 @@ function cutAnew(prng: Prng, chunks: readonly Uint8Array[], bytesMax: number): U
   return pieces;
 }
 
-test('what is read comes out again, however the stream is cut', async () => {
+test('a snapshot round-trips, however the stream is split', async () => {
   for (let seed = 1; seed <= 30; seed++) {
     const prng = new Prng(seed);
     const rows = new Map<string, Row>();
@@ -152,7 +152,7 @@ test('no damaged bit, missing piece, doubled piece or exchanged piece goes unnot
   assert.ok(isNoticed(concatBytes([whole, Uint8Array.of(0)])), 'a byte too many');
 });
 
-test('a body that is closed early says so, and lets go of its view', async () => {
+test('a body that is closed early reports that, and releases its view', async () => {
   const backend = await backendOf([['key', Uint8Array.of(1), Uint8Array.of(1)]]);
   const clock = new ManualClock();
   const body = new SnapshotBody(backend.snapshot(), HEADER, clock, { pauseAfter: () => 0 });

@@ -48,7 +48,7 @@ test('a member of the same history with a quorum confirms a removal', async () =
   );
 });
 
-test("a leader's word alone is reported as unconfirmed, so that the copy is kept", async () => {
+test('a report from the leader alone counts as unconfirmed, so the copy is kept', async () => {
   let count = 0;
   await lackFor(
     'aa',
@@ -131,7 +131,7 @@ test('a joiner waits between two histories, unless one has a majority of the lis
   assert.equal(chosenAmong([a, b, responseOf(3, [2, 3], of('bb'))]), 'u2,u3');
 });
 
-test("the leader's view decides who is silent", () => {
+test("the leader's view decides which members are silent", () => {
   const follower = responseOf(2, [1, 2, 3], { leader: '1', hears: ['1'] });
   const leader = (hears) => responseOf(1, [1, 2, 3], { leader: '1', hears });
   const verdicts = [[follower], [follower, leader(['2', '3'])], [follower, leader(['2'])]].map((entries) =>

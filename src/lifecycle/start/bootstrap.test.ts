@@ -130,7 +130,7 @@ test('the first election of a restarted member may be early, but not with votes 
   assert.equal(await ticksToCampaign({ initialElectionTickAdvance: true, preVote: false }), usual);
 });
 
-test('a joiner begins with the ids it was told and an empty log, and asks again until something is in it', async () => {
+test('a joiner starts with the given IDs and an empty log, and asks again until the log has an entry', async () => {
   let clientUrls = '';
   const json = (): string =>
     `[{"id":1,"peerURLs":["http://m1:1"]${clientUrls}},{"id":9,"peerURLs":["http://m2:1"],"name":"m2"}]`;
@@ -185,7 +185,7 @@ test('a joiner begins with the ids it was told and an empty log, and asks again 
   assert.deepEqual([fixture.member.options.memberId, fixture.member.term], [1n, 4]);
 });
 
-test('a restart tells the cluster a new name and new client URLs', async () => {
+test('a restart publishes a new name and new client URLs', async () => {
   const fixture = await ran(1);
   await fixture.start({ name: 'renamed', clientUrls: ['http://10.0.0.1:1'] });
   const [self] = fixture.member.machine.cluster.list();
@@ -369,7 +369,7 @@ async function checkUnacknowledged(
   }
 }
 
-test('what was acknowledged survives crashes at any moment', async () => {
+test('acknowledged writes survive a crash at any moment', async () => {
   const given = process.env['QUOIN_SEED'];
   const rounds = Number(process.env['QUOIN_ROUNDS'] ?? 8);
   const seeds = given === undefined ? [11, 12] : [Number(given)];

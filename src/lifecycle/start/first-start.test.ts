@@ -112,7 +112,7 @@ test('a new cluster asks the others whether this member has been started before'
   assert.deepEqual(alone.asked, []);
 });
 
-test('a joiner finds its id and the cluster’s at the first peer that answers well', async () => {
+test("a joiner gets its ID and the cluster's from the first peer with a valid response", async () => {
   const ports = world({
     'http://b:1/members': '',
     'http://c:1/members': remoteJson(['http://c:1', 'http://a:1', 'http://b:1']),
@@ -277,7 +277,7 @@ test('URLs are compared by the addresses of their hosts, too', async () => {
   );
 });
 
-test('a host without an address is asked for again, for half a minute', async () => {
+test('a host name without an address is resolved again for half a minute', async () => {
   const ports = world({});
   const advertised = { ...OPTIONS, advertisePeerUrls: ['http://10.0.0.1:1'] };
   let attempts = 0;
@@ -294,7 +294,7 @@ test('a host without an address is asked for again, for half a minute', async ()
   assert.equal(attempts, 3);
 });
 
-test('settings that contradict one another are refused, before anybody is asked', async () => {
+test('contradictory settings are rejected before any peer is contacted', async () => {
   const cases: [Partial<FirstStartOptions>, string][] = [
     [{ name: 'd' }, 'couldn\'t find local name "d" in the initial cluster configuration'],
     [

@@ -47,7 +47,7 @@ const names = (fixture: MemberFixture): string[] =>
 describe('a member of three that is forced to be a cluster of its own', () => {
   const entries = (): Entry[] => [putEntry(4, 'a'), putEntry(5, 'b'), putEntry(6, 'c')];
 
-  test('keeps what was committed and drops the rest, and serves alone', async () => {
+  test('keeps the committed entries, drops the rest, and serves alone', async () => {
     const fixture = await oneOfThree(entries, 5);
     await fixture.start({ forceNewCluster: true });
     assert.deepEqual(names(fixture), ['m1']);

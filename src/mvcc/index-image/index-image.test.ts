@@ -70,7 +70,7 @@ function digest(store: Store): string[] {
   return lines;
 }
 
-test('a start with an image finds what one without it finds', async () => {
+test('a start with an image gives the same index as one without', async () => {
   for (let seed = 1; seed <= 12; seed++) {
     const prng = new Prng(seed);
     const backend = new MapBackend();
@@ -105,7 +105,7 @@ test('a start with an image finds what one without it finds', async () => {
   }
 });
 
-test('a start reads only the records behind the image', async () => {
+test('a start reads only the records after the image', async () => {
   const prng = new Prng(1);
   const backend = new MapBackend();
   const store = new Store(backend, {});

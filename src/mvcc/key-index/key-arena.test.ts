@@ -39,7 +39,7 @@ test('a freed block is used again by a key of its size', () => {
   assert.equal(arena.add(key, 0, 38), first);
 });
 
-test('a key longer than a segment has one of its own, and the small ones go on behind', () => {
+test('a key longer than a segment gets its own segment, and small keys continue after it', () => {
   const arena = new KeyArena();
   const small = Uint8Array.of(1, 2, 3);
   const long = new Uint8Array(9 * MIB).fill(7);

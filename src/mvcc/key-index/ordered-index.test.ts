@@ -156,7 +156,7 @@ test('a removed key is not found, its neighbours in the hash are', () => {
   }
 });
 
-test('a bulk-loaded tree is like one that grew, and goes on growing', () => {
+test('a bulk-loaded tree equals one built by insertions, and accepts more', () => {
   for (const count of [0, 1, 111, 112, 113, 5000, 40_000]) {
     const pair = new Pair();
     const rng = new Prng(count);

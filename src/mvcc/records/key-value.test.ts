@@ -100,7 +100,7 @@ test('a tombstone shows key and revision, and begins with the key field', () => 
   }
 });
 
-test('an answer without values grows its writer as needed', () => {
+test('a response without values grows its writer as needed', () => {
   const out = new ByteWriter(4);
   const expected = new ByteWriter();
   const span = { start: 0, end: 0 };

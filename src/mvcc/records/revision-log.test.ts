@@ -23,7 +23,7 @@ function sequenceBack(log: RevisionLog): number[] {
   return out.reverse();
 }
 
-test('an entry gives back all it was told, up to the bounds of its fields', () => {
+test('an entry returns every stored field, up to the limits of the fields', () => {
   const log = new RevisionLog();
   const previous = 2 ** 45;
   const seq = log.append(2 ** 31 - 2, true, REVISION_MAX, 2 ** 31 - 1, previous, 2 ** 32 - 1, 5, 2 ** 32 - 2);
@@ -59,7 +59,7 @@ test('revisions may not descend', () => {
   assert.throws(() => log.append(1, false, 4, 0, 0, 1, 0, 1), /revisions ascend/);
 });
 
-test('random drops and purges leave what a list leaves', () => {
+test('random drops and purges match a plain list', () => {
   for (let seed = 1; seed <= 8; seed++) {
     const rng = new Prng(seed);
     const log = new RevisionLog();
@@ -113,7 +113,7 @@ test('random drops and purges leave what a list leaves', () => {
   }
 });
 
-test('a log that is emptied again and again lets its chunks go and numbers on', () => {
+test('a log that is emptied repeatedly frees its chunks and continues its numbering', () => {
   const log = new RevisionLog();
   for (let i = 0; i < 700_000; i++) {
     const seq = log.append(1, false, i + 2, 0, i - 1, 0, 0, 1);

@@ -193,7 +193,7 @@ test('a thousand congested watchers cost a commit nothing', () => {
   for (const probe of slow) probe.checkComplete();
 });
 
-test('who is not reached in a turn gets several revisions in one response', () => {
+test('a watcher that is skipped in one iteration gets several revisions in one response', () => {
   const f = new Fixture();
   const probes = Array.from({ length: 200 }, () => f.watch({ key: encodeUtf8('k') }));
   for (let i = 0; i < 300; i++) {
@@ -213,7 +213,7 @@ test('who is not reached in a turn gets several revisions in one response', () =
   for (const probe of probes) probe.checkComplete();
 });
 
-test('those behind wait for the background, those at the front do not', () => {
+test('lagging watchers are served in the background, and current ones at once', () => {
   const history = new NaiveHistory();
   const deferred: (() => void)[] = [];
   const background: (() => void)[] = [];
@@ -241,7 +241,7 @@ test('those behind wait for the background, those at the front do not', () => {
   late.checkComplete();
 });
 
-test('events are kept for those who are behind, and few while nobody is', () => {
+test('events are kept for lagging watchers, and few are kept otherwise', () => {
   const f = new Fixture(4 * LOG_BYTES_AT_THE_FRONT);
   f.watch({ key: encodeUtf8('k') });
   const write = (puts: number): void => {
@@ -319,7 +319,7 @@ test('a response is no longer than leaves at once, if that is not next to nothin
   }
 });
 
-test('a watcher at the compacted revision goes on, one below is told', () => {
+test('a watcher at the compacted revision continues, and an older one is cancelled', () => {
   const f = new Fixture();
   for (let i = 0; i < 10; i++) f.history.put('k', String(i));
   f.history.compact(5);

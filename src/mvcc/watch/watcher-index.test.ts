@@ -61,7 +61,7 @@ test('finds exactly the watchers a linear search finds, through random adds and 
   }
 });
 
-test('keys of equal hash are told apart', () => {
+test('keys with equal hashes are distinguished', () => {
   // FNV-1a collides in 32 bits for these two (a well-known pair).
   const costarring = encodeUtf8('costarring');
   const liquid = encodeUtf8('liquid');

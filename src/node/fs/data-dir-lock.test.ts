@@ -77,7 +77,7 @@ test('a holder on another host is named with it', { skip: process.platform !== '
   await lock.release();
 });
 
-test('with patience, the end of the holder is waited for', async () => {
+test('with a timeout, locking waits for the holder to exit', async () => {
   const dir = makeDir('patience');
   const holder = await spawnHolder(dir);
   const waiting = DataDirLock.acquire(dir, { waitLimitMs: 60_000 });

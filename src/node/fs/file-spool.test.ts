@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { tempDir } from '../../../tests/harness/index.js';
 import { FileSpool } from './file-spool.js';
 
-test('what was written is read from anywhere, and nothing stays', async () => {
+test('written bytes can be read at any offset, and no file remains', async () => {
   const dir = tempDir('spool');
   const path = join(dir, 'file');
   const spool = await FileSpool.open(path);

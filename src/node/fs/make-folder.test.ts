@@ -19,7 +19,7 @@ test('a folder is made with those above it, and may be there', () => {
   assert.ok(statSync(join(path, 'd')).isDirectory());
 });
 
-test('where none can be made it says so', () => {
+test('a folder that cannot be created gives an error', () => {
   const file = join(folder, 'file');
   writeFileSync(file, '');
   symlinkSync(join(folder, 'nowhere'), join(folder, 'dangling'));

@@ -6,7 +6,7 @@ import { tempDir } from '../../../tests/harness/index.js';
 import { Prng } from '../../stdx/index.js';
 import { ReadAhead } from './read-ahead.js';
 
-test('reads of all kinds give what the file holds', () => {
+test("all kinds of reads return the file's content", () => {
   const path = join(tempDir('read-ahead'), 'file');
   const prng = new Prng(1);
   const content = prng.bytes(1_000_003);

@@ -51,7 +51,7 @@ test('a file that would grow too large is put aside, with the time in its name',
   assert.equal(statSync(world.path).mode & 0o777, 0o600);
 });
 
-test('what is there already counts', () => {
+test('an existing file counts towards the size limit', () => {
   const world = new World();
   world.open().close();
   writeFileSync(world.path, 'x'.repeat(90));
@@ -72,7 +72,7 @@ test('a line of any length is written, and nothing is lost within a millisecond'
   assert.equal(world.files.map((name) => world.read(name)[0]).join(''), '01234');
 });
 
-test('a file that cannot be put aside goes on to grow', () => {
+test('a file that cannot be rotated keeps growing', () => {
   const world = new World();
   const file = world.open();
   file.write(line('a'));
@@ -112,7 +112,7 @@ test('and by age; other files stay', async () => {
   assert.deepEqual(kept, ['4', '6', 'm', '8']);
 });
 
-test('they are compressed if asked for', async () => {
+test('rotated files are compressed if that is enabled', async () => {
   const world = new World();
   const file = world.open({ isCompressed: true, backupsMax: 5 });
   for (let i = 0; i < 5; i++) {

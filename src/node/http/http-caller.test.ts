@@ -92,7 +92,7 @@ test('a body is written by and by, and a GET may have one', async () => {
   );
 });
 
-test('what goes wrong is told once, and nothing after the call was given up', async () => {
+test('an error is reported once, and never after the call was cancelled', async () => {
   const { server, caller } = await serve((_request, response) => {
     response.write('a part');
     setTimeout(() => response.destroy(), 20);

@@ -35,7 +35,7 @@ test('status, headers and body come back', async () => {
   );
 });
 
-test('silence, before or in the middle of the answer, ends with an error', async () => {
+test('silence before or during the response gives an error', async () => {
   const silent = await serve(() => {});
   await assert.rejects(nodeHttpClient.get(silent, 30), /no response in 30 ms/);
   const halting = await serve((_request, response) => {
@@ -60,7 +60,7 @@ test('a connection that is refused or cut ends with an error', async () => {
   await assert.rejects(nodeHttpClient.get(cut, 5000), /ECONNREFUSED/);
 });
 
-test('an answer without end is cut off', async () => {
+test('an endless response is cut off', async () => {
   const url = await serve((_request, response) => {
     const more = (): void => {
       while (response.write(Buffer.alloc(65_536, 32)));
@@ -71,7 +71,7 @@ test('an answer without end is cut off', async () => {
   await assert.rejects(nodeHttpClient.get(url, 20_000), /the response is too large/);
 });
 
-test('a URL that cannot be asked is told, and nothing comes of it later', async () => {
+test('an invalid URL gives one error and no later callback', async () => {
   await assert.rejects(nodeHttpClient.get('https://127.0.0.1:1/', 1), { code: 'ERR_INVALID_PROTOCOL' });
   await assert.rejects(nodeHttpClient.get('no url', 1), { code: 'ERR_INVALID_URL' });
   // A timer that was left behind would throw by now, and end this process.

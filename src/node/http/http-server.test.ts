@@ -30,7 +30,7 @@ async function exchange(handler: HttpHandler, request: string): Promise<string> 
 
 const OK: HttpResponse = { status: 200, headers: { 'X-Test': 'yes' }, body: 'grüße\n' };
 
-test('a request is seen with path, query and headers; the answer has its length in bytes', async () => {
+test('a request has its path, query and headers, and the response has its length in bytes', async () => {
   const seen: HttpRequest[] = [];
   const answer = await exchange((request, respond) => {
     seen.push(request);
@@ -105,7 +105,7 @@ test('HEAD gets the head alone, and a body that is sent is read away', async () 
   assert.equal(post.split('HTTP/1.1 200 OK').length, 3, 'both requests are answered');
 });
 
-test('an answer to somebody who has left is dropped', async () => {
+test('a response to a disconnected client is dropped', async () => {
   let late: ((answer: HttpResponse) => void) | undefined;
   const http = createHttpServer((_request, respond) => {
     late = respond;
@@ -123,7 +123,7 @@ test('an answer to somebody who has left is dropped', async () => {
   late(OK);
 });
 
-test('a connection whose next request does not come whole in time is ended, one that is answered slowly is not', async () => {
+test('an incomplete request times out, but a slow response does not', async () => {
   const http = createHttpServer(
     (request, respond) => {
       setTimeout(respond, request.path === '/slow' ? 150 : 0, OK);
@@ -152,7 +152,7 @@ test('a connection whose next request does not come whole in time is ended, one 
   listener.close();
 });
 
-test('a body is given to who takes it, and an answer is written while the request is read', async () => {
+test('the body is streamed to the handler, and a response can be written meanwhile', async () => {
   const answer = await exchange((request, respond) => {
     assert.deepEqual(
       request.headers.map(([name]) => name),
@@ -173,7 +173,7 @@ test('a body is given to who takes it, and an answer is written while the reques
   assert.ok(answer.endsWith('\r\n\r\n5\r\n<abc>\r\n0\r\n\r\n'), answer);
 });
 
-test('who goes away before the answer is complete is told of, once', async () => {
+test('a disconnect before the response is complete is reported once', async () => {
   let gone = 0;
   let begun: (() => void) | undefined;
   const told = new Promise<void>((resolve) => {
@@ -269,7 +269,7 @@ describe('offers to speak something else', () => {
     });
   });
 
-  test('leave nothing behind at a connection, however many there are', async () => {
+  test('leave no state on a connection, however many there are', async () => {
     const listeners: number[] = [];
     const http = createHttpServer(
       (request, respond) => {
@@ -294,7 +294,7 @@ describe('offers to speak something else', () => {
     assert.ok(listeners.at(-1)! <= listeners[0]!, String(listeners));
   });
 
-  test('WebSockets carry messages both ways, are closed, and tell when the other side has gone', async () => {
+  test('WebSockets carry messages in both directions, close, and report a disconnect', async () => {
     let gone: (() => void) | undefined;
     const told = new Promise<void>((resolve) => {
       gone = resolve;

@@ -53,7 +53,7 @@ async function serve(t: TestContext) {
   return { socket, events, responses };
 }
 
-test('pipelined requests are answered in order, and with the same bytes as by node:http after the hand-over', async (t) => {
+test('pipelined requests get responses in order, with the same bytes as from node:http', async (t) => {
   const { socket, events, responses } = await serve(t);
   socket.write([request('lt'), request('ab'), request('ab', '\r\nX: 1\r\nX: 2'), request('lt')].join(''));
   const [first, second, third, fourth] = await responses(4);
@@ -81,7 +81,7 @@ test('the handler learns once that its client has gone', async (t) => {
   assert.deepEqual(events, ['short nv', 'gone']);
 });
 
-test('a head that could be read in two ways is left to node:http', () => {
+test('an ambiguous request head is left to node:http', () => {
   assert.equal(parseShortHead(`${HEAD}\r\nConnection: Keep-Alive`)?.bodyBytes, 2);
   const added = [
     'Transfer-Encoding: chunked',

@@ -210,7 +210,7 @@ test('a defragmentation that closes the backend makes the file small and loses n
     await again.close();
   }));
 
-test('a defragmentation gives way to a close, and to another content', async () => {
+test('a defragmentation is aborted by a close, and by a replaced database', async () => {
   await withGaps(async ({ path, backend, model, write, stored }) => {
     const work = backend.defragment().catch((error: Error) => error.message);
     const commit = write(5, 9);
@@ -235,7 +235,7 @@ test('a defragmentation gives way to a close, and to another content', async () 
   });
 });
 
-test('what a crash left of a copy is removed at the next start', async () => {
+test('a partial copy from a crash is removed at the next start', async () => {
   const dir = temporaryDir();
   writeFileSync(join(dir, 'db.copy'), 'x');
   writeFileSync(join(dir, 'db.copy-lock'), 'x');

@@ -39,7 +39,7 @@ test('the lock file that lmdb maps has no holes, also where an older one had', a
   await backend.close();
 });
 
-test('a database that a full disk did not let begin is begun anew', async () => {
+test('a database whose creation failed on a full disk is created again', async () => {
   for (const bytes of [0, 4096]) {
     const path = join(dir, `begun-${bytes}`);
     writeFileSync(path, new Uint8Array(bytes));
@@ -63,18 +63,14 @@ function descriptorsOn(path: string): number {
 
 const NO_PROC = process.platform === 'linux' ? false : 'only Linux shows its descriptors as files';
 
-test(
-  'a large file is held until its last user has gone, and let go of in the end',
-  { skip: NO_PROC },
-  async () => {
-    const path = join(dir, 'large');
-    writeFileSync(path, '');
-    holdLargeFile(path)();
-    truncateSync(path, 20 << 20);
-    const release = holdLargeFile(path);
-    removeLmdbFiles(path);
-    assert.ok(descriptorsOn(path) >= 1);
-    release();
-    while (descriptorsOn(path) > 0) await new Promise((resolve) => setTimeout(resolve, 5));
-  },
-);
+test('a large file stays open until its last user has finished', { skip: NO_PROC }, async () => {
+  const path = join(dir, 'large');
+  writeFileSync(path, '');
+  holdLargeFile(path)();
+  truncateSync(path, 20 << 20);
+  const release = holdLargeFile(path);
+  removeLmdbFiles(path);
+  assert.ok(descriptorsOn(path) >= 1);
+  release();
+  while (descriptorsOn(path) > 0) await new Promise((resolve) => setTimeout(resolve, 5));
+});

@@ -72,7 +72,7 @@ if (childPath !== undefined) {
   await commitBehindFailure(behindPath);
 } else {
   for (const kind of ['commits', 'parts']) {
-    test(`no ${kind} are written behind one that fails`, { skip: process.platform === 'win32' }, async () => {
+    test(`no ${kind} are written after one that fails`, { skip: process.platform === 'win32' }, async () => {
       const dir = mkdtempSync(join(tmpdir(), 'quoin-lmdb-full-'));
       const path = join(dir, kind);
       try {

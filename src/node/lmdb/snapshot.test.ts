@@ -30,7 +30,7 @@ function shown(reader: BackendReader, from = EMPTY_BYTES, to?: Uint8Array, bytes
   return lines;
 }
 
-test('a view reads what the library did, while later commits use pages again', async (t) => {
+test('a view reads the same data as the library, while later commits reuse pages', async (t) => {
   const backend = await opened(t);
   const prng = new Prng(1);
   const source = prng.bytes(30_000);
@@ -85,7 +85,7 @@ test("a visitor's record stays as it is while it reads others", async (t) => {
   assert.equal(i, 500);
 });
 
-test('a page that is not what its tree expects is named', async (t) => {
+test('a page that does not match its tree is named in the error', async (t) => {
   const backend = await opened(t);
   await backend.commit((tx) => {
     for (let i = 0; i < 500; i++) tx.put('key', keyOf(i), encodeUtf8(`value ${i}.`.repeat(20)));

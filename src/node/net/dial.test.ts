@@ -18,7 +18,7 @@ async function listening(host: string, port = 0): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-test('the next address is taken when one refuses, and the first refusal is told if all do', async () => {
+test('the next address is tried after a refused connection, and the first error is reported if all fail', async () => {
   const port = await listening('127.0.0.1');
   const socket = await dialFirst([
     { host: '127.0.0.2', port },
@@ -36,7 +36,7 @@ test('the next address is taken when one refuses, and the first refusal is told 
   );
 });
 
-test('an address that does not answer holds nobody up', { skip: process.platform !== 'linux' }, async () => {
+test('an address that does not respond causes no delay', { skip: process.platform !== 'linux' }, async () => {
   const port = await listening('127.0.0.1');
   // A process that stands still takes connections until its queue is full; the system then drops what comes.
   const program = `net.createServer().listen({ host: '127.0.0.2', port: ${port}, backlog: 1 }, () => console.log('ready'))`;

@@ -41,7 +41,7 @@ function handlers(told: string[]): ByteStreamHandlers {
 
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test('what is written before the connection stands goes first, in order', async () => {
+test('data written before the connection is established is sent first, in order', async () => {
   const recorder = new Recorder();
   let connected: (stream: ByteStream) => void = () => {};
   const stream = new PendingStream(() => new Promise((resolve) => (connected = resolve)));
@@ -60,7 +60,7 @@ test('what is written before the connection stands goes first, in order', async 
   assert.deepEqual(told, ['drain']);
 });
 
-test('why there is no connection is told, also to whom has given it up', async () => {
+test('a connection error is reported, also after a close', async () => {
   const told: string[] = [];
   const failing = new PendingStream(() => Promise.reject(new Error('no way')));
   failing.handlers = handlers(told);

@@ -43,7 +43,7 @@ test('a flood is noticed within its first iteration, and then runs in batches', 
   }
 });
 
-test('what deferred work defers waits for the next poll, also after a lone event', async () => {
+test('work that is deferred by deferred work waits for the next poll, also after a single event', async () => {
   const work = await afterLoneEvents();
   const steps: string[] = [];
   const first = (): void => {

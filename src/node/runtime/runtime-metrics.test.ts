@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RuntimeMetrics, withUsualLag } from './runtime-metrics.js';
 
-test('process and runtime are told under the names that Prometheus knows, each once', async () => {
+test("process and runtime metrics have Prometheus' standard names, each once", async () => {
   const text = await new RuntimeMetrics().text();
   const value = (name: string): number => {
     const lines = text.split('\n').filter((line) => line.startsWith(`${name} `));

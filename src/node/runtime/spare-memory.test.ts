@@ -41,7 +41,7 @@ const PROGRAM = `
   console.log(JSON.stringify({ trimmed, given: before - anonymous(), kept: kept.length }));`;
 
 test(
-  'V8 collects when nothing happens, and what is free between buffers goes back to the system',
+  'an idle process collects garbage and returns free memory to the system',
   { skip: process.platform !== 'linux' },
   (t) => {
     const flags = ['--input-type=module', '--eval', PROGRAM];

@@ -79,7 +79,7 @@ async function shakeHands(port: number): Promise<void> {
   });
 }
 
-test('who says nothing is dropped after a while, and told about', async () => {
+test('a silent client is disconnected after a timeout, and reported', async () => {
   const { port, rejections, accepted } = await accepting({ handshakeTimeoutMs: 2000 });
   const socket = await silentSocket(port);
   await eventually(() => socket.destroyed, { details: () => 'it is dropped' });
@@ -93,7 +93,7 @@ test('who says nothing is dropped after a while, and told about', async () => {
   await eventually(() => accepted.length === 1, { details: () => 'others are let in' });
 });
 
-test('beyond the bound who has waited for longest goes, so that others come in', async () => {
+test('above the limit, the oldest pending handshake is dropped for a new one', async () => {
   const { port, rejections, accepted, acceptor } = await accepting({ handshakesMax: 3 });
   const silent: Socket[] = [];
   for (let i = 0; i < 5; i++) {
@@ -118,7 +118,7 @@ test('beyond the bound who has waited for longest goes, so that others come in',
   });
 });
 
-test('what is no TLS is dropped and told about', async () => {
+test('a connection that is not TLS is dropped and reported', async () => {
   const { port, rejections } = await accepting({});
   const socket = await silentSocket(port);
   socket.write('GET / HTTP/1.1\r\n\r\n');
@@ -128,7 +128,7 @@ test('what is no TLS is dropped and told about', async () => {
   await eventually(() => socket.destroyed, { details: () => 'it is dropped' });
 });
 
-test('files that cannot be used are told when they are opened', async () => {
+test('unusable files give an error when they are opened', async () => {
   const open = (given: Partial<typeof settings>) => (): unknown =>
     new ReloadingFiles({ ...settings, ...given }, SILENT);
   assert.throws(open({ certFile: '/missing' }), new TlsFileError('open /missing: no such file or directory'));
@@ -156,7 +156,7 @@ test('files that cannot be used are told when they are opened', async () => {
   assert.throws(open({ keyFile: written('cut.pem', cut) }), /cut\.pem: tls: failed to parse private key: /);
 });
 
-test('files that cannot even be looked at leave what there is', () => {
+test('unreadable files leave the current certificate in use', () => {
   const lines: string[] = [];
   const log = { log: (_level: string, message: string) => void lines.push(message) };
   const files = new ReloadingFiles(settings, log);

@@ -43,7 +43,7 @@ test('a name that looks like several is one', async () => {
   assert.deepEqual(alternativeNames(certificate), { ips: [], hosts: ['a.example, DNS:evil.example'] });
 });
 
-test('the common name is told whole: the last of several, or none', async () => {
+test('the common name is the last of several, or empty', async () => {
   const nameOf = async (subject: string): Promise<string> =>
     commonNameOf((await makeCertificate(subject, [])).certificate.source);
   assert.equal(await nameOf('CN=alice, O=x'), 'alice');
@@ -53,7 +53,7 @@ test('the common name is told whole: the last of several, or none', async () => 
   assert.equal(await nameOf('CN=grün'), 'grün');
 });
 
-test('allowed are the names that are asked for, or all', async () => {
+test('only the listed names are allowed, or all if none are listed', async () => {
   const { certificate } = await makeCertificate('CN=alice', ['a.example']);
   assert.equal(exclusionOf(certificate, SETTINGS), undefined);
   assert.equal(exclusionOf(certificate, allowing(['bob', 'alice'], [])), undefined);
@@ -81,7 +81,7 @@ test('an address is foreign unless the certificate names it, or a host that it b
   );
 });
 
-test('revoked is what a list names by its number, in PEM or DER, with or without a date of the next', async () => {
+test('a serial number in a revocation list is revoked, in PEM or DER, with or without nextUpdate', async () => {
   const x509 = await loadX509Library();
   const signing = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
   const keys = await crypto.subtle.generateKey(signing, true, ['sign', 'verify']);
@@ -110,7 +110,7 @@ test('revoked is what a list names by its number, in PEM or DER, with or without
   assert.equal(new RevocationList(Buffer.from(empty.rawData)).has('01'), false);
 });
 
-test('what is no revocation list is refused, wherever it is cut', async () => {
+test('a revocation list that is truncated anywhere is rejected', async () => {
   const x509 = await loadX509Library();
   const signing = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
   const keys = await crypto.subtle.generateKey(signing, true, ['sign', 'verify']);

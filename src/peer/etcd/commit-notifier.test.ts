@@ -59,7 +59,7 @@ test('news are sent at once until entries follow them closely, and then with the
   assert.equal(f.take(), 'e8 c8');
 });
 
-test('news do not wait while the follower asks for its clients, nor for what does not say them', () => {
+test('a commit notification is not delayed for a follower with waiting clients, or by unrelated messages', () => {
   const f = new Fixture();
   const put = (): void => {
     f.entry();

@@ -133,7 +133,7 @@ test('a peer that accepts a connection and responds seconds later is reached, by
   assert.equal(web.calls.filter(({ path }) => path.startsWith('/raft/stream/')).length, 4);
 });
 
-test('a stream that is asked for again replaces the first', async () => {
+test('a new stream from the same peer replaces the old one', async () => {
   const { web, a, b } = await pair();
   const [first] = web.open('/raft/stream/message/2');
   assert.ok(first !== undefined);
@@ -165,7 +165,7 @@ test('a reader that takes nothing any more loses its stream, and before that mes
   assert.equal(stream.isOver, true);
 });
 
-test('messages to a peer that asks for no streams go one by one, a few at a time', async () => {
+test('a peer without streams gets messages by single requests, a few at a time', async () => {
   const web = new HttpWeb(new ManualClock());
   const [a, b] = [new Member(web, 1n), new Member(web, 2n)];
   a.start(b);
@@ -194,7 +194,7 @@ test('a peer that does not know the sender is reached at its second URL if the f
   assert.equal(b.received.length, 2);
 });
 
-test('a snapshot arrives as it was sent, or its end is told', async () => {
+test('a snapshot arrives unchanged, or its failure is reported', async () => {
   const { web, a, b } = await pair();
   const prng = new Prng(1);
   const chunks = Array.from({ length: 9 }, () => prng.bytes(prng.between(1, 3000)));
@@ -223,7 +223,7 @@ test('a snapshot arrives as it was sent, or its end is told', async () => {
   assert.equal(b.network.counters.of(1n).receivedSnapshots.underWay, 0);
 });
 
-test('a member is told that it was removed by whom the cluster has named, and by nobody else', async () => {
+test('only a listed member can report a removal', async () => {
   const { web, a, b } = await pair();
   a.network.setPeers([]);
   a.network.setRemoved(new Set([2n]));
@@ -232,7 +232,7 @@ test('a member is told that it was removed by whom the cluster has named, and by
   assert.deepEqual([a.removedCount, web.open('/raft/stream/').length], [0, 0]);
 });
 
-test('what was sent last arrives, and after the end nothing is left', async () => {
+test('the last message arrives, and nothing remains after a stop', async () => {
   const { web, a, b } = await pair();
   a.network.send(append(1n, 2n, 1, 10));
   a.network.stop();
@@ -272,7 +272,7 @@ function framed(message: Message): Uint8Array {
   return concatBytes(pieces.take());
 }
 
-test('whatever is asked is answered, and leaves the member whole', async () => {
+test('any request gets a response and leaves the member working', async () => {
   const { web, a, b } = await pair();
   const prng = new Prng(5);
   const writers: RecordingWriter[] = [];

@@ -53,7 +53,7 @@ test(`a damaged message is malformed, another one or none (seed ${SEED})`, () =>
   }
 });
 
-test('a round of reads goes out with a heartbeat and comes back, also by way of another make of member', () => {
+test('a read round travels with a heartbeat and returns, also through an etcd member', () => {
   const ends = { from: 1n, to: 2n, term: 3 };
   const heartbeat = decode(encode({ kind: 'heartbeat', ...ends, commit: 4, readRound: 77 }));
   assert.deepEqual(heartbeat, { kind: 'heartbeat', ...ends, commit: 4, readRound: 0, echo: 77n });
@@ -75,7 +75,7 @@ test('messages of a member to itself, unknown types and signs of life say nothin
   assert.equal(decode(Uint8Array.of(8, 14, ...from))?.kind, 'timeout-now');
 });
 
-test('numbers beyond those of JavaScript, gaps between entries and short contexts are malformed', () => {
+test('unsafe integers, gaps between entries and short contexts are malformed', () => {
   const read =
     (...bytes: number[]) =>
     () =>
@@ -88,7 +88,7 @@ test('numbers beyond those of JavaScript, gaps between entries and short context
   assert.throws(read(8, 2, 0x3a, 2, 8, 3), /type of entry/);
 });
 
-test('what would end a member of etcd is never written', () => {
+test('a message that would crash an etcd member is never written', () => {
   const ends = { from: 1n, to: 2n };
   const refused = (message: Message): void => assert.throws(() => encode(message), AssertionError);
   const change = { kind: EntryKind.CONF_CHANGE_V2, data: EMPTY_BYTES };
@@ -105,7 +105,7 @@ test('what would end a member of etcd is never written', () => {
   });
 });
 
-test('the answer to a heartbeat has a context of 8 bytes or none: a shorter one ends etcd 3.7', () => {
+test('a heartbeat response has a context of 8 bytes or none, because a shorter one crashes etcd 3.7', () => {
   const answer = { kind: 'heartbeat-response', from: 1n, to: 2n, term: 1, readRound: 0 } as const;
   const bare = encode(answer).length;
   for (const round of [{ readRound: 1 }, { echo: 0n }, { echo: 1n }]) {

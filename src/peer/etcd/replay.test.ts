@@ -85,7 +85,7 @@ function readMessages(bytes: Uint8Array): Message[] {
 const versions = SKIPPED === false ? readdirSync(RECORDED).filter((name) => /^[\d.]+$/.test(name)) : [''];
 for (const version of versions) {
   test(
-    `what members of etcd ${version} said is read, and written again it says the same`,
+    `recorded messages of etcd ${version} are decoded, and re-encode to the same content`,
     { skip: SKIPPED },
     () => {
       const counts = { appends: 0, messages: 0, posts: 0 };

@@ -89,7 +89,7 @@ test(`a stream of appends gives the same ones wherever it is cut (seed ${SEED})`
   }
 });
 
-test('an append that goes on takes 17 bytes', () => {
+test('a consecutive append takes 17 bytes', () => {
   const pieces = new PieceWriter();
   const writer = new AppendStreamWriter();
   const message = {

@@ -41,7 +41,7 @@ class Scene {
   readonly pairs: [MemoryStream, MemoryStream][] = [];
 }
 
-test('bytes pass both ways, and the end of one side ends the other', async () => {
+test('bytes pass in both directions, and closing one side closes the other', async () => {
   const scene = new Scene();
   const client = await scene.connect();
   const accepted = scene.pairs[0]![1];

@@ -16,7 +16,7 @@ function randomOf(seed: number): { float(): number; bytes(): never } {
   };
 }
 
-test('targets without weights take turns', () => {
+test('targets without weights are used in rotation', () => {
   const targets = new Targets([target('a'), target('b'), target('c')], randomOf(1));
   const picked = Array.from({ length: 6 }, () => targets.pick(NONE)!.host);
   assert.deepEqual(picked, ['a', 'b', 'c', 'a', 'b', 'c']);

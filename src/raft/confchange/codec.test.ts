@@ -20,7 +20,7 @@ const CHANGES: readonly ConfChange[] = [
   { transition: 'implicit', changes: [{ type: 'add-voter', nodeId: 7n }], context: EMPTY_BYTES },
 ];
 
-test('V2 changes survive the round trip, and the one that says nothing is empty', () => {
+test('V2 changes round-trip, and the empty change has no bytes', () => {
   for (const change of CHANGES) {
     assert.deepEqual(decodeConfChange(EntryKind.CONF_CHANGE_V2, encodeConfChange(change, false)), change);
   }
@@ -39,7 +39,7 @@ test('V1 changes have raftpb’s bytes', () => {
   assert.throws(() => encodeConfChange(CHANGES[2]!, true), AssertionError);
 });
 
-test('what cannot be a change is malformed', () => {
+test('an invalid change is malformed', () => {
   assert.throws(() => decodeConfChange(EntryKind.CONF_CHANGE, Uint8Array.of(0x10, 9)), MalformedError);
   assert.throws(() => decodeConfChange(EntryKind.CONF_CHANGE_V2, Uint8Array.of(0x08, 9)), MalformedError);
   assert.throws(() => decodeConfChange(EntryKind.CONF_CHANGE_V2, Uint8Array.of(0x12, 5)), MalformedError);

@@ -13,7 +13,7 @@ const entry = (index: number, term: number, bytes = 0): Entry => ({
   data: new Uint8Array(bytes),
 });
 
-test('appends overwrite from the first new index and skip what is compacted', () => {
+test('appends overwrite from the first new index and skip compacted entries', () => {
   const storage = new MemoryStorage();
   storage.append([entry(1, 1), entry(2, 1), entry(3, 1), entry(4, 1)]);
   assert.ok(storage.compact(2));

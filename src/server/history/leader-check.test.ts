@@ -71,7 +71,7 @@ test('a short log is an older copy, unless the data may belong to another histor
     assert.throws(() => checkOf({ id: '', isEqual }).heartbeat(message), CONTRADICTION);
 });
 
-test('an outline tells whether a log holds an entry', () => {
+test('an outline shows whether a log holds an entry', () => {
   const outline = outlineOf(node);
   const verdicts = [
     [3, 1],

@@ -148,7 +148,7 @@ test('the leader renews once it is shown to lead, and the first time once the ot
   assert.deepEqual([second, f.proposed], [[10], []]);
 });
 
-test('what many streams want told in a turn goes in one entry', () => {
+test('renewals from many streams in one iteration share one entry', () => {
   const f = new KeeperFixture();
   f.lead();
   for (let id = 1n; id <= 5n; id++) f.grant(id, 10);
@@ -159,7 +159,7 @@ test('what many streams want told in a turn goes in one entry', () => {
   assert.deepEqual(answers, [[10], [10], [10], [10]]);
 });
 
-test('who renews a lease that has ended waits for its revocation', () => {
+test('renewing an expired lease waits for its revocation', () => {
   const f = new KeeperFixture();
   f.lead();
   f.grant(1n, 5);
@@ -228,7 +228,7 @@ test('thousands of leases end in a few entries, one after the other', () => {
   assert.deepEqual([f.state.machine.lessor.count, f.proposed.length], [0, 0]);
 });
 
-test('a follower asks the leader, again if need be, and the next one if it changes', () => {
+test('a follower forwards to the leader, retries, and follows a change of leader', () => {
   const f = new KeeperFixture();
   f.follow();
   const answers = f.renew(1n, 2n);
@@ -247,7 +247,7 @@ test('a follower asks the leader, again if need be, and the next one if it chang
   assert.deepEqual(asked, [[7, 10]]);
 });
 
-test('without a leader a question waits as long as a request, then hears of it', () => {
+test('without a leader, a lease request waits for the request timeout and then fails', () => {
   const f = new KeeperFixture();
   const asked = [f.renew(1n), f.timeToLive(1n)];
   f.pass(6900);
@@ -256,7 +256,7 @@ test('without a leader a question waits as long as a request, then hears of it',
   assert.deepEqual(asked, [['etcdserver: no leader'], ['etcdserver: no leader']]);
 });
 
-test('a leader that does not answer is a time-out', () => {
+test('a leader that does not respond causes a timeout', () => {
   const f = new KeeperFixture();
   f.follow();
   const asked = f.renew(1n);
@@ -267,7 +267,7 @@ test('a leader that does not answer is a time-out', () => {
   assert.equal(asked.length, 1);
 });
 
-test('a leader that could not show that it leads says whether there is one', () => {
+test('a leader that cannot confirm its leadership reports whether there is a leader', () => {
   for (const [leader, message] of [
     [0n, 'etcdserver: no leader'],
     [OTHER, 'etcdserver: request timed out'],
@@ -282,7 +282,7 @@ test('a leader that could not show that it leads says whether there is one', () 
   }
 });
 
-test('a leader that is one no more sends on what its own clients wait for', () => {
+test('a former leader forwards the pending requests of its own clients', () => {
   const f = new KeeperFixture();
   f.lead();
   f.grant(1n, 5);
@@ -301,7 +301,7 @@ test('a leader that is one no more sends on what its own clients wait for', () =
   assert.deepEqual(own, [5]);
 });
 
-test('another member is answered by the leader alone', () => {
+test('only the leader serves a forwarded request', () => {
   const f = new KeeperFixture();
   f.follow();
   const answers: unknown[] = [];
@@ -316,14 +316,14 @@ test('another member is answered by the leader alone', () => {
   assert.deepEqual(answers, [{ ttl: 8, grantedTtl: 10, keys: [] }]);
 });
 
-test('a stop answers everybody', () => {
+test('a stop fails all pending requests', () => {
   const f = new KeeperFixture();
   const asked = f.renew(1n);
   f.keeper.stop();
   assert.deepEqual([asked, f.renew(1n)], [['etcdserver: server stopped'], ['etcdserver: server stopped']]);
 });
 
-test('time without a leader, and time the process stood still, is nobody’s fault', () => {
+test('time without a leader, or while the process is paused, does not count against leases', () => {
   const f = new KeeperFixture();
   f.follow();
   f.grant(1n, 10);
@@ -348,7 +348,7 @@ async function passFor(fixture: MemberFixture, ms: number): Promise<void> {
   }
 }
 
-test('a whole member ends leases, in one revision each, also after its power failed', async () => {
+test('a member expires each lease in one revision, also after a power failure', async () => {
   const fixture = new MemberFixture(new Prng(7));
   await fixture.start();
   const putLeased = (key: string, lease: bigint) =>
@@ -382,7 +382,7 @@ test('a whole member ends leases, in one revision each, also after its power fai
   await fixture.close();
 });
 
-test('a long list of keys takes several turns, and is begun again when a compaction overtakes it', () => {
+test('a long list of keys takes several iterations, and restarts after a compaction', () => {
   const f = new KeeperFixture();
   const { store } = f.state;
   f.lead();

@@ -107,7 +107,7 @@ test('a marker that could not be saved is tried again with the next commit, and 
   assert.deepEqual(calls.slice(2), ['release 101']);
 });
 
-test('it goes on from where the log begins after a restart', () => {
+test('after a restart it continues from the start of the log', () => {
   const log = new MemoryStorage();
   log.installSnapshot({ index: 1000, term: 1, confState: ALONE, data: new Uint8Array(0) });
   log.append(entries(1001, 1200));
@@ -129,7 +129,7 @@ test('large entries leave the window of followers, but not the last ones', () =>
   assert.equal(log.firstIndex(), 91, 'of the window of 30 entries ten are kept');
 });
 
-test('what a follower within reach lacks is kept, up to a bound', () => {
+test('entries that a reachable follower lacks are kept, up to a limit', () => {
   const { log, durable, followers } = setUp(500);
   followers.have = 20;
   durable(100, THREE);
@@ -154,7 +154,7 @@ test('what a follower within reach lacks is kept, up to a bound', () => {
   assert.equal(large.log.firstIndex(), 141, 'of a large state more');
 });
 
-test('what a follower lacks is kept for as long as the bound allows, however much came before it', () => {
+test('entries that a follower lacks are kept up to the limit, regardless of earlier entries', () => {
   const { log, retention, durable, followers } = setUp(500);
   const bytes = FOLLOWER_LOG_BYTES_MAX / 10;
   const apply = (from: number, to: number, each: number): void => {
@@ -174,7 +174,7 @@ test('what a follower lacks is kept for as long as the bound allows, however muc
   }
 });
 
-test('bytes kept are those of entries behind the cut, also when all have gone', () => {
+test('the kept bytes are those of the entries after the cut, also if there are none', () => {
   const { retention, durable, log } = setUp(500);
   for (const entry of entries(1, 400, 100_000)) retention.noteApplied([entry]);
   assert.equal(retention.keptBytes, 400 * 100_000);
@@ -198,7 +198,7 @@ test('a log that was replaced by a snapshot is kept from there on', () => {
   assert.equal(log.firstIndex(), 1001);
 });
 
-test('once a snapshot is on its way into the log, markers of the old state are of no use', () => {
+test('markers of the old state are dropped once a snapshot is being written to the log', () => {
   const { calls, retention, durable } = setUp(500);
   retention.noteReplacing(1000);
   durable(300);

@@ -74,7 +74,7 @@ async function isSettled(promise: Promise<void>): Promise<boolean> {
   return settled;
 }
 
-test('what is ordered during a write goes into the next one, told of in order', () => {
+test('updates during a write go into the next write, and are reported in order', () => {
   const { log, durable, writer } = setUp();
   const orders = [order([1], state(0)), order([2, 3]), order([4], state(2))];
   for (const each of orders) writer.write(each);
@@ -136,7 +136,7 @@ test('an acknowledgement without anything to write is done with the last write b
   assert.equal(writer.busy, false);
 });
 
-test('a snapshot is written alone, between what was ordered before and after it', () => {
+test('a snapshot is written alone, between the updates before and after it', () => {
   const { log, durable, writer } = setUp();
   writer.write(order([1]));
   writer.write(order([2, 3]));
@@ -163,7 +163,7 @@ test('a snapshot is written alone, between what was ordered before and after it'
   assert.equal(writer.busy, false);
 });
 
-test('no write takes back what an earlier one said of term and vote', () => {
+test('no write reverts the term or vote of an earlier one', () => {
   const { log, writer } = setUp();
   writer.write(order([1]));
   writer.setLazyHardState(state(1));
@@ -176,7 +176,7 @@ test('no write takes back what an earlier one said of term and vote', () => {
   assert.deepEqual(terms, [undefined, 2, 2, undefined]);
 });
 
-test('a commit index that came behind an order of an older one is written with what comes next', () => {
+test('a commit index that arrives after an older one is written with the next update', () => {
   const { log, writer } = setUp();
   writer.write(order([], state(10)));
   writer.write(order([], state(11)));
@@ -187,7 +187,7 @@ test('a commit index that came behind an order of an older one is written with w
   assert.deepEqual([log.last[0], indexesOf(log.last)], [state(12), [13, 14]]);
 });
 
-test('a full disk is asked again with the same write, and what waits stays behind it', () => {
+test('a write to a full disk is retried, and later updates wait for it', () => {
   const { log, clock, durable, failures, writer } = setUp();
   const first = order([1], state(0));
   const second = order([2]);
@@ -209,7 +209,7 @@ test('a full disk is asked again with the same write, and what waits stays behin
   assert.deepEqual([durable[1], failures], [[second], []]);
 });
 
-test('a broken log ends it: told once, nothing acknowledged, nothing written any more', () => {
+test('a log failure is reported once, and nothing is acknowledged or written afterwards', () => {
   for (const broken of [new DiskError('EIO', 'write', 'wal', 'input/output error'), FULL]) {
     const { log, durable, failures, writer } = setUp();
     writer.write(order([1]));
@@ -223,7 +223,7 @@ test('a broken log ends it: told once, nothing acknowledged, nothing written any
   }
 });
 
-test('stop waits for the write under way and starts none after it', async () => {
+test('a stop waits for the write in progress and starts no other', async () => {
   const { log, durable, writer } = setUp();
   writer.write(order([1]));
   writer.write(order([2]));
@@ -243,7 +243,7 @@ test('stop does not wait for a full disk', async () => {
   assert.deepEqual([log.appends.length, durable], [1, []]);
 });
 
-test('stop during a repeated write ends with that write, full or not', async () => {
+test('a stop during a retried write completes with that write, whether or not the disk is full', async () => {
   for (const outcome of [FULL, undefined]) {
     const { log, clock, durable, failures, writer } = setUp();
     writer.write(order([1]));

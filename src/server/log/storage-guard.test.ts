@@ -22,7 +22,7 @@ class FakeBackend {
 const lines: string[] = [];
 const sink = { log: (_level: string, message: string): void => void lines.push(message) };
 
-test('a quota counts the bytes in use as of the last commit, and what costs nothing passes', () => {
+test('the quota counts the bytes in use at the last commit, and requests that add nothing pass', () => {
   const backend = new FakeBackend();
   const quota = new Quota(1000, backend, sink);
   assert.deepEqual([quota.hasRoomFor(999), quota.hasRoomFor(1000)], [true, false]);
@@ -50,7 +50,7 @@ test('0 is the default, and a negative quota is none', () => {
   assert.deepEqual(lines, ['quota exceeds the maximum value']);
 });
 
-test('one alarm is raised for all who wait for it, and none if there is one', () => {
+test('concurrent requests raise one alarm, and none if it is already raised', () => {
   const { machine } = new StateMachineFixture();
   const proposed: { kind: number; body: Uint8Array; waiter: Waiter | undefined }[] = [];
   const guard = new StorageGuard(

@@ -49,7 +49,7 @@ test('periodic: nothing before a period has passed, then once per period when it
   assert.equal(member.compacted.length, 2);
 });
 
-test('periodic: what is compacted was current at least a period ago', () => {
+test('periodic compaction keeps every revision of the last period', () => {
   const { clock, member } = begin({ mode: 'periodic', periodMs: 3 * HOUR_MS });
   const revisionAt: number[] = [];
   for (let minute = 0; minute < 10 * 60; minute++) {

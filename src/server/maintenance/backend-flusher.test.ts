@@ -105,7 +105,7 @@ test('an applied index alone is committed too: entries without effect must not b
   );
 });
 
-test('two commits are under way at the most; what gathers meanwhile goes after one of them', async () => {
+test('at most two commits are in progress, and further changes follow one of them', async () => {
   const { machine, clock, durable, apply } = setUp();
   apply(10);
   apply(10);
@@ -117,7 +117,7 @@ test('two commits are under way at the most; what gathers meanwhile goes after o
   assert.deepEqual([machine.commits.length, durable], [3, [10]]);
 });
 
-test('it is behind while too many bytes are pending or under way', async () => {
+test('it reports a backlog while too many bytes are pending or being committed', async () => {
   const { machine, flusher, apply } = setUp();
   apply(1, BACKEND_BACKLOG_BYTES_MAX + 1);
   assert.ok(flusher.isBehind);
@@ -128,7 +128,7 @@ test('it is behind while too many bytes are pending or under way', async () => {
   assert.ok(flusher.isBehind);
 });
 
-test('a failure is told of once and ends it', async () => {
+test('a failure is reported once and stops the flusher', async () => {
   const { machine, clock, durable, failures, flusher, apply } = setUp();
   apply(10);
   apply(10);
@@ -141,7 +141,7 @@ test('a failure is told of once and ends it', async () => {
   assert.deepEqual([failures, durable, machine.commits.length], [['first'], [], 2]);
 });
 
-test('an error of who is told of a commit is a failure, not an unhandled rejection', async () => {
+test('an exception in a commit listener is a failure, not an unhandled rejection', async () => {
   const machine = new FakeMachine();
   const failures: string[] = [];
   const flusher = new BackendFlusher(
@@ -160,7 +160,7 @@ test('an error of who is told of a commit is a failure, not an unhandled rejecti
   assert.deepEqual(failures, ['listener']);
 });
 
-test('stop commits what is left, waits for all of it, and commits nothing later', async () => {
+test('a stop commits the remaining changes, waits for them, and commits nothing later', async () => {
   const { machine, clock, durable, flusher, apply } = setUp();
   apply(10);
   apply(3);
@@ -184,7 +184,7 @@ test('stop commits what is left, waits for all of it, and commits nothing later'
   assert.equal(machine.commits.length, 2);
 });
 
-test('what is abandoned commits nothing and tells nobody', async () => {
+test('an abandoned flusher commits nothing and notifies no listener', async () => {
   const { machine, clock, durable, failures, flusher, apply } = setUp();
   apply(10);
   apply(3);

@@ -34,28 +34,28 @@ function setUp() {
   return { now, slices, work };
 }
 
-test('nobody waits: slice after slice', () => {
+test('without waiting clients, slices run back to back', () => {
   const { now, slices } = setUp();
   slices(100, 2);
   assert.deepEqual(now.rests, []);
   assert.equal(now.ms, 200);
 });
 
-test('while clients wait it rests in proportion to what it has worked', () => {
+test('while clients wait, it pauses in proportion to its work', () => {
   const { now, slices } = setUp();
   now.pending = 1;
   slices(101, 2);
   assert.deepEqual(now.rests, Array(100).fill(2 * BACKGROUND_REST_FACTOR));
 });
 
-test('short slices run at a stretch before there is a rest', () => {
+test('short slices run together before a pause', () => {
   const { now, slices } = setUp();
   now.pending = 1;
   slices(41, 0.125);
   assert.deepEqual(now.rests, Array(10).fill(BACKGROUND_REST_FACTOR / 2));
 });
 
-test('a slice that took long does not make the work stand still', () => {
+test('a long slice does not stall the work', () => {
   const { now, slices } = setUp();
   now.pending = 1;
   slices(2, 1000);

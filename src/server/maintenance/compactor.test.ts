@@ -43,7 +43,7 @@ function setUp() {
   return { store, clock, compactor, changes: () => changes };
 }
 
-test('removals are done in slices with a pause before each, and told of for the backend', () => {
+test('removals run in slices with a pause before each, and are reported to the backend', () => {
   const { store, clock, compactor, changes } = setUp();
   compactor.noteChanges();
   clock.advance(1000);
@@ -62,7 +62,7 @@ test('removals are done in slices with a pause before each, and told of for the 
   assert.equal(store.steps.length, 4, 'entries without a compaction change nothing');
 });
 
-test('the pause behind a slice that has only read is a quarter as long', () => {
+test('the pause after a read-only slice is a quarter as long', () => {
   const { store, clock, compactor } = setUp();
   store.compact(5, 2);
   store.readingSlices = 4;
@@ -82,7 +82,7 @@ test('a compaction during another one is seen', () => {
   assert.equal(store.steps.length, 4);
 });
 
-test('who waits is told once the revision is finished, each once', () => {
+test('each waiter is notified once, when the revision is compacted', () => {
   const { store, compactor } = setUp();
   const told: string[] = [];
   store.compact(9, 5);
@@ -101,7 +101,7 @@ test('who waits is told once the revision is finished, each once', () => {
   assert.deepEqual(told, ['5', '9', 'undefined'], 'finished already');
 });
 
-test('a stop ends the work and tells who waits', () => {
+test('a stop ends the work and notifies the waiters', () => {
   const { store, clock, compactor } = setUp();
   const told: (string | undefined)[] = [];
   store.compact(9, 5);

@@ -64,7 +64,7 @@ test('members that hold the same find no difference, whatever was written since'
   assert.equal(compare(clock, leader, [other]), undefined, 'nothing has changed since');
 });
 
-test('a member whose keys are others says so, the others do not', () => {
+test('only the member whose keys differ reports a difference', () => {
   const clock = new ManualClock();
   const members = [member(clock), member(clock), member(clock)] as const;
   for (const { fixture } of members) accepted(fixture.put({ key: 'a', value: '1' }));
@@ -93,7 +93,7 @@ test('hashes of different compactions are not compared, and a stopped member has
   assert.deepEqual([other.differences, stopped.differences], [[], []]);
 });
 
-test('a sole member compares nothing, and one with very much only when asked to', () => {
+test('a single member compares nothing, and a very large one only on request', () => {
   const sole = { id: 1n, name: 'a', peerUrls: [], clientUrls: [], isLearner: false };
   const cases = [
     { members: [sole], sizeBytes: 100, proposes: 0 },

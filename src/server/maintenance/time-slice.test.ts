@@ -4,7 +4,7 @@ import { ManualClock } from '../../../tests/support/manual-clock.js';
 import { RECORDS_PER_STEP, RECORDS_SLICE_MS } from '../limits.js';
 import { workForSlice } from './time-slice.js';
 
-test('quick work is done at once, slow work in parts, and none beyond its end', () => {
+test('quick work is done at once, slow work in slices, and none after it is complete', () => {
   const clock = new ManualClock();
   let records = 0;
   const step = (count: number): boolean => {

@@ -47,7 +47,7 @@ function leader(versions: Record<string, string | undefined>) {
   return { fixture, look, asked };
 }
 
-test('a cluster rises to the lowest version of its members, once all have said theirs', () => {
+test('the cluster version rises to the lowest member version, once all have reported theirs', () => {
   const versions: Record<string, string | undefined> = { 1: '3.6.0', 2: '3.5.30', 3: undefined };
   const { look } = leader(versions);
   assert.equal(look(), '');
@@ -59,7 +59,7 @@ test('a cluster rises to the lowest version of its members, once all have said t
   assert.equal(look(), '3.6.0', 'it does not fall by itself');
 });
 
-test('a downgrade lowers the version first, and ends when all members are of it', () => {
+test('a downgrade lowers the cluster version first, and ends when all members run it', () => {
   const versions: Record<string, string | undefined> = { 1: '3.6.0', 2: '3.6.14', 3: '3.6.14' };
   const { fixture, look } = leader(versions);
   fixture.applyBytes(RequestKind.CLUSTER_VERSION, ClusterVersion.toBytes({ version: '3.6.0' }));

@@ -42,7 +42,7 @@ class Changes {
   }
 }
 
-test('a sole voter goes on while a learner comes and goes, and remembers who was there', async () => {
+test('a single voter keeps serving while a learner joins and leaves, and remembers the removed member', async () => {
   const changes = new Changes();
   const { fixture } = changes;
   await fixture.start();
@@ -73,7 +73,7 @@ test('a sole voter goes on while a learner comes and goes, and remembers who was
   assert.deepEqual(fixture.fatal, []);
 });
 
-test('with a second voter that never comes nothing is agreed on, and who asks is told in time', async () => {
+test('with a second voter that never starts, nothing commits and requests time out', async () => {
   const changes = new Changes();
   const { fixture } = changes;
   await fixture.start();

@@ -15,7 +15,7 @@ function publication(isKnownAtFirst: boolean) {
   return { one, proposals, learn: () => void (isKnown = true) };
 }
 
-test('a joiner whose announcement comes back inside a state need not announce itself again', () => {
+test('a joiner does not publish itself again if a snapshot contains its attributes', () => {
   const { one, learn } = publication(false);
   one.noteInstalled();
   assert.equal(one.isDone, false, 'the state is older');

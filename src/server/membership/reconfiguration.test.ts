@@ -12,7 +12,7 @@ import {
   RECONFIGURATIONS_MAX,
 } from '../limits.js';
 
-test('an addition carries the new member, and who asked is told once it is applied', () => {
+test('an addition carries the new member, and responds once it is applied', () => {
   const setting = new Setting();
   const added: (ClusterMember | undefined)[] = [];
   setting.reconfiguration.add(['http://b:2', 'http://a:2'], true, (refusal, member) => {
@@ -34,7 +34,7 @@ test('an addition carries the new member, and who asked is told once it is appli
   assert.deepEqual(setting.lines, ['info: added member']);
 });
 
-test('what is refused when it is applied is refused to who asked', () => {
+test('a change that is rejected when it is applied returns the error to its caller', () => {
   const setting = new Setting();
   setting.reconfiguration.update(2n, ['http://m3:1'], setting.note('update'));
   setting.apply(setting.taken()[0]!);
@@ -66,7 +66,7 @@ test('URLs of no use and changes that would cost the quorum are refused before a
   assert.equal(setting.change().change.changes[0]!.nodeId, 3n);
 });
 
-test('a leader that is to be removed hands over first, to the best or to who asks', () => {
+test('a leader that is being removed first transfers leadership, to the best follower or the requester', () => {
   const setting = new Setting();
   setting.successor = 3n;
   setting.reconfiguration.remove(1n, setting.note('itself'));
@@ -101,7 +101,7 @@ test('without the strict check all of them are proposed', () => {
   assert.deepEqual([setting.outcomes, setting.proposals.queuedCount], [[], 1]);
 });
 
-test('one change at a time: the next is judged by what the one before has left', () => {
+test('changes run one at a time, and each is checked against the result of the previous one', () => {
   const setting = new Setting();
   for (const name of ['first', 'second', 'third'])
     setting.reconfiguration.add([`http://${name}:1`], false, setting.note(name));
@@ -116,7 +116,7 @@ test('one change at a time: the next is judged by what the one before has left',
   assert.equal(setting.proposals.queuedCount, 0);
 });
 
-test('a change that nothing comes of is proposed again, and answered once', () => {
+test('a lost change is proposed again, and gets one response', () => {
   const setting = new Setting();
   setting.reconfiguration.remove(3n, setting.note('remove'));
   const [first] = setting.taken();
@@ -130,7 +130,7 @@ test('a change that nothing comes of is proposed again, and answered once', () =
   assert.equal(setting.proposals.queuedCount, 0);
 });
 
-test('new addresses are proposed once only: a second time could undo what came in between', () => {
+test('an address update is proposed only once, because a retry could undo a later update', () => {
   const setting = new Setting();
   setting.reconfiguration.update(3n, ['http://x:1'], setting.note('update'));
   assert.equal(setting.taken().length, 1);
@@ -183,7 +183,7 @@ test('all else that is forwarded is left as it is', () => {
   assert.equal(reconfiguration.judgeForwarded(proposal), proposal);
 });
 
-test('a stop refuses what waits and what comes; too many at once are a mistake', () => {
+test('a stop rejects waiting and new changes, and too many at once give an error', () => {
   const setting = new Setting();
   const waiting = Array.from({ length: RECONFIGURATIONS_MAX }, (_, i) => `w${i}`);
   for (const name of waiting) setting.reconfiguration.remove(3n, setting.note(name));

@@ -45,7 +45,7 @@ test('a leader that no majority confirms, or that has been replaced, does not re
   assert.equal(refusals.filter((refusal) => refusal !== undefined).length, 3);
 });
 
-test('a database is replaced only by a state at which the log can continue', () => {
+test('a database is replaced only by a snapshot from which the log can continue', () => {
   const { sent, refusals, ask } = setUp();
   ask(undefined, 11);
   ask(undefined, 10);

@@ -27,7 +27,7 @@ async function openMember(seed: number, name: string, last: number) {
   return { member, spools, snapshots: formats.snapshots };
 }
 
-test('a follower takes over a database and goes on from there', async () => {
+test('a follower installs a database and continues from it', async () => {
   const { member: source } = await openMember(99, 'm2', NEW);
   const { member: follower } = await openMember(1, 'm1', OLD);
   const { identity } = follower.member.machine;
@@ -68,7 +68,7 @@ test('the members come from the message, because the list in the database can be
   assert.equal(machine.version.text, '3.6.0');
 });
 
-test('what does not fit its announcement, or is damaged, is refused and leaves nothing behind', async () => {
+test('a damaged snapshot, or one that differs from its metadata, is rejected and leaves no files', async () => {
   const { member: source } = await openMember(99, 'm2', NEW);
   const chunks = await source.chunks();
   const { member: follower, spools } = await openMember(3, 'm1', OLD);

@@ -91,7 +91,7 @@ async function takeIn(snapshot: Snapshot, database: Uint8Array): Promise<StagedS
   return taken!;
 }
 
-test('states of real members are those that they announce', { skip: SKIPPED }, async (t) => {
+test('snapshots of real members match their metadata', { skip: SKIPPED }, async (t) => {
   const versions = new Set<string>();
   for (const version of readdirSync(RECORDED)) {
     const files = readdirSync(join(RECORDED, version)).filter((name) => name.endsWith('.c2s'));

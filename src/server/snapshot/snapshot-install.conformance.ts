@@ -26,7 +26,7 @@ export async function openFollower(formats: FollowerFormats, seed: number): Prom
 }
 
 export function testSnapshotInstall(formats: FollowerFormats): void {
-  test('a follower takes over a state and goes on from there', async () => {
+  test('a follower installs a snapshot and continues from it', async () => {
     const source = await openSource(formats);
     const follower = await openFollower(formats, 1);
     const { identity } = follower.member.machine;
@@ -101,7 +101,7 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
     t.diagnostic(JSON.stringify(outcomes));
   });
 
-  test('what raft need not be told of costs no transfer, and what comes too late is dropped', async () => {
+  test('a snapshot that Raft does not need is not transferred, and a late one is dropped', async () => {
     const source = await openSource(formats);
     const chunks = await source.chunks();
     const follower = await openFollower(formats, 2);
@@ -138,7 +138,7 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
     await late.close();
   });
 
-  test('a state from a new leader ends the transfer of an old one', async () => {
+  test('a snapshot from a new leader aborts the transfer from the old one', async () => {
     const source = await openSource(formats);
     const chunks = await source.chunks();
     const follower = await openFollower(formats, 7);
@@ -159,7 +159,7 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
     await follower.close();
   });
 
-  test('a stop while a state is on its way ends it', async () => {
+  test('a stop aborts a transfer in progress', async () => {
     const source = await openSource(formats);
     const chunks = await source.chunks();
     const follower = await openFollower(formats, 5);
@@ -172,7 +172,7 @@ export function testSnapshotInstall(formats: FollowerFormats): void {
     assert.equal(await follower.backend.leftover(), undefined);
   });
 
-  test('readers that are under way go on in the new state', async () => {
+  test('reads in progress continue in the new state', async () => {
     const source = await openSource(formats);
     const chunks = await source.chunks();
     const follower = await openFollower(formats, 6);

@@ -27,7 +27,7 @@ function timeFor(chunks: number, workMs: number, { now, pace }: ReturnType<typeo
   return now.ms - began;
 }
 
-test('nobody waits: as fast as it goes', () => {
+test('without waiting clients, a snapshot is sent at full speed', () => {
   assert.equal(timeFor(100, 0, setUp()), 0);
 });
 
@@ -43,7 +43,7 @@ test('while clients wait it keeps its rate, whether its own work takes some of t
   assert.equal(timeFor(1000, 10, slow), 10_000, 'slower than its rate anyway');
 });
 
-test('what a stall has cost is not made up for in one burst', () => {
+test('time lost in a stall is not made up in one burst', () => {
   const setup = setUp();
   setup.now.pending = 1;
   timeFor(10, 0, setup);
@@ -68,7 +68,7 @@ test('a log that grows too long for the receiver is more urgent than clients', (
   assert.equal(timeFor(100, 0, setup), 0);
 });
 
-test('a state of eight gibibytes goes eight times as fast', () => {
+test('a snapshot of eight gibibytes is sent eight times as fast', () => {
   const setup = setUp(8 * 2 ** 30);
   setup.now.pending = 1;
   const took = timeFor(8000, 0, setup);

@@ -34,7 +34,7 @@ async function setUp() {
   return { fixture, network, reports, sender, message, sent };
 }
 
-test('what is offered goes out as a view of the backend, and what becomes of it is told', async () => {
+test('a snapshot is sent from a view of the backend, and the result is reported', async () => {
   const { fixture, network, reports, sender, message, sent } = await setUp();
   assert.equal(sender.offer()!.index, 50);
   assert.equal(sender.offer()!.data.length, 0);
@@ -53,7 +53,7 @@ test('what is offered goes out as a view of the backend, and what becomes of it 
   await fixture.close();
 });
 
-test('it waits until the backend has what was promised, and sends what it has by then', async () => {
+test('it waits until the backend has reached the promised index, and sends the state at that time', async () => {
   const { fixture, network, sender, message, sent } = await setUp();
   await fixture.feed(60);
   const promised = message(7n);
@@ -93,7 +93,7 @@ test('one at a time to each, and few at a time; the others come again', async ()
   await fixture.close();
 });
 
-test('a stop lets go of all views and reports nothing any more', async () => {
+test('a stop releases all views and reports nothing further', async () => {
   const { fixture, network, reports, sender, message, sent } = await setUp();
   sender.send(message(1n));
   await sent(1);

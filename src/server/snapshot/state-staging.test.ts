@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { SNAPSHOT_COMMIT_BYTES } from '../limits.js';
 import { commitGrowth } from './state-staging.js';
 
-test('a state takes thousands of transactions at the most, however large it is', () => {
+test('a snapshot of any size takes at most a few thousand transactions', () => {
   const GIGABYTE = 2 ** 30;
   assert.equal(commitGrowth(0), 1);
   assert.equal(commitGrowth(GIGABYTE / 4), 1, 'that of a small one is short');

@@ -89,7 +89,7 @@ for (const [name, messages, error] of [
   test(`refused: ${name}`, () => assert.throws(() => heard(...messages), error));
 }
 
-test('refused: a member that comes back without what it has told others', () => {
+test('rejected: a member that restarts without what it has acknowledged', () => {
   const voted = heard(vote(3n, 1n, 4));
   assert.throws(() => voted.restarted(status({ id: 3n, term: 3 })), /came back with term 3/);
   assert.throws(() => voted.restarted(status({ id: 3n, term: 4, vote: 2n })), /without its vote/);
@@ -122,7 +122,7 @@ test('refused: members that apply different entries, or come to different revisi
   assert.throws(() => applied.note('b', entry(4, 2), 8), /came to revision 8/);
 });
 
-test('refused: a new leader without what is applied elsewhere', () => {
+test('rejected: a new leader that lacks an entry which another member has applied', () => {
   const applied = new AppliedLog();
   applied.note('a', entry(4, 2), 7);
   const check = new MemberCheck('b', new RaftTraffic(), applied);

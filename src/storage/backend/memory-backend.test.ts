@@ -39,7 +39,7 @@ test('a crash keeps whole transactions: all acknowledged ones and some prefix of
   }
 });
 
-test('bytes changed before the commit are what gets stored', async () => {
+test('a buffer that is changed before the commit is stored as changed', async () => {
   const backend = new MemoryBackend();
   const value = Uint8Array.of(1);
   const done = backend.commit((tx) => tx.put('key', Uint8Array.of(1), value));

@@ -22,7 +22,7 @@ function fillBoth(prng: Prng, backends: readonly Backend[]): Promise<unknown> {
   );
 }
 
-test('records and changes over them read like one backend, and what is below stays as it was', async () => {
+test('records and their overlay read like one backend, and the base is unchanged', async () => {
   for (let seed = 1; seed <= 200; seed++) {
     const prng = new Prng(seed);
     const base = new MemoryBackend();

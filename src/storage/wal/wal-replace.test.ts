@@ -40,7 +40,7 @@ function append(wal: Wal, state: HardState | undefined, entries: readonly Entry[
   });
 }
 
-test('the entries before it are gone, also those beyond its index; those after it follow on', async () => {
+test('it discards all earlier entries, also those above its index, and later ones follow it', async () => {
   const disk = new MemoryDisk();
   const wal = await create(disk);
   await append(wal, OLD_STATE, run(1, 30, 2, 20));
@@ -61,7 +61,7 @@ test('the entries before it are gone, also those beyond its index; those after i
   );
 });
 
-test('it waits behind a marker that is being written, and an older one never comes after it', async () => {
+test('it waits for a marker that is being written, and an older marker never follows it', async () => {
   const disk = new MemoryDisk();
   const wal = await create(disk);
   await append(wal, OLD_STATE, run(1, 10, 2, 20));

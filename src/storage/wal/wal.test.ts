@@ -77,7 +77,7 @@ test('a new log is empty and knows whose it is', async () => {
   assert.deepEqual(recovered.entries, []);
 });
 
-test('what was appended comes back: hard state, entries of each kind, empty and large data', async () => {
+test('the hard state, entries of each kind, and empty and large data are read back', async () => {
   const disk = new MemoryDisk();
   const wal = await createWal(disk);
   const entries: Entry[] = [
@@ -122,7 +122,7 @@ test('later entries replace those from their index on', async () => {
   await append(again, run(1, 1, 3));
 });
 
-test('a marker drops what it covers; entries after it stay if the log leads up to it', async () => {
+test('a marker drops the entries that it covers, and keeps later ones if the log reaches it', async () => {
   const disk = new MemoryDisk();
   const wal = await createWal(disk);
   await append(wal, run(1, 8, 1));
@@ -148,7 +148,7 @@ test('a snapshot from the leader replaces a log that does not lead up to it', as
   }
 });
 
-test('a marker rides on an append, and an append waits for a marker under way', async () => {
+test('a marker is written with an append, and an append waits for a marker in progress', async () => {
   const disk = new MemoryDisk();
   const wal = await createWal(disk);
   const order: string[] = [];
@@ -173,7 +173,7 @@ test('two appends at once, gaps in a batch and markers that go back are bugs of 
   assert.throws(() => wal.saveSnapshotMarker(markerAt(2, 1)), /only advance/);
 });
 
-test('released segments are removed: the log stays small however much goes through it', async () => {
+test('released segments are removed, so the log stays small', async () => {
   const disk = new MemoryDisk();
   const wal = await createWal(disk);
   let filesMax = 0;
@@ -239,7 +239,7 @@ test('an append that overtakes the preparation of a segment waits for few event-
   assert.equal(positions((await reopen(disk)).recovered), '1/1 2/1');
 });
 
-test('nothing beyond the snapshot marker is released', async () => {
+test('nothing after the snapshot marker is released', async () => {
   const disk = new MemoryDisk();
   const wal = await createWal(disk);
   for (let i = 1; i <= 100; i++) await append(wal, [entry(i, 1, 300)]);
@@ -250,7 +250,7 @@ test('nothing beyond the snapshot marker is released', async () => {
   assert.equal(recovered.entries.length, 101);
 });
 
-test('closing waits for what is under way; the next start finds all of it', async () => {
+test('closing waits for writes in progress, and the next start finds them all', async () => {
   const disk = new MemoryDisk();
   const wal = await createWal(disk);
   await append(wal, run(1, 4, 1), { term: 1, vote: 2n, commit: 0 });
@@ -322,7 +322,7 @@ test('without room for the next segment an append fails whole, and succeeds once
   assert.equal(recovered.entries.length, index);
 });
 
-test('errors of the disk while opening are told as such', async () => {
+test('disk errors while opening are reported as disk errors', async () => {
   const disk = new MemoryDisk();
   await append(await createWal(disk), run(1, 2, 1));
   for (const operation of ['open', 'read', 'sync', 'list', 'sync-dir'] as const) {
@@ -337,7 +337,7 @@ test('errors of the disk while opening are told as such', async () => {
   }
 });
 
-test('what a killed process wrote is made durable before it counts', async () => {
+test('data that a killed process wrote is synced before it is used', async () => {
   // The last write is in the page cache only. A reader that trusted it, and a power failure later, would lose it.
   const disk = new MemoryDisk({ schedule: (_operation, _bytes, complete) => setImmediate(complete) });
   const wal = await createWal(disk);

@@ -13,7 +13,7 @@ function handled({ handled }: MethodCounters): string[] {
   return [...handled].flatMap((count, code) => (count === 0 ? [] : [`${code}: ${count}`]));
 }
 
-test('answers, refusals and calls that were given up are counted by their status', () => {
+test('responses, errors and cancelled calls are counted by status', () => {
   const counters = new CallCounters();
   const f = new ServerFixture({ counters }).open();
   f.send(f.peer.call(1, HELLO), f.peer.call(3, HELLO));

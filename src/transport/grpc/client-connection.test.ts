@@ -67,7 +67,7 @@ test('unary calls, good and bad', () => {
   assert.equal(p.server.streamCount, 0);
 });
 
-test('large messages both ways, in every sort of pieces', () => {
+test('large messages pass in both directions, in chunks of any size', () => {
   for (let seed = 1; seed <= 20; seed++) {
     const prng = new Prng(seed);
     const p = new Pair();
@@ -156,7 +156,7 @@ test('calls above the server limit wait, in order; cancelled and expired ones do
   assert.equal(p.client.callCount, 0);
 });
 
-test('a stream: both ways, back-pressure, half-close', () => {
+test('a stream is bidirectional, with back-pressure and half-close', () => {
   const p = new Pair();
   const stream = p.client.stream('/test.Echo/Bidi');
   const chunk = new Uint8Array(100_000).fill(9);
@@ -290,7 +290,7 @@ const TRAILERS = (peer: RawPeer): Uint8Array => peer.headers(1, [['grpc-status',
 const message = (flag: number, ...bytes: number[]): Uint8Array =>
   frame(FrameType.DATA, 0, 1, Uint8Array.of(flag, 0, 0, 0, bytes.length, ...bytes));
 
-test('answers of other servers, good and bad', () => {
+test('valid and invalid responses of other servers are handled', () => {
   assert.equal(
     answer(HEAD, () => message(0, 1, 2), TRAILERS),
     '0  2',

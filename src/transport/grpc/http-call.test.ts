@@ -47,7 +47,7 @@ function lines(frames: readonly RawFrame[]): string[] {
     });
 }
 
-test('a request without a body is answered with head and bytes as they are', () => {
+test('a request without a body gets the response head and bytes unchanged', () => {
   const f = new HttpFixture((call) => {
     call.respond(404, [['content-type', 'text/plain']]);
     call.write(HELLO);
@@ -78,7 +78,7 @@ test('a body comes in pieces, then its end, by DATA or by trailers', () => {
   assert.equal(f.server.streamCount, 1);
 });
 
-test('who answers before the body is whole tells the client to stop', () => {
+test('a response before the end of the body resets the request', () => {
   const f = new HttpFixture((call) => {
     call.respond(400, []);
     call.end();
@@ -102,7 +102,7 @@ test('a paused body gives no credit until it is resumed', () => {
   assert.equal(credit(f.frames()), 1);
 });
 
-test('an answer waits for the windows, tells when there is room, and ends behind what waits', () => {
+test('a response waits for flow control, signals when there is room, and ends after its queued data', () => {
   const f = new HttpFixture();
   f.send(f.peer.headers(1, GET, true));
   const call = f.calls[0]!;
@@ -123,7 +123,7 @@ test('an answer waits for the windows, tells when there is room, and ends behind
   assert.equal(f.server.streamCount, 0);
 });
 
-test('a connection that takes no answers is given only so many', () => {
+test('a connection that reads no responses gets only a limited number', () => {
   const answer = new Uint8Array(1 << 20);
   const f = new HttpFixture((call) => {
     call.respond(200, []);
@@ -137,7 +137,7 @@ test('a connection that takes no answers is given only so many', () => {
   assert.ok(refused.every((each) => each.endsWith(': 7')));
 });
 
-test('a client that goes is told once, and what is written then goes nowhere', () => {
+test('a disconnect is reported once, and later writes are dropped', () => {
   const f = new HttpFixture();
   f.send(f.peer.headers(1, GET, true));
   const call = f.calls[0]!;
@@ -149,7 +149,7 @@ test('a client that goes is told once, and what is written then goes nowhere', (
   assert.deepEqual(f.heard, ['end', 'cancel']);
 });
 
-test('a handler that throws costs its stream alone, and is told', () => {
+test('an exception in a handler resets only its stream, and is reported', () => {
   const errors: unknown[] = [];
   const f = new HttpFixture(
     () => {
@@ -162,7 +162,7 @@ test('a handler that throws costs its stream alone, and is told', () => {
   assert.equal(f.send(f.peer.call(3, HELLO)).filter((each) => each.streamId === 3).length, 3, 'gRPC goes on');
 });
 
-test('where nobody answers such, they are refused as by grpc-go', () => {
+test('without an HTTP handler, such requests are rejected as by grpc-go', () => {
   const f = new ServerFixture().open();
   assert.match(lines(f.send(f.peer.headers(1, GET, true)))[0]!, /^HEADERS :status: 415/);
 });

@@ -39,14 +39,14 @@ test('messages come out as they went in, however they are cut and whenever they 
   }
 });
 
-test('a message above the limit is told from its prefix', () => {
+test('a message above the limit is detected from its prefix', () => {
   const assembler = new MessageAssembler(100);
   assembler.feed(Uint8Array.of(0, 0, 0, 0, 101), 0, 5);
   assert.equal(assembler.next(), Assembly.TOO_LARGE);
   assert.equal(assembler.announcedBytes, 101);
 });
 
-test('memory follows what has come, not what was announced', () => {
+test('memory grows with the received bytes, not with the announced length', () => {
   const assembler = new MessageAssembler(0x7fffffff);
   assembler.feed(Uint8Array.of(0, 0x7f, 0xff, 0xff, 0xff, 1, 2, 3), 0, 8);
   assert.equal(assembler.next(), Assembly.NONE);
@@ -54,7 +54,7 @@ test('memory follows what has come, not what was announced', () => {
   assert.equal(assembler.midMessage, true);
 });
 
-test('a reader that always lags a little does not make it keep what was read', () => {
+test('consumed bytes are freed even if the reader always lags', () => {
   const assembler = new MessageAssembler(1 << 20);
   const one = grpcMessage(new Uint8Array(1000).fill(7));
   for (let i = 0; i < 5; i++) assembler.feed(one, 0, one.length);

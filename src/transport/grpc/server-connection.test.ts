@@ -50,7 +50,7 @@ test('a unary call in one chunk, and in every cut', () => {
   assert.deepEqual(lines(got, 1), OK);
 });
 
-test('answers of repeated calls shrink to indexes', () => {
+test('response headers of repeated calls shrink to table indexes', () => {
   const f = new ServerFixture().open();
   const sizes = [1, 3, 5].map((id) => f.send(f.peer.call(id, HELLO)).map((x) => x.payload.length));
   assert.deepEqual(sizes[1], [2, 7, 1]);
@@ -68,7 +68,7 @@ test('END_STREAM in a frame of its own', () => {
   assert.equal(f.server.streamCount, 0);
 });
 
-test('a caller that never ends its side is answered, then told to stop', () => {
+test('a client that never ends its side gets the response and then a reset', () => {
   const f = new ServerFixture().open();
   const frames = f.send(f.peer.request(1), f.peer.data(1, grpcMessage(HELLO), false));
   assert.deepEqual(lines(frames, 1), [...OK, '3 00000000']);
@@ -295,7 +295,7 @@ test('metadata', () => {
   assert.equal(call.timeoutMs, Number.POSITIVE_INFINITY);
 });
 
-test('streams: messages both ways, half-close, status', () => {
+test('streams carry messages in both directions, half-close and a status', () => {
   const f = new ServerFixture().open();
   const path = '/test.Echo/Bidi';
   const first = f.send(f.peer.request(1, path), f.peer.data(1, grpcMessage(HELLO), false));
@@ -309,7 +309,7 @@ test('streams: messages both ways, half-close, status', () => {
   assert.deepEqual(lines(f.send(f.peer.headers(3, [['x', 'y']], true)), 3), failure(0, ''));
 });
 
-test('graceful GOAWAY: calls on their way are served, then the connection ends', () => {
+test('after a graceful GOAWAY, calls in flight are served before the connection closes', () => {
   const f = new ServerFixture().open();
   f.send(f.peer.call(1, HELLO, '/test.Echo/Later'));
   f.server.goAway();

@@ -34,7 +34,7 @@ class World {
   }
 }
 
-test('a call that took longer is told, with what etcd tells', () => {
+test("a slow call is logged with etcd's fields", () => {
   const world = new World();
   const call = world.begin();
   world.rest(301);
@@ -63,7 +63,7 @@ test('one that took as long as it may is not', () => {
   assert.deepEqual(world.lines, []);
 });
 
-test('a long turn is told once, whoever was answered in it', () => {
+test('a long iteration is logged once, however many calls it served', () => {
   const world = new World();
   for (let i = 0; i < 3; i++) {
     const call = world.begin();
@@ -91,7 +91,7 @@ test('an overload does not fill the log', () => {
   assert.deepEqual([summary![1], next![0]], [{ count: 1000 - 10 }, 'request stats']);
 });
 
-test('calls are timed by the turn: what came before it by its age, what came in it by its share', () => {
+test('calls from earlier iterations are timed by their age, and others by their share of the iteration', () => {
   const world = new World();
   const { answered, refused } = world.counters.times;
   const early = world.begin();
@@ -107,7 +107,7 @@ test('calls are timed by the turn: what came before it by its age, what came in 
   assert.deepEqual([answered.workSeconds.count, rounded(answered.workSeconds.sum)], [3, 0.006]);
 });
 
-test('slow ranges are told by the words for slow reads, a turn of them once', () => {
+test('slow ranges are logged as slow reads, once per iteration', () => {
   const world = new World();
   world.counters = new MethodCounters(false, '/etcdserverpb.KV/Range');
   const waited = world.begin();

@@ -17,7 +17,7 @@ test('grpc-message: everything comes back, and only printable ASCII is sent', ()
   assert.equal(percentDecode('%zz%41'), '%zzA');
 });
 
-test('grpc-timeout: units and refusals', () => {
+test('grpc-timeout: units and invalid values', () => {
   assert.equal(parseTimeout('5S'), 5000);
   assert.equal(parseTimeout('2H'), 7_200_000);
   assert.equal(parseTimeout('3M'), 180_000);
@@ -30,7 +30,7 @@ test('grpc-timeout: units and refusals', () => {
   }
 });
 
-test('grpc-timeout: what is written is not shorter than asked, and within a thousandth', () => {
+test('grpc-timeout: the encoded value is never shorter, and within a thousandth', () => {
   const prng = new Prng(3);
   for (let i = 0; i < 1000; i++) {
     const ms = prng.float() * 10 ** prng.between(-2, 9);

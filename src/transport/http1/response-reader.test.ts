@@ -26,7 +26,7 @@ function read(answer: string, sizes: () => number = () => answer.length): string
   return `${text}|${reader.isOver ? 'over' : reader.endsWithConnection ? 'until the end' : 'more'}`;
 }
 
-test('answers are read as whoever writes them frames them, in pieces of any size', () => {
+test('responses with any framing are read, in chunks of any size', () => {
   const prng = new Prng(1);
   const long = 'x'.repeat(70_000);
   for (const [answer, expected] of [
@@ -61,7 +61,7 @@ test('answers are read as whoever writes them frames them, in pieces of any size
   }
 });
 
-test('what is no answer by HTTP/1.1 is refused, and what has no end', () => {
+test('invalid and unterminated HTTP/1.1 responses are rejected', () => {
   for (const answer of [
     'SSH-2.0-OpenSSH_9.2\r\n\r\n',
     'HTTP/2 200 OK\r\n\r\n',

@@ -30,7 +30,7 @@ function ended(frames: readonly RawFrame[], streamId: number): boolean {
   return frames.some((f) => f.streamId === streamId && f.type === FrameType.HEADERS && (f.flags & 1) === 1);
 }
 
-test('an answer above the connection window waits for it', () => {
+test('a response larger than the connection window waits for it', () => {
   const f = new ServerFixture();
   f.send(f.peer.opening(concatBytes([Uint8Array.of(0, 4), uint32(1_000_000)])));
   const frames = f.send(f.peer.call(1, uint32(100_000), SIZE));
@@ -45,7 +45,7 @@ test('an answer above the connection window waits for it', () => {
   assert.equal(f.server.streamCount, 0);
 });
 
-test('an answer above the stream window waits for it, while other streams go on', () => {
+test('a response larger than the stream window waits for it, while other streams continue', () => {
   const f = new ServerFixture();
   f.send(f.peer.opening(concatBytes([Uint8Array.of(0, 4), uint32(100)])));
   const frames = f.send(f.peer.call(1, uint32(1000), SIZE), f.peer.call(3, uint32(50), SIZE));
@@ -60,7 +60,7 @@ test('an answer above the stream window waits for it, while other streams go on'
   assert.equal(ended(f.send(windowUpdate(1, 10_000)), 1), true);
 });
 
-test('large answers share the connection window', () => {
+test('large responses share the connection window', () => {
   const f = new ServerFixture();
   f.send(f.peer.opening(concatBytes([Uint8Array.of(0, 4), uint32(1 << 24)])));
   f.send(...[1, 3, 5, 7].map((id) => f.peer.call(id, uint32(200_000), SIZE)));
@@ -102,7 +102,7 @@ test('whatever the windows, every byte arrives once and in order', () => {
   }
 });
 
-test('what we receive is given back to the windows in batches', () => {
+test('window updates for received data are sent in batches', () => {
   const f = new ServerFixture().open();
   f.send(f.peer.request(1, '/test.Echo/Bidi'));
   const chunk = new Uint8Array(16_384);
@@ -190,7 +190,7 @@ test('a paused call holds its caller back, and nothing is lost', () => {
   assert.equal(f.server.streamCount, 0);
 });
 
-test('answers to a client that opens no window are bounded: further requests wait, and are served later', () => {
+test('responses to a client that opens no window are limited, and further requests wait', () => {
   const f = new ServerFixture();
   f.send(f.peer.opening(concatBytes([Uint8Array.of(0, 4), uint32(0)])));
   const calls = 100;
@@ -211,7 +211,7 @@ test('answers to a client that opens no window are bounded: further requests wai
   assert.equal(f.server.streamCount, 0);
 });
 
-test('a client that does not read: answers stop, then reading stops, then all goes on', () => {
+test('a client that does not read stops responses and then requests, and both resume', () => {
   const f = new ServerFixture();
   f.send(
     f.peer.opening(concatBytes([Uint8Array.of(0, 4), uint32(0x7fffffff)])),

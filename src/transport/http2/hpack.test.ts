@@ -183,7 +183,7 @@ test('Huffman code: every byte string comes back', () => {
   }
 });
 
-test('what the encoder writes the decoder reads, through any mix of fields and table sizes', () => {
+test("the decoder reads the encoder's output, for any mix of fields and table sizes", () => {
   for (let seed = 1; seed <= 50; seed++) {
     const prng = new Prng(seed);
     const encoder = new HpackEncoder();

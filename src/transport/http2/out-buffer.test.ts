@@ -14,7 +14,7 @@ class OpenStream extends Http2Stream {
   drained(): void {}
 }
 
-test('a long answer takes several turns also where the peer takes everything at once', () => {
+test('a long response takes several iterations even if the peer reads everything at once', () => {
   const clock = new ManualClock();
   let written = 0;
   const write = (bytes: Uint8Array): void => void (written += bytes.length);

@@ -51,7 +51,7 @@ class Received {
   }
 }
 
-test('answers in pieces arrive whole, though their memory is used again as soon as it may', () => {
+test('responses in pieces arrive intact, although their memory is reused as early as allowed', () => {
   const seed = Number(process.env['SEED'] ?? 11);
   console.log(`SEED=${seed}`);
   const prng = new Prng(seed);
@@ -78,7 +78,7 @@ test('answers in pieces arrive whole, though their memory is used again as soon 
   }
 });
 
-test('who prepares a long answer waits while much is unsent', () => {
+test('the producer of a long response waits while much is unsent', () => {
   const f = new ServerFixture();
   f.send(f.peer.opening(WIDE));
   f.send(f.peer.call(1, new Uint8Array(1), LATER), f.peer.call(3, new Uint8Array(1), LATER));
@@ -166,7 +166,7 @@ test('the file is closed when the stream is reset or the connection is lost', ()
   assert.deepEqual([reset.disk.openCount, lost.disk.openCount], [0, 0]);
 });
 
-test('a response that has lost its file resets its stream, and the connection goes on', () => {
+test('a response that has lost its file resets its stream, and the connection continues', () => {
   const { f, file } = replyFromFile();
   file.close();
   assert.deepEqual(resets(f.send(windowUpdate(1_000_000))), [`1: ${ErrorCode.INTERNAL_ERROR}`]);

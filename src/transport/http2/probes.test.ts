@@ -8,7 +8,7 @@ const PROBE = frame(FrameType.PING, 0, 0, Uint8Array.of(2, 4, 16, 16, 9, 14, 7, 
 const acks = (frames: readonly RawFrame[]): number =>
   frames.filter(({ type }) => type === FrameType.PING).length;
 
-test("grpc-go's bandwidth probe is answered once enough has been sent, and other pings at once", () => {
+test("grpc-go's bandwidth probe is acknowledged once enough has been sent, and other pings at once", () => {
   const fixture = new ServerFixture().open();
   let id = -1;
   const echo = (bytes: number): number =>

@@ -203,7 +203,7 @@ test('stream errors', async (t) => {
   }
 });
 
-test('what must be ignored is ignored', () => {
+test('frames that the protocol says to ignore are ignored', () => {
   const f = new ServerFixture().open();
   const frames = f.send(
     frame(77, 255, 12, new Uint8Array(30)),
@@ -218,7 +218,7 @@ test('what must be ignored is ignored', () => {
   assert.equal(f.send(f.peer.call(3, NONE)).length, 3);
 });
 
-test('PING is answered with its payload', () => {
+test('PING is acknowledged with its payload', () => {
   const f = new ServerFixture().open();
   const payload = Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8);
   const [pong] = f.send(frame(FrameType.PING, 0, 0, payload));
@@ -226,7 +226,7 @@ test('PING is answered with its payload', () => {
   assert.deepEqual(pong!.payload, payload);
 });
 
-test('a smaller header table turns answers to literals, announced at the head of the next block', () => {
+test('a smaller header table switches responses to literals, and is announced in the next block', () => {
   const f = new ServerFixture().open();
   f.send(f.peer.call(1, NONE));
   f.send(frame(FrameType.SETTINGS, 0, 0, setting(1, 0)));

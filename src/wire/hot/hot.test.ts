@@ -217,7 +217,7 @@ describe('request views agree with the table codec on valid and damaged messages
   });
 });
 
-test('a header written by hand is what the table codec writes', () => {
+test('the specialized header encoder equals the table codec', () => {
   const prng = new Prng(SEED);
   for (let round = 0; round < ROUNDS / 10; round++) {
     const clusterId = prng.chance(0.1) ? 0n : (BigInt(prng.uint32()) << 32n) | BigInt(prng.uint32());

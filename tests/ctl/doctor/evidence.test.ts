@@ -76,7 +76,7 @@ test('a disk that was slow in the past needs no attention', () => {
   assert.deepEqual([...stateWith(0.001), ...stateWith(0.5)], ['healthy', 1, 'attention', 1]);
 });
 
-test("a cluster is called by what its members' names or hosts share", () => {
+test("a cluster is named after the common part of its members' names or hosts", () => {
   const nameOf = (...pairs: string[]) =>
     clusterNameOf(
       pairs.map((pair) => ({ name: pair.split('@')[0]!, peerUrls: [`https://${pair.split('@')[1]}:2380`] })),

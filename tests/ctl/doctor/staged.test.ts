@@ -117,7 +117,7 @@ test('a database near its quota', async () => {
   );
 });
 
-test('a member that is well is told so in words, with a table', async () => {
+test('a healthy member is reported in a sentence and a table', async () => {
   await using server = await startServer({ ...MEMORY, name: 'alone' });
   const { code, output } = await run('doctor', `--endpoints=${server.endpoints}`);
   assert.equal(code, 0);
@@ -131,7 +131,7 @@ test('two clusters in one list', async () => {
   assert.deepEqual([found.code, codesOf(found)], [2, ['several-clusters']]);
 });
 
-test('an advertised URL where nobody listens, and an endpoint that is nobody', async () => {
+test('an advertised URL and an endpoint at which nothing listens', async () => {
   const closed = await ClosedPort.hold();
   const flags = { 'advertise-client-urls': `http://${closed.address}` };
   await using server = await startServer({ ...MEMORY, flags });
@@ -143,7 +143,7 @@ test('an advertised URL where nobody listens, and an endpoint that is nobody', a
   closed.release();
 });
 
-test('certificates that have ended, or will soon', async () => {
+test('certificates that have expired, or will soon', async () => {
   const authority = await TestAuthority.make('doctor');
   const hour = 3_600_000;
   for (const [untilMs, ...codes] of [
@@ -177,7 +177,7 @@ test('users, and no login', async () => {
   assert.deepEqual(codesOf(await doctor(server.endpoints, '--user=root:secret')), []);
 });
 
-test('a downgrade that was never ended', async () => {
+test('a downgrade that was never finished', async () => {
   await using server = await startServer(MEMORY);
   await run('downgrade', 'enable', '3.4', `--endpoints=${server.endpoints}`);
   await untilFound(server.endpoints, 'downgrade-under-way');

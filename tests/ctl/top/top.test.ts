@@ -34,7 +34,7 @@ function sampleAt(seconds: number, puts: number, failed: number, startedAt = 1):
   return { atMs: seconds * 1000, members: [member], problem: '' };
 }
 
-test('rates are what has come between two looks, without the own questions', () => {
+test("rates cover the time between two samples, without top's own requests", () => {
   const { members, requests } = ratesBetween(sampleAt(10, 100, 0), sampleAt(11, 300, 5));
   assert.deepEqual(requests, [
     { kind: 'Put', perSecond: 205, failedPerSecond: 5, slowestSeconds: undefined },
@@ -48,7 +48,7 @@ test('a member that was started between two looks has no rates yet', () => {
   assert.deepEqual([members[0]!.requestsPerSecond, requests], [undefined, []]);
 });
 
-test('keys belong to the parts before their slashes, or to what stands before a number', () => {
+test('keys are grouped by the part before a slash or a number', () => {
   const keys = ['/registry/pods/default/web', 'app/users/1', 'app/x', 'user12', 'name', '/a', ''];
   assert.deepEqual(
     keys.map((key) => prefixOf(key, 2)),

@@ -79,7 +79,7 @@ describe('test client', () => {
     server.forceShutdown();
   });
 
-  test('a request goes out as written, and the answer comes back typed', async () => {
+  test('a request is sent as written, and the response is typed', async () => {
     const answer = await client.kv.put({ key: 'a', value: Uint8Array.of(0xff), lease: -2n, prevKv: true });
     assert.deepEqual(seen.at(-1), { body: '0a01611201ff18feffffffffffffffff012001', token: undefined });
     assert.equal(answer.header?.clusterId, 2n ** 63n);
@@ -107,7 +107,7 @@ describe('test client', () => {
     await assert.rejects(client.kv.range({ key: 'a' }), { code: 12 });
   });
 
-  test('a stream queues what arrives, ends after half-close, and rejects with its status', async () => {
+  test('a stream queues its messages, ends after half-close, and rejects with its status', async () => {
     // The server sends requests back as they are; an empty progress_request reads as `created` = false.
     const echo = client.watch();
     echo.send({ progressRequest: {} });

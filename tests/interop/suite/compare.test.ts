@@ -18,13 +18,13 @@ test('equal accounts have no difference', () => {
   assert.deepEqual(differences(CASE, ['OK {}', '3 no'], ['OK {}', '3 no']), []);
 });
 
-test('another answer is a difference, and so is one that is missing', () => {
+test('a different or missing response is a difference', () => {
   const [other, missing] = differences(CASE, ['OK {}', 'OK {}', 'OK {}'], ['OK {}', 'OK {"more":true}']);
   assert.deepEqual([other!.what, other!.quoin, other!.accepted], ['call 1', 'OK {"more":true}', undefined]);
   assert.deepEqual([missing!.what, missing!.quoin, missing!.accepted], ['call 2', 'nothing', undefined]);
 });
 
-test('what is accepted names its row, in this case only, and with this text only', () => {
+test('an accepted difference applies only to its own row, case and text', () => {
   const stream = { ...CASE, name: 'range: as a stream' };
   const refusal = '12 unknown method RangeStream for service etcdserverpb.KV';
   assert.match(differences(stream, [refusal], ['OK {}'])[0]!.accepted!.row, /RangeStream/);

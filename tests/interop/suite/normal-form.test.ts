@@ -29,7 +29,7 @@ test('revisions count from the beginning, and defaults are as good as absent', (
   });
 });
 
-test('ids are named, and an unknown one stays what it is', () => {
+test('known IDs are replaced by names, and unknown ones are kept', () => {
   const ids = { cluster_id: '14841639068965178418', member_id: '10276657743932975437', raft_term: '7' };
   const header = { cluster_id: '<cluster>', member_id: '<leader>', raft_term: '<raft_term>' };
   assert.deepEqual(form('KV/Put', { header: ids }), { header });
@@ -47,7 +47,7 @@ test('a missing header, a field too many and an enum by number are seen', () => 
   });
 });
 
-test('a time that runs is told by its being left, one that does not by its number', () => {
+test('a running TTL is compared by whether time remains, and a fixed one by its value', () => {
   assert.equal(form('Lease/LeaseTimeToLive', { TTL: '8', grantedTTL: '10' })['TTL'], '<left>');
   assert.equal(form('Lease/LeaseTimeToLive', { TTL: '11', grantedTTL: '10' })['TTL'], '11');
   assert.equal(form('Lease/LeaseTimeToLive', { TTL: '-1' })['TTL'], '-1');

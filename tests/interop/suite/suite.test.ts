@@ -19,7 +19,7 @@ test(`there are at least ${CASES_MIN} cases, each with a name of its own`, () =>
   assert.ok(names.length >= CASES_MIN, `there are ${names.length}`);
 });
 
-test('every row of errors is met by a case, or says why it cannot be', () => {
+test('every error row has a case, or a reason why it cannot have one', () => {
   const names = new Set(CASES.map(({ name }) => name));
   const counts = ROWS_OF_TABLES.map(
     (_, i) => ERROR_ROWS.filter(({ id }) => id.startsWith(`4.${i + 1}/`)).length,

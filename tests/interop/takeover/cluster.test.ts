@@ -35,7 +35,7 @@ async function hashes(members: readonly MemberProcess[], revision: number): Prom
 }
 
 for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
-  test(`three members, ended by ${signal}`, { skip }, async (t) => {
+  test(`three members, stopped by ${signal}`, { skip }, async (t) => {
     const seed = Number(process.env['QUOIN_SEED'] ?? 3);
     t.diagnostic(`QUOIN_SEED=${seed}`);
     const prng = new Prng(seed);

@@ -79,7 +79,7 @@ function mount(t: TestContext, ...args: string[]): boolean {
 }
 
 describe('etcd and Quoin on the same directories', { skip }, () => {
-  test('a failed start of any etcd, with or without its --wal-dir, locks nobody out', async () => {
+  test('a failed start of any etcd, with or without its --wal-dir, does not block a later start', async () => {
     const site = await etcdSite(new Site(ARRANGEMENTS['--wal-dir on its own']));
     await turn('quoin', site, 'first', 'second');
     for (const path of findEtcdServers()) {
@@ -135,7 +135,7 @@ describe('etcd and Quoin on the same directories', { skip }, () => {
     await turn('quoin', site, 'third', 'fourth');
   });
 
-  test("root's way back leaves files that belong to the member's user", async (t) => {
+  test("an export by root leaves files that belong to the member's user", async (t) => {
     if (process.getuid?.() !== 0) return t.skip('changing the owner of files needs root');
     const site = new Site({});
     await turn('quoin', site, undefined, 'first');

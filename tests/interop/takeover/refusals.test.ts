@@ -81,7 +81,7 @@ describe('a data directory of etcd is refused', { skip }, () => {
     await etcd.kill9();
   });
 
-  test('with a bit of its log changed, unless it says nothing', async (t) => {
+  test('with a flipped bit in its log, unless that bit is unused', async (t) => {
     const seed = Number(process.env['QUOIN_SEED'] ?? 9);
     t.diagnostic(`QUOIN_SEED=${seed}`);
     const prng = new Prng(seed);

@@ -99,7 +99,7 @@ test('one key walks through every card and every opening question', async () => 
   assert.equal(machine.state.lesson, '');
 });
 
-test('who presses on before it has happened is one card further all the same', async () => {
+test('advancing before a card has completed still moves on by one card', async () => {
   const player = new Player();
   const { machine } = machineOf(player);
   await machine.start('write');

@@ -97,7 +97,7 @@ async function perform(run: LabRun, card: Card, notes: Notes, from: LabView): Pr
 }
 
 for (const course of COURSES) {
-  test(`course ${course.id}: something visible differs behind every press`, async () => {
+  test(`course ${course.id}: every key press changes something visible`, async () => {
     const run = await LabRun.create(course.script);
     let notes: Notes = {};
     let shown = run.view();
@@ -119,7 +119,7 @@ for (const course of COURSES) {
   });
 }
 
-test('a write is dashed on a majority before it is solid on its leader, then applied, then answered', async () => {
+test('a write is dashed on a majority before it is solid on its leader, then applied, then acknowledged', async () => {
   const course = COURSES[0]!;
   const { bookmark, notes: before } = await rehearse(course, 1);
   const run = await LabRun.create(bookmark.script);

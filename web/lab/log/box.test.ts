@@ -60,7 +60,7 @@ test('a box is dashed, then solid, then filled', () => {
   );
 });
 
-test('what the present leader cannot have is struck', () => {
+test('entries that the current leader cannot have are struck through', () => {
   const leader = member(1, [1, 1, 3], { role: 'leader', term: 3 });
   const stale = member(2, [1, 2, 2, 2], { term: 3 });
   assert.ok(

@@ -16,7 +16,7 @@ async function withWrites(): Promise<LabRun> {
   return run;
 }
 
-test('what sets the cluster up is one column, and each write has its own, as wide as its text', async () => {
+test("the cluster's setup is one column, and each write has a column as wide as its text", async () => {
   const run = await withWrites();
   const { members } = run.view();
   const [setup, ...writes] = columnsOf(members);

@@ -21,7 +21,7 @@ async function withLeader(): Promise<Session> {
   return session;
 }
 
-test('events are gone on and back, and what was seen is seen again', async () => {
+test('stepping forward and back shows the same views again', async () => {
   const session = await withLeader();
   const { event, hash } = session.view();
   await session.stepEvents(30);
@@ -60,7 +60,7 @@ test('acting in the past begins a branch, and the old one stays as it was', asyn
   assert.equal(session.script().actions.length, 1);
 });
 
-test('an action that cannot be done is told, and the next one is done', async () => {
+test('an impossible action is reported, and the next one is performed', async () => {
   const session = await withLeader();
   await session.act({ kind: 'crash', member: 99, losesUnsynced: false });
   assert.notEqual(session.error(), '');
@@ -69,7 +69,7 @@ test('an action that cannot be done is told, and the next one is done', async ()
   assert.equal(session.view().members[0]!.state, 'down');
 });
 
-test('marks are found behind, ahead, and in what has not happened yet', async () => {
+test('marks are found before and after the current event, and in events not yet simulated', async () => {
   const session = await withLeader();
   const end = session.view().event;
   await session.seekMark(-1);

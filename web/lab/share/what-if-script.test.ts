@@ -4,7 +4,7 @@ import { test } from '../../../tests/support/unhooked-test.js';
 import { whatIfScript } from './what-if-script.js';
 
 for (const role of ['leader', 'follower'] as const) {
-  test(`a cluster that loses its ${role} goes on to accept a write`, async () => {
+  test(`a cluster that loses its ${role} still accepts a write`, async () => {
     for (const size of [SIZE_MIN, SIZE_MAX]) {
       const { script, startMs } = await whatIfScript(size, role);
       const run = await LabRun.create(script);

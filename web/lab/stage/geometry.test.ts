@@ -16,7 +16,7 @@ import {
 const BUBBLE = { width: 140, height: 40 };
 const ALONE = { others: [], taken: [], heightBelow: 0 };
 
-test('members of every size stand apart from one another, and all within the drawing', () => {
+test('members do not overlap and stay within the drawing, for every cluster size', () => {
   for (const width of [STAGE_WIDTH_MIN, 600, STAGE_WIDTH_MAX]) {
     const room = wholeRoom(width);
     for (let size = 1; size <= 7; size++) {
@@ -70,7 +70,7 @@ test('the two lanes of a link are parallel and on different sides', () => {
   assert.ok(Math.abs(Math.hypot(to.x - backFrom.x, to.y - backFrom.y) - 10) < 1e-9);
 });
 
-test('a lasso holds what it surrounds', () => {
+test('a lasso selects what it surrounds', () => {
   const square = [
     { x: 0, y: 0 },
     { x: 10, y: 0 },

@@ -27,7 +27,7 @@ test('a partition has groups; a single cut, a bridge and a one-way link have non
   assert.deepEqual(groupsOf([{ from: 1, to: 2 }], IDS), [IDS]);
 });
 
-test('groups stand side by side, each in a room of its own', () => {
+test('groups are placed side by side, each in its own area', () => {
   const { points, rooms } = standingOf(
     [
       [1, 4],

@@ -42,7 +42,7 @@ test('a sign is explained when it can be seen', async () => {
   assert.deepEqual(has(run, 'struck'), [true]);
 });
 
-test('what is new follows what was explained before', () => {
+test('new signs follow those that were explained before', () => {
   const known: readonly Sign[] = ['term', 'vote'];
   assert.deepEqual(extended(known, ['ring', 'term']), ['term', 'vote', 'ring']);
   assert.equal(extended(known, ['vote']), known);

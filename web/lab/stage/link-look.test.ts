@@ -8,7 +8,7 @@ test('a cut has a direction', () => {
   assert.ok(!isCut(cuts, 2, 1));
 });
 
-test('a link is cut both ways, one way or not, whichever end is named first', () => {
+test('a link is cut in both directions, one or none, whichever end is named first', () => {
   const both = [
     { from: 1, to: 2 },
     { from: 2, to: 1 },

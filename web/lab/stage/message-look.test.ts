@@ -32,12 +32,12 @@ test('a lost message stops half-way and fades there', () => {
   assert.equal(flightOf(message(true), 112, 0.2).part, 0.2, 'or where the network is cut');
 });
 
-test('requests and their answers share a shape', () => {
+test('requests and their responses share a shape', () => {
   assert.equal(shapeOf('vote'), shapeOf('vote-response'));
   assert.ok(isResponse('vote-response') && !isResponse('vote'));
 });
 
-test('what carries the write that a client waits for is the point, and all else is aside', async () => {
+test('messages that carry an awaited write are emphasized, and others are dimmed', async () => {
   const run = await LabRun.create(labScript(7, 5));
   await run.runUntil({ ms: 3000 });
   assert.ok(

@@ -73,7 +73,7 @@ test('messages become lines between rows; a lost one ends half-way', () => {
   assert.equal(paths.vote, '');
 });
 
-test('requests at the same time stand in different rows', () => {
+test('concurrent requests are in different rows', () => {
   const operation = (id: number, calledMs: number, answeredMs: number | undefined) =>
     ({ id, calledMs, answeredMs }) as OperationView;
   const bars = operationBars(

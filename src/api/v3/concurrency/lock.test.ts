@@ -46,7 +46,7 @@ test('one deletion wakes one waiter, in the order of arrival, and no watcher sta
   assert.equal(fixture.watchable.watcherCount, 0);
 });
 
-test('a place is given up with its call, whenever that ends', () => {
+test('a waiter leaves the queue whenever its call ends', () => {
   const fixture = new QueueFixture();
   lock(fixture, 1n);
   const waiting = lock(fixture, 2n);
@@ -76,7 +76,7 @@ test('a place that is given up late does not take a newer one of the same lease 
   assert.deepEqual(fixture.keys(), ['n/1', 'n/2']);
 });
 
-test('a waiter whose lease has ended, and one that has to begin anew with it, are refused when their turn comes', () => {
+test('a waiter whose lease has expired gets an error when it reaches the front, also after a retry', () => {
   const fixture = new QueueFixture();
   lock(fixture, 1n);
   const ended = lock(fixture, 2n);
@@ -120,7 +120,7 @@ class SlowCall extends FakeCall {
   }
 }
 
-test('an observer that does not read is told the latest word once it does, compacted or not', () => {
+test('a slow observer gets the latest value when it reads again, even after a compaction', () => {
   for (const isCompacted of [false, true]) {
     const fixture = new QueueFixture();
     const call = new SlowCall();

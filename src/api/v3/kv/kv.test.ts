@@ -45,7 +45,7 @@ const told = (refusal: Refusal): string => `${refusal.code} ${refusal.message}`;
 const kvsOf = (call: FakeCall): string[] => call.answer(RangeResponse).kvs.map(shown);
 
 describe('ranges', () => {
-  test('a serializable one is answered in place, byte by byte as the codec would', () => {
+  test('a serializable one is served directly, with the same bytes as the codec writes', () => {
     const fixture = setUp();
     fixture.member.hasLeader = false;
     const request = range({ key: 'a', rangeEnd: '\0', limit: 1, serializable: true });
@@ -63,7 +63,7 @@ describe('ranges', () => {
     assert.deepEqual(kvsOf(fixture.call(RANGE, RangeRequest, range({ key: 'b' }))), ['b=2 3/3/1']);
   });
 
-  test('otherwise it waits for the barrier, with its own request, and sees what was written meanwhile', () => {
+  test('otherwise it waits for the read barrier, and sees the writes in between', () => {
     const fixture = setUp();
     const first = fixture.call(RANGE, RangeRequest, range({ key: 'a' }));
     const second = fixture.call(RANGE, RangeRequest, range({ key: 'b', countOnly: true }));
@@ -76,7 +76,7 @@ describe('ranges', () => {
     assert.deepEqual([kvs.length, count], [0, 1]);
   });
 
-  test('a barrier that fails refuses, and a caller who has left is not answered', () => {
+  test('a failed read barrier gives an error, and a cancelled call gets no response', () => {
     const fixture = setUp();
     const refused = fixture.call(RANGE, RangeRequest, range({ key: 'a' }));
     const left = fixture.call(RANGE, RangeRequest, range({ key: 'a' }));
@@ -117,7 +117,7 @@ describe('ranges', () => {
     assert.deepEqual(responses[0]!.responseRange!.kvs.map(shown), expected);
   });
 
-  test('what cannot be answered is refused', () => {
+  test('an invalid range is rejected', () => {
     const fixture = setUp();
     const status = (fields: Partial<RangeRequest>): string | undefined =>
       fixture.call(RANGE, RangeRequest, { ...fields, serializable: true }).status;
@@ -154,7 +154,7 @@ describe('changes', () => {
       assert.equal(call.status, '14 because');
     });
 
-    test(`${path} refuses what is malformed`, () => {
+    test(`${path} rejects a malformed request`, () => {
       const fixture = setUp();
       const { status } = fixture.callBytes(path, Uint8Array.of(0x0a, 0x7f, 0x01));
       assert.match(status!, /^13 grpc: error unmarshalling request: /);
@@ -175,7 +175,7 @@ describe('changes', () => {
     assert.equal(fixture.member.proposed.length, 0);
   });
 
-  test('a physical compaction is answered when its removals are done, or told why not', () => {
+  test('a physical compaction responds when its removals are done, or with an error', () => {
     for (const refusal of [undefined, Reason.STOPPED]) {
       const fixture = setUp();
       const call = fixture.call(COMPACT, CompactionRequest, { revision: 2, physical: true });
@@ -199,7 +199,7 @@ describe('changes', () => {
 });
 
 describe('transactions that only read', () => {
-  test('wait for the barrier unless all their ranges allow a stale answer', () => {
+  test('wait for the read barrier unless all their ranges are serializable', () => {
     const fixture = setUp();
     const stale = rangeOp({ key: 'a', serializable: true });
     const inPlace = fixture.call(TXN, TxnRequest, { success: [stale] });
@@ -219,7 +219,7 @@ describe('transactions that only read', () => {
   });
 });
 
-test('who asks for a leader is refused while there is none', () => {
+test('a request that requires a leader fails while there is none', () => {
   const fixture = setUp();
   fixture.member.hasLeader = false;
   const request = range({ key: 'a', serializable: true });
@@ -231,7 +231,7 @@ test('who asks for a leader is refused while there is none', () => {
   assert.equal(status('true'), '0');
 });
 
-test('one large answer does not stay in memory', () => {
+test('a large response is not kept in memory', () => {
   const fixture = setUp();
   const large = 'v'.repeat(1_000_000);
   for (let i = 0; i < 6; i++) accepted(fixture.state.put({ key: `l${i}`, value: large }));
@@ -241,7 +241,7 @@ test('one large answer does not stay in memory', () => {
   assert.ok(fixture.context.scratch.buf.length < 6_000_000);
 });
 
-test('a learner answers serializable ranges only', () => {
+test('a learner serves only serializable ranges', () => {
   const fixture = new ServiceFixture(kvService);
   fixture.member.isLearner = true;
   const key = Uint8Array.of(97);
@@ -267,7 +267,7 @@ test('a learner refuses with the code for which the client tries another member'
   assert.deepEqual(['3.6', '3.7', '3.10', '4.0'].map(codeFor), [9, 9, 9, 9]);
 });
 
-test('what the quota has no room for is refused before all else, once the alarm is raised', () => {
+test('a write over the quota is rejected before any other check, once the alarm is raised', () => {
   const fixture = setUp();
   fixture.member.quotaBytes = 300;
   const big = fixture.call(PUT, PutRequest, put({ value: 'v'.repeat(100) }));

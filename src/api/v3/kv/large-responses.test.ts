@@ -159,7 +159,7 @@ test('a response moves to a file once the memory has shrunk', () => {
   assert.deepEqual([call.answer(RangeResponse).count, scene.disk.openedCount], [5020, 1]);
 });
 
-test('without a usable disk, what fits into memory is served, and the rest is refused without a change', () => {
+test('without a usable disk, responses that fit into memory are served, and others fail without a change', () => {
   for (const trouble of [{ volumeBytes: 0 }, { writesFail: true }]) {
     const scene = new Scene();
     Object.assign(scene.disk, trouble);
@@ -212,7 +212,7 @@ test('unread responses hold no memory, and others wait when they fill the disk',
   assert.deepEqual([waiting.map(({ status }) => status), scene.disk.openCount], [['0', '0'], 0]);
 });
 
-test('reads pause while the disk is behind', () => {
+test('reads pause while the disk lags', () => {
   const scene = new Scene();
   scene.isDiskStuck = true;
   const call = txn(...Array.from({ length: 6 }, () => rangeOp(ALL)))(scene);

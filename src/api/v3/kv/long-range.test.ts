@@ -66,7 +66,7 @@ test('a range or a transaction that the member has no memory for is refused, and
   assert.equal(part.answer(RangeResponse).kvs.length, 400);
 });
 
-test('a long range takes several turns, and shows nothing that was written since it began', () => {
+test('a long range takes several event-loop iterations, and does not show later writes', () => {
   const fixture = new Fixture(5000);
   const call = fixture.range({});
   assert.equal(call.status, undefined);
@@ -80,7 +80,7 @@ test('a long range takes several turns, and shows nothing that was written since
   assert.ok(kvs.every(({ value }) => value.length === VALUE_BYTES && value[0] === 0x76));
 });
 
-test('a short one passes long ones, and many at once share out the turns', () => {
+test('a short range overtakes long ones, and concurrent ranges share the time', () => {
   const fixture = new Fixture(3000);
   const long = [fixture.range({}), fixture.range({}), fixture.range({})];
   const short = fixture.range({ limit: 3 });
@@ -120,7 +120,7 @@ test('limit, count, filter and order are those of a short one', () => {
   assert.equal(counted.answer(RangeResponse).count, 3000);
 });
 
-test('a compaction that overtakes it makes it begin anew, or refuses what was asked for by revision', () => {
+test('a compaction restarts a range in progress, or fails it if it names a revision', () => {
   const fixture = new Fixture(3000);
   const newest = fixture.range({});
   const old = fixture.range({ revision: 2999 });
@@ -133,7 +133,7 @@ test('a compaction that overtakes it makes it begin anew, or refuses what was as
   assert.equal(old.status, '11 etcdserver: mvcc: required revision has been compacted');
 });
 
-test('who compacts in every turn does not keep it from its end', () => {
+test('a range completes although the store is compacted in every iteration', () => {
   const fixture = new Fixture(3000);
   const call = fixture.range({});
   let turns = 0;
@@ -148,7 +148,7 @@ test('who compacts in every turn does not keep it from its end', () => {
   assert.ok(turns <= 3 * (RANGE_SLICED_ATTEMPTS + 1), `${turns} turns`);
 });
 
-test('a caller who has left costs no more turns, and one without room waits for it', () => {
+test('a cancelled range stops working, and one without memory waits for it', () => {
   const fixture = new Fixture(3000);
   const left = fixture.range({});
   left.finished = true;

@@ -69,7 +69,7 @@ class SlowCall extends FakeCall {
   }
 }
 
-test('the pieces merge into the answer of Range', () => {
+test('the chunks add up to the response of Range', () => {
   const seed = Number(process.env['SEED'] ?? 7);
   console.log(`SEED=${seed}`);
   const rng = new Prng(seed);
@@ -108,7 +108,7 @@ test('header, count and more come with the last piece, and a piece is small', ()
   assert.deepEqual([last.header!.revision, last.count, last.more], [301, 300, true]);
 });
 
-test('who reads slowly makes the server wait, and sees one revision', () => {
+test('a slow client makes the server wait, and sees one revision', () => {
   const fixture = setUp(300);
   const call = new SlowCall(1);
   fixture.callWith(call, STREAM, RangeRequest, range(everything));
@@ -124,7 +124,7 @@ test('who reads slowly makes the server wait, and sees one revision', () => {
   assert.ok(answer.kvs.every(({ value }) => value.length === VALUE_BYTES));
 });
 
-test('a compaction beyond the revision ends it, after what was sent', () => {
+test('a compaction past the revision ends the stream after the chunks that were sent', () => {
   const fixture = setUp(300);
   const call = new SlowCall(1);
   fixture.callWith(call, STREAM, RangeRequest, range(everything));
@@ -153,7 +153,7 @@ test('so does a change of users and roles', () => {
   assert.equal(call.status, '3 etcdserver: revision of auth store is old');
 });
 
-test('a caller who leaves is sent nothing more', () => {
+test('a cancelled call gets no further chunks', () => {
   const fixture = setUp(300);
   const call = new SlowCall(1);
   fixture.callWith(call, STREAM, RangeRequest, range(everything));
@@ -162,7 +162,7 @@ test('a caller who leaves is sent nothing more', () => {
   assert.equal(call.messages.length, 1);
 });
 
-describe('what is refused', () => {
+describe('invalid requests are rejected', () => {
   const cases: [string, Parameters<typeof range>[0], string][] = [
     ['no key', { key: '' }, '3 etcdserver: key is not provided'],
     [
@@ -195,7 +195,7 @@ describe('what is refused', () => {
     });
   }
 
-  test('a learner, even if stale will do; and what is no request', () => {
+  test('a learner rejects even a serializable request, and a malformed request is rejected', () => {
     const fixture = setUp(1);
     const broken = fixture.callBytes(STREAM, bytes('\xff\xff'));
     assert.match(broken.status!, /^13 grpc: failed to unmarshal the received message/);

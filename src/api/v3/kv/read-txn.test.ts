@@ -46,7 +46,7 @@ class Fixture extends ServiceFixture {
   }
 }
 
-test('a long transaction takes several turns, and all of it is read at one revision', () => {
+test('a long transaction takes several iterations, and reads at one revision', () => {
   const fixture = new Fixture();
   const call = fixture.txn({
     // True before the first change behind it, which comes between two slices.

@@ -125,7 +125,7 @@ test('a grant is replicated with the id and time that the member chose, a revoca
   assert.deepEqual(LeaseRevokeRequest.decode(revoke!.body), { id: -9n });
 });
 
-test('the time to live, of a lease and of none, or why it cannot be told', () => {
+test('TimeToLive handles an existing lease, an unknown lease and errors', () => {
   const f = new LeaseFixture();
   const ask = () =>
     f.call('/etcdserverpb.Lease/LeaseTimeToLive', LeaseTimeToLiveRequest, { id: 5n, keys: true });
@@ -153,7 +153,7 @@ test('leases are listed in the order that the member gives', () => {
   assert.deepEqual(answer.leases, [{ id: 3n }, { id: -1n }]);
 });
 
-test('keep-alives of a turn are renewed together and answered in order, at the revisions at which they came', () => {
+test('keep-alives of one iteration are renewed together, and get responses in order with their own revisions', () => {
   const f = new LeaseFixture();
   const stream = f.stream();
   stream.request(1n);
@@ -177,7 +177,7 @@ test('keep-alives of a turn are renewed together and answered in order, at the r
   assert.deepEqual(stream.answers().at(-1), [2, 3n, 20]);
 });
 
-test('a half-closed stream ends once all is answered', () => {
+test('a half-closed stream ends after the last response', () => {
   const f = new LeaseFixture();
   const idle = f.stream();
   idle.onHalfClose?.();
@@ -192,7 +192,7 @@ test('a half-closed stream ends once all is answered', () => {
   assert.deepEqual([stream.status, stream.answers().length], ['0', 1]);
 });
 
-test('a refusal ends the stream, and what comes afterwards is not looked at', () => {
+test('an error ends the stream, and later requests are ignored', () => {
   const f = new LeaseFixture();
   const stream = f.stream();
   stream.request(1n);
@@ -210,7 +210,7 @@ test('malformed bytes end the stream', () => {
   assert.match(stream.status!, /^13 grpc: failed to unmarshal the received message/);
 });
 
-test('a client that goes away is not answered', () => {
+test('a client that disconnects gets no response', () => {
   const f = new LeaseFixture();
   const stream = f.stream();
   stream.request(1n);
@@ -252,7 +252,7 @@ test('a stream that needs a leader is accepted during an early election, and ref
   assert.equal(f.stream({ hasleader: 'true' }).status, '14 etcdserver: no leader');
 });
 
-test('a stream that needs a leader ends when none is known for three looks', () => {
+test('a stream that requires a leader ends after three checks without one', () => {
   const f = new LeaseFixture();
   const stream = f.stream({ hasleader: 'true' });
   const patient = f.stream();

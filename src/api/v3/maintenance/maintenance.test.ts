@@ -54,7 +54,7 @@ function maintenance(defragmented: Promise<unknown> = Promise.resolve()): Servic
   return fixture;
 }
 
-test('Status tells what this member knows, leader or not', () => {
+test("Status reports the member's own view, with or without a leader", () => {
   const fixture = maintenance();
   const status = () =>
     fixture.call('/etcdserverpb.Maintenance/Status', StatusRequest, {}).answer(StatusResponse);
@@ -76,7 +76,7 @@ test('Status tells what this member knows, leader or not', () => {
   assert.deepEqual([alone.leader, alone.errors, alone.isLearner], [0n, [Reason.NO_LEADER.message], true]);
 });
 
-test('alarms are told by a linearizable read, and changed through the log', () => {
+test('alarms are listed by a linearizable read, and changed through the log', () => {
   const fixture = maintenance();
   const { machine } = fixture.state;
   machine.alarms.apply({ action: AlarmAction.ACTIVATE, memberId: 7n, alarm: AlarmType.NOSPACE });
@@ -102,7 +102,7 @@ test('alarms are told by a linearizable read, and changed through the log', () =
   assert.deepEqual(errors, ['memberID:7 alarm:NOSPACE ', 'memberID:8 alarm:CORRUPT ']);
 });
 
-test('Defragment answers without a header when it is done, or says why it was not', async () => {
+test('Defragment responds without a header when it is done, or with an error', async () => {
   const call = (fixture: ServiceFixture): FakeCall => {
     const made = fixture.call('/etcdserverpb.Maintenance/Defragment', DefragmentRequest, {});
     // It begins when the last compaction has removed its records.
@@ -194,7 +194,7 @@ test('HashKV covers what a revision shows, and refuses revisions that cannot be 
   assert.equal(call(2).status, `11 ${Reason.COMPACTED.message}`);
 });
 
-test('MoveLeader answers when the other leads, without a header, or with the reason why not', () => {
+test('MoveLeader responds without a header when the target leads, or with an error', () => {
   const fixture = maintenance();
   const move = (targetId: bigint) =>
     fixture.call('/etcdserverpb.Maintenance/MoveLeader', MoveLeaderRequest, { targetId });
@@ -211,7 +211,7 @@ test('MoveLeader answers when the other leads, without a header, or with the rea
   assert.equal(calls[1]!.status, '9 etcdserver: bad leader transferee');
 });
 
-test('a learner tells its status and nothing else of it', () => {
+test('a learner serves Status and rejects the other maintenance calls', () => {
   const fixture = maintenance();
   fixture.member.isLearner = true;
   const refused = '14 etcdserver: rpc not supported for learner';
@@ -240,7 +240,7 @@ test('the health service knows the whole server only', () => {
   );
 });
 
-test('a health watch tells the present status and stays open', () => {
+test('a health watch sends the current status and stays open', () => {
   const fixture = new ServiceFixture(healthService);
   const watch = (service: string) =>
     fixture.call('/grpc.health.v1.Health/Watch', HealthCheckRequest, { service });

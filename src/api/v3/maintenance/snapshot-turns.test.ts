@@ -17,7 +17,7 @@ function setUp() {
   return { clock, turns, started, calls };
 }
 
-test('snapshots take turns, and one that is cancelled while it waits never starts', () => {
+test('snapshots run one at a time, and one that is cancelled while it waits never starts', () => {
   const { clock, turns, started, calls } = setUp();
   calls[1]!.onCancel!();
   assert.deepEqual(started, [0]);

@@ -109,7 +109,7 @@ test('nothing is prepared for a caller that does not read, and all of it comes w
   assert.deepEqual(call.messages, whole.call.messages);
 });
 
-test('a caller that reads nothing for long is given up, and its view let go of', async () => {
+test('a client that stops reading times out, and its view is released', async () => {
   const { clock, call, views, ends } = await fixture();
   call.room = 1;
   clock.run();
@@ -119,7 +119,7 @@ test('a caller that reads nothing for long is given up, and its view let go of',
   assert.deepEqual([views(), ends()], [0, 1]);
 });
 
-test('a caller that goes away lets go of the view at once', async () => {
+test('a client that disconnects releases the view at once', async () => {
   const { clock, call, views, ends } = await fixture();
   call.room = 2;
   clock.run();
@@ -205,7 +205,7 @@ test('with auth on, the state is for root alone', async () => {
   assert.equal(call.messages.length, 0);
 });
 
-test('pages wait for a hash that is far behind, and the end for all of it', async () => {
+test('pages wait for a lagging hash, and the last message waits for the whole hash', async () => {
   const waiting: (() => void)[] = [];
   const whenAdvanced = (next: () => void): void => void waiting.push(next);
   const digest = Object.assign(newSha256(), { backlogBytes: Infinity, whenAdvanced });

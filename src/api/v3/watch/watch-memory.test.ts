@@ -31,7 +31,7 @@ function setUp(fileBytes?: number) {
   return { fixture, disk, traffic, watch, putAll };
 }
 
-test('without memory a watch of large values falls behind and loses nothing, and one of small values goes on', () => {
+test('without memory, a watch of large values lags but loses nothing, and one of small values continues', () => {
   const { fixture, traffic, watch, putAll } = setUp();
   const [large, small] = [watch('k', true), watch('s', false)];
   const full = Object.assign(new FakeConnection(), { unsentBytes: 8 * MB });
@@ -54,7 +54,7 @@ test('without memory a watch of large values falls behind and loses nothing, and
   assert.equal(traffic.room.usedBytes, 0);
 });
 
-test('a watcher whose revision exceeds the limit is cancelled as if compacted, and the others on its stream go on', () => {
+test('a watcher whose revision exceeds the limit is cancelled as if compacted, and the others on its stream continue', () => {
   for (const fileBytes of [undefined, 2 * MB]) {
     const { fixture, disk, traffic, watch, putAll } = setUp(fileBytes);
     putAll(8, MB);

@@ -46,7 +46,7 @@ test('a start in the past replays history in one response, then goes live', () =
   assert.deepEqual(taken(f, call), [{ rev: 5, id: 0, events: ['del k@5'] }]);
 });
 
-test('a start in the future ignores what comes before', () => {
+test('a future start revision skips earlier events', () => {
   const f = new WatchFixture();
   const call = f.open();
   f.create(call, { key: key('k'), startRevision: 4 });
@@ -148,7 +148,7 @@ test('ids: counted from 0, chosen ones skipped, none used twice', () => {
   ]);
 });
 
-test('refusals carry created, canceled, id -1 and the reason, in order of precedence; the stream stays', () => {
+test('a rejected watch reports created, canceled, ID -1 and the first reason, and the stream stays open', () => {
   const f = new WatchFixture();
   const call = f.open();
   const refused = (reason: string): unknown => ({ rev: 1, id: -1, created: true, canceled: true, reason });
@@ -231,7 +231,7 @@ test('manual progress is all or nothing, and comes after all events up to its re
   assert.deepEqual(taken(f, call), [], 'a start in the future withholds it');
 });
 
-test('progress notifications: on each tick, for quiet watchers that asked and have caught up', () => {
+test('each tick sends progress to idle watchers that requested it and have caught up', () => {
   const f = new WatchFixture();
   const call = f.open();
   f.clock.advance(300);
@@ -374,7 +374,7 @@ test('half-close does not end the stream; the end of the call frees everything',
   assert.equal(f.clock.timerCount, 0);
 });
 
-test('hasleader: ended at the third look in a row without a leader', () => {
+test('with hasleader, the stream ends after three checks in a row without a leader', () => {
   const f = new WatchFixture();
   const call = f.open({ hasleader: 'true' });
   const plain = f.open();

@@ -25,7 +25,7 @@ function scene() {
   return { calls, counters, answers, ask };
 }
 
-test('equal ranges share a question that is asked after all of them', () => {
+test('equal ranges share one request that is sent after all of them arrived', () => {
   const { calls, counters, answers, ask } = scene();
   for (const name of ['a', 'b', 'c']) ask(name);
   ask('other', 2);
@@ -39,7 +39,7 @@ test('equal ranges share a question that is asked after all of them', () => {
   assert.deepEqual([counters.rangesAsked, counters.rangesJoined, counters.rangesOpen], [3, 1, 1]);
 });
 
-test('who gives up takes nobody else along', () => {
+test('a cancelled range does not cancel the others', () => {
   const { calls, counters, answers, ask } = scene();
   const giveUpFirst = ask('a');
   const giveUpSecond = ask('b');
@@ -52,7 +52,7 @@ test('who gives up takes nobody else along', () => {
   assert.equal(counters.rangesOpen, 0);
 });
 
-test('all who share a question share its failure', () => {
+test('all ranges that share a request share its error', () => {
   const { calls, answers, ask } = scene();
   ask('a');
   ask('b');

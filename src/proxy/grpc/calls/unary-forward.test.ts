@@ -29,7 +29,7 @@ function ask(path: string, memberCount = 3): Scene {
   return { ...cluster, clock, outcomes, forward };
 }
 
-test('a read goes on at another member when its connection is lost', () => {
+test('a read is retried at another member when its connection is lost', () => {
   const { calls, clock, outcomes } = ask('/etcdserverpb.KV/Range');
   calls[0]!.fail(UNAVAILABLE, 'connection lost');
   clock.advance(100);
@@ -52,7 +52,7 @@ test('a write that may have been done is not repeated, one that was refused is',
   assert.deepEqual(refused.outcomes, ['answer of 0']);
 });
 
-test('errors keep their codes and texts; what nobody can do is told after a while', () => {
+test('errors keep their codes and texts, and a call that no member can serve times out', () => {
   const { PERMISSION_DENIED, NO_LEADER } = Reason;
   const denied = ask('/etcdserverpb.KV/Range');
   denied.calls[0]!.fail(PERMISSION_DENIED.code, PERMISSION_DENIED.message);
@@ -66,7 +66,7 @@ test('errors keep their codes and texts; what nobody can do is told after a whil
   assert.ok(leaderless.clock.now() < 10_000);
 });
 
-test('a lock that was waited for long is still asked for again', () => {
+test('a lock call is retried even after a long wait', () => {
   const { calls, clock, outcomes } = ask('/v3lockpb.Lock/Lock');
   clock.advance(60_000);
   calls[0]!.fail(UNAVAILABLE, 'connection lost');

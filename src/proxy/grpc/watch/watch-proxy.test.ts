@@ -101,7 +101,7 @@ test('no watch loses, doubles or disorders anything', () => {
   assert.ok(coalesced > 0, 'nothing was ever shared');
 });
 
-test('equal watches are one at a member, and none once nobody watches', () => {
+test('equal watches share one watch at the member, which is cancelled with the last of them', () => {
   const scene = new Scene(1);
   const callers = Array.from({ length: 20 }, () => scene.newCaller());
   const request = {

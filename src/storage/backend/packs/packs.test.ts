@@ -163,7 +163,7 @@ test('small neighbours take a twentieth of the records', async () => {
   assert.ok(records < 160, `${records} records`);
 });
 
-test('without leave to pack, each record stands alone', async () => {
+test('without packing, each record is stored separately', async () => {
   const inner = new MemoryBackend();
   const backend = new VerifiedBackend(inner, OPTIONS);
   await backend.commit((tx) => {
@@ -202,7 +202,7 @@ test('without leave to pack there are no commits in parts, whose mark release 0.
   assert.equal(typeof backend.commitInParts, 'function');
 });
 
-test('a record that comes late, as the stand-in for a bumped revision does, is read in its place', async () => {
+test('a late record, such as the placeholder of a bumped revision, is read in order', async () => {
   for (let late = 64; late < 110; late++) {
     for (const isApart of [false, true]) {
       const write = async (backend: VerifiedBackend | MemoryBackend): Promise<string[]> => {
